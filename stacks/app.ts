@@ -17,7 +17,7 @@ import { ShovelStack } from './shovel';
 import { ValkeyStack } from './valkey';
 import { ZooKeeperStack } from './zookeeper';
 
-/** Stacks on the engine of this machine besides `local`, which is `quorum`: each in a network of its own. */
+/** The Docker stacks other than `local`, which is `quorum`. Each has its own network. */
 const SUBNETS: Readonly<Record<Exclude<ArchitectureName, 'quorum'>, string>> = {
   mirrored: '172.29.1.0/24',
   ordinary: '172.29.2.0/24',
@@ -26,13 +26,13 @@ const SUBNETS: Readonly<Record<Exclude<ArchitectureName, 'quorum'>, string>> = {
   warren: '172.29.4.0/24',
   'warren-moving-store': '172.29.5.0/24',
 };
-/** Their warnings would stand in the output of every command, whatever stack it is for. */
+/** Their warnings would appear in the output of every command, for any stack. */
 const DEPRECATED: readonly ArchitectureName[] = ['ram-nodes'];
 /** Names that no environment may have. */
 const TAKEN = ['local', ...ARCHITECTURE_NAMES, 'federation', 'shovel', 'rocketmq', 'rocketmq-2m-2s'];
 
 /**
- * Every stack of the project, those that RabbitMQ advises against with `BROKERS_DEPRECATED=1` only.
+ * Creates every stack of the project. Architectures that RabbitMQ has deprecated need `BROKERS_DEPRECATED=1`.
  * @param variables the process environment, which can also replace settings of an environment
  * @param folder holds the files of the environments
  * @throws ValidationError for bad settings
@@ -59,7 +59,7 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
     console.error(sentence);
   };
   const environments = readEnvironments(folder, variables, warn, TAKEN);
-  // An environment may have one of these names. It then takes the place of the stack.
+  // An environment may have one of these names. It then replaces the stack.
   const isFree = (id: string): boolean => !environments.some(({ name }) => name === id);
   if (isFree('kafka')) new KafkaStack(app, 'kafka', { images, subnet: '172.29.11.0/24' });
   if (isFree('zookeeper')) new ZooKeeperStack(app, 'zookeeper', { images, subnet: '172.29.12.0/24' });

@@ -9,7 +9,10 @@ export interface FederationStackProps extends SitesStackProps {
   readonly sites?: readonly string[];
 }
 
-/** Sites that are all active: what is published at one comes to all, and work to where somebody waits for it. */
+/**
+ * Sites that are all active. Events published at one site reach all of them, and jobs go to a site with a
+ * waiting consumer.
+ */
 export class FederationStack extends SitesStack {
   /** Clusters by the name of their site. */
   public readonly sites: ReadonlyMap<string, RabbitMqCluster>;

@@ -20,7 +20,9 @@ interface NamedImages {
   readonly bySeries?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
-/** Returns the images that set-up has put on this machine's engine. Without set-up, returns the short names. */
+/**
+ * Returns the images that set-up has put on the local Docker engine. Without set-up, returns the short names.
+ */
 export function localImages(): IImageSource {
   const valkey = { '8.1': 'cdktf-brokers/valkey:8.1', '9.1': 'cdktf-brokers/valkey:9.1' };
   const defaults = { ...registryImages(), valkey };

@@ -30,9 +30,9 @@ export interface KafkaStackProps
   readonly topicOptions?: Readonly<Record<string, KafkaTopicOptions>>;
 }
 
-/** Kafka on the Docker engine of this machine, with a user `app` for its topics. Clients reach each broker. */
+/** Kafka on the local Docker engine, with a user `app` for its topics. Clients reach each broker. */
 export class KafkaStack extends ProductStack {
-  /** Takes more topics and users until the app is synthesised. */
+  /** Add more topics and users to it before the app is synthesised. */
   public readonly cluster: KafkaCluster;
 
   public constructor(scope: Construct, id: string, props: KafkaStackProps) {
@@ -41,11 +41,11 @@ export class KafkaStack extends ProductStack {
     this.cluster = new KafkaCluster(this, 'kafka', this.place('kafka', settings));
     const password = this.createAppPassword();
     const options = new Map(Object.entries(topicOptions));
-    const strangers = [...options.keys()].filter((name) => !topics.includes(name)).join(', ');
-    if (strangers !== '')
+    const undeclared = [...options.keys()].filter((name) => !topics.includes(name)).join(', ');
+    if (undeclared !== '')
       throw new ValidationError(
         this.cluster,
-        `topicOptions must be for topics, got ${strangers}: add it to topics`,
+        `topicOptions must be for topics, got ${undeclared}: add it to topics`,
       );
     const app = this.cluster.addUser('app', { password });
     for (const name of topics) {

@@ -17,9 +17,9 @@ export interface LocalStackProps {
   readonly subnet?: string;
   /** How the brokers work together. @default 'quorum' */
   readonly architecture?: ArchitectureName;
-  /** Stands between clients and brokers. @default a pair of proxies; none for a single broker */
+  /** The front end between clients and brokers. @default a pair of proxies; none for a single broker */
   readonly frontEnd?: 'haproxy-keepalived' | 'none';
-  /** Brokers. @default what the architecture says: 3 for a cluster */
+  /** Number of brokers. @default the architecture's default, which is 3 for a cluster */
   readonly hosts?: number;
   /** @deprecated Use `hosts`. */
   readonly nodes?: number;
@@ -27,23 +27,23 @@ export interface LocalStackProps {
   readonly queues?: readonly string[];
   /** Names of quorum queues beside those. @default none */
   readonly quorumQueues?: readonly string[];
-  /** Comes before all host names, e.g. `blue-`. @default none */
+  /** Prefix of all host names, e.g. `blue-`. @default none */
   readonly prefix?: string;
-  /** After this time without a byte the proxies close a connection. @default 3 hours */
+  /** The proxies close a connection after it has been idle for this long. @default 3 hours */
   readonly idleTimeoutSeconds?: number;
   /** How long a deploy waits for the brokers. @default 180 */
   readonly readyTimeoutSeconds?: number;
-  /** Not for a warren. @default what the version of the brokers chooses */
+  /** Does not apply to a warren. @default the default of the brokers' version */
   readonly metadataStore?: MetadataStore;
   /** @default the engine of the environment, see `DockerPlatformProps.engine` */
   readonly engine?: string;
 }
 
-/** Brokers of one architecture behind a HAProxy/Keepalived pair, on the Docker engine of this machine. */
+/** Brokers of one architecture behind a HAProxy/Keepalived pair, on the local Docker engine. */
 export class LocalStack extends TerraformStack {
-  /** Where everything runs; has room for more. */
+  /** The platform on which everything runs. You can add more groups to it. */
   public readonly platform: DockerPlatform;
-  /** Takes more queues, exchanges and the like until the app is synthesised. */
+  /** Add more queues, exchanges and other declarations to it before the app is synthesised. */
   public readonly brokers: RabbitMqBrokers;
 
   public constructor(scope: Construct, id: string, props: LocalStackProps) {
@@ -63,7 +63,7 @@ export class LocalStack extends TerraformStack {
       name: `${prefix}rabbitmq`,
       queues: props.queues ?? ['orders'],
       quorumQueues: props.quorumQueues ?? [],
-      // All brokers share this machine: each takes its limits from a memory of its own.
+      // All brokers share this machine, so each derives its limits from its own memory setting.
       memoryMiB: 1024,
       ...(hosts === undefined ? {} : { hosts }),
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- the brokers refuse two different numbers

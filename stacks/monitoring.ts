@@ -6,11 +6,11 @@ import { Construct } from 'constructs';
 export interface MonitoringStackProps {
   /** @default a free one */
   readonly subnet?: string;
-  /** Comes before all host names. @default 'watched-' */
+  /** Prefix of all host names. @default 'watched-' */
   readonly prefix?: string;
 }
 
-/** RabbitMQ behind a pair of proxies, and the host that watches both, on the Docker engine of this machine. */
+/** RabbitMQ behind a pair of proxies, and the host that watches both, on the local Docker engine. */
 export class MonitoringStack extends TerraformStack {
   public constructor(
     scope: Construct,

@@ -4,10 +4,10 @@ import { ValidationError } from 'cdktf-brokers';
 import { drawStack } from 'cdktf-brokers/diagram';
 import { createApp } from './app';
 
-/** The folder of the documentation's pictures, from that of the project. */
+/** The folder of the manual's diagrams, relative to the project. */
 export const PICTURES = join('docs', 'pictures');
 
-/** A picture of the documentation. */
+/** A diagram of the documentation. */
 export interface DocumentationPicture {
   /** Name of its file without `.svg`. */
   readonly name: string;
@@ -16,7 +16,7 @@ export interface DocumentationPicture {
   readonly variables?: Readonly<Record<string, string>>;
 }
 
-/** The pictures that the documentation shows; `root` is the folder of the project. */
+/** The diagrams that the documentation shows; `root` is the folder of the project. */
 export function documentationPictures(root: string): readonly DocumentationPicture[] {
   const text = readFileSync(join(root, PICTURES, 'pictures.json'), 'utf8');
   return JSON.parse(text) as readonly DocumentationPicture[];

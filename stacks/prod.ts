@@ -32,7 +32,7 @@ export class ProdStack extends TerraformStack {
       // Clusters, each with its front end, the firewall rules for `clients` and `operators`, and its outputs.
       if (settings.clusters === undefined && settings.architecture === 'quorum') {
         const cluster = new RabbitMqCluster(this, 'rabbitmq', {
-          // Refuses to deploy over another series until the environment names a `version`.
+          // Rejects a deploy that would change the running series, until the environment sets `version`.
           version: RabbitMqVersion.V4_3,
           ...environment.rabbitMqProps(site),
         });
@@ -64,7 +64,7 @@ function onEcs(scope: Construct, settings: EnvironmentSettings, names: environme
   return EcsSite.of(scope, settings, names, { network, platform, frontEnds: FRONT_ENDS });
 }
 
-/** Servers that you have. All clusters share them. */
+/** Your own servers. All clusters share them. */
 function onServers(stack: TerraformStack, settings: EnvironmentSettings): ServerSite {
   const platform = new SshPlatform(stack, 'Servers', environment.sshPlatformProps(settings));
   return ServerSite.of(stack, settings, { platform, frontEnds: FRONT_ENDS });

@@ -6,7 +6,7 @@ import { ServerGroup } from 'cdktf-brokers/extend';
 export interface ProductStackProps {
   readonly images: IImageSource;
   readonly subnet: string;
-  /** Comes before all host names, e.g. `blue-`. @default none */
+  /** Prefix of all host names, e.g. `blue-`. @default none */
   readonly prefix?: string;
 }
 
@@ -16,7 +16,7 @@ type Placed<Props> = Omit<Props, keyof ProductStackProps> & {
   readonly name: string;
 };
 
-/** Runs one product on the Docker engine of this machine, with a user for applications. */
+/** Runs one product on the local Docker engine, with a user for applications. */
 export abstract class ProductStack extends TerraformStack {
   public output(name: string, value: unknown): void {
     new TerraformOutput(this, name, { value, sensitive: false, staticId: true });

@@ -25,9 +25,11 @@ export interface RocketMqStackProps
   readonly topics?: readonly string[];
 }
 
-/** RocketMQ behind a HAProxy/Keepalived pair, on the Docker engine of this machine, with a user `app` for all topics. */
+/**
+ * RocketMQ behind a HAProxy/Keepalived pair, on the local Docker engine, with a user `app` for all topics.
+ */
 export class RocketMqStack extends ProductStack {
-  /** Takes more topics, consumer groups and users until the app is synthesised. */
+  /** Add more topics, consumer groups and users to it before the app is synthesised. */
   public readonly cluster: RocketMqCluster;
 
   public constructor(scope: Construct, id: string, props: RocketMqStackProps) {

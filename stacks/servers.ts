@@ -15,7 +15,7 @@ export interface ServersStackProps extends SshPlatformProps {
   readonly floatingAddress: string;
 }
 
-/** RabbitMQ behind a pair, and Valkey, together on three servers that you have. */
+/** RabbitMQ behind a pair, and Valkey, together on three of your own servers. */
 export class ServersStack extends TerraformStack {
   public constructor(scope: Construct, id: string, { floatingAddress, ...servers }: ServersStackProps) {
     super(scope, id);

@@ -7,7 +7,7 @@ export interface ShopStackProps {
   readonly subnet: string;
 }
 
-/** RabbitMQ, Kafka and Valkey in one network, on the Docker engine of this machine. */
+/** RabbitMQ, Kafka and Valkey in one network, on the local Docker engine. */
 export class ShopStack extends TerraformStack {
   public constructor(scope: Construct, id: string, { subnet }: ShopStackProps) {
     super(scope, id);
@@ -36,7 +36,7 @@ export class ShopStack extends TerraformStack {
     const valkey = new ValkeyReplication(this, 'valkey', { platform, name: `${id}-valkey` });
     const cashier = valkey.addUser('shop', { keys: ['cart:*'] });
 
-    // Front end: one floating address leads to RabbitMQ and to Valkey's primary.
+    // Front end: one virtual IP leads to RabbitMQ and to Valkey's primary.
     const proxy = new HaproxyPair(this, 'proxy', {
       platform,
       name: `${id}-proxy`,

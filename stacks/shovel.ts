@@ -10,7 +10,7 @@ export interface ShovelStackProps extends SitesStackProps {
   readonly staticQueues?: readonly string[];
 }
 
-/** Two clusters: what is published at the near one comes to the queues of the far one. */
+/** Two clusters: messages published at the near one are moved to the queues of the far one. */
 export class ShovelStack extends SitesStack {
   public readonly sites: ShovelSites;
 

@@ -6,9 +6,9 @@ import { Construct } from 'constructs';
 /** Configures a stack with several sites. */
 export interface SitesStackProps {
   readonly images: IImageSource;
-  /** One network for all sites: networks of one engine reach each other no more than two regions without a peering. */
+  /** One network for all sites, because separate Docker networks cannot reach each other. */
   readonly subnet: string;
-  /** Comes before all host names, e.g. `blue-`. @default none */
+  /** Prefix of all host names, e.g. `blue-`. @default none */
   readonly prefix?: string;
   /** Brokers by the name of the site. @default 1 each: all sites share this machine */
   readonly hosts?: Readonly<Record<string, number>>;
@@ -20,7 +20,7 @@ export interface SitesStackProps {
   readonly readyTimeoutSeconds?: number;
 }
 
-/** Sites on the Docker engine of this machine, each a cluster of its own. */
+/** Sites on the local Docker engine, each a cluster of its own. */
 export abstract class SitesStack extends TerraformStack {
   private readonly platform: DockerPlatform;
 
@@ -53,7 +53,7 @@ export abstract class SitesStack extends TerraformStack {
     };
   }
 
-  /** Where the site `name` is, and who may do everything there. */
+  /** Returns the address and the administrator of the site `name`. */
   protected describe(name: string, cluster: RabbitMqCluster): void {
     this.output(`${name}_amqp_endpoints`, cluster.endpoints);
     this.output(`${name}_management_urls`, cluster.managementUrls);

@@ -16,9 +16,9 @@ export type ValkeyStackProps = ProductStackProps &
     | 'tls'
   >;
 
-/** Runs Valkey behind a HAProxy/Keepalived pair on the Docker engine of this machine, with a user `app`. */
+/** Runs Valkey behind a HAProxy/Keepalived pair on the local Docker engine, with a user `app`. */
 export class ValkeyStack extends ProductStack {
-  /** Takes more users until the app is synthesised. */
+  /** Add more users to it before the app is synthesised. */
   public readonly replication: ValkeyReplication;
 
   public constructor(scope: Construct, id: string, props: ValkeyStackProps) {

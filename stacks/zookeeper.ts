@@ -9,9 +9,9 @@ export type ZooKeeperStackProps = ProductStackProps &
     'hosts' | 'version' | 'memoryMiB' | 'properties' | 'extraLines' | 'readyTimeoutSeconds' | 'tls'
   >;
 
-/** Runs ZooKeeper on the Docker engine of this machine, with a user `app`. Clients reach each server. */
+/** Runs ZooKeeper on the local Docker engine, with a user `app`. Clients reach each server. */
 export class ZooKeeperStack extends ProductStack {
-  /** Takes more users until the app is synthesised. */
+  /** Add more users to it before the app is synthesised. */
   public readonly ensemble: ZooKeeperEnsemble;
 
   public constructor(scope: Construct, id: string, props: ZooKeeperStackProps) {

@@ -1,5 +1,6 @@
-// Alternate exchange: what an exchange cannot route goes to a backup queue and a warning queue, so the publisher needs no
-// code for it. It comes before `mandatory`: a message that the alternate exchange routes is not returned.
+// Alternate exchange: messages that an exchange cannot route go to a backup queue and a warning queue, so the
+// publisher needs no code for them. It takes precedence over `mandatory`: a message that the alternate
+// exchange routes is not returned.
 import { randomUUID } from 'node:crypto';
 import { AsyncMessage, Connection, Consumer } from 'rabbitmq-client';
 import { connect } from './connection';
@@ -22,8 +23,8 @@ export function watchUnroutable(
 }
 
 /**
- * Sends what is in the backup queue to its exchange again, once the missing binding is there, and returns how many
- * messages it was. What is still unroutable ends up in the backup queue again.
+ * Republishes the messages in the backup queue once the missing binding exists, and returns their number.
+ * Messages that are still unroutable end up in the backup queue again.
  */
 export async function replayBackup(connection: Connection, backupQueue: string): Promise<number> {
   const channel = await connection.acquire();

@@ -1,11 +1,12 @@
-// Long queues. Where the messages are is the broker's matter: quorum queues and, from 3.12, all classic queues keep them on
-// disk; before, `lazy` makes a classic queue do so. What a publisher has to know is that a queue is full: a limit with
-// `reject-publish` tells it, while the default silently drops the oldest message, confirmed or not.
+// Long queues. The broker decides where messages are stored: quorum queues, and classic queues from 3.12,
+// keep them on disk. Before 3.12, a classic queue needs `lazy` for that. A publisher only needs to know when
+// a queue is full. A limit with `reject-publish` notifies it, whereas the default silently drops the oldest
+// message, even a confirmed one.
 import { AMQPError, Connection } from 'rabbitmq-client';
 import { connect, Message, messagesOfInput } from './connection';
 import { FailoverPublisher } from './failover';
 
-/** The queue did not take the message: it is full, or has no majority. */
+/** The queue did not accept the message: it is full, or has no majority. */
 export class RefusedError extends Error {
   public constructor(
     public readonly messageId: string,
@@ -15,7 +16,11 @@ export class RefusedError extends Error {
   }
 }
 
-/** Publishes once. @throws RefusedError when the queue refuses, so that the caller can slow down or put it elsewhere */
+/**
+ * Publishes once.
+ * @throws RefusedError when the queue rejects the message, so that the caller can slow down or store it
+ * elsewhere
+ */
 export async function publishUnlessFull(
   publisher: FailoverPublisher,
   queue: string,

@@ -3,7 +3,9 @@ import { Connection } from 'rabbitmq-client';
 import { connect, Message, messagesOfInput } from './connection';
 import { FailoverPublisher } from './failover';
 
-/** Publishes batches of `size` messages, each after the last one is stored as a whole; tells `confirmed` its ids. */
+/**
+ * Publishes batches of `size` messages. Waits until each batch is stored, and passes its ids to `confirmed`.
+ */
 export async function publishInBatches(
   connection: Connection,
   queue: string,
@@ -13,7 +15,7 @@ export async function publishInBatches(
 ): Promise<void> {
   const publisher = new FailoverPublisher(connection);
   const flush = async (batch: readonly Message[]): Promise<void> => {
-    // Each message tries on its own: after a failure only what is missing is sent again.
+    // Each message is retried on its own, so after a failure only the missing ones are resent.
     await Promise.all(
       batch.map(({ id, body }) => publisher.send({ routingKey: queue, messageId: id }, body)),
     );

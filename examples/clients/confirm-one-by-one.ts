@@ -1,10 +1,10 @@
-// Publisher confirms, one at a time: the next message leaves when the broker has the last one. In order and simple, but
-// each message costs a round trip.
+// Publisher confirms, one at a time: the next message is sent after the broker has confirmed the previous
+// one. This is simple and keeps the order, but each message costs a round trip.
 import { Connection } from 'rabbitmq-client';
 import { connect, Message, messagesOfInput } from './connection';
 import { FailoverPublisher } from './failover';
 
-/** Publishes in order; tells `confirmed` the id of each message that the queue has stored. */
+/** Publishes in order, and calls `confirmed` with the id of each message that the queue has stored. */
 export async function publishOneByOne(
   connection: Connection,
   queue: string,

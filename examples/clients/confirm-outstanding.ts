@@ -1,13 +1,13 @@
-// Publisher confirms, asynchronously: messages leave without waiting, and a table of the outstanding ones says what is
-// not yet safe. The fastest way; the order is lost where something is sent again.
+// Publisher confirms, asynchronously: messages are sent without waiting, and a table tracks the unconfirmed
+// ones. This is the fastest way, but resent messages arrive out of order.
 import { Connection } from 'rabbitmq-client';
 import { connect, Message, messagesOfInput } from './connection';
 import { FailoverPublisher } from './failover';
 
-/** What is told of each message in the end. */
+/** Callbacks for the outcome of each message. */
 export interface Outcome {
   readonly confirmed: (id: string) => void;
-  /** The time is over: the message may be stored or not, and is the caller's to keep. */
+  /** Called on timeout. The message may or may not be stored, so the caller must keep it. */
   readonly failed: (message: Message, error: unknown) => void;
 }
 
@@ -26,12 +26,12 @@ export class OutstandingPublisher {
     this.publisher = new FailoverPublisher(connection);
   }
 
-  /** What was sent and is not confirmed: what to write down when the process has to end now. */
+  /** The messages that were sent but not confirmed. Save these if the process has to exit now. */
   public get outstanding(): readonly Message[] {
     return [...this.table.values()];
   }
 
-  /** Returns once the message is under way, after a wait while the window is full. */
+  /** Returns once the message is sent. Waits first if the window is full. */
   public async send(message: Message): Promise<void> {
     while (this.table.size >= this.window) await this.anyOutcome();
     this.table.set(message.id, message);

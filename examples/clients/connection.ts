@@ -6,30 +6,33 @@ import { Connection } from 'rabbitmq-client';
 
 /** A message to publish. */
 export interface Message {
-  /** Stays the same when the message is sent again, so that consumers can tell a copy from a new message. */
+  /** Stays the same when the message is resent, so that consumers can recognise duplicates. */
   readonly id: string;
   readonly body: unknown;
 }
 
-/** Where a broker is and who asks. */
+/** The broker's address and the user's credentials. */
 export interface Login {
-  /** `host:port`, best that of the proxies. */
+  /** `host:port`, preferably of the proxies. */
   readonly endpoint: string;
   readonly user: string;
   readonly password: string;
 }
 
-/** The login that `AMQP_ENDPOINT`, `AMQP_USER` and the file `AMQP_PASSWORD_FILE` hold. @throws Error when one is not set */
+/**
+ * The address and credentials that `AMQP_ENDPOINT`, `AMQP_USER` and the file `AMQP_PASSWORD_FILE` hold.
+ * @throws Error when one is not set
+ */
 export function loginOfEnvironment(): Login {
   return {
     endpoint: setting('AMQP_ENDPOINT'),
     user: setting('AMQP_USER'),
-    // A file, since more than this process can read its environment.
+    // The password is in a file, because other processes can read this one's environment.
     password: readFileSync(setting('AMQP_PASSWORD_FILE'), 'utf8').trim(),
   };
 }
 
-/** Connects, and again whenever the connection breaks. `name` is shown on the management pages. */
+/** Connects, and reconnects whenever the connection breaks. `name` is shown on the management pages. */
 export function connect(
   name: string,
   { endpoint, user, password }: Login = loginOfEnvironment(),
@@ -43,9 +46,10 @@ export function connect(
     connectionName: name,
     connectionTimeout: 1000,
     acquireTimeout: 1500,
-    // A peer that vanished without a word is noticed after 20 s, not after two minutes.
+    // Detects a dead peer after 20 s instead of two minutes.
     heartbeat: 10,
-    // A quorum queue needs about half a second for a new leader: who comes back sooner waits longer.
+    // A quorum queue needs about half a second to elect a leader. A client that reconnects sooner waits
+    // longer.
     retryLow: 250,
     retryHigh: 1000,
   });

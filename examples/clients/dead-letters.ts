@@ -1,5 +1,5 @@
-// Dead letters: a message that fails is tried again later, and after the last attempt it is parked where people can look
-// at it, instead of going round for ever or getting lost.
+// Dead letters: a message that fails is retried later. After the last attempt it is parked for inspection,
+// instead of looping for ever or getting lost.
 import { randomUUID } from 'node:crypto';
 import { AsyncMessage, Connection, Consumer, ConsumerStatus } from 'rabbitmq-client';
 import { connect } from './connection';
@@ -8,7 +8,10 @@ import { FailoverPublisher } from './failover';
 
 const ATTEMPT_HEADER = 'attempt';
 
-/** Works on a queue; `work` throws when it fails. A message is worked on at least once: see `idempotent-consumer.ts`. */
+/**
+ * Consumes a queue. `work` throws when it fails. Each message is processed at least once: see
+ * `idempotent-consumer.ts`.
+ */
 export function consumeWithRetries(
   connection: Connection,
   queue: string,
@@ -29,7 +32,7 @@ export function consumeWithRetries(
         // Rejected, so the broker takes it to the queue's dead-letter exchange.
         if (seconds === undefined) return ConsumerStatus.DROP;
         await publisher.send(retryOf(message, `${queue}.retry.${seconds}s`, failed + 1), message.body);
-        // Only now: who dies before has sent a copy, and never lost the message.
+        // Acknowledge only now, so that a crash before this point causes a duplicate, never a loss.
         return ConsumerStatus.ACK;
       }
     },
@@ -51,7 +54,7 @@ function retryOf(
   routingKey: string,
   attempt: number,
 ): { routingKey: string; messageId: string; headers: Record<string, unknown>; contentType?: string } {
-  // What the broker noted of earlier deaths is not the publisher's to send.
+  // Drop the broker's dead-lettering headers, which a publisher must not send.
   const own = Object.fromEntries(Object.entries(headers ?? {}).filter(([name]) => !name.startsWith('x-')));
   return {
     routingKey,

@@ -1,6 +1,6 @@
-// A delay queue on a sorted set of Valkey or Redis 7. The score of an id is the time at which a worker may take it.
-// Taking moves that time to the end of a lease, and only finished work removes the id. A message whose worker dies
-// therefore comes again. Each step is one script, and all times are the server's.
+// A delay queue on a sorted set of Valkey or Redis 7. The score of an id is the time at which a worker may
+// take it. Taking moves that time to the end of a lease, and only finished work removes the id. A message
+// whose worker dies is therefore redelivered. Each step is one script, and all times are the server's.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { messagesOfInput } from './connection';
@@ -41,23 +41,23 @@ export interface Lease {
 export interface DelayQueueOptions {
   /** How many replicas must have what `add` and `cancel` wrote. Use 0 for a single server. @default 1 */
   readonly replicas?: number;
-  /** How long a step is repeated while no primary confirms it. @default 60000 */
+  /** How long a step is retried while no primary confirms it. @default 60000 */
   readonly patienceMilliseconds?: number;
-  /** How long a dead worker holds up its messages; a living one prolongs its lease. @default 30000 */
+  /** How long a dead worker delays its messages. A running worker extends its lease. @default 30000 */
   readonly leaseMilliseconds?: number;
-  /** How many messages a worker takes at a time. So many can come twice when it dies. @default 10 */
+  /** How many messages a worker takes at a time. If it dies, this many can be delivered twice. @default 10 */
   readonly batchSize?: number;
-  /** How long a worker rests when nothing is due. @default 100 */
+  /** How long a worker pauses when nothing is due. @default 100 */
   readonly pollMilliseconds?: number;
   /** How long a message waits after its work has failed. @default 10000 */
   readonly retryMilliseconds?: number;
-  /** How often a message is handed out before it is parked. @default 10 */
+  /** How many times a message is delivered before it is parked. @default 10 */
   readonly maxAttempts?: number;
 }
 
 const KEYS = ['due', 'bodies', 'attempts', 'holders', 'parked', 'changes'] as const;
 
-/** Only `add` is refused by a full server: the other steps are what frees its memory. */
+/** A full server rejects only `add`. The other steps must still run, because they free memory. */
 const lua = (body: string, { whenFull = true } = {}): string => `#!lua${whenFull ? ' flags=allow-oom' : ''}
 local ${KEYS.join(', ')} = unpack(KEYS)
 local time = redis.call('TIME')
@@ -82,7 +82,9 @@ redis.call('INCR', changes)`,
 const CANCEL = lua(`remove(ARGV[1])
 redis.call('INCR', changes)`);
 
-/** A message that comes again is handed out alone. If it kills its workers, it uses up only its own attempts. */
+/**
+ * A redelivered message gets a batch of its own. If it crashes its workers, it uses up only its own attempts.
+ */
 const TAKE = lua(`local token, lease, size, most = ARGV[1], ARGV[2], ARGV[3], tonumber(ARGV[4])
 local taken = {}
 for _, id in ipairs(redis.call('ZRANGE', due, '-inf', now, 'BYSCORE', 'LIMIT', 0, size)) do
@@ -114,8 +116,8 @@ export class DelayQueue {
   private readonly options: Required<DelayQueueOptions>;
 
   /**
-   * @param name begins the name of each key, as in `reminders:due`
-   * @throws RangeError when an option is no whole number, or too small
+   * @param name the prefix of each key, as in `reminders:due`
+   * @throws RangeError when an option is not an integer, or is too small
    */
   public constructor(
     private readonly redis: Redis,
@@ -139,8 +141,9 @@ export class DelayQueue {
 
   /**
    * Stores messages in one step. An id that the queue still has keeps its body and its time.
-   * @throws RangeError when a delay is no whole number from 0; nothing is stored then
-   * @throws Error when the messages are not confirmed. They may be stored, so add them again with the same ids.
+   * @throws RangeError when a delay is not a non-negative integer; nothing is stored in that case
+   * @throws Error when the messages are not confirmed. They may be stored, so add them again with the same
+   * ids.
    */
   public async add(...messages: readonly DelayedMessage[]): Promise<void> {
     // A script that fails half-way is not rolled back.
@@ -165,9 +168,9 @@ export class DelayQueue {
   }
 
   /**
-   * Works on due messages, one after another, until `signal` aborts. Finishes the batch that it holds by then.
-   * A message whose `work` throws comes again later.
-   * @throws Error when no primary answers within the patience
+   * Works on due messages, one after another, until `signal` aborts. Finishes the batch that it holds by
+   * then. A message whose `work` throws is redelivered later.
+   * @throws Error when no primary answers within `patienceMilliseconds`
    */
   public async consume(
     work: (delivery: Delivery) => Promise<void> | void,
@@ -217,7 +220,10 @@ export class DelayQueue {
     if (failed.length > 0) await this.step(POSTPONE, [token, retryMilliseconds, ...idsOf(failed)]);
   }
 
-  /** A worker's steps wait for no replica. If a fail-over undoes one, a message comes twice and none is lost. */
+  /**
+   * A worker's steps do not wait for replicas. If a failover undoes one, a message is delivered twice, but
+   * none is lost.
+   */
   private step(source: string, values: Script['values']): Promise<unknown> {
     return write(this.redis, this.script(source, values), { ...this.options, replicas: 0 });
   }

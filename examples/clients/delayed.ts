@@ -1,6 +1,6 @@
-// Delayed delivery without a plugin: a message waits in a queue that nobody consumes, and its time to live takes it to the
-// exchange that it is meant for. One queue a delay, since messages leave a queue in the order in which they came: with
-// times of their own, a long one would hold up the short ones behind it.
+// Delayed delivery without a plugin: a message waits in a queue without consumers. When its TTL expires, it
+// is dead-lettered to the target exchange. Each delay has its own queue, because messages leave a queue in
+// order: with per-message TTLs, a long delay would hold up shorter ones behind it.
 import { connect, Message, messagesOfInput } from './connection';
 import { DELAYS_SECONDS } from './delays';
 import { FailoverPublisher } from './failover';

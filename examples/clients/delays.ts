@@ -1,4 +1,4 @@
-// The times for which the topology has queues: each delay is a queue of its own.
+// The delays that the topology supports. Each has its own queue.
 
 /** Delays of a delivery, in seconds. */
 export const DELAYS_SECONDS = [1, 10, 60] as const;

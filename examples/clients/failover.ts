@@ -4,25 +4,29 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { AMQPError, Connection, Envelope, Publisher, ReturnedMessage } from 'rabbitmq-client';
 import { connect, messagesOfInput } from './connection';
 
-/** Times, and what else a publisher is told. */
+/** Timeouts and other options of a publisher. */
 export interface FailoverOptions {
   /**
-   * For one confirm; then the message is sent again on a new channel. More than the connection's `acquireTimeout`, or a
-   * connection that is away makes copies. @default 3000
+   * Timeout for one confirm, after which the message is resent on a new channel. Keep it above the
+   * connection's `acquireTimeout`, or a lost connection causes duplicates.
+   * @default 3000
    */
   readonly confirmMilliseconds?: number;
-  /** For one message; then the caller gets the error. @default 60,000 */
+  /** Timeout for one message, after which the caller gets the error. @default 60,000 */
   readonly giveUpMilliseconds?: number;
   /** Gets unroutable messages that were sent with `mandatory`. */
   readonly onReturn?: (message: ReturnedMessage) => void;
 }
 
-/** Another attempt would meet the same: the exchange does not exist, the user may not write, the arguments are wrong. */
+/** Errors that a retry cannot fix: a missing exchange, missing write permission, or wrong arguments. */
 const FINAL_CODES = ['NOT_FOUND', 'ACCESS_REFUSED', 'PRECONDITION_FAILED'];
 
 class NoConfirmError extends Error {}
 
-/** A publisher for one exchange: the broker closes the whole channel over a missing one, whoever else uses it. */
+/**
+ * A publisher for one exchange. If an exchange is missing, the broker closes the whole channel for all its
+ * users.
+ */
 export class FailoverPublisher {
   private current: Publisher;
 
@@ -34,10 +38,11 @@ export class FailoverPublisher {
   }
 
   /**
-   * Sends a persistent message until it is confirmed, and returns the number of attempts. With more than one, the queue
-   * may have copies.
-   * @param giveUpMilliseconds for this message; 0 sends it once
-   * @throws Error when the time is over: the message may be stored or not; AMQPError when another attempt would not help
+   * Sends a persistent message until it is confirmed, and returns the number of attempts. With more than one,
+   * the queue may have duplicates.
+   * @param giveUpMilliseconds the timeout for this message; 0 sends it once
+   * @throws Error on timeout, when the message may or may not be stored; AMQPError when a retry would not
+   * help
    */
   public async send(
     envelope: Envelope & { readonly messageId: string },
@@ -77,8 +82,9 @@ export class FailoverPublisher {
   }
 
   /**
-   * A channel that was opened before the queue had its new leader sends to the old one, and the broker notices only after
-   * 10 s; a new channel asks again. What else is outstanding on the old one fails, and is sent again as well.
+   * A channel that was opened before the election keeps sending to the old leader, and the broker notices
+   * only after 10 s. A new channel looks the leader up again. Other unconfirmed messages on the old channel
+   * fail, and are resent too.
    */
   private replace(stuck: Publisher): void {
     if (stuck !== this.current) return;
@@ -87,7 +93,7 @@ export class FailoverPublisher {
   }
 }
 
-/** A confirm can stay out for ever, e.g. when the members of a queue have no majority. */
+/** A confirm may never arrive, e.g. when the members of a queue have no majority. */
 async function within(milliseconds: number, sent: Promise<void>): Promise<void> {
   const over = new AbortController();
   const late = pause(milliseconds, undefined, { signal: over.signal }).then(() => {

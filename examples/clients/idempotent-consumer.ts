@@ -1,6 +1,6 @@
-// Idempotent consumption: copies of a message, from a publisher that sent it again or a broker that delivered it again,
-// are worked on once. Valkey or Redis remembers the ids: a worker takes a lease on an id, which becomes a mark when the
-// work is done. A mark alone, set before the work, would lose the message of a consumer that dies in between.
+// Idempotent consumption: a message is processed once, even if a publisher resent it or a broker redelivered
+// it. Valkey or Redis remembers the ids. A worker takes a lease on an id, and turns it into a mark when the
+// work is done. Setting the mark before the work would lose the message if the consumer died in between.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { AsyncMessage, Connection, Consumer } from 'rabbitmq-client';
@@ -20,13 +20,14 @@ export { connectRedis, type Redis } from './redis';
 
 /** How long and how safely ids are remembered. */
 export interface Memory {
-  /** How long a dead worker holds up its message; a living one prolongs its lease. @default 5000 */
+  /** How long a dead worker delays its message. A running worker extends its lease. @default 5000 */
   readonly leaseMilliseconds?: number;
-  /** How late a copy may come: longer than any outage. @default 24 hours */
+  /** How late a duplicate may arrive. Make it longer than any outage. @default 24 hours */
   readonly rememberMilliseconds?: number;
   /**
    * How many replicas must have a lease before the work begins, and a mark before `run` returns. With 0, a
-   * fail-over can forget marks. Otherwise, also choose a lease that outlasts a fail-over. @default 0
+   * failover can lose marks. Otherwise, also choose a lease that is longer than a failover.
+   * @default 0
    */
   readonly replicas?: number;
   /** How long a lease or a mark is written again while no primary confirms it. @default 60000 */
@@ -36,23 +37,23 @@ export interface Memory {
 const DONE = 'done';
 const POLL_MILLISECONDS = 50;
 
-/** Answers with the holder of a key. The caller may be that already, if its first answer was lost. */
+/** Returns the holder of a key. That may already be the caller, if its first reply was lost. */
 const LEASE = `local holder = redis.call('GET', KEYS[1]) or ARGV[1]
 if holder == ARGV[1] then redis.call('SET', KEYS[1], holder, 'PX', ARGV[2]) end
 return holder`;
-/** The work is done even if its lease has ended, or a fail-over has lost it. */
+/** The work is done even if its lease has ended, or a failover has lost it. */
 const MARK = `redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])`;
 /** Both change a key only while it has the caller's value: another worker may have taken over. */
 const PROLONG = `if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) end return 0`;
 const RELEASE = `if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0`;
 
-/** Does work once an id. */
+/** Runs work once per id. */
 export class Once {
   private readonly leaseMilliseconds: number;
   private readonly rememberMilliseconds: number;
   private readonly durability: Durability;
 
-  /** @throws RangeError when `replicas` or the patience is no whole number from 0 */
+  /** @throws RangeError when `replicas` or `patienceMilliseconds` is not a non-negative integer */
   public constructor(
     private readonly redis: Redis,
     {
@@ -69,9 +70,9 @@ export class Once {
   }
 
   /**
-   * Runs `work` unless it was done under this id before, and returns whether it ran. While another worker is at it, waits
-   * until that one is done or dead: to put the message back would only bring it again, up to the delivery limit.
-   * Waits through a fail-over for the same reason.
+   * Runs `work` unless it was already done for this id, and returns whether it ran. If another worker holds
+   * the id, waits until that worker finishes or dies, because requeueing would only redeliver the message
+   * until the delivery limit. It also waits during a failover, for the same reason.
    */
   public async run(id: string, work: () => Promise<void> | void): Promise<boolean> {
     const token = randomUUID();

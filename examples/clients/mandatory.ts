@@ -1,5 +1,5 @@
-// `mandatory`: a confirm alone says that the broker took the message, even when no queue got it. With `mandatory` the
-// broker hands an unroutable message back, and the publisher knows.
+// `mandatory`: a confirm alone says that the broker took the message, even when no queue got it. With
+// `mandatory` the broker returns an unroutable message to the publisher.
 import { Connection } from 'rabbitmq-client';
 import { connect, Message, messagesOfInput } from './connection';
 import { FailoverPublisher } from './failover';
@@ -36,7 +36,8 @@ export class MandatoryPublisher {
     const { exchange } = this;
     try {
       await this.publisher.send({ exchange, routingKey, messageId: id, mandatory: true }, body);
-      // The broker returns a message before it confirms it, but the client tells of the return one turn later.
+      // The broker returns a message before it confirms it, but the client reports the return one event loop
+      // tick later.
       await new Promise((resolve) => setImmediate(resolve));
       const reason = this.returned.get(id);
       if (reason !== undefined) throw new UnroutableError(id, routingKey, reason);

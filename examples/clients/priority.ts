@@ -5,8 +5,8 @@ import { connect, Message, messagesOfInput } from './connection';
 import { FailoverPublisher } from './failover';
 
 /**
- * Publishes with a priority: 0 to the queue's `maxPriority`. Quorum queues have none: from RabbitMQ 4.3 on they know 0 to 31,
- * and from 4.0 to 4.2 they tell 0-4 from 5 and more.
+ * Publishes with a priority from 0 to the queue's `maxPriority`. Quorum queues have no such option. From
+ * RabbitMQ 4.3 they support 0 to 31, and from 4.0 to 4.2 they distinguish only 0-4 from 5 and above.
  */
 export async function publishUrgent(
   publisher: FailoverPublisher,

@@ -1,22 +1,24 @@
-// Redelivery and prefetch: a message is acknowledged after the work, never on arrival. Whatever a consumer had fetched and
-// not finished when it died goes to another one.
+// Redelivery and prefetch: a message is acknowledged after the work, never on arrival. If a consumer dies,
+// its unfinished messages go to another one.
 import { setTimeout as pause } from 'node:timers/promises';
 import { AsyncMessage, Connection, Consumer } from 'rabbitmq-client';
 import { connect } from './connection';
 
 /** Limits of a consumer. */
 export interface Fetching {
-  /** Unacknowledged messages that this consumer may hold: what is delivered again when it dies. */
+  /** Unacknowledged messages that this consumer may hold. They are redelivered if it dies. */
   readonly prefetch: number;
   /** Messages worked on at a time. @default all that were fetched */
   readonly concurrency?: number;
 }
 
 /**
- * Works on a queue. When `work` throws, the message goes back at once, and comes again for ever, before all others: to
- * give up on it is for `dead-letters.ts`. (Quorum queues of RabbitMQ 4.0 to 4.2 dead-letter it after 20 redeliveries, and
- * drop it when they have no dead-letter exchange. From 4.3 on that limit counts consumers that died and `basic.reject`, not
- * the `basic.nack` that this client sends.)
+ * Consumes a queue. When `work` throws, the message is requeued at once and redelivered for ever, ahead of
+ * all others. To give up on a message, see `dead-letters.ts`.
+ *
+ * Quorum queues of RabbitMQ 4.0 to 4.2 dead-letter it after 20 redeliveries, or drop it if they have no
+ * dead-letter exchange. From 4.3, that limit counts dead consumers and `basic.reject`, but not the
+ * `basic.nack` that this client sends.
  */
 export function consumeReliably(
   connection: Connection,

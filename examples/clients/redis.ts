@@ -1,4 +1,4 @@
-// Connects to Valkey or Redis, and writes through a fail-over.
+// Connects to Valkey or Redis, and retries writes during a failover.
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createClient, ErrorReply } from '@redis/client';
@@ -6,7 +6,7 @@ import { setting } from './connection';
 
 /** Says what a write must survive. */
 export interface Durability {
-  /** How many replicas must have a write before it counts. With 0, a fail-over can undo it. */
+  /** How many replicas must have a write before it counts. With 0, a failover can undo it. */
   readonly replicas: number;
   /** How long a write is repeated while no primary confirms it. */
   readonly patienceMilliseconds: number;
@@ -19,11 +19,11 @@ export interface Script {
   readonly values: readonly (string | number)[];
 }
 
-/** Longer than a fail-over. */
+/** Longer than a failover. */
 export const PATIENCE_MILLISECONDS = 60_000;
 const WAIT_MILLISECONDS = 1000;
 const REPEAT_MILLISECONDS = 250;
-/** Matches the answers of a server that starts, is no longer the primary, or has no replica. */
+/** Matches the errors of a server that is starting, is no longer the primary, or has no replica. */
 const PASSING = /^(?:LOADING|READONLY|MASTERDOWN|NOREPLICAS|UNBLOCKED|ERR WAIT cannot be used)/;
 
 const createRedis = (host: string, port: number, password: string, username: string) =>
@@ -33,8 +33,9 @@ const createRedis = (host: string, port: number, password: string, username: str
 export type Redis = ReturnType<typeof createRedis>;
 
 /**
- * Makes a client that waits for the server when it is away, so that messages stay where they are meanwhile.
- * @param endpoint `host:port`, best that of the proxies, which follow the primary
+ * Creates a client that waits while the server is unreachable, so that messages stay in their queue in the
+ * meantime.
+ * @param endpoint `host:port`, preferably of the proxies, which follow the primary
  */
 export function connectRedis(endpoint: string, password: string, user = 'default'): Redis {
   const [host = '', port = ''] = endpoint.split(':');
@@ -67,8 +68,8 @@ export function evaluate(redis: Redis, { source, keys, values }: Script): Promis
  *
  * A lost answer makes the script run twice, which must do no harm. The second run must also write something:
  * `WAIT` covers only the writes of its own connection, and succeeds at once if there were none.
- * @throws Error when the patience is over; the script may have run all the same
- * @throws ErrorReply at once when the server refuses for a lasting reason, such as rights or memory
+ * @throws Error on timeout; the script may still have run
+ * @throws ErrorReply at once when the server rejects it for a permanent reason, such as permissions or memory
  */
 export async function write(redis: Redis, script: Script, durability: Durability): Promise<unknown> {
   const { replicas, patienceMilliseconds } = durability;
@@ -101,7 +102,7 @@ async function replicate(redis: Redis, { source, keys, values }: Script, replica
   return answer;
 }
 
-/** @throws RangeError when a value is no whole number, or less than `least` */
+/** @throws RangeError when a value is not an integer, or less than `least` */
 export function checkWholeNumbers(least: number, values: Readonly<Record<string, number>>): void {
   for (const [name, value] of Object.entries(values)) {
     if (!Number.isSafeInteger(value) || value < least)

@@ -1,6 +1,9 @@
-// What the clients of this folder publish to and consume from, as code of a stack:
-//   const cluster = new RabbitMqCluster(stack, 'orders', { ... });
-//   declareShop(cluster);
+// Declares what the clients in this folder publish to and consume from. Use it in a stack:
+//
+// ```ts
+// const cluster = new RabbitMqCluster(stack, 'orders', { ... });
+// declareShop(cluster);
+// ```
 import { RabbitMqCluster } from 'cdktf-brokers';
 import { DELAYS_SECONDS, RETRIES_SECONDS } from './delays';
 
@@ -9,7 +12,7 @@ const DAY_MILLISECONDS = 86_400_000;
 /** A cluster, or any other group of brokers. */
 type Brokers = Pick<RabbitMqCluster, 'addExchange' | 'addQueue' | 'addBinding' | 'version'>;
 
-/** Nothing is dropped on its way to the dead letters: the queue keeps a message until they have it. */
+/** Dead-lettering loses nothing: the queue keeps a message until the target queue has confirmed it. */
 const KEPT = { deadLetterStrategy: 'at-least-once', overflow: 'reject-publish' } as const;
 
 /** Declares the exchanges, queues and bindings of `shop.*`. */
@@ -17,7 +20,8 @@ export function declareShop(brokers: Brokers): void {
   declareEvents(brokers);
   declareOrders(brokers);
   declareDelays(brokers);
-  // Priorities of any number are for classic queues: on one node, so back when that node is.
+  // Any number of priorities needs a classic queue. It is on one node, and unavailable while that node is
+  // down.
   brokers.addQueue('shop.priority', { type: 'classic', maxPriority: 10 });
   // Where the order matters: one consumer works, and the next one takes over when it dies.
   brokers.addQueue('shop.ledger', { singleActiveConsumer: true });
@@ -28,12 +32,12 @@ export function declareShop(brokers: Brokers): void {
   });
 }
 
-/** An exchange that loses nothing: what it cannot route is kept, and somebody is told. */
+/** An exchange that loses nothing: unroutable messages are kept and reported. */
 function declareEvents(brokers: Brokers): void {
   brokers.addExchange('shop.events', { alternateExchange: 'shop.unroutable' });
   brokers.addExchange('shop.unroutable', { type: 'fanout' });
   brokers.addQueue('shop.unroutable.backup');
-  // Alarms of which nobody took notice for a day are of no use any more; the messages are in the backup queue.
+  // Warnings expire after a day. The messages themselves stay in the backup queue.
   brokers.addQueue('shop.unroutable.warning', {
     messageTtlMilliseconds: DAY_MILLISECONDS,
     maxLength: 10_000,
@@ -42,7 +46,7 @@ function declareEvents(brokers: Brokers): void {
   brokers.addBinding({ source: 'shop.unroutable', destination: 'shop.unroutable.warning' });
 }
 
-/** A queue with a place for what cannot be worked on, and one for each time between two attempts. */
+/** A work queue, a queue for parked messages, and one queue for each retry delay. */
 function declareOrders(brokers: Brokers): void {
   brokers.addExchange('shop.dead', { type: 'fanout' });
   brokers.addQueue('shop.dead');
@@ -59,7 +63,9 @@ function declareOrders(brokers: Brokers): void {
   }
 }
 
-/** An exchange a delay: what is published to it reaches `shop.events` later, with its own routing key. */
+/**
+ * One exchange per delay. A message published to it reaches `shop.events` later, with its own routing key.
+ */
 function declareDelays(brokers: Brokers): void {
   for (const seconds of DELAYS_SECONDS) {
     const name = `shop.delay.${seconds}s`;

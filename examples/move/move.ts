@@ -13,10 +13,10 @@ import {
 export interface MoveProps extends RabbitMqClusterOptions {
   /** File that `rabbitmqctl export_definitions` wrote on the old cluster. */
   readonly definitions: string;
-  /** Items that stay behind, e.g. `{ users: ['guest'] }`. @default nothing */
+  /** Objects that are not migrated, e.g. `{ users: ['guest'] }`. @default nothing */
   readonly without?: WithoutOptions;
   /**
-   * The old cluster, with `management`. Give it for as long as messages are to move.
+   * The old cluster, with `management`. Set it while messages are being moved.
    * @default no messages move
    */
   readonly from?: Omit<RabbitMqClusterAttributes, 'vhosts'>;

@@ -1,5 +1,5 @@
-// The brokers of an order service: a queue of orders, a queue for each wait between two attempts, and one
-// for orders that keep failing. Each program gets a user that may do its own work and nothing else.
+// The brokers of an order service: a queue of orders, a queue for each retry delay, and one for orders that
+// keep failing. Each program gets a user that may do its own work and nothing else.
 import { TerraformOutput, TerraformStack } from 'cdktf';
 import { DockerPlatform, HaproxyListener, HaproxyPair, IImageSource, RabbitMqCluster } from 'cdktf-brokers';
 import { Construct } from 'constructs';
@@ -7,9 +7,9 @@ import { RETRIES_SECONDS } from './retries';
 
 export interface OrderServiceProps {
   readonly images: IImageSource;
-  /** A range that no other Docker network has. */
+  /** A range that no other Docker network uses. */
   readonly subnet: string;
-  /** Begins the names of the containers. @default 'orders' */
+  /** Prefix of the container names. @default 'orders' */
   readonly name?: string;
   /** @default 3 */
   readonly hosts?: number;

@@ -1,5 +1,5 @@
-// Clients of RocketMQ that lose no messages, through its proxies: what is sent is sent again until a broker confirms it, and what is
-// received is acknowledged after the work.
+// RocketMQ clients that lose no messages. They connect through the proxies, resend each message until a
+// broker confirms it, and acknowledge a received message only after the work.
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
@@ -10,29 +10,33 @@ import {
   SimpleConsumer,
 } from 'rocketmq-client-nodejs';
 
-/** Where the proxies are and who asks. */
+/** The proxies' address and the user's credentials. */
 export interface Login {
-  /** `host:port` for gRPC. One alone: this client cannot take several. */
+  /** `host:port` for gRPC. This client accepts only one address. */
   readonly endpoint: string;
   readonly user: string;
   readonly password: string;
 }
 
-/** How long a proxy may wait for messages where there are none. */
+/** How long a proxy may wait for messages when the queue is empty. */
 const AWAIT_MILLISECONDS = 3000;
-/** Somewhat more: a proxy refuses to wait where a request would be over before. */
+/** Slightly longer, because a proxy rejects a request that would time out before the wait ends. */
 const REQUEST_MILLISECONDS = 5000;
 
 const silence = (): undefined => undefined;
-/** Logger that tells of failures alone. The client's own one writes everything into a file of the home folder. */
+/** Logs only failures. The client's default logger writes everything to a file in the home folder. */
 const LOGGER = { debug: silence, info: silence, warn: console.error, error: console.error };
 
-/** The login that `ROCKETMQ_ENDPOINT`, `ROCKETMQ_USER` and the file `ROCKETMQ_PASSWORD_FILE` hold. @throws Error when one is not set */
+/**
+ * The address and credentials that `ROCKETMQ_ENDPOINT`, `ROCKETMQ_USER` and the file `ROCKETMQ_PASSWORD_FILE`
+ * hold.
+ * @throws Error when one is not set
+ */
 export function loginOfEnvironment(): Login {
   return {
     endpoint: setting('ROCKETMQ_ENDPOINT'),
     user: setting('ROCKETMQ_USER'),
-    // A file, since more than this process can read its environment.
+    // The password is in a file, because other processes can read this one's environment.
     password: readFileSync(setting('ROCKETMQ_PASSWORD_FILE'), 'utf8').trim(),
   };
 }
@@ -64,9 +68,11 @@ export function consumerOptionsOf(
 }
 
 /**
- * Sends a message until a broker confirms it, and returns the number of attempts: with more than one there may be copies.
- * @param giveUpMilliseconds more than the minute that a cluster needs when all copies of a group were lost at once
- * @throws the last error when the time is over: the message may be stored or not
+ * Sends a message until a broker confirms it, and returns the number of attempts. With more than one, there
+ * may be duplicates.
+ * @param giveUpMilliseconds should exceed the minute that a cluster needs after all replicas of a group fail
+ * at once
+ * @throws the last error on timeout, when the message may or may not be stored
  */
 export async function send(
   producer: Producer,
@@ -86,8 +92,8 @@ export async function send(
 }
 
 /**
- * Works on messages while `goesOn`. One whose work throws, or whose consumer dies, comes again after `invisibleMilliseconds`, and so does one
- * whose acknowledgement was lost: work has to bear copies.
+ * Processes messages while `goesOn`. A message is redelivered after `invisibleMilliseconds` if its work
+ * throws, its consumer dies or its acknowledgement is lost, so the work must tolerate duplicates.
  */
 export async function consume(
   consumer: SimpleConsumer,
@@ -105,7 +111,7 @@ export async function consume(
         }),
       );
     } catch {
-      // A proxy or a broker that is away.
+      // A proxy or a broker is unreachable.
       await pause(100);
     }
   }

@@ -1,4 +1,4 @@
-// Prints the messages of the topic that is named until it gets SIGTERM or SIGINT. The consumer group is called like the topic.
+// Prints the messages of the given topic until SIGTERM or SIGINT. The consumer group has the topic's name.
 import { SimpleConsumer } from 'rocketmq-client-nodejs';
 import { consume, consumerOptionsOf, loginOfEnvironment } from './clients';
 

@@ -1,4 +1,4 @@
-// Sends each line of standard input to the topic that is named, and ends when all are confirmed.
+// Sends each line of standard input to the given topic, and ends when all are confirmed.
 import { createInterface } from 'node:readline';
 import { Producer } from 'rocketmq-client-nodejs';
 import { loginOfEnvironment, optionsOf, send } from './clients';

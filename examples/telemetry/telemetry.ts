@@ -5,7 +5,10 @@ import { RabbitMqCluster, RabbitMqClusterOptions, Secret, User } from '../../lib
 
 /** Settings of the example. The others go to the cluster. */
 export interface TelemetryProps extends Omit<RabbitMqClusterOptions, 'tls' | 'plugins' | 'settings'> {
-  /** Folder that `npx cdktf-brokers certificates` has filled. It has the server `telemetry`. */
+  /**
+   * Folder that `npx cdktf-brokers certificates` has written to. It must have the server certificate
+   * `telemetry`.
+   */
   readonly certificates: string;
   /** Name that devices connect to. */
   readonly serverName: string;
@@ -18,9 +21,9 @@ const OWN_QUEUES = '^mqtt-subscription-';
 const TOPICS_AND_OWN_QUEUES = String.raw`^amq\.topic$|${OWN_QUEUES}`;
 
 /**
- * Devices publish measurements by MQTT, and a stream keeps them for a week. Each group of devices has a vhost.
- * A device logs in by its certificate. It publishes below `sensor/DEVICE/` and subscribes below
- * `command/DEVICE/`, and nowhere else.
+ * Devices publish measurements by MQTT, and a stream keeps them for a week. Each group of devices has a
+ * vhost. A device authenticates with its certificate. It publishes below `sensor/DEVICE/` and subscribes
+ * below `command/DEVICE/`, and nowhere else.
  */
 export class Telemetry extends Construct {
   public readonly cluster: RabbitMqCluster;
@@ -45,7 +48,7 @@ export class Telemetry extends Construct {
       },
       settings: {
         'mqtt.allow_anonymous': false,
-        // A stream client connects to the node that it is told.
+        // A stream client connects to the node that the broker advertises.
         'stream.advertised_tls_host': (node) => node.address,
       },
     });

@@ -1,9 +1,11 @@
 import * as v from 'valibot';
 import { about, flag, section, text, whole } from './values';
 
-const bucket = about('Name of a bucket that exists.', text);
+const bucket = about('Name of an existing bucket.', text);
 const prefix = v.optional(about('Folder in the bucket.', text));
-const secret = v.optional(v.never('is a secret: leave it out, and set the variable that a deploy asks for'));
+const secret = v.optional(
+  v.never('is a secret: remove it, and set the Terraform variable that the deploy asks for'),
+);
 
 const TARGET = v.variant(
   'kind',
@@ -14,14 +16,14 @@ const TARGET = v.variant(
         bucket,
         prefix,
         region: v.optional(about("Region of the bucket; the machines' when absent.", text)),
-        endpoint: v.optional(about("Host of OSS; the region's when absent.", text)),
+        endpoint: v.optional(about("OSS endpoint; the region's endpoint when absent.", text)),
       },
       { bucket: 'name the bucket' },
     ),
     section(
       {
         kind: v.literal('s3'),
-        endpoint: about('Host of the service. Only http:// turns TLS off.', text),
+        endpoint: about('Host of the S3 service. TLS is used unless it begins with http://.', text),
         bucket,
         prefix,
         region: v.optional(text),
@@ -52,17 +54,19 @@ export const BACKUP_SETTINGS = section(
         ),
       ),
     ),
-    keep: v.optional(about('How many backups of each cluster stay; 28 when absent.', whole(1, 1000))),
-    givenKey: v.optional(about('Whether a variable has the key, which is generated otherwise.', flag)),
+    keep: v.optional(about('Number of backups to keep for each cluster; 28 when absent.', whole(1, 1000))),
+    givenKey: v.optional(
+      about('Takes the encryption key from the variable `backup_key` instead of generating it.', flag),
+    ),
     key: secret,
     snapshots: v.optional(
       about(
-        "Has the cloud take snapshots of the clusters' data disks, which hold the messages.",
+        "Schedules ECS snapshots of the clusters' data disks, which hold the messages.",
         section({
           hours: v.optional(
             about('Hours of each day in UTC+8; 3 when absent.', v.array(whole(0, 23), 'must be a list')),
           ),
-          keepDays: v.optional(about('How many days a snapshot stays; 7 when absent.', whole(1, 65_535))),
+          keepDays: v.optional(about('Days to keep a snapshot; 7 when absent.', whole(1, 65_535))),
         }),
       ),
     ),

@@ -7,7 +7,7 @@ import { Site } from './site';
 
 /**
  * Adds backups if the settings ask for them. Call it after the clusters, and before `addMonitoring`.
- * @param built constructs among which it saves the clusters. By default all in `scope`
+ * @param built the constructs whose clusters are backed up. Defaults to all in `scope`
  */
 export function addBackup(
   scope: Construct,

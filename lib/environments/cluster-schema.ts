@@ -3,7 +3,7 @@ import { CLUSTER_SCHEMAS } from '../products/schemas';
 import { MOST_SLOTS } from './cluster-values';
 import { alternatives } from './values';
 
-/** Construct ids that the clusters share their stack with. */
+/** Construct ids that the stack already uses. */
 const SHARED_IDS = ['alicloud', 'backend', 'ecs', 'names', 'network'];
 
 const clusterName = v.pipe(
@@ -18,12 +18,12 @@ const clusterName = v.pipe(
 const PRODUCTS = alternatives(CLUSTER_SCHEMAS.map(({ entries }) => entries.product.literal));
 const CLUSTER = v.variant('product', CLUSTER_SCHEMAS, `must name the product ${PRODUCTS}`);
 
-/** The checked settings of one entry of `clusters`. What is absent has the product's default. */
+/** The checked settings of one entry of `clusters`. Unset options have the product's default. */
 export type ClusterSettings = v.InferOutput<typeof CLUSTER>;
 
 /** Describes the setting `clusters`. */
 export const CLUSTERS: v.GenericSchema<unknown, Record<string, ClusterSettings>> = v.pipe(
-  v.record(clusterName, CLUSTER, 'must be clusters by name'),
+  v.record(clusterName, CLUSTER, 'must be a map of clusters by name'),
   v.minEntries(1, 'must name at least one cluster'),
   v.maxEntries(MOST_SLOTS, `must name at most ${MOST_SLOTS} clusters, got more: start another environment`),
 );

@@ -28,16 +28,18 @@ export function clustersOf({ clusters = {}, ...environment }: EnvironmentSetting
 }
 
 /**
- * Lists what is wrong within a cluster or beside the others.
- * Each problem begins with its path in the cluster.
+ * Lists the problems of a cluster, including conflicts with the others. Each problem begins with its path in
+ * the cluster.
  */
 export function clusterProblems(cluster: NamedCluster, all: readonly NamedCluster[]): readonly string[] {
   const { slot, own, settings } = cluster;
   const [first = cluster] = all.filter((other) => other.slot === slot);
   const taken =
-    first === cluster ? [] : [`slot: must be its own, got ${slot} like ${first.name}: name a free one`];
-  const lacksKey = own.tls !== undefined && own.tls.key === undefined && settings.secrets === 'generated';
+    first === cluster
+      ? []
+      : [`slot: must be unique, got ${slot}, which ${first.name} already uses: choose a free slot`];
+  const isKeyMissing = own.tls !== undefined && own.tls.key === undefined && settings.secrets === 'generated';
   const fetched = settings.machines === undefined ? ', or set secrets to kms or oos' : '';
-  const key = lacksKey ? [`tls.key: is missing: name its PEM file${fetched}`] : [];
+  const key = isKeyMissing ? [`tls.key: is missing: name its PEM file${fetched}`] : [];
   return [...taken, ...key, ...(PRODUCTS[own.product].referenceProblems?.(own) ?? [])];
 }

@@ -20,7 +20,9 @@ import {
 
 /** A slot takes 20 addresses, and 12 of them fit into a vSwitch of 256. */
 export const MOST_SLOTS = 12;
-export const MISSING = { slot: `give each cluster a number of its own from 1 to ${MOST_SLOTS}, and keep it` };
+export const MISSING = {
+  slot: `give each cluster a unique number from 1 to ${MOST_SLOTS}, and never change it`,
+};
 
 /** Becomes a part of the names of an output and of a secret. */
 export const userName = v.pipe(
@@ -37,7 +39,7 @@ type ByName<Entries extends v.ObjectEntries> = Record<
   v.InferOutput<v.ObjectSchema<Entries, undefined>>
 >;
 
-/** Takes options by name. A name may stand without any. */
+/** Accepts a map of options by name. A name may have no options. */
 export function byName<const Entries extends v.ObjectEntries>(
   description: string,
   entries: Entries,
@@ -45,7 +47,10 @@ export function byName<const Entries extends v.ObjectEntries>(
 ): v.OptionalSchema<v.GenericSchema<unknown, ByName<Entries>>, undefined> {
   // Every option is optional.
   const options = v.nullable(section(entries), {} as v.InferInput<v.ObjectSchema<Entries, undefined>>);
-  const all = v.record(name, options, 'must be options by name') as v.GenericSchema<unknown, ByName<Entries>>;
+  const all = v.record(name, options, 'must be a map of options by name') as v.GenericSchema<
+    unknown,
+    ByName<Entries>
+  >;
   return v.optional(about(description, all));
 }
 
@@ -58,23 +63,31 @@ export const version = v.optional(about("Release series, e.g. '4.3'.", releaseSe
 
 export const COMMON = {
   slot: about(
-    'A number of its own, which decides the addresses of its machines. Never change it. Not with `machines`.',
+    'A unique number that determines the IP addresses of its machines and front end. Never change it. Not used with `machines`.',
     whole(1, MOST_SLOTS),
   ),
   hosts: v.optional(about('Number of machines.', whole(1))),
   addresses,
   floatingAddress: SERVER_SETTINGS.floatingAddress,
   instanceType: v.optional(about("Instance type. Defaults to the environment's.", text)),
-  ramRole: v.optional(about("RAM role of its machines, in place of the environment's.", identifier)),
+  ramRole: v.optional(
+    about(
+      "RAM role of its machines. Overrides the environment's `ramRole`, which must be set too.",
+      identifier,
+    ),
+  ),
   dataDiskGiB: v.optional(
     about("Size of each data disk. Defaults to the environment's.", whole(20, 32_768, 'GiB')),
   ),
   frontEnd: v.optional(
-    about('Stands between clients and servers. RabbitMQ and RocketMQ need one.', oneOf(...FRONT_ENDS)),
+    about(
+      'Load balancer or HAProxy pair that clients connect to. RabbitMQ and RocketMQ need one; the others have none by default.',
+      oneOf(...FRONT_ENDS),
+    ),
   ),
   clients: v.optional(
     about(
-      "Networks of its applications. Defaults to the environment's.",
+      "Networks from which clients may connect. Defaults to the environment's.",
       v.pipe(networks, v.minLength(1, 'must name at least one network')),
     ),
   ),
@@ -83,20 +96,28 @@ export const COMMON = {
   readyTimeoutSeconds: v.optional(
     about('How long a deploy waits for the servers.', whole(1, 86_400, 'seconds')),
   ),
-  logFormat: v.optional(about("Format of the servers' logs. Defaults to the environment's.", logFormat)),
+  logFormat: v.optional(
+    about(
+      "Log format of the servers. Defaults to the environment's. Valkey needs version 9.1 for `json`.",
+      logFormat,
+    ),
+  ),
   settings: v.optional(about("Settings of the servers, by the product's own names.", properties)),
   tls: v.optional(
     about(
-      'Makes clients speak TLS. Paths begin at the folder of cdktf.json.',
+      'Enables TLS for clients. Paths are relative to cdktf.json.',
       section(
         {
           certificate: about('PEM file of the certificate, followed by its issuers.', path),
           key: v.optional(
-            about('PEM file of the private key. Leave it out with `secrets` kms or oos.', path),
+            about(
+              'PEM file of the private key. Terraform reads it, so only its path is in cdktf.out. Omit it when `secrets` is kms or oos.',
+              path,
+            ),
           ),
-          authority: v.optional(about('PEM file of the authority that signed the certificate.', path)),
+          authority: v.optional(about('PEM file of the CA that signed the certificate.', path)),
           serverName: v.optional(about('Name or address that clients expect in the certificate.', text)),
-          plain: v.optional(about('Serves clients without TLS too.', flag)),
+          plain: v.optional(about('Also accepts clients without TLS.', flag)),
         },
         { certificate: 'name its PEM file' },
       ),

@@ -1,16 +1,16 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A state that is not whole for so long is written by nobody any more. */
+/** If a state stays incomplete for this long, nothing is writing it any more. */
 const QUIET_MILLISECONDS = 5000;
-const LOOK_MILLISECONDS = 100;
+const POLL_MILLISECONDS = 100;
 
 /**
- * Replaces each state that was cut off, because Terraform was killed or the disk was full.
- * Takes the copy that Terraform saved elsewhere, or the state from before the last run.
- * Terraform would take an empty state for a stack that was never deployed, and make everything again.
- * @param folder where the states are
- * @returns one sentence a state that was put back
+ * Restores each state file that was truncated because Terraform was killed or the disk was full. Uses the
+ * copy that Terraform saved elsewhere, or the state from before the last run. Terraform would treat an empty
+ * state as a stack that was never deployed, and create everything again.
+ * @param folder where the state files are
+ * @returns one message for each state that was restored
  */
 export function restoreCutOffStates(folder: string): readonly string[] {
   const names = readdirSync(folder).filter((name) => /^terraform\..+\.tfstate$/.test(name));
@@ -18,7 +18,7 @@ export function restoreCutOffStates(folder: string): readonly string[] {
     const state = join(folder, name);
     if (isWholeSoon(state)) return [];
     const stack = name.split('.').slice(1, -1).join('.');
-    // Terraform puts a state there that it cannot save.
+    // Terraform writes `errored.tfstate` when it cannot save the state.
     const saved = [join(folder, 'cdktf.out/stacks', stack, 'errored.tfstate'), `${state}.backup`];
     const [newest] = saved
       .filter((each) => serialOf(each) > 0)
@@ -29,25 +29,25 @@ export function restoreCutOffStates(folder: string): readonly string[] {
     if (newest === saved[0]) {
       rmSync(newest);
       return [
-        `${name} was cut off, since it did not fit on the disk: what Terraform kept of it is in its place`,
+        `${name} was truncated because the disk was full. It has been restored from Terraform's errored.tfstate.`,
       ];
     }
     return [
-      `${name} was cut off when Terraform was killed: the state from before that run is back in its place`,
+      `${name} was truncated when Terraform was killed. The state from before that run has been restored.`,
     ];
   });
 }
 
-/** Whether a state is whole, once nobody writes it. */
+/** Whether a state is complete, after waiting for any writer to finish. */
 function isWholeSoon(state: string): boolean {
   while (serialOf(state) < 0) {
     if (Date.now() - statSync(state).mtimeMs > QUIET_MILLISECONDS) return false;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOK_MILLISECONDS);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MILLISECONDS);
   }
   return true;
 }
 
-/** Number that grows with each write of a state; -1 of one that is not there or not whole. */
+/** Returns the serial number of a state, or -1 if it is missing or incomplete. */
 function serialOf(state: string): number {
   if (!existsSync(state)) return -1;
   try {

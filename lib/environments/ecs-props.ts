@@ -12,14 +12,14 @@ import { environmentImages } from './images';
 import { productOf } from '../products/adapters';
 import { EnvironmentSettings } from './settings-schema';
 
-/** Holds the metrics of 30 days. */
+/** Enough for 30 days of metrics. */
 const METRICS_GIB = 40;
 
-/** Tells one network and its machines from those of other sites. */
+/** Distinguishes one network and its machines from those of other sites. */
 export interface NetworkNames {
   /** Prefix of its names in the cloud. */
   readonly name: string;
-  /** Comes before the names of its variables and outputs, e.g. `near_`. @default none */
+  /** Prefix of the names of its variables and outputs, e.g. `near_`. @default none */
   readonly idPrefix?: string;
 }
 
@@ -70,7 +70,7 @@ export function ecsPlatformProps(
         // It has one machine.
         deploymentSet: false,
       },
-      // A floating address lives in one zone.
+      // A virtual IP is limited to one zone.
       proxy: {
         instanceType: settings.proxyInstanceType ?? settings.instanceType,
         systemDisk,

@@ -24,9 +24,9 @@ export interface EcsSiteParts extends SiteParts<EcsPlatform> {
   readonly network: Network;
 }
 
-/** The place of one cluster on Alibaba Cloud. */
+/** The site of one cluster on Alibaba Cloud. */
 export class EcsSite extends Site<EcsPlatform> {
-  /** Returns the place of the clusters that `settings` describe, on a platform that has no hosts yet. */
+  /** Returns the site for the clusters that `settings` describe, on a platform that has no hosts yet. */
   public static of(
     scope: Construct,
     settings: EnvironmentSettings,
@@ -90,7 +90,10 @@ export class EcsSite extends Site<EcsPlatform> {
       case 'haproxy-keepalived':
         return { address: this.createPair(listeners).host };
       case 'none':
-        throw new ValidationError(this.props.name, 'these brokers need a frontEnd, got none: name another');
+        throw new ValidationError(
+          this.props.name,
+          'these brokers need a frontEnd, got none: set frontEnd to another value',
+        );
     }
   }
 
@@ -98,7 +101,7 @@ export class EcsSite extends Site<EcsPlatform> {
     return this.platform.reserveBalancerAddresses(this.brokersName);
   }
 
-  /** Host for clients, by a private name where there is a zone for it. */
+  /** The host that clients connect to: a private DNS name if there is a zone. */
   private createNames(listeners: SiteListeners, frontEnd: Target): string {
     const { alias = listeners.alias } = this.props;
     const dns = this.nameHosts(listeners.nodes);
@@ -121,8 +124,8 @@ export class EcsSite extends Site<EcsPlatform> {
 }
 
 /**
- * Gives each slot two blocks of addresses, for a cluster and for its pair.
- * Neither then moves another cluster.
+ * Gives each slot two blocks of addresses, for a cluster and for its pair. That way, changing one cluster
+ * never moves another.
  */
 function reserveSlots(platform: EcsPlatform, groups: ReadonlyMap<number, string>): void {
   const last = Math.max(0, ...groups.keys());

@@ -20,7 +20,7 @@ import { SitesSettings } from './site-settings';
 
 type StackOf<Settings> = new (scope: Construct, id: string, settings: Settings) => TerraformStack;
 
-/** Runs whatever the settings of an environment ask for, on Alibaba Cloud ECS or on its `machines`. */
+/** Deploys the clusters that an environment describes, on Alibaba Cloud ECS or on its `machines`. */
 export class EnvironmentStack extends TerraformStack {
   public constructor(scope: Construct, id: string, settings: EnvironmentSettings | SitesSettings) {
     super(scope, id);
@@ -30,9 +30,9 @@ export class EnvironmentStack extends TerraformStack {
 
 /**
  * Adds the stack of an environment under its name.
- * @param Stack takes the place of `EnvironmentStack` for an environment of one network
- * @param SitesStack does so for an environment with `sites`
- * @throws ValidationError with the environment's file, for settings that a construct refuses
+ * @param Stack replaces `EnvironmentStack` for an environment of one network
+ * @param SitesStack replaces it for an environment with `sites`
+ * @throws ValidationError with the environment's file, for settings that a construct rejects
  */
 export function addEnvironment(
   scope: Construct,
@@ -50,7 +50,7 @@ export function addEnvironment(
   }
 }
 
-/** Builds an environment in an empty stack. The stack's id begins all names in the cloud. */
+/** Builds an environment in an empty stack. The stack's id is the prefix of all cloud resource names. */
 export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSettings | SitesSettings): void {
   if ('sites' in settings) {
     addLinkedSites(stack, settings, onEcs);

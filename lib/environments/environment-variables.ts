@@ -5,17 +5,17 @@ import { VariableSettings } from './settings';
 import { SETTING_NAMES } from './settings-schema';
 import { readYaml } from './yaml-text';
 
-/** Settings by the end of their variables. */
+/** Maps the suffix of each variable to its setting. */
 const SETTINGS: ReadonlyMap<string, string> = new Map(
   SETTING_NAMES.map((setting) => [snake(setting), setting]),
 );
-/** Variables of other things that end like those of a setting. */
+/** Unrelated variables whose suffix looks like that of a setting. */
 const OTHERS = ['proxy', ...Object.keys(PRODUCTS)].map((kind) => `BROKERS_${kind.toUpperCase()}_IMAGE`);
 
 /**
  * Reads the variables of one environment or site.
  * @param scopes all environments and sites. BROKERS_PROD_EU_HOSTS belongs to prod-eu if that exists
- * @throws ValidationError for a variable that names no setting, or whose text is no YAML
+ * @throws ValidationError for a variable that names no setting, or whose value is not YAML
  */
 export function overridesOf(
   scope: string,
@@ -33,7 +33,7 @@ export function overridesOf(
     if (setting === undefined) {
       throw new ValidationError(
         variable,
-        `names no setting of ${scope}: use ${prefix} and one of ${[...SETTINGS.keys()].join(', ')}`,
+        `is not a setting of ${scope}: use ${prefix} followed by one of ${[...SETTINGS.keys()].join(', ')}`,
       );
     }
     values[setting] = readYaml(variable, text);
@@ -42,7 +42,7 @@ export function overridesOf(
   return { values, variables: chosen };
 }
 
-/** A sentence for each variable that ends like one of a setting, and is of no environment or site. */
+/** Returns a warning for each variable that looks like a setting, but matches no environment or site. */
 export function strayVariables(scopes: readonly string[], variables: NodeJS.ProcessEnv): readonly string[] {
   const prefixes = scopes.map(prefixOf);
   return Object.keys(variables)
@@ -55,11 +55,11 @@ export function strayVariables(scopes: readonly string[], variables: NodeJS.Proc
       const setting = [...SETTINGS.keys()].find((end) => rest.toUpperCase().endsWith(`_${end}`));
       if (setting === undefined) return [];
       const known = prefixes.map((prefix) => `${prefix}${setting}`);
-      const way =
+      const fix =
         known.length === 0
           ? 'there is no environment'
           : `use ${nearest(variable, known) ?? known.join(', ')}`;
-      return [`${variable} is of no environment and changes nothing: ${way}`];
+      return [`${variable} matches no environment and has no effect: ${fix}`];
     });
 }
 

@@ -16,12 +16,13 @@ export type Environment = {
 } & ({ readonly settings: EnvironmentSettings } | { readonly sites: SitesSettings });
 
 /**
- * Reads every `<name>.yaml` or `<name>.yml` of a folder, ordered by name.
- * A variable `BROKERS_<NAME>_<SETTING>` replaces a setting, e.g. `BROKERS_PROD_HOSTS=5`. Its text is YAML.
- * `BROKERS_<NAME>_<SITE>_<SETTING>` replaces a setting at one site.
- * @param warn gets a sentence for each variable that has no effect, though it looks like one of a setting
- * @param taken names that other stacks of the app have
- * @throws ValidationError for a setting that cannot be used, or a variable that names none
+ * Reads every `<name>.yaml` or `<name>.yml` in a folder, ordered by name.
+ *
+ * A variable `BROKERS_<NAME>_<SETTING>` overrides a setting, e.g. `BROKERS_PROD_HOSTS=5`. Its value is parsed
+ * as YAML. `BROKERS_<NAME>_<SITE>_<SETTING>` overrides a setting at one site.
+ * @param warn receives a warning for each variable that looks like a setting but has no effect
+ * @param taken the names of the app's other stacks
+ * @throws ValidationError for an invalid setting, or a variable that matches no setting
  */
 export function readEnvironments(
   folder: string,
@@ -34,7 +35,7 @@ export function readEnvironments(
   const read = files.map(({ name, path }) => {
     const source = join(basename(folder), basename(path));
     if (files.filter((other) => other.name === name).length > 1)
-      throw new ValidationError(source, `another file is called ${name} as well: keep one of them`);
+      throw new ValidationError(source, `another file also has the name ${name}: keep only one of them`);
     if (taken.includes(name) || !/^[a-z][a-z0-9-]*$/.test(name)) {
       const others = taken.length === 0 ? '' : `, and none of ${taken.join(', ')}`;
       throw new ValidationError(
@@ -58,7 +59,7 @@ export function readEnvironments(
   });
 }
 
-/** Files of environments by name. Those that editors and systems hide are none. */
+/** Lists the environment files by name, without hidden files. */
 function filesIn(folder: string): readonly { readonly name: string; readonly path: string }[] {
   const files = readdirSync(folder).flatMap((file) => {
     const [, name] = /^([^.].*)\.ya?ml$/i.exec(file) ?? [];

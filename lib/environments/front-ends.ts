@@ -20,7 +20,7 @@ export interface FrontEnds {
   ) => HaproxyPair;
 }
 
-/** The front ends with no other props than those of the settings. */
+/** The default front ends, which take all their props from the settings. */
 export const PLAIN_FRONT_ENDS: FrontEnds = {
   slb: (scope, props) => new LoadBalancer(scope, 'load-balancer', props),
   nlb: (scope, props) => new NetworkLoadBalancer(scope, 'load-balancer', props),

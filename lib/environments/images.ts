@@ -8,8 +8,8 @@ import { productOf } from '../products/adapters';
 import { EnvironmentSettings } from './settings-schema';
 
 /**
- * Returns the option `images` for the platform of an environment: what its machines pull from its `registry`.
- * Returns no option without one, so that the images come through a bucket.
+ * Returns the platform's option `images`, with the images that machines pull from the environment's
+ * `registry`. Without a registry it returns no option, and the images are transferred through a bucket.
  */
 export function environmentImages(settings: EnvironmentSettings): { readonly images?: IImageSource } {
   const { registry } = settings;

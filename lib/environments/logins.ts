@@ -3,13 +3,13 @@ import { ISecret } from '../core/model/secret';
 /** Name of the user for applications. */
 export const APP_NAME = 'app';
 
-/** Takes the outputs of a stack. */
+/** Receives the outputs of a stack. */
 export interface IOutputs {
   output(name: string, value: unknown): void;
   outputSecret(name: string, secret: ISecret): void;
 }
 
-/** A product with a user who may do everything. */
+/** A product with an administrator. */
 interface IAdministered {
   readonly administratorName: string;
   readonly administratorPassword: ISecret;

@@ -4,21 +4,28 @@ import { addresses } from './server-schema';
 import { about, alternatives, flag, oneOf, path, section, text, texts, threshold, whole } from './values';
 
 const KINDS = ['dingTalk', 'feishu', 'weCom', 'slack', 'webhook', 'email'];
-/** Each message that has these words leaves the value out, which could be a secret. */
+/** Messages use this phrase instead of the value, which could be a secret. */
 const HIDDEN = 'got something else';
 
-const secret = v.optional(v.never('is a secret: leave it out, and set the variable that a deploy asks for'));
+const secret = v.optional(
+  v.never('is a secret: remove it, and set the Terraform variable that the deploy asks for'),
+);
 const AUTHORITY = {
-  authority: v.optional(about('PEM file of the authority that signed the server.', path)),
+  authority: v.optional(about("PEM file of the CA that signed the server's certificate.", path)),
   certificateAuthority: v.optional(about('Deprecated: use `authority`.', path)),
 };
 const severity = v.optional(
-  about('The least severity that it gets; warning when absent.', oneOf('critical', 'warning')),
+  about(
+    'Minimum severity of the alerts that it receives; warning when absent.',
+    oneOf('critical', 'warning'),
+  ),
 );
-const mention = v.optional(about('User ids, quoted phone numbers, or all, for critical alerts.', texts));
-const cluster = v.optional(about('One of the names under clusters. Needed where there are several.', text));
+const mention = v.optional(
+  about('Who is mentioned in critical alerts: user ids, quoted phone numbers, or `all`.', texts),
+);
+const cluster = v.optional(about('A name from `clusters`. Required if there are several.', text));
 /** A summary may have any quotes. */
-const sentence = v.string('must be a text');
+const sentence = v.string('must be a string');
 const expression = about('PromQL. $cluster stands for the name of the cluster.', text);
 
 const RECEIVER = v.variant(
@@ -26,7 +33,9 @@ const RECEIVER = v.variant(
   [
     section({
       kind: v.picklist(['dingTalk', 'feishu']),
-      signed: v.optional(about('Whether the robot asks for signatures, whose key is a secret too.', flag)),
+      signed: v.optional(
+        about('Whether the chat bot requires signed requests. The signing key is a secret too.', flag),
+      ),
       severity,
       mention,
       url: secret,
@@ -43,7 +52,7 @@ const RECEIVER = v.variant(
         ...AUTHORITY,
         from: about("The sender's address.", text),
         to: about('Addresses that get the alerts.', texts),
-        username: v.optional(about('Login at the server, whose password is a secret.', text)),
+        username: v.optional(about('User name for the SMTP server. The password is a secret.', text)),
         severity,
         password: secret,
       },
@@ -65,11 +74,13 @@ const receiverName = v.pipe(
 const CLOUD_MONITOR = v.pipe(
   section({
     contactGroups: v.optional(about('Names of contact groups that exist in CloudMonitor.', texts)),
-    emails: v.optional(about('Addresses to make contacts of. Add new ones at the end.', texts)),
+    emails: v.optional(
+      about('E-mail addresses for which contacts are created. Add new ones at the end.', texts),
+    ),
   }),
   v.check(
     ({ contactGroups = [], emails = [] }) => contactGroups.length + emails.length > 0,
-    'must reach somebody, got nobody: list contactGroups or emails',
+    'must have at least one recipient, got none: list contactGroups or emails',
   ),
 );
 
@@ -89,11 +100,16 @@ const THRESHOLD = section(
 const ALERT = section(
   {
     cluster,
-    name: about('In PascalCase.', text),
+    name: about('Name of the alert, in PascalCase.', text),
     expression,
     summary: about('One sentence. {LABEL} stands for a label, and {value} for the value.', sentence),
-    forSeconds: v.optional(about('How long it must last; 60 when absent.', whole(0, 3600, 'seconds'))),
-    severity: v.optional(about('Is warning when absent.', oneOf('critical', 'warning'))),
+    forSeconds: v.optional(
+      about(
+        'Seconds for which the condition must hold before the alert fires; 60 when absent.',
+        whole(0, 3600, 'seconds'),
+      ),
+    ),
+    severity: v.optional(about('Severity of the alert; warning when absent.', oneOf('critical', 'warning'))),
   },
   { name: 'name the alert', expression: 'write its PromQL', summary: 'say what is wrong' },
 );
@@ -103,7 +119,7 @@ const PANEL = section(
     cluster,
     title: sentence,
     expression,
-    legend: v.optional(about('Names each line; {host} when absent.', sentence)),
+    legend: v.optional(about('Label of each line in the chart; {host} when absent.', sentence)),
     unit: v.optional(oneOf(...UNITS)),
   },
   { title: 'name the panel', expression: 'write its PromQL' },
@@ -117,7 +133,7 @@ export const MONITORING_SETTINGS = section({
       v.record(
         receiverName,
         RECEIVER,
-        `must be receivers by name, ${HIDDEN}: write e.g. ops: { kind: dingTalk }`,
+        `must be a map of receivers by name, ${HIDDEN}: write e.g. ops: { kind: dingTalk }`,
       ),
     ),
   ),
@@ -128,9 +144,14 @@ export const MONITORING_SETTINGS = section({
     ),
   ),
   language: v.optional(about('Language of the alerts; en when absent.', oneOf('en', 'zh'))),
-  manualUrl: v.optional(about("Address under which your team reads the manual's page on alerts.", text)),
-  externalUrl: v.optional(about('Where people reach the dashboards, for the link in messages.', text)),
-  thresholds: v.optional(about('Thresholds by a pattern of names.', v.array(THRESHOLD, 'must be a list'))),
+  manualUrl: v.optional(about("URL of your copy of the manual's page on alerts.", text)),
+  externalUrl: v.optional(about('URL of the dashboards, for the link in notifications.', text)),
+  thresholds: v.optional(
+    about(
+      'Alert thresholds for queues, topics or consumer groups that match a pattern.',
+      v.array(THRESHOLD, 'must be a list'),
+    ),
+  ),
   alerts: v.optional(about('Alerts of your own.', v.array(ALERT, 'must be a list'))),
   panels: v.optional(about('Charts of your own.', v.array(PANEL, 'must be a list'))),
   retentionDays: v.optional(

@@ -16,14 +16,17 @@ import { Site } from './site';
 import { MonitoringSettings, ReceiverSettings } from './monitoring-schema';
 import { existingFile, readText } from './text-file';
 
-/** Lies below the first block of addresses, so no cluster or front end ever moves it. */
+/** Below the first address block, so no cluster or front end ever changes it. */
 const HOST_NUMBER = 9;
-/** Receivers that only the internet has. */
+/** Receivers that are reachable only through the internet. */
 const PUBLIC_KINDS = ['dingTalk', 'feishu', 'weCom', 'slack'];
 
 /**
  * Adds the monitoring host if the settings ask for one. Call it last.
- * @param built holds the clusters, pairs and load balancers to watch. By default all in `scope`
+ *
+ * On ECS the host gets the ninth address of the first vSwitch, so it needs no slot. With `sites`, each site
+ * gets its own host, whose variables and outputs begin with the site's name.
+ * @param built the clusters, HAProxy pairs and load balancers to monitor. Defaults to all in `scope`
  */
 export function addMonitoring(
   scope: Construct,
@@ -99,7 +102,7 @@ function watchInCloud(
   const outside = Object.values(notify).find(({ kind }) => PUBLIC_KINDS.includes(kind));
   if (outside !== undefined && !settings.natGateway) {
     Annotations.of(monitoring).addWarning(
-      `alerts reach ${outside.kind} only through the internet, and the machines have no way there: set natGateway to true`,
+      `alerts reach ${outside.kind} only through the internet, and the machines have no internet access: set natGateway to true`,
     );
   }
   if (cloudMonitor === undefined) return;

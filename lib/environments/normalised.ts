@@ -4,7 +4,10 @@ import { isRecord } from './values';
 
 type Schema = v.GenericSchema;
 
-/** The kinds of schema that have parts, or a value with several spellings. A pipe has its first one's. */
+/**
+ * The kinds of schema that have parts, or a value with several spellings. A pipe has the kind of its first
+ * schema.
+ */
 export type SchemaShape =
   | { readonly type: 'optional' | 'nullable'; readonly wrapped: Schema; readonly default: unknown }
   | { readonly type: 'strict_object'; readonly entries: Readonly<Record<string, Schema>> }
@@ -20,7 +23,7 @@ export type SchemaShape =
   | { readonly type: 'literal'; readonly literal: unknown }
   | { readonly type: 'number' | 'boolean' | 'string' | 'never' };
 
-/** A leading zero is left out, since YAML 1.1 reads it as octal. */
+/** Numbers with a leading zero are excluded, because YAML 1.1 reads it as octal. */
 const DECIMAL = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 
 /**

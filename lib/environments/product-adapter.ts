@@ -21,7 +21,7 @@ export interface ProductAdapter<Own extends ClusterSettings = ClusterSettings> {
    * Two clusters of one product share no machine, so their pairs do not either.
    */
   readonly pairPort: number;
-  /** End of the name under which KMS or OOS has its `innerPassword`. @default 'inner-password' */
+  /** Suffix of the name under which KMS or OOS stores its `innerPassword`. @default 'inner-password' */
   readonly innerSecretName?: string;
   /** Creates the cluster of an environment without `clusters`, with its front end and outputs. */
   serve(scope: Construct, site: Site): void;

@@ -3,22 +3,26 @@ import { pushedImages } from '../products/image-names';
 import { ProductKind } from './product-adapter';
 import { EnvironmentSettings } from './settings-schema';
 
-type TopicRights = Readonly<
+type TopicPermissions = Readonly<
   Partial<Record<'produce' | 'consume' | 'groups' | 'transactionalIds', readonly string[] | undefined>>
 >;
 
 /** Lists the problems in the permissions of users who produce to and consume from topics. */
 export function topicUserProblems(own: {
-  readonly users?: Readonly<Record<string, TopicRights>> | undefined;
+  readonly users?: Readonly<Record<string, TopicPermissions>> | undefined;
   readonly topics?: object | undefined;
 }): readonly string[] {
-  return Object.entries(own.users ?? {}).flatMap(([user, rights]) =>
-    rightsProblems(`users.${user}`, rights, own.topics),
+  return Object.entries(own.users ?? {}).flatMap(([user, permissions]) =>
+    permissionProblems(`users.${user}`, permissions, own.topics),
   );
 }
 
-function rightsProblems(path: string, rights: TopicRights, topics: object | undefined): readonly string[] {
-  const { produce = [], consume = [], groups, transactionalIds } = rights;
+function permissionProblems(
+  path: string,
+  permissions: TopicPermissions,
+  topics: object | undefined,
+): readonly string[] {
+  const { produce = [], consume = [], groups, transactionalIds } = permissions;
   return [
     ...undeclared(`${path}.produce`, produce, topics, 'add it to topics'),
     ...undeclared(`${path}.consume`, consume, topics, 'add it to topics'),
@@ -34,16 +38,16 @@ function rightsProblems(path: string, rights: TopicRights, topics: object | unde
   ];
 }
 
-/** Lists a problem for each of `names` that is no key of `declared`. */
+/** Lists a problem for each of `names` that is not a key of `declared`. */
 export function undeclared(
   path: string,
   names: readonly string[] | undefined,
   declared: object | undefined,
-  way: string,
+  fix: string,
 ): readonly string[] {
   return (names ?? [])
     .filter((name) => !Object.hasOwn(declared ?? {}, name))
-    .map((name) => `${path}: must be declared, got ${name}: ${way}`);
+    .map((name) => `${path}: must be declared, got ${name}: ${fix}`);
 }
 
 /** Compares `version` with the tag of the image. A mismatch would otherwise show only on the machines. */
@@ -60,5 +64,5 @@ export function taggedImageProblems(
   if (tagged === declared) return [];
   return given === undefined
     ? [`images.${kind}: is missing: name your image of ${title} ${declared}`]
-    : [`version: must be that of the image, got ${declared} for ${given}: add the line version: '${tagged}'`];
+    : [`version: must match the image, got ${declared} for ${given}: add the line version: '${tagged}'`];
 }

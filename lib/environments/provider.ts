@@ -9,7 +9,7 @@ export function providerProps(settings: EnvironmentSettings): AlibabaCloudProvid
   return { region: settings.region, ...roleOf(settings), ...defined({ version: settings.providerVersion }) };
 }
 
-/** Keeps the state where the settings say so. */
+/** Configures the state backend from the settings. */
 export function keepState(stack: TerraformStack, settings: EnvironmentSettings): void {
   if (settings.backend === undefined) return;
   const { lockInstance, lockTable, lockEndpoint, assumeRole, region = settings.region } = settings.backend;

@@ -1,7 +1,7 @@
 import { Secret } from '../core/secret';
 import { EnvironmentSettings } from './settings-schema';
 
-/** The secret `name` where the settings have nodes fetch theirs; undefined where one is to be generated. */
+/** Returns the secret `name` if the nodes fetch their secrets, or undefined if it is to be generated. */
 export function fetchedSecret({ secrets }: EnvironmentSettings, name: string): Secret | undefined {
   switch (secrets) {
     case 'generated':

@@ -8,13 +8,18 @@ const MACHINE = v.union(
   [
     text,
     section({
-      login: about('As for ssh, e.g. ops@10.0.0.11:2222, or a host of your configuration.', text),
-      address: v.optional(about("Where the others reach it; the login's when absent.", address)),
-      memoryMiB: v.optional(about('Its memory, which a synth compares with what it runs.', whole(1))),
+      login: about('SSH destination, e.g. ops@10.0.0.11:2222, or a host from your SSH configuration.', text),
+      address: v.optional(
+        about(
+          'IP address at which the other machines reach it; the address in `login` when absent.',
+          address,
+        ),
+      ),
+      memoryMiB: v.optional(about('Memory of the machine. Synth checks that its hosts fit.', whole(1))),
     }),
   ],
   // The value may hold a password.
-  'must be a login such as ops@10.0.0.11, or have only login, address and memoryMiB, got something else',
+  'must be an SSH destination such as ops@10.0.0.11, or a map with only login, address and memoryMiB, got something else',
 );
 
 /** Describes the setting that places the hosts of a group. */
@@ -29,9 +34,12 @@ export const addresses = v.optional(
 export const SERVER_SETTINGS = {
   machines: v.optional(
     about(
-      'Logins of servers that you have, in a fixed order. Everything then runs there, and nothing on Alibaba Cloud.',
+      'SSH destinations of your own servers, in a fixed order. Everything then runs there, and nothing on Alibaba Cloud.',
       v.pipe(
-        v.array(MACHINE, 'must be a list of logins, e.g. [ops@10.0.0.11, ops@10.0.0.12, ops@10.0.0.13]'),
+        v.array(
+          MACHINE,
+          'must be a list of SSH destinations, e.g. [ops@10.0.0.11, ops@10.0.0.12, ops@10.0.0.13]',
+        ),
         v.minLength(1, 'must name at least one machine'),
       ),
     ),
@@ -47,7 +55,7 @@ export const SERVER_SETTINGS = {
     about('With `delete`, a destroy deletes the data on the `machines` too.', oneOf('retain', 'delete')),
   ),
   openPorts: v.optional(
-    about('Sets rules of ufw or firewalld on the `machines`, instead of printing them.', flag),
+    about('Adds ufw or firewalld rules on the `machines`, instead of printing them.', flag),
   ),
   sidecarPorts: v.optional(
     about(
@@ -57,7 +65,7 @@ export const SERVER_SETTINGS = {
   ),
   mirrors: v.optional(
     about(
-      'Where the build of images for the `machines` downloads.',
+      'Mirrors that image builds for the `machines` download from.',
       v.union(
         [v.literal('china'), section({ registry: mirror, debian: mirror, maven: mirror, go: mirror })],
         'must be china, or have only registry, debian, maven and go, got something else',
@@ -65,6 +73,9 @@ export const SERVER_SETTINGS = {
     ),
   ),
   floatingAddress: v.optional(
-    about('A free address beside the `machines` for the pair of proxies; none when absent.', address),
+    about(
+      'Virtual IP of the HAProxy pair: a free address in the network of the `machines`. Without it, an endpoint lists both proxies.',
+      address,
+    ),
   ),
 };

@@ -1,4 +1,4 @@
-/** Tells the settings of Alibaba Cloud from those of existing servers. */
+/** Separates the settings for Alibaba Cloud from those for own servers. */
 import { SERVER_SETTINGS } from './server-schema';
 import { isRecord } from './values';
 
@@ -20,7 +20,7 @@ const OF_SERVERS = [
   ...['clusters.*.addresses', 'clusters.*.floatingAddress', 'monitoring.addresses'],
 ];
 
-/** Tells whether settings, which may still be wrong, name `machines`. */
+/** Returns whether settings, which may still be wrong, name `machines`. */
 export function isOfServers(values: unknown): values is Values {
   return isRecord(values) && values['machines'] !== undefined;
 }
@@ -30,17 +30,17 @@ export function misplacedSettings(values: unknown): readonly string[] {
   const given = (paths: readonly string[]) => paths.flatMap((path) => find(values, path.split('.')));
   if (!isOfServers(values))
     return given(OF_SERVERS).map(
-      ([path]) => `${path}: does nothing without machines: list your servers there, or leave it out`,
+      ([path]) => `${path}: has no effect without machines: list your servers under machines, or remove it`,
     );
   return [
     ...given(OF_CLOUD).map(
-      ([path]) => `${path}: is for Alibaba Cloud, and does nothing with machines: leave it out`,
+      ([path]) => `${path}: applies only to Alibaba Cloud, and has no effect with machines: remove it`,
     ),
     ...given(['backup.to.kind'])
       .filter(([, kind]) => kind === 'oss')
       .map(
         ([path]) =>
-          `${path}: must be s3 or folder with machines, got oss: reach OSS as s3, with an access key`,
+          `${path}: must be s3 or folder with machines, got oss: to use OSS, choose s3 with an access key`,
       ),
   ];
 }

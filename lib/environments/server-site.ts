@@ -35,9 +35,9 @@ export function sshPlatformProps(settings: EnvironmentSettings): SshPlatformProp
   };
 }
 
-/** The place of one cluster on servers that the user has. */
+/** The site of one cluster on the user's own servers. */
 export class ServerSite extends Site<SshPlatform> {
-  /** Returns the place of the clusters that `settings` describe. */
+  /** Returns the site for the clusters that `settings` describe. */
   public static of(
     stack: TerraformStack,
     settings: EnvironmentSettings,

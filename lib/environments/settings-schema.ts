@@ -34,9 +34,9 @@ const dockerSource = v.union(
 const MISSING: Readonly<Record<string, string>> = {
   region: 'name the region, e.g. cn-hangzhou',
   zones: 'name at least one zone, e.g. [cn-hangzhou-h]',
-  instanceType: 'name a type of ECS, e.g. ecs.g8i.large',
-  image: 'name the id of an image of that region',
-  os: 'name the system of that image, e.g. debian-12',
+  instanceType: 'name an ECS instance type, e.g. ecs.g8i.large',
+  image: 'name the id of an ECS image in that region',
+  os: 'name the operating system of that image, e.g. debian-12',
   frontEnd: 'name slb, nlb or haproxy-keepalived, or none for Kafka, ZooKeeper or Valkey',
   clients: 'name the networks that may connect, e.g. [10.0.0.0/8]',
 };
@@ -45,18 +45,24 @@ const MISSING: Readonly<Record<string, string>> = {
 export const SETTINGS = section(
   {
     region: about(
-      'Region of everything, e.g. `cn-hangzhou`.',
+      'Alibaba Cloud region, e.g. `cn-hangzhou`.',
       v.pipe(text, v.regex(/^[a-z]{2}(-[a-z]{2,}|-\d+)+$/, 'must look like cn-hangzhou or ap-southeast-1')),
     ),
     zones: about(
       'Zones of that region in a fixed order; add new ones at the end.',
       v.pipe(texts, v.minLength(1, 'must name at least one zone')),
     ),
-    cidr: v.optional(about('Network of the VPC.', network), '10.0.0.0/16'),
+    cidr: v.optional(about('CIDR block of the VPC.', network), '10.0.0.0/16'),
     zoneSpread: v.optional(about('Number of zones that the brokers are spread over.', whole(1)), 3),
-    natGateway: v.optional(about('Gives the machines a way to the internet.', flag), false),
+    natGateway: v.optional(
+      about('Creates a NAT gateway, which gives the machines internet access.', flag),
+      false,
+    ),
     clusters: v.optional(
-      about('Several clusters in this network, by name. Takes the place of `architecture`.', CLUSTERS),
+      about(
+        'Up to 12 clusters in this network, by name. Replaces `architecture` and the other settings of a single cluster.',
+        CLUSTERS,
+      ),
     ),
     architecture: v.optional(
       about(
@@ -67,55 +73,55 @@ export const SETTINGS = section(
     ),
     hosts: v.optional(
       about(
-        'Number of machines for brokers; what the architecture says when absent, 3 for a cluster.',
+        'Number of machines for brokers. The default depends on the architecture, and is 3 for a cluster.',
         whole(1),
       ),
     ),
     nodes: v.optional(about('Deprecated: use `hosts`.', whole(1))),
     instanceType: about('Instance type of the brokers.', text),
     proxyInstanceType: v.optional(about('Instance type of the proxies.', text)),
-    image: about("Id of the machines' image. A change reaches new machines only.", identifier),
+    image: about("Id of the machines' image. A change applies only to new machines.", identifier),
     os: about(
       'Operating system of that image.',
       oneOf('debian-12', 'debian-13', 'ubuntu-22.04', 'ubuntu-24.04', 'alinux-3'),
     ),
     docker: v.optional(
       about(
-        '`mirror` (inside the VPC), `distribution`, `image`, or the address of another mirror.',
+        'Where Docker is installed from: `mirror` (inside the VPC), `distribution`, `image`, or the address of another mirror.',
         dockerSource,
       ),
       'mirror',
     ),
     cloudInit: v.optional(
       about(
-        'Version of cloud-init in the image, which is refused when it is too old for `httpTokens`; not known when absent.',
+        'Version of cloud-init in the image. If it is set, synth checks that it is new enough for `httpTokens`.',
         text,
       ),
     ),
     httpTokens: v.optional(
       about(
-        'Whether the metadata service asks for a token; optional for an image with cloud-init before 23.2.2.',
+        'Whether the metadata service requires a token. Use `optional` for an image with cloud-init before 23.2.2.',
         oneOf('required', 'optional'),
       ),
       'required',
     ),
     rollOut: v.optional(
       about(
-        'Bring changes to machines that run, and end a deploy when all serve; false for images without Cloud Assistant.',
+        'Applies changes to running machines, and waits until all hosts are healthy. Use false for images without Cloud Assistant.',
         flag,
       ),
       true,
     ),
     deploymentSet: v.optional(
       about(
-        '`false` for a family of instances that cannot be in a deployment set; decide before the first deploy.',
+        'Use false for an instance family that does not support deployment sets. Decide before the first deploy.',
         flag,
       ),
       true,
     ),
     registry: v.optional(
       about(
-        'Registry and namespace that hold the images. Without it, the deploy builds them and fills an OSS bucket.',
+        'Registry and namespace that hold the images. Without it, the deploy builds them and uploads them to an OSS bucket.',
         v.pipe(
           text,
           v.regex(
@@ -129,10 +135,10 @@ export const SETTINGS = section(
       about(
         'The OSS bucket for the images; the stack creates one unless this names it.',
         section({
-          name: v.optional(about('A bucket that exists.', text)),
+          name: v.optional(about('Name of an existing bucket.', text)),
           region: v.optional(about("Its region, if that is not the machines'. Needs natGateway.", text)),
           endpoint: v.optional(
-            about("Where the deploy uploads; the region's public endpoint when absent.", text),
+            about("Endpoint that the deploy uploads to; the region's public endpoint when absent.", text),
           ),
         }),
       ),
@@ -143,13 +149,13 @@ export const SETTINGS = section(
     insecureRegistries: v.optional(about('Registries without TLS, as host:port.', texts), []),
     version: v.optional(
       about(
-        "Release series, e.g. '4.3'; not for RocketMQ. Without it, a deploy refuses to change the running series.",
+        "Release series, e.g. '4.3'; not for RocketMQ. Without it, a deploy that would change the running series fails.",
         releaseSeries,
       ),
     ),
     images: v.optional(
       about(
-        'Names of the images below the registry, by product.',
+        'Image names within `registry`, by product. With `machines`, the deploy pulls them and sends them to the servers.',
         section({
           ...PRODUCT_IMAGES,
           proxy: v.optional(text),
@@ -161,27 +167,35 @@ export const SETTINGS = section(
       {},
     ),
     frontEnd: about(
-      'Stands between clients and brokers. ZooKeeper needs `none`; Valkey takes `none` or the pair.',
+      'Load balancer or HAProxy pair that clients connect to. ZooKeeper needs `none`, and Valkey `none` or the pair.',
       oneOf(...FRONT_ENDS),
     ),
     clients: about(
-      'Networks of the applications.',
+      'Networks from which clients may connect.',
       v.pipe(networks, v.minLength(1, 'must name at least one network')),
     ),
-    operators: v.optional(about('Networks of those who may open the management pages.', networks), []),
+    operators: v.optional(
+      about('Networks from which the management pages and dashboards may be opened.', networks),
+      [],
+    ),
     monitoring: v.optional(
       about(
-        'Adds a host that watches all clusters and pairs. `operators` may open its pages.',
+        'Adds a host that monitors all clusters and HAProxy pairs. `operators` may open its dashboards.',
         MONITORING_SETTINGS,
       ),
     ),
     backup: v.optional(
-      about('Saves all clusters, but no message of RabbitMQ, Kafka or RocketMQ.', BACKUP_SETTINGS),
+      about('Backs up all clusters, but not the messages of RabbitMQ, Kafka or RocketMQ.', BACKUP_SETTINGS),
     ),
-    logFormat: v.optional(about('Format of the logs of all servers; text when absent.', logFormat)),
+    logFormat: v.optional(
+      about(
+        'Log format of all servers and proxies; text when absent. Valkey needs version 9.1 for `json`.',
+        logFormat,
+      ),
+    ),
     memoryMiB: v.optional(
       about(
-        "Memory of a broker, of RabbitMQ a hard limit; the rest of the machine's is the page cache's.",
+        "Memory of a broker. For RabbitMQ it is a hard limit. The rest of the machine's memory is left for the page cache.",
         whole(256),
       ),
     ),
@@ -191,13 +205,13 @@ export const SETTINGS = section(
     ),
     readyTimeoutSeconds: v.optional(
       about(
-        "How long a deploy gives a broker to serve; the product's default when absent.",
+        "How long a deploy waits for a broker to become healthy; the product's default when absent.",
         whole(1, 86_400, 'seconds'),
       ),
     ),
-    systemDiskGiB: v.optional(about('Sizes the system disk of every machine.', whole(20, 2048, 'GiB')), 40),
+    systemDiskGiB: v.optional(about('Size of the system disk of every machine.', whole(20, 2048, 'GiB')), 40),
     dataDiskGiB: v.optional(
-      about("Sizes the disk that holds a broker's messages and its log.", whole(20, 32_768, 'GiB')),
+      about("Size of the disk that holds a broker's messages and its log.", whole(20, 32_768, 'GiB')),
       100,
     ),
     diskCategory: v.optional(
@@ -207,11 +221,11 @@ export const SETTINGS = section(
       ),
     ),
     kmsKey: v.optional(
-      about("Id of the key of KMS that encrypts the disks; the service's own key when absent.", identifier),
+      about("Id of the KMS key that encrypts the disks; the service's own key when absent.", identifier),
     ),
     secrets: v.optional(
       about(
-        'Where the cookie and the passwords come from; with kms and oos a secret is named `<environment>-<secret>`.',
+        'Where the Erlang cookie and the passwords come from. With kms and oos, a secret is named `<environment>-<secret>`.',
         oneOf('generated', 'kms', 'oos'),
       ),
       'generated',
@@ -220,7 +234,7 @@ export const SETTINGS = section(
     ramPolicies: v.optional(about('With false, the stack creates no RAM policy, and needs ramRole.', flag)),
     keyPair: v.optional(about('Name of a key pair for SSH to the machines; none when absent.', identifier)),
     renewSystemDisks: v.optional(
-      about('Put another `image` on machines that run as well, one after the other.', flag),
+      about('Also installs a changed `image` on running machines, one at a time.', flag),
       false,
     ),
     systemUpdates: v.optional(
@@ -228,21 +242,21 @@ export const SETTINGS = section(
     ),
     mayStop: v.optional(
       about(
-        'Name of the one machine that this deploy may stop for another instance type or key pair, without `rollOut`; none when absent.',
+        'Name of the one machine that this deploy may stop to change its instance type or key pair, if `rollOut` is false; none when absent.',
         text,
       ),
     ),
-    deletionProtection: v.optional(about('Refuse to delete machines and disks.', flag), true),
+    deletionProtection: v.optional(about('Protects machines and disks from deletion.', flag), true),
     deleteDisks: v.optional(
       about(
-        'Names of nodes whose data disks go with them when `hosts` becomes less, e.g. prod-rabbitmq-5; others are kept.',
+        'Hosts whose data disks are deleted when you lower `hosts`, e.g. prod-rabbitmq-5. Other disks are kept.',
         texts,
       ),
       [],
     ),
-    dnsZone: v.optional(about('Zone of private DNS, e.g. brokers.internal; none when absent.', text)),
+    dnsZone: v.optional(about('Private DNS zone, e.g. brokers.internal; none when absent.', text)),
     providerVersion: v.optional(
-      about("Releases of the provider aliyun/alicloud to use, in Terraform's syntax.", text),
+      about("Version constraint for the provider aliyun/alicloud, in Terraform's syntax.", text),
     ),
     assumeRole: v.optional(about('Role to assume, as acs:ram::<account>:role/<name>.', text)),
     backend: v.optional(
@@ -258,7 +272,10 @@ export const SETTINGS = section(
               text,
             ),
           ),
-          lockInstance: about('A Tablestore instance and its table with the key LockID.', text),
+          lockInstance: about(
+            'Tablestore instance for state locking. Its table `lockTable` needs the primary key LockID.',
+            text,
+          ),
           lockTable: text,
           lockEndpoint: v.optional(
             about(
@@ -268,7 +285,7 @@ export const SETTINGS = section(
           ),
           assumeRole: v.optional(
             about(
-              'Take on `assumeRole` for the state as well. Its session ends after an hour, whatever a deploy is at.',
+              'Also uses `assumeRole` for the state. That session expires after an hour, even during a deploy.',
               flag,
             ),
             true,
@@ -279,12 +296,12 @@ export const SETTINGS = section(
     tags: v.optional(
       about(
         'Tags for every resource that takes tags.',
-        v.record(text, text, 'must be names with a text each'),
+        v.record(text, text, 'must be a map of names to strings'),
       ),
       {},
     ),
     topics: v.optional(
-      about('Topics to declare, of RocketMQ each with a consumer group of its name.', texts),
+      about('Topics to declare. With RocketMQ, each also gets a consumer group of the same name.', texts),
       [],
     ),
     settings: v.optional(about("Settings of the servers, by the product's own names.", properties)),
@@ -309,8 +326,8 @@ export const SETTINGS_OF_SERVERS = section(
 );
 
 /**
- * The checked settings of one environment, with their defaults.
- * With `machines`, those of the cloud mean nothing.
+ * The checked settings of one environment, with their defaults. With `machines`, the cloud settings are
+ * unused.
  */
 export type EnvironmentSettings = v.InferOutput<typeof SETTINGS>;
 

@@ -25,7 +25,7 @@ const OF_ONE_CLUSTER = [
   ...OF_PRODUCTS,
 ];
 
-/** Settings that variables of the process take the place of. */
+/** Settings that are overridden by environment variables. */
 export interface VariableSettings {
   readonly values: Readonly<Record<string, unknown>>;
   /** The variables by setting, to be named in messages. */
@@ -36,9 +36,9 @@ export const NO_OVERRIDES: VariableSettings = { values: {}, variables: {} };
 
 /**
  * Checks settings and fills in defaults.
- * @param source where they are from, for the message
- * @param chosen takes the place of what `given` says
- * @throws ValidationError with one line a problem: path, value and reason
+ * @param source where they come from, for the message
+ * @param chosen overrides `given`
+ * @throws ValidationError with one line per problem: path, value and reason
  */
 export function parseSettings(
   source: string,
@@ -48,7 +48,7 @@ export function parseSettings(
   const hasChosen = Object.keys(chosen.values).length > 0;
   const values = normalised(SETTINGS, hasChosen ? overlaid(given as object, chosen.values) : given);
   const misplaced = misplacedSettings(values);
-  if (misplaced.length > 0) throw refusal(source, chosen, misplaced);
+  if (misplaced.length > 0) throw settingsError(source, chosen, misplaced);
   // Each of several clusters names its own front end.
   const isOfClusters = typeof values === 'object' && values !== null && 'clusters' in values;
   const options = { abortPipeEarly: true };
@@ -56,21 +56,27 @@ export function parseSettings(
     ? v.safeParse(SETTINGS_OF_SERVERS, withSlots(values), options)
     : v.safeParse(SETTINGS, isOfClusters ? { frontEnd: 'none', ...values } : values, options);
   const problems = result.success
-    ? [...strangersIn(values, result.output), ...contradictions(result.output)]
-    : result.issues.map((issue) => `${v.getDotPath(issue) ?? 'settings'}: ${issue.message}${gotten(issue)}`);
+    ? [...unusedSettings(values, result.output), ...contradictions(result.output)]
+    : result.issues.map(
+        (issue) => `${v.getDotPath(issue) ?? 'settings'}: ${issue.message}${actualValue(issue)}`,
+      );
   if (result.success && problems.length === 0) return result.output;
-  throw refusal(source, chosen, problems);
+  throw settingsError(source, chosen, problems);
 }
 
-function refusal(source: string, chosen: VariableSettings, problems: readonly string[]): ValidationError {
-  const lines = problems.map((problem) => `  ${naming(chosen, problem)}`);
+function settingsError(
+  source: string,
+  chosen: VariableSettings,
+  problems: readonly string[],
+): ValidationError {
+  const lines = problems.map((problem) => `  ${withVariable(chosen, problem)}`);
   return new ValidationError(source, `these settings cannot be used:\n${lines.join('\n')}`);
 }
 
 /**
- * Tells whether an environment sets anything beyond the settings `known` to another value than its default.
- * @deprecated A program that hands over to `buildEnvironment` skips its own changes.
- * Copy `stacks/prod.ts` again.
+ * Returns whether an environment sets anything beyond the settings `known` to a value other than its default.
+ * @deprecated A program that hands over to `buildEnvironment` skips its own changes. Copy `stacks/prod.ts`
+ * again.
  */
 export function asksForMore(
   settings: EnvironmentSettings,
@@ -83,64 +89,63 @@ export function asksForMore(
 }
 
 /**
- * Lays the settings `upper` over `lower`.
- * Either name of `hosts` in `upper` replaces both names in `lower`.
+ * Merges the settings `upper` into `lower`. Either name of `hosts` in `upper` replaces both names in `lower`.
  */
 export function overlaid(lower: object, upper: object): Record<string, unknown> {
   const replaced = 'hosts' in upper || 'nodes' in upper ? { hosts: undefined, nodes: undefined } : {};
   return { ...lower, ...replaced, ...upper };
 }
 
-/** `problem` with the variable that its setting is from, if it is from one. */
-function naming({ variables }: VariableSettings, problem: string): string {
+/** Adds to `problem` the variable that its setting came from, if any. */
+function withVariable({ variables }: VariableSettings, problem: string): string {
   return problem.replace(/^(\w+)[\w.-]*/, (path, setting: string) =>
     Object.hasOwn(variables, setting) ? `${path}, from ${variables[setting]}` : path,
   );
 }
 
-/** The value that came, for a message that says what it must be. */
-function gotten({ type, message, input }: v.BaseIssue<unknown>): string {
+/** Formats the actual value, to append to a "must be" message. */
+function actualValue({ type, message, input }: v.BaseIssue<unknown>): string {
   if (!message.startsWith('must') || message.includes(', got ')) return '';
   const quotes =
     type === 'string' && ['number', 'boolean'].includes(typeof input) ? ': put it in quotes' : '';
   return `, got ${JSON.stringify(input)}${quotes}`;
 }
 
-/** Settings that are given for software that the architecture does not have. */
-function strangersIn(values: unknown, { architecture, clusters }: EnvironmentSettings): readonly string[] {
+/** Lists settings that do not apply to the architecture's product. */
+function unusedSettings(values: unknown, { architecture, clusters }: EnvironmentSettings): readonly string[] {
   if (clusters !== undefined) {
     return Object.entries(values as object)
       .filter(([name, value]) => OF_ONE_CLUSTER.includes(name) && value !== undefined)
-      .map(([name]) => `${name}: does nothing beside clusters: describe each cluster in its own entry`);
+      .map(([name]) => `${name}: has no effect together with clusters: set it in each cluster's own entry`);
   }
   const own = productOf(architecture).settings;
   return OF_PRODUCTS.filter((name) => !own.includes(name) && Object.hasOwn(values as object, name)).map(
-    (name) => `${name}: does nothing for the architecture ${architecture}: leave it out`,
+    (name) => `${name}: has no effect for the architecture ${architecture}: remove it`,
   );
 }
 
-/** Settings that do not go together. */
+/** Lists settings that conflict with each other. */
 function contradictions(settings: EnvironmentSettings): readonly string[] {
   const { region, zones, secrets, ramRole } = settings;
-  const strangers = zones.flatMap((zone, index) =>
-    // us-west-1a is of us-west-1, and cn-hangzhou-h of cn-hangzhou.
+  const foreignZones = zones.flatMap((zone, index) =>
+    // us-west-1a belongs to us-west-1, and cn-hangzhou-h to cn-hangzhou.
     zone.replace(/-?[a-z]$/, '') === region
       ? []
       : [`zones.${index}: must be a zone of ${region}, got ${zone}`],
   );
   const ofClusters = clustersOf(settings).flatMap((cluster, _, all) =>
     [...brokersProblems(cluster.settings), ...clusterProblems(cluster, all)].map((problem) =>
-      // The names of images stand beside the clusters.
+      // `images` is a top-level setting, not part of a cluster.
       problem.startsWith('images.') ? problem : `clusters.${cluster.name}.${problem}`,
     ),
   );
   const problems = [
-    ...strangers,
+    ...foreignZones,
     ...registryProblems(settings),
     ...monitoringProblems(settings),
     ...(settings.backup === undefined || settings.rollOut
       ? []
-      : ['backup: needs a roll-out, which brings its services to machines that run: leave out rollOut']),
+      : ['backup: needs the roll-out to add its services to running machines: remove rollOut: false']),
     ...(settings.clusters === undefined ? brokersProblems(settings) : ofClusters),
   ];
   if (secrets === 'generated' || ramRole !== undefined) return problems;
@@ -154,7 +159,7 @@ function registryProblems({ registry, registryUser, images }: EnvironmentSetting
   if (registry !== undefined) return [];
   return Object.entries({ registryUser, images: Object.keys(images)[0] })
     .filter(([, value]) => value !== undefined)
-    .map(([name]) => `${name}: does nothing without registry: name the registry, or leave it out`);
+    .map(([name]) => `${name}: has no effect without registry: set registry, or remove it`);
 }
 
 function monitoringProblems({ monitoring, rollOut, clusters = {} }: EnvironmentSettings): readonly string[] {
@@ -162,7 +167,7 @@ function monitoringProblems({ monitoring, rollOut, clusters = {} }: EnvironmentS
   return [
     ...(rollOut
       ? []
-      : ['monitoring: needs a roll-out, which brings exporters to machines that run: leave out rollOut']),
+      : ['monitoring: needs the roll-out to add exporters to running machines: remove rollOut: false']),
     ...('monitoring' in clusters
       ? ['clusters.monitoring: is the name of the monitoring host: choose another']
       : []),
@@ -184,19 +189,23 @@ function frontEndProblems({
   const { only = FRONT_ENDS, reason = '' } = productOf(architecture).frontEnds ?? {};
   const possible = only.filter((each) => machines === undefined || !['slb', 'nlb'].includes(each));
   if (!possible.includes(frontEnd)) {
-    const why = only.includes(frontEnd) ? 'a load balancer of Alibaba Cloud cannot serve machines' : reason;
+    const why = only.includes(frontEnd)
+      ? 'Alibaba Cloud load balancers cannot be used with your own servers'
+      : reason;
     return [`frontEnd: must be ${alternatives(possible)}, got ${frontEnd}: ${why}`];
   }
   return floatingAddress === undefined || frontEnd === 'haproxy-keepalived'
     ? []
-    : [`floatingAddress: needs the frontEnd haproxy-keepalived, got ${frontEnd}: leave it out`];
+    : [
+        `floatingAddress: needs the frontEnd haproxy-keepalived, got ${frontEnd}: remove it, or change frontEnd`,
+      ];
 }
 
 function hostsProblems(settings: EnvironmentSettings): readonly string[] {
   const { architecture, hosts } = settings;
   const count = hostsOf(settings);
   if (hosts !== undefined && hosts !== count)
-    return [`nodes: is the former name of hosts, got ${count} beside hosts ${hosts}: leave it out`];
+    return [`nodes: is the deprecated name of hosts, got ${count} while hosts is ${hosts}: remove nodes`];
   const problem = count === undefined ? undefined : productOf(architecture).hostsProblem?.(settings, count);
   return problem === undefined ? [] : [`${hosts === undefined ? 'nodes' : 'hosts'}: ${problem}`];
 }

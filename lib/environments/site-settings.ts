@@ -3,7 +3,7 @@ import { NO_OVERRIDES, overlaid, VariableSettings, parseSettings } from './setti
 import { EnvironmentSettings } from './settings-schema';
 import { isRecord } from './values';
 
-/** Architectures whose brokers stand at several sites, each with a region and a network of its own. */
+/** Architectures whose brokers run at several sites, each with a region and a network of its own. */
 export const SITES_ARCHITECTURES = ['federation', 'shovel'] as const;
 
 export type SitesArchitecture = (typeof SITES_ARCHITECTURES)[number];
@@ -17,7 +17,7 @@ export interface SitesSettings {
   readonly sites: ReadonlyMap<string, EnvironmentSettings>;
 }
 
-/** They are the same at every site. */
+/** Settings that must be the same at every site. */
 const OF_ALL_SITES = [
   'architecture',
   'assumeRole',
@@ -37,32 +37,33 @@ const PROBLEMS: Readonly<
     if ([...sites].sort().join() !== 'far,near') {
       return `sites: must be near, where messages are published, and far, where they go, got ${list(sites)}`;
     }
-    return queues.length > 0 ? undefined : 'queues: name at least one that is moved, e.g. [orders]';
+    return queues.length > 0
+      ? undefined
+      : 'queues: name at least one queue for the shovel to move, e.g. [orders]';
   },
   federation: (sites, queues) => {
     if (sites.length !== 2 && sites.length !== 3) return `sites: must be two or three, got ${list(sites)}`;
     return queues.length === 1
       ? undefined
-      : `queues: name the one that is shared by the sites, e.g. [jobs], got ${list(queues)}`;
+      : `queues: name exactly one queue for the sites to share, e.g. [jobs], got ${list(queues)}`;
   },
 };
 
-/** Whether settings are of several sites. */
+/** Whether the settings describe several sites. */
 export function isOfSites(values: unknown): boolean {
   return isRecord(values) && ('sites' in values || sitesArchitectureOf(values['architecture']) !== undefined);
 }
 
-/** Names of the sites in settings, which may still be wrong. */
+/** Returns the site names in settings that have not been validated yet. */
 export function siteNames(values: unknown): readonly string[] {
   return isRecord(values) && isRecord(values['sites']) ? Object.keys(values['sites']) : [];
 }
 
 /**
- * Checks the settings of several sites.
- * A key beside `sites` is the default of every site.
- * @param source where they are from, for the message
- * @param everywhere takes the place of what is set for every site
- * @param overrides take the place of what is set for one site, by its name
+ * Checks the settings of several sites. A top-level key is the default for every site.
+ * @param source where the settings come from, for the message
+ * @param everywhere overrides for every site
+ * @param overrides overrides for one site, by its name
  * @throws ValidationError with what is wrong, and at which site
  */
 export function parseSitesSettings(
@@ -76,7 +77,7 @@ export function parseSitesSettings(
   if (architecture === undefined) {
     throw new ValidationError(
       source,
-      `sites are for an architecture of several, got ${JSON.stringify(named ?? 'none')}: name ${SITES_ARCHITECTURES.join(' or ')}`,
+      `sites needs a multi-site architecture, got ${JSON.stringify(named ?? 'none')}: set architecture to ${SITES_ARCHITECTURES.join(' or ')}`,
     );
   }
   const parsed = new Map(
@@ -92,12 +93,12 @@ export function parseSitesSettings(
       if ('clusters' in given || 'clusters' in chosen.values)
         throw new ValidationError(
           where,
-          'clusters are for one network, got them with sites: use another environment',
+          'clusters cannot be combined with sites: put the clusters in another environment',
         );
       if ('machines' in given || 'machines' in chosen.values)
         throw new ValidationError(
           where,
-          'sites are for Alibaba Cloud, got them with machines: link the clusters in TypeScript',
+          'sites works only on Alibaba Cloud, and cannot be combined with machines: link the clusters in TypeScript',
         );
       return [name, parseSettings(where, given, chosen)];
     }),
@@ -114,10 +115,10 @@ export function parseSitesSettings(
 
 function ownSettings(source: string, values: unknown): Record<string, unknown> {
   if (!isRecord(values))
-    throw new ValidationError(source, 'must be settings by name, e.g. region: cn-beijing');
+    throw new ValidationError(source, 'must be a map of settings, e.g. region: cn-beijing');
   const shared = OF_ALL_SITES.find((setting) => setting in values);
   if (shared === undefined) return values;
-  throw new ValidationError(source, `${shared}: is the same for all sites: set it beside sites`);
+  throw new ValidationError(source, `${shared}: must be the same for all sites: set it at the top level`);
 }
 
 function without(

@@ -21,13 +21,13 @@ import { fetchedSecret } from './secrets';
 import { hostsOf } from './host-count';
 import { EnvironmentSettings } from './settings-schema';
 
-/** Tells one cluster with its front end from the others. */
+/** Identifies one cluster and its front end. */
 export interface SiteNames {
   /** Prefix of the names of the front end and of the secrets. */
   readonly name: string;
   /** Name of the brokers, whose hosts have a number after it. */
   readonly brokersName: string;
-  /** Comes before the names of its outputs, e.g. `near_`. @default none */
+  /** Prefix of the names of its outputs, e.g. `near_`. @default none */
   readonly idPrefix?: string;
   /** Name of the front end in private DNS. @default the product's */
   readonly alias?: string;
@@ -48,7 +48,7 @@ export interface ProductProps {
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Tells where one of several `clusters` goes, and holds the props that all products share. */
+/** Says where one of several `clusters` goes, and holds the props that all products share. */
 export interface ClusterPlace {
   readonly scope: Construct;
   readonly id: string;
@@ -62,7 +62,10 @@ export interface SiteListeners {
   readonly alias: string;
   /** Hosts of the brokers, which get names as well. */
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
-  /** Made for that kind of front end alone: the other one may not suit the brokers. @default no listeners */
+  /**
+   * Called only for that kind of front end, because the other kind may not suit the brokers.
+   * @default no listeners
+   */
   readonly balancer?: () => readonly (LoadBalancerListener | Listener)[];
   readonly proxy: () => readonly (HaproxyListener | Listener)[];
   /** Ports of proxies that applications may use, and those for operators alone. */
@@ -73,7 +76,7 @@ export interface SiteListeners {
 export interface FrontEnd {
   /** An address or a name. */
   readonly host: string;
-  /** Returns the `host:port` that leads to `port` of the servers. Commas part several. */
+  /** Returns the `host:port` that leads to `port` of the servers. Several are separated by commas. */
   readonly endpoint: (port: number) => string;
 }
 
@@ -83,7 +86,7 @@ export interface SiteParts<Platform extends IPlatform> {
   readonly frontEnds: FrontEnds;
 }
 
-/** The place of one cluster in a network: its secrets, its outputs, and what its clients connect to. */
+/** The site of one cluster in a network: its secrets, its outputs, and what its clients connect to. */
 export abstract class Site<Platform extends IPlatform = IPlatform> implements IOutputs {
   public readonly brokersName: string;
   public readonly platform: Platform;
@@ -98,7 +101,7 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
     this.platform = parts.platform;
   }
 
-  /** Returns another place on the same platform. */
+  /** Returns another site on the same platform. */
   public abstract another(scope: Construct, settings: EnvironmentSettings, names: SiteNames): Site;
 
   /** Creates the front end of the settings. */
@@ -107,7 +110,7 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
   /** Names the hosts in private DNS, where there is a zone for it. `createFrontEnd` does so itself. */
   public nameHosts?(nodes: SiteListeners['nodes']): void;
 
-  /** Returns the place of what serves all clusters of this network. */
+  /** Returns the site for services that all clusters of this network share. */
   public beside(what: 'monitoring' | 'backup'): Site {
     const name = `${this.props.name}-${what}`;
     const idPrefix = `${this.props.idPrefix ?? ''}${what}_`;
@@ -157,13 +160,13 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
     }
   }
 
-  /** The prop that says where a secret comes from; none for a generated one. */
+  /** Returns the prop that says where a secret comes from, or no prop for a generated secret. */
   public secret<Name extends string>(prop: Name, secret: string): Partial<Record<Name, Secret>> {
     const found = fetchedSecret(this.settings, `${this.props.name}-${secret}`);
     return found === undefined ? {} : ({ [prop]: found } as Record<Name, Secret>);
   }
 
-  /** Returns a secret that somebody else issues. It is a Terraform variable, unless the nodes fetch it. */
+  /** Returns a secret that is issued externally. It is a Terraform variable, unless the nodes fetch it. */
   public givenSecret(secret: string, description: string): Secret {
     const variable = `${this.props.idPrefix ?? ''}${secret.replaceAll('-', '_')}`;
     return (
@@ -199,7 +202,7 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
       statistics: { ...options.statistics, ...this.secret('password', 'statistics-password') },
       ...defined({ logFormat: settings.logFormat }),
     });
-    // A listener leaves its port to the servers where they share machines.
+    // On shared machines the servers need their own port, so the listener uses another.
     const nameOf = (port: number): string => listeners.find((each) => each.port === port)?.name ?? '';
     const served = (port: number): number => Number(pair.endpoint(nameOf(port)).split(':')[1]);
     this.allowClients(pair.connections, ports.clients.map(served));

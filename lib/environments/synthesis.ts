@@ -12,10 +12,15 @@ const FOLDER = 'CDKTF_OUTDIR';
 const MANIFEST = 'manifest.json';
 
 /**
- * Synthesises the app that `create` makes, in place of `app.synth()`.
- * Restores a local state that was cut off.
- * Refuses to plan a stack on Alibaba Cloud without credentials.
- * Prints bad input as one sentence, and sets the exit code to 1.
+ * Synthesises the app that `create` returns. Use it instead of `app.synth()`.
+ *
+ * - It restores a local state that was truncated because Terraform was killed.
+ * - It prints invalid input without a stack trace, and sets the exit code to 1.
+ * - It stops `diff`, `deploy` and `destroy` of an Alibaba Cloud stack that has no credentials, and names the
+ * variables to set. On Windows, or with a pattern instead of a stack name, the Terraform provider reports
+ * this instead.
+ *
+ * If the `App` has an `outdir`, set `output` in `cdktf.json` to the same folder.
  */
 export function runApp(create: () => App): void {
   try {
@@ -41,7 +46,8 @@ function plannedStacks(app: App): readonly TerraformStack[] {
 }
 
 /**
- * Synthesises what `create` makes. Each file comes to its place whole, since another command may read it.
+ * Synthesises the app that `create` returns. Each file is replaced atomically, because another command may be
+ * reading it.
  * @param variables the process environment, in which cdktf looks for the folder
  */
 export function synthesise(variables: Record<string, string | undefined>, create: () => App): void {
@@ -59,7 +65,7 @@ export function synthesise(variables: Record<string, string | undefined>, create
     );
     // A lock file in the final folder has Terraform's selections, and must not be replaced.
     const locks = files.filter((path) => basename(path) === LOCK_FILE);
-    // The manifest names the others.
+    // The manifest comes last, because it refers to the other files.
     for (const path of [...files.filter((file) => !locks.includes(file)), MANIFEST]) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       renameSync(join(own, path), join(folder, path));
@@ -82,7 +88,7 @@ export function sentenceOf(error: unknown): string | undefined {
     return 'code' in error && (error.code === 'EACCES' || error.code === 'EPERM')
       ? `${error.message}: this user needs permission to access it`
       : error.message;
-  // Those of cdktf have the problems that constructs told it of, one a line.
+  // cdktf's validation errors list the constructs' problems, one per line.
   const [, problems] =
     /^(?:Validation|App-level validation) failed with .*:\n((?: {2}.*\n?)+)/.exec(error.message) ?? [];
   return problems?.replace(/^ {2}(?:\[[^\]]*\] )?/gm, '').trimEnd();

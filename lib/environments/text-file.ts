@@ -3,7 +3,7 @@ import { TextDecoder } from 'node:util';
 import { markedEncoding } from '../core/model/byte-order-mark';
 import { ValidationError } from '../core/model/errors';
 
-/** Some 50,000 names of queues, of which no deploy takes more. */
+/** About 50,000 queue names, which is more than a deploy can handle. */
 const MOST_BYTES = 2_000_000;
 
 /**
@@ -19,15 +19,12 @@ export function readText(path: string, name: string): string {
   try {
     return new TextDecoder(markedEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
   } catch {
-    throw new ValidationError(name, 'is no text in UTF-8: save it with that encoding');
+    throw new ValidationError(name, 'is not valid UTF-8: save it with that encoding');
   }
 }
 
 /** Returns `path`. @throws ValidationError unless it names a file */
 export function existingFile(setting: string, path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return path;
-  throw new ValidationError(
-    setting,
-    `must name a file, got ${path}: write its path from the folder of cdktf.json`,
-  );
+  throw new ValidationError(setting, `must name a file, got ${path}: write its path relative to cdktf.json`);
 }

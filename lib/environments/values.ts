@@ -6,13 +6,13 @@ import { hasTemplate } from '../core/terraform/identifiers';
 export const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived', 'none'] as const;
 
 const NETWORK = 'must be a network such as 10.0.0.0/16';
-/** Matches the quotes of a word processor, which YAML takes for a part of the text. */
+/** Matches typographic quotes, which YAML treats as part of the string. */
 const TYPOGRAPHIC = /^[\u2018-\u201f\u00ab\u00bb].*[\u2018-\u201f\u00ab\u00bb]$/su;
 export const text = v.pipe(
-  v.string('must be a text'),
-  v.check((value) => !TYPOGRAPHIC.test(value), 'must stand in straight quotes or none'),
+  v.string('must be a string'),
+  v.check((value) => !TYPOGRAPHIC.test(value), 'must have straight quotes or no quotes'),
 );
-/** An id, or the name of what exists. Terraform would evaluate a template in it. */
+/** An id, or the name of an existing resource. Terraform would evaluate a template in it. */
 export const identifier = v.pipe(
   text,
   v.check((value) => !hasTemplate(value), 'must have no ${ or %{'),
@@ -30,11 +30,11 @@ export const path = v.pipe(
 export const logFormat = oneOf('text', 'json');
 
 export const networks = v.array(network, 'must be a list');
-/** Takes the settings of a server by their own names. */
+/** Accepts server settings by their native names. */
 export const properties = v.record(
   v.string(),
-  v.union([v.string(), v.number(), v.boolean()], 'must be a text, a number, true or false'),
-  'must be names with a value each',
+  v.union([v.string(), v.number(), v.boolean()], 'must be a string, a number, true or false'),
+  'must be a map of names to values',
 );
 
 /** Explains a value. Editors show the text through the JSON Schema. */
@@ -58,13 +58,13 @@ export function whole(least: number, most?: number, unit = ''): v.GenericSchema<
   );
 }
 
-export function oneOf<const Words extends readonly string[]>(
-  ...words: Words
-): v.PicklistSchema<Words, string> {
-  return v.picklist(words, `must be ${alternatives(words)}`);
+export function oneOf<const Choices extends readonly string[]>(
+  ...choices: Choices
+): v.PicklistSchema<Choices, string> {
+  return v.picklist(choices, `must be ${alternatives(choices)}`);
 }
 
-/** Takes the thresholds of a queue, a topic or a consumer group. */
+/** Accepts the thresholds of a queue, a topic or a consumer group. */
 export function alarm<const Entries extends v.ObjectEntries>(
   thresholds: Entries,
 ): v.OptionalSchema<v.GenericSchema<unknown, { [Name in keyof Entries]?: number }>, undefined> {
@@ -79,12 +79,12 @@ export function threshold(
 }
 
 /** Writes `a, b or c`. */
-export function alternatives(words: readonly string[]): string {
-  return words.join(', ').replace(/, (?=[^,]*$)/, ' or ');
+export function alternatives(choices: readonly string[]): string {
+  return choices.join(', ').replace(/, (?=[^,]*$)/, ' or ');
 }
 
 /**
- * Takes settings by name, and refuses all other names.
+ * Accepts settings by name, and rejects all other names.
  * @param hints say what to write for a setting that is missing
  */
 export function section<const Entries extends v.ObjectEntries>(
@@ -93,10 +93,10 @@ export function section<const Entries extends v.ObjectEntries>(
 ): v.StrictObjectSchema<Entries, v.ErrorMessage<v.StrictObjectIssue>> {
   return v.strictObject(entries, ({ expected, path, received }) => {
     const key = path?.at(-1)?.key;
-    if (typeof key !== 'string') return `must be settings by name, got ${received}`;
+    if (typeof key !== 'string') return `must be a map of settings, got ${received}`;
     if (expected !== 'never') return hints[key] === undefined ? 'is missing' : `is missing: ${hints[key]}`;
     const meant = nearest(key, Object.keys(entries));
-    return meant === undefined ? 'is no setting' : `is no setting: did you mean ${meant}?`;
+    return meant === undefined ? 'is not a known setting' : `is not a known setting: did you mean ${meant}?`;
   });
 }
 

@@ -2,9 +2,9 @@ import { parse, YAMLParseError } from 'yaml';
 import { ValidationError } from '../core/model/errors';
 
 /**
- * Parses a YAML text.
+ * Parses YAML.
  * @param source where it is from, for the message
- * @throws ValidationError for a text that is no YAML
+ * @throws ValidationError for invalid YAML
  */
 export function readYaml(source: string, text: string): unknown {
   try {

@@ -41,11 +41,11 @@ describe('the setting backup', () => {
     [{ to: { kind: 'ftp' } }, 'must name the kind oss, s3 or folder'],
     [{ to: { kind: 'oss', bucket: 'acme' }, keep: 0 }, 'backup.keep'],
     [{ to: { kind: 'oss', bucket: 'acme' }, every: '6 hours' }, 'backup.every'],
-  ])('refuses %j', (backup, words) => {
+  ])('rejects %j', (backup, words) => {
     expect(() => built(backup)).toThrow(words);
   });
 
-  it('refuses a key without repeating it', () => {
+  it('rejects a key without repeating it', () => {
     const refusal = refusalOf(() => built({ to: { kind: 'oss', bucket: 'acme' }, key: 'open sesame' }));
     expect(refusal).toContain('is a secret');
     expect(refusal).not.toContain('sesame');

@@ -149,13 +149,13 @@ describe('tls', () => {
     expect([certificate, key].map(hasContent)).toEqual([true, false]);
   });
 
-  it('refuses a file that is not there', () => {
+  it('rejects a file that is not there', () => {
     expect(() => stackOf(withTls({ certificate: 'none.pem' }))).toThrow(
       'clusters.orders.tls.certificate: must name a file, got none.pem',
     );
   });
 
-  it('refuses a key in place of its path, and does not repeat it', () => {
+  it('rejects a key in place of its path, and does not repeat it', () => {
     expect(() => stackOf(withTls({ key: readFileSync(key, 'utf8') }))).toThrow(
       /tls\.key: must be the path of a file, got its content$/,
     );
@@ -171,7 +171,10 @@ describe('the reader', () => {
       'clusters.a.product: must name the product rabbitmq, rocketmq, kafka, zookeeper or valkey, got "redis"',
     ],
     ['ecs: { product: kafka, slot: 1 }', 'clusters.ecs: must not end in -front or -proxy, nor be one of'],
-    ['a: { product: kafka, slot: 1, topic: {} }', 'clusters.a.topic: is no setting: did you mean topics?'],
+    [
+      'a: { product: kafka, slot: 1, topic: {} }',
+      'clusters.a.topic: is not a known setting: did you mean topics?',
+    ],
     [
       'a: { product: rabbitmq, slot: 1 }',
       'clusters.a.frontEnd: must be slb, nlb or haproxy-keepalived, got none',
@@ -192,18 +195,20 @@ describe('the reader', () => {
     ['a: { product: kafka, slot: 1, tls: { certificate: a.pem } }', 'clusters.a.tls.key: is missing'],
     [
       '{ a: { product: kafka, slot: 2 }, b: { product: kafka, slot: 2 } }',
-      'clusters.b.slot: must be its own, got 2 like a',
+      'clusters.b.slot: must be unique, got 2, which a already uses',
     ],
-  ])('refuses %s', (clusters, message) => {
+  ])('rejects %s', (clusters, message) => {
     expect(() => parseSettings('prod.yaml', { ...NETWORK, clusters: parse(clusters) as unknown })).toThrow(
       message,
     );
   });
 
-  it('refuses the settings of one cluster, and sites, beside clusters', () => {
+  it('rejects the settings of one cluster, and sites, beside clusters', () => {
     const values = { ...FEWEST, clusters: { a: { product: 'kafka', slot: 1 } } };
-    expect(() => parseSettings('prod.yaml', values)).toThrow('frontEnd: does nothing beside clusters');
+    expect(() => parseSettings('prod.yaml', values)).toThrow(
+      'frontEnd: has no effect together with clusters',
+    );
     const sites = { ...values, architecture: 'shovel', sites: { near: {}, far: {} } };
-    expect(() => parseSitesSettings('prod.yaml', sites)).toThrow('clusters are for one network');
+    expect(() => parseSitesSettings('prod.yaml', sites)).toThrow('clusters cannot be combined with sites');
   });
 });

@@ -28,11 +28,11 @@ describe('a stack on Alibaba Cloud', () => {
     { ALIBABA_CLOUD_ACCESS_KEY_ID: 'a', ALICLOUD_SECRET_KEY: 'b' },
     { ALICLOUD_PROFILE: 'ops' },
     { ALICLOUD_ECS_ROLE_NAME: 'deploy' },
-  ])('is content with %j', (variables) => {
+  ])('accepts %j', (variables) => {
     expect(check(variables)).not.toThrow();
   });
 
-  it('is content with a profile in its provider', () => {
+  it('accepts a profile in its provider', () => {
     const other = new TerraformStack(new App(), 'prod');
     new AlibabaCloudProvider(other, 'alicloud', { region: 'cn-beijing' }).profile = 'ops';
     expect(check({}, other)).not.toThrow();

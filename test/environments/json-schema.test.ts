@@ -17,14 +17,14 @@ const FILE = v.strictObject({
   ...SOME.entries,
   architecture: v.optional(
     about(
-      'Names an architecture of RabbitMQ, or another product.',
+      'A RabbitMQ architecture, or another product. `shovel` and `federation` need `sites`.',
       v.picklist([...ARCHITECTURES, ...SITES_ARCHITECTURES]),
     ),
     'quorum',
   ),
   sites: v.optional(
     about(
-      'Sites of a shovel or a federation, by name.',
+      'Sites of a shovel or a federation, by name. Each has the settings in which it differs from the top level.',
       v.record(v.string(), v.omit(SOME, ['architecture', 'clusters', ...OF_SERVERS])),
     ),
   ),

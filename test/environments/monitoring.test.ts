@@ -133,7 +133,7 @@ describe('monitoring', () => {
   it.each([
     [false, 1],
     [true, 0],
-  ])('with natGateway %s warns %d times that a robot is out of reach', (natGateway, count) => {
+  ])('with natGateway %s warns %d times that a chat bot is unreachable', (natGateway, count) => {
     const stack = stackOf({ ...SMALL, natGateway, monitoring: { notify: { ops: { kind: 'feishu' } } } });
     const said = stack.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => String(data)));
     expect(said.filter((text) => text.endsWith('set natGateway to true'))).toHaveLength(count);
@@ -161,14 +161,17 @@ describe('bad settings of monitoring', () => {
       'monitoring.notify.ops.url: is a secret',
     ],
     [{ monitoring: { notify: { ops: URL } } }, 'monitoring.notify.ops: must name the kind'],
-    [{ monitoring: { notify: URL } }, 'monitoring.notify: must be receivers by name'],
+    [{ monitoring: { notify: URL } }, 'monitoring.notify: must be a map of receivers by name'],
     [{ monitoring: { notify: [URL] } }, 'monitoring.notify'],
     [{ monitoring: { heartbeat: URL } }, 'monitoring.heartbeat: must be true or false'],
-    [{ monitoring: { notify: { ops: { kind: 'weCom', signed: true } } } }, 'ops.signed: is no setting'],
+    [
+      { monitoring: { notify: { ops: { kind: 'weCom', signed: true } } } },
+      'ops.signed: is not a known setting',
+    ],
     [{ monitoring: { notify: { ops: { kind: 'email' } } } }, 'ops.host: is missing: name the SMTP server'],
-    [{ monitoring: { cloudMonitor: {} } }, 'monitoring.cloudMonitor: must reach somebody'],
+    [{ monitoring: { cloudMonitor: {} } }, 'monitoring.cloudMonitor: must have at least one recipient'],
     [{ monitoring: { retentionDays: 365 } }, 'retentionDays must fit the data disk, got 365 for 40 GiB'],
-    [{ monitoring: {}, rollOut: false }, 'monitoring: needs a roll-out'],
+    [{ monitoring: {}, rollOut: false }, 'monitoring: needs the roll-out'],
     [
       { monitoring: {}, clusters: { monitoring: { product: 'valkey', slot: 1 } } },
       'clusters.monitoring: is the name of the monitoring host',
@@ -178,7 +181,7 @@ describe('bad settings of monitoring', () => {
       'clusters.orders.queues.billing.alarm.backlog: must be a whole number from 1, got 0',
     ],
     [{ logFormat: 'xml' }, 'logFormat: must be text or json, got "xml"'],
-  ])('are refused without their secrets: %j', (values, refusal) => {
+  ])('are rejected without their secrets: %j', (values, refusal) => {
     expect(refusalOf(values)).toContain(refusal);
     expect(refusalOf(values)).not.toContain('hidden');
   });

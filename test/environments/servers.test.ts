@@ -60,20 +60,20 @@ describe('an environment with machines', () => {
   });
 
   it.each<[object, string]>([
-    [{ region: 'cn-hangzhou' }, 'region: is for Alibaba Cloud'],
-    [{ clusters: { a: { product: 'valkey', slot: 1 } } }, 'clusters.a.slot: is for Alibaba Cloud'],
-    [{ monitoring: { cloudMonitor: {} } }, 'monitoring.cloudMonitor: is for Alibaba Cloud'],
+    [{ region: 'cn-hangzhou' }, 'region: applies only to Alibaba Cloud'],
+    [{ clusters: { a: { product: 'valkey', slot: 1 } } }, 'clusters.a.slot: applies only to Alibaba Cloud'],
+    [{ monitoring: { cloudMonitor: {} } }, 'monitoring.cloudMonitor: applies only to Alibaba Cloud'],
     [{ backup: { to: { kind: 'oss', bucket: 'acme' } } }, 'must be s3 or folder with machines'],
     [{ frontEnd: 'slb' }, 'frontEnd: must be haproxy-keepalived, got slb'],
     [{ architecture: 'valkey', floatingAddress: '10.0.0.9' }, 'floatingAddress: needs the frontEnd'],
-    [{ machines: 3 }, 'machines: must be a list of logins'],
+    [{ machines: 3 }, 'machines: must be a list of SSH destinations'],
     [{ machines: [] }, 'machines: must name at least one'],
-    [{ ...FEWEST, machines: undefined, openPorts: true }, 'openPorts: does nothing without machines'],
-  ])('refuses %j', (settings, words) => {
+    [{ ...FEWEST, machines: undefined, openPorts: true }, 'openPorts: has no effect without machines'],
+  ])('rejects %j', (settings, words) => {
     expect(() => built(settings)).toThrow(words);
   });
 
-  it('refuses a password without repeating it', () => {
+  it('rejects a password without repeating it', () => {
     const refusal = refusalOf(() => built({ machines: [{ login: 'ops@10.0.0.11', password: 'sesame' }] }));
     expect(refusal).toContain('machines.0');
     expect(refusal).not.toContain('sesame');
@@ -81,6 +81,6 @@ describe('an environment with machines', () => {
 
   it('has no sites', () => {
     const settings = { ...SERVERS, architecture: 'shovel', sites: { near: {}, far: {} } };
-    expect(() => parseSitesSettings('prod.yaml', settings)).toThrow('sites are for Alibaba Cloud');
+    expect(() => parseSitesSettings('prod.yaml', settings)).toThrow('sites works only on Alibaba Cloud');
   });
 });

@@ -7,8 +7,8 @@ which your editor shows the description and limits of each key.
 
 Choices may be written in any letter case, and numbers and booleans in quotes. Always quote \`version\`. Where no default
 is shown, the key is unset or the construct's default applies. With \`machines\`, only \`clients\` is required at the top
-level, and clusters have no \`slot\`. A key below another is required only where its parent, or its
-\`kind\`, needs it. NAME is a name of your choice.`;
+level, and clusters have no \`slot\`. A nested key that is marked as required is needed only if you
+use its parent, and only for the \`kind\` that has it. NAME is a name of your choice.`;
 
 type Members = readonly (readonly [string, JsonSchema])[];
 
@@ -40,7 +40,8 @@ function typeOf(schema: JsonSchema): string {
 
 function defaultOf({ default: value, description = '' }: JsonSchema): string {
   const [, described] =
-    /; (\d+|false|text|tolerant|warning)(?: for a new cluster)? when absent/.exec(description) ?? [];
+    /; (\d+|false|text|cloud_essd|tolerant|warning)(?: for a new cluster)? when absent/.exec(description) ??
+    [];
   const shown = typeof value === 'object' ? undefined : (value ?? described);
   return shown === undefined ? '' : `\`${String(shown)}\``;
 }

@@ -24,7 +24,7 @@ function shop(version: RabbitMqVersion): DefinitionsDocument {
 const { V3_10, V3_11, V3_12, V4_0, V4_3 } = RabbitMqVersion;
 
 describe("the clients' topology", () => {
-  it.each([V3_10, V3_12, V4_0, V4_3])('is taken by RabbitMQ %s', (version) => {
+  it.each([V3_10, V3_12, V4_0, V4_3])('is accepted by RabbitMQ %s', (version) => {
     expect(shop(version).queues.length).toBeGreaterThan(0);
   });
 

@@ -52,9 +52,9 @@ function definitions({ resource }: Synthesised): Record<string, readonly Record<
 const imagesIn = ({ resource }: Synthesised): unknown[] =>
   Object.values(resource['docker_image'] ?? {}).map(({ name }) => name);
 
-/** Hosts of this one share a volume, which machines cannot. */
+/** The hosts of this architecture share a volume, which ECS machines cannot do. */
 const ON_ONE_MACHINE: ArchitectureName = 'warren-moving-store';
-/** A load balancer gives clients to all servers. */
+/** A load balancer sends clients to all servers. */
 const FRONT_ENDS: Partial<Record<ArchitectureName, string>> = { warren: 'haproxy-keepalived' };
 
 describe.each(ARCHITECTURE_NAMES)('the architecture %s', (architecture) => {
@@ -142,7 +142,7 @@ describe('architectures', () => {
     expect(() => local('ram-nodes', { hosts: 1 })).toThrow('must be 3, 5 or 7, got 1');
   });
 
-  it('that are deprecated are stacks for those who ask for them', () => {
+  it('that are deprecated have stacks only on request', () => {
     const names = (variables: NodeJS.ProcessEnv): string[] =>
       createApp(variables).node.children.map(({ node }) => node.id);
     expect(names({})).toEqual(expect.arrayContaining(['local', 'mirrored', 'ordinary', 'single']));
@@ -160,7 +160,7 @@ describe('architectures', () => {
     expect(() => prod({ architecture: 'single', nodes: 3 })).toThrow('must be 1, got 3');
   });
 
-  it('give clients to one of two brokers in a warren, which a load balancer cannot', () => {
+  it('send clients to one of two brokers in a warren, which a load balancer cannot', () => {
     expect(JSON.stringify(local('warren'))).toMatch(/server rabbitmq-2 [^"]*? backup\\n/);
     expect(() => local('warren', { hosts: 3 })).toThrow('got 3: use RabbitMqCluster with hosts 3');
     expect(() => prod({ architecture: 'warren' })).toThrow(

@@ -35,10 +35,10 @@ function write(text: string): void {
 }
 
 describe('a state', () => {
-  it.each(['', '{"serial": 8, "resou'])('that was cut off is replaced by the one before: %j', (text) => {
+  it.each(['', '{"serial": 8, "resou'])('that was truncated is replaced by its backup: %j', (text) => {
     write(text);
     expect(restoreCutOffStates(folder)).toEqual([
-      expect.stringMatching(/^terraform\.prod\.tfstate was cut off/),
+      expect.stringMatching(/^terraform\.prod\.tfstate was truncated/),
     ]);
     expect(readFileSync(state, 'utf8')).toBe(BEFORE);
     expect(restoreCutOffStates(folder)).toEqual([]);
@@ -54,18 +54,18 @@ describe('a state', () => {
     expect(restoreCutOffStates(folder)).toEqual([expect.stringContaining('was killed')]);
     write('{"serial": 8, "resou');
     writeFileSync(join(beside, 'errored.tfstate'), NOW);
-    expect(restoreCutOffStates(folder)).toEqual([expect.stringContaining('did not fit on the disk')]);
+    expect(restoreCutOffStates(folder)).toEqual([expect.stringContaining('the disk was full')]);
     expect(readFileSync(state, 'utf8')).toBe(NOW);
     expect(readdirSync(beside)).toEqual([]);
   });
 
-  it('that is whole stays', () => {
+  it('that is complete is left alone', () => {
     write(NOW);
     expect(restoreCutOffStates(folder)).toEqual([]);
     expect(readFileSync(state, 'utf8')).toBe(NOW);
   });
 
-  it('that has none before it stays as it is', () => {
+  it('that has no backup is left alone', () => {
     write('');
     rmSync(`${state}.backup`);
     expect(restoreCutOffStates(folder)).toEqual([]);

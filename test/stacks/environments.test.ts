@@ -43,7 +43,7 @@ describe('environments', () => {
     ]);
   });
 
-  it('are no hidden files, copies of editors and folders', () => {
+  it('ignore hidden files, editor backups and folders', () => {
     settings('prod');
     for (const name of ['.#prod.yaml', '._prod.yaml', '.prod.yaml.swp']) write(name, 'not: [one');
     mkdirSync(join(folder, 'old.yaml'));
@@ -54,10 +54,10 @@ describe('environments', () => {
     write(file, JSON.stringify(FEWEST));
     expect(readEnvironments(folder, {}).map(({ name }) => name)).toEqual(['staging']);
     settings('staging');
-    expect(() => readEnvironments(folder, {})).toThrow('another file is called staging as well');
+    expect(() => readEnvironments(folder, {})).toThrow('another file also has the name staging');
   });
 
-  it('are read in the encodings of Windows, or refused where no byte tells of it', () => {
+  it('are read in Windows encodings, or rejected when the encoding cannot be detected', () => {
     const text = JSON.stringify({ ...FEWEST, queues: ['Aufträge'] });
     const queues = (): unknown => settingsOf(readEnvironments(folder, {})[0]).queues;
     for (const bytes of [Buffer.from(`\ufeff${text}`, 'utf16le'), Buffer.from(`\ufeff${text}`)]) {
@@ -65,7 +65,7 @@ describe('environments', () => {
       expect(queues()).toEqual(['Aufträge']);
     }
     writeFileSync(join(folder, 'prod.yaml'), Buffer.from(text, 'latin1'));
-    expect(queues).toThrow(/prod\.yaml: is no text in UTF-8: save it with that encoding$/);
+    expect(queues).toThrow(/prod\.yaml: is not valid UTF-8: save it with that encoding$/);
   });
 
   it('need no folder', () => {
@@ -105,7 +105,7 @@ describe('environments', () => {
     expect(hostsOf(settingsOf(prod))).toBe(5);
   });
 
-  it('tell of a variable that is like one of a setting, and of no environment', () => {
+  it('report a variable that resembles a setting but matches no environment', () => {
     settings('prod');
     const variables = {
       BROKERS_STAGING_NODES: '5',
@@ -116,8 +116,8 @@ describe('environments', () => {
     const heard: string[] = [];
     readEnvironments(folder, variables, (sentence) => heard.push(sentence));
     expect(heard).toEqual([
-      'BROKERS_STAGING_NODES is of no environment and changes nothing: use BROKERS_PROD_NODES',
-      'BROKERS_prod_NODES is of no environment and changes nothing: use BROKERS_PROD_NODES',
+      'BROKERS_STAGING_NODES matches no environment and has no effect: use BROKERS_PROD_NODES',
+      'BROKERS_prod_NODES matches no environment and has no effect: use BROKERS_PROD_NODES',
     ]);
   });
 
@@ -133,7 +133,7 @@ describe('environments', () => {
       ['far', 1],
     ]);
     expect(() => readEnvironments(folder, { BROKERS_LINKS_FAR_NODE: '1' })).toThrow(
-      /^BROKERS_LINKS_FAR_NODE: names no setting of links-far: use BROKERS_LINKS_FAR_ and one of REGION, /,
+      /^BROKERS_LINKS_FAR_NODE: is not a setting of links-far: use BROKERS_LINKS_FAR_ followed by one of REGION, /,
     );
   });
 
@@ -141,7 +141,7 @@ describe('environments', () => {
     [
       'BROKERS_PROD_NODE',
       '5',
-      /^BROKERS_PROD_NODE: names no setting of prod: use BROKERS_PROD_ and one of REGION, ZONES, /,
+      /^BROKERS_PROD_NODE: is not a setting of prod: use BROKERS_PROD_ followed by one of REGION, ZONES, /,
     ],
     [
       'BROKERS_PROD_NODES',
@@ -149,7 +149,7 @@ describe('environments', () => {
       /prod\.yaml: these settings cannot be used:\n {2}nodes, from BROKERS_PROD_NODES: must be a whole number from 1, got "five"$/,
     ],
     ['BROKERS_PROD_ZONES', '[cn-beijing-a', /^BROKERS_PROD_ZONES: cannot be read as YAML: /],
-  ])('refuse the variable %s=%s', (variable, value, message) => {
+  ])('reject the variable %s=%s', (variable, value, message) => {
     settings('prod');
     expect(() => readEnvironments(folder, { [variable]: value })).toThrow(ValidationError);
     expect(() => readEnvironments(folder, { [variable]: value })).toThrow(message);
@@ -165,7 +165,7 @@ describe('environments', () => {
     ['local.yaml', '', /local\.yaml: an environment is named after its file: .* none of local, mirrored, /],
     ['single.yaml', '', /single\.yaml: an environment is named after its file/],
     ['rocketmq.yaml', '', /rocketmq\.yaml: an environment is named after its file/],
-  ])('refuse the file %s with %j', (name, text, message) => {
+  ])('reject the file %s with %j', (name, text, message) => {
     write(name, text);
     expect(() => createApp({}, folder)).toThrow(ValidationError);
     expect(() => createApp({}, folder)).toThrow(message);

@@ -1,4 +1,4 @@
-/** As few as there can be: those that nobody can guess. */
+/** The minimum settings: those that have no default. */
 export const FEWEST = {
   region: 'cn-beijing',
   zones: ['cn-beijing-h', 'cn-beijing-i', 'cn-beijing-k'],

@@ -89,12 +89,12 @@ const MEMBERS = [
   'terraform_data.ecs_prod-rabbitmq_roll-out_hosts-serve depends_on',
 ];
 
-describe('two brokers more', () => {
+describe('two more brokers', () => {
   it.each([
     ['slb', []],
     ['nlb', []],
     ['haproxy-keepalived', filesOf('proxy', [1, 2])],
-  ])('change what must know them and nothing else, behind %s', (frontEnd, known) => {
+  ])('change only what depends on them, behind %s', (frontEnd, known) => {
     const { changed, added } = changes({ frontEnd }, { frontEnd, hosts: 5 });
     expect(changed).toEqual([...filesOf('rabbitmq', [1, 2, 3]), ...MEMBERS, ...known].sort());
     expect(added).toEqual(
@@ -106,7 +106,7 @@ describe('two brokers more', () => {
   });
 });
 
-describe('a zone more at the end', () => {
+describe('another zone at the end', () => {
   const ADDED = [
     'alicloud_snat_entry.network_snat-cn-hangzhou-k',
     'alicloud_vswitch.network_vswitch-cn-hangzhou-k',
@@ -133,7 +133,7 @@ describe('a zone more at the end', () => {
       ),
     ],
     ['haproxy-keepalived', [], []],
-  ])('changes what must know it and nothing else, behind %s', (frontEnd, known, rules) => {
+  ])('changes only what depends on it, behind %s', (frontEnd, known, rules) => {
     expect(changes({ frontEnd }, { frontEnd, ...FOUR_ZONES })).toEqual({
       changed: [...known].sort(),
       added: [...ADDED, ...rules].sort(),
@@ -141,7 +141,7 @@ describe('a zone more at the end', () => {
   });
 });
 
-it('a queue more is a changed file of the brokers', () => {
+it('another queue changes one file of the brokers', () => {
   const { changed, added } = changes({}, { queues: ['orders', 'payments'] });
   expect({ changed, added }).toEqual({ changed: filesOf('rabbitmq', [1, 2, 3]).sort(), added: [] });
 });

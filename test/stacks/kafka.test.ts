@@ -42,7 +42,7 @@ describe('the stack kafka', () => {
     ]);
   });
 
-  it('gives way to an environment of that name, which needs no image of Kafka', async () => {
+  it('is replaced by an environment of that name, which needs no image of Kafka', async () => {
     const { productsOf } = await load<{ productsOf: (words: string[], folder: string) => string[] }>(
       'images',
     );
@@ -60,7 +60,7 @@ describe('the stack kafka', () => {
 describe.each(FRONT_ENDS)('Kafka with the front end %s', (frontEnd) => {
   const secrets = frontEnd === 'nlb' ? 'kms' : 'generated';
 
-  it(`and secrets ${secrets} is what the provider takes`, () => {
+  it(`and secrets ${secrets} is accepted by the provider`, () => {
     const stack = prod({ frontEnd, secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     expect(all(stack, 'alicloud_instance').map((machine) => machine['host_name'])).toEqual([
@@ -71,7 +71,7 @@ describe.each(FRONT_ENDS)('Kafka with the front end %s', (frontEnd) => {
     expect(stack.output[password]?.sensitive ?? false).toBe(secrets === 'generated');
   });
 
-  it('keeps every resource and address when it gets a host more', () => {
+  it('keeps every resource and address when it gets another host', () => {
     const [three = [], four = []] = [3, 4].map((hosts) =>
       identitiesOf(prod({ frontEnd, hosts, dnsZone: 'log.internal' })),
     );
@@ -142,24 +142,24 @@ describe('settings of Kafka', () => {
   });
 
   it.each([
-    [{ queues: ['orders'] }, 'queues: does nothing for the architecture kafka: leave it out'],
+    [{ queues: ['orders'] }, 'queues: has no effect for the architecture kafka: remove it'],
     [{ topicOptions: { ordres: {} } }, 'topicOptions must be for topics, got ordres'],
     [{ topicOptions: { orders: { retention: 1 } } }, 'topicOptions.orders.retention: must be partitions,'],
-    [{ architecture: 'rocketmq', timeouts: 'fast' }, 'timeouts: does nothing for the architecture rocketmq'],
-    [{ groups: 2 }, 'groups: does nothing for the architecture kafka: leave it out'],
-    [{ architecture: 'rocketmq', rebalance: true }, 'rebalance: does nothing for the architecture rocketmq'],
+    [{ architecture: 'rocketmq', timeouts: 'fast' }, 'timeouts: has no effect for the architecture rocketmq'],
+    [{ groups: 2 }, 'groups: has no effect for the architecture kafka: remove it'],
+    [{ architecture: 'rocketmq', rebalance: true }, 'rebalance: has no effect for the architecture rocketmq'],
     [
       { architecture: 'rocketmq', frontEnd: 'none' },
       'got none: only Kafka, ZooKeeper and Valkey run without one',
     ],
-    [{ metadataVersion: 4.4 }, 'metadataVersion: must be a text, got 4.4: put it in quotes'],
+    [{ metadataVersion: 4.4 }, 'metadataVersion: must be a string, got 4.4: put it in quotes'],
     [{ version: '4.3' }, 'images.kafka: is missing: name your image of Kafka 4.3'],
     [{ images: { kafka: 'kafka:4.3' } }, "got 4.4 for kafka:4.3: add the line version: '4.3'"],
     [{ version: '3.9', images: { kafka: 'kafka:3.9' } }, /got "?3\.9/],
     [{ hosts: 2 }, /hosts must be .*got 2/],
     [{ topics: ['two words'] }, /got "two words"/],
     [{ memoryMiB: 8000 }, /log-kafka-1 gives its services \d+ MiB of memory/],
-  ])('%j are refused', (changes, problem) => {
+  ])('%j are rejected', (changes, problem) => {
     expect(() => prod(changes)).toThrow(problem);
   });
 });

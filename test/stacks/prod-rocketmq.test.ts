@@ -28,7 +28,7 @@ function prod(changes: object = {}): Synthesised {
 const MACHINES = { slb: 3, nlb: 3, 'haproxy-keepalived': 5 } as const;
 
 describe.each(['slb', 'nlb', 'haproxy-keepalived'] as const)('RocketMQ behind %s', (frontEnd) => {
-  it.each(['generated', 'kms', 'oos'])('with secrets %s is what the provider takes', (secrets) => {
+  it.each(['generated', 'kms', 'oos'])('with secrets %s is accepted by the provider', (secrets) => {
     const stack = prod({ frontEnd, secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     const machines = Object.values(stack.resource['alicloud_instance'] ?? {});
@@ -57,7 +57,7 @@ it.each(['nlb', 'haproxy-keepalived'])('moves every use of the remoting port beh
   expect(JSON.stringify(stack)).not.toMatch(/\b8080\b/);
 });
 
-it('has clients of the remoting protocol at one proxy behind a pair, since each shares out queues by itself', () => {
+it('sends remoting clients to one proxy behind a pair, because each proxy assigns queues independently', () => {
   const text = JSON.stringify(prod({ frontEnd: 'haproxy-keepalived' }));
   const balances = [...text.matchAll(/ (grpc|remoting)\\[^#]*? balance (\w+)/g)].map(
     ([, listener, balance]) => `${listener ?? ''} ${balance ?? ''}`,
@@ -94,13 +94,13 @@ it.each([{}, { groups: 6 }, { secrets: 'kms', ramRole: 'brokers' }])(
   },
 );
 
-it('is refused where the machine has less memory than its servers are given', () => {
+it('is rejected where the machine has less memory than its servers are given', () => {
   expect(() => prod({ memoryMiB: 8000, groups: 3 })).toThrow(
     /mq-rocketmq-1 gives its services 16768 MiB of memory, and ecs\.g8i\.large has 8192: use less memoryMiB/,
   );
 });
 
-it('is what the page about it says', () => {
+it('matches its page in the manual', () => {
   const page = readFileSync(join(ROOT, 'docs/rocketmq.md'), 'utf8');
   const [example] = codeOf(page).filter(({ language }) => language === 'yaml');
   const settings = parseSettings('test', parse(example?.text ?? ''));

@@ -55,7 +55,7 @@ describe.each([
   ['shovel', SHOVEL, ['near', 'far'], 1],
   ['federation', FEDERATION, ['north', 'east', 'south'], 3],
 ])('a %s over regions', (_, settings, sites, connections) => {
-  it.each(['generated', 'kms', 'oos'])('with secrets %s is what the provider takes', (secrets) => {
+  it.each(['generated', 'kms', 'oos'])('with secrets %s is accepted by the provider', (secrets) => {
     const { stack } = synthesise({ ...settings, secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     expect(stack.provider.alicloud.map(({ alias }) => alias)).toEqual(sites);
@@ -75,7 +75,7 @@ describe.each([
     expect(Object.keys(stack.resource['alicloud_route_entry'] ?? {})).toHaveLength(2 * connections);
   });
 
-  it('connects one pair after the other', () => {
+  it('connects one pair of sites at a time', () => {
     const { stack } = synthesise(settings);
     const earlier = Object.values(stack.resource['alicloud_vpc_peer_connection'] ?? {}).map(
       ({ depends_on: others = [] }) => (others as unknown[]).length,
@@ -108,7 +108,7 @@ it('the settings on the page are a shovel from one region to another', () => {
 });
 
 describe('settings of several sites', () => {
-  it('hold for every site that has no others', () => {
+  it('apply to every site that does not override them', () => {
     const { sites } = parseSitesSettings(
       'test',
       { ...SHOVEL, nodes: 5, dataDiskGiB: 200 },
@@ -122,24 +122,27 @@ describe('settings of several sites', () => {
   it.each([
     [
       { architecture: 'quorum' },
-      /^test: sites are for an architecture of several, got "quorum": name federation or shovel/,
+      /^test: sites needs a multi-site architecture, got "quorum": set architecture to federation or shovel/,
     ],
     [{ sites: { near: NORTH } }, /sites: must be near, where messages are published, and far, .* got near$/],
     [{ sites: { near: NORTH, south: EAST } }, /sites: must be near, .* got near, south$/],
     [{ sites: {} }, /sites: must be near, .* got none$/],
-    [{ sites: { near: 3, far: EAST } }, /^test, site near: must be settings by name/],
-    [{ queues: [] }, /queues: name at least one that is moved/],
+    [{ sites: { near: 3, far: EAST } }, /^test, site near: must be a map of settings/],
+    [{ queues: [] }, /queues: name at least one queue for the shovel to move/],
     [
       { sites: { near: { ...NORTH, queues: ['x'] }, far: EAST } },
-      /^test, site near: queues: is the same for all sites/,
+      /^test, site near: queues: must be the same for all sites/,
     ],
-    [{ sites: { near: { ...NORTH, node: 3 }, far: EAST } }, /^test, site near: .*\n {2}node: is no setting/],
+    [
+      { sites: { near: { ...NORTH, node: 3 }, far: EAST } },
+      /^test, site near: .*\n {2}node: is not a known setting/,
+    ],
     [{ architecture: 'federation', sites: { north: NORTH } }, /sites: must be two or three, got north$/],
     [
       { architecture: 'federation', queues: ['a', 'b'] },
-      /queues: name the one that is shared by the sites, .* got a, b$/,
+      /queues: name exactly one queue for the sites to share, .* got a, b$/,
     ],
-  ])('refuse %j', (changes, message) => {
+  ])('reject %j', (changes, message) => {
     const parse = (): unknown => parseSitesSettings('test', { ...SHOVEL, ...changes });
     expect(parse).toThrow(ValidationError);
     expect(parse).toThrow(message);
@@ -151,9 +154,9 @@ describe('settings of several sites', () => {
       {},
       /quorumQueues: name them in queues, all of which are quorum queues, got a$/,
     ],
-    [{}, { queues: ['b'] }, /^test, site far: queues: is the same for all sites/],
-    [{}, { secrets: 'kms' }, /^test, site far: secrets: is the same for all sites/],
-  ])('refuse %j with %j for one site', (changes, override, message) => {
+    [{}, { queues: ['b'] }, /^test, site far: queues: must be the same for all sites/],
+    [{}, { secrets: 'kms' }, /^test, site far: secrets: must be the same for all sites/],
+  ])('reject %j with %j for one site', (changes, override, message) => {
     const far = { values: override, variables: {} };
     const parse = (): unknown =>
       parseSitesSettings('test', { ...SHOVEL, ...changes }, { values: {}, variables: {} }, { far });
@@ -161,7 +164,7 @@ describe('settings of several sites', () => {
     expect(parse).toThrow(message);
   });
 
-  it('refuse networks that share addresses', () => {
+  it('reject networks that share addresses', () => {
     const sites = { near: NORTH, far: { ...EAST, cidr: NORTH.cidr } };
     expect(() => synthesise({ ...SHOVEL, sites })).toThrow(
       /networks that are connected must not share addresses, got 10\.1\.0\.0\/16 and 10\.1\.0\.0\/16/,

@@ -29,7 +29,7 @@ const AMQP_ENDPOINTS = {
 } as const;
 const SECRETS = ['generated', 'kms', 'oos'];
 
-it('a load balancer of prod has addresses that no machine is to have, so that the cloud takes none of those for it', () => {
+it("a load balancer of prod has addresses outside the machines' range, so that the cloud cannot give it one of theirs", () => {
   const { resource, output } = prod({ frontEnd: 'slb' }).stack;
   expect(Object.values(resource['alicloud_slb_load_balancer'] ?? {})).toMatchObject([
     { address: '10.0.0.10' },
@@ -47,7 +47,7 @@ it('a load balancer of prod has addresses that no machine is to have, so that th
 });
 
 describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
-  it.each(SECRETS)('with secrets %s is what the provider takes', (secrets) => {
+  it.each(SECRETS)('with secrets %s is accepted by the provider', (secrets) => {
     const { stack } = prod({ frontEnd, secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     expect(Object.keys(stack.resource['alicloud_instance'] ?? {})).toHaveLength(
@@ -151,7 +151,7 @@ describe('prod', () => {
       expect(text).toContain(`registry.example.com/mq/${name}`);
   });
 
-  it('tells the brokers which heartbeat its front end was checked against', () => {
+  it('gives the brokers the heartbeat that its front end was checked against', () => {
     expect(prod({ heartbeatSeconds: 45 }).text).toContain('heartbeat = 45');
   });
 
@@ -178,7 +178,7 @@ describe('prod', () => {
       { region: 'cn-beijing' },
       'zones.0: must be a zone of cn-beijing, got cn-hangzhou-h',
     ],
-  ])('refuses %s', (_, changes, message) => {
+  ])('rejects %s', (_, changes, message) => {
     expect(() => prod(changes)).toThrow(message);
   });
 });

@@ -11,6 +11,6 @@ export const ROLLED_SETTINGS = {
   images: { rabbitmq: 'rabbitmq:4.3.99' },
   docker: 'distribution',
   os: 'debian-13',
-  // Of a custom image nobody knows what it holds.
+  // The contents of a custom image are unknown.
   image: 'm-bp1brokers',
 } as const;

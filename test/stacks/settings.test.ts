@@ -36,7 +36,7 @@ describe('settings', () => {
     });
   });
 
-  it('are told apart from what they could be meant for, all at once', () => {
+  it('report all misspellings at once, with suggestions', () => {
     expect(() =>
       parseSettings('environments/test.yaml', { ...FEWEST, region: 'Beijing', zones: [], node: 5 }),
     ).toThrow(
@@ -46,7 +46,7 @@ describe('settings', () => {
           'these settings cannot be used:',
           '  region: must look like cn-hangzhou or ap-southeast-1, got "Beijing"',
           '  zones: must name at least one zone, got []',
-          '  node: is no setting: did you mean nodes?',
+          '  node: is not a known setting: did you mean nodes?',
         ].join('\n'),
       ),
     );
@@ -74,7 +74,7 @@ describe('settings', () => {
     [{ nodes: 'three' }, 'nodes: must be a whole number from 1'],
     [{ nodes: 4 }, 'nodes: must be odd for quorum queues, got 4: use 3 or 5'],
     [{ hosts: 4 }, 'hosts: must be odd for quorum queues, got 4: use 3 or 5'],
-    [{ hosts: 3, nodes: 5 }, 'nodes: is the former name of hosts, got 5 beside hosts 3: leave it out'],
+    [{ hosts: 3, nodes: 5 }, 'nodes: is the deprecated name of hosts, got 5 while hosts is 3: remove nodes'],
     [{ nodes: 9 }, 'nodes: must be 1, 3, 5 or 7, got 9: use 7'],
     [
       { architecture: 'single', nodes: 3 },
@@ -93,9 +93,9 @@ describe('settings', () => {
       'registry: must be a host and a namespace, e.g. registry.example.com/brokers',
     ],
     [{ registry: 'registry.example.com/' }, 'registry: must be a host'],
-    [{ registry: undefined, registryUser: 'robot' }, 'registryUser: does nothing without registry'],
-    [{ registry: undefined, images: { proxy: 'proxy:1' } }, 'images: does nothing without registry'],
-    [{ images: { redis: 'redis:7' } }, 'images.redis: is no setting'],
+    [{ registry: undefined, registryUser: 'robot' }, 'registryUser: has no effect without registry'],
+    [{ registry: undefined, images: { proxy: 'proxy:1' } }, 'images: has no effect without registry'],
+    [{ images: { redis: 'redis:7' } }, 'images.redis: is not a known setting'],
     [{ frontEnd: 'nginx' }, 'frontEnd: must be slb, nlb, haproxy-keepalived or none'],
     [{ heartbeatSeconds: 0 }, 'heartbeatSeconds: must be a whole number from 1'],
     [{ memoryMiB: 64 }, 'memoryMiB: must be a whole number from 256'],
@@ -109,21 +109,21 @@ describe('settings', () => {
       'ramRole: is missing: with secrets kms the nodes need a RAM role that may read them',
     ],
     [{ secrets: 'oos' }, 'ramRole: is missing: with secrets oos'],
-    [{ instance_type: 'ecs.g8i.large' }, 'instance_type: is no setting: did you mean instanceType?'],
-    [{ tags: { team: 7 } }, 'tags.team: must be a text, got 7: put it in quotes'],
-    [{ image: '“m-debian”' }, 'image: must stand in straight quotes or none, got "“m-debian”"'],
-    [{ images: { rabbitmq: '‘mq:4.3’' } }, 'images.rabbitmq: must stand in straight quotes or none'],
-    [{ cloudInit: 24.4 }, 'cloudInit: must be a text, got 24.4: put it in quotes'],
+    [{ instance_type: 'ecs.g8i.large' }, 'instance_type: is not a known setting: did you mean instanceType?'],
+    [{ tags: { team: 7 } }, 'tags.team: must be a string, got 7: put it in quotes'],
+    [{ image: '“m-debian”' }, 'image: must have straight quotes or no quotes, got "“m-debian”"'],
+    [{ images: { rabbitmq: '‘mq:4.3’' } }, 'images.rabbitmq: must have straight quotes or no quotes'],
+    [{ cloudInit: 24.4 }, 'cloudInit: must be a string, got 24.4: put it in quotes'],
     [{ backend: { bucket: 'state' } }, 'backend.lockInstance: is missing'],
-    [{ topics: ['orders'] }, 'topics: does nothing for the architecture quorum: leave it out'],
+    [{ topics: ['orders'] }, 'topics: has no effect for the architecture quorum: remove it'],
     [
       { architecture: 'rocketmq', queues: ['orders'] },
-      'queues: does nothing for the architecture rocketmq: leave it out',
+      'queues: has no effect for the architecture rocketmq: remove it',
     ],
     [{ architecture: 'rocketmq', groups: 0 }, 'groups: must be a whole number from 1'],
     [{ architecture: 'rocketmq', replication: 'raft' }, 'replication: must be controllers, sync or async'],
   ];
-  it.each(refused)('refuse %j', (change, reason) => {
+  it.each(refused)('reject %j', (change, reason) => {
     expect(() => parseSettings('test', { ...FEWEST, ...change })).toThrow(ValidationError);
     expect(() => parseSettings('test', { ...FEWEST, ...change })).toThrow(
       `test: these settings cannot be used:\n  ${reason}`,

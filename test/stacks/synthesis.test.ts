@@ -27,7 +27,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** A stack with a text, or with what is thrown while it is resolved. */
+/** A stack with a string, or with an error that is thrown while it is resolved. */
 function appWith(text: () => string): () => App {
   return () => {
     const app = new App({ outdir: variables['CDKTF_OUTDIR'] ?? '' });
@@ -37,7 +37,7 @@ function appWith(text: () => string): () => App {
   };
 }
 
-/** What a person is told when `action` fails. */
+/** The message that the user sees when `action` fails. */
 function told(action: () => void): string | undefined {
   try {
     action();
@@ -48,7 +48,7 @@ function told(action: () => void): string | undefined {
 }
 
 describe('a synthesis', () => {
-  it('leaves whole files to whoever reads the former ones', () => {
+  it('never shows partly written files to a reader of the previous ones', () => {
     synthesise(
       variables,
       appWith(() => 'former'),
@@ -85,7 +85,7 @@ describe('a synthesis', () => {
     expect(readFileSync(path, 'utf8')).toBe(locked);
   });
 
-  it('that is refused late is refused in one sentence', () => {
+  it('that fails late reports one sentence', () => {
     const refused = appWith(() => {
       throw new ValidationError('mq', 'nodes must be odd, got 4: use 5');
     });
@@ -117,7 +117,7 @@ describe('a synthesis', () => {
     expect(readdirSync(folder)).toEqual(['own']);
   });
 
-  it('speaks of permissions only when they are the cause', () => {
+  it('mentions permissions only when they are the cause', () => {
     const missing = join(folder, 'ca.pem');
     expect(told(() => readFileSync(missing))).toBe(`ENOENT: no such file or directory, open '${missing}'`);
     const denied = Object.assign(new Error("EACCES: permission denied, mkdir 'out'"), {

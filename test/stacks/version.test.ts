@@ -28,7 +28,7 @@ describe('the series of RabbitMQ that an environment runs', () => {
     expect(prod({ version: '4.0', registry: undefined })).toContain('cdktf-brokers/rabbitmq:4.0-');
   });
 
-  it('is 4.3 where it names none, and a deploy over another one is refused with the line to add', () => {
+  it('is 4.3 where it names none, and a deploy over another one is rejected with the line to add', () => {
     const text = prod({});
     expect(text).toContain('/rabbitmq:4.3.');
     expect(text).toContain("4.0=nobody has chosen that: add the line version: '4.0' to its settings");
@@ -36,15 +36,15 @@ describe('the series of RabbitMQ that an environment runs', () => {
   });
 
   it.each([
-    [{ version: 4.3 }, 'version: must be a text, got 4.3: put it in quotes'],
+    [{ version: 4.3 }, 'version: must be a string, got 4.3: put it in quotes'],
     [{ version: '4' }, 'version: must be a series, e.g. \'4.3\', got "4"'],
     [{ version: '4.2' }, 'images.rabbitmq: is missing: name your image of RabbitMQ 4.2'],
     [
       { images: { rabbitmq: 'rabbitmq:4.0.9' } },
       "version: must be that of the image, got 4.3 for rabbitmq:4.0.9: add the line version: '4.0'",
     ],
-    [{ version: '4.3', architecture: 'rocketmq' }, 'version: does nothing for the architecture rocketmq'],
-  ])('is refused as %j', (changes, problem) => {
+    [{ version: '4.3', architecture: 'rocketmq' }, 'version: has no effect for the architecture rocketmq'],
+  ])('is rejected as %j', (changes, problem) => {
     expect(() => prod(changes)).toThrow(problem);
   });
 

@@ -43,7 +43,7 @@ describe.each([
     expect(hidden).toEqual(['administrator_password', 'app_password']);
   });
 
-  it('gives way to an environment of that name, which needs no image here', async () => {
+  it('is replaced by an environment of that name, which needs no image here', async () => {
     const { productsOf } = await load<{ productsOf: (words: string[], folder: string) => string[] }>(
       'images',
     );
@@ -68,7 +68,7 @@ describe.each([
     ...(frontEnd === PAIR ? ['shop-proxy-1', 'shop-proxy-2'] : []),
   ];
 
-  it.each(['generated', 'kms'])('and secrets %s is what the provider takes', (secrets) => {
+  it.each(['generated', 'kms'])('and secrets %s is accepted by the provider', (secrets) => {
     const stack = prod(architecture, { frontEnd, secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     const machines = all(stack, 'alicloud_instance').map((machine) => machine['host_name']);
@@ -129,12 +129,12 @@ describe('settings', () => {
       'frontEnd: must be none, got slb: clients of ZooKeeper choose a server',
     ],
     ['zookeeper', { frontEnd: PAIR }, 'frontEnd: must be none, got haproxy-keepalived'],
-    ['zookeeper', { topics: ['a'] }, 'topics: does nothing for the architecture zookeeper: leave it out'],
+    ['zookeeper', { topics: ['a'] }, 'topics: has no effect for the architecture zookeeper: remove it'],
     ['zookeeper', { hosts: 4 }, /hosts must be .*got 4/],
     ['zookeeper', { version: '3.10' }, 'images.zookeeper: is missing: name your image of ZooKeeper 3.10'],
     ['zookeeper', { version: '3.4', images: { zookeeper: 'zookeeper:3.4' } }, /got "?3\.4/],
     ['valkey', { frontEnd: 'nlb' }, 'frontEnd: must be haproxy-keepalived or none, got nlb: a load balancer'],
-    ['valkey', { queues: ['a'] }, 'queues: does nothing for the architecture valkey: leave it out'],
+    ['valkey', { queues: ['a'] }, 'queues: has no effect for the architecture valkey: remove it'],
     ['valkey', { downAfterMilliseconds: 5 }, 'must be 500 to 600000 milliseconds, got 5'],
     ['valkey', { hosts: 2 }, /hosts must be .*got 2/],
     [
@@ -143,7 +143,7 @@ describe('settings', () => {
       "got 8.1 for valkey:9.0.1: add the line version: '9.0'",
     ],
     ['valkey', { memoryMiB: 9000 }, /shop-valkey-1 gives its services \d+ MiB of memory/],
-  ])('of %s are refused: %j', (architecture, changes, problem) => {
+  ])('of %s are rejected: %j', (architecture, changes, problem) => {
     expect(() => prod(architecture, changes)).toThrow(problem);
   });
 });
