@@ -27,7 +27,7 @@ interface Cost {
   readonly bytes: number;
 }
 
-/** @throws BenchError when something does not come to serve */
+/** @throws BenchError when something does not become healthy */
 export async function measureBackup(say: (line: string) => void): Promise<Part> {
   const deployment = new Deployment('backup-app');
   try {
@@ -76,7 +76,7 @@ async function fill(tell: Tell, bytes: number): Promise<void> {
   }
 }
 
-/** Has the keepers begin no backup of their own for two minutes. */
+/** Keeps the backup sidecars from starting a scheduled backup for two minutes. */
 async function keepSchedulesAway(key: number): Promise<void> {
   if (key % (40 * BATCH) !== 0) return;
   for (const host of [1, 2, 3])

@@ -1,4 +1,4 @@
-/** What machines like ECS instances take from power-on until the cluster serves. */
+/** Measures the time from powering on simulated ECS instances until the cluster is healthy. */
 import { InstanceMachines, Machine, MachineNetwork, Registry, startAlicloudProvider } from '../simulator/lib';
 import { Environments } from '../test/e2e/support/environments';
 import { BROKERS, prodSettings, PROXIES } from '../test/e2e/support/prod-settings';

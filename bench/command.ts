@@ -31,7 +31,7 @@ export interface CommandOptions {
   readonly cleansUp?: boolean;
 }
 
-/** A failure that is told as one sentence, without a stack trace. */
+/** An error that is printed as one sentence, without a stack trace. */
 export class BenchError extends Error {
   public override readonly name: string = 'BenchError';
 }
@@ -89,7 +89,7 @@ export async function run(
       stdio: 'pipe',
       detached: true,
     });
-    // One that ends without having read it tells why by itself.
+    // A process that exits without reading its input reports the reason itself.
     child.stdin.on('error', () => undefined).end(options.input);
     const group = child.pid;
     if (group !== undefined && !cleansUp) running.add(group);

@@ -1,4 +1,7 @@
-/** What `cdktf deploy` takes until the cluster serves, against plain `docker run` of the same containers. */
+/**
+ * Measures `cdktf deploy` until the cluster is healthy, and compares it with plain `docker run` of the same
+ * containers.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,7 +31,7 @@ const STAGES: readonly (readonly [stage: string, line: RegExp])[] = [
 /** Seconds since the start by stage, in the order of the stages. */
 export type Stages = ReadonlyMap<string, number>;
 
-/** Measures the deploy. @throws BenchError when one of the two does not come to serve */
+/** Measures the deploy. @throws BenchError when one of the two does not become healthy */
 export async function measureDeploy(say: (line: string) => void): Promise<Part> {
   const ours: Stages[] = [];
   const plain: Stages[] = [];

@@ -43,7 +43,7 @@ export class Deployment {
     return new SynthesisedLocalStack(join(this.directory, 'cdktf.out'));
   }
 
-  /** Runs `cdktf deploy local`, which ends once the stack serves. @throws BenchError when it fails */
+  /** Runs `cdktf deploy local`, which ends once the stack is healthy. @throws BenchError when it fails */
   public deploy(): Promise<readonly TimedLine[]> {
     const lock = process.env['BROKERS_SKIP_PROVIDER_LOCK'] === '1' ? ['--skip-provider-lock'] : [];
     return this.cdktf('deploy', 'local', '--auto-approve', ...lock);

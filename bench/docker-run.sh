@@ -1,6 +1,7 @@
 #!/bin/bash
-# Starts the containers that folder $1 describes (see plain-containers.ts) with plain `docker run`, and waits until they
-# serve. Prints `<milliseconds since the start><tab><stage>` after each stage.
+# Starts the containers that folder $1 describes (see plain-containers.ts) with plain `docker run`, and waits
+# until they are healthy.
+# Prints `<milliseconds since the start><tab><stage>` after each stage.
 set -euo pipefail
 cd "$1"
 started=$(date +%s%N)

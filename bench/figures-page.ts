@@ -19,7 +19,7 @@ interface Question {
   readonly part: string;
   /** A measurement of that part, or one of its figures in seconds. */
   readonly answer: string;
-  /** Another one to compare with, and the words that follow its value. */
+  /** Another measurement to compare with, and the label that follows its value. */
   readonly beside?: readonly [answer: string, words: string];
 }
 
@@ -35,7 +35,7 @@ export const QUESTIONS: readonly Question[] = [
     what: 'RabbitMQ: `status` of five hosts',
     part: 'Newcomer',
     answer: 'status of five hosts',
-    beside: ['first status, with the synth', 'when it must run the program'],
+    beside: ['first status, with the synth', 'with a synth'],
   },
   {
     what: 'RabbitMQ: deploy three brokers and two proxies',
@@ -47,12 +47,12 @@ export const QUESTIONS: readonly Question[] = [
     what: 'RabbitMQ: three bare servers to a cluster, over SSH',
     part: 'Servers',
     answer: 'cdktf deploy',
-    beside: ['script', 'with a script of `ssh` and `docker`'],
+    beside: ['script', 'with a shell script'],
   },
   { what: 'RocketMQ: deploy two groups of two brokers', part: 'RocketMQ', answer: 'cdktf deploy' },
   { what: 'Kafka: deploy three brokers and three controllers', part: 'Kafka', answer: 'cdktf deploy' },
   {
-    what: 'RabbitMQ: boot five ECS machines until they serve',
+    what: 'RabbitMQ: boot five ECS machines until healthy',
     part: 'Boot',
     answer: 'boot to healthy',
     beside: ['empty user data', 'for empty machines'],
@@ -65,7 +65,7 @@ export const QUESTIONS: readonly Question[] = [
   { what: 'RabbitMQ: grow from three nodes to five', part: 'Day two', answer: 'three nodes become five' },
   { what: 'RabbitMQ: shrink from five nodes to three', part: 'Day two', answer: 'five nodes become three' },
   {
-    what: 'RabbitMQ: longest publisher wait in these three',
+    what: 'RabbitMQ: longest publisher wait during these three',
     part: 'Day two',
     answer: 'day two: longest wait of all, seconds',
   },
@@ -76,7 +76,7 @@ export const QUESTIONS: readonly Question[] = [
     beside: ['direct to the first broker', 'without proxies'],
   },
   {
-    what: 'RabbitMQ: send with monitoring, in a run of its own',
+    what: 'RabbitMQ: send with monitoring, in a separate run',
     part: 'Monitoring',
     answer: 'with monitoring',
     beside: ['without monitoring', 'without'],
@@ -91,7 +91,7 @@ export const QUESTIONS: readonly Question[] = [
     what: 'Kafka: send with `acks=all`',
     part: 'Kafka',
     answer: 'our cluster',
-    beside: ['the cluster by hand', 'on a cluster set up by hand'],
+    beside: ['the cluster by hand', 'on a manually built cluster'],
   },
   {
     what: 'Valkey: back up 1 GB',
@@ -150,17 +150,11 @@ export function writeMeasurements(change: (page: string) => string): void {
 /** Returns the page of figures with its tables of speed and faults derived from `measurements`. */
 export function withSummaries(figures: string, measurements: string): string {
   const sections = measurements.split(/^(?=## )/m);
-  const speed = [
-    ...QUESTIONS.flatMap((question) => answerRows(question, sections)),
-    ...sections.flatMap(missedRows),
-  ];
+  const speed = QUESTIONS.flatMap((question) => answerRows(question, sections));
   const faults = rowsOf(measurements, 'architecture').map((row) => [
     row['architecture'],
     row['confirmed'],
     row['lost'],
-    // The longest wait comes first.
-    row['publishers waited at most']?.replace(/ s ([^,]*).*/, ' s ($1)'),
-    row['promises'],
   ]);
   return withRows(withRows(figures, 'Speed', speed), 'Faults', faults);
 }
@@ -170,18 +164,11 @@ function answerRows({ what, part, answer, beside }: Question, sections: readonly
   const section = sections.find((text) => text.startsWith(`## ${part}\n`));
   if (section === undefined) return [];
   const other = beside === undefined ? '' : `${valueOf(section, beside[0])} ${beside[1]}`;
-  return [[what, `**${valueOf(section, answer)}**`, other, commandOf(section)]];
-}
-
-/** Makes a row for each figure of `section` that misses its bound. */
-function missedRows(section: string): (string | undefined)[][] {
-  return rowsOf(section, 'figure')
-    .filter((row) => row['']?.startsWith('MISSED') === true)
-    .map((row) => [row['figure'], row['of medians'], `${row['bound']}: MISSED`, commandOf(section)]);
+  return [[what, `**${valueOf(section, answer)}**`, other, benchmarkOf(section)]];
 }
 
 /**
- * Words a measurement or a figure of `section` in seconds, or in messages a second.
+ * Formats a measurement or a figure of `section` in seconds, or in messages a second.
  * @throws Error when the section has none of that name
  */
 function valueOf(section: string, name: string): string {
@@ -190,12 +177,13 @@ function valueOf(section: string, name: string): string {
     rowsOf(section, 'figure').find((row) => row['figure'] === name)?.['of medians'];
   if (text === undefined) throw new Error(`nothing is measured as "${name}": correct QUESTIONS`);
   const value = Number.parseFloat(text.replaceAll('*', ''));
-  if (text.endsWith(' messages/s')) return `${value.toLocaleString('en-US')} messages a second`;
+  if (text.endsWith(' messages/s')) return `${value.toLocaleString('en-US')} messages/s`;
   return `${(text.endsWith(' ms') ? value / 1000 : value).toFixed(1)} s`;
 }
 
-function commandOf(section: string): string {
-  return /`npm run bench[^`]*`/.exec(section)?.[0] ?? '';
+function benchmarkOf(section: string): string {
+  const [, name] = /`npm run bench -- --only ([\w-]+)/.exec(section) ?? [];
+  return name === undefined ? '' : `\`${name}\``;
 }
 
 /** Reads the rows of all tables whose first column is `firstColumn`. Each row has its cells by column. */

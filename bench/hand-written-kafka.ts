@@ -19,7 +19,10 @@ const LOG = '-Dlog4j2.level=INFO';
 
 type Role = keyof typeof HEAP_MIB;
 
-/** Starts the cluster, with a topic of three partitions. Returns the login of a user who may write to the topic. */
+/**
+ * Starts the cluster, with a topic of three partitions. Returns the credentials of a user who may write to
+ * the topic.
+ */
 export async function startHandWrittenKafka(topic: string): Promise<KafkaLogin> {
   const [password, appPassword] = [randomId(), randomId()];
   const voters = NUMBERS.map(

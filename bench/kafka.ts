@@ -18,7 +18,7 @@ const TOPIC = 'orders';
 type Rates = Readonly<Record<'ours' | 'byHand', number[]>>;
 type Logins = Readonly<Record<keyof Rates, KafkaLogin>>;
 
-/** Measures Kafka. @throws BenchError when it does not come to serve */
+/** Measures Kafka. @throws BenchError when it does not become healthy */
 export async function measureKafka(say: (line: string) => void): Promise<Part> {
   const deployment = new Deployment('kafka-app');
   try {

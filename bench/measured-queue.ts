@@ -6,7 +6,7 @@ import { Target } from './perf-test';
 const QUEUE = 'throughput';
 export const PORT = 5672;
 
-/** Makes the queue anew, with its leader on the first broker and a member on each. */
+/** Recreates the queue, with its leader on the first broker and a member on each. */
 export async function createQueue(outputs: Outputs): Promise<void> {
   const queue = {
     durable: true,

@@ -26,7 +26,7 @@ interface MonitoringOutputs extends Outputs {
   readonly monitoring_password: string;
 }
 
-/** @throws BenchError without Java or Maven, or when something does not come to serve */
+/** @throws BenchError without Java or Maven, or when something does not become healthy */
 export async function measureMonitoring(say: (line: string) => void): Promise<Part> {
   const archives = await fetchPerfTest();
   const directory = mkdtempSync(join(tmpdir(), 'brokers-bench-'));

@@ -12,7 +12,7 @@ const MEASURED_SECONDS = 15;
 const CONNECTIONS_A_SIDE = 3;
 const COPY_PLUGIN = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 
-/** What PerfTest does, in words. */
+/** Describes PerfTest's workload for the report. */
 export const LOAD =
   `${CONNECTIONS_A_SIDE} publishers and ${CONNECTIONS_A_SIDE} consumers, persistent messages of 1000 bytes, at most 200 unconfirmed a publisher, prefetch 500, ` +
   `${MEASURED_SECONDS} s a run after ${WARM_UP_SECONDS} s to warm up`;

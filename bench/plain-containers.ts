@@ -22,10 +22,11 @@ interface NetworkArguments {
 }
 
 /**
- * Writes what `docker-run.sh` needs to start the containers of `stack` into `directory`:
- * `network`, arguments of `docker network create`; `hosts/<name>/arguments`, those of `docker run`, and the files of the
- * host beside it; `groups/<n>/{name,hosts,ready,joined}`, the groups in the order in which they come to serve. One word a
- * line everywhere.
+ * Writes what `docker-run.sh` needs to start the containers of `stack` into `directory`, with one argument
+ * per line:
+ * - `network`: the arguments of `docker network create`
+ * - `hosts/<name>/arguments`: the arguments of `docker run`, next to the host's files
+ * - `groups/<n>/{name,hosts,ready,joined}`: the groups, in the order in which they become healthy
  */
 export function writePlainContainers(stack: SynthesisedLocalStack, directory: string): void {
   const [network] = stack.all('docker_network') as NetworkArguments[];
@@ -53,7 +54,7 @@ export function writePlainContainers(stack: SynthesisedLocalStack, directory: st
       }
     }
   }
-  // Brokers first: without living servers a proxy never serves.
+  // Brokers come first, because a proxy is not healthy without running servers.
   const isFirst = (group: AgentGroup): number => (group.joinedCommand === undefined ? 1 : 0);
   for (const [index, group] of [...requests].sort((a, b) => isFirst(a) - isFirst(b)).entries()) {
     const root = join(directory, 'groups', String(index));

@@ -128,7 +128,7 @@ function roundsText({ rounds = [] }: Figure): string {
   return `${Math.min(...rounds).toFixed(2)} to ${Math.max(...rounds).toFixed(2)}`;
 }
 
-/** A bound that some rounds keep to and others do not is told from one that is kept clearly. */
+/** Distinguishes a bound that only some rounds meet from one that all of them meet. */
 function verdict(figure: Figure): string {
   const { bound, rounds = [] } = figure;
   if (bound === undefined) return '';

@@ -20,7 +20,7 @@ interface Outputs {
   readonly app_password: string;
 }
 
-/** Measures RocketMQ. @throws BenchError when it does not come to serve */
+/** Measures RocketMQ. @throws BenchError when it does not become healthy */
 export async function measureRocketMq(say: (line: string) => void): Promise<Part> {
   const deployment = new Deployment('rocketmq-app');
   try {

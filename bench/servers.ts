@@ -17,7 +17,7 @@ const STAGES = [
   ['all', /^done$/],
 ] as const;
 
-/** Measures the first deploy on servers. @throws BenchError when one of the two does not come to serve */
+/** Measures the first deploy on servers. @throws BenchError when one of the two does not become healthy */
 export async function measureServers(say: (line: string) => void): Promise<Part> {
   const ours: Stages[] = [];
   const byHand: number[] = [];

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Starts a RabbitMQ cluster as one would by hand, on all machines side by side, and waits until it serves.
+# Starts a RabbitMQ cluster as one would by hand, on all machines in parallel, and waits until it is healthy.
 # Usage: ssh-run.sh SSH_CONFIG IMAGE USER@ADDRESS...
 set -euo pipefail
 config=$1 image=$2

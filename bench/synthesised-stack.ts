@@ -6,9 +6,9 @@ import { DeclaredGroup, readRequest, REQUEST_VARIABLE } from '../lib/rollout/age
 /** Resources of a synthesised stack by type and by name. */
 export type Resources = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-/** The texts of a roll-out that nobody writes into code. */
+/** The generated file contents of a roll-out, which nobody would write by hand. */
 export interface RollOutTexts {
-  /** Texts that a plan shows. */
+  /** File contents that a plan shows. */
   readonly shown: object;
 }
 
@@ -62,7 +62,7 @@ export class SynthesisedStack {
     return this.all('terraform_data') as DataArguments[];
   }
 
-  /** Takes the long texts out of the roll-out of `group`. */
+  /** Removes the long strings from the roll-out of `group`. */
   public rollOutTexts(group: string): RollOutTexts {
     for (const { provisioner = [], triggers_replace: triggers } of this.data) {
       const { command = '', environment = {} } = provisioner[0]?.['local-exec'] ?? {};

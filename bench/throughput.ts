@@ -26,7 +26,10 @@ interface Way {
   readonly close: () => Promise<void>;
 }
 
-/** Measures the throughput. @throws BenchError without Java or Maven, or when something does not come to serve */
+/**
+ * Measures the throughput.
+ * @throws BenchError without Java or Maven, or when something does not become healthy
+ */
 export async function measureThroughput(say: (line: string) => void): Promise<Part> {
   const archives = await fetchPerfTest();
   const directory = mkdtempSync(join(tmpdir(), 'brokers-bench-'));

@@ -46,7 +46,7 @@ describe('ratio', () => {
     expect(rounds).toEqual([1, 1.2, 2]);
   });
 
-  it('is told as unclear when the rounds lie on both sides of the bound', () => {
+  it('is reported as unclear when the rounds lie on both sides of the bound', () => {
     expect(of([10, 12, 40], [10, 10, 20])).toContain(
       '1.00 to 2.00   at most 1.5   kept (kept in 2 of 3 rounds)',
     );
@@ -79,10 +79,22 @@ describe('withPart', () => {
   });
 });
 
-it('the summary shows a missed bound', () => {
+it('the summary has the figure and its benchmark, and leaves a missed bound to the measurements', () => {
   const head = '## Speed\n\n| What |\n| --- |\n';
-  const measurements = withPart('', part('Other', 1.6), CIRCUMSTANCES);
+  const measurements = withPart(
+    '',
+    {
+      ...part('Boot', 1.6),
+      measurements: ['boot to healthy', 'empty user data'].map((what) => ({
+        what,
+        unit: 's',
+        values: [1, 3, 2],
+      })),
+    },
+    { ...CIRCUMSTANCES, command: 'npm run bench -- --only boot' },
+  );
+  expect(measurements).toContain('MISSED');
   expect(withSummaries(`${head}| old |\n\nText.\n`, measurements)).toBe(
-    `${head}| ratio | **1.600** | at most 1.5: MISSED | \`npm run bench\` |\n\nText.\n`,
+    `${head}| RabbitMQ: boot five ECS machines until healthy | **2.0 s** | 2.0 s for empty machines | \`boot\` |\n\nText.\n`,
   );
 });

@@ -15,7 +15,7 @@ describe('median', () => {
     expect(values).toEqual([3, 1, 2]);
   });
 
-  it('refuses to make one up', () => {
+  it('does not invent one', () => {
     expect(() => median([])).toThrow(RangeError);
   });
 });
@@ -47,7 +47,7 @@ describe('growthExponent', () => {
       { size: 30, cost: Number.NaN },
       { size: 300, cost: 2 },
     ],
-  ])('refuses %j and %j', (smaller, larger) => {
+  ])('rejects %j and %j', (smaller, larger) => {
     expect(() => growthExponent(smaller, larger)).toThrow(RangeError);
   });
 });

@@ -12,7 +12,7 @@ const ROSTER: Roster = {
   ],
 };
 
-/** A message that goes its way without any trouble, at 10 ms for each step. */
+/** A message that is sent and delivered without errors, with 10 ms for each step. */
 function message(
   sequence: number,
   changes: Partial<{ publisher: number; consumer: number }> = {},
@@ -41,7 +41,7 @@ function findings(events: readonly CheckerEvent[], roster: Roster = ROSTER): Fin
 
 const GOOD = Array.from({ length: 3000 }, (_, sequence) => message(sequence)).flat();
 
-describe('the ledger of a run', () => {
+describe('the message record of a run', () => {
   it('has nothing to say of a run in which each message came once and in order', () => {
     expect(findings(GOOD)).toMatchObject({
       confirmed: 3000,
@@ -158,7 +158,7 @@ describe('how long clients waited', () => {
     delivered(sequence, { at: at + 1 }),
   ];
 
-  it('is told for each fault and each group, calm times apart', () => {
+  it('is reported for each fault and each group, and separately for times without faults', () => {
     const events = [
       ...success(0, 0),
       ...success(30, 1),

@@ -101,7 +101,7 @@ describe('the report of a run', () => {
     expect(row[COLUMNS.indexOf('consumers waited at most')]).toBe('none ran during faults');
   });
 
-  it('tells a person each fault, each promise, and an example', () => {
+  it('prints each fault, each bound, and an example', () => {
     const text = outcomeAsText(OUTCOME);
     expect(text).toContain(
       '  kill (rabbit-1): held 2.0 s, healed after 4.5 s; longest waits: publishers 0.3 s',

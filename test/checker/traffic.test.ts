@@ -17,12 +17,12 @@ async function reportOf(keep: (id: string, attempt: number) => readonly string[]
 }
 
 describe('traffic', () => {
-  it('names an acknowledged message that the servers lack, and counts a second copy', async () => {
+  it('names an acknowledged message that is missing on the servers, and counts a duplicate', async () => {
     const report = await reportOf((id, attempt) => [[id], [], [id, id]][attempt] ?? [id]);
     expect(report).toMatchObject({ lost: [expect.stringMatching(/\.0\.1$/)], duplicates: 1, retried: 0 });
   });
 
-  it('sends again what failed, and names a message that one retry did not cure', async () => {
+  it('sends again what failed, and names a message that one retry did not deliver', async () => {
     const report = await reportOf((id, attempt) => {
       if ([0, 2, 3].includes(attempt)) throw new Error('refused');
       return [id];
@@ -35,7 +35,7 @@ describe('traffic', () => {
     expect(report.longestWaitSeconds).toBeGreaterThan(0.09);
   });
 
-  it('fails with the refusal of its login', async () => {
+  it('fails when its credentials are rejected', async () => {
     const refused = new NodeClient(() => Promise.reject(new Error('wrong password')));
     await expect(Traffic.start(refused)).rejects.toThrow('wrong password');
   });

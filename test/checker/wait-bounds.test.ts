@@ -15,7 +15,7 @@ const MEASURED = new Map(
   ]),
 );
 
-/** Tells whether the bound of a wait such as `1.2 s kill leader` allows it, and not much more. */
+/** Returns whether the bound of a wait such as `1.2 s kill leader` allows it, and not much more. */
 function isHeld(architecture: string, wait: string): boolean {
   const seconds = Number.parseFloat(wait);
   const bound = boundOf(architecture, wait.replace(/^\S+ s /, ''));
@@ -24,12 +24,12 @@ function isHeld(architecture: string, wait: string): boolean {
 
 describe('the bounds of waits', () => {
   it('hold the longest wait of each architecture in the figures', () => {
-    const rows = rowsOf(FIGURES, 'Architecture');
-    const loose = rows.filter(
-      (row) => !isHeld(row['Architecture'] ?? '', (row['Longest publisher wait'] ?? '').replace(/[()]/g, '')),
-    );
+    // The longest wait comes first.
+    const loose = [...MEASURED].filter(([architecture, [longest = '']]) => !isHeld(architecture, longest));
     expect(loose).toEqual([]);
-    expect(rows.map((row) => row['Architecture'])).toEqual(Object.keys(WAIT_BOUNDS));
+    expect(rowsOf(FIGURES, 'Architecture').map((row) => row['Architecture'])).toEqual(
+      Object.keys(WAIT_BOUNDS),
+    );
   });
 
   it('hold each wait in the tables of Kafka, ZooKeeper and Valkey', () => {
@@ -37,7 +37,7 @@ describe('the bounds of waits', () => {
       [...MEASURED].flatMap(([architecture, waits]) => {
         const stated = row[`\`${architecture}\``];
         if (stated === undefined) return [];
-        const held = waits.some((wait) => wait.startsWith(`${stated} `) && isHeld(architecture, wait));
+        const held = waits.some((wait) => wait.startsWith(`${stated} s `) && isHeld(architecture, wait));
         return [{ architecture, fault: row['Fault'], held }];
       }),
     );

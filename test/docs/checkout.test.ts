@@ -5,7 +5,7 @@ import { installedText, nodeScript } from '../../lib/core/node/script';
 import { ROOT, textFiles } from './repository';
 
 describe('a checkout', () => {
-  it('has line ends that shells know, also where Git is told to write others', () => {
+  it('has LF line endings, even where Git is configured to write others', () => {
     const listing = execFileSync(
       'git',
       [
@@ -33,7 +33,7 @@ describe('a checkout', () => {
     ).toEqual([]);
   });
 
-  it('whose scripts have other line ends installs the same ones', () => {
+  it('whose scripts have other line endings installs the same files', () => {
     const text = readFileSync(join(ROOT, 'lib/core/node/unpack.sh'), 'utf8');
     expect(installedText(text.replaceAll('\n', '\r\n'))).toBe(nodeScript('unpack').text);
   });

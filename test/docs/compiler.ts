@@ -5,7 +5,7 @@ import { ROOT } from './repository';
 const PATH = join(ROOT, 'stacks', 'snippet.ts');
 const parsed = new Map<string, ts.SourceFile | undefined>();
 
-/** What the compiler says about `text`, with the name of the package standing for the source. */
+/** Returns the compiler's errors for `text`, with the package's name mapped to the source. */
 export function problemsOf(text: string): string[] {
   const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), (path) => ts.sys.readFile(path)) as {
     config: { compilerOptions: object };

@@ -39,7 +39,7 @@ describe('the table of layers', () => {
     expect(layers.filter(({ path }) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
-  it.each(layers)('tells what $path imports', ({ path: layer, imports }) => {
+  it.each(layers)('lists what $path imports', ({ path: layer, imports }) => {
     const seen = new Set(
       sources
         .filter(({ path }) => layerOf(path)?.path === layer)

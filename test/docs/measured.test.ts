@@ -10,6 +10,8 @@ const figures = readFileSync(join(ROOT, 'docs/figures.md'), 'utf8');
 const measurements = readFileSync(join(ROOT, 'docs/contributing/measurements.md'), 'utf8');
 
 const timesIn = (text = ''): string[] => text.match(/[\d.]+ s\b/g) ?? [];
+/** Reads a cell of a failover table, such as `14 (outage)`, which is in seconds. */
+const secondsIn = (cell = ''): string[] => cell.match(/^[\d.]+/)?.map((seconds) => `${seconds} s`) ?? [];
 const runs = rowsOf(measurements, 'architecture').map((row) => ({
   name: row['architecture'] ?? '',
   // The longest wait comes first.
@@ -46,13 +48,15 @@ describe('the measurements', () => {
 
   it('give failover times to no other page', () => {
     const hasTimes = (text: string): boolean =>
-      rowsOf(text, 'Fault').some((row) => timesIn(Object.values(row).join(' ')).length > 0);
+      rowsOf(text, 'Fault').some((row) =>
+        Object.values(row).some((cell) => timesIn(cell).length > 0 || /^[\d.]+$/.test(cell)),
+      );
     const timed = pages().filter(({ text }) => hasTimes(text));
     expect(timed.map(({ path }) => path)).toEqual(['docs/figures.md']);
   });
 
   it.each(runs)('are the failover times of $name, the longest included', ({ name, waits }) => {
-    const shown = failovers.flatMap((row) => timesIn(row[`\`${name}\``]));
+    const shown = failovers.flatMap((row) => secondsIn(row[`\`${name}\``]));
     expect(shown).toContain(waits[0]);
     expect(shown.filter((time) => !waits.includes(time))).toEqual([]);
   });

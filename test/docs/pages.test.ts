@@ -39,7 +39,7 @@ function anchorsOf(path: string): string[] {
   );
 }
 
-/** Tells whether the file and the anchor of a link in `page` exist. */
+/** Returns whether the file and the anchor of a link in `page` exist. */
 function leadsSomewhere(page: string, target: string): boolean {
   const [file = '', anchor] = target.split('#');
   const linked = file === '' ? join(ROOT, page) : join(ROOT, dirname(page), file);
@@ -125,7 +125,7 @@ describe('the manual', () => {
   });
 });
 
-it('a variable of an environment that nothing reads is told', () => {
+it("an environment's variable that nothing reads is reported", () => {
   expect(() => createApp({ BROKERS_PROD_NODEZ: '3' })).toThrow('BROKERS_PROD_NODEZ');
 });
 
@@ -149,7 +149,7 @@ describe('npm commands', () => {
           [...options.matchAll(/--[a-z-]+/g)].map(([option]) => ({ command, name, option })),
         ),
     ),
-  )('of $path have the options that they tell of', ({ found }) => {
+  )('of $path have the options that the page shows', ({ found }) => {
     for (const { command, name, option } of found) {
       const [script = ''] = /scripts\/\S+/.exec(scriptsOf()[name] ?? '') ?? [];
       const help = script === '' ? '' : readFileSync(join(ROOT, script), 'utf8');

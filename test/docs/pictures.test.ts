@@ -6,7 +6,7 @@ import { pages, ROOT } from './repository';
 const AGAIN = 'draw it again with `npm run diagram -- --docs`';
 const pictures = documentationPictures(ROOT);
 
-describe('the pictures of the documentation', () => {
+describe('the diagrams of the documentation', () => {
   it.each(pictures)('show what is deployed: $name', async ({ name, stack, variables = {} }) => {
     const file = join(ROOT, PICTURES, `${name}.svg`);
     const now = existsSync(file) ? readFileSync(file, 'utf8') : '';
@@ -25,7 +25,7 @@ describe('the pictures of the documentation', () => {
     expect(pictures.filter(({ name }) => !text.includes(`pictures/${name}.svg)`))).toEqual([]);
   });
 
-  it('refuse a stack that does not exist, and name those that do', async () => {
+  it('reject a stack that does not exist, and name those that do', async () => {
     await expect(drawPicture('nonsense', {})).rejects.toThrow(
       /there is no stack nonsense: use one of local, .*prod/,
     );

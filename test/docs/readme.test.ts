@@ -45,7 +45,7 @@ describe("the README's application", () => {
     expect(JSON.stringify(orders?.delivered)).toContain('order.*');
   });
 
-  it('works beside the demo: no host name and no address is of both', () => {
+  it('works beside the demo: they share no host name and no address', () => {
     const images = library.Images.onEngine({ rabbitmq: 'rabbitmq:test', proxy: 'proxy:test' });
     const demo = new LocalStack(new cdktf.App(), 'local', { images });
     const { resource } = JSON.parse(synthWithRequests(demo)) as ReturnType<typeof synthesise>;
@@ -68,10 +68,9 @@ describe("the README's application", () => {
     expect(JSON.stringify(synthesise(text).resource)).toContain('"127.0.0.1:5672"');
   });
 
-  it('stands in the Chinese README too, with the same commands', () => {
+  it('is in the Chinese README too, with the same commands', () => {
     expect(blocksOf('README.md')).toContain(text);
-    const [english, walk] = [blocksOf('README.md'), blocksOf('docs/servers.md').slice(0, 5)];
-    expect(blocksOf('README.zh-CN.md')).toEqual([...english.slice(0, -1), ...walk, ...english.slice(-1)]);
+    expect(blocksOf('README.zh-CN.md')).toEqual(blocksOf('README.md'));
   });
 
   it('is for the packed file of this version', () => {
@@ -95,7 +94,7 @@ describe("the application of Alibaba Cloud's page", () => {
     expect(problemsOf(text)).toEqual([]);
   });
 
-  it('synthesises machines and their balancer', () => {
+  it('synthesises machines and their load balancer', () => {
     const { resource } = synthesise(text);
     expect(Object.keys(resource['alicloud_instance'] ?? {})).toHaveLength(3);
     expect(Object.keys(resource['alicloud_slb_load_balancer'] ?? {})).toHaveLength(1);

@@ -39,8 +39,9 @@ export function pages(): readonly TextFile[] {
 }
 
 /**
- * The files in which `find` finds something, each with what it found, so that no file passes a test of what it lacks.
- * @throws Error where none has any: the test would be about nothing
+ * Returns the files in which `find` finds something, each with what it found, so that no file passes a test
+ * vacuously.
+ * @throws Error when no file matches, because the test would then check nothing
  */
 export function having<T>(
   files: readonly TextFile[],
@@ -65,7 +66,7 @@ export function proseOf(page: string): string {
   return page.replace(/^ *```\w*\n[\s\S]*?^ *```$|`[^`\n]+`/gm, '');
 }
 
-/** Lists the links and pictures of a page that lead to files of the project. */
+/** Lists the links and images of a page that lead to files of the project. */
 export function linksOf({ text }: TextFile): string[] {
   return [...proseOf(text).matchAll(/\]\(([^)\s]+)\)/g)]
     .map(([, target = '']) => target)
@@ -124,7 +125,7 @@ export function firstCommands(): readonly [install: string, init: string, deploy
   return [install, init, deploy];
 }
 
-/** Whether a piece of code stands by itself. */
+/** Whether a piece of code is a complete program. */
 export function isApplication({ language, text }: Code): boolean {
   return language === 'ts' && text.startsWith('import ');
 }

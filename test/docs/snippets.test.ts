@@ -47,7 +47,7 @@ describe.each([
 ])('the program of $page', ({ page, hosts, user }) => {
   const text = composingSnippet(page);
 
-  it('stands before the first section', () => {
+  it('comes before the first section', () => {
     const [opening = ''] = readFileSync(join(ROOT, page), 'utf8').split(/^## /m);
     expect(codeOf(opening).map((code) => code.text)).toContain(text);
   });
@@ -56,7 +56,7 @@ describe.each([
     expect(problemsOf(text)).toEqual([]);
   });
 
-  it("synthesises its hosts, and its user's login as a sensitive output", () => {
+  it("synthesises its hosts, and its user's credentials as a sensitive output", () => {
     const stack = synthesise(text);
     const names = new Set(agentServices(stack.resource).map(({ host }) => host.name));
     expect([...names].sort()).toEqual(hosts);

@@ -16,7 +16,10 @@ function rowsOf(heading: string): readonly (readonly string[])[] {
   ]);
 }
 
-/** How the page says what must hold before an upgrade; flags are said of all, and what always holds of none. */
+/**
+ * How the page words each precondition of an upgrade. Feature flags apply to all upgrades, and conditions
+ * that always hold are omitted.
+ */
 const BEFORE: Readonly<Record<Exclude<UpgradeCondition, 'feature_flags' | 'message_size'>, string>> = {
   khepri: 'the metadata in Khepri',
   no_khepri: 'no Khepri',
