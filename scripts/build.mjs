@@ -24,7 +24,7 @@ const SOURCES = [...include, 'tsconfig.json', 'package-lock.json'];
 
 const compiledAt = statSync(STAMP, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity;
 
-/** Tells whether anything in `path` changed since the last build. A removed file changes its folder. */
+/** Returns whether anything in `path` changed since the last build. A removed file changes its folder. */
 function hasChanged(path) {
   const status = statSync(path, { throwIfNoEntry: false });
   if (status === undefined || status.mtimeMs > compiledAt) return true;

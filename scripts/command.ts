@@ -18,7 +18,7 @@ export function run(
   const { input, ...others } = options;
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...others });
-    // One that ends early closes the pipe; its exit code tells.
+    // A process that exits early closes the pipe. Its exit code gives the reason.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input);
     let stdout = '';
@@ -47,8 +47,9 @@ export async function must(command: string, ...args: readonly string[]): Promise
 const RAREST_MILLISECONDS = 1000;
 
 /**
- * Asks `probe` until it answers, at most `seconds` long, or longer on a busy machine. A probe that throws has not answered. It is asked
- * less often the longer it takes, since questions cost processor time: the answer comes a tenth later than it could, by 1 s at most.
+ * Calls `probe` until it returns a value, for at most `seconds`, or longer on a busy machine. A probe that
+ * throws is retried. The interval grows with the elapsed time to save CPU, which delays the result by 10%, or
+ * 1 s at most.
  */
 export async function eventually<T>(
   what: string,

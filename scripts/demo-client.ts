@@ -1,6 +1,6 @@
-// A client of the demo's cluster: checks that every node sees all others, then sends messages through the floating
-// address and receives them again. The outputs of the stack come in on standard input, since a password in an argument
-// or in the environment could be read by others.
+// A client of the demo's cluster: checks that every node sees all others, then sends messages through the
+// virtual IP and receives them again. The outputs of the stack come in on standard input, since a password in
+// an argument or in the environment could be read by others.
 import { readFileSync } from 'node:fs';
 import { Connection } from 'rabbitmq-client';
 

@@ -125,7 +125,10 @@ async function deploy(environment, options = []) {
   say(`deployed in ${secondsSince(started)}`);
 }
 
-/** Begins a deploy for which the cloud lacks a machine: the others are made, and the same deploy goes on with them. */
+/**
+ * Starts a deploy during which the cloud is out of stock for one machine. The other machines are created, and
+ * the same deploy continues with them.
+ */
 async function deployShortOfOne(simulator, environment) {
   await simulator.ask(STATE, { ask: 'fault', fault: { kind: 'no-stock', times: 1 } });
   say(`deploying ${STACK} while the cloud has no machine for one of the three brokers, which fails:`);

@@ -1,5 +1,6 @@
-// A client of the demo of RocketMQ: sends messages through the floating address and receives them again. The outputs of the stack come in
-// on standard input, since a password in an argument or in the environment could be read by others.
+// A client of the demo of RocketMQ: sends messages through the virtual IP and receives them again. The
+// outputs of the stack come in on standard input, since a password in an argument or in the environment could
+// be read by others.
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
@@ -22,7 +23,7 @@ interface Outputs {
 }
 
 const silence = (): undefined => undefined;
-/** The client tells of each try; what became of a message is told here. */
+/** The client logs every attempt. This script reports the outcome of each message itself. */
 const logger = { debug: silence, info: silence, warn: silence, error: silence };
 
 async function main(): Promise<void> {

@@ -1,4 +1,4 @@
-// `npm run demo`: a cluster behind a floating address on this machine, from nothing to messages.
+// `npm run demo`: a cluster behind a virtual IP on this machine, from nothing to messages.
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
@@ -203,7 +203,8 @@ async function down() {
   return 0;
 }
 
-// A network has the id of the state that it was made from, unless a former version of this library has made it.
+// A network is labelled with the id of the state that created it, unless an earlier release of this library
+// created it.
 async function isOfOthers(state) {
   const resources = state?.resources ?? [];
   if (!resources.some(({ type }) => type === 'docker_network')) return !existsSync(marker);

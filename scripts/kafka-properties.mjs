@@ -47,8 +47,9 @@ function codeOf(archive) {
 }
 
 /**
- * Notes what each piece of code uses: texts, classes that it makes or calls statically, and holders' members.
- * A piece is a whole class, or one member of a holder. A holder's field uses what came before its assignment.
+ * Records what each piece of code uses: strings, classes that it instantiates or calls statically, and
+ * holders' members. A piece is a whole class, or one member of a holder. A holder's field uses what came
+ * before its assignment.
  */
 function noteUses(uses, lines) {
   const add = (piece, used) => {
@@ -96,7 +97,7 @@ function rolesIn({ folder, server: names, topicDefaults }) {
   for (const archive of readdirSync(folder).filter((name) => SERVER_ARCHIVE.test(name)))
     noteUses(uses, codeOf(join(folder, archive)));
   const [broker, controller] = [reachedBy(uses, 'broker'), reachedBy(uses, 'controller')];
-  // Kafka computes these names, so no class has them as a text.
+  // Kafka computes these names, so no class has them as a string constant.
   for (const name of topicDefaults) {
     broker.add(name);
     if (OF_ELECTIONS.includes(name)) controller.add(name);

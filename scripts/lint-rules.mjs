@@ -1,4 +1,4 @@
-// Holds the two rules that oxlint lacks.
+// Implements the two rules that oxlint does not have.
 /** @typedef {{ loc: { start: { line: number }, end: { line: number } } }} Located */
 /** @typedef {{ report(problem: object): void, sourceCode: { lines: string[], getAllComments(): Located[] } }} Context */
 
@@ -39,7 +39,7 @@ const WEAK = {
     'load must not relax a promise: stretched is for time-outs only',
 };
 
-/** Refuses long lines of comments, which the formatter does not wrap. @param {Context} context */
+/** Rejects long lines of comments, which the formatter does not wrap. @param {Context} context */
 function commentWidth({ sourceCode, report }) {
   return {
     Program() {
@@ -52,7 +52,7 @@ function commentWidth({ sourceCode, report }) {
   };
 }
 
-/** Refuses tests that cannot fail. @param {Context} context */
+/** Rejects tests that cannot fail. @param {Context} context */
 function weakAssertions({ report }) {
   return Object.fromEntries(
     Object.entries(WEAK).map(([selector, message]) => [

@@ -1,5 +1,5 @@
 // @ts-check
-// Provides actionlint, which checks the workflows of the forge.
+// Provides actionlint, which checks the GitHub Actions workflows.
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { must, which } from './command.mjs';
@@ -13,9 +13,10 @@ const VERSION = '1.7.12';
 const BUILD_SECONDS = 600;
 
 /**
- * Takes it from conda-forge or builds it with Go, unless that was done before. Falls back on any release on PATH.
+ * Takes it from conda-forge or builds it with Go, unless that was done before. Falls back on any release on
+ * PATH.
  * @returns {Promise<string>} its path
- * @throws SetupError where it cannot be had
+ * @throws SetupError where it is not available
  */
 export function provideActionlint() {
   const program = join(SETUP, `actionlint-${VERSION}`);

@@ -2,12 +2,12 @@
 import { parseArgs } from 'node:util';
 
 /**
- * The options of this process, as `parseArgs` reads them. Ends the process after printing `help` where that is asked for
- * (0), and where something is wrong with them (2).
+ * Parses this process's options with `parseArgs`. Prints `help` and exits with 0 if help was requested, or
+ * with 2 if the options are invalid.
  * @param {string} help
  * @param {import('node:util').ParseArgsConfig['options']} options
- * @param {(chosen: object) => void} check throws an Error with one sentence when options do not go together
- * @param {string[]} words the names of what may stand beside the options, in their order; they are among the values then
+ * @param {(chosen: object) => void} check throws an Error with one sentence when options conflict
+ * @param {string[]} words names of the positional arguments, in order; they are returned among the values
  */
 export function readArguments(help, options, check = () => undefined, words = []) {
   try {

@@ -14,8 +14,8 @@ export function cdktfArguments(args, environment) {
 }
 
 /**
- * What Terraform is told where nobody can answer: it fails at a variable without a value, where it would wait for ever. A deploy
- * that has to be approved asks through cdktf, and is left alone.
+ * Terraform's arguments for non-interactive runs, so that a variable without a value fails instead of waiting
+ * for ever. A deploy that needs approval prompts through cdktf, and is left unchanged.
  */
 export function answersFor(args, isTerminal) {
   const asksNothing = args.includes('--auto-approve') || ['diff', 'plan'].includes(args[0]);

@@ -130,7 +130,7 @@ async function answering(hasEnded, hint) {
   }
 }
 
-// An ordinary user's PATH lacks the folders of the system's programs.
+// An ordinary user's PATH does not include the sbin folders.
 function hasDaemon() {
   return which('dockerd', `${process.env.PATH}:/usr/sbin:/usr/local/sbin`) !== undefined;
 }
@@ -139,7 +139,8 @@ function hasSystemd() {
   return existsSync('/run/systemd/system') && which('systemctl') !== undefined;
 }
 
-// After a power cut another process may have the number in these files, and the engine then refuses to start.
+// After a power cut, another process may have the PID in these files, and the Docker engine then fails to
+// start.
 function removeStalePidFiles() {
   const files = { dockerd: '/var/run/docker.pid', containerd: '/var/run/docker/containerd/containerd.pid' };
   for (const [name, file] of Object.entries(files)) {

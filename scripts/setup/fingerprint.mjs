@@ -1,4 +1,4 @@
-// Tells whether something was made from the same recipe.
+// Returns whether something was built from the same recipe.
 import { createHash } from 'node:crypto';
 
 /** A short text that changes when one of `parts` does. */

@@ -82,8 +82,8 @@ async function provideProxy(mode) {
 }
 
 /**
- * Names the products whose image the stacks among `words` run on this engine. An environment in the folder
- * `environments` needs none, whatever its name.
+ * Returns the products whose images the stacks in `words` run on the local Docker engine. An environment in
+ * the folder `environments` needs none, whatever its name.
  * @param {readonly string[]} words
  * @param {string} environments
  */

@@ -1,4 +1,4 @@
-// Whether node_modules holds what the lockfile says. Dates can't tell: a checkout gives every file a new one.
+// Whether node_modules matches the lockfile. File dates are no help, because a checkout resets them.
 
 /**
  * Compares package-lock.json with the record that npm keeps in node_modules (both parsed). Optional packages may be

@@ -15,7 +15,7 @@ const DOWNLOAD_SECONDS = 600;
  * Takes a release of Node.js from conda-forge, or else from nodejs.org, unless that was done before.
  * @param {number} major
  * @returns {Promise<string>} the folder that has `bin/node`
- * @throws SetupError where it cannot be had
+ * @throws SetupError where it is not available
  */
 export function provideNode(major) {
   return provide(`node-${major}`, async (directory) => {

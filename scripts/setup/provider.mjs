@@ -48,8 +48,8 @@ const PROBE = `terraform {
 `;
 
 /**
- * Makes sure that `terraform init` gets the provider. Resolves to the environment that it needs for that: empty where
- * the registry serves it.
+ * Makes sure that `terraform init` gets the provider. Resolves to the environment that it needs for that:
+ * empty if the registry is reachable.
  */
 export async function provideProvider({ binary }) {
   if (await registryServes(binary)) {

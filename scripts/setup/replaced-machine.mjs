@@ -36,7 +36,8 @@ export function replacedHost(args) {
 }
 
 /**
- * Returns the environment of each run of cdktf, one run a machine: a new machine serves only at the end of its deploy.
+ * Returns the environment of each run of cdktf, one run per machine, because a new machine is healthy only at
+ * the end of its deploy.
  * @param made the synthesised stack
  * @throws SetupError when there is no such machine
  */

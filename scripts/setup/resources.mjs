@@ -30,8 +30,8 @@ const KINDS = [
 ];
 
 /**
- * Resolves to `{ kind, id, name }` of what carries the labels of `stack` and of `network`, any where one is absent. The
- * name of the stack alone tells nothing: a test's deployment of the same stack lies in another network.
+ * Resolves to `{ kind, id, name }` of what carries the labels of `stack` and of `network`, any where one is
+ * absent. The stack's name is not enough, because a test may deploy the same stack in another network.
  */
 export async function resourcesOf({ stack, network }) {
   const filters = [labelFilter(STACK_LABEL, stack), labelFilter(NETWORK_LABEL, network)];

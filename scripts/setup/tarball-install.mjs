@@ -1,5 +1,5 @@
 // Installs the lockfile's packages straight from their tarballs. The lockfile names no registry, so `npm ci`
-// would first fetch every package's list of versions: 110 MB, and a third of its processor time.
+// would first fetch every package's list of versions: 110 MB, and a third of its CPU time.
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from './command.mjs';

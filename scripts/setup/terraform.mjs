@@ -23,7 +23,9 @@ export async function findTerraform() {
   return { binary, isTofu, env: binary === 'terraform' ? {} : { TERRAFORM_BINARY_NAME: binary } };
 }
 
-/** Refuses OpenTofu before 1.10. The `required_version` of a stack lets it pass, since Terraform 1.7 suffices. */
+/**
+ * Rejects OpenTofu before 1.10. A stack's `required_version` would accept it, because Terraform 1.7 suffices.
+ */
 export function assertRecent(release) {
   if (/^OpenTofu v1\.\d\./.test(release))
     throw new SetupError(

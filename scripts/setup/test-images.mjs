@@ -42,8 +42,8 @@ const ROCKETMQ_CLIENT = {
 };
 
 /**
- * Builds an image of RabbitMQ that boots with less processor time, on the one that set-up has provided.
- * Resolves to its name, whose last part is the same.
+ * Builds an image of RabbitMQ that boots with less CPU time, on the one that set-up has provided. Resolves to
+ * its name, whose last part is the same.
  */
 export async function provideFrugalBroker() {
   const { rabbitmq: image } = await provideImages();

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from './paths.mjs';
 
-/** Characters of a reason: the end of what a deploy printed tells why it failed, and the ends of several fit on a screen. */
+/**
+ * Maximum length of a failure reason. The end of a deploy's output explains its failure, and several of these
+ * fit on a screen.
+ */
 const REASON_LENGTH = 500;
 
 /**

@@ -5,7 +5,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 /** @type {AsyncLocalStorage<AbortSignal>} */
 const scope = new AsyncLocalStorage();
 
-/** Tells the work of `together` that other work beside it has failed; absent outside of `together`. */
+/** Signals to a task of `together` that a concurrent task has failed. Undefined outside `together`. */
 export const failedBeside = () => scope.getStore();
 
 /**

@@ -47,7 +47,7 @@ export class Journal {
     }
   }
 
-  /** Is false outside of a Git checkout, where nothing tells which files are the code. */
+  /** Is false outside a Git checkout, where the source files cannot be identified. */
   get remembers() {
     return this.#code !== undefined;
   }

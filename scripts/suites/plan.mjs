@@ -1,5 +1,5 @@
 // @ts-check
-// Turns the options of `npm test` into the checks and files to run, and says so.
+// Turns the options of `npm test` into the checks and files to run, and prints them.
 import { testFiles } from './files.mjs';
 import { UsageError, changesSince } from './git.mjs';
 import { roughly, secondsFor } from './schedule.mjs';

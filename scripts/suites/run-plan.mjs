@@ -29,7 +29,7 @@ const CHECKS = {
 };
 
 /**
- * Notes each result in the journal as soon as it is known.
+ * Records each result in the journal as soon as it is known.
  * @param {Plan} plan
  * @param {Journal} journal
  * @returns {Promise<Result[]>}
@@ -91,7 +91,7 @@ async function runFiles(files, checked, note) {
 }
 
 /**
- * Tells each minute how many files have ended, and how long the others will take.
+ * Prints every minute how many files have ended, and how long the others will take.
  * @param {readonly TestFile[]} files
  */
 function progressOf(files) {

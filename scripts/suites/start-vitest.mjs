@@ -1,6 +1,7 @@
 // @ts-check
-// Starts vitest as the leader of a process group, and passes SIGTERM on to that group.
-// The kernel tells only this process of a killed runner. Its workers would go on deploying, beside the run that resumes.
+// Starts vitest as the leader of a process group, and passes SIGTERM on to that group. When the runner is
+// killed, the kernel signals only this process. Its workers would otherwise keep deploying during the next
+// run.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

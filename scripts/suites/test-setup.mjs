@@ -35,7 +35,9 @@ export async function setUpFor(files) {
   }
 }
 
-/** Provides what CI does without. A test that needs checkov or Chromium tells if it is missing. */
+/**
+ * Installs the tools that CI does not need. A test that needs checkov or Chromium reports if it is missing.
+ */
 async function provideTheRest() {
   const checkov = () =>
     provideCheckov().then(

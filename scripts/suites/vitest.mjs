@@ -68,7 +68,7 @@ async function vitest(title, args, env, timeoutSeconds) {
       ...args,
     ],
     {
-      // Others tell of their progress meanwhile.
+      // Other tasks print their progress in the meantime.
       onLine: (/** @type {string} */ line) => line.startsWith('JSON report written') || say(line),
       env: { ...env, ...(process.stdout.isTTY ? { FORCE_COLOR: '1' } : {}) },
       timeoutSeconds,

@@ -17,7 +17,7 @@ function cloudOf(all: Resources): { readonly resources: (type: string) => readon
   };
 }
 
-/** Lines of the one listener of the one balancer. */
+/** Returns the configuration lines of the only listener of the only load balancer. */
 function listenerLines([balancer]: readonly Balancer[]): readonly string[] {
   if (balancer === undefined) throw new Error('there is no load balancer');
   const text = renderConfiguration(balancer, ALWAYS);

@@ -51,7 +51,7 @@ describe('a machine that is stopped', () => {
     await expect(machine.run('look', 'true', 5)).rejects.toThrow('InvalidInstance.NotMatch');
   });
 
-  it('has none of its services running, which is no failure to tell', async () => {
+  it('has no running services, and does not report that as a failure', async () => {
     expect(await new MachineEngine(machine).whyDown('app')).toBe('machine app-1 does not run');
   });
 

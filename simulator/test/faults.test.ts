@@ -22,7 +22,7 @@ const instance = (type: string): Promise<string> =>
     ...{ image_id: 'debian', instance_type: type, vswitch_id: vswitch, security_groups: [group] },
   });
 
-describe('a cloud with trouble', () => {
+describe('a cloud with injected faults', () => {
   it('has no instances of a type that is sold out, until it is restocked', async () => {
     provider.faults.add({ kind: 'no-stock', instanceType: 'ecs.g8i.large' });
     await expect(instance('ecs.g8i.large')).rejects.toThrow('OperationDenied.NoStock');
@@ -31,7 +31,7 @@ describe('a cloud with trouble', () => {
     await expect(instance('ecs.g8i.large')).resolves.toMatch(/^i-/);
   });
 
-  it('refuses as often as it was told to', async () => {
+  it('rejects the configured number of requests', async () => {
     provider.faults.add({ kind: 'no-stock', times: 2 });
     await expect(instance('ecs.g8i.large')).rejects.toThrow('NoStock');
     expect(provider.faults.list).toEqual([{ kind: 'no-stock', times: 1 }]);

@@ -76,7 +76,7 @@ describe('the state folder', () => {
 });
 
 describe('a running simulator', () => {
-  it('does what a command asks, and tells why it refuses', async () => {
+  it('carries out a command, or gives the reason for rejecting it', async () => {
     const faults: Fault[] = [];
     const status = (): SimulatorStatus => ({ resources: 0, machines: [], loadBalancers: [], faults });
     const simulator: Controlled = {

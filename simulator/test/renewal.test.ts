@@ -21,7 +21,7 @@ describe('a renewal', () => {
     expect(seen).toEqual([3, 4]);
   });
 
-  it('tells whoever asked for it of its failure, and goes on with the next one', async () => {
+  it('reports a failure to its caller, and continues with the next one', async () => {
     let fails = true;
     const renewal = new Renewal(() => (fails ? Promise.reject(new Error('no room')) : Promise.resolve()));
     await expect(renewal.request()).rejects.toThrow('no room');

@@ -78,7 +78,7 @@ describe('stores of secrets', () => {
     });
   });
 
-  it('refuse a secret that is not there, and whoever has no role', () => {
+  it('reject a request for a missing secret, and a caller without a role', () => {
     expect(fetchSecret('GetSecretValue', { SecretName: 'moon' })).toMatchObject({
       status: 404,
       body: { Code: 'Forbidden.ResourceNotFound' },

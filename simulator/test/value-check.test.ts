@@ -16,7 +16,7 @@ const rule = (change: object): object => ({
   },
 });
 
-it('a value that the cloud refuses is told by its resource, an expression is any value', () => {
+it('an invalid value is reported with its resource, and expressions are accepted', () => {
   expect(checkValues(rule({}))).toEqual([]);
   expect(checkValues(rule({ port_range: '5672' }))).toEqual([
     expect.stringMatching(/^alicloud_security_group_rule\.amqp: .*must be like 5672\/5672/),

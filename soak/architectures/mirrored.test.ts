@@ -37,7 +37,7 @@ const deployment = new Deployment<MigrationSettings>(
 let outputs: MigrationOutputs;
 let cluster: LocalCluster;
 
-/** A classic queue with mirrors, as the management API tells it. */
+/** A classic queue with mirrors, as the management API reports it. */
 interface MirroredQueue extends QueueDescription {
   readonly state: string;
   readonly policy: string | null;
@@ -128,7 +128,7 @@ describe('a mirrored queue', () => {
     await whole('orders');
   });
 
-  it('loses what its mirrors lack when they may take over without, and waits for its node when they may not', async () => {
+  it('loses unsynchronised messages when such mirrors may be promoted, and otherwise waits for its node', async () => {
     const direct = connect({ ...outputs, amqp_endpoint: await endpointOf(HOME) });
     for (const name of ['careless', 'careful']) {
       // A policy wins by its priority: the queues have no mirror while they fill.

@@ -20,7 +20,7 @@ const QUEUE = 'orders';
 const CHECKED = 'checked';
 const BACKLOG = 1000;
 const UNANSWERED_MILLISECONDS = 3000;
-/** A node tries for up to 7 s to reach the one that is gone before it refuses a message for it. */
+/** A node tries for up to 7 s to reach the one that is gone before it rejects a message for it. */
 const REFUSED_MILLISECONDS = 30_000;
 /** As the architecture declares it. */
 const DECLARATION = {
@@ -90,7 +90,7 @@ describe('an ordinary cluster whose queue lost its home node', () => {
     );
   });
 
-  it.each([true, false])('refuses what is published to it, mandatory %s', async (mandatory) => {
+  it.each([true, false])('rejects what is published to it, mandatory %s', async (mandatory) => {
     const publisher = (await elsewhere()).createPublisher({ confirm: true, maxAttempts: 1 });
     const answer = publisher.send({ routingKey: QUEUE, durable: true, mandatory }, { id: BACKLOG });
     await expect(within(REFUSED_MILLISECONDS, answer)).rejects.toThrow('rejected by server');
@@ -103,7 +103,7 @@ describe('an ordinary cluster whose queue lost its home node', () => {
     expect((await drain(connection, 'beside', BACKLOG)).size).toBe(BACKLOG);
   });
 
-  it('has the queue with all its messages again when the node is back, and nothing that it refused', async () => {
+  it('has the queue with all its messages again when the node is back, and nothing that it rejected', async () => {
     await must('docker', 'start', home);
     const started = performance.now();
     const kept = await eventually('the queue serves', 60, async () =>
@@ -121,7 +121,7 @@ describe('an ordinary cluster whose queue lost its home node', () => {
 
 describe('an ordinary cluster under the checker', () => {
   it(
-    'keeps what it confirmed, and serves a queue only while its home does',
+    'keeps confirmed messages, and has a queue available only while its home node runs',
     async () => {
       const home = await cluster.home(CHECKED);
       const target = (): Promise<string> => Promise.resolve(home);

@@ -78,7 +78,7 @@ describe('quorum queues under the checker', () => {
 });
 
 describe('a quorum queue', () => {
-  it('serves every client again while its killed leader stays dead', async () => {
+  it('is available to every client again while its killed leader stays down', async () => {
     const bound = boundOf('quorum', 'kill leader');
     const pinned = await pinnedPublishers(outputs, BROKERS, QUEUE);
     const { faults, lost } = await run({

@@ -147,13 +147,13 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     CHECK_TIMEOUT_MILLISECONDS + 600_000,
   );
 
-  it('confirms nothing that one broker alone has, once it is told so, while messages go through', async () => {
+  it('confirms nothing that one broker alone has, once configured so, while messages go through', async () => {
     const traffic = await Traffic.start(rocketMqClient(loginOf(access), 'orders'));
     deployment.change({ replication: 'sync' });
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
     await traffic.goesOn();
-    // The master of its group refuses messages now; that of the other one has its slave.
+    // The master of its group rejects messages now; that of the other one has its slave.
     await must('docker', 'kill', broker(1, 'broker-b'));
     await eventually('the master without a slave refuses messages', 30, async () => {
       const { remark } = await sendTo(broker(2, 'broker-b'), 'orders');

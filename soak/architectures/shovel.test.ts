@@ -135,7 +135,7 @@ describe('shovels', () => {
       );
       const publisher = from.createPublisher({ confirm: true });
       for (let id = 0; id < 100; id++) {
-        // It is refused as long as the queue that a shovel has at the exchange is about to go.
+        // It is rejected as long as the queue that a shovel has at the exchange is about to go.
         await eventually('the exchange takes a message', 30, async () => {
           await publisher.send({ exchange: 'amq.fanout', durable: true }, { id });
           return true;

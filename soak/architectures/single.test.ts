@@ -26,7 +26,7 @@ const crash: Fault = {
   aim: () =>
     Promise.resolve({
       target: BROKER,
-      // The broker has no rights over processes of others, so its own user has to end it.
+      // The broker has no permissions over processes of others, so its own user has to end it.
       inject: [
         {
           command: ['docker', 'exec', '--user', 'rabbitmq', BROKER, 'bash', '-c', 'kill -KILL -1 || true'],

@@ -44,7 +44,7 @@ async function standsBy(host: string): Promise<true | undefined> {
   return (await run('docker', ['exec', host, ...ready])).code === 0 ? true : undefined;
 }
 
-/** Waits until `active` serves and `standby` stands by. */
+/** Waits until `active` is healthy and `standby` stands by. */
 async function haveRoles(active: string, standby: string): Promise<void> {
   await eventually(`${active} serves and ${standby} stands by`, 60, async () =>
     (await accepts(active)) ? standsBy(standby) : undefined,

@@ -37,7 +37,7 @@ function connectionsOfStandby(): Promise<number> {
   return connectionsOf(outputs, outputs.management_urls[1]);
 }
 
-/** Whether both brokers serve and all clients are on the active one. */
+/** Whether both brokers are healthy and all clients are on the active one. */
 async function whole(): Promise<true | undefined> {
   const both = await Promise.all(HOSTS.map((host) => accepts(host)));
   return both.every(Boolean) && (await connectionsOfStandby()) === 0 ? true : undefined;

@@ -13,8 +13,9 @@ const PREFIX = 'e2e-check-zoo';
 /** Longer than any bound, so that the old leader's return keeps none. */
 const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [9, 10];
 /**
- * The probe shows when the ensemble serves again. `WAIT_BOUNDS` gives a session 4 s more: the library tries the lost server
- * for a third of the session timeout, and pauses for up to 1 s before each try and for 1 s after each round.
+ * The probe shows when the ensemble is available again. `WAIT_BOUNDS` gives a session 4 s more: the library
+ * tries the lost server for a third of the session timeout, and pauses for up to 1 s before each try and for
+ * 1 s after each round.
  */
 const IN_TIME = { [PROBES]: { atMost: 4 } };
 
@@ -26,7 +27,7 @@ afterAll(() => takeAway(deployment));
 
 describe('ZooKeeper under the checker', () => {
   it(
-    'loses no acknowledged write, and serves again within 4 s after the loss of its leader',
+    'loses no acknowledged write, and is available again within 4 s after the loss of its leader',
     async () => {
       const ensemble = new CheckedZooKeeper(`${PREFIX}-zookeeper`, await deployment.outputs());
       const { leader, follower, hosts } = ensemble;

@@ -72,7 +72,7 @@ afterAll(async () => {
 });
 
 describe('the backups of Valkey', () => {
-  it('begin by themselves, and the deploy tells once of the key', async () => {
+  it('start automatically, and the deploy mentions the key once', async () => {
     await eventually('a backup by schedule', 150, async () =>
       /backups: the newest is of \d{4}-/.exec(await saved.type('status', '--verbose'))?.at(0),
     );
@@ -109,7 +109,7 @@ describe('the backups of Valkey', () => {
     expect(await tell(['GETDEL', 'later'])).toBe('yes');
   });
 
-  it('refuse a file that is no dump, and take one that is', async () => {
+  it('reject a file that is not a dump, and accept one that is', async () => {
     const [file, starts] = [join(saved.directory, 'dump.rdb'), await saved.starts()];
     writeFileSync(file, 'no dump');
     expect(await saved.refusal('restore GROUP --yes --from', file)).toMatch(
@@ -154,7 +154,7 @@ describe('the backups of Valkey', () => {
     await expectSavedKeys();
   });
 
-  it('tell no secret', async () => {
+  it('print no secret', async () => {
     const { administrator } = await saved.access();
     const key = await must(
       'docker',

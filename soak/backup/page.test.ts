@@ -18,7 +18,7 @@ const installed = new EmptyProject([]);
 const project = new FirstProject(installed, 'valkey');
 const target = Saved.folder();
 const untyped = new Set(PAGE.split(/^#+ /m).filter((section) => section.includes('```sh')));
-/** Has the words that take the place of the page's. */
+/** Values that replace the page's example arguments. */
 const own: Record<string, string> = { cache: FIRST, orders: SECOND, 'old-cache': FIRST };
 
 /** Returns the page's program with the names of this test, and with more options of its `Backup`. */
@@ -95,7 +95,7 @@ afterAll(async () => {
 });
 
 describe('the page of the bad day', () => {
-  it('tells the key, and takes a backup that restores', async () => {
+  it('prints the key, and takes a backup that restores', async () => {
     project.environment = { TF_VAR_key: (await type('Backups and the bad day')).trim() };
     const told = await type('Taking');
     expect(told).toContain('lasting keys: 1 restored, 1 recorded');
@@ -185,7 +185,7 @@ describe('the page of the bad day', () => {
     expect(await valkey('get', 'greeting')).toBe('saved');
   });
 
-  it('makes a lost state anew', async () => {
+  it('rebuilds a lost state', async () => {
     const started = (): Promise<string> =>
       must('docker', 'inspect', '--format={{.State.StartedAt}}', `${SECOND}-1-server`);
     const before = await started();

@@ -57,7 +57,7 @@ describe('the backup sidecar', () => {
     expect(await sidecar.shell('restic list snapshots | wc -l')).toBe('8');
   });
 
-  it("deletes none of a lost cluster's backups, and tells once their data has gone on", async () => {
+  it('keeps all backups of a lost cluster, and reports once that their data has moved on', async () => {
     await sidecar.put(ID_FILE, `${EMPTY} bootstrapped\n`);
     await take(0, 'restore', 'file');
     expect((await sidecar.backups()).at(-1)).toMatchObject({ cluster: EMPTY, precedes: 'file' });

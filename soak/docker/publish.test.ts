@@ -97,7 +97,7 @@ it('ports of a pair and of a cluster are added to running hosts, which stay unto
 it.each([
   ['process', () => ['exec', forwarder(), 'sh', '-c', 'kill -KILL $(cat /proc/1/task/1/children)']],
   ['container', () => ['kill', forwarder()]],
-])('a port follows the floating address after its %s was killed', async (_, kill) => {
+])('a port follows the virtual IP after its %s was killed', async (_, kill) => {
   const [before] = await containers([forwarder()]);
   // The command in the container may end with the container.
   await run('docker', kill());
@@ -115,7 +115,7 @@ it.each([
   );
 });
 
-it('a port that is taken fails the deploy, and the former port stays open', async () => {
+it('a port that is taken fails the deploy, and the previous port stays open', async () => {
   const other = await listening();
   deployment.change({ ofFront: { amqp: local(portOf(other)), management: local(ports.management) } });
   const { code, output } = await deployment.apply();

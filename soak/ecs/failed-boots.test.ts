@@ -112,7 +112,7 @@ describe('a machine whose services did not fit into its user data', () => {
   });
 });
 
-describe('a group that never served', () => {
+describe('a group that was never healthy', () => {
   it('is destroyed without a question whether its machines may stop', async () => {
     const { resource } = JSON.parse(prod.environments.synthesised('prod')) as {
       resource: { terraform_data: object };

@@ -68,7 +68,7 @@ async function carries(endpoint: string): Promise<void> {
   await connection.close();
 }
 
-it('environments with secrets in KMS and OOS are deployed when they serve, and say where these are, not what they are', async () => {
+it("environments with secrets in KMS and OOS deploy successfully, and output the secrets' locations, not their values", async () => {
   for (const store of ['kms', 'oos'] as const) {
     services[store].set(`${store}-erlang-cookie`, { versions: { v1: COOKIE } });
     for (const [name, value] of Object.entries(PASSWORDS)) {
@@ -86,7 +86,7 @@ it('environments with secrets in KMS and OOS are deployed when they serve, and s
 });
 
 describe('nodes that fetch their secrets', () => {
-  it('serve with them, behind proxies of their own and behind a load balancer', async () => {
+  it('work with those secrets, behind their own proxies and behind a load balancer', async () => {
     const addresses = cloud.balancers.all.flatMap((balancer) => balancer.addresses);
     expect(addresses.length).toBeGreaterThan(1);
     for (const address of [FLOATING, ...addresses]) await carries(`${address}:5672`);
@@ -102,7 +102,7 @@ describe('nodes that fetch their secrets', () => {
     expect((await fetch(url, { headers: { authorization } })).status).toBe(200);
   });
 
-  it('ask ever less often for a secret that is refused, and serve once it is there', async () => {
+  it('retry a denied secret with backoff, and become healthy once it is available', async () => {
     const [name, proxy] = ['kms-statistics-password', instances.machine(PROXY)];
     services.kms.delete(name);
     services.journal.length = 0;
@@ -126,7 +126,7 @@ describe('nodes that fetch their secrets', () => {
 });
 
 describe('a pair of proxies', () => {
-  it('hands the floating address over when the power of its holder is cut, which comes back without it', async () => {
+  it('moves the virtual IP when its holder loses power, and the holder comes back without it', async () => {
     const holds = async (name: string): Promise<boolean> =>
       (await instances.machine(name).must('ip -4 address')).includes(`${FLOATING}/`);
     const [first, second] = (await holds(PROXY)) ? PROXIES : ([...PROXIES].reverse() as [string, string]);

@@ -29,7 +29,7 @@ afterAll(async () => {
   rmSync(services, { recursive: true });
 });
 
-/** Returns Terraform's words. @param replaced a host whose machine is replaced */
+/** Returns Terraform's output. @param replaced a host whose machine is replaced */
 async function deploy(version: ImageBucketSettings['version'], replaced?: string): Promise<string> {
   const { directory } = folder;
   writeFileSync(join(directory, 'settings.json'), JSON.stringify({ cidr: CIDR, version }));
@@ -68,7 +68,7 @@ async function expectNoChanges(): Promise<void> {
 }
 
 describe('machines without a registry', () => {
-  it('boot with an image from the bucket, serve, and have no changes after it', async () => {
+  it('boot with an image from the bucket, become healthy, and have no changes after it', async () => {
     expect(await deploy('V8_1')).toMatch(/valkey:8\.1-\w+-a\w+64: uploading \d+ MB/);
     for (const host of HOSTS) expect(await cloud.instances.stages(host)).toContain('image is there');
     // Only the primary takes a write.

@@ -26,7 +26,7 @@ const UNWATCHED = {
   clients: ['10.0.0.0/8'],
   memoryMiB: 256,
   openFiles: 16_384,
-  // The machines share the processor, so a primary may stall without having failed.
+  // The machines share the CPU, so a primary may stall without having failed.
   downAfterMilliseconds: 5000,
   readyTimeoutSeconds: 600,
   deletionProtection: false,
@@ -70,7 +70,10 @@ afterAll(async () => {
   rmSync(services, { recursive: true });
 });
 
-/** Deploys `settings`, expects that no machine and no disk of Valkey is replaced, and returns Terraform's words. */
+/**
+ * Deploys `settings`, expects that no machine and no disk of Valkey is replaced, and returns Terraform's
+ * output.
+ */
 async function change(settings: object): Promise<string> {
   environments.write('prod', settings);
   const { code, output } = await environments.apply('prod');
@@ -149,7 +152,7 @@ describe('monitoring on machines', () => {
     expect(messages()).toEqual([]);
   });
 
-  it('tells once of a machine that is switched off', async () => {
+  it('notifies once about a machine that is switched off', async () => {
     const machine = cloud.instances.machine(LAST);
     await machine.powerOff();
     const started = Date.now();

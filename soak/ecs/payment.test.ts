@@ -74,7 +74,7 @@ test('a subscription keeps its auto-renewal, and ends while protection is on', a
   expect(machines('deletion_protection')).toEqual([true, true, true]);
 });
 
-test('a subscription goes on serving when Terraform would not delete it', async () => {
+test('a subscription keeps running when Terraform would not delete it', async () => {
   const paid = { instance: SUBSCRIPTION };
   await cloud.deploy(kafka(paid, 4));
   const sentence =

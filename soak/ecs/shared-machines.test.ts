@@ -77,7 +77,7 @@ async function underTraffic(change: () => Promise<string>): Promise<string> {
 }
 
 describe('three products on three shared machines', () => {
-  it('serve after a deploy, keep their data on the data disks, and have no changes', async () => {
+  it('are healthy after a deploy, keep their data on the data disks, and have no changes', async () => {
     await deployment.mustApply();
     expect(new Set(valuesOf('instance', 'availability_zone')).size).toBe(3);
     expect([...valuesOf('instance', 'host_name')].sort()).toEqual(MACHINES);
@@ -89,7 +89,7 @@ describe('three products on three shared machines', () => {
     expect(deployment.transcript).not.toContain((await deployment.outputs<SharedMachinesOutputs>()).password);
   });
 
-  it('refuse another name in the plan', async () => {
+  it('reject another name in the plan', async () => {
     expect(await deployment.refusalOf({ name: 'other' })).toContain('set name to shared again');
     deployment.change({ name: 'shared' });
   });
@@ -100,7 +100,7 @@ describe('three products on three shared machines', () => {
     expect((await onEach(BOOT)).map((boot) => before.includes(boot))).toEqual([false, false, false]);
   });
 
-  it('grow and shrink, and keep the disks of the former machines', async () => {
+  it('grow and shrink, and keep the disks of the previous machines', async () => {
     const told = await underTraffic(async () => {
       await deployment.toldOf({ count: 5 });
       expect(await type('status')).toContain('orders-4');

@@ -123,7 +123,7 @@ describe('a machine', () => {
     expect(await machine.must('journalctl --list-boots --no-pager --quiet | grep --count .')).toMatch(/[23]/);
   });
 
-  it('ends in order, and its disk serves the machine that replaces it', async () => {
+  it('shuts down cleanly, and its disk is used by the replacement machine', async () => {
     await machine.must(
       'printf "[Service]\\nType=oneshot\\nRemainAfterExit=yes\\nExecStart=true\\nExecStop=touch /var/ended\\n" > /etc/systemd/system/end.service; systemctl start end',
     );
@@ -194,7 +194,7 @@ describe('two machines', () => {
     }
   });
 
-  it('hand a floating address over when the power of one is cut, and back when it boots', async () => {
+  it('move a virtual IP when one loses power, and move it back when that one boots', async () => {
     const [one, two] = machines as [Machine, Machine];
     await answering(one);
     expect(await two.must(`ping -c 1 -W 1 ${FLOATING}`)).toContain('1 received');
@@ -217,7 +217,9 @@ describe('two machines', () => {
   });
 });
 
-/** Waits until this machine answers at the floating address, asked from outside of all machines; returns seconds. */
+/**
+ * Waits until this machine answers at the virtual IP, asked from outside of all machines; returns seconds.
+ */
 async function answering(machine: Machine): Promise<string> {
   const started = performance.now();
   await eventually(`${machine.name} answers at ${FLOATING}`, 30, async () => {

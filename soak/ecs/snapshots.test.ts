@@ -67,7 +67,7 @@ afterAll(async () => {
 });
 
 describe('data disks that were rolled back', () => {
-  it('are refused by a deploy where they are the majority, and no broker starts on them', async () => {
+  it('are rejected by a deploy where they are the majority, and no broker starts on them', async () => {
     await rollBack('mq-1', 'mq-2');
     const refusal = await deployment.refusalOf({});
     expect(refusal).toMatch(

@@ -77,7 +77,7 @@ describe('a machine with a pair from KMS, behind a load balancer', () => {
     client.unsafeDestroy();
   });
 
-  it('serves a client at its URI', async () => {
+  it('accepts a client at its URI', async () => {
     expect(await eventually('a handshake', 60, shown)).toBe(fingerprintOf(first));
     const url = environments.outputs('tls')['uri'] as string;
     client = new Connection({ url, tls: { ca: first?.ca } });
@@ -85,7 +85,7 @@ describe('a machine with a pair from KMS, behind a load balancer', () => {
     expect(await client.basicGet('orders')).toBeUndefined();
   });
 
-  it('refuses a version whose key does not fit, and keeps its pair', async () => {
+  it('rejects a version whose key does not match, and keeps its certificate and key', async () => {
     const { code, output } = await apply('unfit');
     expect(output.replace(/\s+/g, ' ')).toContain('the key does not belong to the first certificate');
     expect([code, await shown()]).toEqual([1, fingerprintOf(first)]);
@@ -101,7 +101,7 @@ describe('a machine with a pair from KMS, behind a load balancer', () => {
     expect(state + environments.transcript).not.toContain(second?.key.split('\n')[2]);
   });
 
-  it('takes a former version again', async () => {
+  it('accepts a previous version again', async () => {
     const { code, output } = await apply('v1');
     expect(code, output).toBe(0);
     expect(await shown()).toBe(fingerprintOf(first));

@@ -81,7 +81,7 @@ function synthesised(registry: Registry): object {
   return resourcesAlone(stack);
 }
 
-/** Waits until both services say that they serve. */
+/** Waits until both services report that they are healthy. */
 async function serve(): Promise<void> {
   for (const name of SERVICES) {
     await eventually(`${name} serves`, 120, async () => {
@@ -110,7 +110,7 @@ function starts(): Promise<string> {
 }
 
 describe('a machine with two services', () => {
-  it('boots from its user data, installs Docker by the package of its distribution, and both serve', async () => {
+  it('boots from its user data, installs Docker by the package of its distribution, and both are healthy', async () => {
     const report = await machine.waitForCloudInit(600);
     expect(report).toMatchObject({ status: 'done', complaints: [] });
     await serve();

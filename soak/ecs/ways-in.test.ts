@@ -29,7 +29,7 @@ describe('a replaced machine', () => {
   const hosts = ['first-2', 'second-2', 'rabbitmq-1', 'rocketmq-1', 'zookeeper-2', 'valkey-2', 'proxy-1'];
   beforeAll(() => cloud.deploy(all));
 
-  test('keeps its floating address, load balancers, role and disk when it must not stop', async () => {
+  test('keeps its virtual IP, load balancers, role and disk when it must not stop', async () => {
     cloud.refusals = [{ of: /may-stop/ }, { of: /^proxy-2: .*proxy-ready/ }];
     const said = await cloud.failingDeploy(all, ...hosts);
     for (const host of hosts) expect(said).toContain(`${host} keeps its machine`);
@@ -69,7 +69,7 @@ describe('the port of a Kafka broker', () => {
     ['attachment', /^create alicloud_[sn]lb_server_group_server_attachment /],
     ['rule', /^create alicloud_security_group_rule /],
   ])(
-    'is there before the broker gets its disk and partitions: a refused %s holds both back',
+    'is there before the broker gets its disk and partitions: a rejected %s holds both back',
     async (_, of) => {
       // Each case begins without the port.
       if (cloud.provider.resources('alicloud_instance').length > 6) await cloud.deploy(kafka(3));

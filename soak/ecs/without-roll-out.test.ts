@@ -48,12 +48,12 @@ async function expectServing(
   expect((await environments.plan('prod')).output).toContain('No changes.');
 }
 
-it('Kafka serves with scripts from a bucket that the stack creates', async () => {
+it('Kafka starts with scripts from a bucket that the stack creates', async () => {
   const machines = await started('kafka', { hosts: 1 });
   await expectServing(machines, 'prod-kafka-1', 'docker exec broker /opt/brokers/bin/kafka-node ready');
 });
 
-it('RocketMQ serves with scripts from a bucket in another region', async () => {
+it('RocketMQ starts with scripts from a bucket in another region', async () => {
   const machines = await started('rocketmq', {
     hosts: 2,
     groups: 1,

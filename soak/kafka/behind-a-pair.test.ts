@@ -49,7 +49,7 @@ afterAll(async () => {
   await run('docker', ['rmi', IMAGE]);
 });
 
-it("serves through the pair when its deploy ends, with the user's clientProperties", async () => {
+it("is reachable through the pair when its deploy ends, with the user's clientProperties", async () => {
   const { properties } = await deployment.outputs<{ properties: Record<string, string> }>();
   const given = { servers: 'nowhere.invalid:1', user: 'nobody', password: 'wrong', settings: properties };
   expect(await roundTrip(given, 'orders')).toEqual({ sent: 6, read: 6 });
@@ -70,7 +70,7 @@ it('opens the port of a new broker before partitions move there', async () => {
   expect(output).toMatch(/moved .* to broker .*4/);
 });
 
-it('closes the port of a former broker after it has left', async () => {
+it('closes the port of a removed broker after it has left', async () => {
   const output = await deployWithTraffic(3);
   expect(output.slice(0, output.search(/proxy-\d: (?:changed|replaced)/))).toMatch(
     /kafka-pair-it_members\S*: Destruction complete/,

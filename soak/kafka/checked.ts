@@ -24,7 +24,7 @@ export const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [7, 9];
 /** Bounds the waits of plain publishers. The controllers miss a broker after 2.5 s, and a client leaves a silent one after 3 s. */
 export const PLAIN_WAITS = {
   'kill leader': { publishers: { atMost: 4 } },
-  // The session begins anew after an election, which a split vote may repeat.
+  // The session restarts after an election, which a split vote may repeat.
   'cut leader and active controller off': { publishers: { atMost: 8 } },
 };
 
@@ -83,7 +83,7 @@ export class CheckedKafka {
     CheckProps,
     'programs' | 'clients' | 'publishers' | 'consumers' | 'whole' | 'healSeconds' | 'quietSeconds'
   > {
-    // The clients have their login already.
+    // The clients have their credentials already.
     const site = { endpoints: [], username: '', password: '' };
     return {
       programs: ['Kafka 4.4.0'],
@@ -97,7 +97,7 @@ export class CheckedKafka {
         { group: 'latecomers', site, count: 1, queue: TOPIC, audience: 'late', start: 'after publishing' },
       ],
       whole: () => this.admin.whole(),
-      // Six Java processes may begin anew, on the cores that the clients work on.
+      // Six Java processes may restart, on the same cores as the clients.
       healSeconds: 180,
       quietSeconds: 45,
     };

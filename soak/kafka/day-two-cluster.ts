@@ -77,8 +77,8 @@ export async function changeDisk(image: string, container: string, line: string)
 }
 
 /**
- * Keeps the broker of `host` from telling the controllers on which disk its partitions are, so that it serves first.
- * Returns the way to end that.
+ * Stops the broker of `host` from reporting to the controllers which disk holds its partitions, so that it
+ * becomes healthy first. Returns a function that undoes this.
  */
 export async function holdBackDiskReport(host: string): Promise<() => Promise<string>> {
   const tools = ['run', '--rm', `--network=container:${host}`, '--cap-add=NET_ADMIN', TOOLS_IMAGE];

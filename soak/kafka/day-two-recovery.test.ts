@@ -28,7 +28,7 @@ const whole = (): Promise<true> => eventually('a whole cluster', 120, () => admi
 const startTraffic = async (): Promise<Traffic> =>
   Traffic.start(kafkaClient(await cluster.login('app'), 'orders'));
 
-/** Takes brokers down in turn, each once the former one is fenced. Only the last two have all messages. */
+/** Takes brokers down in turn, each once the previous one is fenced. Only the last two have all messages. */
 async function takeDown(
   traffic: Traffic,
   [first, second, last]: readonly [number, number, number],
@@ -138,7 +138,7 @@ it('recovers from the only host that has kept its disk', async () => {
   expect(await cluster.countsOf('orders')).toEqual(counts);
 });
 
-it('founds no other cluster when all controllers are empty, since brokers have the metadata', async () => {
+it('does not bootstrap a new cluster when all controllers are empty, since brokers have the metadata', async () => {
   const counts = await cluster.countsOf('orders');
   await loseDisks(IMAGE, CONTROLLERS);
   await must('docker', 'start', ...CONTROLLERS);

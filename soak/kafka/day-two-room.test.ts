@@ -67,7 +67,7 @@ afterAll(async () => {
 });
 
 describe('a disk that fills', () => {
-  it('stops producers before it is full, and status tells the free space', async () => {
+  it('stops producers before it is full, and status reports the free space', async () => {
     const started = [await startsOf(BROKER), await startsOf(CONTROLLER)];
     await send('app', 'bulk', 70);
     await complaintOf(BROKER, /^stops all producers, since its disk has \d+ MiB free and needs 40 MiB/);
@@ -199,7 +199,7 @@ describe('a single host that grows to three', () => {
     await serves(full);
   });
 
-  it('tells of a slow move that a killed deploy has left, and does not wait for its end', async () => {
+  it('reports a slow move that a killed deploy has left, and does not wait for its end', async () => {
     const creation = ['--create', '--topic', 'slow', '--replica-assignment', '1'];
     await kafkaTool(await cluster.login('administrator'), 'TopicCommand', ...creation);
     await send('administrator', 'slow', 15);

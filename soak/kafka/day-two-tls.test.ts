@@ -52,7 +52,7 @@ afterAll(async () => {
 });
 
 describe('a Kafka broker with TLS, a published port and dedicated controllers', () => {
-  it('serves clients through the published port and inside the network, and none without TLS', async () => {
+  it('accepts clients through the published port and inside the network, and none without TLS', async () => {
     for (const way of ['forwarded', 'bootstrap'] as const)
       expect(await roundTrip(await login('app', way), 'orders', { count: 10 })).toEqual({
         sent: 10,
@@ -62,7 +62,7 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
     expect((await roundTrip(plain, 'orders', { count: 1 })).error).toContain('TimeoutException');
   });
 
-  it('refuses a certificate without the published address', async () => {
+  it('rejects a certificate without the published address', async () => {
     const other = issue('other', 'other.example.com');
     expect(await cluster.refused({ pair: other })).toContain('its certificate does not name 127.0.0.1');
     cluster.change({ pair });
@@ -93,7 +93,7 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
     await eventually('three voters', 120, () => admin.whole(3)).finally(() => admin.close());
   });
 
-  it('takes another inner password in a stop of all servers', async () => {
+  it('applies a new inter-node password by stopping all servers', async () => {
     await cluster.renew('inner-password');
     const formerLog = run('docker', ['logs', '--follow', '--tail=0', BROKER]);
     expect(await cluster.deployed()).toContain('inner-password changes');

@@ -55,7 +55,7 @@ afterAll(async () => {
 describe('a Kafka cluster under traffic', () => {
   afterAll(() => admin.close());
 
-  it('refuses a property that Kafka would not start with, before a server stops', async () => {
+  it('rejects a property that Kafka would not start with, before a server stops', async () => {
     const before = await containers(SERVERS);
     const brokerProperties = { ...FEW_PARTITIONS, 'log.retention.hours': 'three' };
     expect(await cluster.refused({ settings: brokerProperties })).toContain(
@@ -77,7 +77,7 @@ describe('a Kafka cluster under traffic', () => {
     );
   });
 
-  it('upgrades its features in a deploy of their own, and then refuses the former series', async () => {
+  it('upgrades its features in a deploy of their own, and then rejects the previous series', async () => {
     const before = await containers(SERVERS);
     expect(await cluster.deployed({ metadataVersion: '4.4' })).toContain('upgraded the features to 4.4');
     const back = { images: { kafka: OLD }, version: '4.3', metadataVersion: '4.3' };
@@ -86,7 +86,7 @@ describe('a Kafka cluster under traffic', () => {
     expect(await containers(SERVERS)).toEqual(before);
   });
 
-  it('refuses to shrink to one host, and moves nothing', async () => {
+  it('rejects shrinking to one host, and moves nothing', async () => {
     expect(await cluster.refused({ hosts: 1 })).toContain(
       '1 of 3 controllers would be left, which is no majority',
     );
@@ -94,7 +94,7 @@ describe('a Kafka cluster under traffic', () => {
     await expect(eventually('a whole cluster', 120, () => admin.whole())).resolves.toBe(true);
   });
 
-  it('makes and takes back a user with its quota, a config, partitions and a replica', async () => {
+  it('creates and removes a user with its quota, a config, partitions and a replica', async () => {
     const login = await cluster.login('administrator');
     const users = () => kafkaTool(login, 'ConfigCommand', '--describe', '--entity-type', 'users');
     const audit = { partitions: 1, replicationFactor: 2, config: { 'retention.ms': 3_600_000 } };

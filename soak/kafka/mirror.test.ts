@@ -69,7 +69,7 @@ afterAll(async () => {
 });
 
 describe('a mirror', () => {
-  it('tells of a source that refuses its login', async () => {
+  it('reports a source that rejects its credentials', async () => {
     expect(await deployment.refusalOf({ old: OLD, hasLogin: true })).toContain(
       `the source ${OLD} cannot be read`,
     );

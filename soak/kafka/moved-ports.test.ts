@@ -47,7 +47,7 @@ afterAll(async () => {
   await run('docker', ['rmi', IMAGE]);
 });
 
-it('refuses to swap the ports of brokers, before any of them stops', async () => {
+it('rejects swapping the ports of brokers, before any of them stops', async () => {
   const before = await containers(BROKERS);
   deployment.change({ published: [...FORMER].reverse() });
   const { code, output } = await deployment.apply();

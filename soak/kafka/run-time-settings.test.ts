@@ -59,14 +59,14 @@ it('shows a config that was changed by hand, and sets it back to the declared va
   expect(await configs()).toEqual({ 'log.retention.ms': '600000000' });
 });
 
-it('restarts for a value that a running broker refuses, and then lets the file count alone', async () => {
+it('restarts for a value that a running broker rejects, and then uses only the file', async () => {
   const told = await cluster.toldOf({ settings: { 'num.io.threads': 1 } });
   expect(told).toMatch(/broker: restarting \(.*num\.io\.threads/);
   await eventually('no config beats the file', 60, async () => Object.keys(await configs()).length === 0);
   expect(await tool('AclCommand', '--list')).not.toContain('Settings:');
 });
 
-it('keeps a topic that has left the code, unless its last deploy said delete', async () => {
+it('keeps a topic that was removed from the code, unless its last deploy said delete', async () => {
   await tool('TopicCommand', '--create', '--topic=own');
   const told = await cluster.toldOf({ whole: false });
   for (const line of ['removed user leaver', 'deleted topic doomed', `topic kept ${STAYS}`])

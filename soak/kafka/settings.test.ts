@@ -116,7 +116,7 @@ describe('librdkafka before 2.6.1', () => {
     ['by SCRAM', () => loginOf(LEGACY, 'SCRAM-SHA-512'), 'invalid credentials'],
     ['without saslPlain', () => loginOf('modern'), 'Invalid username or password'],
     ['with a wrong password', () => ({ ...loginOf(LEGACY), 'sasl.password': 'wrong' }), 'Invalid username'],
-  ])('is refused %s', async (_, login, message) => {
+  ])('is rejected %s', async (_, login, message) => {
     expect((await old.kcat(login(), '-L -m 10')).output).toContain(message);
   });
 });
@@ -165,7 +165,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
     expect(await contents()).toMatchObject({ ...KEPT, fresh: [3, 0] });
   });
 
-  it('stop no server for a deploy that Kafka would refuse, or that would delete by an omission', async () => {
+  it('stop no server for a deploy that Kafka would reject, or in which an unset option would delete data', async () => {
     const before = await containers(SERVERS);
     await administer('done(admin.alter_configs([ConfigResource("topic", "fresh", {"retention.ms": "-1"})]))');
     const { code, output } = await deploy({
@@ -186,7 +186,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
     expect(await containers(SERVERS)).toEqual(before);
   });
 
-  it('refuse to take back a retention that was raised by hand for all brokers', async () => {
+  it('reject reverting a retention that was raised by hand for all brokers', async () => {
     const raised = 'log.retention.ms=-1,message.max.bytes=1500';
     await configCommand(`--alter --entity-type brokers --entity-default --add-config ${raised}`);
     const topics = { ...ADOPTED, fresh: { config: { 'retention.ms': 60_000 } } };
@@ -215,7 +215,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
   });
 });
 
-describe('a retention that leaves the code while no broker runs', () => {
+describe('a retention that is removed from the code while no broker runs', () => {
   it('keeps the broker from starting, until a deploy has the line again', async () => {
     await administer(`
 producer = Producer(login)
@@ -266,7 +266,7 @@ time.sleep(3)`;
 });
 
 describe('a change of the users with saslPlain', () => {
-  it('lets the new one in, and keeps the former one out', async () => {
+  it('lets the new one in, and keeps the previous one out', async () => {
     const former = loginOf(LEGACY);
     expect(await deploy({ users: { modern: true } })).toMatchObject({ code: 0 });
     expect(await old.kcat(loginOf('modern'), '-P -m 60 -t orders', 'two\n')).toMatchObject({ code: 0 });

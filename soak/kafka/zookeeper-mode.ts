@@ -39,7 +39,7 @@ export class ZooKeeperMode {
     );
   }
 
-  /** Starts a server anew with these lines, on the data that it has. @param clusterId formats its disk */
+  /** Restarts a server with these lines, on the data that it has. @param clusterId formats its disk */
   public async startKafka(name: string, own: readonly string[], clusterId?: string): Promise<void> {
     const lines = [`log.dirs=${join(this.folder, name)}`, ...own];
     if (clusterId !== undefined)

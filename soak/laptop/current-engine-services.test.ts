@@ -19,7 +19,7 @@ const PROGRAM = `
   new ValkeyReplication(stack, 'cache', { platform, memoryMiB: 128, downAfterMilliseconds: 10_000 });
   app.synth();`;
 
-it('hosts with several services serve again after a restart of a current Docker', async () => {
+it('hosts with several services are healthy again after a restart of a current Docker', async () => {
   const deployment = new Deployment({ prefix: `${PREFIX}-stack`, subnet: SUBNET });
   const network = await MachineNetwork.create(PREFIX, SUBNET);
   const engine = await CurrentEngine.start(network, '172.31.113.11');

@@ -57,12 +57,12 @@ describe("the README's stack on a current Docker, which a context names", () => 
     }
   });
 
-  it('serves 3,000 connections on one broker, which still watches its memory afterwards', async () => {
+  it('handles 3,000 connections on one broker, which still watches its memory afterwards', async () => {
     expect(await clients(BROKER.address, CONNECTIONS)).toBe(`${CONNECTIONS} served\n`);
     expect(await engine.docker('exec', BROKER.name, '/opt/brokers/bin/rabbitmq-ready')).toBe('');
   });
 
-  it('serves again after a restart of the engine, without a deploy', async () => {
+  it('is healthy again after a restart of the engine, without a deploy', async () => {
     await expectBackAfterRestart(engine, deployment);
     const { address } = await deployment.outputs<{ address: string }>();
     expect(await clients(address, 1)).toBe('1 served\n');

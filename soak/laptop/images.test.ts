@@ -88,7 +88,7 @@ describe('an image that cannot work', () => {
       product('ValkeyReplication'),
       'the user valkey or redis, valkey-server or redis-server, valkey-cli or redis-cli',
     ],
-  ])('is refused for %s before anything is made: %s', async (kind, image, text, lacking) => {
+  ])('is rejected for %s before anything is created: %s', async (kind, image, text, lacking) => {
     declare({ [kind]: image }, text);
     const { code, output } = await deployment.apply();
     expect(output).toContain(
@@ -110,7 +110,7 @@ it('an image without Perl publishes a port, and the deploy warns that nothing ke
   expect((await deployment.applyDestroy()).code).toBe(0);
 });
 
-describe('an image like the official haproxy, in a registry with a login', () => {
+describe('an image like the official haproxy, in a registry that needs credentials', () => {
   let image: string;
   const plain = (more = ''): void => {
     declare({ proxy: image }, proxies(`floatingAddress: false, ${more}`));
@@ -138,7 +138,7 @@ describe('an image like the official haproxy, in a registry with a login', () =>
 
   afterAll(() => run('docker', ['rmi', '--force', image]));
 
-  it('is refused without the login, before anything is made', async () => {
+  it('is rejected without the credentials, before anything is created', async () => {
     plain();
     const { code, output } = await deployment.apply();
     expect(output).toContain(`image ${image} cannot be pulled; check its name, and run \`docker login\``);
@@ -146,7 +146,7 @@ describe('an image like the official haproxy, in a registry with a login', () =>
     expect(await deployment.leftovers()).toEqual([]);
   });
 
-  it('is pulled after `docker login`, and serves without a floating address', async () => {
+  it('is pulled after `docker login`, and works without a virtual IP', async () => {
     await logIn();
     await deployment.mustApply();
     expect(await answer()).toBe(200);

@@ -66,7 +66,7 @@ export class Laptop {
     return run('sh', ['-c', command], this.processIn(cwd));
   }
 
-  /** Runs a line in a terminal, and picks `answer` when CDKTF asks for approval. Tells whether it has asked. */
+  /** Runs a line in a terminal, and picks `answer` when CDKTF asks for approval. Returns whether it asked. */
   public async inTerminal(
     cwd: string,
     line: string,

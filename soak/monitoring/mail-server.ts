@@ -1,4 +1,4 @@
-/** Stands in for an SMTP server that asks for TLS and a login. */
+/** Stands in for an SMTP server that requires TLS and authentication. */
 import { once } from 'node:events';
 import { AddressInfo, createServer, Server, Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -28,7 +28,7 @@ export class MailServer {
   }
 
   public readonly mails: Mail[] = [];
-  /** Mail for these addresses is refused. */
+  /** Mail for these addresses is rejected. */
   public readonly unknown = new Set<string>();
   private readonly server: Server;
 

@@ -31,7 +31,7 @@ afterAll(async () => {
   await stack.remove();
 });
 
-it('says that nobody is told without receivers', async () => {
+it('warns that nobody is notified without receivers', async () => {
   stack.environment = { TF_VAR_key: 'none yet' };
   await stack.mustApply();
   const { code, output } = await alerts('--test');
@@ -73,7 +73,7 @@ it("lists the alerts of vmalert and the receivers' state, and shows no secret", 
   await monitoring.expectNoSecrets(output);
 });
 
-it('refuses a value that is no URL before anything changes, and does not repeat it', async () => {
+it('rejects a value that is no URL before anything changes, and does not repeat it', async () => {
   stack.environment = { ...stack.environment, TF_VAR_feishu: 'open.feishu.example/hook/hidden' };
   const refusal = await stack.refusalOf({});
   expect(refusal).toContain('Secret feishu-url must be a URL that begins with https://');

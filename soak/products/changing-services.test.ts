@@ -64,7 +64,7 @@ describe.each([
     cloud?.stop();
   });
 
-  it('refuses the other number of services without that word, and names it', async () => {
+  it('rejects a changed number of services without that option, and names the option', async () => {
     const refusal = await deployment.refusalOf({ store: isMain ? { withPage: true } : ALONE });
     expect(refusal).toContain(`keep its first service with isMain: ${isMain}`);
     expect(await store('get kept')).toBe('yes');

@@ -145,7 +145,7 @@ describe('proxies and TLS', () => {
     for (const socket of open) socket.destroy();
   });
 
-  it('refuse a key that does not fit before it is installed', async () => {
+  it('reject a key that does not match before it is installed', async () => {
     const { code, output } = await deploy({ cert: first.cert, key: second.key });
     expect(output).toContain(
       'tls of listener ended is refused: the key does not belong to the first certificate',
@@ -155,7 +155,7 @@ describe('proxies and TLS', () => {
     expect(await seen('ended')).toBe('second: plain');
   });
 
-  it('take another authority of clients', async () => {
+  it('accept a new client CA', async () => {
     await mustDeploy(second, { clientAuthority: other.certificate });
     expect(await seen('verified', stranger)).toBe('second: tls');
     expect(await seen('verified', client)).toBe('second: closed');
@@ -187,7 +187,7 @@ describe('proxies and TLS', () => {
     await expect.poll(ready, { timeout: stretched(30_000), interval: 1000 }).toBe('');
   });
 
-  it('fail a deploy whose authority did not sign the servers', async () => {
+  it("fail a deploy whose CA did not sign the servers' certificates", async () => {
     const { code, output } = await deploy(second, {
       serverAuthority: other.certificate,
       readyTimeoutSeconds: 1,

@@ -32,7 +32,7 @@ const hostName = (number: number): string => `${PREFIX}-proxy-${number}`;
 const addressOf = (number: number): string => `172.27.42.1${number}`;
 const open = (address: string): Socket => connect(SERVER.port, address).on('error', () => undefined);
 
-/** Returns the address of the proxy that serves `socket`, or `none`. */
+/** Returns the address of the proxy that handles `socket`, or `none`. */
 async function proxyOf(socket: Socket): Promise<string> {
   socket.write('?');
   const signal = AbortSignal.timeout(stretched(2000));
@@ -57,7 +57,7 @@ afterAll(async () => {
 });
 
 describe('one to four proxies', () => {
-  it('serve a floating address as one host', async () => {
+  it('hold a virtual IP with a single host', async () => {
     const listening = eventually('the network is there', 120, () =>
       once(server.listen(SERVER.port, SERVER.address), 'listening').catch(() => undefined),
     );
@@ -89,7 +89,7 @@ describe('one to four proxies', () => {
     await expect.poll(() => proxyAt(FLOATING), WAIT).toBe(addressOf(holder === 3 ? 4 : 3));
   });
 
-  it('serve on their own addresses without a floating address, and without Keepalived', async () => {
+  it('listen on their own addresses without a virtual IP, and without Keepalived', async () => {
     await deploy({ hosts: 2, floatingAddress: false });
     expect(await Promise.all([1, 2].map((number) => proxyAt(addressOf(number))))).toEqual(
       [1, 2].map(addressOf),
@@ -111,7 +111,7 @@ describe('one to four proxies', () => {
     expect(await deployment.leftovers()).not.toContain(hostName(2));
   });
 
-  it('get a floating address again', async () => {
+  it('get a virtual IP again', async () => {
     await deploy({ floatingAddress: FLOATING });
     expect(await proxyAt(FLOATING)).toBe(addressOf(1));
   });

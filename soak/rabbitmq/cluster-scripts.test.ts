@@ -23,7 +23,7 @@ const { rabbitmq: IMAGE, rabbitmqVersion: SERIES } = frugalImages();
 /** The same image under the name of the series before, from which an upgrade is possible. */
 const EARLIER = { image: `${NAME}:4.2`, series: '4.2' };
 
-/** A cluster of so many nodes as the agent is told of it, with an image of this engine and secrets that all runs know. */
+/** Describes a cluster of this many nodes for the agent, with a local image and fixed secrets. */
 function declared(nodes: number, { image, series } = { image: IMAGE, series: SERIES }): AgentGroup {
   const synthesised = stack();
   const platform = platformIn(synthesised, SUBNET);
@@ -121,7 +121,7 @@ afterAll(async () => {
   await must('docker', 'rmi', EARLIER.image);
 });
 
-it('a later series replaces one node after the other, each while the others serve', async () => {
+it('a later series replaces one node at a time, while the others stay healthy', async () => {
   const said = await rolledOut();
   expect(said).not.toContain('does not serve');
   const steps = said.match(/^\S+: (replaced|serves)/gm);

@@ -69,7 +69,7 @@ describe('one broker', () => {
     await run('docker', ['rmi', image]);
   });
 
-  it('fails its first deploy for a refused queue, and status says so until a deploy mends it', async () => {
+  it('fails its first deploy for a rejected queue, and status says so until a deploy fixes it', async () => {
     const { code, output } = await broker.applyWith({ queues: { orders: REFUSED } });
     expect.soft(output).toMatch(/the definitions are refused: .*x-max-in-memory-length/);
     expect.soft(code).toBe(1);
@@ -80,7 +80,7 @@ describe('one broker', () => {
     expect(await broker.queues()).toContain('orders');
   });
 
-  it('keeps the messages of imported queues as long as their former brokers did', async () => {
+  it('keeps the messages of imported queues as long as their previous brokers did', async () => {
     const names = ['brief.shielded', 'ledger', 'brief.other', 'jobs'];
     const confirmed: number[] = [];
     for (const name of names) confirmed.push(await broker.offer(name, 10));
@@ -133,7 +133,7 @@ describe('one broker', () => {
     expect(Math.max(classic, stream)).toBeLessThan(25);
   });
 
-  it('refuses to take a key away that was set by hand, before any change', async () => {
+  it('rejects removing a key that was set by hand, before any change', async () => {
     const definition = { ...BOUNDED.definition, overflow: 'reject-publish' };
     await setPolicy('bounded', '^orders$', definition);
     const before = await started();
@@ -151,7 +151,7 @@ describe('one broker', () => {
     broker.change({ options, image: base, policies: { bounded: { ...BOUNDED, definition } } });
   });
 
-  it('refuses that too when the broker is down at the deploy', async () => {
+  it('rejects that too when the broker is down at the deploy', async () => {
     await broker.mustApply();
     // A quorum queue may take a message over its limit.
     expect(await broker.offer('orders', 10)).toBeLessThan(10);
@@ -161,7 +161,7 @@ describe('one broker', () => {
     expect(await broker.offer('orders', 3)).toBe(0);
   });
 
-  it('refuses to let a queue fall to a policy that nobody declared', async () => {
+  it('rejects a change after which an undeclared policy would apply to a queue', async () => {
     await setPolicy('by-hand', '^orders', { 'message-ttl': 1 }, -1);
     const { output } = await broker.applyWith({ policies: { bounded: { ...BOUNDED, pattern: '^other$' } } });
     expect.soft(output).toContain("orders in vhost / would get 'message-ttl': 1 from policy by-hand");
@@ -184,7 +184,7 @@ describe('three brokers', () => {
   const cluster = new Case({ prefix: 'e2e-rabbit-three', subnet: SUBNET });
   afterAll(() => cluster.remove());
 
-  it('fail a deploy that restarts them for a refused queue, and all say so', async () => {
+  it('fail a deploy that restarts them for a rejected queue, and all say so', async () => {
     await cluster.mustApply();
     const options = { extraLines: ['frame_max = 65536'] };
     const { output } = await cluster.applyWith({ options, queues: { orders: REFUSED } });
@@ -197,7 +197,7 @@ describe.each(['independent', 'moving'] as const)('a warren with the store %s', 
   const pair = new Case({ prefix: 'e2e-rabbit-warren', subnet: SUBNET, warren });
   afterAll(() => pair.remove());
 
-  it('fails its first deploy for a refused queue, and has the queue after the next', async () => {
+  it('fails its first deploy for a rejected queue, and has the queue after the next', async () => {
     const { code, output } = await pair.applyWith({ queues: { orders: REFUSED } });
     expect.soft(output).toMatch(/the definitions are refused: .*x-max-in-memory-length/);
     expect.soft(code).toBe(1);

@@ -30,7 +30,7 @@ afterAll(async () => {
 
 const onAll = (expressions: string): Promise<readonly string[]> =>
   Promise.all(HOSTS.map((host) => evaluate(host, expressions)));
-/** Tells each start of a broker from every other, also within one container. */
+/** Identifies each start of a broker, even within one container. */
 const processes = async (): Promise<unknown> => [
   await containers(HOSTS),
   await onAll('{os:getpid(), whereis(rabbit_sup)}.'),
@@ -84,7 +84,7 @@ describe('the plugins of a cluster', () => {
     expect(await processes()).toEqual(before);
   });
 
-  it('fail the deploy at the first node when its image lacks one', async () => {
+  it('fail the deploy at the first node when its image is missing one', async () => {
     const before = await processes();
     await must('docker', 'exec', HOSTS[0] ?? '', 'sh', '-c', 'rm -r /plugins/rabbitmq_random_exchange-*');
     deployment.change({ plugins: ['rabbitmq_random_exchange'] });

@@ -31,7 +31,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
     expect(code, output).toBe(0);
   });
 
-  it('refuses another argument of a queue before any change, and names the way', async () => {
+  it('rejects a changed queue argument before any change, and names the fix', async () => {
     expect(await broker.refusalOf({ maxLength: 1000, whole: false })).toContain(
       'queue orders in vhost / has x-max-length 5 in the broker and 1000 in the code, which cannot change in ' +
         'place: declare it as it is, or give it a new name',
@@ -42,7 +42,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
     );
   });
 
-  it('removes what has left the code, ends its access, and leaves what it never declared', async () => {
+  it('removes what was removed from the code, ends its access, and leaves what it never declared', async () => {
     await evaluate(
       host,
       `rabbit_auth_backend_internal:add_user(<<"stranger">>, <<"s">>, <<"night">>),
@@ -75,7 +75,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
     expect(await broker.command('status')).toMatchObject({ code: 0 });
   });
 
-  it('takes a right by a repair that was given by hand, and says what it cannot mend', async () => {
+  it('revokes a manually granted permission in a repair, and reports what it cannot fix', async () => {
     await broker.toldOf({ whole: true });
     await evaluate(
       host,
@@ -101,7 +101,7 @@ describe('three brokers', () => {
   beforeAll(() => cluster.begin());
   afterAll(() => cluster.remove());
 
-  it('keep a user removed when a deploy is killed, and when a host with the former file starts', async () => {
+  it('keep a user removed when a deploy is killed, and when a host with the previous file starts', async () => {
     cluster.change({ whole: false });
     await cluster.deployUntil(/-1: reloaded/);
     expect(await exported(first, 'users')).not.toContain('leaver');

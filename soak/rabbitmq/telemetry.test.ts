@@ -126,7 +126,7 @@ describe('the example of telemetry', () => {
     expect(await logged(/write access to topic 'sensor.device-7.celsius'.* refused.*/)).toContain('device-8');
   });
 
-  it('lets nobody in without a certificate of its authority', async () => {
+  it('accepts only clients with a certificate from its CA', async () => {
     await expect(device()).rejects.toThrow(/Bad User Name or Password/);
     const stranger = issueClientCertificate({
       folder: join(deployment.directory, 'other'),
@@ -170,7 +170,7 @@ describe('a new certificate', () => {
       'tls.key must belong to the first certificate',
     ],
     ['that has expired', expire, 'tls is refused: certificate has expired'],
-  ])('%s is refused, and the node keeps its own', async (_, spoil, message) => {
+  ])('%s is rejected, and the node keeps its own', async (_, spoil, message) => {
     const before = await shown();
     await spoil(renew());
     const { code, output } = await deployment.apply();

@@ -57,7 +57,7 @@ it('links to a broker whose certificate has a wildcard', async () => {
   expect(status.code, status.output).toBe(0);
 });
 
-it('takes another authority of clients at once, while a client is connected', async () => {
+it('accepts a new client CA immediately, while a client is connected', async () => {
   const before = await containers([FAR]);
   const open = await logIn(former);
   const cuts: unknown[] = [];

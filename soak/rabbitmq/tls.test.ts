@@ -91,7 +91,7 @@ describe('a cluster that runs', () => {
     await expectServed(5671);
   });
 
-  it('refuses a secret certificate that lacks a node', async () => {
+  it('rejects a secret certificate that does not cover every node', async () => {
     issue('clients', ADDRESSES.slice(0, 2));
     expect(await refusal({})).toContain(`tls is refused: its certificate does not name ${ADDRESSES[2]}`);
     issue('clients', ADDRESSES);
@@ -105,7 +105,7 @@ describe('a cluster that runs', () => {
     await expectServed(5671);
   });
 
-  it('refuses a sudden other authority between nodes, and takes a renewal without a restart', async () => {
+  it('rejects an abrupt change of the inter-node CA, and applies a renewal without a restart', async () => {
     issue('other', BROKERS);
     expect(await refusal({ betweenNodes: 'other' })).toContain('hosts would not trust each other meanwhile');
     const before = await containers(BROKERS);

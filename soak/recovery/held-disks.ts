@@ -24,7 +24,7 @@ export class HeldDisks {
     return printed.join('\n');
   }
 
-  /** Takes all room but `kib` by the file `filler`. Refuses a volume that is not in memory. */
+  /** Fills all but `kib` of the space with the file `filler`. Rejects a volume that is not in memory. */
   public async fill(containers: readonly string[], kib: number): Promise<void> {
     await this.run(
       containers,

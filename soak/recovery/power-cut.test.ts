@@ -10,7 +10,10 @@ const PLACE = { prefix: 'e2e-power-cut', subnet: '172.31.85.0/24' };
 /** Linux writes a changed page within 35 s, by `vm.dirty_expire_centisecs` and `vm.dirty_writeback_centisecs`. */
 const WRITE_BACK_MILLISECONDS = 45_000;
 
-/** Has the promises of the manual: the product, whether it is told to flush, and whether it keeps all. */
+/**
+ * The guarantees in the manual: the product, whether it is configured to flush, and whether it keeps all
+ * messages.
+ */
 const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 'all but the newest'])[] = [
   ['rabbitmq', 'as it comes', 'all'],
   ['valkey', 'as it comes', 'all'],
@@ -24,7 +27,7 @@ const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 
 // For a product that keeps all, the cut comes right after the first deploy, while files that nobody has flushed
 // are in memory alone.
 it.for(PROMISES)(
-  '%s, %s, keeps %s and serves after a power cut of all copies',
+  '%s, %s, keeps %s and is healthy after a power cut of all replicas',
   async ([product, setting, keeps]) => {
     const disks = new Disks('e2e-disks-power-cut');
     const settings = { ...PLACE, flushed: setting === 'flushed', confirmsAlone: true };

@@ -30,7 +30,7 @@ export function clientsOf(
     clients: new RemotingClients({ ...loginOf(access), endpoint: access.remoting_endpoint }),
     publishers: [{ group: 'publishers', site, count: 4, routingKey: TOPIC }],
     consumers: [{ group: 'consumers', site, count: 2, queue: TOPIC }],
-    // Two Java processes a host begin anew, on the cores that the clients work on.
+    // Two Java processes per host restart, on the same cores as the clients.
     healSeconds: 240,
     // A consumer asks every 20 s which queues are its own.
     quietSeconds: 45,

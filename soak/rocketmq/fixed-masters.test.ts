@@ -76,7 +76,7 @@ it('gives a new group the topics that were made by hand', async () => {
   }
 });
 
-it('refuses controllers before any stop', async () => {
+it('rejects controllers before any stop', async () => {
   const { code, output } = await cluster.deploy({
     props: { hosts: 3, groups: 2, replication: 'controllers' },
   });

@@ -17,7 +17,7 @@ with open('store/commitlog/' + 20 * '0', 'r+b') as file:
   file.seek(end - 8000)
   file.write(bytes(8000))"`;
 
-/** Sends messages to queue 0 of `orders` until one is refused, and prints how many were confirmed. */
+/** Sends messages to queue 0 of `orders` until one is rejected, and prints how many were confirmed. */
 const SEND = `
 import os, sys
 sys.path.insert(0, '/opt/brokers/bin')
@@ -89,7 +89,10 @@ export class GuardedCluster {
     return must('docker', 'run', ...options, this.image, '-c', `cd /var/lib/rocketmq && ${script}`);
   }
 
-  /** Starts all servers, and runs the commands that they advise until they serve. Lists these actions. */
+  /**
+   * Starts all servers, and runs the commands that they recommend until they are healthy. Returns these
+   * actions.
+   */
   public async recover(): Promise<readonly string[]> {
     const servers = (await this.deployment.leftovers()).filter((name) =>
       /-(name-server|broker-a)$/.test(name),
@@ -126,7 +129,7 @@ export class GuardedCluster {
     });
   }
 
-  /** Waits until a server gives a reason with `words` for not serving, and returns that reason. */
+  /** Waits until a server is unhealthy for a reason that contains `words`, and returns that reason. */
   public reason(container: string, words: string): Promise<string> {
     const told = async (): Promise<string> => {
       const { output } = await ask(container, 'ready');

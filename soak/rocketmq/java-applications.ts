@@ -56,7 +56,7 @@ export const FOR_APPLICATIONS = {
 
 /** Declares a test for each client. It connects with what `connect` prints, through a proxy and directly. */
 export function javaApplications(cluster: GuardedCluster): void {
-  it.for(CLIENTS)('serves $main with version $version', async ({ main, version, proxy, direct }) => {
+  it.for(CLIENTS)('works with $main with version $version', async ({ main, version, proxy, direct }) => {
     const folder = mkdtempSync(join(tmpdir(), 'rocketmq-application-'));
     onTestFinished(() => {
       rmSync(folder, { recursive: true });

@@ -74,7 +74,7 @@ it('changes of an existing topic or consumer group only what the code names', as
   }
 });
 
-it('keeps a retention raised by hand, and refuses what would take it back or not start', async () => {
+it('keeps a retention raised by hand, and rejects settings that would revert it or fail to start', async () => {
   await request(MASTER, CONFIGURE, {}, 'fileReservedTime=720');
   await pause(3000);
   await must('docker', 'kill', MASTER);

@@ -41,7 +41,7 @@ it.for([
   const consumer = new SimpleConsumer({ ...consumerOptionsOf(login, 'orders', 'orders'), ...options });
   await Promise.all([producer.startup(), consumer.startup()]);
   try {
-    // A broker refuses what has waited 200 ms in its queue.
+    // A broker rejects what has waited 200 ms in its queue.
     const send = () => eventually('a confirm', 60, () => producer.send({ topic: 'orders', body: BODY }));
     const sent = await Promise.all(Array.from({ length: count }, send));
     const awaited = new Set(sent.map(({ messageId }) => messageId));

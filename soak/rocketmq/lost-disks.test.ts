@@ -74,7 +74,7 @@ it('readmits running brokers after all controllers have lost their disks, and fi
   await cluster.expectKept(count + 1);
 });
 
-it('erases messages that a master went on without only when told so', async () => {
+it('erases messages that a master continued without, but only on confirmation', async () => {
   const count = await cluster.fill();
   const [master, slave] = await dieInTurn();
   // With a fresh checkpoint, the master would know of its loss and wait.

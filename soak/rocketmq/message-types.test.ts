@@ -28,7 +28,7 @@ const deployment = new Deployment<RocketMqSettings>(
   { prefix: PREFIX, subnet: '172.30.94.0/24', groups: 1, types: TYPES, readyTimeoutSeconds: 600 },
   'rocketmq',
 );
-/** Texts of what was delivered of a topic, in this order, and when. */
+/** The bodies of the messages delivered from a topic, in order, with their times. */
 const delivered = new Map<string, { readonly text: string; readonly at: number }[]>();
 const clients: { shutdown(): Promise<void> }[] = [];
 let producer: Producer;
@@ -74,7 +74,7 @@ afterAll(async () => {
   await takeAway(deployment);
 });
 
-/** Notes a message; one whose acknowledgement was lost comes again. */
+/** Records a message; one whose acknowledgement was lost comes again. */
 function take({ topic, body }: MessageView): void {
   const text = body.toString();
   if (!texts(topic).includes(text)) delivered.get(topic)?.push({ text, at: Date.now() });

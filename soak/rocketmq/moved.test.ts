@@ -57,7 +57,7 @@ beforeAll(async () => {
 
 afterAll(() => takeAway(deployment));
 
-it('a broker runs with the lines of its former file, and with the properties', async () => {
+it('a broker runs with the lines of its previous file, and with the properties', async () => {
   const [, settings] = await request(BROKER, 26, {});
   expect(settings.split('\n')).toEqual(
     expect.arrayContaining([
@@ -72,7 +72,7 @@ it('a broker runs with the lines of its former file, and with the properties', a
   );
 });
 
-describe('without a login', () => {
+describe('without authentication', () => {
   it('remoting clients make a topic and a consumer group through the proxy', async () => {
     const told = await remoting(REMOTING, 'send fresh\norder fresh newcomers');
     expect([told[0], told.at(-1)]).toEqual(['SEND_OK', 'took good']);
@@ -82,7 +82,7 @@ describe('without a login', () => {
     expect(await remoting(NAME_SERVER, 'send direct')).toEqual(['SEND_OK']);
   });
 
-  it('a login is ignored, so that clients may get theirs early', async () => {
+  it('credentials are ignored, so that clients can be given theirs early', async () => {
     expect(await remoting(REMOTING, 'send fresh', 'shop', 'not its password')).toEqual(['SEND_OK']);
   });
 
@@ -125,18 +125,18 @@ describe('a new certificate', () => {
     open.destroy();
   });
 
-  it('is refused before it is installed when its key does not fit', async () => {
+  it('is rejected before it is installed when its key does not match', async () => {
     usePair('first', 'second');
     await expectRefusal('the key does not belong to the first certificate');
   });
 
-  it('is refused before it is installed when it names another host', async () => {
+  it('is rejected before it is installed when it names another host', async () => {
     await certify('foreign', 'second', 'other.example.com');
     usePair('foreign', 'second');
     await expectRefusal('its certificate does not name mq.example.com');
   });
 
-  it('is refused before it is installed when it is expired', async () => {
+  it('is rejected before it is installed when it is expired', async () => {
     // OpenSSL makes a certificate for no days end in the second in which it begins.
     const signed = ['-signkey', pathOf('second.key'), '-days', '0', '-out', pathOf('expired.crt')];
     await must('openssl', 'x509', '-in', pathOf('second.crt'), ...signed);

@@ -1,4 +1,7 @@
-/** Runs a command on a server as `cli` does. Arguments: the login, the SSH configuration, the command. */
+/**
+ * Runs a command on a server as `cli` does. Arguments: the SSH destination, the SSH configuration, the
+ * command.
+ */
 import { commandLine } from '../../lib/machine/agent/commands';
 import { fail, IO } from '../../lib/rollout/agent/console';
 import { SshClient } from '../../lib/ssh/agent/client';

@@ -8,7 +8,7 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 import { valkeyClient } from '../../test/e2e/traffic/valkey';
 import { ThreeServers } from '../../test/e2e/servers/three-servers';
 
-/** Returns the logins of the user `app`, through the pair. */
+/** Returns the credentials of the user `app`, through the pair. */
 export async function loginsOf(
   deployment: ThreeServers,
 ): Promise<{ orders: ReturnType<typeof accessOf>; cache: ReturnType<typeof loginOf> }> {

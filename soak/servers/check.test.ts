@@ -105,7 +105,7 @@ it('finds a machine that has two names, also behind a jump host', async () => {
   expect(error).toContain('twin FAILED has not 172.25.3.13');
 });
 
-it('refuses a floating address that is taken, or that the network drops', async () => {
+it('rejects a virtual IP that is taken, or that the network drops', async () => {
   await breaks(1, 'iptables -A INPUT -s 172.25.3.100 -j DROP', 'iptables -F INPUT');
   expect(await refusal()).toMatch(
     /the network does not lead 172.25.3.100 here -> .* leave out floatingAddress/,
@@ -205,7 +205,7 @@ it('brings pruned images back, upgrades a unit without a restart, and leaves no 
   expect(await machine.must(additions)).toBe('');
 });
 
-it('destroys without a machine that is off only when it is told to', async () => {
+it('destroys without an unreachable machine only on confirmation', async () => {
   await deployment.machine(3).powerOff();
   expect(await deployment.refusalOf({})).toContain('.13 FAILED it does not answer');
   const secrets = generatedSecrets(deployment.directory);

@@ -35,7 +35,7 @@ afterAll(async () => {
   await servers.remove();
 });
 
-it('refuses a first deploy onto a mount that no boot brings back', async () => {
+it('rejects a first deploy onto a mount that would not survive a reboot', async () => {
   expect(await deployment.refusalOf({})).toContain(
     `all FAILED ${FOLDER} is on the mount /data, which will not come back after a boot -> add /data to /etc/fstab`,
   );
@@ -93,7 +93,7 @@ it('fills the new disk of one server from the others', async () => {
   expect((await deployment.plan()).output).toContain('No changes.');
 });
 
-it('refuses to deploy onto three new servers until it is told to start empty', async () => {
+it('rejects a deploy onto three new servers until an empty start is confirmed', async () => {
   await deployment.onEach(`systemctl disable --now /etc/systemd/system/local.* 2>/dev/null || systemctl stop 'local.*'
     rm -rf /etc/systemd/system/local.* /etc/brokers /opt/brokers /data/brokers && systemctl daemon-reload`);
   expect(await deployment.deploy()).toMatchObject({

@@ -34,7 +34,7 @@ afterAll(async () => {
   await deployment.remove();
 });
 
-it('refuses whatever would start a host without its data', async () => {
+it('rejects whatever would start a host without its data', async () => {
   const before = await deployment.onEach(CONTAINERS);
   use(2, 1, 3);
   expect(await deployment.refusalOf({})).toContain(
@@ -89,7 +89,7 @@ it('replaces a dead machine by a new address, and loses nothing', () =>
     await servers.waitFor(deployment.machine(2));
   }));
 
-it('refuses another state, and adopts its clusters without a restart', async () => {
+it('rejects another state, and adopts its clusters without a restart', async () => {
   rmSync(deployment.stateFile);
   expect(await deployment.refusalOf({})).toContain('another state has deployed local here');
   await deployment.succeeds('adopt', '--yes');
@@ -112,7 +112,7 @@ it('has its first data after all that, a destroy and a new deploy', async () => 
   });
 });
 
-it('deletes the data when it is told to', async () => {
+it('deletes the data when configured to', async () => {
   deployment.place({ removalPolicy: 'delete' });
   expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });
   expect(await deployment.machine(2).must('ls /var/lib/brokers/data')).toBe('');

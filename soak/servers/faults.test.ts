@@ -32,7 +32,7 @@ it('ends a deploy whose connections are cut while images flow, and again while h
   expect((await deployment.plan()).output).toContain('No changes.');
 });
 
-it.each([1, 2, 3])('serves through a power cut of machine %i, and loses nothing', (number) =>
+it.each([1, 2, 3])('stays available during a power cut of machine %i, and loses nothing', (number) =>
   underTraffic(deployment, `power cut of ${number}`, async (goesOn) => {
     const machine = deployment.machine(number);
     await machine.powerOff();

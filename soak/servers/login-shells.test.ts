@@ -52,7 +52,7 @@ beforeAll(async () => {
 
 afterAll(() => servers.remove());
 
-/** Makes a user who has the keys and the permissions of `ops`, and returns its login. */
+/** Creates a user who has the keys and the permissions of `ops`, and returns its SSH destination. */
 async function addUser(name: string, shell: string): Promise<string> {
   await server.must(`useradd --create-home --shell "$(command -v ${shell})" ${name}
     mkdir -p ~${name}/.config/fish && cp -r ~ops/.ssh ~${name} && chown -R ${name}: ~${name}
@@ -143,7 +143,7 @@ describe('a tool', () => {
   });
 });
 
-describe('a login that cannot work is explained', () => {
+describe('an SSH user that cannot work gets an explanation', () => {
   it('for a shell that runs nothing', async () => {
     await expect(machineAt(await addUser('locked', 'nologin')).exec('true')).rejects.toThrow(
       /^its login shell runs no command .*: check the user's shell/,

@@ -39,7 +39,7 @@ afterAll(async () => {
   await front.remove();
 });
 
-it('leaves the firewalls alone unless it is told, and installs Docker where it is missing', async () => {
+it('leaves the firewalls alone unless configured otherwise, and installs Docker where it is missing', async () => {
   expect(await cache.refusalOf({})).toContain('.13 FAILED does not reach 6379, 26379 of 172.25.4.12');
   expect(await cache.onEach(`${RULES}; ${SETTINGS}`)).toEqual(before);
   cache.place({ openPorts: true });
@@ -54,7 +54,7 @@ it('recognises the services of another stack, also stopped ones', async () => {
   await cache.succeeds('restart', 'cache-3');
 });
 
-it('resumes a killed deploy on a computer that has no note of it', async () => {
+it('resumes a killed deploy on a computer that has no marker file for it', async () => {
   front.change({ caches: 0, clients: '10.9.0.0/16' });
   await front.deployUntil(/proxy: made/);
   rmSync(join(front.directory, '.cache'), { recursive: true });
@@ -62,7 +62,7 @@ it('resumes a killed deploy on a computer that has no note of it', async () => {
   expect((await front.plan()).output).toContain('No changes.');
 });
 
-it('closes a port that has left the code', async () => {
+it('closes a port that was removed from the code', async () => {
   const isOpen = async () => (await front.onEach(RULES)).map((rules) => rules.includes('10.9.0.0/16'));
   expect(await isOpen()).toEqual([true, true, false]);
   await front.toldOf({ clients: undefined });

@@ -66,7 +66,7 @@ describe('Valkey from an empty folder to servers without internet', () => {
     await offline('cdktf deploy --auto-approve');
   });
 
-  it('serves at the address that connect prints', async () => {
+  it('is reachable at the address that connect prints', async () => {
     const url = (await offline('cdktf-brokers connect valkey --user app')).trim();
     const client = await createClient({ url, socket: { reconnectStrategy: false } }).connect();
     onTestFinished(() => client.close());

@@ -9,7 +9,10 @@ import { Machine } from '../../simulator/lib';
 export const PUBLIC_ADDRESS = '192.0.2.1';
 const PEER_ADDRESS = '192.0.2.2';
 
-/** Applies `untidy-server.sh` to a server with the image `rust-coreutils`. Its login then prints "start-up". */
+/**
+ * Applies `untidy-server.sh` to a server with the image `rust-coreutils`. Its login shell then prints
+ * "start-up".
+ */
 export async function makeUntidy(server: Machine, loginShell: 'fish' | 'tcsh'): Promise<void> {
   const script = readFileSync(join(ROOT, 'soak/servers/untidy-server.sh'), 'utf8');
   await server.must(withWords(script, loginShell, PUBLIC_ADDRESS, PEER_ADDRESS));

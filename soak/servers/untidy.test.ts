@@ -48,7 +48,7 @@ afterAll(async () => {
   await deployment.remove();
 });
 
-it('has servers without GNU coreutils, whose logins are noisy and name another platform', async () => {
+it('has servers without GNU coreutils, whose login shells print output and name another platform', async () => {
   for (const said of await deployment.onEach(
     'readlink /usr/bin/timeout; sudo --version 2>&1; date +%3N; su - ops -c "sudo -n printenv DOCKER_DEFAULT_PLATFORM"',
   ))
@@ -66,7 +66,7 @@ it('passes the check, which sends the images and warns of the second interface',
   expect(table).not.toContain('start-up');
 });
 
-it('deploys a broker and a pair that serve', async () => {
+it('deploys a healthy broker and pair', async () => {
   expect(await deployment.toldOf({})).not.toContain('start-up');
   await expectServing();
   const status = await deployment.succeeds('status', '--verbose');

@@ -135,7 +135,7 @@ describe('groups that share three servers', () => {
     expect((await tell('GET', 'large')) === LARGE).toBe(true);
   });
 
-  it('tell of a killed proxy and of none of its neighbours, and its address moves', async () => {
+  it('report a killed proxy but none of its neighbours, and its address moves', async () => {
     await monitoring.calm();
     const [holder = ''] = await hostsOf(HOLDERS);
     const unit = `local.${holder}.proxy`;

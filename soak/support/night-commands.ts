@@ -20,7 +20,7 @@ export function nightCommands({ project, group, tool: [kind, tool, told], endpoi
   const last = `${group}-3`;
   let login: Login;
 
-  it('tells a client all that it needs, and loses nothing in a switch-over and a restart', async () => {
+  it('gives a client everything that it needs, and loses nothing in a switch-over and a restart', async () => {
     login = await project.login(group);
     expect(login.endpoint).toMatch(endpoint);
     const traffic = await Traffic.start((await ROWS[kind]()).ROW.client(login));
@@ -40,7 +40,7 @@ export function nightCommands({ project, group, tool: [kind, tool, told], endpoi
     );
   });
 
-  it('refuses a drill while a host is down, and has its logs but no password for support', async () => {
+  it('rejects a drill while a host is down, and has its logs but no password for support', async () => {
     await stop(last);
     expect(await project.brokers('drill', group, '--yes')).toMatchObject({
       code: 1,

@@ -7,7 +7,10 @@ export function linesOfHosts(output: string, prefix: string): readonly string[] 
     .filter((line) => line.startsWith(`${prefix}-`));
 }
 
-/** Expects that each host was stopped only after the one before served again. `doing` matches what the agent prints of a stop. */
+/**
+ * Expects that each host was stopped only after the one before was healthy again. `doing` matches what the
+ * agent prints of a stop.
+ */
 export function expectOneAfterTheOther(
   lines: readonly string[],
   hosts: readonly string[],

@@ -25,13 +25,13 @@ let implicit: MailServer;
 let alerting: Alerting;
 let mailTo: (server: MailServer, changes?: object) => Notify;
 
-/** Lists the texts that a receiver has taken, and that have all of `words`. */
+/** Lists the notifications that a receiver has accepted and that contain all of `words`. */
 function told(kind: RobotKind | 'email', ...words: readonly string[]): readonly string[] {
   const all = kind === 'email' ? starttls.mails : robots.taken(kind);
   return all.map(({ text }) => text).filter((text) => words.every((word) => text.includes(word)));
 }
 
-/** Waits until each receiver has `count` texts with `words`. */
+/** Waits until each receiver has `count` notifications that contain `words`. */
 async function allTold(count: number, seconds: number, ...words: readonly string[]): Promise<void> {
   await eventually(`${count} of ${words.join(', ')}`, seconds, () =>
     Promise.resolve(
@@ -85,7 +85,7 @@ it('has a configuration that amtool accepts', async () => {
   expect(code).toBe(0);
 });
 
-it('sends a trial that every receiver takes', async () => {
+it('sends a test notification that every receiver accepts', async () => {
   const { code, output } = await host.tool('alerts', '--test');
   expect(output).toBe([...KINDS, 'email', 'email-2'].map((name) => `${name}: taken\n`).join(''));
   expect(code).toBe(0);
@@ -93,7 +93,7 @@ it('sends a trial that every receiver takes', async () => {
   expect(implicit.mails.map(({ to }) => to)).toEqual([['a@example.com', 'b@example.com']]);
 });
 
-it('follows changed receivers without a restart, and gives the reason of each refusal', async () => {
+it('follows changed receivers without a restart, and gives the reason of each rejection', async () => {
   const [dingtalk, feishu] = [host.secret(robots.url('dingtalk')), host.secret(robots.url('feishu'))];
   starttls.unknown.add('c@example.com');
   robots.refusing.add('slack');
@@ -124,7 +124,7 @@ it('follows changed receivers without a restart, and gives the reason of each re
   expect(code).toBe(1);
 });
 
-it('tells once of a dead host, and once when it is back', async () => {
+it('notifies once when a host dies, and once when it is back', async () => {
   await eventually('the first heartbeat', 90, () => Promise.resolve(robots.taken('heartbeat')[0]));
   const place = { cluster: 'orders', host: 'orders-2' };
   const down = { alertname: 'HostDown', ...place, ...CAUSE };
@@ -191,7 +191,7 @@ it('keeps quiet during a silence, and misses neither the end nor the return of a
   expect(robots.requests.filter(({ text }) => /quiet|RollOut|Heartbeat/.test(text))).toEqual([]);
 });
 
-it('tries again after a refusal, which it shows, and keeps 2,000 odd names within the limits', async () => {
+it('tries again after a rejection, which it shows, and keeps 2,000 odd names within the limits', async () => {
   const odd =
     '@all <at user_id="all"></at> <!channel> <@me> [a](http://b) {{ .Status }} {0}\nNext: other 队列';
   const backlogs = Array.from({ length: 2000 }, (_, index) => ({

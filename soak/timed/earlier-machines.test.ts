@@ -9,7 +9,7 @@ it.each([
   { commit: 'cba69cf', version: '4.3', image: () => Promise.resolve(engineImages().rabbitmq) },
   { commit: 'f50f43c', version: '4.0', image: () => provideSeries('4.0') },
 ])(
-  'protected machines of commit $commit are taken over while they serve',
+  'protected machines of commit $commit are taken over while they stay available',
   async ({ commit, version, image }) => {
     const earlier = await EarlierVersion.at(commit, { onEngine: false });
     const prod = await EcsProd.start('e2e-older', '172.30.192.0/20', {
@@ -25,7 +25,7 @@ it.each([
     prod.change({ deletionProtection: true, readyTimeoutSeconds: undefined });
     const { code, output } = await prod.environments.deploy('prod');
     expect(code, output).toBe(0);
-    // A deploy of f50f43c ends before its brokers serve.
+    // A deploy of f50f43c ends before its brokers are healthy.
     await expect
       .poll(() => prod.membersOf('orders'), { timeout: 300_000, interval: 2000 })
       .toEqual(prod.hosts);

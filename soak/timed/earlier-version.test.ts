@@ -35,7 +35,7 @@ function managed(type: string): readonly string[] {
 }
 
 describe(`a cluster that commit ${COMMIT} deployed`, () => {
-  it('goes on to serve when the declared series is too new for it, and the deploy says which way leads there', async () => {
+  it('keeps running when the declared series is too new for it, and the deploy prints the upgrade path', async () => {
     const before = await containers();
     deployment.use(`${ROOT}/dist/test/e2e/app.js`);
     const { rabbitmq } = engineImages();
@@ -49,7 +49,7 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     expect(await containers()).toEqual(before);
   });
 
-  it('is taken over with its data, its network and its secrets, one container after the other, while it serves', async () => {
+  it('is taken over with its data, its network and its secrets, one container at a time, while it stays available', async () => {
     const old = await containers();
     const said = deployment.transcript.length;
     deployment.change({ rabbitmqImage: await provideSeries('4.0'), rabbitmqVersion: '4.0' });

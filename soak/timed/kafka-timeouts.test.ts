@@ -93,7 +93,7 @@ describe("Kafka's default timeouts", () => {
 });
 
 describe('a change to the fast timeouts', () => {
-  it('stops no server while a topic has a config that Kafka refuses', async () => {
+  it('stops no server while a topic has a config that Kafka rejects', async () => {
     const servers = [...kafka.brokers, ...kafka.controllers];
     const before = await containers(servers);
     deployment.change({ timeouts: 'fast', topicOptions: { orders: { config: { 'retention.hours': 1 } } } });

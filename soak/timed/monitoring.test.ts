@@ -69,7 +69,7 @@ describe('a Monitoring', () => {
     expect((await stack.plan()).output).toContain('No changes');
   });
 
-  it('shows its pages only after a login, which `connect` prints', async () => {
+  it('shows its pages only with the credentials that `connect` prints', async () => {
     const { url, password } = await monitoring.access();
     for (const path of ['/vmui/', '/api/v1/query?query=up', '/vmalert/api/v1/alerts', '/config', '/metrics'])
       expect((await fetch(new URL(path, url))).status, path).toBe(401);
@@ -98,7 +98,7 @@ describe('a Monitoring', () => {
     30 * MINUTE,
   );
 
-  it('tells of a killed broker within a minute, and of its return', async () => {
+  it('reports a killed broker within a minute, and its return', async () => {
     const [count, killed] = [told().length, Date.now()];
     await must('docker', 'kill', `${PREFIX}-orders-2`);
     const { at, text } = await message(count, /#servicedown/);
@@ -129,7 +129,7 @@ describe('a Monitoring', () => {
     }
   });
 
-  it('tells of a certificate near its end, full memory, a full disk, restarts and a robot that refuses', async () => {
+  it('reports an expiring certificate, full memory, a full disk, restarts and a failing receiver', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'brokers-certificates-'));
     const { certificate, key } = issueServerCertificate({
       folder,

@@ -6,7 +6,10 @@ import { expectServed } from '../../test/e2e/support/steady-traffic';
 import { connect, drain, publish } from '../../test/e2e/support/traffic';
 
 const [FIRST = ''] = BROKERS;
-/** Some tasks have several deploys, or start each of five machines anew: a busy engine takes ten minutes for that. */
+/**
+ * Some tasks have several deploys, or restart each of five machines: a busy engine takes ten minutes for
+ * that.
+ */
 const LIMIT_MILLISECONDS = 1_800_000;
 
 let prod: EcsProd;
@@ -52,7 +55,7 @@ it.each(OPERATIONS)(
   LIMIT_MILLISECONDS,
 );
 
-it('another Erlang cookie is announced as a full stop, after which all nodes serve with their messages', async () => {
+it('a new Erlang cookie is announced as a full stop, after which all nodes are healthy and have their messages', async () => {
   const connection = connect(prod.outputs);
   const { confirmed } = await publish(connection, 'orders', 100);
   await connection.close();

@@ -42,7 +42,7 @@ const [BROKER = ''] = BROKERS;
 const master = whichever(BROKERS, 'master of');
 const PROXIES = [1, 2, 3].map((host) => `172.30.92.1${host}:8081`);
 const deployment = new Deployment<RocketMqSettings>(
-  // One group, since every broker costs processor time also when nothing is sent.
+  // One group, since every broker costs CPU time also when nothing is sent.
   {
     prefix: PREFIX,
     subnet: '172.30.92.0/24',
@@ -130,7 +130,7 @@ describe('a RocketMQ cluster with controllers', () => {
     expect(outcome.findings.confirmed).toBeGreaterThan(500);
   });
 
-  it('has a former master forget what nobody confirmed, also when it restarts at once and hardly anything is sent', async () => {
+  it('makes a previous master drop unconfirmed messages, even when it restarts immediately under little traffic', async () => {
     const former = await master(0);
     const successor = BROKERS.find((broker) => broker !== former) ?? '';
     const cut = await cutOff('cut off', () => Promise.resolve(former.replace('-broker-a', '')), HOSTS).aim(0);
@@ -172,7 +172,7 @@ describe('a RocketMQ cluster with controllers', () => {
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
-  it('lets clients in with a changed password, and no longer with the former one', async () => {
+  it('lets clients in with a changed password, and no longer with the previous one', async () => {
     const former = outputs;
     await deployment.renew('app-password');
     await deployment.mustApply();

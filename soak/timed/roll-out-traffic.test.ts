@@ -14,7 +14,7 @@ import { frugalImages } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-rt';
 const MEMORY_MIB = 1050;
-/** Enough for a broker that starts again: only then its own reason is told. */
+/** Long enough for a broker to restart, because only then is its own error reported. */
 const FAILING_SECONDS = 45;
 const images = frugalImages();
 const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.17.0/24', images });
@@ -47,8 +47,9 @@ async function failingDeploy(): Promise<string> {
 }
 
 /**
- * Proxies in the order in which they have to go, by what each said until its end: the one that then had the floating address comes
- * last, so that it moves once. It may have come there since the deploy began, as on a machine that is too busy to announce it.
+ * The order in which the proxies must be replaced, according to their logs. The proxy that held the virtual
+ * IP comes last, so that the address moves only once. The address may have moved since the deploy began, e.g.
+ * on a machine that is too busy to announce it.
  */
 function standbyFirst(proxies: readonly string[], logs: readonly CommandResult[]): readonly string[] {
   const states = logs.map(({ output }) => [...output.matchAll(/Entering (\w+) STATE/g)].at(-1)?.[1]);
@@ -71,7 +72,7 @@ afterAll(async () => {
 });
 
 describe('another build of the images, and another memory limit', () => {
-  it('roll over the hosts one by one, and no connection fails but while the floating address moves', async () => {
+  it('roll over the hosts one by one, and connections fail only while the virtual IP moves', async () => {
     const before = await containers(BROKERS);
     const proxies = proxiesOf(PREFIX);
     const logs = Promise.all(proxies.map((proxy) => run('docker', ['logs', '--follow', proxy])));

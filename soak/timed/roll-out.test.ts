@@ -20,12 +20,12 @@ const PROXIES = proxiesOf(PREFIX);
 
 /** A line that asks for a restart. */
 const LINE = 'channel_max = 1023';
-/** Enough for a broker that starts again on a busy machine: only then its own reason is told. */
+/** Long enough for a broker to restart on a busy machine, because only then is its own error reported. */
 const FAILING_SECONDS = 45;
 /** Six deploys, some of them whole. */
 const KILLS_TIMEOUT_MILLISECONDS = 900_000;
 
-/** Whether a login works on a broker itself. */
+/** Whether credentials work directly on a broker. */
 async function logsIn(username: string, password: string): Promise<boolean> {
   const connection = new Connection({
     hosts: [await endpointOf(BROKERS[1])],
@@ -134,7 +134,7 @@ describe('a deploy that is killed', () => {
 });
 
 describe('a setting with which a node does not start', () => {
-  it('fails at the first node where no check finds it; the others serve, and a deploy takes it back', async () => {
+  it('fails at the first node if no check catches it; the others stay healthy, and a deploy reverts it', async () => {
     const traffic = new SteadyTraffic(await deployment.outputs<RollOutOutputs>(), 'orders');
     const before = await containers(BROKERS);
     // An address that no host has: only the broker itself finds out.

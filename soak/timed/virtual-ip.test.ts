@@ -42,7 +42,7 @@ afterAll(async () => {
   await deployment.remove();
 });
 
-describe('the floating address', () => {
+describe('the virtual IP', () => {
   it('moves in under 1 s when its holder is killed and stays when the old holder returns', async () => {
     const first = await local.holder();
     const { gap, attempts } = await reachability(outputs.amqp_endpoint, async () => {

@@ -8,9 +8,9 @@ import { ask, Confirmation, SENTINEL_CLIENTS, ValkeyClients } from '../../test/e
 const KEYS = 'orders';
 const PORT = 6379;
 
-/** The publishers of this group know the floating address of the pair, and no sentinel. */
+/** The publishers of this group know the virtual IP of the pair, and no sentinel. */
 export const PAIR_CLIENTS = 'pair clients';
-/** Only one of them asks the sentinels: its search for a primary takes the processor from the others. */
+/** Only one of them asks the sentinels: its search for a primary takes CPU time from the others. */
 export const PUBLISHERS = 4;
 
 /** Outputs of the stack `valkey`. */

@@ -65,7 +65,7 @@ describe('a ValkeyReplication under traffic, with no write lost', () => {
     expect(await sentinelsTell('down-after-milliseconds')).toEqual(['6000', '6000', '6000']);
   });
 
-  it('refuses a misspelt setting and an unknown command before anything stops', async () => {
+  it('rejects a misspelt setting and an unknown command before anything stops', async () => {
     const before = await servers();
     expect(await valkey.refused({ settings: { maxclient: 500 } })).toContain("refuses 'maxclient 500' Bad");
     const misspelt = { settings: SETTINGS, guest: { commands: ['+gett'] } };
@@ -108,7 +108,7 @@ describe('a ValkeyReplication under traffic, with no write lost', () => {
     expect(await client.get('orders:tls').finally(() => client.destroy())).toBe('on');
   });
 
-  it('takes another inner password in a stop of all hosts', async () => {
+  it('applies a new inter-node password by stopping all hosts', async () => {
     await valkey.renew('inner-password');
     expect(await valkey.deployed()).toContain('inner-password changes');
   });

@@ -40,7 +40,7 @@ async function write(key: string, replicas = 2): Promise<void> {
   });
 }
 
-/** Waits until all serve, and counts the servers that have this test's value under `key`. */
+/** Waits until all are healthy, and counts the servers that have this test's value under `key`. */
 async function copiesOf(key = 'orders:last'): Promise<number> {
   await valkey.whole();
   const values = await Promise.all(
@@ -75,7 +75,7 @@ describe('a ValkeyReplication whose hosts were all down', () => {
     expect(await valkey.primaries()).toEqual([primary]);
   });
 
-  it('heals a damaged replica from its primary, and tells what it has set aside', async () => {
+  it('heals a damaged replica from its primary, and reports what it has set aside', async () => {
     await docker('kill', ...HOSTS);
     await onDisks([stale], DAMAGE);
     await docker('start', ...HOSTS);
@@ -93,7 +93,7 @@ describe('a ValkeyReplication whose hosts were all down', () => {
     expect([await copiesOf('orders:first'), await copiesOf()]).toEqual([3, 0]);
   });
 
-  it('loads a dump.rdb from empty disks, and tells of one beside data', async () => {
+  it('loads a dump.rdb from empty disks, and reports one next to existing data', async () => {
     await ask(await valkey.login('administrator', primary), 'SAVE');
     await docker('kill', ...HOSTS);
     await onDisks([primary], 'cp dump.rdb /tmp');

@@ -4,7 +4,7 @@ import { must, run } from '../../scripts/command';
 import { installPythonPackages } from '../../test/e2e/support/python-packages';
 import { ask, Replication } from '../../test/e2e/valkey/replication';
 
-// The rights are those of the manual.
+// The permissions are those of the manual.
 const valkey = new Replication({
   prefix: 'e2e-vk-programs',
   subnet: '172.31.33.0/24',
@@ -51,7 +51,7 @@ beforeAll(async () => {
 
 afterAll(() => valkey.remove());
 
-describe('a ValkeyReplication serves', () => {
+describe('a ValkeyReplication works with', () => {
   it.each(['celery', 'default'])('Celery as the user %s', async (user) => {
     expect(await printedBy(user, ...programOf('celery_job.py'))).toBe('5 1');
   });

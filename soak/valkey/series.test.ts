@@ -60,7 +60,7 @@ describe('Valkey 9.1', () => {
     ]);
   });
 
-  it('serves after a first deploy, in which the sentinels see no primary at first', async () => {
+  it('is healthy after a first deploy, in which the sentinels see no primary at first', async () => {
     expect((await valkey.applyDestroy()).code).toBe(0);
     await valkey.deployed({ downAfterMilliseconds: 1500 });
     expect(await ask(await valkey.login('app'), 'SET', 'orders:1', 'paid')).toBe('OK');

@@ -26,7 +26,7 @@ beforeAll(async () => {
 afterAll(() => valkey.remove());
 
 describe('a deploy of Valkey', () => {
-  it('refuses before any stop what would drop keys, also together with a new image', async () => {
+  it('rejects before any stop what would drop keys, also together with a new image', async () => {
     const before = await servers();
     expect(await valkey.refused({ settings: {} })).toContain('add databases: 21 to settings');
     const settings = { databases: 32, 'maxmemory-policy': 'allkeys-lru' };
@@ -61,7 +61,7 @@ describe('a ValkeyReplication that was changed by hand', () => {
     expect(await ask(await valkey.login('administrator', primary), 'GET', 'count')).toBe(`${acknowledged}`);
   });
 
-  it('tells that it is full', async () => {
+  it('reports that it is full', async () => {
     await administer('CONFIG', 'SET', 'maxmemory', '20mb');
     const { primary } = await valkey.whole();
     expect(await valkey.tell(primary, 'server', 'describe')).toMatch(/used of 20\.00M, FULL: it refuses/);

@@ -79,7 +79,7 @@ describe('a ZooKeeper ensemble on day two', () => {
     expect(await votersSeenBy(1, 2, 3, 4, 5)).toEqual(['5', '5', '5', '5', '5']);
   });
 
-  it('refuses to shrink to members that have no majority', async () => {
+  it('rejects shrinking to members that have no majority', async () => {
     await must('docker', 'stop', ...ensemble.names(1, 2));
     expect([3, 4, 5]).toContain(await ensemble.leaderOf(3, 4, 5));
     expect(await ensemble.refused({ hosts: 3, addresses: THREE })).toContain('no majority would be left');
@@ -123,12 +123,12 @@ describe('a ZooKeeper ensemble on day two', () => {
     expect(await roundTrip(guest)).toEqual({});
   });
 
-  it('refuses a password that its login file cannot hold', async () => {
+  it('rejects a password that its JAAS file cannot hold', async () => {
     expect(await ensemble.refused({ guestPassword: 'a"b' })).toContain('must be printable ASCII');
     ensemble.change({ guestPassword: undefined });
   });
 
-  it('moves to TLS under traffic in two deploys, and then serves no plain client', async () => {
+  it('moves to TLS under traffic in two deploys, and then accepts no plaintext client', async () => {
     await underTraffic({ pair, allowPlaintext: true, anonymousClients: false });
     await underTraffic({ allowPlaintext: false }, { authority });
     expect((await roundTrip(await ensemble.login())).error).toMatch(/ConnectionLoss|Timeout/);
@@ -147,7 +147,7 @@ describe('a ZooKeeper ensemble on day two', () => {
     expect(await roundTrip(await ensemble.login())).toEqual({});
   });
 
-  it('takes another inner password in a stop of all members', async () => {
+  it('applies a new inter-node password by stopping all members', async () => {
     await ensemble.renew('inner-password');
     expect(await ensemble.deployed()).toContain('inner-password changes');
     expect(await firstNode(1)).toContain('from-the-start');

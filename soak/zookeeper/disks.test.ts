@@ -21,7 +21,7 @@ const docker = (action: string, ...ids: number[]) => must('docker', action, ...e
 let disks: HeldDisks;
 let kazoo: Kazoo;
 
-/** Waits until all serve, and returns how often each member has seen `/state` written. */
+/** Waits until all are healthy, and returns how often each member has seen `/state` written. */
 async function versions(): Promise<readonly number[]> {
   await ensemble.leaderOf(...IDS);
   const told = await Promise.all(IDS.map((id) => ensemble.ask(id, 'client', 'stat', '/state')));
@@ -41,7 +41,7 @@ afterAll(async () => {
 });
 
 describe('a ZooKeeper ensemble', () => {
-  it('refuses an omission that deletes data, and a class that the image lacks, before any stop', async () => {
+  it('rejects an unset option that deletes data, and a class that is not in the image, before any stop', async () => {
     const before = await containers(ensemble.names(...IDS));
     expect(await ensemble.refused({ settings: PATIENT })).toContain(
       "add 'extendedTypesEnabled': true, 'autopurge.snapRetainCount': 50 to settings",
@@ -92,7 +92,7 @@ describe('a ZooKeeper ensemble', () => {
     expect(await versions()).toEqual([before, before, before]);
   });
 
-  it('tells that a member has run out of heap', async () => {
+  it('reports that a member has run out of heap', async () => {
     const leader = await ensemble.leaderOf(...IDS);
     expect(await kazoo([leader], 'rewrite', 100, 600_000)).toContain('Traceback');
     const told = await eventually('the note', 60, async () => {

@@ -52,7 +52,7 @@ describe('a ZooKeeper ensemble with the default limits', () => {
     expect(told).toBe('SUSPENDED CONNECTED True');
   });
 
-  it('tells when a lower limit stops all, and is repaired without a wait for the first member', async () => {
+  it('reports when a lower limit stops all, and is repaired without a wait for the first member', async () => {
     await ensemble.deployed({ settings: { ...PATIENT, 'jute.maxbuffer.extrasize': 1024 } });
     await kazoo(IDS, 'register', 1500);
     await eventually('the cause', 60, async () => {
@@ -66,7 +66,7 @@ describe('a ZooKeeper ensemble with the default limits', () => {
     const seconds = (Date.now() - began) / 1000;
     console.log(`repaired in ${seconds} s`);
     expect(seconds).toBeLessThan(READY_SECONDS);
-    // The member that starts last sets its data aside if the others serve by then.
+    // The member that starts last sets its data aside if the others are healthy by then.
     for (const name of ensemble.names(...IDS))
       await must('docker', 'exec', name, 'rm', '-rf', '/var/lib/zookeeper/set-aside');
     await eventually('the end of the session', 60, async () =>

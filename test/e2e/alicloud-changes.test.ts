@@ -17,13 +17,13 @@ const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
 /** What a plan would do. */
 interface Outcome {
-  /** What exists and is removed or made anew, and what runs and is interrupted. */
+  /** The existing resources that are removed or recreated, and the running ones that are interrupted. */
   readonly harm: readonly string[];
   /** Types of resources of the cloud that are made. */
   readonly made: readonly string[];
   /** Types of those that are changed in place. */
   readonly updated: readonly string[];
-  /** Whether a text of a running machine's files or settings changes. */
+  /** Whether the files or settings of a running machine change. */
   readonly text: boolean;
   /** Machines of which Terraform warns. */
   readonly warned: readonly string[];
@@ -96,7 +96,7 @@ async function planned(changes: object): Promise<Outcome> {
   };
 }
 
-/** The texts by which a resource shows machines and their services. */
+/** The strings in which a resource shows machines and their services. */
 function textsOf(resource: unknown): string {
   const { triggers_replace: triggers } = Object(resource) as { triggers_replace?: unknown };
   const { services, machines } = Object(triggers) as Record<string, unknown>;
@@ -238,7 +238,7 @@ describe('the table of changes', () => {
       { dataDiskGiB: 50 },
       /the data disk of prod-rabbitmq-1 has 100 GiB and cannot become smaller, got 50: take that back/,
     ],
-  ])('is true of %s, which the plan refuses', async (_, changes, message) => {
+  ])('is true of %s, which the plan rejects', async (_, changes, message) => {
     write({ ...changes, deletionProtection: false });
     const { code, output } = await folder.plan(provider.environment);
     expect(code).toBe(1);
@@ -316,7 +316,7 @@ describe('a machine that no roll-out reaches', () => {
     expect(interrupted()).toEqual([]);
   });
 
-  it('alone is stopped for another type, when it is named, and the others are told of', async () => {
+  it('is the only one stopped for a new type when it is named, and the others are reported', async () => {
     await provider.add('alicloud_ecs_key_pair', { key_pair_name: 'ops' });
     const changes = { ...larger, mayStop: 'prod-rabbitmq-1' };
     expect(await planned(changes)).toEqual({

@@ -128,7 +128,7 @@ function write({ inOffice = false, instance = {}, balancer = {} }: Settings): vo
   folder.write(resourcesAlone(stack));
 }
 
-/** Applies, and returns Terraform's words on one line. The journal then has this apply alone. */
+/** Applies, and returns Terraform's output on one line. The journal then has this apply alone. */
 async function apply(settings: Settings, ...options: readonly string[]): Promise<string> {
   write(settings);
   provider.journal.length = 0;

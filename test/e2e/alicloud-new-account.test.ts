@@ -1,4 +1,4 @@
-// Deploys `prod` to an account that refuses something, with Terraform and the agent. No broker runs.
+// Deploys `prod` to an account with restrictions, with Terraform and the agent. No broker runs.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Fault } from '../../simulator/lib';
 import { NewAccount } from './ecs/new-account';
@@ -8,7 +8,7 @@ const PAIR = { frontEnd: 'haproxy-keepalived' };
 const REGISTRY = { registry: 'registry.example.com/brokers' };
 const NO_HAVIP: Fault = { kind: 'quota', type: 'alicloud_vpc_ha_vip', most: 0 };
 
-/** What an account refuses, and what the failed deploy says. */
+/** An account's restriction, and the error of the failed deploy. */
 interface Refusal {
   readonly faults?: readonly Fault[];
   readonly settings?: object;
@@ -85,7 +85,7 @@ afterAll(() => {
 });
 
 describe('a new account', () => {
-  it('is checked and told the price, and nothing is created', async () => {
+  it('is checked and its price is printed, and nothing is created', async () => {
     const output = await succeeding(account.brokers('check'));
     expect(output).toMatch(/^instance type +all +ok +ecs.g8i.large is on sale$/m);
     expect(output).toMatch(/^ +3 +data disk of 100 GiB cloud_essd PL1 +438 CNY$/m);
@@ -101,7 +101,7 @@ describe('a new account', () => {
     expect(output).toContain('A price is not known, since DescribePrice is refused');
   });
 
-  it.each(Object.entries(REFUSALS))('buys nothing with %s, and is told the fix', async (_, refusal) => {
+  it.each(Object.entries(REFUSALS))('buys nothing with %s, and prints the fix', async (_, refusal) => {
     const { faults = [], settings = {}, variables = {}, says } = refusal;
     for (const fault of faults) account.cloud.provider.faults.add(fault);
     account.configure(settings);

@@ -100,7 +100,7 @@ function idOf(address: string): string {
 }
 
 describe('deletion protection', () => {
-  test('refuses what would take a machine, its disk, its network or the front end away, before anything is touched', async () => {
+  test('rejects removing a machine, its disk, its network or the front end, before anything is touched', async () => {
     await apply(formerly(prod()));
     const guards = idsOf('deletion-protection');
     expect(guards).toHaveLength(4);
@@ -125,7 +125,7 @@ describe('deletion protection', () => {
       const told = await refusal(prod(), `-replace=${address}`);
       expect(told).toContain(`${address} has lifecycle.prevent_destroy set`);
     }
-    // Both at once would take the disk first, and then be refused by the cloud.
+    // Both at once would take the disk first, and then be rejected by the cloud.
     expect(await refusal(prod({ nodes: 1, deletionProtection: false }))).toContain(
       'prod-rabbitmq-2 (machine)',
     );
@@ -185,7 +185,7 @@ test('without protection a load balancer of the other kind takes the place and t
   expect(settled.code, settled.output).toBe(0);
 });
 
-test('a group above another does not renumber the machines below: it is refused with the ways out', async () => {
+test('a group above another does not renumber the machines below: it is rejected with possible fixes', async () => {
   const built = (pinned: Readonly<Record<string, readonly string[] | undefined>>): object => {
     const app = new TerraformStack(new App(), 'brokers');
     new AlibabaCloudProvider(app, 'provider', { region: 'cn-hangzhou' });

@@ -93,7 +93,7 @@ describe('a stack', () => {
     other.stop();
   });
 
-  test('of load balancers, floating addresses, disks and commands plans nothing the second time', async () => {
+  test('of load balancers, virtual IPs, disks and commands plans nothing the second time', async () => {
     const here = '${alicloud_instance.rabbit.id}';
     await apply(
       stack({
@@ -258,7 +258,7 @@ describe('the cloud', () => {
     expect(provider.size()).toBe(5);
   });
 
-  test('reports a failure of what it has made, and Terraform makes it anew', async () => {
+  test('reports a failure of a resource that it has created, and Terraform recreates it', async () => {
     failingLate = 'alicloud_instance';
     folder.write(stack());
     const failed = await folder.apply(provider.environment);
@@ -272,7 +272,7 @@ describe('the cloud', () => {
     expect(provider.resources('alicloud_instance')[0]?.id).not.toBe(made?.id);
   });
 
-  test('works on several resources at a time, and the journal tells', async () => {
+  test('works on several resources at a time, and the journal shows it', async () => {
     let meeting: Meeting | undefined;
     provider.stop();
     provider = await start({ before: () => meeting?.arrive() });

@@ -24,7 +24,7 @@ async function refusal(configuration: object): Promise<string> {
   return result.output.replace(/\s+/g, ' ');
 }
 
-describe('a configuration is refused', () => {
+describe('a configuration is rejected', () => {
   const rule = (change: object) => stack({ alicloud_security_group_rule: { amqp: change } });
   const instance = (change: object) => stack({ alicloud_instance: { rabbit: change } });
 

@@ -62,7 +62,7 @@ describe('a cluster on ECS', () => {
 });
 
 describe('Kafka on ECS', () => {
-  test('tells clients the name of a network load balancer, which only Terraform knows', async () => {
+  test('gives clients the name of a network load balancer, which only Terraform knows', async () => {
     const settings = parseSettings('test', { ...FEWEST, architecture: 'kafka', frontEnd: 'nlb' });
     folder.write(resourcesAlone(new ProdStack(new App(), 'prod', settings)));
     const applied = await folder.apply(provider.environment);

@@ -53,7 +53,7 @@ describe('a three-node cluster behind a proxy pair', () => {
   it('is one cluster: each node sees all three, without alarm or partition', async () => {
     expect(outputs.management_urls).toHaveLength(3);
     for (const url of outputs.management_urls) {
-      // Each node tells the others of its alarms every 5 s.
+      // Each node reports its alarms to the others every 5 s.
       const nodes = await eventually('figures of all nodes', 20, async () => {
         const found = await ask<Partial<NodeDescription>[]>(outputs, url, '/api/nodes');
         return found.every(({ mem_alarm: told }) => told !== undefined) ? found : undefined;
@@ -188,7 +188,7 @@ describe('cdktf diff', () => {
 });
 
 describe('a configuration that brokers do not take', () => {
-  it('is refused with their reason before anything is stopped or put in place', async () => {
+  it('is rejected with their reason before anything is stopped or put in place', async () => {
     const before = await containers(BROKERS);
     deployment.change({ userLines: ['log.consle.level = info'] });
     const { code, output } = await deployment.apply();

@@ -91,7 +91,7 @@ describe('the disk of the data', () => {
     ['bp1table', 'a partition table', 'echo "start=2048, type=83" | sfdisk --quiet'],
     ['bp1random', 'unknown data', 'dd if=/dev/urandom bs=1M count=1 status=none conv=notrunc of='],
     ['bp1late', 'data after zeros', 'printf x | dd bs=1 seek=1048575 status=none conv=notrunc of='],
-  ])('is refused and left alone when it has something on it: %s, %s', async (id, _, fill) => {
+  ])('is rejected and left alone when it has something on it: %s, %s', async (id, _, fill) => {
     const device = await attached(id);
     await machine.must(fill.endsWith('=') ? fill + device : `${fill} ${device}`);
     const before = await checksum(device);
@@ -128,7 +128,7 @@ describe('the disk of the data', () => {
     expect(await mounted()).toBe(`${device} ext4 brokers-data`);
   });
 
-  it('that becomes larger is found within a minute, and what keeps its file system from growing is told', async () => {
+  it('that grows is detected within a minute, and a failure to grow its file system is reported', async () => {
     const disk = await DataDisk.create(network, 'bp1grown', 16);
     const device = await machine.attach(disk);
     // The timer of the tests before may have met a disk that they took away.

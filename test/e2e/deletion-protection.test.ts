@@ -27,7 +27,7 @@ it.each([
   ['removes the cluster', { names: [] }],
   ['renames the network, which would replace the volumes', { network: 'other' }],
   ['lifts the protection and removes the cluster at once', { names: [], deletionProtection: false }],
-])('a deploy that %s is refused before any change', async (_, change) => {
+])('a deploy that %s is rejected before any change', async (_, change) => {
   deployment.change({ ...PROTECTED, ...change });
   const { code, output } = await deployment.apply();
   expect(output).toContain('prevent_destroy');
@@ -35,7 +35,7 @@ it.each([
   expect(await deployment.leftovers()).toEqual(before);
 });
 
-it('a destroy is refused, until a deploy has lifted the protection', async () => {
+it('a destroy is rejected, until a deploy has lifted the protection', async () => {
   deployment.change(PROTECTED);
   expect((await deployment.applyDestroy()).output).toContain('prevent_destroy');
   expect(await deployment.leftovers()).toEqual(before);

@@ -40,7 +40,7 @@ function replace(file: string, from: string, to: string): void {
   writeFileSync(path, text.replace(from, to));
 }
 
-/** Knows nothing of what set-up found for the tests; and Terraform's cache of providers does not bear two at a time. */
+/** Ignores what the test set-up has found. Terraform's provider cache does not support concurrent use. */
 const newcomer = {
   ...process.env,
   TF_CLI_CONFIG_FILE: undefined,
@@ -83,7 +83,7 @@ describe('npm run demo', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('deploys, sends messages through the floating address, and says where everything is', () => {
+  it('deploys, sends messages through the virtual IP, and says where everything is', () => {
     expect(first.code, first.output).toBe(0);
     expect(first.output).toMatch(/^consumed: 5000 messages, 0 lost, 0 duplicates, /m);
     expect(first.output).toMatch(/^AMQP +172\.30\.95\.\d+:5672 \(floating address\)$/m);

@@ -24,7 +24,7 @@ async function containerIds(): Promise<readonly string[]> {
 }
 
 describe(`a cluster that commit ${COMMIT} deployed`, () => {
-  it('is gone on with while it serves, with its containers, its data, its network and its secrets', async () => {
+  it('is taken over while it stays available, with its containers, data, network and secrets', async () => {
     const connection = connect(outputs());
     await connection.queueDeclare(OWN_QUEUE);
     await publish(connection, OWN_QUEUE.queue, 10);

@@ -137,7 +137,7 @@ describe('a broker that something else runs', () => {
     await removeBroker();
   });
 
-  it('gets the declarations over HTTPS from the first node that answers, and serves a client', async () => {
+  it('gets the declarations over HTTPS from the first node that answers, and a client can use them', async () => {
     expect(deployment.transcript).toContain(`managed: declared at https://${ADDRESS}:15671`);
     const channel = await connect(PASSWORD).acquire();
     await channel.confirmSelect();
@@ -204,7 +204,7 @@ describe('a broker that something else runs', () => {
     expect(secrets.filter((secret) => seen.includes(secret))).toEqual([]);
   });
 
-  it('removes what has left the code of its own state, and keeps a queue unless told', async () => {
+  it("removes what was removed from its own state's code, and keeps a queue by default", async () => {
     const binding = { vhost: '/', source: 'amq.topic', destination: 'kept', destination_type: 'queue' };
     const bindings = (...keys: string[]): object[] =>
       keys.map((routing_key) => ({ ...binding, routing_key, arguments: {} }));
@@ -240,7 +240,7 @@ describe('a broker that something else runs', () => {
     );
   });
 
-  it('refuses a policy that would take an overflow away, before any change', async () => {
+  it('rejects a policy that would remove an overflow setting, before any change', async () => {
     const tenant = { user: 'tenant', password: 'rent' };
     const bounded = { vhost: 'rented', name: 'b', pattern: '^mine$', priority: 0, 'apply-to': 'queues' };
     const policy = (definition: object): object => ({ policies: [{ ...bounded, definition }] });
@@ -279,7 +279,7 @@ describe('a broker that something else runs', () => {
     await expect(declareNow(queue('/', 'jobs'), changes)).rejects.toThrow(message);
   });
 
-  it('hides a secret that a refusal repeats', async () => {
+  it('hides a secret that an error message repeats', async () => {
     const vhost = '@@secret-json:hidden@@';
     const permissions = [{ user: 'tenant', vhost, configure: '', write: '', read: '' }];
     const refused = declareNow({ permissions }, { secrets: [{ name: 'hidden', value: 'swordfish' }] });

@@ -36,7 +36,7 @@ describe('a project that installs the package from a git URL', () => {
     );
   });
 
-  it("deploys the README's application, which tells its address and the password", async () => {
+  it("deploys the README's application, which outputs its address and the password", async () => {
     deployment.use(join(project.directory, 'compiled', 'docker.cjs'));
     await deployment.mustApply();
     expect(await deployment.outputs()).toEqual({

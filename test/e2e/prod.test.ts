@@ -19,7 +19,7 @@ afterAll(async () => {
 
 // ecs.test.ts goes on from here, with faults and repairs.
 describe('an environment', () => {
-  it('is deployed when it serves, and has no changes after it', async () => {
+  it('is healthy when its deploy ends, and has no changes after it', async () => {
     const { environments, instances } = prod;
     const started = performance.now();
     const deployed = await environments.deploy('prod');

@@ -62,7 +62,7 @@ beforeAll(async () => {
   results = await scan({ ...stacks, wrong: wrong() });
 });
 
-it.each(POLICIES)('$id tells what breaks it', ({ id, violation }) => {
+it.each(POLICIES)('$id reports a violation', ({ id, violation }) => {
   const found = results.filter(({ stack, rule, passed }) => stack === 'wrong' && rule === id && !passed);
   expect(found.map(({ resource }) => resource)).toContain(`${violation.type}.${id}`);
 });

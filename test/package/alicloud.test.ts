@@ -142,7 +142,7 @@ describe('an application with both packages', () => {
     });
   });
 
-  it('is refused by the compiler where an argument does not exist', async () => {
+  it('is rejected by the compiler where an argument does not exist', async () => {
     writeFileSync(
       join(project.directory, 'wrong.cts'),
       APPLICATION.replace('instanceType:', 'instanceSort:'),

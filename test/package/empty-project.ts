@@ -24,7 +24,10 @@ export class EmptyProject {
   /** Its folder. */
   public readonly directory = mkdtempSync(join(tmpdir(), 'package-'));
 
-  /** @param peers what is installed beside the packages, as npm is told. @default `PEERS` as in the lockfile */
+  /**
+   * @param peers what is installed beside the packages, as arguments for npm.
+   * @default `PEERS` as in the lockfile
+   */
   public constructor(private readonly peers: readonly string[] = lockedPeers()) {
     writeFileSync(join(this.directory, 'package.json'), '{ "private": true }');
   }

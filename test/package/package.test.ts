@@ -54,7 +54,7 @@ describe('the packed files', () => {
     }
   });
 
-  it('lack no source: every module with its types, every script of the nodes as it is', () => {
+  it('are complete: every module with its types, and every node script unchanged', () => {
     const library = below(join(installed, 'dist', 'lib'));
     for (const path of below(join(ROOT, 'lib'))) {
       if (path.endsWith('.ts')) {
@@ -78,7 +78,7 @@ describe('the packed files', () => {
     );
   });
 
-  it('have every page and picture that a packed page links to', () => {
+  it('have every page and image that a packed page links to', () => {
     const files = below(installed);
     const linked = files
       .filter((path) => path.endsWith('.md'))

@@ -102,7 +102,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
       (text) => text.replace('"x-own"', '"x-max-length"'),
       /^the definitions are refused: .*invalid arg 'x-max-length' for queue 'wrong'/,
     ],
-  ])('says why it refuses %s', async (_, spoil, reason) => {
+  ])('says why it rejects %s', async (_, spoil, reason) => {
     const text = definitions((builder) => {
       builder.addQueue('wrong', { arguments: { 'x-own': -1 } });
     });
@@ -111,7 +111,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     expect(answer.stderr).toMatch(reason);
   });
 
-  it('tells of an alarm with its node, its limit and how much there is', async () => {
+  it('reports an alarm with its node, its limit and the current value', async () => {
     const limit = (size: string): Promise<string> =>
       broker.evaluate(`fun(_) -> rabbit_disk_monitor:set_disk_free_limit("${size}"), "" end`);
     const ready = '/opt/brokers/bin/rabbitmq-ready';
@@ -158,7 +158,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     expect(await broker.exec(...other)).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it('shows no password of a link that it refuses', async () => {
+  it('shows no password of a link that it rejects', async () => {
     const link = { vhost: '/', component: 'shovel', name: 'a', value: { 'src-uri': 'amqp://u:geheim@h' } };
     const text = definitions(() => undefined).replace(/"parameters": *\[[^\]]*\]/, '"parameters": []');
     const answer = await reload(JSON.stringify({ ...(JSON.parse(text) as object), parameters: [link] }));

@@ -19,7 +19,7 @@ const [pairs, foreign] = [new Pairs(NAMES), new Pairs(NAMES)];
 const engine = new DockerCommand({});
 const BARE = { files: [], secrets: [], scripts: [nodeScript('install-files')], volumes: [], operations: {} };
 
-/** A pair as texts, and how it is served. */
+/** A certificate and key as strings, and how they are used. */
 interface Given extends Partial<
   Pick<ServedPair, 'authority' | 'traits' | 'names' | 'wantedNames' | 'ports'>
 > {
@@ -127,19 +127,19 @@ describe('a new pair', () => {
     ['its chain as the authority', { ...leaf, authority: chain + authority }, /lacks the issuers/],
     ['an end in the past', ofYears([2020, 2021]), /has expired: it is valid from Jan {2}1 .* 2020/],
     ['a start in the future', ofYears([2120, 2121]), /is not yet valid/],
-  ])('is refused with %s', async (_, given, reason) => {
+  ])('is rejected with %s', async (_, given, reason) => {
     const told = await checked(given);
     expect(told).toMatch(/^tls is refused: .* \(fails\)$/);
     expect(told).toMatch(reason);
   });
 
-  it('passes with a word of an address that it lacks', async () => {
+  it('passes with a warning about an address that it does not cover', async () => {
     expect(await checked({ ...good, wantedNames: ['10.0.0.2'] })).toMatch(
       /not name 10\.0\.0\.2: .* refuse it$/,
     );
   });
 
-  it('is refused once it is installed, where no deploy could check it before', async () => {
+  it('is rejected once it is installed, where no deploy could check it before', async () => {
     await deliver(ofYears([2020, 2021]));
     const files = '/opt/brokers/bin/install-files >/dev/null; /opt/brokers/bin/certificates files';
     expect(await shell(files)).toMatch(/has expired.*\(fails\)$/);
@@ -173,7 +173,7 @@ describe('a pair in service', () => {
     expect(await shell(`(${server}) >/dev/null 2>&1 & sleep 1; ${mark}; ${check}`)).toBe('');
   });
 
-  it('takes another authority between hosts only after both', async () => {
+  it('accepts a new inter-node CA only after both have been trusted', async () => {
     const other = { ...textsOf(foreign.issue('other')), traits: ['client', 'mutual'] } as const;
     const both = pairs.authority + foreign.authority;
     await serve({ ...other, ...good, authority: pairs.authority });

@@ -72,13 +72,13 @@ describe('community plugins on a node', () => {
     [{ needs: '[rabbit, elsewhere]' }, 'needs elsewhere, which the image lacks'],
     [{ needs: '[kernel]' }, 'is no plugin of RabbitMQ'],
     [{ code: Buffer.from('FOR1') }, "has code that the image's Erlang"],
-  ])('refuses a plugin in one sentence (%#)', async (build, reason) => {
+  ])('rejects a plugin in one sentence (%#)', async (build, reason) => {
     const { code, output } = await check(build ? built(build) : CommunityPlugin.inImage('tiny_exchange'));
     expect(output.trim().split('\n')).toEqual([expect.stringContaining(`plugin tiny_exchange ${reason}`)]);
     expect(code).toBe(1);
   });
 
-  it('unpacks a plugin for a start, and tells a deploy of one that only an earlier start had', async () => {
+  it('unpacks a plugin for a start, and reports to a deploy one that only an earlier start had', async () => {
     await deliver('', built());
     expect(await shell(`${BIN}/rabbitmq-community start`)).toMatchObject({ code: 0, output: '' });
     expect(await unpacked()).toBe('tiny_exchange-1.0.0');
@@ -88,7 +88,7 @@ describe('community plugins on a node', () => {
     expect(code).toBe(1);
   });
 
-  it('replaces the folder of a former version at a reload', async () => {
+  it('replaces the folder of a previous version at a reload', async () => {
     const reload = `mkdir -p /run/brokers; echo reload /etc/rabbitmq/community_plugins >/run/brokers/unapplied
       ${BIN}/rabbitmq-community reload echo next`;
     for (const release of ['1.0.0', '2.0.0']) {

@@ -115,7 +115,7 @@ describe.each([
       { [ADVANCED]: '[{rabbit, [}].\n' },
       'Failed to load advanced configuration file "/etc/rabbitmq/advanced.config": ',
     ],
-  ])('refuses %s, and says why in one line', async (_, changed, reason) => {
+  ])('rejects %s, and says why in one line', async (_, changed, reason) => {
     const said = await check(changed);
     const line = `rabbitmq refuses its configuration: ${reason}`;
     expect(said).toEqual({ code: 1, output: expect.stringContaining(line) as string });
@@ -146,7 +146,7 @@ describe.each([
     expect(output).toContain('"***" cannot be converted');
   });
 
-  it('refuses another version than the image has, and takes its release', async () => {
+  it("rejects a version other than the image's, and accepts the image's own", async () => {
     const release = (
       await must('docker', 'exec', name, `${BIN}/rabbitmq-cli`, 'rabbitmqctl', 'version')
     ).trim();
@@ -157,7 +157,7 @@ describe.each([
     });
   });
 
-  it('refuses nothing where it cannot look', async () => {
+  it('rejects nothing that it cannot check', async () => {
     await must('docker', 'exec', name, 'mv', erl, `${erl}-away`);
     expect(await check({ [USER_LINES]: 'heartbeat = soon\n' })).toEqual({ code: 0, output: '' });
   });

@@ -18,7 +18,9 @@ import {
 /** Runs `docker`, which must succeed. */
 const docker = (...args: readonly string[]): Promise<string> => must('docker', ...args);
 
-/** What a delivery does at most: puts what is declared, has the software read it, and notes that. */
+/**
+ * Runs all steps of a delivery: installs the declared files, has the software read them, and records that.
+ */
 async function rolledOut(what: Declared): Promise<readonly string[]> {
   const service = declared({ ...RELOADING, ...what });
   if ((await service.inspect()).current) return [];
@@ -32,7 +34,7 @@ const RELOADING: Declared = {
   operations: { reload: ['sh', '-c', 'cat /etc/app.conf >>/tmp/reloaded; test ! -e /tmp/refuse'] },
 };
 
-/** The texts that the software was told to read, in their order. */
+/** The file contents that the software was asked to read, in order. */
 const reloaded = async (): Promise<string> => (await content('/tmp/reloaded')) ?? '';
 
 beforeAll(createNetwork);
@@ -56,7 +58,7 @@ describe('files of a service that runs', () => {
     expect(await written()).toBe(before);
   });
 
-  it('are changed, told with their effect, and read once', async () => {
+  it('are changed, reported with their effect, and read once', async () => {
     expect((await declared({ files: conf('second') }).inspect()).current).toBe(false);
     expect(await content('/etc/app.conf')).toBe('first');
     expect(await rolledOut({ files: conf('second') })).toEqual(['reload /etc/app.conf']);
@@ -78,7 +80,7 @@ describe('files of a service that runs', () => {
     expect(modes.split('\n')).toEqual(['755', '755', '755', '755', '644']);
   });
 
-  it('are told again when the software refused them', async () => {
+  it('are reported again when the software rejected them', async () => {
     await inside('touch', '/tmp/refuse');
     await expect(rolledOut({ files: conf('second') })).rejects.toThrow('reload failed');
     await inside('rm', '/tmp/refuse');
@@ -87,7 +89,7 @@ describe('files of a service that runs', () => {
     expect(await reloaded()).toBe('second\nsecond');
   });
 
-  it('are told again after a kill between put and settled, also when they are taken back', async () => {
+  it('are reported again after a kill between put and settled, even when they are reverted', async () => {
     await declared({ files: conf('second') }).put();
     expect((await declared({ files: conf('second') }).inspect()).current).toBe(false);
     expect((await declared({ files: conf('first') }).inspect()).current).toBe(false);
@@ -128,7 +130,7 @@ describe('files of a service that runs', () => {
     expect(await reloaded()).toBe('first');
   });
 
-  it('are not put in place when their check refuses them, which sees them under their paths and with their secrets', async () => {
+  it('are not put in place when their check rejects them, which sees them under their paths and with their secrets', async () => {
     const check = [
       '#!/bin/sh',
       'cat "$2/etc/app.conf" >>/tmp/checked',
@@ -185,7 +187,7 @@ describe('secrets of a service that runs', () => {
     expect(await content('/etc/brokers/secrets/word')).toBe('two');
   });
 
-  it('are told before anything else when a group cannot have two at a time', async () => {
+  it('are reported before anything else when a group cannot have two at a time', async () => {
     await started(of('one', 'full-stop'));
     expect((await declared(of('one', 'full-stop')).inspect()).fullStop).toEqual([]);
     const service = declared(of('two', 'full-stop'));
@@ -219,7 +221,7 @@ describe('a container', () => {
     );
   });
 
-  it('is made anew for a setting, with files that are current, and keeps its data', async () => {
+  it('is recreated for a setting, with files that are current, and keeps its data', async () => {
     await started();
     await write('/data/kept', 'message\n');
     const what: Declared = {
@@ -262,7 +264,7 @@ describe('a container', () => {
 
   it('that has ended once is not held to be down for what it is alarmed by now', async () => {
     await started();
-    // The container may end before the engine has told the end of this command.
+    // The container may exit before the Docker engine has reported the end of this command.
     await run('docker', ['exec', NAME, 'sh', '-c', 'kill -KILL $(cat /proc/1/task/1/children)']);
     await eventually('the engine has started it again', 20, async () =>
       (await inspected('{{.RestartCount}} {{.State.Status}}')) === '1 running' ? true : undefined,
@@ -275,7 +277,7 @@ describe('a container', () => {
     expect(await declared().whyDown()).toBeUndefined();
   });
 
-  it('that has ended is down, says why, and is healed by making it anew', async () => {
+  it('that has ended is down, says why, and is fixed by recreating it', async () => {
     await started();
     await declared().stop();
     expect(await declared().inspect()).toMatchObject({ presence: 'down', settings: [] });
@@ -295,7 +297,7 @@ describe('a container', () => {
     expect(await declared().inspect()).toMatchObject({ presence: 'running', current: true });
   });
 
-  it('is made anew when a former version of this library has made it', async () => {
+  it('is recreated when a previous version of this library created it', async () => {
     await startedByFormerVersion();
     const service = declared();
     expect(await service.inspect()).toMatchObject({ presence: 'running', settings: ['all'], current: false });
@@ -326,7 +328,7 @@ describe('what a service is asked', () => {
     expect(await declared().mayStop()).toEqual({ answer: 'yes' });
   });
 
-  it('notes before it drains that a restart takes that back', async () => {
+  it('records before it drains that a restart must undo the drain', async () => {
     const drains: Declared = {
       operations: { beforeStop: ['sh', '-c', 'cp /run/brokers/unapplied /tmp/noted; exit 1'] },
     };
@@ -338,7 +340,7 @@ describe('what a service is asked', () => {
     expect((await declared().inspect()).current).toBe(true);
   });
 
-  it('serves, or says why not, with what it is asked in its words', async () => {
+  it('is healthy, or says why not, using its declared check', async () => {
     const asks = { ready: ['sh', '-c', 'echo "$@" >&2; exit 1', 'ready'] };
     const query = { without: ['a', 'b'], waitSeconds: 5, explain: true };
     expect(await declared().ready(query)).toBeUndefined();

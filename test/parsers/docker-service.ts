@@ -73,7 +73,7 @@ export async function started(what: Declared = {}): Promise<void> {
   for (const name of what.services ?? ['app']) await declared(what, name).inspect();
 }
 
-/** Makes the container as one whose settings nobody noted. */
+/** Creates the container without a record of its settings. */
 export async function startedByFormerVersion(): Promise<void> {
   const place = [`--network=${NAME}`, `--ip=${ADDRESS}`];
   const start = 'mkdir -p /run/brokers; touch /run/brokers/started; exec sleep 600';

@@ -12,7 +12,7 @@ const { rabbitmq: IMAGE } = engineImages();
 /** As the cluster's own containers have them. */
 const CAPABILITIES = ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'];
 
-/** Stands in for the broker: ends as it is told, after a last line. */
+/** Stands in for the broker: prints a last line, and exits as instructed. */
 const SERVER = `#!/bin/bash
 trap 'echo "bye amqp://link:hidden@far"; kill $!; exit 0' TERM
 echo "serves as $(id -un)"
@@ -134,7 +134,7 @@ describe('a node without data', () => {
   const node = (...words: string[]): ReturnType<typeof run> =>
     run('docker', ['exec', NAME, `${BIN}/rabbitmq-node`, ...words]);
 
-  it('founds no cluster while others do not answer, whatever folders it has, until it is told to', async () => {
+  it('does not bootstrap a cluster while others do not answer, whatever folders it has, until that is confirmed', async () => {
     const files = { '/var/lib/rabbitmq/mnesia/rabbit@n-1/rabbit_serial': '' };
     await start('rabbitmq-entrypoint', 'waits for n-2 n-3, which may have the messages', { cluster, files });
     expect((await node('ready', '--explain')).output).toMatch(/^has no data, and waits for n-2 n-3/);
@@ -176,7 +176,7 @@ describe('data of an earlier series', () => {
     expect(await stop()).toBe('0');
   });
 
-  it('are told from those of a first boot that was cut off', async () => {
+  it('are distinguished from those of a first boot that was cut off', async () => {
     await start('rabbitmq-entrypoint', 'serves', { flag: 'rabbitmq_4.2.0' });
     expect(await stop()).toBe('0');
     const flags = '/var/lib/rabbitmq/mnesia/rabbit@n-1-feature_flags';

@@ -68,7 +68,7 @@ afterAll(async () => {
 });
 
 describe('install-files', () => {
-  it('puts secrets in unchanged, whatever characters they have, and tells what changed', async () => {
+  it('puts secrets in unchanged, whatever characters they have, and reports what changed', async () => {
     const first = await install();
     expect(first.code).toBe(0);
     expect(first.stdout.trim().split('\n')).toEqual([
@@ -134,7 +134,7 @@ describe('install-files', () => {
     expect((await run('docker', ['exec', NAME, 'ls', '/etc/app/plain.conf.new'])).code).not.toBe(0);
   });
 
-  it('names what changed also when it could not note that the first time', async () => {
+  it('names what changed also when it could not record that the first time', async () => {
     await acknowledge();
     await deliver({ '/etc/brokers/delivered/etc/app/plain.conf': 'text = noted\n' });
     await must('docker', 'exec', NAME, 'mkdir', '/run/brokers/unapplied');
@@ -209,7 +209,7 @@ describe('install-files', () => {
       expect(await changes()).toEqual([]);
     });
 
-    it('tells of a secret that has an effect of its own, once it changes, and shows nothing of it', async () => {
+    it('reports a secret that has an effect of its own, once it changes, and shows nothing of it', async () => {
       await changes();
       await deliver({
         '/etc/brokers/secrets/page': 'page password',
@@ -231,7 +231,7 @@ describe('install-files', () => {
       await changes();
     });
 
-    it('restarts for a removed file where a former version kept no effects', async () => {
+    it('restarts for a removed file where a previous version kept no effects', async () => {
       await deliver({
         '/etc/brokers/manifest': `${MANIFEST}0644 root none /etc/app/before.conf\n`,
         '/etc/brokers/delivered/etc/app/before.conf': 'before\n',

@@ -22,7 +22,7 @@ const VHOST = 'shop/%2F "ü"';
 const BETWEEN_EXCHANGES = `parameters/shovel/%2F/${encodeURIComponent('between exchanges ü')}`;
 const { rabbitmqVersion } = engineImages();
 
-/** Certificates of the broker and of a link, which one authority has signed. */
+/** Certificates of the broker and of a link, which one CA has signed. */
 type Certificates = Readonly<
   Record<'authority' | 'certificate' | 'key' | 'linkCertificate' | 'linkKey', string>
 >;

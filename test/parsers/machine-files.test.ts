@@ -9,7 +9,7 @@ import { Machine, MachineNetwork } from '../../simulator/lib';
 let network: MachineNetwork;
 let machine: Machine;
 
-/** Stands for the engine: it notes the arguments of each call, and a container runs until it is stopped. */
+/** Stands in for Docker: it records the arguments of each call, and a container runs until it is stopped. */
 const DOCKER = `#!/bin/sh
 printf '%s\\0' "$@" > "/run/called-$1"
 [ "$1" != run ] || exec sleep infinity
@@ -95,7 +95,7 @@ describe('systemd', () => {
     expect(await called('stop')).toEqual(['stop', 'rabbitmq']);
   });
 
-  it('passes every word on as it is', async () => {
+  it('passes every argument on as it is', async () => {
     const hard = [
       '',
       ';',
@@ -138,7 +138,7 @@ describe('systemd', () => {
     );
   });
 
-  it('passes the words of a health check on to a shell, which takes them apart again', async () => {
+  it('passes the arguments of a health check on to a shell, which splits them again', async () => {
     const command = ['printf', '%s,', "it's", 'two words', '$HOME', '`id`', '\\', '"', ''];
     const { healthCheck } = SMALL.settings;
     await start({ ...SMALL, settings: { ...SMALL.settings, healthCheck: { ...healthCheck, command } } });

@@ -146,7 +146,7 @@ describe('a pair in front of a broker that expects the PROXY protocol', () => {
     expect(peers).toContain(MACHINE);
   });
 
-  it('serves the management pages beside', async () => {
+  it('also serves the management pages', async () => {
     expect((await fetch(`http://${PLACE.own}:15672/`)).status).toBe(200);
   });
 

@@ -118,13 +118,13 @@ describe('a proxy container', () => {
     expect(await proxy.logs()).not.toContain(PASSWORD.slice(33, 59));
   });
 
-  describe('that serves', () => {
+  describe('that is healthy', () => {
     beforeEach(async () => {
       proxy = await start(SERVING);
       await until('the proxy is ready', 15, isReady);
     });
 
-    it('holds the floating address, and shows its statistics to who knows the password', async () => {
+    it('holds the virtual IP, and shows its statistics to whoever knows the password', async () => {
       expect(await holdsAddress()).toBe(true);
       expect((await proxy.exec('/opt/brokers/bin/proxy-leads')).code).toBe(0);
       const url = `http://${FLOATING}:1080/haproxy_stats;csv`;
@@ -190,7 +190,7 @@ describe('a proxy container', () => {
       expect(await worker()).toBe(unchanged);
     });
 
-    it('refuses a file that HAProxy or Keepalived does not take, and goes on with the old one', async () => {
+    it('rejects a file that HAProxy or Keepalived does not accept, and keeps the old one', async () => {
       const before = await worker();
       await deliver({ [HAPROXY]: `${SERVING}  bogus\n` });
       expect(await reload()).toMatchObject({

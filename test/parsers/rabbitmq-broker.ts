@@ -10,7 +10,7 @@ import { engineImages } from '../../scripts/engine-images';
 /** User that every test broker has, besides what is declared. */
 export const ADMINISTRATOR = { name: 'administrator', password: 'test' } as const;
 
-/** Texts of the scripts of a broker, by their paths in its container. */
+/** Contents of the scripts of a broker, by their paths in its container. */
 export const SCRIPT_FILES: Readonly<Record<string, string>> = Object.fromEntries(
   brokerScripts().map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
 );
@@ -99,7 +99,7 @@ export class Broker {
 
   /**
    * Evaluates an Erlang function of one argument on the broker.
-   * @param source of the function; it gets the folder with `files` and returns a text
+   * @param source of the function; it gets the folder with `files` and returns a string
    * @param files by relative path
    */
   public async evaluate(source: string, files: Readonly<Record<string, string>> = {}): Promise<string> {
@@ -108,7 +108,7 @@ export class Broker {
     const expression = `F = ${source}, file:write_file("${folder}.out", unicode:characters_to_binary(F("${folder}"))).`;
     const entries = Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text] as const);
     this.copy(Object.fromEntries([...entries, [`${folder}.erl`, expression]]));
-    // rabbitmqctl would take two processor seconds to start.
+    // rabbitmqctl would take two CPU seconds to start.
     const call = ['/opt/brokers/bin/rabbitmq-eval', `{ok, Value} = file:script("${folder}.erl"), Value.`];
     const { code, stdout, stderr } = await this.exec('env', 'LIMIT=600', ...call, `rabbit@${this.hostName}`);
     if (code !== 0 || !stdout.trimEnd().endsWith('ok')) throw new Error(`${stdout}${stderr}`);

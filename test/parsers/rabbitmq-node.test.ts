@@ -21,7 +21,7 @@ const STREAM = queue('stream', `members => ${ALL}, online => ${nodes(1, 2)}`);
 /** Members of a stream that has committed offset 5, by the offsets that they have. */
 const offsets = (...all: number[]): string =>
   `(status, _) -> [[{node, N}, {role, replica}, {offset, O}, {committed_offset, 5}] || {N, O} <- lists:zip(${ALL}, [${all.join()}])]`;
-/** Lets `erl_call` show the other nodes a cookie that they refuse. */
+/** Lets `erl_call` show the other nodes a cookie that they reject. */
 const ANOTHER_COOKIE = '[[ $* == *@n-3* ]] || set -- "$@" -c another';
 const DOWN = '(is_running, _) -> false';
 
@@ -141,7 +141,7 @@ describe('leave', () => {
   });
 });
 
-it('joined forgets a member that is not declared, and only tells of a stream that takes no replica', async () => {
+it('joined forgets a member that is not declared, and only warns about a stream that accepts no replica', async () => {
   const all = queues(quorum(1, 2, 3, 4), queue('stream', `members => ${nodes(1, 2)}`));
   const told = await act('joined', [`(all, []) -> ${nodes(1, 2, 3, 4)}`, all, '(add_replica, _) -> busy']);
   expect(told).toMatchObject({
@@ -169,7 +169,7 @@ describe('ready', () => {
     ['has rabbit@n-3 in maintenance', '(status_local_read, _) -> draining', 'n-3'],
     ['reports a network partition', status(ALL, CUT), 'n-3'],
     ['has an alarm, so that publishers are blocked: rabbit@n-3: unknown MiB of disk', alarms(3), 'n-3'],
-  ])('tells that it %s, unless the host is ignored', async (why, answer, host) => {
+  ])('reports that it %s, unless the host is ignored', async (why, answer, host) => {
     const { code, output } = await act('ready --wait 1', [answer]);
     expect(`${code} ${output}`).toContain(`1 ${why}`);
     for (const words of [`--without ${host} --explain`, `--wait 1 --without ${host}`])
@@ -193,7 +193,7 @@ describe('ready', () => {
     [[2], '--without n-2', /^0 $/],
     [[], '', /^1 sees no leader of the stream q in vhost \/$/],
     [[], '--without n-2', /^0 $/],
-  ])('tells of a stream that lacks its member, led by %j, %s', async (leaders, words, told) => {
+  ])('reports a stream whose member is missing, led by %j, %s', async (leaders, words, told) => {
     const members = `(members, _) -> {ok, maps:from_keys(${nodes(...leaders)}, {self(), writer})}`;
     const { code, output } = await act(`ready ${words}`, [queues(STREAM), members]);
     expect(`${code} ${output}`).toMatch(told);
@@ -206,7 +206,7 @@ describe('ready', () => {
     expect(await act('ready --without n-2 --wait 1', [], closed)).toMatchObject({ code: 1, output });
   });
 
-  it('tells that the node has lost its memory monitor', async () => {
+  it('reports that the node has lost its memory monitor', async () => {
     const lose = '(is_running, _) -> catch unregister(vm_memory_monitor), true';
     const { output } = await act('ready', [lose]);
     const regain =
@@ -215,7 +215,7 @@ describe('ready', () => {
     expect(output).toBe('has lost its memory monitor, as after running out of open files: restart it');
   });
 
-  it('tells only of alarms that count', async () => {
+  it('reports only alarms that count', async () => {
     expect((await act('ready --without n-1', [alarms(1, 3)])).output).toMatch(/blocked: rabbit@n-3: [^;]+$/);
   });
 
@@ -239,7 +239,7 @@ describe('may-stop', () => {
   const QUEUE = suspect('<<"q">>');
   const CRASH = '(list_with_minimum_quorum_for_cli, []) -> error(badarg)';
   const WHOLE = queues(queue('quorum', `members => ${ALL}, online => ${ALL}`));
-  /** Members that have committed entry 5, and tell entry 2 as their last. */
+  /** Members that have committed entry 5, and report entry 2 as their last. */
   const fromSnapshot = (index: number): string =>
     `(status, _) -> [[{<<"Node Name">>, N}, {<<"Raft State">>, follower}, {<<"Last Written">>, 2}, {<<"Snapshot Index">>, ${index}}, {<<"Commit Index">>, 5}] || N <- ${ALL}]`;
 

@@ -148,7 +148,7 @@ describe('a real broker', () => {
     return out.trimEnd().split('\n');
   }
 
-  /** Texts that the broker does not take, with what it says. */
+  /** Configurations that the broker rejects, with its error. */
   async function complaints(check: string, texts: readonly string[]): Promise<readonly string[]> {
     const answers = await ask(check, texts);
     expect(answers).toHaveLength(texts.length);
@@ -260,7 +260,7 @@ describe('a real broker', () => {
       ]);
     });
 
-    it('reads the same from a line as we do, and nothing where we refuse it', async () => {
+    it('reads the same from a line as we do, and nothing where we reject it', async () => {
       const piece = fc.constantFrom(
         'a',
         'B.c',
@@ -348,7 +348,7 @@ describe('a real broker', () => {
       expect(found).toEqual(names.map(() => '1'));
     });
 
-    it('refuse what we refuse as broken', async () => {
+    it('reject what we reject as broken', async () => {
       const answers = await ask(PATTERN, BROKEN);
       expect(answers).toHaveLength(BROKEN.length);
       expect(answers.filter((answer) => answer === 'ok' || answer === '')).toEqual([]);

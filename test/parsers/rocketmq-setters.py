@@ -16,7 +16,7 @@ CLASSES = {
 }
 KINDS = {'I': 'int', 'J': 'long', 'D': 'decimal', 'F': 'decimal', 'Z': 'flag', 'String': 'text',
   'Integer': 'int', 'Long': 'long', 'Double': 'decimal', 'Boolean': 'flag'}
-# Bytes of a constant by its tag, apart from texts. Four is the default.
+# Bytes of a constant by its tag, apart from strings. Four is the default.
 SIZES = {5: 8, 6: 8, 7: 2, 8: 2, 15: 3, 16: 2, 19: 2, 20: 2}
 
 def methods(data: bytes) -> Iterator[tuple[str, str]]:

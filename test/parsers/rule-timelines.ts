@@ -81,7 +81,7 @@ function timeline(phases: readonly Phase[]): Samples {
   return Object.fromEntries([...names].map((name) => [name, valuesOf(name)]));
 }
 
-/** Expects alerts that have all labels that their texts show. */
+/** Expects alerts that have all labels that their messages show. */
 function testOf(
   rule: RenderedRule,
   title: string,

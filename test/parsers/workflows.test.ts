@@ -15,7 +15,7 @@ it.each(readdirSync(FOLDER))('actionlint finds nothing in %s', async (name) => {
   expect(await lint(join(FOLDER, name))).toMatchObject({ code: 0, output: '' });
 });
 
-it('actionlint refuses a workflow with a misspelt key', async () => {
+it('actionlint rejects a workflow with a misspelt key', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokers-workflow-'));
   onTestFinished(() => {
     rmSync(folder, { recursive: true });

@@ -17,7 +17,7 @@ afterEach(() => {
   rmSync(checkout, { recursive: true });
 });
 
-/** Installs a package with an `apt-get` that runs `script` after it noted its arguments. */
+/** Installs a package with an `apt-get` that runs `script` after recording its arguments. */
 function install(script: string): {
   readonly status: number | null;
   readonly stderr: string;

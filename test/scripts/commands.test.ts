@@ -54,7 +54,7 @@ describe.each(['demo', 'test', 'images', 'check', 'diagram'])('scripts/%s.mjs', 
     expect(existsSync(join(checkout, '.setup'))).toBe(false);
   });
 
-  it('refuses options that it does not know', () => {
+  it('rejects options that it does not know', () => {
     const { status, stderr } = call([`scripts/${name}.mjs`, '--dwon']);
     expect(status).toBe(2);
     expect(stderr).toMatch(/--dwon/);
@@ -82,7 +82,8 @@ describe('the demo, taken away', () => {
 
 describe('images', () => {
   /**
-   * Puts a docker command on the PATH that notes how it is called, and keeps the names of its images in a file.
+   * Puts a docker command on the PATH that records how it is called, and keeps the names of its images in a
+   * file.
    * @param pull is what it does for a pull
    */
   function docker(pull = ':'): void {
@@ -183,7 +184,7 @@ describe('the diagram command', () => {
     [['local', 'prod'], 'There is no place for prod.'],
     [['local', '--docs'], '--docs stands alone.'],
     [['--docs', '--output', 'x.svg'], '--docs stands alone.'],
-  ])('refuses %j', (args, sentence) => {
+  ])('rejects %j', (args, sentence) => {
     const { status, stderr } = call(['scripts/diagram.mjs', ...args]);
     expect(status).toBe(2);
     expect(stderr.split('\n')[0]).toBe(sentence);

@@ -153,7 +153,7 @@ it('credentials are given by the names that a state in OSS is read by, where the
   });
 });
 
-it('an OpenTofu that cannot read the stacks is refused with the version to install', async () => {
+it('an OpenTofu that cannot read the stacks is rejected with the version to install', async () => {
   const { assertRecent } = await load<{ assertRecent: (release: string) => unknown }>('terraform');
   expect(() => assertRecent('OpenTofu v1.9.1')).toThrow('need OpenTofu 1.10 or newer, got OpenTofu v1.9.1');
   for (const release of ['OpenTofu v1.10.0', 'Terraform v1.7.5'])

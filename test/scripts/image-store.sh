@@ -1,6 +1,6 @@
 #!/bin/sh
-# Stands in for the docker command. Notes each call, and the name of each image that it has got.
-# Its caller sets `folder`, and defines what `pull` does.
+# Stands in for the docker command. Records each call, and the name of each image that it has got. Its caller
+# sets `folder`, and defines what `pull` does.
 # shellcheck disable=SC2154
 echo "$*" >>"$folder/calls"
 for last; do :; done

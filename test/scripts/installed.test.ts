@@ -25,7 +25,7 @@ describe('node_modules', () => {
     expect(await isInstalled(LOCK, { packages })).toBe(false);
   });
 
-  it('may lack packages for other systems', async () => {
+  it('may omit packages for other systems', async () => {
     const lock = { packages: { ...LOCK.packages, 'node_modules/mac': { ...A, optional: true } } };
     expect(await isInstalled(lock, { packages: { 'node_modules/a': A } })).toBe(true);
   });

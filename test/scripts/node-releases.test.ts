@@ -40,7 +40,7 @@ describe('an official build of Node.js', () => {
     expect(readFileSync(join(folder, 'bin/node'), 'utf8')).toBe('the program');
   });
 
-  it('is refused with another checksum', async () => {
+  it('is rejected with another checksum', async () => {
     await expect(download(() => 'abc')).rejects.toThrow('does not have the SHA-256 abc');
   });
 });

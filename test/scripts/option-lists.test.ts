@@ -42,7 +42,7 @@ describe('the lists of options of a new product', () => {
     ]);
   });
 
-  it('are refused for a type that it does not have', () => {
+  it('are rejected for a type that it does not have', () => {
     expect(listsOf('use(OPTIONS.Prosp);')).toMatch(
       /OPTIONS.Prosp needs one type of that name in .*product, got 0/,
     );

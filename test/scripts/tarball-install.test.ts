@@ -44,7 +44,7 @@ function packagesIn(folder: string): Readonly<Record<string, { readonly resolved
 }
 
 describe('packages from their tarballs', () => {
-  it("come from npm's registry, replace the former ones, and leave the lockfile as it is", () => {
+  it("come from npm's registry, replace the previous ones, and leave the lockfile as it is", () => {
     expect(install(0)).toBe('true');
     expect(Object.values(packagesIn('node_modules')).map(({ resolved }) => resolved)).toEqual([
       undefined,

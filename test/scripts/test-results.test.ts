@@ -66,7 +66,7 @@ describe('numbers of a test run', () => {
     expect(counts.reasons.join('\n')).toMatch(/nowhere\.mjs/);
   });
 
-  it('tell the end of the first failure of a file, without its stack', async () => {
+  it('report the end of the first failure of a file, without its stack', async () => {
     const { reasons } = await count({
       'deploy.spec.mjs': `
         it('deploys', () => { throw new Error('plan '.repeat(1000) + '\\n\\x1b[31mno space left\\x1b[0m\\n  on device'); });
@@ -112,7 +112,7 @@ describe('seconds of a test run', () => {
       withTimes: (json: string, of: typeof results) => string;
     }>('test-results');
 
-  it('are told of the slowest files first, and not of those that take none', async () => {
+  it('are reported for the slowest files first, and not for those that take none', async () => {
     const { slowest } = await times();
     expect(slowest(results)).toEqual([
       '    386  test/e2e/prod.test.ts',

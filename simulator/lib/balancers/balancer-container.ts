@@ -10,9 +10,9 @@ const START = `for address; do ip address add "$address/32" dev eth0; done; exec
 /** HAProxy at the addresses of a load balancer. */
 export class BalancerContainer {
   /**
-   * Starts it in the place of one that an earlier process has left.
+   * Starts the container, replacing any that an earlier process left behind.
    * @param image has HAProxy, `ip` and `wget`
-   * @throws Error when an address is taken, or HAProxy refuses the configuration
+   * @throws Error when an address is taken, or HAProxy rejects the configuration
    */
   public static async start(
     network: MachineNetwork,

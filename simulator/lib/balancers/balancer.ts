@@ -15,7 +15,7 @@ export interface Server {
   readonly weight: number;
 }
 
-/** How a balancer finds out whether a server gets connections. */
+/** How a load balancer finds out whether a server gets connections. */
 export interface HealthCheck {
   /** Asks by HTTP, and takes a status 2xx for health. @default a connection is enough */
   readonly http?: { readonly method: string; readonly path: string };
@@ -29,7 +29,7 @@ export interface HealthCheck {
   readonly fall: number;
 }
 
-/** A port of a balancer that passes TCP through. */
+/** A port of a load balancer that passes TCP through. */
 export interface Listener {
   readonly port: number;
   readonly algorithm: 'roundrobin' | 'leastconn' | 'source';

@@ -1,6 +1,6 @@
 import { Admission, Balancer, HealthCheck, Listener, Server } from './balancer';
 
-/** Lets HAProxy run before a balancer has a listener, and answers within its container when it does. */
+/** Lets HAProxy run before a load balancer has a listener, and answers within its container when it does. */
 const IDLE_PORT = 1;
 export const IDLE_URL = `http://127.0.0.1:${IDLE_PORT}/`;
 /** Each takes two files, of which some engines allow a container 20,000. */
@@ -8,7 +8,7 @@ const MOST_CONNECTIONS = 4000;
 
 /**
  * Configuration of an HAProxy that is this load balancer.
- * @param always address that gets through whatever the balancer admits
+ * @param always an address that is allowed regardless of the access list
  */
 export function renderConfiguration(balancer: Balancer, always: string): string {
   const lines = [

@@ -7,7 +7,7 @@ import { classicLoadBalancers } from './classic-load-balancers';
 import { renderConfiguration } from './haproxy-configuration';
 import { networkLoadBalancers } from './network-load-balancers';
 
-/** Resources whose change is one of what balancers do. */
+/** Resource types that affect the load balancers' configuration. */
 const CHANGING = /^alicloud_(?:slb|nlb)_|^alicloud_security_group_rule$/;
 
 /** The load balancers of the cloud, each in a container that carries its traffic to the machines. */
@@ -29,7 +29,10 @@ export class LoadBalancers {
     );
   }
 
-  /** Does what the cloud has just done to a resource of this type. @throws Error when a balancer cannot be started */
+  /**
+   * Applies the cloud's latest change to a resource of this type.
+   * @throws Error when a load balancer cannot be started
+   */
   public async follow(type: string): Promise<void> {
     if (CHANGING.test(type)) await this.renew();
   }

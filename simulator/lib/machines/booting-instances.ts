@@ -21,7 +21,7 @@ const FIREWALL: readonly string[] = [
 /** Runs a script that comes on standard input from a file: what reads its own standard input would else read the rest of it. */
 const FROM_FILE = [
   'script=$(mktemp /run/command.XXXXXX)',
-  // An engine that is busy may not tell that the input has ended.
+  // A busy Docker engine may not signal the end of the input.
   'head -c "$2" >"$script"',
   'code=0',
   'timeout "$1" sh "$script" </dev/null 2>&1 || code=$?',
@@ -82,7 +82,7 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     if (FIREWALL.includes(type)) this.rulesChanged();
   }
 
-  /** Takes over the machines that an earlier process has made; those that are gone are made anew. */
+  /** Takes over the machines that an earlier process created, and recreates those that are gone. */
   public async resume(): Promise<void> {
     for (const { id, values } of this.provider.resources(INSTANCE)) {
       const name = this.hostName(id);

@@ -76,7 +76,7 @@ async function putBlob(door: RegistryDoor, repository: string, file: string, dig
   await send(door, 'PUT', `${place.pathname}${place.search}`, { type: 'application/octet-stream', file });
 }
 
-/** @throws Error with the answer when the registry refuses */
+/** @throws Error with the registry's response when it rejects the upload */
 async function send(
   { url, authority }: RegistryDoor,
   method: string,

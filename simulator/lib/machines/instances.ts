@@ -6,17 +6,17 @@ import { Machine, MachineProps } from './machine';
 import { MachineNetwork } from './network';
 import { firewallScript } from './security-rules';
 
-/** Size of all data disks, whatever the cloud was told; what nobody has written takes no room. */
+/** Size of every data disk, regardless of the requested size. Unwritten blocks take no space. */
 const DISK_MIB = 8192;
 
-/** An instance as the simulated cloud was told of it. */
+/** An instance as it was requested from the simulated cloud. */
 export interface Instance {
   readonly id: string;
   readonly address: string;
   readonly userData: Buffer;
 }
 
-/** Traits of a machine that the cloud does not tell. */
+/** Properties of a machine that the cloud does not provide. */
 export type InstanceMachineProps = Pick<MachineProps, 'image' | 'instanceId' | 'hosts' | 'authority'>;
 
 /** Machines that are what the instances of the simulated cloud would be, behind the rules of their security groups. */
@@ -78,12 +78,15 @@ export class InstanceMachines {
     return this.network.nameFor(name);
   }
 
-  /** Waits until the container of each machine says that it serves; three times as long as a busy engine takes. */
+  /**
+   * Waits until the container on each machine reports that it is healthy, for three times as long as a busy
+   * Docker engine needs.
+   */
   public async ready(names: readonly string[] = [...this.machines.keys()], seconds = 300): Promise<void> {
     await Promise.all(names.map((name) => this.serves(name, seconds)));
   }
 
-  /** Stages of a machine's first boot as that told them, one a line. */
+  /** The stages that a machine reported during its first boot, one per line. */
   public stages(name: string): Promise<string> {
     return this.machine(name).must("grep '^brokers: ' /var/log/cloud-init-output.log");
   }

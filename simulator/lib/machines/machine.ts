@@ -60,7 +60,7 @@ export interface MachineProps {
  * control groups of version 1.
  */
 export class Machine {
-  /** Makes the machine and boots it; `waitForCloudInit` tells when it is ready. */
+  /** Creates and boots the machine. Use `waitForCloudInit` to wait until it is ready. */
   public static async start(network: MachineNetwork, props: MachineProps): Promise<Machine> {
     await provideSystem(props.image ?? 'plain');
     const machine = new Machine(network, props);
@@ -291,7 +291,7 @@ export class Machine {
   }
 }
 
-/** Returns the files that tell cloud-init what to do. */
+/** Returns the input files for cloud-init. */
 function seed(
   { name, instanceId = `i-${name}` }: MachineProps,
   userData: MachineProps['userData'],
@@ -303,7 +303,7 @@ function seed(
   };
 }
 
-/** The file by whose name OpenSSL finds an authority. */
+/** The file name under which OpenSSL looks up a CA certificate. */
 function trusted(authority: string | undefined): Record<string, string> {
   if (authority === undefined) return {};
   const options = ['x509', '-noout', '-subject_hash'];

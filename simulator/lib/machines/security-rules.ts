@@ -62,7 +62,7 @@ function ruleOf(cloud: Cloud, rule: ObjectValue): SecurityRule {
   };
 }
 
-/** Addresses of the members of a group: one has the floating address that it holds as well. */
+/** Addresses of a group's members, including a virtual IP that a member holds. */
 function membersOf(cloud: Cloud, group: string): string[] {
   return cloud
     .resources('alicloud_instance')

@@ -44,7 +44,7 @@ interface ServersRecord {
 /** Machines that one has already: each runs an SSH server, and the user `ops` may become root by `sudo`. */
 export class Servers {
   /**
-   * Boots the machines at the addresses .11, .12 and so on. Resolves when each takes a login.
+   * Boots the machines at the addresses .11, .12 and so on. Resolves when each accepts SSH connections.
    * @param name of the network, as for `MachineNetwork.create`
    * @throws Error when the subnet is taken or a machine does not boot; nothing is left behind
    */
@@ -124,8 +124,8 @@ export class Servers {
   }
 
   /**
-   * Waits until a machine takes a login, and its Docker answers if it has one.
-   * @throws Error with what SSH said last, after three minutes
+   * Waits until a machine accepts SSH connections, and its Docker answers if it has one.
+   * @throws Error with SSH's last error, after three minutes
    */
   public async waitFor(machine: Machine): Promise<void> {
     const client = ['-F', this.sshConfig, '-o', 'BatchMode=yes', '-o', 'ConnectTimeout=10'];

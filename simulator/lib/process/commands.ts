@@ -1,4 +1,7 @@
-/** Actions of the command `simulator` once the machine is set up; its options are told in `bin/simulator.mjs`. */
+/**
+ * Actions of the command `simulator` once the machine is set up; its options are described in
+ * `bin/simulator.mjs`.
+ */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -40,7 +43,10 @@ export async function start(
   return ask(folder, { ask: 'status' });
 }
 
-/** Asks the simulator of `folder`, and returns how it is afterwards. @throws Error when none runs, or when it refuses */
+/**
+ * Sends a request to the simulator of `folder`, and returns its new status.
+ * @throws Error when no simulator runs, or when it rejects the request
+ */
 export function ask(folder: string, asked: ControlRequest): Promise<SimulatorStatus> {
   return askSimulator(runningIn(folder).socket, asked);
 }

@@ -34,7 +34,10 @@ export async function serveControl(simulator: Controlled, socket: string): Promi
   return server;
 }
 
-/** Asks the simulator at `socket`, and returns how it is afterwards. @throws Error with its reason when it refuses */
+/**
+ * Sends a request to the simulator at `socket`, and returns its new status.
+ * @throws Error with the reason when it rejects the request
+ */
 export async function askSimulator(socket: string, asked: ControlRequest): Promise<SimulatorStatus> {
   const answer = await new Promise<Answer>((resolve, reject) => {
     const asking = request({ socketPath: socket, method: 'POST' }, (response) => {

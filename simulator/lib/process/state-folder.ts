@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { SimulatedSettings } from '../environment-settings';
 import { SimulatorProps } from '../simulator';
 
-/** What a running simulator tells of itself. */
+/** The status that a running simulator reports. */
 export interface RunningSimulator {
   readonly pid: number;
   /** Where it takes requests. */
@@ -12,7 +12,7 @@ export interface RunningSimulator {
   readonly settings: SimulatedSettings;
 }
 
-/** The folder in which a simulator keeps its state, and tells commands how to find it. */
+/** The folder in which a simulator keeps its state, and the information that commands need to reach it. */
 export class StateFolder {
   public constructor(public readonly path: string) {}
 

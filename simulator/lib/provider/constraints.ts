@@ -196,7 +196,9 @@ function base64(value: Value): string | undefined {
   return decodedLength(spelled(value)) === undefined ? 'must be Base64' : undefined;
 }
 
-/** The provider encodes what isn't Base64 without a word, and what looks like it by chance arrives garbled. */
+/**
+ * The provider silently encodes a value that is not Base64, and garbles one that happens to look like Base64.
+ */
 function userData(value: Value): string | undefined {
   const bytes = decodedLength(spelled(value));
   if (bytes === undefined) return 'must be Base64';

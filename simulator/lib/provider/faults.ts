@@ -4,18 +4,18 @@ import { ObjectValue, spelled } from './values';
 
 /** How long the provider waits before it makes a request again that was throttled. */
 const RETRY_MILLISECONDS = 1000;
-/** Nobody can tell a request that ended like this from one that never arrived. */
+/** A client cannot distinguish a request that ended like this from one that never arrived. */
 const LOST =
   'the answer was lost: context deadline exceeded (Client.Timeout exceeded while awaiting headers)';
 
-/** How the cloud refuses what it has no machine for. */
+/** The cloud's error when an instance type is out of stock. */
 export const SOLD_OUT = {
   code: 'OperationDenied.NoStock',
   message:
     'The requested resource is sold out in the specified zone; try other types of resources or other regions and zones.',
 };
 
-/** The RAM actions that the fault `denied` refuses to Terraform. */
+/** The RAM actions that the fault `denied` denies to Terraform. */
 const CREATING: Readonly<Record<string, string>> = {
   alicloud_instance: 'ecs:RunInstances',
   alicloud_ecs_disk: 'ecs:CreateDisk',
@@ -25,7 +25,7 @@ const CREATING: Readonly<Record<string, string>> = {
   alicloud_ram_policy: 'ram:CreatePolicy',
 };
 
-/** Trouble that the cloud is to have. */
+/** A fault to inject into the cloud. */
 export type Fault =
   | {
       /** Instances can neither be made nor get another type: they are sold out. */
@@ -34,7 +34,7 @@ export type Fault =
       readonly instanceType?: string;
       /** @default all zones */
       readonly zone?: string;
-      /** How many are refused. @default all, until the fault is cleared */
+      /** How many requests are rejected. @default all, until the fault is cleared */
       readonly times?: number;
     }
   | {
@@ -44,7 +44,10 @@ export type Fault =
       readonly item: string;
     }
   | {
-      /** The account is refused as a new one may be: OSS is not activated, or closes its public endpoint. */
+      /**
+       * The account has the restrictions of a new one: OSS is not activated, or its public endpoint is
+       * closed.
+       */
       readonly kind: 'no-oss' | 'no-public-oss' | 'unverified';
     }
   | {
@@ -67,9 +70,9 @@ export type Fault =
       readonly most: number;
     }
   | {
-      /** Requests are refused for being too many, and made again by whoever made them. */
+      /** Requests are throttled, and their clients retry them. */
       readonly kind: 'throttling';
-      /** How many are refused. */
+      /** How many requests are rejected. */
       readonly times: number;
     }
   | {
@@ -84,7 +87,7 @@ export type Fault =
       readonly times: number;
     };
 
-/** The trouble that a simulated cloud has at the moment. */
+/** The faults that are currently active in a simulated cloud. */
 export class Faults {
   private readonly present: { readonly fault: Fault; left: number }[] = [];
 
@@ -110,7 +113,7 @@ export class Faults {
     this.present.length = 0;
   }
 
-  /** Hooks that have Terraform's requests meet the trouble, around others. */
+  /** Wraps other hooks so that the faults apply to Terraform's requests. */
   public around(hooks: Hooks): Hooks {
     const losing = (hook: Hooks['after']): NonNullable<Hooks['after']> => {
       return async (operation, values) => {
@@ -141,7 +144,7 @@ export class Faults {
     return this.use(({ fault }) => fault.kind === kind);
   }
 
-  /** Whether an instance cannot get this type, which is then refused once more. */
+  /** Whether this instance type is out of stock. Each such answer counts as one rejected request. */
   public isSoldOut(instanceType: string, zone?: string): boolean {
     return this.use(({ fault }) => sellsOut(fault, instanceType, zone));
   }

@@ -99,7 +99,7 @@ export function identifierOf(type: string, block: Block, values: ObjectValue, oc
     );
 }
 
-/** What tells a resource from others of its type, without secrets. */
+/** The values that distinguish a resource from others of its type, without secrets. */
 export function seedOf(type: string, block: Block, values: ObjectValue): string {
   const members = [...block.attributes]
     .filter(([, { sensitive, optional, required }]) => sensitive !== true && (optional ?? required) === true)

@@ -2,14 +2,14 @@ import { Faults, SOLD_OUT } from './faults';
 import { OFFERED } from './instance-types';
 import { ObjectValue, textOf } from './values';
 
-/** The code and the words of an error of the cloud. */
+/** The code and message of a cloud API error. */
 export interface Refusal {
   readonly code: string;
   readonly message: string;
 }
 
 /**
- * Tells why the cloud does not protect an instance as `wanted` asks; see "RunInstances".
+ * Returns the reason why the cloud cannot protect an instance as `wanted` asks; see "RunInstances".
  * @param before the instance, if it exists. The provider changes its protection before its payment.
  */
 export function protectionRefusal(before: ObjectValue | undefined, wanted: ObjectValue): string | undefined {
@@ -19,7 +19,7 @@ export function protectionRefusal(before: ObjectValue | undefined, wanted: Objec
   return 'InvalidChargeType.ValueNotSupported: release protection is for pay-as-you-go instances only';
 }
 
-/** Tells why `action` does not give an instance another type. */
+/** Returns the reason why `action` cannot change an instance's type. */
 export function typeRefusal(
   instance: ObjectValue,
   action: string,

@@ -6,7 +6,7 @@ export interface InstanceShape {
   readonly memoryGiB: number;
 }
 
-/** Memory for each virtual processor, by the first letters of the family: compute, general purpose, memory. */
+/** Memory for each vCPU, by the first letters of the family: compute, general purpose, memory. */
 const GIB_PER_CPU: Readonly<Record<string, number>> = { c: 2, g: 4, r: 8, u: 4, e: 2, t: 2 };
 const FAMILIES = ['c7', 'c8i', 'g7', 'g8i', 'r7', 'r8i'];
 const SIZES = ['large', 'xlarge', '2xlarge', '4xlarge', '8xlarge'];
@@ -16,7 +16,7 @@ export const OFFERED: readonly InstanceShape[] = FAMILIES.flatMap((family) =>
   SIZES.map((size) => shapeOf(`ecs.${family}.${size}`)),
 );
 
-/** The shape that follows from the type's name, such as `ecs.g7.2xlarge`: 8 processors, 32 GiB. */
+/** The shape that follows from the type's name, such as `ecs.g7.2xlarge`: 8 vCPUs, 32 GiB. */
 export function shapeOf(type: string): InstanceShape {
   const [, family = '', size = ''] = type.split('.');
   const cpus = size.endsWith('xlarge') ? 4 * (parseInt(size, 10) || 1) : size === 'large' ? 2 : 1;

@@ -23,7 +23,10 @@ export interface Hooks {
   readonly before?: Hook;
   /** While an instance is down for an update: what fails here leaves it stopped and otherwise as it was. */
   readonly whileStopped?: Hook;
-  /** Once a creation or update is done: what fails here has happened, and Terraform makes a resource anew that was created so. */
+  /**
+   * Runs after a create or update. If it fails, the change has still happened, and Terraform taints a newly
+   * created resource.
+   */
   readonly after?: Hook;
   /** Once a deletion is done. */
   readonly deleted?: Hook;
@@ -53,7 +56,7 @@ export class Operations {
     return new Operations(cloud, this.hooks, this.journal, this.started);
   }
 
-  /** @throws Error as the cloud's API refuses it, or as a hook says */
+  /** @throws Error when the cloud's API would reject the request, or when a hook throws */
   public async create(type: string, block: Block, planned: ObjectValue): Promise<ObjectValue> {
     const { changed } = planResource(type, block, null, planned);
     const operation = { operation: 'create', type, id: '', name: nameOf(type, planned), changed } as const;
@@ -70,7 +73,7 @@ export class Operations {
     });
   }
 
-  /** @throws Error as the cloud's API refuses it, or as a hook says */
+  /** @throws Error when the cloud's API would reject the request, or when a hook throws */
   public async update(
     type: string,
     block: Block,
@@ -103,7 +106,7 @@ export class Operations {
     });
   }
 
-  /** @throws Error as the cloud's API refuses it, or as a hook says */
+  /** @throws Error when the cloud's API would reject the request, or when a hook throws */
   public async delete(type: string, prior: ObjectValue): Promise<void> {
     const id = textOf(prior['id']) ?? '';
     const operation = { operation: 'delete', type, id, name: nameOf(type, prior), changed: [] } as const;

@@ -42,13 +42,16 @@ export interface AlicloudProvider {
   readonly journal: JournalEntry[];
   /** Commands that Cloud Assistant was asked to run, as the cloud keeps them. */
   readonly executions: readonly ShownExecution[];
-  /** Trouble that the cloud has, for whoever asks for some. */
+  /** The cloud's injected faults. */
   readonly faults: Faults;
   /** What exists, of one type, ordered by id. */
   resources(type: string): readonly StoredResource[];
   /** Number of resources of all types that exist. */
   size(): number;
-  /** Makes a resource outside Terraform and returns its id. @throws Error as the cloud's API refuses it */
+  /**
+   * Creates a resource outside Terraform and returns its id.
+   * @throws Error when the cloud's API would reject it
+   */
   add(type: string, values: Readonly<Record<string, Value>>): Promise<string>;
   /** Changes a resource behind Terraform's back. */
   change(type: string, id: string, values: Readonly<Record<string, Value>>): void;

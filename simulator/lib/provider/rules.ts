@@ -151,7 +151,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   },
 };
 
-/** What the provider refuses of a configuration that the schema lets pass: known values alone. */
+/** The provider's own checks of a configuration that passes the schema. They consider only known values. */
 export function configurationProblems(type: string, values: ObjectValue): Problem[] {
   return [...constraintProblems(type, values), ...ruleProblems(type, values)];
 }

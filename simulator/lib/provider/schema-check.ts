@@ -75,7 +75,7 @@ function checkTop(kind: Kind, type: string, place: string, content: unknown): st
   ].map(sentence);
 }
 
-/** What Terraform itself refuses. `prefix` is the way to this block, e.g. `zone_mappings[0].`. */
+/** The errors that Terraform itself reports. `prefix` is the path to this block, e.g. `zone_mappings[0].`. */
 function checkBlock(block: Block, content: Json, prefix: string): string[] {
   const unknown = Object.keys(content)
     .filter((name) => !NO_META.has(name) && !block.attributes.has(name) && !block.blocks.has(name))

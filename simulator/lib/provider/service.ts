@@ -66,7 +66,7 @@ export class ProviderService {
     };
   }
 
-  /** Makes a resource as somebody without Terraform would. @throws Error as the cloud's API refuses it */
+  /** Creates a resource as if outside Terraform. @throws Error when the cloud's API would reject it */
   public async add(type: string, values: ObjectValue): Promise<string> {
     const block = this.resource(type);
     const { planned } = planResource(type, block, null, conform(block, values));

@@ -2,7 +2,7 @@ import { Path } from './plan';
 import { Attribute, Block, Traits } from './schema';
 import { ObjectValue, UNKNOWN, Value, isList, isObject } from './values';
 
-/** Something that the provider refuses. */
+/** A validation error of the provider. */
 export interface Problem {
   readonly summary: string;
   readonly detail: string;
@@ -10,8 +10,8 @@ export interface Problem {
 }
 
 /**
- * Checks a configuration as Terraform's SDK does before a plan. Stricter in one thing: a deprecated attribute is refused,
- * since the next major version of the provider drops it.
+ * Checks a configuration as Terraform's SDK does before a plan. Stricter in one thing: a deprecated attribute
+ * is rejected, since the next major version of the provider drops it.
  */
 export function validateBlock(block: Block, config: ObjectValue, path: Path = []): Problem[] {
   const problems: Problem[] = [];

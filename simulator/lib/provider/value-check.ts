@@ -4,8 +4,9 @@ import { writtenValue } from './written-value';
 type Resources = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
 
 /**
- * Holds each resource of Alibaba Cloud in a synthesised stack (the parsed `cdk.tf.json`) against the values that the
- * provider and the cloud take. Returns a sentence for each value they would refuse. An expression is any value.
+ * Checks each resource of Alibaba Cloud in a synthesised stack (the parsed `cdk.tf.json`) against the values
+ * that the provider and the cloud accept. Returns a sentence for each value they would reject. Expressions
+ * are always accepted.
  */
 export function checkValues(synthesised: object): string[] {
   const { resource = {} } = synthesised as { readonly resource?: Resources };

@@ -114,7 +114,7 @@ function portOf(server: Server): number {
   return (server.address() as AddressInfo).port;
 }
 
-/** A certificate that is its own authority, and its key, made at the first start. */
+/** A self-signed certificate and its key, created at the first start. */
 function certificateIn(folder: string): readonly [certificate: string, key: string] {
   const [certificate, key] = [join(folder, 'services.crt'), join(folder, 'services.key')];
   if (!existsSync(certificate)) {

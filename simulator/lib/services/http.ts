@@ -10,7 +10,7 @@ export interface HttpRequest {
   readonly from: string;
 }
 
-/** A text, or an object that is sent as JSON. */
+/** A string, or an object that is sent as JSON. */
 export interface Answer {
   readonly status: number;
   readonly body: string | object;

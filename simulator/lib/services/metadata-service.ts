@@ -17,7 +17,10 @@ export interface RoleKeys {
   readonly SecurityToken: string;
 }
 
-/** What instances ask about themselves at 100.100.100.200; who asks is told by the address that the request is from. */
+/**
+ * The instance metadata service at 100.100.100.200. It identifies an instance by the request's source
+ * address.
+ */
 export class MetadataService {
   /** When a token of the hardened mode ends, in milliseconds since 1970. */
   private readonly tokens = new Map<string, number>();

@@ -104,7 +104,7 @@ describe('a classic load balancer', () => {
     expect(names).toEqual(['one', 'two']);
   });
 
-  it('serves whom its access list names, and nobody else', async () => {
+  it('accepts only the clients in its access list', async () => {
     const ask = `curl --silent --max-time 5 http://${address}/`;
     expect(['one', 'two']).toContain(await machine('one').must(ask));
     expect((await machine('two').exec(ask)).code).not.toBe(0);

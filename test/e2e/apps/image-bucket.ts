@@ -29,7 +29,7 @@ export function declare(app: App, { cidr, version }: ImageBucketSettings): void 
   const valkey = new ValkeyReplication(stack, 'valkey', {
     platform,
     version: ValkeyVersion[version],
-    // The machines share the processor, so a primary may stall without having failed.
+    // The machines share the CPU, so a primary may stall without having failed.
     downAfterMilliseconds: 10_000,
   });
   valkey.connections.allowFrom(Peer.ipv4(cidr), Port.tcp(valkey.port));

@@ -7,7 +7,7 @@ import { addOutputs, Place } from './stack';
 export interface MirroredSettings extends Place {
   /** A broker outside the stack, which the cluster `new` copies. @default none */
   readonly old?: string | undefined;
-  /** Whether the mirror shows that broker a login. @default false */
+  /** Whether the mirror authenticates to that broker. @default false */
   readonly hasLogin?: boolean;
   /** Whether a cluster `far` copies `new`. @default false */
   readonly hasSecond?: boolean;

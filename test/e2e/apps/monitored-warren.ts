@@ -9,7 +9,10 @@ export interface MonitoredWarren extends MonitoredPlace {
   readonly warren: PairFiles;
 }
 
-/** Declares a warren that makes its metrics hard to find: no plugin, TLS only, another port and path, a login. */
+/**
+ * Declares a warren that makes its metrics hard to find: no plugin, TLS only, another port and path, and
+ * authentication.
+ */
 export function declare(app: App, settings: MonitoredWarren): void {
   const { stack, platform, watch } = monitoredStack(app, settings);
   const warren = new Warren(stack, 'mq', {

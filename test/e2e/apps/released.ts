@@ -21,7 +21,7 @@ export interface ReleasedSettings {
   readonly subnet: string;
   readonly product: keyof typeof PRODUCTS;
   readonly images: Readonly<Record<string, string>>;
-  /** Lists the users besides `app`. They have its password and its rights. */
+  /** Lists the users besides `app`. They have its password and its permissions. */
   readonly others: readonly string[];
 }
 

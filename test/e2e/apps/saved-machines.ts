@@ -32,7 +32,7 @@ export function declare(app: App, { subnet, endpoint, sharedType }: SavedMachine
           ...common,
           machines: { instanceType: sharedType, zoneSpread: 1 },
         });
-  // The machines share the processor, so a primary may stall without having failed.
+  // The machines share the CPU, so a primary may stall without having failed.
   const valkey = new ValkeyReplication(stack, 'cache', { platform, downAfterMilliseconds: 10_000 });
   valkey.connections.allowFrom(Peer.ipv4(subnet), Port.tcp(valkey.port));
   const bucket = new OssBucket(stack, 'bucket', { bucket: 'backups' });

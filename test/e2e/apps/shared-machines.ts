@@ -49,7 +49,7 @@ export function declare(app: App, settings: SharedMachinesSettings): void {
   const locks = new brokers.ZooKeeperEnsemble(stack, 'locks', { ...common, memoryMiB: 256 });
   locks.addUser('app', { password });
   locks.connections.allowDefaultPortFrom(clients);
-  // The machines share the processor, so a primary may stall without having failed.
+  // The machines share the CPU, so a primary may stall without having failed.
   const sizes = { memoryMiB: 128, downAfterMilliseconds: 10_000 };
   const cache = new brokers.ValkeyReplication(stack, 'cache', { ...common, ...sizes });
   cache.addUser('app', { password });

@@ -12,7 +12,7 @@ export interface TelemetrySettings extends Place {
 }
 
 export function declare(app: App, { prefix, subnet, serverName, note }: TelemetrySettings): void {
-  // The cheaper image of other tests lacks MQTT.
+  // The cheaper image of other tests has no MQTT plugin.
   const { rabbitmq } = engineImages();
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine({ rabbitmq }));
   const { cluster, analytics } = new Telemetry(stack, 'example', {

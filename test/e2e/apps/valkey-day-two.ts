@@ -14,7 +14,7 @@ import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 export interface ValkeyAppSettings
   extends Place, Pick<ValkeyReplicationProps, 'hosts' | 'memoryMiB' | 'settings' | 'downAfterMilliseconds'> {
   readonly images: Readonly<Record<string, string>>;
-  /** Rights of a further user, `guest`, who exists only with them. */
+  /** Permissions of an additional user, `guest`, who exists only with them. */
   readonly guest?: ValkeyUserOptions | undefined;
   /** Further users by name. Each has the output `NAME_password`. */
   readonly users?: Readonly<Record<string, ValkeyUserOptions>>;

@@ -11,7 +11,7 @@ const VERSION = '1.73.3';
 
 /** `rclone serve s3` with the bucket `backups`. */
 export class S3Service {
-  /** @param asksForKeys whether it refuses all but its own keys */
+  /** @param asksForKeys whether it accepts only its own keys */
   public static async create(address: string, asksForKeys = true): Promise<S3Service> {
     const service = new S3Service(address, asksForKeys);
     const { unpack } = await load<{

@@ -39,7 +39,7 @@ export class Saved extends Deployment<SavedSettings> {
     return backupsOf(this);
   }
 
-  /** Tells when each container has started. */
+  /** Returns the start time of each container. */
   public async starts(): Promise<string> {
     const names = await must('docker', 'ps', '--format={{.Names}}', `--filter=name=^${this.group}-`);
     return must('docker', 'inspect', '--format={{.Name}} {{.State.StartedAt}}', ...names.split('\n').sort());

@@ -18,9 +18,9 @@ export interface CheckProps extends Omit<RunProps, 'seconds' | 'seed' | 'say'> {
   readonly moreFaults?: readonly Fault[];
   /** What is promised; where that depends on what happened, e.g. so much for each cut, worked out from the findings. */
   readonly promises: Promises | ((findings: Findings) => Promises);
-  /** @default what `npm run check` was told, 0 without it: each fault comes once */
+  /** @default the option of `npm run check`, or 0 without it: each fault comes once */
   readonly seconds?: number;
-  /** @default what `npm run check` was told, 1 without it */
+  /** @default the option of `npm run check`, or 1 without it */
   readonly seed?: number;
 }
 

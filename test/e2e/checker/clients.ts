@@ -3,7 +3,7 @@ import { MessageId } from './message-id';
 
 /** Where clients connect. */
 export interface Site {
-  /** `host:port`, e.g. one floating address or several brokers. A client goes on to the next when one fails. */
+  /** `host:port`, e.g. one virtual IP or several brokers. A client goes on to the next when one fails. */
   readonly endpoints: readonly string[];
   readonly username: string;
   readonly password: string;
@@ -48,7 +48,7 @@ export interface ConsumerGroup {
   readonly start?: 'at once' | 'after publishing';
 }
 
-/** What clients tell of themselves. */
+/** The events that clients report. */
 export interface Observer {
   readonly sent: (id: MessageId) => void;
   readonly confirmed: (id: MessageId) => void;

@@ -5,7 +5,7 @@ import { parseId } from './message-id';
 const ANSWER_MILLISECONDS = 5000;
 const POLL_MILLISECONDS = 20;
 
-/** Receives messages, tells of each, and then acknowledges it. */
+/** Receives messages, reports each, and then acknowledges it. */
 export class Consumer implements IConsumer {
   private stopped = false;
 
@@ -33,7 +33,7 @@ export class Consumer implements IConsumer {
     this.stopped = true;
   }
 
-  /** Resolves, once messages may come, to what tells whether no more will. */
+  /** Resolves once messages can arrive, to a value that signals when no more will. */
   private async subscribe(channel: Channel): Promise<() => boolean> {
     const { queue, prefetch = 100, holdSeconds } = this.group;
     const broker = { cancelled: false };

@@ -63,7 +63,7 @@ export interface FaultEnds {
   readonly at: number;
 }
 
-/** All hosts serve, and all clients work again. */
+/** All hosts are healthy, and all clients work again. */
 export interface FaultHealed {
   readonly kind: 'fault healed';
   readonly at: number;

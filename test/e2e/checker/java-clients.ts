@@ -1,7 +1,10 @@
 import { JavaProcess, Words } from '../support/java-process';
 import { ConsumerGroup, IClientMaker, IConsumer, IPublisher, Observer, PublisherGroup } from './clients';
 
-/** Tells `observer` of a line `sent PUBLISHER SEQUENCE`, `confirmed …` or `delivered CONSUMER PUBLISHER SEQUENCE [TIMES]`. */
+/**
+ * Passes to `observer` a line `sent PUBLISHER SEQUENCE`, `confirmed …` or `delivered CONSUMER PUBLISHER
+ * SEQUENCE [TIMES]`.
+ */
 export function passOn(line: string, observer: Observer): void {
   const [what, ...words] = line.split(' ');
   const [first = 0, second = 0, third = 0, timesBefore = 0] = words.map(Number);

@@ -103,7 +103,7 @@ export class Publisher implements IPublisher {
       .basicPublish({ exchange, routingKey, durable: persistent, mandatory: true, messageId }, PAYLOAD)
       .then(
         () => {
-          // A return comes before its confirm, but the client announces it one turn later.
+          // A return comes before its confirm, but the client announces it one event loop tick later.
           setImmediate(() => {
             if (!channel.active || !this.waiting.delete(sequence)) return;
             if (returned.delete(messageId)) this.again.push(sequence);

@@ -28,7 +28,9 @@ export interface RunProps {
   readonly publishers: readonly PublisherGroup[];
   readonly consumers: readonly ConsumerGroup[];
   readonly faults: readonly Fault[];
-  /** Answers when all hosts serve again and see each other; rejects with what is missing, for a person. */
+  /**
+   * Resolves when all hosts are healthy again and see each other. Otherwise rejects with a readable reason.
+   */
   readonly whole: () => Promise<true | undefined>;
   /**
    * Answers when all messages are where consumers are, once publishing has ended. Only then can one be missing. The run fails

@@ -110,7 +110,7 @@ export function delayRules(login: () => RedisLogin, replicas: number): void {
       expect(await queue.parked()).toEqual([]);
     });
 
-    it('refuses new messages on a full server, and still delivers the others', async () => {
+    it('rejects new messages on a full server, and still delivers the others', async () => {
       const [queue, redis] = [await open(), await clients().connect()];
       await queue.add(message('stored'));
       const { maxmemory = '0' } = await redis.configGet('maxmemory');
@@ -130,7 +130,7 @@ export function delayRules(login: () => RedisLogin, replicas: number): void {
       await expect(queue.add(message('alone'))).rejects.toThrow(`of ${replicas + 1} replicas have the write`);
     });
 
-    it('refuses wrong numbers before it stores anything', async () => {
+    it('rejects wrong numbers before it stores anything', async () => {
       const queue = await open();
       for (const delay of [-1, 0.5, NaN, Infinity]) {
         await expect(queue.add(message('good'), message('bad', delay))).rejects.toThrow(

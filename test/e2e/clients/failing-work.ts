@@ -127,7 +127,7 @@ export function failingWork(shop: () => Shop): void {
   describe('a consumer dies half-way', () => {
     const ids = Array.from({ length: 30 }, (_, index) => `order-${index}`);
 
-    it('loses nothing: another one gets what it had fetched, and can tell', async () => {
+    it('loses nothing: another worker gets what it had fetched, marked as redelivered', async () => {
       await shop().purge(ORDERS);
       const connection = shop().connect();
       await publish(connection, ORDERS, ids);

@@ -7,7 +7,7 @@ const AFTER = 200;
 
 /** The proxy dies that everybody is connected through. */
 export function proxyKilled(shop: () => Shop): void {
-  describe('the proxy that holds the floating address is killed', () => {
+  describe('the proxy that holds the virtual IP is killed', () => {
     const holder = async (): Promise<string> => {
       for (const proxy of shop().proxies) {
         const { stdout } = await run('docker', ['exec', proxy, 'cat', '/proc/net/fib_trie']);

@@ -58,7 +58,9 @@ export class RedisClients {
     return handed;
   }
 
-  /** Runs a compiled program, e.g. `examples/clients/delay-queue`, with the login in its environment. */
+  /**
+   * Runs a compiled program, e.g. `examples/clients/delay-queue`, with the credentials in its environment.
+   */
   public start(program: string, args: readonly string[], { input = '', replicas = 0 } = {}): ClientProcess {
     const file = join(this.directory, `output-${this.children.length}`);
     const output = openSync(file, 'w');

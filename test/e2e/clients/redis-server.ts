@@ -8,7 +8,7 @@ const IMAGE = 'cdktf-brokers-test/redis:trixie';
 
 /** A real Redis in a container. */
 export class RedisServer {
-  /** Starts it in a Docker network; what it was told survives a restart. */
+  /** Starts it in a Docker network; its data survives a restart. */
   public static async start(container: string, network: string, password: string): Promise<RedisServer> {
     await run('docker', ['rm', '--force', '--volumes', container]);
     await must('docker', 'create', `--name=${container}`, `--network=${network}`, IMAGE);

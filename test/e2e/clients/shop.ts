@@ -21,7 +21,7 @@ const END = 'end';
 export interface Program {
   /** Lines that it printed so far. */
   readonly lines: readonly string[];
-  /** Kills it as a crash would: at once, with no farewell. */
+  /** Kills it as a crash would, without a clean shutdown. */
   readonly kill: () => Promise<void>;
 }
 
@@ -87,7 +87,7 @@ export class Shop {
     for (const connection of this.connections.splice(0)) connection.unsafeDestroy();
   }
 
-  /** A connection through the floating address, as the clients make it. */
+  /** A connection through the virtual IP, as the clients make it. */
   public connect(name = 'test'): Connection {
     const connection = connect(name, this.login);
     this.connections.push(connection);
@@ -104,7 +104,7 @@ export class Shop {
     throw new Error(`the proxies gave no connection to ${broker}`);
   }
 
-  /** Runs a compiled program, e.g. `examples/clients/redelivery`, with the login in its environment. */
+  /** Runs a compiled program, e.g. `examples/clients/redelivery`, with the credentials in its environment. */
   public start(program: string, environment: Readonly<Record<string, string>> = {}): Program {
     const child = spawn(process.execPath, [join(COMPILED, `${program}.js`)], {
       stdio: ['ignore', 'pipe', 'ignore'],

@@ -70,7 +70,7 @@ export function unroutable(shop: () => Shop): void {
       expect(await shop().drain(queue)).toEqual(['first', 'second']);
     });
 
-    it('tells each of many messages under way whether it was returned', async () => {
+    it('reports for each of many messages in flight whether it was returned', async () => {
       const connection = shop().connect();
       const { exchange, queue } = await plainExchange(connection);
       const mandatory = new MandatoryPublisher(connection, exchange);
@@ -93,7 +93,7 @@ export function unroutable(shop: () => Shop): void {
       const watch = watchUnroutable(connection, WARNING, ({ messageId = '' }) => void warned.push(messageId));
       const publisher = new MandatoryPublisher(connection, EVENTS);
       const publish = async (...ids: readonly string[]): Promise<void> => {
-        // Not even with `mandatory` does it tell the publisher: the alternate exchange has a route.
+        // The publisher is not notified even with `mandatory`, because the alternate exchange has a route.
         for (const id of ids) await publisher.send('order', { id, body: { id } });
       };
 
@@ -111,7 +111,7 @@ export function unroutable(shop: () => Shop): void {
       await watch.close();
     });
 
-    it('does not turn for ever when what is sent again is still unroutable', async () => {
+    it('does not loop for ever when a resent message is still unroutable', async () => {
       await shop().purge(BACKUP, WARNING);
       const connection = shop().connect();
       const publisher = new MandatoryPublisher(connection, EVENTS);

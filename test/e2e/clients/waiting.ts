@@ -44,7 +44,7 @@ export function waiting(shop: () => Shop): void {
       expect(stored).not.toContain('0');
     });
 
-    it('refuses new messages with `reject-publish`, so that what is confirmed is what is stored', async () => {
+    it('rejects new messages with `reject-publish`, so that what is confirmed is what is stored', async () => {
       await shop().purge(BACKLOG);
       const connection = shop().connect();
       const publisher = new FailoverPublisher(connection);
@@ -128,7 +128,7 @@ export function waiting(shop: () => Shop): void {
       expect(seen.slice(-3)).toEqual(['urgent 0', 'urgent 1', 'urgent 2']);
     });
 
-    it('come among the first from a quorum queue, which knows priorities without being told', async () => {
+    it('come among the first from a quorum queue, which supports priorities without configuration', async () => {
       seen.length = 0;
       const connection = shop().connect();
       const queue = await queueWith(connection, 'priority.quorum', {});

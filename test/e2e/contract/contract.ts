@@ -73,7 +73,7 @@ export function describeLifeCycle<Site extends ISite>(
 }
 
 function servingSteps(life: LifeCycle): void {
-  smokeStep('serves a round trip when its deploy ends, and has an empty second diff', async () => {
+  smokeStep('completes a round trip when its deploy ends, and has an empty second diff', async () => {
     await life.cluster.expectRoundTrip('leaver');
     expect((await life.cluster.plan()).output).toContain('No changes.');
   });
@@ -180,7 +180,7 @@ function secretsStep(life: LifeCycle): void {
   });
 }
 
-/** Tells a row where the servers run. */
+/** Describes for a row where the servers run. */
 export async function described({ site, cluster }: LifeCycle): Promise<Deployed> {
   const servers = await Promise.all(cluster.servers.map((name) => site.serverOf(name)));
   return { administrator: await cluster.loginOf(), servers };

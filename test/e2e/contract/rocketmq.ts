@@ -13,7 +13,7 @@ export const ROW: Row = {
       copies: 3,
       settings: {
         maxTransferCountOnMessageInMemory: value,
-        // A flush costs processor time, and a broker that stops waits for the next one.
+        // A flush costs CPU time, and a broker that stops waits for the next one.
         timerFlushIntervalMs: 20_000,
         // A name server that has missed a broker's start learns of it sooner.
         registerNameServerPeriod: 10_000,
@@ -63,6 +63,6 @@ export const ROW: Row = {
   tlsPorts: [8080, 8081],
   client: (login, recovered) => rocketMqClient(login, 'orders', recovered),
   refusalOf: (login) => reasonOf(logIn(login)),
-  // The client does not say why a proxy refuses it.
+  // The client does not say why a proxy rejects it.
   wrongPassword: /Failed to fetch topic routes/,
 };

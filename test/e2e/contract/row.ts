@@ -60,7 +60,7 @@ export interface Declared {
   readonly pair?: HaproxyPair;
 }
 
-/** Tells the contract test all that is special about one product. */
+/** Describes everything product-specific for the contract test. */
 export interface Row {
   /** Declares the product on three hosts, each of which has a replica of `orders`. */
   readonly declare: (stack: TerraformStack, wanted: Wanted) => Declared;
@@ -72,7 +72,7 @@ export interface Row {
   readonly valuesOf: (deployed: Deployed) => Promise<readonly number[]>;
   /** Changes something declared by hand, as somebody might in the night. */
   readonly drift: (deployed: Deployed) => Promise<unknown>;
-  /** Lists the lines in which `status` tells of that. */
+  /** Lists the lines in which `status` reports that. */
   readonly drifted: readonly RegExp[];
   /** Lists the ports of each host that show the certificate. */
   readonly tlsPorts: readonly number[];
@@ -81,7 +81,7 @@ export interface Row {
    * @param recovered if given, a message counts only when two hosts have it, and stays there until this is fulfilled
    */
   readonly client: (login: Login, recovered?: Promise<unknown>) => ITrafficClient;
-  /** Logs in with a real client. Resolves to the reason of a refusal. */
+  /** Logs in with a real client. Resolves to the reason of a rejection. */
   readonly refusalOf: (login: Login) => Promise<string | undefined>;
   /** Matches the reason for a wrong password. */
   readonly wrongPassword: RegExp;

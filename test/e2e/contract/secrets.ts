@@ -27,7 +27,7 @@ export function generatedSecrets(directory: string): string[] {
     .map(({ instances }) => instances[0]?.attributes.triggers_replace?.value ?? '');
 }
 
-/** Tells whether `text` has a secret, plainly or within a longer text in Base64. */
+/** Returns whether `text` has a secret, plainly or within a longer Base64 string. */
 export function shows(text: string, secret: string): boolean {
   // The last group of four characters depends on what follows.
   const encoded = [0, 1, 2].map((from) => Buffer.from(secret.slice(from)).toString('base64').slice(0, -4));
@@ -70,7 +70,7 @@ export class CommandLines {
     return result;
   }
 
-  /** Reads what `ps` reads. Starting that twice a second would take a tenth of the processor. */
+  /** Reads what `ps` reads. Starting that twice a second would take a tenth of the CPU. */
   private look(): void {
     for (const id of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
       try {

@@ -3,7 +3,7 @@ import { Container } from '../support/containers';
 import { Deployment } from '../support/deployment';
 import { RunningServer } from './row';
 
-/** Holds a text in which no secret may stand. */
+/** Holds a string that must contain no secret. */
 export interface PublicText {
   readonly place: string;
   readonly text: string;
@@ -11,10 +11,12 @@ export interface PublicText {
   readonly sign: string;
 }
 
-/** Tells when a server last stopped and started. */
+/** Returns when a server last stopped and started. */
 export type Restart = Pick<Container, 'stoppedAt' | 'startedAt'>;
 
-/** Tells the contract test all that is special about one platform. Servers are named `HOST` or `HOST-SERVICE`. */
+/**
+ * Describes everything platform-specific for the contract test. Servers are named `HOST` or `HOST-SERVICE`.
+ */
 export interface ISite {
   readonly place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'front' | 'series'>;
   serverOf(name: string): Promise<RunningServer>;

@@ -30,7 +30,7 @@ async function deployed<Outputs>(props: Omit<ProductMachinesProps, keyof typeof 
   return environments.outputs('prod') as Outputs;
 }
 
-it('Valkey serves through a pair, and its sentinels name the primary', async () => {
+it('Valkey works through a pair, and its sentinels name the primary', async () => {
   const outputs = await deployed<
     Record<'primary_address' | 'sentinels' | 'primary_name' | 'app_password', string>
   >({
@@ -59,7 +59,7 @@ it('Kafka has a port of the load balancer for each broker, whose rack is its zon
   expect(await roundTrip(appOf(access), 'orders', { group: 'shop' })).toEqual({ sent: 6, read: 6 });
 });
 
-it('RocketMQ with a fixed master and its slave serves through a load balancer', async () => {
+it('RocketMQ with a fixed master and its slave works through a load balancer', async () => {
   const image = 'e2e-first-boots/rocketmq:5.5';
   await rocketmq.buildFrugalImage(image);
   const settings = { ...JAVA, hosts: 2, groups: 1, replication: 'sync' };

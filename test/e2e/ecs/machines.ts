@@ -107,7 +107,7 @@ export function describeMachines(prod: () => EcsProd): void {
       expect(closed).not.toContain('--dport 15692');
     });
 
-    it('do not serve while a member of a stream does not run', async () => {
+    it('are unhealthy while a member of a stream does not run', async () => {
       const rule = 'INPUT -p tcp --dport 6000:6500 -j DROP';
       const all = (script: string) => Promise.all(BROKERS.map((name) => machine(name).must(script)));
       await all(`iptables -w -I ${rule}`);

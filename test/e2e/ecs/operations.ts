@@ -6,7 +6,7 @@ import { publishRelease } from './release';
 const RELEASE = 'rabbitmq:4.3.7';
 const [, , LAST = ''] = BROKERS;
 
-/** Sections of `docs/operations.md` that are followed together, and what that starts anew. */
+/** Sections of `docs/operations.md` that are followed together, and what they restart. */
 export interface Operation {
   readonly tasks: readonly string[];
   readonly containers: readonly string[];

@@ -15,7 +15,7 @@ afterAll(async () => {
 
 // prod.test.ts looks closer at this first deploy.
 describe('an environment', () => {
-  it('is deployed when it serves', async () => {
+  it('is healthy when its deploy ends', async () => {
     const deployed = await prod.environments.deploy('prod');
     expect(deployed.code, deployed.output).toBe(0);
     await prod.instances.ready(prod.hosts, 1);

@@ -10,7 +10,7 @@ const [FIRST = '', , LAST = ''] = BROKERS;
 /** Tests of deploys over machines of `prod` that something has happened to; the ordinary ones are those of the pages. */
 export function describeRepairs(prod: () => EcsProd): void {
   describe('a deploy over machines that run', () => {
-    it('is not needed for a queue that was deleted by hand: status tells, and repair makes it', async () => {
+    it('is not needed for a queue that was deleted by hand: status reports it, and repair creates it', async () => {
       const { environments } = prod();
       await prod().machine(FIRST).must('docker exec rabbitmq rabbitmqctl delete_queue orders');
       const status = await environments.status('prod');
@@ -22,7 +22,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       expect((await environments.status('prod')).code).toBe(0);
     });
 
-    it('repairs what was changed by hand, and a node that lost its disk joins anew', async () => {
+    it('repairs what was changed by hand, and a node that lost its disk rejoins', async () => {
       const { provider, instances } = prod();
       const connection = connect(prod().outputs);
       expect((await publish(connection, 'orders', 100)).confirmed).toHaveLength(100);

@@ -26,8 +26,8 @@ export interface Refusal {
 }
 
 /**
- * Deploys the app `ways-in` with Terraform and the agent, to a cloud whose machines run no brokers.
- * Their commands succeed unless a test refuses them.
+ * Deploys the app `ways-in` with Terraform and the agent, to a cloud whose machines run no brokers. Their
+ * commands succeed unless a test makes them fail.
  */
 export class ScriptedCloud {
   /**
@@ -71,7 +71,7 @@ export class ScriptedCloud {
     this.started?.stop();
   }
 
-  /** Returns Terraform's words on one line. @param replaced hosts whose machines are replaced */
+  /** Returns Terraform's output on one line. @param replaced hosts whose machines are replaced */
   public deploy(settings: WaysInSettings, ...replaced: readonly string[]): Promise<string> {
     return this.apply(0, settings, replaced);
   }

@@ -12,7 +12,7 @@ export function describeTrouble(prod: () => EcsProd): void {
   const named = (): { readonly images: object } => simulatedSettings(prod().registry, prod().images);
   const onMachine = (name: string, script: string): Promise<string> => prod().machine(name).must(script);
 
-  describe('a deploy that meets trouble', () => {
+  describe('a deploy that runs into faults', () => {
     it('names the machine with a full disk and the one that reaches no registry, before anything stops', async () => {
       const { registry } = prod();
       await publishRelease(prod(), RELEASE);
@@ -34,7 +34,7 @@ export function describeTrouble(prod: () => EcsProd): void {
       expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual([]);
     });
 
-    it('names the program that a new image lacks, before anything stops', async () => {
+    it('names the program that is missing from a new image, before anything stops', async () => {
       const release = 'rabbitmq:4.3.9';
       await publishRelease(prod(), release, 'RUN rm /usr/bin/setpriv');
       const before = await prod().uptimes();

@@ -27,7 +27,7 @@ function app(): ZooKeeperLogin {
 }
 
 describe('ZooKeeper on machines', () => {
-  it('is deployed when it serves, and has no changes after it', async () => {
+  it('is healthy when its deploy ends, and has no changes after it', async () => {
     const { environments } = machines;
     const deployed = await environments.deploy('prod');
     expect(deployed.code, deployed.output).toBe(0);
@@ -57,7 +57,7 @@ describe('ZooKeeper on machines', () => {
     expect((await machines.environments.plan('prod')).output).toContain('No changes.');
   });
 
-  it('stops the empty ensemble of three new machines, until it is told to start empty', async () => {
+  it('stops the empty ensemble of three new machines, until an empty start is confirmed', async () => {
     const { environments, cloud } = machines;
     const hosts = [1, 2, 3].map((number) => `prod-zookeeper-${number}`);
     for (const host of hosts) await cloud.instances.lose(host, 'lost');

@@ -8,7 +8,7 @@ export async function runningOn(engine: CurrentEngine): Promise<readonly string[
   return (await engine.docker('ps', '--filter=status=running', '--format={{.Names}}')).split('\n').sort();
 }
 
-/** Restarts `engine`, and expects that the same containers come back and serve. */
+/** Restarts `engine`, and expects that the same containers come back and are healthy. */
 export async function expectBackAfterRestart(engine: CurrentEngine, deployment: Deployment): Promise<void> {
   const before = await runningOn(engine);
   await engine.restart();
@@ -17,7 +17,7 @@ export async function expectBackAfterRestart(engine: CurrentEngine, deployment: 
     if (code !== 0) throw new Error(output);
     return true;
   };
-  // Each question costs the starting servers seconds of the processor.
+  // Each probe costs the starting servers seconds of CPU time.
   await eventually('every host serves', 180, serves, 15_000);
   expect(await runningOn(engine)).toEqual(before);
 }

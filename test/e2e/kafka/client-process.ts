@@ -23,7 +23,7 @@ export interface KafkaLogin {
   readonly servers: string | readonly string[];
   readonly user: string;
   readonly password: string;
-  /** PEM of the authority that signed the brokers' certificate. @default none: no TLS */
+  /** PEM of the CA that signed the brokers' certificate. @default none: no TLS */
   readonly authority?: string;
   /** Docker network that the client joins. @default 'host' */
   readonly network?: string;
@@ -42,17 +42,17 @@ export interface KafkaAccess {
   readonly administrator_password: string;
 }
 
-/** Login of the application's user. */
+/** Credentials of the application's user. */
 export function appOf({ bootstrap_servers, app_name, app_password }: KafkaAccess): KafkaLogin {
   return { servers: bootstrap_servers, user: app_name, password: app_password };
 }
 
-/** Login of the administrator. */
+/** Credentials of the administrator. */
 export function administratorOf(access: KafkaAccess): KafkaLogin {
   return { ...appOf(access), user: access.administrator_name, password: access.administrator_password };
 }
 
-/** Lists the brokers of a login as Kafka reads them. */
+/** Lists the brokers of a connection in Kafka's format. */
 export function serversOf({ servers }: KafkaLogin): string {
   return [servers].flat().join(',');
 }
@@ -74,14 +74,14 @@ export function settingsOf(login: KafkaLogin): Record<string, string> {
   };
 }
 
-/** Runs Kafka's `Clients.java` with a login. */
+/** Runs Kafka's `Clients.java` with the given credentials. */
 export class ClientProcess extends JavaProcess {
   public constructor(login: KafkaLogin, options: Pick<JavaProcessOptions, 'hear' | 'java'> = {}) {
     super(CLIENT_IMAGE, { ...options, network: login.network, names: login.names });
     this.logIn(login);
   }
 
-  /** Sets the login of all clients that start later. */
+  /** Sets the credentials of all clients that start later. */
   public logIn(login: KafkaLogin): void {
     for (const setting of Object.entries(settingsOf(login))) this.tell('set', ...setting);
   }

@@ -6,7 +6,7 @@ export class CommittedOffsets {
   public kept = 0;
   private readonly confirmed = new Map<string, number>();
 
-  /** Notes a line `committed GROUP OFFSET` or `fetched GROUP OFFSET`. Ignores other lines. */
+  /** Records a line `committed GROUP OFFSET` or `fetched GROUP OFFSET`. Ignores other lines. */
   public hear(line: string): void {
     const [what, group = '', number] = line.split(' ');
     const [offset, confirmed] = [Number(number), this.confirmed.get(group)];

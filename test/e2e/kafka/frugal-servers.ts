@@ -1,4 +1,5 @@
-// Keeps servers of Kafka from taking the processor from other tests. The checker and the bench run them unchanged.
+// Reduces the CPU use of Kafka servers, to leave more for other tests. The checker and the benchmarks run
+// them unchanged.
 import { engineImages } from '../../../scripts/engine-images';
 import { anotherBuild } from '../support/another-build';
 import { FRUGAL_JAVA_OPTIONS } from '../support/frugal-java-options';

@@ -51,7 +51,7 @@ export class KafkaClients extends JavaClients {
     if (what !== 'delivered' || this.isWhole(Number(consumer), line)) passOnKafka(line, observer);
   }
 
-  /** Tells whether a delivery is a plain message, or completes a transaction. */
+  /** Returns whether a delivery is a plain message, or completes a transaction. */
   private isWhole(consumer: number, line: string): boolean {
     const [partition, body = ''] = line.split(' ').slice(-2);
     const [, , attempt, parts] = body.split('.');
@@ -65,7 +65,7 @@ export class KafkaClients extends JavaClients {
   }
 }
 
-/** Tells `observer` of a line, where a delivery reads `delivered CONSUMER AGAIN PARTITION BODY`. */
+/** Passes a line to `observer`, where a delivery reads `delivered CONSUMER AGAIN PARTITION BODY`. */
 export function passOnKafka(line: string, observer: Observer): void {
   const [what, consumer, again, , body = ''] = line.split(' ');
   const [publisher = 0, sequence = 0] = body.split('.').map(Number);

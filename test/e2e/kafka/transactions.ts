@@ -15,7 +15,7 @@ export class Transactions {
   private readonly complete = new Set<string>();
   private readonly aborted = new Set<string>();
 
-  /** Notes a part. Returns whether it is the last one that its transaction lacked. */
+  /** Records a part. Returns whether it completes its transaction. */
   public completes({ transaction, partition, parts, aborted }: TransactionPart): boolean {
     if (aborted) this.aborted.add(transaction);
     if (aborted || this.complete.has(transaction)) return false;

@@ -67,7 +67,7 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
   });
 
   step(
-    'takes a backup, loses all disks, starts empty only when it is told to, and restores the backup',
+    'takes a backup, loses all disks, starts empty only on confirmation, and restores the backup',
     async () => {
       const restore = await backup();
       await expectStartOnlyWhenTold(life.cluster);

@@ -14,7 +14,7 @@ describeLifeCycle(
       Promise.all(life.site.servers.machines.map((each) => each.must('cat /proc/sys/kernel/random/boot_id')));
 
     step(
-      'serves through a power cut of a server, which comes back by itself, with nothing lost',
+      'stays available during a power cut of a server, which comes back by itself, with nothing lost',
       async () => {
         const { servers } = life.site;
         const [traffic] = await unconsumedTraffic(life.cluster);

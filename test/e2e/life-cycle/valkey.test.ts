@@ -95,7 +95,7 @@ describeLifeCycle(
 );
 
 function clientSteps(): void {
-  step('serves a client that asks the sentinels, and has its write on three disks', async () => {
+  step('works with a client that asks the sentinels, and has its write on three disks', async () => {
     const { host, username = '', password = '', ca = '' } = await at(2, SENTINEL, 'app');
     const options = { username, password, socket: { tls: true, ca } } as const;
     const client = createSentinel({

@@ -15,7 +15,10 @@ export interface DashboardAccess {
   readonly password: string;
 }
 
-/** Opens the dashboard of `cluster` in headless Chromium, and saves a picture of it as `screenshot`. Reads `most` panels. */
+/**
+ * Opens the dashboard of `cluster` in headless Chromium, and saves an image of it as `screenshot`. Reads
+ * `most` panels.
+ */
 export async function openDashboard(
   { url, ...httpCredentials }: DashboardAccess,
   cluster: string,

@@ -157,7 +157,7 @@ export class MonitoringHost {
       ['the messages', more.join('\n')],
     ]);
     for (const name of containers) {
-      // Leaves certificates out: they are public, and share lines with the authority in the stack.
+      // Leaves certificates out: they are public, and share lines with the CA in the stack.
       const { output } = await run('docker', [
         'exec',
         name,

@@ -1,4 +1,7 @@
-/** Stands in for the receivers that speak HTTP. The robots check and refuse as their makers describe it. */
+/**
+ * Stands in for the HTTP receivers. The chat bots validate and reject requests as their documentation
+ * describes.
+ */
 import { createHmac, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, IncomingMessage, Server } from 'node:http';
@@ -46,7 +49,7 @@ export class Robots {
   /** Is part of each URL. */
   public readonly token = randomBytes(16).toString('hex');
   public readonly requests: RobotMessage[] = [];
-  /** These refuse every message. Their answers repeat the URL, as the error pages of many servers do. */
+  /** These reject every message. Their answers repeat the URL, as the error pages of many servers do. */
   public readonly refusing = new Set<RobotKind>();
   private readonly server: Server = createServer((request, response) => {
     void this.answer(request).then(([status, body]) => response.writeHead(status).end(body));

@@ -71,7 +71,7 @@ export class Hosts {
     return [...new Set(ids.map((id) => id.trim()))];
   }
 
-  /** Runs each command that `status` advises now. Returns the reasons of the services that do not serve. */
+  /** Runs each command that `status` advises now. Returns the reasons of the services that are unhealthy. */
   public async followAdvice(): Promise<readonly string[]> {
     const troubled = (await this.status()).filter(({ problem }) => problem !== undefined);
     for (const { container, problem = '' } of troubled) {
@@ -83,7 +83,7 @@ export class Hosts {
     return troubled.map(({ container, problem = '' }) => `${container}: ${problem}`);
   }
 
-  /** Follows the advice of `status` until all services serve. */
+  /** Follows the advice of `status` until all services are healthy. */
   public async recover(seconds: number): Promise<void> {
     const served = async (): Promise<true> => {
       const reasons = await this.followAdvice();

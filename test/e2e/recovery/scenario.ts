@@ -60,7 +60,7 @@ export async function expectRecovery(cluster: DeployedRow, { emptied, late }: Ro
   await eventually('the emptied host has the id again', 30, hasOneId);
 }
 
-/** Empties all disks. Expects that nothing serves until a deploy is told to start empty. */
+/** Empties all disks. Expects that nothing starts until a deploy confirms an empty start. */
 export async function expectStartOnlyWhenTold(cluster: DeployedRow): Promise<void> {
   const hosts = await Hosts.of(cluster.directory, cluster.group);
   const command = `BROKERS_START_EMPTY=${cluster.group} npx cdktf deploy local`;

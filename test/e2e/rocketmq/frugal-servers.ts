@@ -1,4 +1,5 @@
-// Keeps idle servers of RocketMQ from taking the processor from other tests. The long scenarios run them unchanged.
+// Reduces the CPU use of idle RocketMQ servers, to leave more for other tests. The long scenarios run them
+// unchanged.
 import { engineImages } from '../../../scripts/engine-images';
 import { anotherBuild } from '../support/another-build';
 import { BRIEF_JAVA } from '../support/java-process';

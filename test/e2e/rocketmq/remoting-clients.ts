@@ -14,7 +14,7 @@ function logIn({ endpoint, user, password }: Login, hear: (line: string) => void
   return clients;
 }
 
-/** Has the clients do one `work` and end. Returns the lines that they tell. */
+/** Has the clients do one `work` and end. Returns the lines that they print. */
 export async function remotingJob(login: Login, work: string): Promise<string[]> {
   const lines: string[] = [];
   const clients = logIn(login, (line) => lines.push(line));

@@ -28,7 +28,7 @@ export function whichever(containers: readonly string[], says: string): Target {
 interface Answer {
   /** 0 where the request was carried out. */
   readonly code: number;
-  /** Why a request was refused. */
+  /** Why a request was rejected. */
   readonly remark?: string;
   readonly extFields?: Readonly<Record<string, string>>;
 }
@@ -92,7 +92,10 @@ export async function sendTo(container: string, topic: string, delayLevel = 0): 
   return header;
 }
 
-/** Whether the servers in all `containers` serve, brokers in sync. Rejects with what one of them lacks. */
+/**
+ * Whether the servers in all `containers` are healthy, with the brokers in sync. Otherwise rejects with one
+ * server's reason.
+ */
 export async function allServe(containers: readonly string[]): Promise<true> {
   const answers = await Promise.all(containers.map((name) => ask(name, 'ready')));
   const open = answers.find(({ code }) => code !== 0);
@@ -100,7 +103,7 @@ export async function allServe(containers: readonly string[]): Promise<true> {
   return true;
 }
 
-/** Waits until the servers in all `containers` serve, brokers in sync. */
+/** Waits until the servers in all `containers` are healthy, with the brokers in sync. */
 export async function untilAllServe(containers: readonly string[], seconds: number): Promise<void> {
   await eventually('all servers serve', seconds, () => allServe(containers));
 }

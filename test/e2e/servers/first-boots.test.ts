@@ -10,7 +10,7 @@ it.for([
   ['zookeeper', 3, {}],
   ['kafka', 1, {}],
   ['rocketmq', 1, { copies: 1, replication: 'async', settings: {} }],
-] as const)('%s serves on servers, and has an empty second diff', async ([product, hosts, props]) => {
+] as const)('%s is healthy on own servers, and has an empty second diff', async ([product, hosts, props]) => {
   const servers = await Servers.start('e2e-servers-first-boot', SUBNET, { count: hosts });
   onTestFinished(() => servers.remove());
   const cluster = await DeployedRow.of(product, {

@@ -20,7 +20,7 @@ export class ThreeServers extends Deployment<ThreeServersSettings> {
     const images = { ...imagesWith(engineImages().valkey), rabbitmq: frugalImages().rabbitmq };
     // The prefix names nothing on this engine, so no machine is swept away.
     super({ prefix: 'e2e-elsewhere', platform, images, ...settings }, 'three-servers');
-    // The notes of one deployment must not reach another on the same machines.
+    // The marker files of one deployment must not reach another on the same machines.
     this.environment = { HOME: this.directory };
   }
 

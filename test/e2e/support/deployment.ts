@@ -108,10 +108,12 @@ export class Deployment<S extends CommonSettings = Settings> {
   }
 
   /**
-   * Deploys as `apply` does, and ends that with all that it started, by SIGKILL, as soon as `when` matches what it prints or what the
-   * engine tells of containers and networks, e.g. `e2e-rabbitmq-1: destroy` or `e2e-rabbitmq-1: exec_start: /opt/brokers/bin/rabbitmq-drain`.
-   * @param providerHalts matches the moment from which Docker's provider stands still, and tells Terraform nothing more
-   * @returns the commands that were ended
+   * Deploys as `apply` does, and kills the deploy and all its child processes with SIGKILL as soon as `when`
+   * matches its output or a Docker event of a container or network, e.g. `e2e-rabbitmq-1: destroy` or
+   * `e2e-rabbitmq-1: exec_start: /opt/brokers/bin/rabbitmq-drain`.
+   * @param providerHalts matches the moment at which the Docker provider is frozen, and stops answering
+   * Terraform
+   * @returns the commands that were killed
    */
   public async deployUntil(when: RegExp, providerHalts?: RegExp): Promise<readonly string[]> {
     const failed = await this.prepare();
@@ -191,7 +193,7 @@ export class Deployment<S extends CommonSettings = Settings> {
     return this.brokers(name, 'local');
   }
 
-  /** Runs `cdktf-brokers` with these words in the folder of the stack. */
+  /** Runs `cdktf-brokers` with these arguments in the folder of the stack. */
   public brokers(...words: readonly string[]): Promise<CommandResult> {
     return this.run(process.execPath, join(ROOT, 'dist/lib/command/main.js'), ...words);
   }
@@ -220,7 +222,7 @@ export class Deployment<S extends CommonSettings = Settings> {
     return this.terraform('plan');
   }
 
-  /** Has the next command make the generated secret with `id` anew. */
+  /** Creates the next command regenerate the secret with `id`. */
   public async renew(id: string): Promise<void> {
     const state = await must('terraform', `-chdir=${this.stack}`, 'state', 'list');
     const [address, ...others] = state.split('\n').filter((each) => each.includes(id));
@@ -302,7 +304,7 @@ export class Deployment<S extends CommonSettings = Settings> {
         ...this.environment,
         CHECKPOINT_DISABLE: '1',
         CI: '1',
-        // Terraform's cache of providers does not bear two at a time, and a new folder has nothing of it.
+        // Terraform's provider cache does not support concurrent use, and a new folder has no providers yet.
         CDKTF_DISABLE_PLUGIN_CACHE_ENV: '1',
       },
     };

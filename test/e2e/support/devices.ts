@@ -12,7 +12,7 @@ export function declareDevices(directory: string, count: number): void {
   writeFileSync(join(directory, FILE), String(count));
 }
 
-/** Adds those users to the cluster of `stack`, and the login of the last one to its outputs. */
+/** Adds those users to the cluster of `stack`, and the credentials of the last one to its outputs. */
 export function addDevices(stack: TerraformStack): void {
   if (!existsSync(FILE)) return;
   const cluster = stack.node.findAll().find((each) => each instanceof RabbitMqCluster);
@@ -28,7 +28,7 @@ export function addDevices(stack: TerraformStack): void {
   new TerraformOutput(stack, 'device', { value, sensitive: true });
 }
 
-/** Returns `outputs` with the login of the last device in place of the administrator's. */
+/** Returns `outputs` with the credentials of the last device in place of the administrator's. */
 export function asLastDevice(outputs: Outputs & { readonly device?: object }): Outputs {
   if (outputs.device === undefined) throw new Error('the stack has no devices');
   return { ...outputs, ...outputs.device };

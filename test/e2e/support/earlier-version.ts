@@ -21,7 +21,7 @@ export class EarlierVersion {
    * @param onEngine whether its apps take the images of this engine, and not those of a registry
    * @param program a file of today that is compiled with that version too
    * @param apps files of its `test/e2e/apps` that its app loads by name
-   * @throws Error where the history lacks the commit
+   * @throws Error where the commit is not in the history
    */
   public static async at(
     commit: string,

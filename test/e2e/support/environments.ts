@@ -108,7 +108,7 @@ export class Environments {
     return this.run(process.execPath, COMMAND, 'repair', name);
   }
 
-  /** What `npm run status` tells of an environment. */
+  /** What `npm run status` reports for an environment. */
   public status(name: string): Promise<CommandResult> {
     return this.run(process.execPath, COMMAND, 'status', name, '--verbose');
   }

@@ -5,10 +5,10 @@ import { EmptyProject } from '../../package/empty-project';
 import { Login } from '../contract/row';
 import { Product } from '../contract/rows';
 
-/** A product, the words of one of its tools, and what that prints. */
+/** A product, the arguments of one of its tools, and what that prints. */
 export type ProductTool = readonly [Product, readonly string[], string];
 
-/** Lists a tool of each product. The first word has all that a shell would read. */
+/** Lists a tool of each product. The first argument contains every character that is special to a shell. */
 export function toolsOf(prefix: string): readonly ProductTool[] {
   return [
     ['valkey', ['valkey-cli', 'echo', `$(id) "a" 'b'; c`], `$(id) "a" 'b'; c`],
@@ -26,7 +26,7 @@ export async function succeeding(ending: Promise<CommandResult>): Promise<string
   return output;
 }
 
-/** Reads the login in a URI. */
+/** Reads the credentials in a URI. */
 export function loginIn(uri: string): Login {
   const { host, username, password } = new URL(uri);
   return { endpoint: host, user: username, password };

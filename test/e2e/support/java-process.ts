@@ -2,7 +2,10 @@ import { ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { FRUGAL_JAVA_OPTIONS } from './frugal-java-options';
 
-/** Saves a short-lived Java process processor time: an optimising compiler and a parallel collector never pay off. */
+/**
+ * Saves CPU time in a short-lived Java process: an optimising compiler and a parallel collector never pay
+ * off.
+ */
 export const BRIEF_JAVA = `${FRUGAL_JAVA_OPTIONS} -XX:+UseSerialGC`;
 /** Limits how much of the clients' log an error quotes. */
 const LOG_CHARACTERS = 4000;
@@ -10,7 +13,7 @@ const LOG_CHARACTERS = 4000;
 /** Makes up one command of a `Clients.java`. */
 export type Words = readonly (string | number)[];
 
-/** Holds what a job told. */
+/** Holds the output of a job. */
 export interface JobResult {
   readonly lines: readonly string[];
   /** The client's exception with its causes. Absent when the job succeeded. */
@@ -21,7 +24,7 @@ export interface JobResult {
 export interface JavaProcessOptions {
   /** Hears each line of standard output. @default nobody */
   readonly hear?: (line: string) => void;
-  /** Options of Java. @default those that save processor time */
+  /** Options of Java. @default those that save CPU time */
   readonly java?: string;
   /** Docker network that the client joins. @default 'host' */
   readonly network?: string | undefined;
@@ -44,7 +47,7 @@ export class JavaProcess {
     const hosts = Object.entries(names).map(([name, address]) => `--add-host=${name}:${address}`);
     const flags = [`--env=JAVA_TOOL_OPTIONS=${java}`, `--network=${network}`, ...hosts];
     this.program = spawn('docker', ['run', '--rm', '--interactive', ...flags, image]);
-    // A process that ends early closes the pipe. Its exit code tells why.
+    // A process that ends early closes the pipe. Its exit code gives the reason.
     this.program.stdin.on('error', () => undefined);
     this.program.stderr.setEncoding('utf8').on('data', (text: string) => {
       this.log = (this.log + text).slice(-LOG_CHARACTERS);
@@ -60,7 +63,7 @@ export class JavaProcess {
     });
   }
 
-  /** Sends a command, with each word URL-encoded. */
+  /** Sends a command, with each argument URL-encoded. */
   public tell(...words: Words): void {
     this.write(words.map((word) => encodeURIComponent(word)).join(' '));
   }

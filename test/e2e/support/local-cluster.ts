@@ -75,7 +75,7 @@ export class LocalCluster {
     );
   }
 
-  /** The proxies that have the floating address on their interface right now. */
+  /** The proxies that have the virtual IP on their interface right now. */
   public async holders(): Promise<string[]> {
     const [address = ''] = this.outputs.amqp_endpoint.split(':');
     const answers = await Promise.all(

@@ -29,7 +29,7 @@ export function membersOf({ members }: QueueDescription): string[] {
   return [...new Set(members)].sort();
 }
 
-/** Status code of a request to the management API with this login. */
+/** Status code of a request to the management API with these credentials. */
 export async function statusFor(url: string, user: string, password: string): Promise<number> {
   return (await request(url, '/api/whoami', user, password)).status;
 }
@@ -44,7 +44,7 @@ export async function ask<T>(outputs: Administrator, url: string, path: string):
   return (await response.json()) as T;
 }
 
-/** Tells the management API of one node, as the administrator, to make or to remove something. */
+/** Asks the management API of one node, as the administrator, to create or remove something. */
 export async function tell(
   outputs: Administrator,
   url: string,

@@ -24,8 +24,8 @@ async function confirmOne(connection: Connection): Promise<void> {
 }
 
 /**
- * Cuts the first of `brokers` off from the others, while clients and front ends still reach it.
- * Expects that it disconnects its client, gets no new one through `access`, and serves again after the cut.
+ * Cuts the first of `brokers` off from the others, while clients and front ends still reach it. Expects that
+ * it disconnects its client, gets no new one through `access`, and is healthy again after the cut.
  * @returns the seconds until the client was disconnected
  */
 export async function expectMinorityAvoided(access: Access, brokers: readonly string[]): Promise<number> {

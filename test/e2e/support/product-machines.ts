@@ -69,7 +69,7 @@ export class ProductMachines {
     });
   }
 
-  /** Waits until `status` finds that every host serves, and returns what it printed. */
+  /** Waits until `status` finds that every host is healthy, and returns what it printed. */
   public whole(): Promise<string> {
     return eventually('all hosts serve', 300, async () => {
       const { code, output } = await this.environments.status('prod');

@@ -15,7 +15,7 @@ export interface RollOutSettings {
   readonly diskFreeLimitMiB?: number | undefined;
   /** Lines of `rabbitmq.conf`. */
   readonly lines?: readonly string[] | undefined;
-  /** Lines of it that synth would refuse. */
+  /** Lines of it that synth would reject. */
   readonly uncheckedLines?: readonly string[] | undefined;
   /** Generations of secrets: a higher one is another value. */
   readonly administrator: number;
@@ -25,7 +25,7 @@ export interface RollOutSettings {
   readonly beside?: number;
 }
 
-/** What the stack tells. */
+/** The stack's outputs. */
 export type RollOutOutputs = Outputs & { readonly user_passwords: Readonly<Record<string, string>> };
 
 /** A cluster on the images of this machine, which `settings` vary. */

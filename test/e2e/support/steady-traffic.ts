@@ -46,7 +46,10 @@ export async function expectNoLoss(
   return report;
 }
 
-/** Expects that clients go on through `change`: nothing is lost, and one retry within 5 s cures whatever failed. */
+/**
+ * Expects that clients keep working during `change`: nothing is lost, and one retry within 5 s fixes any
+ * failure.
+ */
 export async function expectServed(
   change: string,
   traffic: Traffic,

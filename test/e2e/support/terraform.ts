@@ -41,12 +41,12 @@ export class TerraformFolder {
     return this.run(environment, 'destroy', '-auto-approve');
   }
 
-  /** All that a plan wants to change. @throws Error with Terraform's words when there is no plan */
+  /** All that a plan wants to change. @throws Error with Terraform's output when there is no plan */
   public async plannedChanges(environment: NodeJS.ProcessEnv = {}): Promise<PlannedChange[]> {
     return (await this.planned(environment)).changes;
   }
 
-  /** The same, with what Terraform says to it. @throws Error with Terraform's words when there is no plan */
+  /** The same, with Terraform's messages. @throws Error with Terraform's output when there is no plan */
   public async planned(
     environment: NodeJS.ProcessEnv = {},
     ...options: readonly string[]

@@ -50,9 +50,9 @@ export interface TwoServicesProps extends ServerGroupProps {
 }
 
 /**
- * A sixth product. Its hosts have two services that have nothing to do with each other, but the same names for what is theirs alone: each has a
- * secret `password` and a volume `data`. `page` says its text to whoever connects, `store` is a Redis. Each notes its starts
- * on its volume, in `starts`.
+ * A sixth product. Its hosts have two unrelated services that use the same names for their private resources:
+ * each has a secret `password` and a volume `data`. `page` sends its text to every client, and `store` is a
+ * Redis. Each records its starts in the file `starts` on its volume.
  */
 export class TwoServices extends ServerGroup {
   public readonly nodes: readonly HostAlias[];

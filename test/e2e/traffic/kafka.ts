@@ -20,7 +20,7 @@ export function kafkaClient(login: KafkaLogin, topic: string, publishers = 3): J
   });
 }
 
-/** Tells what came of messages that were sent and read back. */
+/** The outcome of messages that were sent and read back. */
 export interface RoundTrip {
   readonly sent: number;
   readonly read: number;

@@ -4,7 +4,7 @@ import { formatId, parseId } from '../checker/message-id';
 import { ITrafficClient } from './traffic';
 import { paced } from './pace';
 
-/** Each message costs the servers some milliseconds of a processor that the change needs. */
+/** Each message costs the servers some milliseconds of CPU time that the change needs. */
 const MESSAGES_PER_SECOND = 20;
 const LOGGED_FAILURES = 10;
 

@@ -8,8 +8,8 @@ import { NodeClient } from './node-client';
 export type Access = Pick<Outputs, 'amqp_endpoint' | 'administrator_name' | 'administrator_password'>;
 
 /**
- * Connects through the floating address, or to the first that answers of several addresses. Errors show in what fails, so the
- * event itself is of no interest. Whoever opens it closes it.
+ * Connects through the virtual IP, or to the first that answers of several addresses. Errors show in what
+ * fails, so the event itself is of no interest. Whoever opens it closes it.
  */
 export function open(outputs: Access, connectMilliseconds = 500): Connection {
   const connection = new Connection({

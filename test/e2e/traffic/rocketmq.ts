@@ -14,7 +14,7 @@ export interface RocketMqAccess {
 }
 
 const silence = (): undefined => undefined;
-/** The client tells of each try; a test tells of what came of it. */
+/** The client logs every attempt. A test reports only the outcome. */
 export const SILENT = { info: silence, warn: silence, error: silence, debug: silence };
 /** A consumer asks one queue at a time, and waits there for seconds when that is empty. */
 const RECEIVERS = 16;
@@ -23,12 +23,12 @@ const KINDS = ['delayed', 'unacknowledged', 'retried', 'committed', 'left open',
 /** The shortest invisible time that a proxy accepts. */
 const WAIT_MILLISECONDS = 10_000;
 
-/** The login of the user for applications. */
+/** The credentials of the application's user. */
 export function loginOf({ grpc_endpoint, app_name, app_password }: RocketMqAccess): Login {
   return { endpoint: grpc_endpoint, user: app_name, password: app_password };
 }
 
-/** Connects a producer of `orders`, and ends it. Rejects when a proxy refuses it. */
+/** Connects a producer of `orders`, and ends it. Rejects when a proxy rejects it. */
 export async function logIn(login: Login): Promise<void> {
   const producer = new Producer({ ...optionsOf(login, 'orders'), logger: SILENT, maxAttempts: 1 });
   await producer.startup();
@@ -68,7 +68,7 @@ export function rocketMqClient(
   });
 }
 
-/** Tells how the message `id` of `waitingClient` waits. */
+/** Returns how the message `id` of `waitingClient` waits. */
 export function kindOf(id: string): (typeof KINDS)[number] | undefined {
   return KINDS[Number(id.split('.').at(-1)) % KINDS.length];
 }

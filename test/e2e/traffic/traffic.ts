@@ -10,15 +10,15 @@ const PATIENCE_SECONDS = 120;
  * "consumer_disconnected_timeout" in its documentation.
  */
 const DELIVERY_SECONDS = 90;
-/** A retry that takes longer has not cured a failure. */
+/** A retry that takes longer than this does not count as successful. */
 const CURE_MILLISECONDS = 5000;
 
 /** Sends numbered messages to one product, each until it is acknowledged, and receives them. */
 export interface ITrafficClient {
   readonly publishers: number;
-  /** Tells what went wrong at last, for the message of a failure. */
+  /** Describes the last error, for a failure message. */
   readonly log: string;
-  /** Connects and begins. Rejects when the servers refuse. */
+  /** Connects and begins. Rejects when the servers reject the connection. */
   start(run: string, observer: Observer): Promise<void>;
   /** Sends nothing new. */
   finish(): void;
@@ -27,7 +27,7 @@ export interface ITrafficClient {
   close(): Promise<void>;
 }
 
-/** Tells what clients saw of a change. */
+/** What clients observed during a change. */
 export interface TrafficReport {
   readonly acknowledged: number;
   /** Acknowledged, and never delivered. */
@@ -51,7 +51,7 @@ interface Entry {
   deliveries: number;
 }
 
-/** Keeps the ledger of messages that flow while a test changes servers. They flow from its making until `stop`. */
+/** Records the messages that flow while a test changes servers. They flow from construction until `stop`. */
 export class Traffic {
   /** Resolves once each publisher has an acknowledgement. @throws Error with the client's log */
   public static async start(client: ITrafficClient): Promise<Traffic> {
@@ -79,7 +79,7 @@ export class Traffic {
     });
   }
 
-  /** Tells what went wrong at last. */
+  /** Describes the last error. */
   public get log(): string {
     return this.client.log;
   }

@@ -23,7 +23,7 @@ const PATIENCE_MILLISECONDS = 5000;
 const WAIT_MILLISECONDS = 700;
 const RETRY_MILLISECONDS = 100;
 
-/** `createClient` would build the class of all commands anew for most connections. */
+/** `createClient` would build the class of all commands again for most connections. */
 const newClient = RedisClient.factory();
 
 /** When a write counts as confirmed: when the primary answers, or when `WAIT` says that a replica has it too. */
@@ -104,7 +104,10 @@ export class ValkeyClients implements IClientMaker {
     };
   }
 
-  /** Tells whether the write is confirmed. `WAIT` speaks of its own connection, so it goes with the write. */
+  /**
+   * Returns whether the write is confirmed. `WAIT` applies to its own connection, so it is sent with the
+   * write.
+   */
   private append(connection: Connection, key: string, entry: string): Promise<boolean> {
     const wait = this.confirmation === 'replica' ? [['WAIT', '1', String(WAIT_MILLISECONDS)]] : [];
     return connection.send([['RPUSH', key, entry], ...wait]).then(
@@ -166,7 +169,7 @@ function viaSentinels({ endpoints, username, password }: Site, name: string, fir
   };
 }
 
-/** Waits for nothing, since the server may be frozen. A connection that has ended already refuses this. */
+/** Waits for nothing, since the server may be frozen. A connection that has ended already rejects this. */
 function drop(connection: Connection): void {
   Promise.resolve()
     .then(connection.destroy)

@@ -23,7 +23,7 @@ export interface Login {
   readonly ca?: string;
 }
 
-/** Sends one command on a new connection. @throws Error with the server's refusal, and after 5 s */
+/** Sends one command on a new connection. @throws Error with the server's error, and after 5 s */
 export async function ask({ host, port, ca, ...user }: Login, ...command: string[]): Promise<unknown> {
   const limit = stretched(5000);
   const socket = {
@@ -73,7 +73,7 @@ export class Replication extends Deployment<ValkeyAppSettings> {
     return output.replace(/\s+/g, ' ');
   }
 
-  /** Describes a login through the pair, or at the server of `host`. */
+  /** Describes a connection through the pair, or at the server of `host`. */
   public async login(username: string, host?: number): Promise<Login> {
     const outputs = await this.outputs<Outputs>();
     const address = host === undefined ? outputs.floating_address : outputs.addresses.split(',')[host - 1];
@@ -95,7 +95,7 @@ export class Replication extends Deployment<ValkeyAppSettings> {
     return (await run('docker', ['exec', ...this.containers([host], [role]), ...command])).output.trim();
   }
 
-  /** Waits until the server of `host` gives `reason` for not serving. */
+  /** Waits until the server of `host` gives `reason` for being unhealthy. */
   public says(host: number, reason: string, seconds = 60): Promise<string> {
     return eventually(reason, seconds, async () => {
       const told = await this.tell(host, 'server', 'ready');

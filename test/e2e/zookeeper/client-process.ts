@@ -10,13 +10,13 @@ export interface ZooKeeperLogin {
   readonly servers: string;
   readonly user: string;
   readonly password: string;
-  /** PEM of the authority that signed the servers' certificate. @default none: no TLS */
+  /** PEM of the CA that signed the servers' certificate. @default none: no TLS */
   readonly authority?: string;
   /** Docker network that the client joins. @default 'host' */
   readonly network?: string;
 }
 
-/** Runs ZooKeeper's `Clients.java` with a login. */
+/** Runs ZooKeeper's `Clients.java` with the given credentials. */
 export class ClientProcess extends JavaProcess {
   public constructor({ user, password, authority, network }: ZooKeeperLogin, hear?: (line: string) => void) {
     super(CLIENT_IMAGE, { network, ...defined({ hear }) });

@@ -56,7 +56,7 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
     return (await run('docker', ['exec', ...this.names(id), NODE, ...words])).output.trim();
   }
 
-  /** Waits until `ids` serve, and returns the one that leads. */
+  /** Waits until `ids` are healthy, and returns the one that leads. */
   public leaderOf(...ids: readonly number[]): Promise<number> {
     return eventually('a leader and its followers', 60, async () => {
       const roles = await Promise.all(ids.map((id) => this.ask(id, 'describe')));
@@ -65,7 +65,7 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
     });
   }
 
-  /** Waits until a member that does not serve gives a reason with `text`, and returns the reason. */
+  /** Waits until an unhealthy member gives a reason with `text`, and returns the reason. */
   public reasonOf(id: number, text: string): Promise<string> {
     return eventually(text, 60, async () => {
       const reason = await this.ask(id, 'ready');
@@ -84,7 +84,7 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
   }
 }
 
-/** Runs ZooKeeper's shell on a member without a SASL login, one command a line. */
+/** Runs ZooKeeper's shell on a member without SASL authentication, one command per line. */
 export async function anonymously(container: string, ...commands: readonly string[]): Promise<string> {
   const shell = `printf '%s\\n' "$@" quit | java -cp '/opt/zookeeper/lib/*' \
       -Dlogback.configurationFile=/etc/zookeeper/logback.xml org.apache.zookeeper.ZooKeeperMain`;

@@ -30,7 +30,7 @@ export function acs3Signature(request: SignedRequest, signed: readonly string[],
     .digest('hex');
 }
 
-/** Why the service would refuse the signature of `request`; undefined when it is right. */
+/** Why the service would reject the signature of `request`; undefined when it is right. */
 export function acs3Problem(request: SignedRequest, accessKeyId: string, secret: string): string | undefined {
   const form = /^ACS3-HMAC-SHA256 Credential=([^,]+),SignedHeaders=([^,]+),Signature=([0-9a-f]{64})$/;
   const [, credential, names = '', signature] =

@@ -71,7 +71,7 @@ function fetchFrom(
   );
 }
 
-/** A reference to the stand-in, which has its own authority. */
+/** A reference to the stand-in, which has its own CA. */
 const at = <T extends SecretReference>(reference: T): T => ({
   ...reference,
   endpoint: services.endpoint,
@@ -173,7 +173,7 @@ describe('fetch-secrets', () => {
     expect([read('a'), read('b')]).toEqual(['from kms', 'from oos']);
   });
 
-  it('refuses an endpoint that the machine does not trust', async () => {
+  it('rejects an endpoint that the machine does not trust', async () => {
     const reference: SecretReference = { store: 'kms', name: 'cookie', endpoint: services.endpoint };
     const result = await fetchFrom({ cookie: reference }, ['--timeout', '0']);
     expect(result.code).toBe(75);
@@ -212,7 +212,7 @@ describe('fetch-secrets, when it is run again', () => {
     expect([read('cookie'), read('admin')]).toEqual(['first', 'new']);
   });
 
-  it('replaces all with --refresh, or none when one is refused', async () => {
+  it('replaces all with --refresh, or none when one is rejected', async () => {
     services.kms.set('cookie', { versions: { v1: 'first' } });
     await fetchFrom({ cookie: kms('cookie') });
     services.kms.set('cookie', { versions: { v2: 'rotated' } });

@@ -37,7 +37,7 @@ const REGION = 'cn-hangzhou';
 
 /** The metadata service of an instance, in its hardened mode only, with KMS and OOS beside it over TLS. */
 export class SecretServices {
-  /** Certificate of KMS and OOS, its own authority. */
+  /** The self-signed certificate of KMS and OOS. */
   public certificate = '';
   /** Where the certificate is. */
   public certificatePath = '';

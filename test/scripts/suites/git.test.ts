@@ -64,7 +64,7 @@ describe('changes since a commit', () => {
     });
   });
 
-  it.each(['mian', '', '--all', 'HEAD:.gitignore'])('refuse %j, which is no commit', async (ref) => {
+  it.each(['mian', '', '--all', 'HEAD:.gitignore'])('reject %j, which is no commit', async (ref) => {
     await expect(changesOf(new ScratchRepository(), ref)).rejects.toThrow(
       `--changed needs a commit, got "${ref}"`,
     );

@@ -5,7 +5,10 @@ import { onTestFinished } from 'vitest';
 import { ROOT } from '../../../scripts/load';
 import { ScratchRepository } from './scratch-repository';
 
-/** Notes the file, its image and its steps. Fails or hangs if `.setup/fails` or `.setup/hangs` names the file. */
+/**
+ * Records the file, its image and its steps. Fails or hangs if `.setup/fails` or `.setup/hangs` names the
+ * file.
+ */
 const VITEST = `
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -74,7 +77,10 @@ export class RunnerCheckout extends ScratchRepository {
     return existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : [];
   }
 
-  /** Tells whether the process still runs that a hanging test started. One that has ended has no command line. */
+  /**
+   * Returns whether the process still runs that a hanging test started. One that has ended has no command
+   * line.
+   */
   public hasWorker(): boolean {
     const pid = readFileSync(join(this.root, '.setup/worker'), 'utf8');
     try {

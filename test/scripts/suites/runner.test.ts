@@ -140,7 +140,7 @@ describe('npm test', () => {
     [['--only', 'first', '--step', 'backup'], `${FIRST} has no steps`],
     [['--shard', '1/4'], '--shard goes with --all'],
     [['--all', '--shard', '5/4'], '--shard must be N/COUNT, with N from 1 to COUNT, got "5/4"'],
-  ])('refuses %j', (options, sentence) => {
+  ])('rejects %j', (options, sentence) => {
     const { status, stderr } = checkout.test(...options);
     expect(stderr).toContain(sentence);
     expect(status).toBe(2);

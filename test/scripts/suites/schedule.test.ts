@@ -12,7 +12,7 @@ interface Schedule {
 }
 
 const schedule = (): Promise<Schedule> => loadSuites('schedule');
-/** Makes a file of 30 s for each word, which is its load. */
+/** Creates a file of 30 s for each load in the string. */
 const filesOf = (loads: string): TestFile[] =>
   loads
     .split(' ')

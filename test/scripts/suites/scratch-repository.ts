@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest';
 export class ScratchRepository {
   public readonly root = mkdtempSync(join(tmpdir(), 'brokers-repository-'));
 
-  /** Commits `files`, given as texts by path. */
+  /** Commits `files`, given as contents by path. */
   public constructor(files: Readonly<Record<string, string>> = {}) {
     onTestFinished(() => {
       rmSync(this.root, { recursive: true, force: true, maxRetries: 5 });
