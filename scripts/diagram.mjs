@@ -15,7 +15,7 @@ connects to whom. Needs no Docker, no Terraform and no network; nothing is deplo
 
   --output FILE   the SVG document to write, - for standard output (then use npm run --silent)
                   default: STACK.svg in the current folder
-  --docs          draw the pictures of the documentation again, those of docs/pictures/pictures.json
+  --docs          draw the diagrams of the documentation again, those of docs/pictures/pictures.json
   --help          print this
 
 Exit code: 0 done, 1 failed, 2 wrong usage.`;
@@ -24,17 +24,17 @@ async function draw({ stack, output, docs }) {
   progressTo(process.stderr);
   await setUp({ engine: false });
   const load = createRequire(import.meta.url);
-  const { PICTURES, documentationPictures, drawPicture } = load('../dist/stacks/pictures.js');
+  const { DIAGRAMS, documentationDiagrams, drawDiagram } = load('../dist/stacks/diagrams.js');
   const { ValidationError } = load('../dist/lib/core/model/errors.js');
   try {
     if (docs) {
-      for (const picture of documentationPictures(ROOT)) {
-        const file = join(made(join(ROOT, PICTURES)), `${picture.name}.svg`);
-        write(file, await drawPicture(picture.stack, picture.variables ?? {}));
+      for (const diagram of documentationDiagrams(ROOT)) {
+        const file = join(made(join(ROOT, DIAGRAMS)), `${diagram.name}.svg`);
+        write(file, await drawDiagram(diagram.stack, diagram.variables ?? {}));
       }
       return 0;
     }
-    const svg = await drawPicture(stack, process.env);
+    const svg = await drawDiagram(stack, process.env);
     if (output === '-') process.stdout.write(svg);
     // npm starts scripts in the folder of the project, wherever it was called.
     else write(resolve(process.env.INIT_CWD ?? '', output ?? `${stack}.svg`), svg);

@@ -5,10 +5,10 @@ import { drawStack } from 'cdktf-brokers/diagram';
 import { createApp } from './app';
 
 /** The folder of the manual's diagrams, relative to the project. */
-export const PICTURES = join('docs', 'pictures');
+export const DIAGRAMS = join('docs', 'pictures');
 
 /** A diagram of the documentation. */
-export interface DocumentationPicture {
+export interface DocumentationDiagram {
   /** Name of its file without `.svg`. */
   readonly name: string;
   readonly stack: string;
@@ -17,9 +17,9 @@ export interface DocumentationPicture {
 }
 
 /** The diagrams that the documentation shows; `root` is the folder of the project. */
-export function documentationPictures(root: string): readonly DocumentationPicture[] {
-  const text = readFileSync(join(root, PICTURES, 'pictures.json'), 'utf8');
-  return JSON.parse(text) as readonly DocumentationPicture[];
+export function documentationDiagrams(root: string): readonly DocumentationDiagram[] {
+  const text = readFileSync(join(root, DIAGRAMS, 'pictures.json'), 'utf8');
+  return JSON.parse(text) as readonly DocumentationDiagram[];
 }
 
 /**
@@ -27,7 +27,7 @@ export function documentationPictures(root: string): readonly DocumentationPictu
  * @param variables the process environment, which can replace settings of an environment
  * @throws ValidationError for a stack that does not exist, and for bad settings
  */
-export async function drawPicture(stack: string, variables: NodeJS.ProcessEnv): Promise<string> {
+export async function drawDiagram(stack: string, variables: NodeJS.ProcessEnv): Promise<string> {
   const { children } = createApp(variables).node;
   const found = children.find(({ node }) => node.id === stack);
   if (found !== undefined) return drawStack(found);
