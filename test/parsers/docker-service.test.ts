@@ -18,9 +18,7 @@ import {
 /** Runs `docker`, which must succeed. */
 const docker = (...args: readonly string[]): Promise<string> => must('docker', ...args);
 
-/**
- * Runs all steps of a delivery: installs the declared files, has the software read them, and records that.
- */
+/** Runs a whole delivery: installs the files, has the software read them, and records that. */
 async function rolledOut(what: Declared): Promise<readonly string[]> {
   const service = declared({ ...RELOADING, ...what });
   if ((await service.inspect()).current) return [];
