@@ -101,7 +101,8 @@ check_stopped_member(Queue, Ignored) ->
     [] -> Ignored =/= [] orelse fail(1, "sees no leader of the stream ~ts", [name_of(Queue)]);
     [Leader | _] ->
       (lists:member(Leader, Ignored) andalso not accepts(Leader)) orelse
-        fail(1, "runs no member of the stream ~ts: are ports 6000 to 6500 open?", [name_of(Queue)])
+        fail(1, "runs no member of the stream ~ts: are ports 6000 to 6500 open, "
+                "or 14000 to 14500 on shared machines?", [name_of(Queue)])
   end.
 
 -spec accepts(node()) -> boolean().
