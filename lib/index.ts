@@ -1,4 +1,4 @@
-// The products, and the constructs that serve them.
+// The products, with proxies, monitoring and backups.
 export * from './kafka/index';
 export * from './monitoring/index';
 export * from './proxy/index';
@@ -8,7 +8,7 @@ export * from './valkey/index';
 export * from './zookeeper/index';
 export * from './backup/index';
 
-// The platforms, and what all constructs take.
+// The platforms, and the types that all constructs share.
 export { Connections, type IConnectable, type ISecurityGroup } from './core/connections/connections';
 export { Peer, type PeerRule } from './core/connections/peer';
 export { Port } from './core/connections/port';
@@ -43,7 +43,7 @@ export type { LogFormat } from './core/model/log-format';
 export type { IWatchable } from './core/watching/watchable';
 export type { ISavable } from './core/savable';
 
-// Deprecated. What a product or platform of one's own needs is in `cdktf-brokers/extend`.
+// Deprecated. The types for writing your own product or platform are in `cdktf-brokers/extend`.
 export {
   type AclAction,
   type AclOptions,

@@ -5,72 +5,72 @@ import { join, resolve } from 'node:path';
 import { ValidationError } from '../core/model/errors';
 import { isDnsName } from '../core/model/names';
 import { Authority, authorityIn } from './authority';
-import { writePair } from './openssl';
-import { PairFiles, pairIn, replacePair } from './pair-folder';
+import { writeCertificateAndKey } from './openssl';
+import { PairFiles, pairIn, replaceCertificateFolder } from './pair-folder';
 
 export const DEFAULT_DAYS = 365;
-/** A new authority lasts some days longer. */
+/** A new CA is valid for a few days longer than this. */
 const MOST_DAYS = 3650;
 /** Longest common name, see RFC 5280, appendix A. */
 const MOST_NAME_BYTES = 64;
 
 /** A certificate to issue. */
-export interface CertificateOrder {
-  /** Folder of the authority and of all that it issues. */
+export interface CertificateRequest {
+  /** The folder for the CA and all certificates that it issues. */
   readonly folder: string;
-  /** Common name of the certificate. It also names the folder of the pair. */
+  /** The certificate's common name, which is also the name of its folder. */
   readonly name: string;
   /** How long the certificate is valid, 1 to 3650. @default 365 */
   readonly days?: number;
 }
 
 /** A certificate to issue for servers. */
-export interface ServerCertificateOrder extends CertificateOrder {
+export interface ServerCertificateRequest extends CertificateRequest {
   /** Names and IP addresses that clients connect to. A name may begin with `*.`. */
   readonly hosts: readonly string[];
 }
 
-/** Where an issued certificate, its key and its authority lie. All paths are absolute. */
+/** The absolute paths of an issued certificate, its key and its CA. */
 export interface IssuedCertificate extends PairFiles {
   readonly authority: Authority;
   readonly validUntil: Date;
 }
 
 /**
- * Issues a certificate with a new key for servers, which may also show it to each other as clients.
- * Replaces an earlier pair of that name. Makes the authority where there is none.
- * @throws ValidationError for a bad order; Error when openssl or the authority fails
+ * Issues a server certificate with a new key. Servers can also use it as a client certificate between nodes.
+ * Replaces an earlier certificate of the same name, and creates the CA if there is none.
+ * @throws ValidationError for an invalid request; Error if openssl fails or the CA is unusable
  */
-export function issueServerCertificate(order: ServerCertificateOrder): IssuedCertificate {
-  if (order.hosts.length === 0) {
+export function issueServerCertificate(request: ServerCertificateRequest): IssuedCertificate {
+  if (request.hosts.length === 0) {
     throw new ValidationError(
       'certificates',
       'a server needs at least one host, got none: add the names and addresses that clients connect to',
     );
   }
-  const names = [...new Set(order.hosts.map(alternativeName))];
-  return issue('servers', order, [
+  const names = [...new Set(request.hosts.map(alternativeName))];
+  return issue('servers', request, [
     'extendedKeyUsage = serverAuth, clientAuth',
     `subjectAltName = ${names.join(', ')}`,
   ]);
 }
 
 /**
- * Issues a certificate with a new key for a client, as `issueServerCertificate` does for servers.
- * @throws ValidationError for a bad order; Error when openssl or the authority fails
+ * Issues a client certificate with a new key, like `issueServerCertificate`.
+ * @throws ValidationError for an invalid request; Error if openssl fails or the CA is unusable
  */
-export function issueClientCertificate(order: CertificateOrder): IssuedCertificate {
-  return issue('clients', order, ['extendedKeyUsage = clientAuth']);
+export function issueClientCertificate(request: CertificateRequest): IssuedCertificate {
+  return issue('clients', request, ['extendedKeyUsage = clientAuth']);
 }
 
-function issue(kind: string, order: CertificateOrder, extensions: readonly string[]): IssuedCertificate {
-  const { name, days = DEFAULT_DAYS } = order;
-  assertOrder(order.folder, name, days);
-  const authority = authorityIn(resolve(order.folder), days);
-  const folder = join(resolve(order.folder), kind, folderName(name));
+function issue(kind: string, request: CertificateRequest, extensions: readonly string[]): IssuedCertificate {
+  const { name, days = DEFAULT_DAYS } = request;
+  assertRequest(request.folder, name, days);
+  const authority = authorityIn(resolve(request.folder), days);
+  const folder = join(resolve(request.folder), kind, folderName(name));
   let validTo = '';
-  replacePair(folder, (draft) => {
-    writePair(draft, {
+  replaceCertificateFolder(folder, (draft) => {
+    writeCertificateAndKey(draft, {
       commonName: name,
       days,
       bits: 2048,
@@ -87,13 +87,13 @@ function issue(kind: string, order: CertificateOrder, extensions: readonly strin
   return { ...pairIn(folder), authority, validUntil: new Date(validTo) };
 }
 
-function assertOrder(folder: string, name: string, days: number): void {
+function assertRequest(folder: string, name: string, days: number): void {
   if (folder === '') throw new ValidationError('certificates', 'folder must be a path, got ""');
   if (!/^(?!\s)\P{C}+(?<!\s)$/u.test(name) || Buffer.byteLength(name) > MOST_NAME_BYTES) {
     throw new ValidationError(
       'certificates',
-      `name must have 1 to ${MOST_NAME_BYTES} bytes, no control character and no blank at an end, ` +
-        `got ${JSON.stringify(name)}`,
+      `name must have 1 to ${MOST_NAME_BYTES} bytes, without control characters or surrounding ` +
+        `whitespace, got ${JSON.stringify(name)}`,
     );
   }
   if (!Number.isInteger(days) || days < 1 || days > MOST_DAYS) {
@@ -111,11 +111,11 @@ function alternativeName(host: string): string {
   throw new ValidationError(
     'certificates',
     `a host must be an IP address or a name in ASCII, got ${JSON.stringify(host)}: ` +
-      'give each as a word of its own, without scheme or port',
+      'pass each as a separate argument, without scheme or port',
   );
 }
 
-/** Escapes as in a URL whatever a path would read as more than a name. */
+/** Percent-encodes every character that has a special meaning in a path. */
 function folderName(name: string): string {
   return name.replace(/^\.|[^\w.@-]/gu, (character) =>
     Buffer.from(character).toString('hex').toUpperCase().replace(/../g, '%$&'),

@@ -8,7 +8,7 @@ import { PairFiles, pairIn } from './pair-folder';
 export interface CertificateContent {
   readonly commonName: string;
   readonly days: number;
-  /** Length of its RSA key. Load balancers and old devices take no other kind of key. */
+  /** Length of its RSA key. Load balancers and old devices accept no other key type. */
   readonly bits: number;
   /** Lines of an extension section, see `x509v3_config(5)`. */
   readonly extensions: readonly string[];
@@ -20,7 +20,7 @@ export interface CertificateContent {
  * Writes a new PKCS#8 key and its certificate into `folder`.
  * @throws Error when openssl is missing or fails
  */
-export function writePair(folder: string, content: CertificateContent): void {
+export function writeCertificateAndKey(folder: string, content: CertificateContent): void {
   const { commonName, days, bits, extensions, issuer } = content;
   const { certificate, key } = pairIn(folder);
   // Some versions of openssl would let others read a key file that they create.
@@ -49,7 +49,7 @@ export function writePair(folder: string, content: CertificateContent): void {
 function openssl(args: readonly string[], input = ''): string {
   const { error, status, stdout, stderr } = spawnSync('openssl', args, { encoding: 'utf8', input });
   if (error !== undefined && 'code' in error && error.code === 'ENOENT') {
-    throw new Error('there is no openssl on the PATH: install it');
+    throw new Error('openssl was not found on the PATH: install it');
   }
   if (status !== 0) throw new Error(`openssl ${args[0]} failed: ${error?.message ?? stderr.trim()}`);
   return stdout;

@@ -1,4 +1,4 @@
-/** A folder with a certificate and its key. It appears by one rename, so its two files always fit. */
+/** A folder with a certificate and its key. It is created by a single rename, so the two always match. */
 import {
   existsSync,
   mkdirSync,
@@ -18,23 +18,24 @@ export interface PairFiles {
 }
 
 const UNFINISHED = '.unfinished-';
-/** No command that still runs has a draft of this age. */
+/** A draft this old cannot belong to a command that is still running. */
 const ABANDONED_MILLISECONDS = 3_600_000;
 
-/** Names the files of the pair in `folder`. */
+/** Returns the paths of the certificate and key in `folder`. */
 export function pairIn(folder: string): PairFiles {
   return { certificate: join(folder, 'certificate.pem'), key: join(folder, 'key.pem') };
 }
 
-/** Makes `folder` with what `write` puts into a draft. Returns false when the folder has files already. */
-export function createPair(folder: string, write: (draft: string) => void): boolean {
+/** Creates `folder` from the draft that `write` fills. Returns false if the folder already has files. */
+export function createCertificateFolder(folder: string, write: (draft: string) => void): boolean {
   return withDraft(folder, write, (draft) => moved(draft, folder));
 }
 
 /** Replaces `folder` with what `write` puts into a draft. Of two commands at once, the later one wins. */
-export function replacePair(folder: string, write: (draft: string) => void): void {
+export function replaceCertificateFolder(folder: string, write: (draft: string) => void): void {
   withDraft(folder, write, (draft, scratch) => {
-    for (let turn = 0; !moved(draft, folder); turn += 1) putAside(folder, join(scratch, `former-${turn}`));
+    for (let attempt = 0; !moved(draft, folder); attempt += 1)
+      putAside(folder, join(scratch, `former-${attempt}`));
   });
 }
 
@@ -66,7 +67,7 @@ function moved(draft: string, folder: string): boolean {
     return true;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Windows tells of an existing folder with EPERM.
+    // Windows reports an existing folder as EPERM.
     if (code === 'ENOTEMPTY' || code === 'EEXIST' || (code === 'EPERM' && existsSync(folder))) return false;
     throw error;
   }

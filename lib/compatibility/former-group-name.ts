@@ -4,7 +4,7 @@ import { idsOf, logicalId } from '../core/terraform/addresses';
 
 const ID = 'former-name';
 
-/** A resource with its former and its current name in Terraform. */
+/** A resource with its previous and its current name in Terraform. */
 interface Renamed {
   readonly type: string;
   readonly from: string;
@@ -12,14 +12,15 @@ interface Renamed {
 }
 
 /**
- * Writes `moved` blocks from a group's name in an earlier release to its current name. Terraform then keeps
- * the group's machines, addresses and rules. The blocks do nothing if the state lacks the former name. They
- * are left out if another group of the platform has that name now. Only one group can inherit the name.
+ * Writes `moved` blocks from a group's name in an earlier release to its current name, so that Terraform
+ * keeps the group's machines, addresses and rules. The blocks do nothing if the state does not have the
+ * previous name. They are omitted if another group of the platform now has that name. Only one group can
+ * inherit it.
  */
 export class FormerName extends TerraformElement {
   /**
    * @param group the group, whose construct id is its name
-   * @param former the group's former name
+   * @param former the group's previous name
    */
   public constructor(
     private readonly group: Construct,
@@ -52,7 +53,7 @@ export class FormerName extends TerraformElement {
     return { type, from: logicalId(this.cdktfStack, before), to };
   }
 
-  /** Returns the former construct ids of `resource`, with the group and its hosts renamed. */
+  /** Returns the previous construct ids of `resource`, with the group and its hosts renamed. */
   private idsBefore(resource: TerraformResource): readonly string[] {
     const { id } = this.group.node;
     const ids = idsOf(resource);

@@ -4,7 +4,7 @@ import { Command, ServiceSpec, SoftwareSpec } from '../core/model/service';
 import { TopologyHost } from '../core/model/topology';
 import { HostRole, ImageSpec, ContainerSpec, SingleContainer } from '../core/model/container-spec';
 
-// The former model, in which each host had one container. It keeps older programs working.
+// The previous model, in which each host had one container. It keeps older programs working.
 
 /** Returns `kinds` for an `AddressRequest`, and the `role` that older platforms read. */
 export function ofKind(kind: HostRole): { readonly kinds: readonly string[]; readonly role: HostRole } {
@@ -19,7 +19,7 @@ export function withRole(software: SoftwareSpec): SoftwareSpec & ImageSpec {
 /** The member of a `FloatingAddress` that older constructs read. */
 export const FLOATING_INTERFACE = { interfaceName: 'eth0' } as const;
 
-/** Converts each host's container into its only service, if `spec` uses the former model. */
+/** Converts each host's container into its only service, if `spec` uses the previous model. */
 export function withServices(spec: () => GroupSpec | SingleContainerGroup): () => GroupSpec {
   const converted = keepingLast(groupWithServices);
   return () => converted(spec());
@@ -58,7 +58,7 @@ function softwareOf({ role: kind, version }: ContainerSpec['image']): SoftwareSp
   return { kind, label: kind, look: kind === 'proxy' ? 'proxy' : 'broker', version, versionIsChecked: false };
 }
 
-/** Gives a pictured host its service, if an older construct describes it by `image` and `ports`. */
+/** Adds the service to a host in a diagram, if an older construct describes it by `image` and `ports`. */
 export function describedByServices(host: TopologyHost): TopologyHost {
   const { image, ports = [], disks } = host;
   if (image === undefined || Object.hasOwn(host, 'services')) return host;

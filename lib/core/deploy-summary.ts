@@ -7,12 +7,12 @@ import { terraformText, TOKEN } from './terraform/text';
 const WARNING: string = AnnotationMetadataEntryType.WARN;
 
 /**
- * Ends each deploy of its stack with three outputs, none of which has a secret:
- * - `addresses` says where the clients of each cluster connect.
- * - `next` has the commands that print their credentials.
- * - `notices` repeats the warnings of the synth, and what is left to do, such as ports to open in a firewall.
+ * Adds three outputs that are printed at the end of every deploy. None contains a secret.
+ * - `addresses`: where the clients of each cluster connect.
+ * - `next`: the commands that print their credentials.
+ * - `notices`: the synth's warnings and any remaining manual steps, such as firewall ports to open.
  *
- * It covers the whole stack, including constructs that are added later. It creates no resource.
+ * It covers the whole stack, including constructs that are added later, and creates no resources.
  */
 export class DeploySummary extends Construct {
   public constructor(scope: Construct, id: string) {
@@ -26,7 +26,7 @@ export class DeploySummary extends Construct {
   }
 }
 
-/** Several lines begin below the name of their output. */
+/** Multi-line values start on the line below the output's name. */
 function textOf(lines: readonly string[]): string {
   const text = lines.join('\n') || 'none';
   return text.includes('\n') ? `\n${text.replace(/^/gm, '  ')}` : text;

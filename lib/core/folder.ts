@@ -1,4 +1,4 @@
 import { dirname } from 'node:path';
 
-/** Root of the library, as source or compiled. The scripts of the nodes and the agents lie below it. */
+/** Root of the library, as source or compiled. It contains the host scripts and the agents. */
 export const LIBRARY_FOLDER = dirname(__dirname);

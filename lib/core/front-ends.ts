@@ -5,7 +5,9 @@ import { isUnresolved } from './model/unresolved';
 
 const ofStacks = new WeakMap<TerraformStack, Map<string, Endpoint>>();
 
-/** Notes for `connect` that `front` passes connections at `outer` on to `server`. The first note counts. */
+/**
+ * Records for `connect` that `front` forwards connections from `outer` to `server`. The first record wins.
+ */
 export function noteFrontEnd(front: Construct, server: Endpoint, outer: Endpoint): void {
   const stack = TerraformStack.of(front);
   const notes = ofStacks.get(stack) ?? new Map<string, Endpoint>();

@@ -17,7 +17,7 @@ import { SidecarPorts, sidecarPorts } from './model/sidecar-ports';
 import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { RoleAccess } from './savable';
 import { Secret } from './secret';
-import { noteMachines } from './shared-machines';
+import { recordMachines } from './shared-machines';
 import { guardCluster } from './terraform/guards';
 import { allowProviderMirrors } from './terraform/provider-lock';
 import { shortenSynthErrors } from './terraform/synth-errors';
@@ -25,7 +25,7 @@ import { AdvertisedAddresses } from './model/advertised-addresses';
 import { IWatchable, WatchedGroup } from './watching/watchable';
 import { watchedHosts } from './watching/watched-hosts';
 
-/** Settings that every group of hosts has. */
+/** Options that every group of hosts has. */
 export interface HostGroupProps {
   /** Where the hosts run. */
   readonly platform: IPlatform;
@@ -34,10 +34,7 @@ export interface HostGroupProps {
    * @default the construct id
    */
   readonly name?: string;
-  /**
-   * One fixed address a host.
-   * @default chosen by the platform
-   */
+  /** A fixed IP address for each host. @default chosen by the platform */
   readonly addresses?: readonly string[];
   /** Resources that must exist before the hosts. @default none */
   readonly after?: readonly ITerraformDependable[];
@@ -46,22 +43,22 @@ export interface HostGroupProps {
 // Released subclasses override these members as fields or as getters. Only an interface allows both.
 // eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- the class defines both
 export interface HostGroup {
-  /** Depend on this to come after the hosts serve. */
+  /** Depend on this to create a resource only after the hosts are healthy. */
   readonly ready: ITerraformDependable;
   /** Who may reach the hosts, e.g. `group.connections.allowFrom(app, Port.tcp(5672))`. */
   readonly connections: Connections;
 }
 
 /**
- * Hosts that are deployed and changed together: the base of every cluster and of the pair of proxies.
+ * Hosts that are deployed and changed together. This is the base class of every cluster and of `HaproxyPair`.
  *
  * A subclass describes its hosts in `groupSpec`. Its constructor calls `reserveHosts`, then `place`.
  */
 // eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- see the static block
 export abstract class HostGroup extends Construct implements IPlacedGroup, IWatchable {
-  /** Name that the names of the hosts begin with. */
+  /** The prefix of the host names. */
   protected readonly hostGroupName: string;
-  // Private to JavaScript, so that subclasses may have members of the same names.
+  // These are #private, so that subclasses can have members with the same names.
   readonly #props: HostGroupProps;
   readonly #specOf = keepingLast(() => {
     const own = this.groupSpec();
@@ -91,8 +88,8 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   }
 
   /**
-   * @param options names of all props that the subclass takes, to refuse misspelt ones
-   * @throws ValidationError for no platform, a name that is no host name, and a prop that is not in `options`
+   * @param options the names of all props that the subclass accepts, so that misspelt ones are rejected
+   * @throws ValidationError for a missing platform, an invalid name, or a prop that is not in `options`
    */
   protected constructor(
     scope: Construct,
@@ -113,8 +110,8 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   }
 
   /**
-   * Makes the hosts offer metrics, and opens their ports to `scraper` alone. `watch` calls it.
-   * @throws ValidationError on a platform that cannot add the exporters
+   * Enables metrics on the hosts and opens their ports to `scraper` only. Called by `Monitoring.watch`.
+   * @throws ValidationError if the platform cannot add the exporters
    */
   public exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
     if (!this.#isWatched) this.#addServices('exporters', () => (this.#isWatched = true));
@@ -130,21 +127,25 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   }
 
   /**
-   * Has `withKeepers` add the services of backups to each answer of `groupSpec`.
-   * @throws ValidationError for a second call, and on a platform that cannot add services or give access
+   * Applies `withKeepers` to every result of `groupSpec`, to add the backup sidecars.
+   * @throws ValidationError on a second call, or if the platform cannot add services or grant access
    */
   protected addKeepers(withKeepers: (spec: GroupSpec) => GroupSpec, access?: RoleAccess): void {
     if (this.#withKeepers !== undefined)
-      throw new ValidationError(this, 'a cluster has one Backup, got a second: leave it out of one');
+      throw new ValidationError(
+        this,
+        'a cluster can have only one Backup, got a second: remove the cluster from one of them',
+      );
     const { platform } = this.#props;
     if (access !== undefined && platform.allowAccess === undefined) {
       throw new ValidationError(
         this,
-        'Backup.oss needs the RAM role of an ECS machine, got another platform: use Backup.s3 with an access key',
+        'Backup.oss needs the RAM role of an ECS machine, but this cluster is not on ECS: ' +
+          'use Backup.s3 with an access key',
       );
     }
     if (access !== undefined) platform.allowAccess?.(access);
-    this.#addServices('the services of backups', () => (this.#withKeepers = withKeepers));
+    this.#addServices('backup sidecars', () => (this.#withKeepers = withKeepers));
   }
 
   /** Whether `groupSpec` must turn on the endpoints of `productMetrics`. */
@@ -152,7 +153,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     return this.#isWatched;
   }
 
-  /** Declares endpoints, alerts and panels. Is asked at synth. @default only those that every host has */
+  /** Declares metrics endpoints, alerts and panels. Called at synth. @default only those of every host */
   protected productMetrics(): ProductMetrics {
     const product = this.#spec().hosts[0]?.services[0]?.software.kind ?? this.hostGroupName;
     return { product, endpoints: [], alerts: () => [], panels: () => [] };
@@ -163,15 +164,15 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     return this.#props.platform.advertisedAddresses ?? this.#ownAddresses;
   }
 
-  /** Describes the hosts and their services as plain data. Is asked again after each `specChanged`. */
+  /** Describes the hosts and their services as plain data. Called again after each `specChanged`. */
   protected abstract groupSpec(): GroupSpec;
 
-  /** Adapts each answer of `groupSpec` before the platform gets it, also the answer of a subclass. */
+  /** Adapts every result of `groupSpec`, including a subclass's, before the platform receives it. */
   protected forPlatform(spec: GroupSpec): GroupSpec {
     return spec;
   }
 
-  /** Notes that `groupSpec` would answer differently now. */
+  /** Signals that `groupSpec` would now return something different. */
   protected specChanged(): void {
     this.#changes += 1;
   }
@@ -183,7 +184,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
 
   /**
    * Names the hosts and reserves their addresses.
-   * @throws ValidationError for an address that the platform refuses, and when it reserves too few
+   * @throws ValidationError if the platform rejects an address or reserves too few
    */
   protected reserveHosts(request: Omit<AddressRequest, 'group' | 'addresses'>): readonly HostAlias[] {
     const { platform, addresses } = this.#props;
@@ -195,12 +196,12 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
         `the platform must reserve ${request.count} addresses, got ${reserved.length}: use another platform`,
       );
     }
-    noteMachines(platform, reserved);
+    recordMachines(platform, reserved);
     return reserved.map((address, index) => ({ name: `${group}-${index + 1}`, address }));
   }
 
   /**
-   * Hands the group to its platform. Call it once, when `groupSpec` can answer.
+   * Hands the group to its platform. Call it once, as soon as `groupSpec` can be evaluated.
    * @param after resources that must exist before the hosts; by default those of the props
    */
   protected place(after = this.#props.after): void {
@@ -212,14 +213,14 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     this.node.addValidation({ validate: () => problemsIn(spec) });
   }
 
-  /** Orders the group after a way in to its hosts; see `IPlacedGroup.comeAfter`. */
+  /** Makes the group wait for a listener or firewall rule of its hosts; see `IPlacedGroup.comeAfter`. */
   protected comeAfterWayIn(wayIn: ITerraformDependable): void {
     this.#placed?.comeAfter?.(wayIn);
   }
 
   /**
    * Returns the secret `given` for `prop`, or generates one with the construct id `id`.
-   * @throws ValidationError for a value that is no secret
+   * @throws ValidationError if the value is not a secret
    */
   protected secretOrGenerated(prop: string, id: string, given: ISecret | undefined): ISecret {
     if (given === undefined) return Secret.generate(this, id);

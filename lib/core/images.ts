@@ -4,19 +4,19 @@ import { assertKind } from './model/options';
 import { SoftwareSpec } from './model/service';
 import { HostRole } from './model/container-spec';
 
-/** One image for all versions of a software, or one a series, e.g. `{ '3.10': 'rabbitmq:3.10.25' }`. */
+/** One image for all versions of a product, or one per series, e.g. `{ '3.10': 'rabbitmq:3.10.25' }`. */
 export type ImageName = string | Readonly<Record<string, string>>;
 
 /** Image names by kind of software, e.g. `{ rabbitmq: 'rabbitmq:4.3.5', proxy: 'example.com/proxy:3.2' }`. */
 export type ImageNames = Readonly<Record<string, ImageName>>;
 
-/** Software that an image is asked for. */
+/** The software for which an image is requested. */
 export interface ImagedSoftware extends Pick<SoftwareSpec, 'kind' | 'version' | 'formerVersion'> {
   /** @deprecated Use `kind`, which has the same value. */
   readonly role?: HostRole;
 }
 
-/** Says which image a container runs. */
+/** Chooses the image that a container runs. */
 export interface IImageSource {
   /** @throws ValidationError when the source has no image for `software`. */
   nameFor(subject: ErrorSubject, software: ImagedSoftware): string;
@@ -24,14 +24,29 @@ export interface IImageSource {
   readonly local: boolean;
 }
 
-/** Where images come from. */
+/**
+ * Runs your own images instead of the package's. You must name every kind of image that the platform runs.
+ *
+ * A deploy runs each image once and reports any missing programs. On Alibaba Cloud the machines do this,
+ * after their first boot and before a service stops for a new image. Containers start as root, whatever user
+ * the image declares.
+ *
+ * Images for `kafka`, `rocketmq`, `zookeeper`, `mirror`, `monitoring` and `exporter` must have the layout,
+ * user and programs of the package's Dockerfiles. The first three need `java` and `python3`, `mirror` needs
+ * `java` and `bash`, `monitoring` needs `python3` 3.11 or later, and `exporter` needs `socat`.
+ */
 export class Images {
-  /** Lets the engine pull missing images, from Docker Hub or from the registry in their names. */
+  /**
+   * Pulls missing images from Docker Hub or from the registry in their names.
+   *
+   * The deploy runs `docker pull`, so `docker login` and credential helpers work, and no registry password
+   * reaches the stack or its state.
+   */
   public static fromRegistry(names: ImageNames): IImageSource {
     return new NamedImages(names, false);
   }
 
-  /** Uses images that the engine has already, e.g. from `npm run images`. Never pulls. */
+  /** Uses images that are already on the Docker engine. Never pulls. */
   public static onEngine(names: ImageNames): IImageSource {
     return new NamedImages(names, true);
   }
@@ -55,10 +70,11 @@ class NamedImages implements IImageSource {
     const example =
       typeof names === 'object' ? `{ ${kind}: { '${version}': 'name:tag' } }` : `{ ${kind}: 'name:tag' }`;
     const others = Object.keys(this.names).filter((other) => other !== kind);
-    const given = others.length === 0 || names !== undefined ? '' : ` beside those for ${others.join(', ')}`;
+    const given =
+      others.length === 0 || names !== undefined ? '' : ` (there are images for ${others.join(', ')})`;
     throw new ValidationError(
       subject,
-      `no image for ${kind} ${version}${given}: name it in images, e.g. ${example}`,
+      `no image for ${kind} ${version}${given}: add it to images, e.g. ${example}`,
     );
   }
 }

@@ -5,17 +5,22 @@ import { Port } from './connections/port';
 import { NodePorts } from './model/ports';
 import { ServedTls } from './model/tls';
 
-/** Usual ports of AMQP and of the management pages over TLS. */
+/** The standard TLS ports of AMQP and of the management UI. */
 export const TLS_PORTS = { amqp: 5671, management: 15_671 } as const;
 
-/** Servers that a listener can stand in front of, whatever they serve. */
+/** Servers of any protocol that a listener can forward to. */
 export interface IListenerTarget {
   /**
-   * The servers. A `HaproxyPair` also takes a DNS name as `address`.
-   * Adding a node must not change the order of the others.
+   * The servers. Adding a node must not change the order of the others.
+   *
+   * A `HaproxyPair` also accepts a DNS name as `address`. After a reload, such a server gets no new
+   * connections until DNS has answered once. An address that only Terraform knows is not looked up again,
+   * even if it turns out to be a name.
+   *
+   * To put a load balancer in front of a pair, pass `{ nodes: pair.nodes, connections: pair.connections }`.
    */
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
-  /** The proxy is made after this resource, so that its first check finds living servers. */
+  /** The proxy is deployed after this resource, so that its first check finds healthy servers. */
   readonly ready?: ITerraformDependable;
   /**
    * Makes the servers wait for the proxies, in place of `ready`. It suits one server that advertises its
@@ -25,38 +30,32 @@ export interface IListenerTarget {
   readonly comeAfter?: (proxies: ITerraformDependable) => void;
   /** The servers' firewall, which is opened for the proxies. @default nothing is opened */
   readonly connections?: Connections;
-  /**
-   * Names of nodes that get connections only while no other node lives.
-   * @default none
-   */
+  /** Nodes that receive connections only while no other node is healthy. @default none */
   readonly backup?: readonly string[];
   /**
-   * Closes connections to backup nodes as soon as another node lives again.
-   * @default false: those connections go on until they end
+   * Closes connections to backup nodes as soon as another node recovers.
+   * @default false: those connections stay open
    */
   readonly reclaims?: boolean;
   /** How nodes are checked, unless a listener has its own settings. @default the defaults of the listener */
   readonly check?: HaproxyCheck;
-  /**
-   * Ports that a listener refuses to balance.
-   * @default none
-   */
+  /** Ports that must not be load-balanced. A listener rejects them. @default none */
   readonly nodePorts?: readonly NodePorts[];
 }
 
-/** Nodes of RabbitMQ that a listener can stand in front of, e.g. a `RabbitMqCluster`. */
+/** RabbitMQ nodes that a listener can forward to, e.g. a `RabbitMqCluster`. */
 export interface IRabbitMqTarget extends IListenerTarget {
   /** @default 5672, or `tls.amqpPort` with `tls.only` */
   readonly amqpPort?: number;
   /**
-   * Port of the management pages, where the nodes have them.
+   * Port of the management UI, where the nodes have them.
    * @default none: only the AMQP port is checked, and a management listener goes to 15672, or to 15671
    *   with `tls.only`
    */
   readonly managementPort?: number | undefined;
-  /** Path of the management pages. @default '/' */
+  /** Path of the management UI. @default '/' */
   readonly managementPath?: string;
-  /** How the nodes speak TLS. @default they speak none */
+  /** The nodes' TLS settings. @default no TLS */
   readonly tls?: ServedTls | undefined;
   /** Whether every AMQP connection must begin with the PROXY protocol. @default false */
   readonly proxyProtocol?: boolean;
@@ -74,7 +73,7 @@ export function amqpPortOf({ amqpPort, tls }: IRabbitMqTarget): number {
   return amqpPort ?? (tls?.only === true ? tls.amqpPort : Port.amqp.from);
 }
 
-/** Returns the port of the management pages of `target`, or the documented default. */
+/** Returns the port of the management UI of `target`, or the documented default. */
 export function managementPortOf({ managementPort, tls }: IRabbitMqTarget): number {
   return managementPort ?? (tls?.only === true ? TLS_PORTS.management : Port.management.from);
 }

@@ -15,29 +15,30 @@ export interface ListenerTarget {
   readonly comeAfter?: (frontEnd: ITerraformDependable) => void;
 }
 
-/** A port of a cluster as every front end takes it. By default the front end listens on the same number. */
+/** A client port of a cluster, which any front end accepts. By default the front end uses the same number. */
 export interface Listener extends Pick<ClientPort, 'name' | 'port' | 'reach' | 'protocol'> {
   readonly target: ListenerTarget;
   /** Whether this is the servers' own port for TLS. */
   readonly isTlsPort: boolean;
   /**
-   * Tells the servers the front end's address, if they pass it on. An address in the code wins.
-   * @param port port of the front end; by default that of the servers
+   * Makes the servers advertise the front end's address, if they advertise one. An address that the program
+   * sets explicitly takes precedence.
+   * @param port the front end's port; by default that of the servers
    */
   advertise(address: string, port?: number): void;
 }
 
-/** Takes the connections of clients in the place of servers, e.g. a `HaproxyPair` or a load balancer. */
+/** Accepts client connections on behalf of servers, e.g. a `HaproxyPair` or a load balancer. */
 export interface IFrontEnd {
   /** Returns `address:port` of a listener. */
   endpoint(listenerName: string): string;
-  /** Tells whether clients of a listener must speak TLS. @default as the servers do */
+  /** Returns whether clients of a listener must use TLS. @default the same as the servers */
   usesTls?(listenerName: string): boolean;
 }
 
 const HOST_AND_PORT = /^(?:[\w.-]+|\[[\da-f:]+\]):\d{1,5}$/i;
 
-/** Tells a listener of a cluster from one that a kind of front end has made. */
+/** Distinguishes a cluster's listener from one that belongs to a particular kind of front end. */
 export function isListener(value: unknown): value is Listener {
   return has(value, 'reach');
 }
@@ -52,7 +53,7 @@ export function endpointAt(subject: ErrorSubject, front: IFrontEnd | string, nam
   if (typeof front === 'string' && (HOST_AND_PORT.test(front) || isUnresolved(front))) return front;
   throw new ValidationError(
     subject,
-    `the front end must be a pair of proxies, a load balancer or host:port, got ${kindOf(front)} that is none: ` +
-      'leave it out to reach the hosts themselves',
+    `the front end must be a HaproxyPair, a load balancer or "host:port", got ${kindOf(front)}: ` +
+      'omit it to connect to the hosts directly',
   );
 }

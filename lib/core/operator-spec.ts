@@ -6,10 +6,10 @@ import { Login } from './model/login';
 import { ClientTexts, ClientUser, OperatorSpec, WayIn } from './model/operator';
 import { isUnresolved } from './model/unresolved';
 
-/** Tells `connect` how the clients of a product log in. */
+/** Describes for `connect` how a product's clients connect and authenticate. */
 export interface ClientAccess extends Pick<WayIn, 'endpoints'>, Pick<OperatorSpec, 'formatEndpoints'> {
   readonly texts: ClientTexts;
-  /** Stands between two endpoints. @default a comma */
+  /** The separator between endpoints. @default a comma */
   readonly separator?: string;
   /** Whether only Terraform knows the address of a front end. @default false */
   readonly hasUnknownFront?: boolean;

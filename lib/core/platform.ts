@@ -14,16 +14,16 @@ export interface AddressRequest {
   readonly kinds: readonly string[];
   /** @deprecated Use `kinds`. */
   readonly role?: HostRole;
-  /** Fixed by the user; chosen by the platform when absent. */
+  /** Addresses that the user has fixed. If absent, the platform chooses them. */
   readonly addresses?: readonly string[];
 }
 
-/** The former `AddressRequest`, in which a host had one kind, called its role. */
+/** The previous form of `AddressRequest`, in which a host had one kind, called its role. */
 export interface RoleAddressRequest extends Omit<AddressRequest, 'kinds' | 'role'> {
   readonly role: HostRole;
 }
 
-/** An address that moves between the hosts of a pair. */
+/** A virtual IP (VIP), which moves between the hosts of a HAProxy pair. */
 export interface FloatingAddress {
   readonly address: string;
   /** Length of the network's prefix, e.g. 24. */
@@ -34,24 +34,24 @@ export interface FloatingAddress {
 
 /** A group that a platform has placed. */
 export interface IPlacedGroup extends IConnectable {
-  /** Depend on this to come after the group serves, as far as the platform can tell. */
+  /** Depend on this to wait until the group is healthy, as far as the platform can determine. */
   readonly ready: ITerraformDependable;
   /**
-   * Completes `wayIn` before new hosts get work, and after former hosts have left.
-   * Does nothing if `wayIn` waits for this group itself, or lies in another stack.
+   * Creates the listener or firewall rule `wayIn` before new hosts get traffic, and removes it only after
+   * removed hosts have left. Does nothing if `wayIn` depends on this group or is in another stack.
    */
   comeAfter?(wayIn: ITerraformDependable): void;
   /** Reads the group's containers again, which may have changed. Monitoring and backups need it. */
   servicesChanged?(): void;
 }
 
-/** Turns hosts into the resources of one place to run them. */
+/** Turns hosts into the Terraform resources that run them: on Docker, on your own servers or on ECS. */
 export interface IPlatform {
   /** Where clients reach the hosts. @default each group keeps its own records */
   readonly advertisedAddresses?: AdvertisedAddresses;
   /** Whether hosts of several groups may have one address, and so share its ports. @default false */
   readonly sharesMachines?: boolean;
-  /** Whether it finds a floating address for a group that names none. @default true */
+  /** Whether the platform chooses a VIP for a group that does not set one. @default true */
   readonly choosesFloatingAddress?: boolean;
 
   /**
@@ -69,16 +69,16 @@ export interface IPlatform {
   /** Names the zone of a host's reserved address. Hosts of one zone may fail together. @default no zones */
   zoneOf?(address: string): string | undefined;
 
-  /** Tells the size of the data disk of each host of `group`, once it has addresses. @default not known */
+  /** Returns the data disk size of the hosts of `group`, once it has addresses. @default not known */
   dataDiskGiBOf?(group: string): number | undefined;
 
   /**
-   * Lets all hosts read, write and delete in a folder of OSS by their role. May be repeated.
+   * Allows all hosts to read, write and delete in an OSS folder through their RAM role. Safe to repeat.
    * @default hosts have no role
    */
   allowAccess?(access: RoleAccess): void;
 
-  /** Tells at synth whether its hosts reach those of `other`, e.g. in a peered network. @default no */
+  /** Returns at synth whether its hosts can reach those of `other`, e.g. in a peered network. @default no */
   reaches?(other: IPlatform): boolean;
 
   /**

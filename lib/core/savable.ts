@@ -2,7 +2,7 @@ import { GroupBackup, ProductBackup } from './model/backup';
 import { GroupSpec } from './model/host';
 import { ISecret } from './model/secret';
 
-/** Tells a `Backup` what one cluster saves. */
+/** Describes what a `Backup` saves from one cluster. */
 export interface SavedCluster extends ProductBackup, Pick<GroupBackup, 'product' | 'series'> {
   /** Derives the passwords of users. @default none is derived */
   readonly userSeed?: ISecret;
@@ -10,9 +10,9 @@ export interface SavedCluster extends ProductBackup, Pick<GroupBackup, 'product'
   readonly sidecarPort?: number;
 }
 
-/** Holds what a `Backup` asks of a cluster. */
+/** What a `Backup` adds to a cluster. */
 export interface Keeping {
-  /** Adds the services that take backups to the hosts. */
+  /** Adds the backup sidecars to the hosts. */
   readonly withKeepers: (spec: GroupSpec, cluster: SavedCluster) => GroupSpec;
   /** A folder of OSS that the machines' role must reach. @default none */
   readonly roleAccess?: RoleAccess;
@@ -20,10 +20,10 @@ export interface Keeping {
 
 /** Names a folder of an OSS bucket. */
 export interface RoleAccess {
-  /** Tells one `Backup` from the others of an app. */
+  /** Distinguishes this `Backup` from the others in the app. */
   readonly id: string;
   readonly bucket: string;
-  /** Is empty for the whole bucket. */
+  /** Empty for the whole bucket. */
   readonly prefix: string;
   /** Name of the cluster, whose backups are in a folder of that name. @default all clusters */
   readonly cluster?: string;
@@ -31,6 +31,6 @@ export interface RoleAccess {
 
 /** Something that a `Backup` can save: a cluster. */
 export interface ISavable {
-  /** Makes the hosts take backups. A `Backup` calls it. */
+  /** Enables backups on the hosts. Called by `Backup`. */
   keepBackups(keeping: Keeping): void;
 }

@@ -19,7 +19,7 @@ import { TerraformData } from './terraform/terraform-data';
 import { describeValue, isUnresolved } from './model/unresolved';
 import { OPTIONS } from './options.generated';
 
-/** In Base64. Editors on Windows put it before a text. */
+/** In Base64. Windows editors write it at the start of a file. */
 const BYTE_ORDER_MARK = '77u/';
 const VARIABLE_NAME = /^[A-Za-z_][\w-]*$/;
 /** Arguments of a module, which no variable may be named after; see Terraform's "Input variables". */
@@ -34,7 +34,7 @@ const RESERVED_NAMES = [
   'locals',
 ];
 
-/** The resource whose loss takes a generated secret with it. */
+/** The resource that holds a generated secret. Destroying it loses the secret. */
 interface Generator {
   readonly resource: TerraformData;
   /** Whether the secret is derived from the resource's value, and not that value itself. */
@@ -49,8 +49,14 @@ export function generatorOf(secret: ISecret): Generator | undefined {
 }
 
 /**
- * A password, cookie or key. Its value never shows in `cdktf.out` or in a diff. The value is on the
- * nodes, and in the Terraform state, marked sensitive. A value that the nodes fetch is not in the state.
+ * A password, cookie or key. Its value never appears in synthesised files or in a diff. It is in the
+ * Terraform state, marked sensitive, unless the machines fetch it from KMS or OOS.
+ *
+ * On a host, each secret is a file with mode 0400, owned by root, in `/etc/brokers/secrets`. Machines with
+ * several services use `/etc/brokers/services/NAME/secrets`. RabbitMQ's `.erlang.cookie`, `definitions.json`
+ * and `advanced.config` also contain secrets, and have mode 0400. RocketMQ stores passwords on its data disk,
+ * and HAProxy has them in its own environment. On ECS, cloud-init keeps a copy of the user data on the system
+ * disk.
  */
 export class Secret implements ISecret {
   /**
@@ -69,8 +75,8 @@ export class Secret implements ISecret {
   }
 
   /**
-   * Wraps a value that another resource or data source makes, e.g. `randomPassword.result`.
-   * @throws ValidationError when `token` is plain text: that would end up in `cdktf.out`.
+   * Wraps a value from another resource or data source, e.g. `randomPassword.result`.
+   * @throws ValidationError if `token` is plain text, which would end up in `cdktf.out`
    */
   public static of(token: string): Secret {
     if (typeof token !== 'string' || !isUnresolved(token)) {
@@ -83,23 +89,25 @@ export class Secret implements ISecret {
   }
 
   /**
-   * Declares a Terraform variable without a default. Give it at apply, e.g. as `TF_VAR_<id>`.
-   * @throws ValidationError when no variable can be called `id`
+   * Declares a Terraform variable without a default. Set it to a non-empty value for every diff, deploy and
+   * destroy, e.g. as `TF_VAR_<id>`.
+   * @throws ValidationError if `id` is not a valid variable name
    */
   public static fromVariable(scope: Construct, id: string, description?: string): Secret {
     assertKind('Secret.fromVariable', 'id', REQUIRED_TEXT, id);
     if (!VARIABLE_NAME.test(id) || RESERVED_NAMES.includes(id)) {
       throw new ValidationError(
         'Secret.fromVariable',
-        `id must be a name that a variable can have (letters, digits, _ and -, no digit or - first), got "${id}": ` +
-          'write e.g. rabbitmq_password',
+        'id must be a valid Terraform variable name (letters, digits, _ and -, no digit or - first), got ' +
+          `"${id}": write e.g. rabbitmq_password`,
       );
     }
     const variable = new TerraformVariable(scope, id, {
       type: 'string',
       sensitive: true,
       nullable: false,
-      // A CI system passes an empty text for a missing secret, and some programs accept that as a password.
+      // A CI service passes an empty string for a missing secret, and some programs accept that as a
+      // password.
       validation: [
         {
           condition: `\${length(var.${id}) > 0}`,
@@ -113,10 +121,10 @@ export class Secret implements ISecret {
   }
 
   /**
-   * Has Terraform read a text file, such as a private key, in each plan. Only the path reaches `cdktf.out`.
-   * A byte order mark is not part of the value.
-   * @param path absolute, or from the working directory of the synth
-   * @throws ValidationError when there is no such file
+   * Makes Terraform read a text file, such as a private key, in every plan. Only the path reaches
+   * `cdktf.out`. A byte order mark is dropped. Synth reads the file only to check a certificate or key.
+   * @param path absolute, or relative to the working directory of the synth
+   * @throws ValidationError if the file does not exist
    */
   public static fromFile(path: string): Secret {
     assertKind('Secret.fromFile', 'path', REQUIRED_TEXT, path);
@@ -128,7 +136,10 @@ export class Secret implements ISecret {
       );
     const absolute = resolve(path);
     if (statSync(absolute, { throwIfNoEntry: false })?.isFile() !== true)
-      throw new ValidationError('Secret.fromFile', `path must name a file, got "${absolute}", which is none`);
+      throw new ValidationError(
+        'Secret.fromFile',
+        `path must name a file, but there is no file "${absolute}"`,
+      );
     // Base64 keeps quotes, backslashes and `${` out of the expression.
     const encoded = Fn.base64decode(Buffer.from(absolute).toString('base64'));
     const content = Fn.file(/^[\w./-]+$/.test(absolute) ? absolute : encoded);
@@ -136,11 +147,15 @@ export class Secret implements ISecret {
   }
 
   /**
-   * Refers to an existing secret of Key Management Service (KMS). Works on ECS only.
-   * Each node fetches the value at its first boot. Its RAM role needs `kms:GetSecretValue`.
-   * Neither the state nor the user data has the value.
+   * Refers to an existing secret in Key Management Service (KMS). Works on ECS only. Neither the state nor
+   * the user data contains the value.
+   *
+   * Each machine fetches the value at first boot, over TLS inside the VPC. Its RAM role needs
+   * `kms:GetSecretValue`. It retries an unreachable service for five minutes. If access is denied, it backs
+   * off to one attempt every five minutes. For a dedicated KMS instance, set `endpoint` and `authority`; both
+   * may come from another resource.
    * @param name e.g. `prod/rabbitmq`, or the ARN of a secret that another account shares
-   * @throws ValidationError when KMS could not have such a secret
+   * @throws ValidationError for an invalid name or option
    */
   public static fromKms(name: string, options: KmsSecretOptions = {}): Secret {
     assertOptions('Secret.fromKms', options, OPTIONS.KmsSecretOptions);
@@ -148,10 +163,12 @@ export class Secret implements ISecret {
   }
 
   /**
-   * Refers to an existing encrypted parameter of CloudOps Orchestration Service (OOS). Works on ECS only.
-   * Each node fetches the value at its first boot. Its RAM role needs `oos:GetSecretParameter`.
-   * Neither the state nor the user data has the value.
-   * @throws ValidationError when OOS could not have such a parameter
+   * Refers to an existing encrypted parameter, of up to 4,096 characters, in CloudOps Orchestration Service
+   * (OOS). Works on ECS only. Neither the state nor the user data contains the value.
+   *
+   * Each machine fetches the value at first boot. Its RAM role needs `oos:GetSecretParameter`, and
+   * `kms:GetSecretValue` on the KMS secret that stores the parameter. The KMS console shows its name.
+   * @throws ValidationError for an invalid name or option
    */
   public static fromOosParameter(name: string, options: OosParameterOptions = {}): Secret {
     assertOptions('Secret.fromOosParameter', options, OPTIONS.OosParameterOptions);
@@ -184,22 +201,23 @@ export class Secret implements ISecret {
 
   /**
    * The value as a sensitive Terraform expression.
-   * @throws ValidationError when a node fetches it, as `reference` says: Terraform does not know it
+   * @throws ValidationError for a secret in KMS or OOS, whose value Terraform does not know
    */
   public get value(): string {
     if (typeof this.source === 'string') return this.source;
     throw new ValidationError(
       describeReference(this.source),
-      'an ECS node fetches the value with its RAM role, so there is none that Terraform could use: ' +
+      'only the ECS machines can fetch this secret, so Terraform does not know its value: ' +
         'use Secret.generate, Secret.fromVariable or Secret.of where a value is needed',
     );
   }
 
   /**
-   * Derives 64 hexadecimal digits from this secret and `label`, by SHA-256. Adds no Terraform resource, so
-   * it suits thousands of users. Derive only from a secret that nobody can guess, such as a generated one.
-   * @param label tells the derived secrets apart, e.g. the name of a user. Another label gives another value
-   * @throws ValidationError when only nodes know this secret, or when `label` is a token
+   * Derives 64 hexadecimal digits from this secret and `label`, using SHA-256. It adds no Terraform resource,
+   * so it suits thousands of users. A derived value reveals neither this secret nor other derived values.
+   * Derive only from a secret that cannot be guessed, such as a generated one.
+   * @param label distinguishes derived secrets, e.g. a user name. A different label gives a different value
+   * @throws ValidationError for a secret in KMS or OOS, or if `label` is a token
    */
   public derive(label: string): Secret {
     assertKind('Secret.derive', 'label', REQUIRED_TEXT, label);

@@ -26,9 +26,9 @@ import { setSummaryEntry } from './summary-entries';
 import { addressWarnings, checkTls } from './tls/tls-check';
 
 const FULL_STOP_NOTE =
-  'Hosts speak TLS to each other. A deploy that adds or removes tls.betweenNodes stops all hosts at once.';
+  'Inter-node traffic uses TLS. A deploy that adds or removes tls.betweenNodes stops all hosts at once.';
 
-/** The user who may do everything. */
+/** The user with all permissions. */
 export interface Administrator {
   /** @default 'administrator' */
   readonly name?: string;
@@ -36,19 +36,23 @@ export interface Administrator {
   readonly password?: ISecret;
 }
 
-/** Settings that every product has. */
+/** Options that every product has. */
 export interface ServerGroupProps<Version extends SoftwareVersion = SoftwareVersion> extends HostGroupProps {
   /** @default the product's */
   readonly version?: Version;
-  /** The user who may do everything. */
+  /** The user with all permissions. */
   readonly administrator?: Administrator;
-  /** Secret that the servers use with each other. @default a generated one */
+  /**
+   * The secret with which the servers authenticate to each other. Changing it stops all hosts at once, except
+   * for RocketMQ, which restarts one host at a time and accepts both passwords meanwhile.
+   * @default a generated one
+   */
   readonly innerPassword?: ISecret;
-  /** Makes clients speak TLS. @default plain TCP */
+  /** Enables TLS for clients. @default plain TCP */
   readonly tls?: ServerTlsOptions;
   /** Limit of open files for each server, at least 1024. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
-  /** How long a deploy waits for all servers, 1 to 86,400. @default the product's */
+  /** How long a deploy waits for all servers to be healthy, 1 to 86,400. @default the product's */
   readonly readyTimeoutSeconds?: number;
   /** How the servers write their logs. @default 'text' */
   readonly logFormat?: LogFormat;
@@ -66,8 +70,8 @@ export interface CommonSettings<Version extends SoftwareVersion = SoftwareVersio
 }
 
 /**
- * The hosts of one product: the base of every cluster. Derives version, accounts, endpoints and listeners
- * from the product's declaration.
+ * The base class of every cluster. It derives the version, users, endpoints and listeners from the product's
+ * declaration.
  */
 export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVersion>
   extends HostGroup
@@ -77,7 +81,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   public abstract readonly nodes: readonly HostAlias[];
   /** The release series that the servers run. */
   public readonly version: Version;
-  /** Name of the user who may do everything. */
+  /** Name of the user with all permissions. */
   public readonly administratorName: string;
   /** The administrator's password, given or generated. */
   public readonly administratorPassword: ISecret;
@@ -86,15 +90,15 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   readonly #platform: IPlatform;
   readonly #hasTls: boolean;
   readonly #logins = new Map<string, Login>();
-  /** The addresses that the code has named, by the name of the client port. */
+  /** The addresses that the program advertises explicitly, by the name of the client port. */
   readonly #named = new Map<string, string>();
   /** The port of the front end for each port that leads to one host. */
   readonly #frontPorts = new Map<number, number>();
   #userSeed: Secret | undefined;
 
   /**
-   * @param options names of all props that the subclass takes, to refuse misspelt ones
-   * @throws ValidationError for a bad value of `ServerGroupProps`
+   * @param options the names of all props that the subclass accepts, so that misspelt ones are rejected
+   * @throws ValidationError for an invalid value in `ServerGroupProps`
    */
   protected constructor(
     scope: Construct,
@@ -150,8 +154,8 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   }
 
   /**
-   * Lists what a `HaproxyPair` or a load balancer must listen on to serve clients. Servers that tell their
-   * clients where to connect then tell them the address of that front end.
+   * Returns the listeners that a `HaproxyPair` or a load balancer needs for this cluster's clients. Servers
+   * that advertise an address to clients then advertise that front end.
    */
   public listeners(): readonly Listener[] {
     return this.clientPorts().flatMap((client): Listener[] => {
@@ -164,7 +168,8 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
       const at = (own: number): Pick<Listener, 'port' | 'advertise'> => ({
         port: own,
         advertise: (address, front = own) => {
-          // Servers with a common port tell only an address. Behind another port they keep telling their own.
+          // Servers with a common port advertise only an address, so behind another port they advertise their
+          // own.
           if (front !== own && client.reach !== 'each') return;
           this.#frontPorts.set(own, front);
           const named = this.#named.get(client.name);
@@ -182,13 +187,13 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   }
 
   /**
-   * Makes the hosts take backups. A `Backup` calls it.
-   * @throws ValidationError for a product that declares none, and for a second `Backup`
+   * Enables backups on the hosts. Called by `Backup`.
+   * @throws ValidationError if the product does not support backups, or for a second `Backup`
    */
   public keepBackups({ withKeepers, roleAccess }: Keeping): void {
     const { kind, title, backup } = this.#product;
     if (backup === undefined)
-      throw new ValidationError(this, `${title} has no backups, got it in a Backup: leave it out of that`);
+      throw new ValidationError(this, `${title} does not support backups: remove it from the Backup`);
     const { trial, ...declared } = backup();
     const cluster = (): SavedCluster => ({
       ...{ ...declared, product: kind, series: this.version.line },
@@ -204,7 +209,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     );
   }
 
-  /** Lists the props that a cluster needs to take this one's backup, as far as JSON carries them. */
+  /** Returns the props that a test cluster needs to restore this cluster's backup. They must be JSON. */
   protected trialProps(): object {
     return {};
   }
@@ -214,13 +219,13 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     return this.#product.clients;
   }
 
-  /** Tells `connect` how clients log in. @default the endpoints, the user and the password as variables */
+  /** Describes client settings for `connect`. @default the endpoints, user and password as variables */
   protected clientAccess(): ClientAccess {
     const env = { ENDPOINTS: '{endpoints}', USERNAME: '{user}', PASSWORD: '{password}' };
     return { ...this.wayInTo(this.#portOf(this.#product.endpoint)), texts: { env } };
   }
 
-  /** Finds where clients reach `port` of the hosts. Ask it at synth. */
+  /** Finds where clients reach `port` of the hosts. Call it at synth. */
   protected wayInTo(port: number): ReturnType<typeof wayInTo> {
     return wayInTo(this, this.advertisedAddresses, this.nodes, port);
   }
@@ -257,7 +262,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   }
 
   /**
-   * Tells clients of the client port `name` to connect to `address`, whichever front end they have.
+   * Advertises `address` to clients of the client port `name`, regardless of any front end.
    * @throws ValidationError for anything but an IP address or a DNS name
    */
   protected advertiseAs(name: string, address: string): void {
@@ -273,9 +278,9 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   }
 
   /**
-   * Declares a user. Derives its password from one generated secret unless `options` have one.
-   * @param declare checks and notes what only the product knows of the user
-   * @throws ValidationError for a bad or repeated name, an option outside `names`, and a password as a text
+   * Declares a user. Derives its password from one generated secret, unless `options` has one.
+   * @param declare validates and records the product-specific parts of the user
+   * @throws ValidationError for an invalid or repeated name, an unknown option, or a plain-text password
    */
   protected addLogin<Options extends { readonly password?: ISecret }>(
     name: string,
@@ -295,7 +300,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     return login;
   }
 
-  /** Shows each text as a warning of the synth. */
+  /** Shows each string as a synth warning. */
   protected addWarnings(warnings: readonly (string | undefined)[]): void {
     for (const warning of warnings) if (warning !== undefined) Annotations.of(this).addWarning(warning);
   }
@@ -317,7 +322,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     return this.#portOf(client) + (client.reach === 'each' ? hostIndex + 1 : 0);
   }
 
-  /** Is no error, since the user's own load balancer may forward one port number to the other. */
+  /** Only a warning, because the user's own load balancer may forward one port number to the other. */
   #warnOfOtherPorts(): string[] {
     const addresses = this.advertisedAddresses;
     const warnings = this.clientPorts()
@@ -340,7 +345,8 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
 
   #checkTls(tls: ServerTlsOptions): void {
     const { title, tls: product } = this.#product;
-    if (product === undefined) throw new ValidationError(this, `${title} has no TLS, got tls: leave it out`);
+    if (product === undefined)
+      throw new ValidationError(this, `${title} does not support TLS: remove the option tls`);
     this.addWarnings(checkTls(this, tls, product));
     if (tls.betweenNodes !== undefined) Annotations.of(this).addInfo(FULL_STOP_NOTE);
     this.node.addValidation({

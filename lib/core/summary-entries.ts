@@ -4,7 +4,7 @@ import { IConstruct } from 'constructs';
 /** Says where the clients of a group connect. */
 export interface SummaryClients {
   readonly group: string;
-  /** As a client takes them, e.g. `10.0.0.11:9092,10.0.0.12:9092`. */
+  /** In the form that a client uses, e.g. `10.0.0.11:9092,10.0.0.12:9092`. */
   readonly endpoints: string;
   /** A user whose credentials `connect` can print. */
   readonly user: string | undefined;

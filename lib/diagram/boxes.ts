@@ -1,6 +1,6 @@
 import { PortSpec } from '../core/model/service';
 import { TopologyFrontEnd, TopologyHost, TopologyService } from '../core/model/topology';
-import { Outside, PictureNode } from './ends';
+import { Outside, DiagramNode } from './ends';
 import { Junction, portText } from './picture';
 
 /** Chooses the colours of a box by its subject. */
@@ -25,7 +25,7 @@ export interface Box {
 }
 
 /** Returns the content of the box of `node`. */
-export function boxOf(node: PictureNode | Junction): Box {
+export function boxOf(node: DiagramNode | Junction): Box {
   switch (node.kind) {
     case 'host':
       return hostBox(node.host, node.paired);
@@ -82,7 +82,7 @@ function frontEndBox({ kind, title, name, address, ports }: TopologyFrontEnd, na
     parts: own([
       { text: /^[\d.]+$/.test(address) ? address : name, look: 'name' },
       plain(title),
-      ...(kind === 'floating-address' ? [plain('held by one at a time')] : []),
+      ...(kind === 'floating-address' ? [plain('held by one proxy at a time')] : []),
       ...names.map(plain),
       ...ports.map((port) => soft(`${port.port} ${port.name}`)),
     ]),

@@ -1,41 +1,41 @@
 import { boxOf } from './boxes';
 import { headingOf } from './dot';
-import { EdgeKind, Junction, Picture, PictureEdge } from './picture';
+import { EdgeKind, Junction, Diagram, DiagramEdge } from './picture';
 import { grouped } from './groups';
 
 /** Verbs that describe a line without a junction. */
 const VERBS: Readonly<Record<EdgeKind, string>> = {
   uses: 'use',
   holds: 'is held by one of',
-  serves: 'passes on to',
-  standby: 'passes on, while the others are down, to',
-  registers: 'registers at',
+  serves: 'forwards to',
+  standby: 'forwards, while the others are down, to',
+  registers: 'registers with',
   members: 'reaches',
   pair: 'and',
   messages: 'sends messages to',
 };
 
-/** Describes a picture in sentences, for people who cannot see it. Equal input gives equal text. */
-export function describe(picture: Picture): string {
-  const junctions = picture.nodes.filter((node) => node.kind === 'junction');
-  const names = new Map(picture.nodes.map((node) => [node.id, nameOf(node)]));
+/** Describes a diagram in sentences, for screen readers. The output is deterministic. */
+export function describe(diagram: Diagram): string {
+  const junctions = diagram.nodes.filter((node) => node.kind === 'junction');
+  const names = new Map(diagram.nodes.map((node) => [node.id, nameOf(node)]));
   const list = (ids: readonly string[]): string =>
     [...new Set(ids)].map((id) => names.get(id) ?? id).join(', ');
-  const direct = picture.edges.filter(
+  const direct = diagram.edges.filter(
     ({ from, to }) => !junctions.some(({ id }) => id === from || id === to),
   );
   return [
-    ...placesOf(picture),
+    ...placesOf(diagram),
     ...grouped(direct, ({ kind, from }) => `${kind} ${from}`).map((edges) => {
       const [{ kind, from }] = edges;
       const to = list(edges.map((edge) => edge.to));
       return `${list([from])} ${VERBS[kind]} ${to}${kind === 'pair' ? ' reach each other' : ''}.`;
     }),
-    ...junctions.map((junction) => throughJunction(junction, picture.edges, list)),
+    ...junctions.map((junction) => throughJunction(junction, diagram.edges, list)),
   ].join(' ');
 }
 
-function placesOf({ areas, nodes }: Picture): string[] {
+function placesOf({ areas, nodes }: Diagram): string[] {
   return areas.flatMap((area) => {
     const inside = nodes.filter((node) => node.kind !== 'junction' && node.area === area.id);
     return inside.length === 0 ? [] : [`In ${headingOf(area)}: ${inside.map(nameOf).join(', ')}.`];
@@ -44,7 +44,7 @@ function placesOf({ areas, nodes }: Picture): string[] {
 
 function throughJunction(
   { id, title, lines, edges: kind }: Junction,
-  edges: readonly PictureEdge[],
+  edges: readonly DiagramEdge[],
   list: (ids: readonly string[]) => string,
 ): string {
   const own = edges.filter((edge) => edge.kind === kind);
@@ -54,7 +54,7 @@ function throughJunction(
   return to === '' ? `${what}: ${from}.` : `${from}: ${what} to ${to}.`;
 }
 
-function nameOf(node: Picture['nodes'][number]): string {
+function nameOf(node: Diagram['nodes'][number]): string {
   if (node.kind === 'junction') return node.group ?? node.title;
   const name = boxOf(node).parts[0]?.lines[0]?.text ?? node.id;
   return node.kind === 'front-end' ? `${node.frontEnd.title} ${name}` : name;

@@ -1,7 +1,7 @@
 import { TopologyArea } from '../core/model/topology';
 import { Box, boxOf } from './boxes';
 import { boxHeight, DISK_WIDTH, HEADING_SIZE, PADDING, SPARE_WIDTH, TEXT_SIZE } from './measures';
-import { Picture, PictureEdge } from './picture';
+import { Diagram, DiagramEdge } from './picture';
 
 /** The layout engine knows the widths of this font, and few fonts are wider. */
 const FONT = 'DejaVu Sans';
@@ -15,44 +15,44 @@ interface Html {
 type Attributes = Readonly<Record<string, string | number | Html>>;
 
 /**
- * Renders the picture in Graphviz's language: unstyled boxes with room for their text.
- * Equal input gives equal text. The layout engine counts y upwards.
- * Painting with y downwards puts boxes and frames in their declared order.
+ * Renders the diagram in Graphviz's language, as unstyled boxes with room for their text. The output is
+ * deterministic. Graphviz counts y upwards; painting with y downwards puts boxes and frames in their declared
+ * order.
  */
-export function renderDot(picture: Picture): string {
-  const ids = new Map(picture.nodes.map(({ id }, index) => [id, boxId(index)]));
+export function renderDot(diagram: Diagram): string {
+  const ids = new Map(diagram.nodes.map(({ id }, index) => [id, boxId(index)]));
   const inside = (area: string | undefined): string[] => [
-    ...picture.nodes
+    ...diagram.nodes
       .filter((node) => node.area === area)
       .map((node) => `${ids.get(node.id) ?? ''} ${attributes(boxAttributes(boxOf(node)))};`),
-    ...picture.areas.flatMap((each, index) =>
+    ...diagram.areas.flatMap((each, index) =>
       each.within === area ? frame(areaId(index), each, inside(each.id)) : [],
     ),
   ];
   return [
     'digraph {',
-    `  graph ${attributes({ rankdir: 'LR', ranksep: 0.4, nodesep: 0.16, fontname: FONT, fontsize: HEADING_SIZE, ...ranking(picture) })};`,
+    `  graph ${attributes({ rankdir: 'LR', ranksep: 0.4, nodesep: 0.16, fontname: FONT, fontsize: HEADING_SIZE, ...ranking(diagram) })};`,
     `  node ${attributes({ shape: 'box', margin: `${inches(PADDING + SPARE_WIDTH / 2)},0`, fontname: FONT, fontsize: TEXT_SIZE.plain })};`,
-    ...frame('clusterAll', { name: picture.title, details: [] }, inside(undefined)).map(
+    ...frame('clusterAll', { name: diagram.title, details: [] }, inside(undefined)).map(
       (text) => `  ${text}`,
     ),
-    ...picture.edges.map((edge, index) => `  ${line(edgeId(index), edge, ids)}`),
+    ...diagram.edges.map((edge, index) => `  ${line(edgeId(index), edge, ids)}`),
     '}',
     '',
   ].join('\n');
 }
 
-/** Names the picture's box number `index`. */
+/** Returns the id of the diagram's box number `index`. */
 export function boxId(index: number): string {
   return `box${index}`;
 }
 
-/** Names the frame of the picture's area number `index`. */
+/** Returns the id of the frame of the diagram's area number `index`. */
 export function areaId(index: number): string {
   return `cluster${index}`;
 }
 
-/** Names the picture's line number `index`. */
+/** Returns the id of the diagram's line number `index`. */
 export function edgeId(index: number): string {
   return `line${index}`;
 }
@@ -63,7 +63,7 @@ export function headingOf({ name, details }: Pick<TopologyArea, 'name' | 'detail
 }
 
 /** Puts proxies before their servers within a shared machine. By default each frame is ranked by itself. */
-function ranking({ nodes }: Picture): Attributes {
+function ranking({ nodes }: Diagram): Attributes {
   const places = nodes.flatMap((node) => (node.kind === 'host' ? `${node.area} ${node.host.address}` : []));
   return new Set(places).size < places.length ? { newrank: 'true' } : {};
 }
@@ -94,7 +94,7 @@ function boxAttributes(box: Box): Attributes {
   return { height: inches(boxHeight(box)), label: { html: html.join('<BR/>') } };
 }
 
-function line(id: string, { kind, from, to, beside }: PictureEdge, ids: ReadonlyMap<string, string>): string {
+function line(id: string, { kind, from, to, beside }: DiagramEdge, ids: ReadonlyMap<string, string>): string {
   // A box beside the sites needs room, or its lines back to the sites would end in a corner.
   const far = kind === 'messages' && !beside ? { minlen: 4 } : {};
   return `${ids.get(from) ?? ''} -> ${ids.get(to) ?? ''} ${attributes({ id, ...far, ...(beside ? { constraint: 'false' } : {}) })};`;

@@ -19,15 +19,18 @@ export function topologyOf(scope: IConstruct): Topology {
 }
 
 /**
- * Draws the deployment of `scope`, e.g. a stack, as an SVG document. The same constructs give the same bytes.
- * Needs the package `@viz-js/viz`.
- * @throws ValidationError when that package is not installed, or when there is nothing to draw
+ * Draws a diagram of `scope`, e.g. a stack, as an SVG document. The output is deterministic. Needs the
+ * package `@viz-js/viz`.
+ * @throws ValidationError if that package is not installed, or if there is nothing to draw
  */
 export async function drawStack(scope: IConstruct): Promise<string> {
   const topology = topologyOf(scope);
   if (topology.hosts.length === 0) {
-    throw new ValidationError(scope, 'there is nothing to draw, got no hosts: add e.g. a RabbitMqCluster');
+    throw new ValidationError(
+      scope,
+      'there is nothing to draw, because the stack has no hosts: add e.g. a RabbitMqCluster',
+    );
   }
-  const picture = pictureOf(scope.node.id, topology);
-  return paint(picture, await layOut(renderDot(picture), picture), describe(picture));
+  const diagram = pictureOf(scope.node.id, topology);
+  return paint(diagram, await layOut(renderDot(diagram), diagram), describe(diagram));
 }

@@ -12,18 +12,18 @@ export interface Outside {
   readonly ports: readonly string[];
 }
 
-/** A box of a picture that lines begin or end at. */
-export type PictureNode = { readonly id: string; readonly area?: string } & (
+/** A box of a diagram at which lines begin or end. */
+export type DiagramNode = { readonly id: string; readonly area?: string } & (
   | { readonly kind: 'host'; readonly host: TopologyHost; readonly paired: boolean }
   | { readonly kind: 'front-end'; readonly frontEnd: TopologyFrontEnd; readonly names: readonly string[] }
   | { readonly kind: 'outside'; readonly outside: Outside }
 );
 
-/** Holds the boxes of a picture, and finds the box of an end. */
+/** Holds the boxes of a diagram, and finds the box for each end of a link. */
 export class Ends {
-  private readonly boxes = new Map<string, PictureNode>();
+  private readonly boxes = new Map<string, DiagramNode>();
   private readonly ids = new Set<string>();
-  private readonly byAddress = new Map<string, PictureNode[]>();
+  private readonly byAddress = new Map<string, DiagramNode[]>();
   /** The area around each area, by id. */
   private readonly within: ReadonlyMap<string, string | undefined>;
 
@@ -49,12 +49,12 @@ export class Ends {
   }
 
   /** All boxes, in the order in which they were added. */
-  public get nodes(): readonly PictureNode[] {
+  public get nodes(): readonly DiagramNode[] {
     return [...this.boxes.values()];
   }
 
   /** Finds the box of an end. An end that the topology does not know gets a box outside the stack. */
-  public find({ name, address }: TopologyEnd): PictureNode {
+  public find({ name, address }: TopologyEnd): DiagramNode {
     const known = this.byAddress.get(address) ?? [];
     const named = known.find((node) => node.kind === 'host' && node.host.name === name);
     // An address that the cloud chooses is not known yet.
@@ -63,12 +63,12 @@ export class Ends {
   }
 
   /** Adds a box outside the stack. The same key gives the same box. */
-  public addOutside(key: string, outside: Outside): PictureNode {
+  public addOutside(key: string, outside: Outside): DiagramNode {
     const known = this.byAddress.get(key)?.[0];
     return known ?? this.add(key, { kind: 'outside', id: this.idFor(outside.title), outside });
   }
 
-  private add(address: string, { area, ...box }: PictureNode): PictureNode {
+  private add(address: string, { area, ...box }: DiagramNode): DiagramNode {
     const node = area === undefined || !this.within.has(area) ? box : { ...box, area };
     this.boxes.set(node.id, node);
     this.byAddress.set(address, [...(this.byAddress.get(address) ?? []), node]);
@@ -84,7 +84,7 @@ export class Ends {
   }
 
   /** Finds the innermost area that has all `nodes`. */
-  public areaAround(nodes: readonly PictureNode[]): string | undefined {
+  public areaAround(nodes: readonly DiagramNode[]): string | undefined {
     const paths = nodes.map(({ area }) => this.pathOf(area));
     return paths[0]?.find((area) => paths.every((path) => path.includes(area)));
   }
@@ -94,7 +94,7 @@ export class Ends {
     return area === undefined ? [] : [area, ...this.pathOf(this.within.get(area))];
   }
 
-  private behind(frontEnd: TopologyFrontEnd, { links }: Topology): readonly PictureNode[] {
+  private behind(frontEnd: TopologyFrontEnd, { links }: Topology): readonly DiagramNode[] {
     return links
       .filter(({ from }) => from.some(({ address }) => address === frontEnd.address))
       .flatMap(({ to }) => to.map((end) => this.find(end)));

@@ -1,7 +1,7 @@
 import type { Viz } from '@viz-js/viz' with { 'resolution-mode': 'import' };
 import { ValidationError } from '../core/model/errors';
 import { areaId, boxId, edgeId, POINTS_PER_INCH } from './dot';
-import { Picture } from './picture';
+import { Diagram } from './picture';
 
 /** A rectangle; all lengths are in points, and y counts downwards. */
 export interface Rectangle {
@@ -23,7 +23,7 @@ export interface Curve {
   readonly tip: Point;
 }
 
-/** Where everything is. Boxes, frames and lines have the order of the picture. */
+/** The position of everything. Boxes, frames and lines are in the same order as in the diagram. */
 export interface Layout {
   readonly width: number;
   readonly height: number;
@@ -32,7 +32,7 @@ export interface Layout {
   readonly curves: readonly Curve[];
 }
 
-/** Answer of Graphviz about a graph in its format `json0`; positions are text. */
+/** Graphviz's output in the format `json0`, in which positions are strings. */
 interface Drawn {
   readonly bb: string;
   readonly objects?: readonly (
@@ -43,10 +43,10 @@ interface Drawn {
 }
 
 /**
- * Lays out a graph in Graphviz's language that `renderDot` made of `picture`.
- * @throws ValidationError when `@viz-js/viz` is not installed, and Error when `dot` is no graph
+ * Lays out the graph that `renderDot` produced for the diagram.
+ * @throws ValidationError if `@viz-js/viz` is not installed; Error if `dot` is not a graph
  */
-export async function layOut(dot: string, picture: Picture): Promise<Layout> {
+export async function layOut(dot: string, diagram: Diagram): Promise<Layout> {
   const drawn = (await layoutEngine()).renderJSON(dot, { format: 'json0', engine: 'dot' }) as Drawn;
   const [, , width = 0, height = 0] = numbers(drawn.bb);
   const objects = drawn.objects ?? [];
@@ -56,18 +56,18 @@ export async function layOut(dot: string, picture: Picture): Promise<Layout> {
   return {
     width,
     height,
-    boxes: picture.nodes.map(({ id }, index) => {
+    boxes: diagram.nodes.map(({ id }, index) => {
       const node = nodes.get(boxId(index));
       if (node === undefined) throw new Error(`the layout engine lost the box ${id}`);
       return boxAt(node);
     }),
-    frames: picture.areas.map(({ name }, index) => {
+    frames: diagram.areas.map(({ name }, index) => {
       const cluster = clusters.get(areaId(index));
       if (cluster === undefined) throw new Error(`the layout engine lost the frame ${name}`);
       const [left = 0, top = 0, right = 0, bottom = 0] = numbers(cluster.bb);
       return { x: left, y: top, width: right - left, height: bottom - top };
     }),
-    curves: picture.edges.map(({ from, to }, index) => {
+    curves: diagram.edges.map(({ from, to }, index) => {
       const edge = edges.get(edgeId(index));
       if (edge === undefined) throw new Error(`the layout engine lost the line from ${from} to ${to}`);
       return curveOf(edge);
@@ -82,7 +82,7 @@ async function layoutEngine(): Promise<Viz> {
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND')) throw error;
     throw new ValidationError(
-      'pictures',
+      'diagram',
       'the layout engine @viz-js/viz is not installed: run npm install --save-dev @viz-js/viz',
     );
   }

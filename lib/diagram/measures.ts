@@ -4,7 +4,7 @@ import { Box, BoxLine, BoxPart } from './boxes';
 export const TEXT_SIZE: Readonly<Record<BoxLine['look'], number>> = { name: 12, plain: 10, soft: 10 };
 /** Size of headings of frames. */
 export const HEADING_SIZE = 11;
-/** Size of the title of the picture. */
+/** Size of the diagram's title. */
 export const TITLE_SIZE = 14;
 /** Distance from the edge of a box to its text. */
 export const PADDING = 7;
@@ -12,7 +12,7 @@ export const PADDING = 7;
 export const INSET = 4;
 /** Width of the symbol before the text of a disk. */
 export const DISK_WIDTH = 16;
-/** Width added to the layout engine's estimate, so that a text never touches the edge of its box. */
+/** Width added to the layout engine's estimate, so that a string never touches the edge of its box. */
 export const SPARE_WIDTH = 6;
 const LINE_HEIGHT = 1.3;
 

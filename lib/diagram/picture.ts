@@ -1,12 +1,12 @@
 import { distinctPorts } from '../core/model/ports';
 import { PortSpec, SoftwareSpec } from '../core/model/service';
 import { Topology, TopologyArea, TopologyHost, TopologyLink, topologyPorts } from '../core/model/topology';
-import { Ends, Outside, PictureNode } from './ends';
+import { Ends, Outside, DiagramNode } from './ends';
 import { Use, Users } from './users';
 import { defined } from '../core/model/options';
 import { Group, grouped } from './groups';
 
-/** Meaning of a line of a picture. `pair` joins the hosts of a group of two. */
+/** The meaning of a line in a diagram. `pair` joins the hosts of a group of two. */
 export type EdgeKind =
   | 'uses'
   | 'holds'
@@ -24,7 +24,7 @@ const TITLES: Readonly<Partial<Record<EdgeKind, string>>> = {
 };
 
 /** A line between two boxes. */
-export interface PictureEdge {
+export interface DiagramEdge {
   readonly kind: EdgeKind;
   /** Ids of boxes. */
   readonly from: string;
@@ -48,22 +48,22 @@ export interface Junction {
 }
 
 /** The boxes, frames and lines to draw, without their positions. */
-export interface Picture {
+export interface Diagram {
   readonly title: string;
   readonly areas: readonly TopologyArea[];
-  readonly nodes: readonly (PictureNode | Junction)[];
-  readonly edges: readonly PictureEdge[];
+  readonly nodes: readonly (DiagramNode | Junction)[];
+  readonly edges: readonly DiagramEdge[];
 }
 
-/** Works out the picture of `topology`. Equal input gives an equal picture. */
-export function pictureOf(title: string, topology: Topology): Picture {
-  return new PictureBuilder(title, topology).build();
+/** Computes the diagram of `topology`. The result is deterministic. */
+export function pictureOf(title: string, topology: Topology): Diagram {
+  return new DiagramBuilder(title, topology).build();
 }
 
-class PictureBuilder {
+class DiagramBuilder {
   private readonly ends: Ends;
   private readonly junctions: Junction[] = [];
-  private readonly edges: PictureEdge[] = [];
+  private readonly edges: DiagramEdge[] = [];
   /** Id of the box that stands for all hosts of a group. */
   private readonly groups = new Map<string, string>();
 
@@ -74,7 +74,7 @@ class PictureBuilder {
     this.ends = new Ends(topology);
   }
 
-  public build(): Picture {
+  public build(): Diagram {
     const { ends, topology } = this;
     this.addUsers(new Users(topology, ends).uses);
     const links = grouped(topology.links, bundleKey);
@@ -124,7 +124,7 @@ class PictureBuilder {
       for (const source of from) for (const target of to) this.add(kind, source.id, target.id);
       return;
     }
-    const title = first.name ?? TITLES[kind] ?? 'passes on';
+    const title = first.name ?? TITLES[kind] ?? 'forwards';
     const junction = this.addJunction(
       { title, edges: kind, lines: portLines(links) },
       kind === 'messages' ? [...from, ...to] : from,
@@ -151,7 +151,7 @@ class PictureBuilder {
       this.add('pair', first.id, second.id);
       return;
     }
-    const title = 'among each other';
+    const title = 'inter-node';
     const junction = this.addJunction(
       { title, edges: 'members', lines: ports.map(portText), group: group.name },
       members,
@@ -161,7 +161,7 @@ class PictureBuilder {
   }
 
   /** Returns the ids of `nodes`. For messages, the box of a group stands for all its hosts. */
-  private ids(kind: EdgeKind, nodes: readonly PictureNode[]): readonly string[] {
+  private ids(kind: EdgeKind, nodes: readonly DiagramNode[]): readonly string[] {
     const [first] = nodes;
     const id = first?.kind === 'host' ? first.host.group.id : '';
     const junction = this.groups.get(id);
@@ -174,7 +174,7 @@ class PictureBuilder {
 
   private addJunction(
     texts: Pick<Junction, 'title' | 'edges' | 'lines' | 'group'>,
-    around: readonly PictureNode[],
+    around: readonly DiagramNode[],
   ): string {
     const { title, group } = texts;
     const id = this.ends.idFor(group === undefined ? title : `${group} ${title}`);

@@ -15,7 +15,7 @@ const LIGHT = {
   messages: { fill: '#dcf3e2', line: '#2b7a41' },
 };
 
-/** Colours on light or on dark ground. */
+/** Colours for a light or dark background. */
 type Palette = typeof LIGHT;
 
 const DARK: Palette = {

@@ -11,7 +11,7 @@ import {
   TEXT_SIZE,
   TITLE_SIZE,
 } from './measures';
-import { EdgeKind, Picture } from './picture';
+import { EdgeKind, Diagram } from './picture';
 import { styleSheet } from './style';
 
 const MARGIN = 12;
@@ -20,32 +20,32 @@ const ROUND = { things: 5, others: 14 } as const;
 /** Lines between equals have no direction. */
 const WITHOUT_ARROW: readonly EdgeKind[] = ['members', 'pair'];
 
-/** Paints a self-contained SVG document. Equal input gives equal bytes. */
-export function paint(picture: Picture, layout: Layout, description: string): string {
+/** Paints a self-contained SVG document. The output is deterministic. */
+export function paint(diagram: Diagram, layout: Layout, description: string): string {
   const width = layout.width + 2 * MARGIN;
   const height = layout.height + 2 * MARGIN;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${short(width)}" height="${short(height)}" viewBox="${short(-MARGIN)} ${short(-MARGIN)} ${short(width)} ${short(height)}" role="img" aria-labelledby="title description">`,
-    `<title id="title">${escaped(picture.title)}</title>`,
+    `<title id="title">${escaped(diagram.title)}</title>`,
     `<desc id="description">${escaped(description)}</desc>`,
     `<style>${styleSheet()}</style>`,
     `<rect class="page" x="${-MARGIN}" y="${-MARGIN}" width="${short(width)}" height="${short(height)}" rx="8"/>`,
-    ...layout.frames.map((frame, index) => rectangle(picture.areas[index]?.kind ?? '', frame, 8)),
+    ...layout.frames.map((frame, index) => rectangle(diagram.areas[index]?.kind ?? '', frame, 8)),
     ...layout.curves.flatMap((curve, index) => {
-      const edge = picture.edges[index];
+      const edge = diagram.edges[index];
       return edge === undefined ? [] : paintCurve(curve, edge.kind);
     }),
-    text('title', { x: 2, y: TITLE_SIZE }, picture.title),
+    text('title', { x: 2, y: TITLE_SIZE }, diagram.title),
     ...layout.frames.flatMap((frame, index) => {
-      const area = picture.areas[index];
+      const area = diagram.areas[index];
       if (area === undefined) return [];
       const place = { x: frame.x + PADDING + 2, y: frame.y + HEADING_SIZE + 4 };
       const heading = headingOf(area);
-      // Lines pass beneath headings: a broad outline of the ground's colour keeps them readable.
+      // Lines pass under headings. A wide outline in the background colour keeps the headings readable.
       return [text(`heading on-${area.kind}`, place, heading), text('heading', place, heading)];
     }),
     ...layout.boxes.flatMap((frame, index) => {
-      const node = picture.nodes[index];
+      const node = diagram.nodes[index];
       if (node === undefined) return [];
       const thing = node.kind === 'host' || node.kind === 'front-end';
       return paintBox(frame, boxOf(node), thing ? ROUND.things : ROUND.others);

@@ -7,7 +7,7 @@ import {
   topologyPorts,
   TopologyRule,
 } from '../core/model/topology';
-import { Ends, PictureNode } from './ends';
+import { Ends, DiagramNode } from './ends';
 import { defined } from '../core/model/options';
 import { grouped } from './groups';
 import { tcpPort } from '../core/model/ports';
@@ -18,25 +18,25 @@ export interface Use {
   readonly user: string;
   /** Id of the network near a user without an address. */
   readonly near?: string;
-  readonly target: PictureNode;
+  readonly target: DiagramNode;
   readonly port: PortSpec;
 }
 
 /** Connections that a link of the topology stands for. */
 interface Passage {
   readonly kind: TopologyLink['kind'];
-  readonly from: PictureNode;
-  readonly to: PictureNode;
+  readonly from: DiagramNode;
+  readonly to: DiagramNode;
   readonly port: number;
 }
 
 /**
- * Finds who uses the stack from outside. Load balancers and firewalls say whom they admit. Without a
- * firewall, the audience of each port counts. Traffic through a front end is shown at the front end only.
+ * Finds who uses the stack from outside, based on what load balancers and firewalls allow. Without a
+ * firewall, each port's audience is used. Traffic through a front end is shown only at the front end.
  */
 export class Users {
   private readonly passages: readonly Passage[];
-  private readonly guarded: ReadonlySet<PictureNode>;
+  private readonly guarded: ReadonlySet<DiagramNode>;
 
   public constructor(
     private readonly topology: Topology,
@@ -88,7 +88,7 @@ export class Users {
     );
   }
 
-  private admitted(firewall: TopologyFirewall, rule: TopologyRule, target: PictureNode): Use[] {
+  private admitted(firewall: TopologyFirewall, rule: TopologyRule, target: DiagramNode): Use[] {
     if (rule.protocol === 'vrrp' || this.isForNeighbour(rule, target)) return [];
     if ('firewall' in rule.peer) return this.admittedMembers(firewall, rule, rule.peer.firewall, target);
     const { cidr } = rule.peer;
@@ -99,8 +99,8 @@ export class Users {
     return this.isOfFrontEnd(cidr, firewall, rule) ? [] : this.viaFloatingAddress(cidr, target, rule);
   }
 
-  /** Tells whether a rule of a shared machine opens none of the ports of its host `target`. */
-  private isForNeighbour({ protocol, from, to }: TopologyRule, target: PictureNode): boolean {
+  /** Returns whether a rule of a shared machine opens none of the ports of its host `target`. */
+  private isForNeighbour({ protocol, from, to }: TopologyRule, target: DiagramNode): boolean {
     return (
       target.kind === 'host' &&
       this.sharesMachine(target.host) &&
@@ -114,7 +114,7 @@ export class Users {
     return this.topology.hosts.filter((host) => host.area === area && host.address === address).length > 1;
   }
 
-  private admittedMembers(own: TopologyFirewall, rule: TopologyRule, id: string, target: PictureNode): Use[] {
+  private admittedMembers(own: TopologyFirewall, rule: TopologyRule, id: string, target: DiagramNode): Use[] {
     if (id === own.id) return [];
     const peer = this.topology.firewalls.find((firewall) => firewall.id === id);
     const members = (peer?.members ?? []).map((member) => this.ends.find(member));
@@ -126,7 +126,7 @@ export class Users {
    * Lists uses by a part of the stack that no link shows yet.
    * The target of a message link may connect to its source, to fetch the messages.
    */
-  private admittedEnd(end: PictureNode, target: PictureNode, rule: TopologyRule): Use[] {
+  private admittedEnd(end: DiagramNode, target: DiagramNode, rule: TopologyRule): Use[] {
     return this.viaFloatingAddress(end.id, target, rule).filter(
       (use) =>
         !this.passages.some(
@@ -138,7 +138,7 @@ export class Users {
   }
 
   /**
-   * Tells whether a rule admits a load balancer, or the clients of that load balancer.
+   * Returns whether a rule admits a load balancer, or the clients of that load balancer.
    * The rule holds for all members of the firewall, even where the port leads to one of them.
    */
   private isOfFrontEnd(
@@ -161,8 +161,8 @@ export class Users {
     });
   }
 
-  /** Attributes a use to the host's floating address, if that address has the port. */
-  private viaFloatingAddress(user: string, target: PictureNode, rule: TopologyRule): Use[] {
+  /** Attributes a use to the host's VIP, if the VIP has that port. */
+  private viaFloatingAddress(user: string, target: DiagramNode, rule: TopologyRule): Use[] {
     if (target.kind !== 'host') return [{ user, target, port: this.portOf(target, rule) }];
     const port = this.portOf(target, rule);
     const holder = this.floatingAddressOf(target, port);
@@ -189,8 +189,8 @@ export class Users {
     });
   }
 
-  /** Finds the floating address that leads to `port` of `host`. Front ends have TCP ports only. */
-  private floatingAddressOf(host: PictureNode, port: PortSpec): PictureNode | undefined {
+  /** Finds the VIP that leads to `port` of `host`. Front ends have TCP ports only. */
+  private floatingAddressOf(host: DiagramNode, port: PortSpec): DiagramNode | undefined {
     if (port.protocol !== 'tcp') return undefined;
     return this.passages.find(
       ({ from, to }) =>
@@ -202,7 +202,7 @@ export class Users {
   }
 
   /** Finds the port of `target` that a rule opens. */
-  private portOf(target: PictureNode, { protocol, from, to }: TopologyRule): PortSpec {
+  private portOf(target: DiagramNode, { protocol, from, to }: TopologyRule): PortSpec {
     if (target.kind === 'front-end' && protocol === 'tcp') {
       const named = target.frontEnd.ports.find(({ port }) => port === from);
       return this.frontEndPort(named?.name ?? String(from), from, target);
@@ -213,7 +213,7 @@ export class Users {
   }
 
   /** Describes a port of a front end, which has the audience of the port behind it. */
-  private frontEndPort(name: string, port: number, frontEnd: PictureNode): PortSpec {
+  private frontEndPort(name: string, port: number, frontEnd: DiagramNode): PortSpec {
     const behind = this.topology.links
       .filter(({ from }) => from.some((end) => this.ends.find(end) === frontEnd))
       .flatMap(({ to, ports }) =>
@@ -225,7 +225,7 @@ export class Users {
   }
 }
 
-function hostPort(node: PictureNode, port: number): PortSpec | undefined {
+function hostPort(node: DiagramNode, port: number): PortSpec | undefined {
   return node.kind === 'host' ? tcpPortOf(topologyPorts(node.host), port) : undefined;
 }
 

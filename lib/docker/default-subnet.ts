@@ -7,21 +7,22 @@ import { TerraformData } from '../core/terraform/terraform-data';
 import { EngineName, engineOptions } from '../rollout/agent/docker-command';
 import { NetworkDescription, overlaps } from './agent/preflight';
 
-/** Lies outside the pools from which an engine takes its own networks. */
+/** This range is outside the pools from which Docker allocates its own networks. */
 const RANGE = '10.213';
 const SUBNETS = 256;
 const ANSWER_MILLISECONDS = 20_000;
 
 /** A network whose addresses are in use. */
 export interface UsedNetwork {
-  /** Is absent for anything but a network of the engine. */
+  /** Set only for a Docker network. */
   readonly name?: string;
   readonly subnet: string;
 }
 
 /**
- * Returns the subnet that the network `name` has, or else the first free one from a place that `name` fixes.
- * @throws ValidationError when none is free
+ * Returns the current subnet of the network `name`, or else the first free one. The search starts at a
+ * position derived from `name`.
+ * @throws ValidationError if none is free
  */
 export function chooseSubnet(subject: Construct, name: string, used: readonly UsedNetwork[]): string {
   const own = used.find((each) => each.name === name && !each.subnet.includes(':'));
@@ -30,14 +31,14 @@ export function chooseSubnet(subject: Construct, name: string, used: readonly Us
   const all = Array.from({ length: SUBNETS }, (_, step) => `${RANGE}.${(first + step) % SUBNETS}.0/24`);
   const free = all.find((subnet) => !used.some((each) => overlaps(subnet, each.subnet)));
   if (free !== undefined) return free;
-  throw new ValidationError(subject, `all of ${RANGE}.0.0/16 is in use here: name a free network in subnet`);
+  throw new ValidationError(subject, `all of ${RANGE}.0.0/16 is in use: set subnet to a free network`);
 }
 
 /** Lists the networks of the engine and of this machine. An engine that does not answer has none. */
 export function usedNetworks(engine: EngineName): readonly UsedNetwork[] {
-  const ask = (...words: readonly string[]): string => {
+  const ask = (...args: readonly string[]): string => {
     const options = { encoding: 'utf8', timeout: ANSWER_MILLISECONDS } as const;
-    const { error, stdout } = spawnSync('docker', [...engineOptions(engine), 'network', ...words], options);
+    const { error, stdout } = spawnSync('docker', [...engineOptions(engine), 'network', ...args], options);
     return error === undefined ? stdout.trim() : '';
   };
   const ids = ask('ls', '--quiet');
@@ -52,7 +53,9 @@ export function usedNetworks(engine: EngineName): readonly UsedNetwork[] {
   ];
 }
 
-/** Keeps a chosen subnet in the state, and refuses a plan with another. Servers store their addresses. */
+/**
+ * Stores the chosen subnet in the state and rejects a plan with another, since servers store their addresses.
+ */
 export function pinSubnet(scope: Construct, subnet: string): TerraformData {
   return new TerraformData(scope, 'chosenSubnet', {
     input: subnet,

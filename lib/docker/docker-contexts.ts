@@ -1,4 +1,4 @@
-/** Reads Docker's contexts from the files of the `docker` command, which a synth must not need. */
+/** Reads Docker contexts directly from their files, so that a synth does not need the `docker` command. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -15,7 +15,7 @@ export interface DockerContext {
   readonly certificates?: string;
 }
 
-/** Names the context that `docker` takes: by `DOCKER_HOST`, `DOCKER_CONTEXT` or its configuration. */
+/** Returns the context that `docker` uses, from `DOCKER_HOST`, `DOCKER_CONTEXT` or its configuration. */
 export function currentContext(variables: NodeJS.ProcessEnv): string {
   if (variables['DOCKER_HOST']) return DEFAULT_CONTEXT;
   const config = jsonIn(join(configFolder(variables), 'config.json')) as
@@ -42,7 +42,7 @@ function configFolder(variables: NodeJS.ProcessEnv): string {
   return folder === '' ? join(variables['HOME'] ?? homedir(), '.docker') : resolve(folder);
 }
 
-/** Takes a file that cannot be read for a missing one, as `docker` does with its configuration. */
+/** Treats an unreadable file as missing, as `docker` does with its configuration. */
 function jsonIn(file: string): unknown {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));

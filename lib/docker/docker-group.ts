@@ -49,13 +49,13 @@ export interface DockerGroupProps extends AgentPlatform {
   readonly groups: () => readonly string[];
   /** Id of the state, a token. */
   readonly state: string;
-  /** Comes before anything is made. */
+  /** Runs before anything is created. */
   readonly preflight: ITerraformDependable;
   /** Comes before containers and after volumes. */
   readonly declaredGroups: TerraformData;
   /** Removes all containers in the end. Comes before containers and after volumes. */
   readonly containerRemoval: TerraformData;
-  /** Is absent where the program says nothing of it. Its stack then has no guard. */
+  /** Undefined if the program does not set it. The stack then has no guard. */
   readonly deletionProtection: boolean | undefined;
   /** The network in a `Topology`. */
   readonly area: string;
@@ -89,7 +89,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     if (unreachable !== undefined) throw new ValidationError(this, unreachable);
     // Users may be added until the stack is synthesised.
     this.node.addValidation({ validate: () => unreachableSecrets(this.props.spec().hosts) });
-    // Terraform made the containers in an earlier release. The roll-out replaces them one by one.
+    // In an earlier release Terraform created the containers. The roll-out replaces them one at a time.
     for (const host of hosts)
       if (mainServiceOf(host) !== undefined) new ForgottenResource(this, host.name, 'docker_container');
     this.addImagesAndVolumes(hosts);
@@ -132,7 +132,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     };
   }
 
-  /** Makes them at once: at synth it is too late for more resources. */
+  /** Creates them immediately, because resources cannot be added at synth. */
   private addImagesAndVolumes(hosts: readonly HostSpec[]): void {
     for (const host of hosts) {
       const settings = host.services.map((service) => this.settingsOf(host, service));
@@ -167,8 +167,9 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   }
 
   /**
-   * Makes the containers of a first deploy, also in groups that wait for other groups. Begins as soon as the
-   * engine has the network, 2 s before the provider reports it. Later the roll-out makes missing containers.
+   * Creates the containers of a first deploy, even for groups that wait for other groups. Starts as soon as
+   * the engine has the network, 2 s before the provider reports it. In later deploys, the roll-out creates
+   * missing containers.
    */
   private createFirstStart(): TerraformData {
     const { agent, containerRemoval, groups, state } = this.props;
@@ -198,8 +199,8 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
    * Runs nothing at creation: a failure would taint the resource, and Terraform would skip its destroy step.
    */
   private createMembers(containers: TerraformData): TerraformData {
-    // `self` has the hosts so far. The request has the hosts that stay.
-    const former = { BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}', ...OWN_STATE };
+    // `self` has the previous hosts. The request has the hosts that remain.
+    const previous = { BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}', ...OWN_STATE };
     const produce = (): object => {
       const { hosts } = this.props.spec();
       return {
@@ -212,14 +213,14 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       input: this.props.state,
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: [containers],
-      provisioners: [this.props.agent.onDestroy('leave', this.request.withoutValues(former))],
+      provisioners: [this.props.agent.onDestroy('leave', this.request.withoutValues(previous))],
     });
   }
 
   /**
-   * Brings the containers to the declared state, and shows that state in the plan as text.
-   * Keeps the ids of `steps`, so that the next deploy finishes a deploy that was killed after one of them.
-   * `replace_triggered_by` would forget that. A kill within the roll-out leaves a mark on the engine.
+   * Brings the containers to the declared state, and shows that state in the plan as text. It stores the ids
+   * of `steps`, so that the next deploy finishes one that was killed after any of them;
+   * `replace_triggered_by` would not. A deploy killed during the roll-out leaves a marker container.
    */
   private createRollOut(firstStart: TerraformData, steps: readonly TerraformData[]): TerraformData {
     const { spec, after, agent, engineContainers, network } = this.props;

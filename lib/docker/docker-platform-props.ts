@@ -5,16 +5,20 @@ import { OptionNames } from '../core/model/options';
 import { MirrorChoice } from '../images/mirrors';
 import { OPTIONS } from './options.generated';
 
-/** Settings of a `DockerPlatform`. */
+/** Options of a `DockerPlatform`. */
 export interface DockerPlatformProps {
   /**
-   * IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine.
-   * @default a free /24 of 10.213.0.0/16, which stays as long as the deployment
+   * The IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine.
+   *
+   * By default, synth chooses a subnet that neither the engine nor this machine's interfaces use. It cannot
+   * see the routes of a VPN. Servers store their addresses in their data, so the state records the choice,
+   * and a plan with another subnet is rejected.
+   * @default a free /24 of 10.213.0.0/16
    */
   readonly subnet?: string;
   /** Where the images come from. @default the deploy pulls or builds the images of this package */
   readonly images?: IImageSource;
-  /** Where the package's images are downloaded from: `'china'`, or addresses. @default the makers' own */
+  /** Mirrors for building the package's images: `'china'`, or your own. @default the upstream sources */
   readonly mirrors?: MirrorChoice;
   /**
    * Name of the Docker network.
@@ -22,24 +26,29 @@ export interface DockerPlatformProps {
    */
   readonly networkName?: string;
   /**
-   * Address of the engine as in `DOCKER_HOST`, e.g. `ssh://user@host`.
-   * @default the engine of `provider`, or else the one that the `docker` command talks to
+   * The address of the Docker engine, as in `DOCKER_HOST`, e.g. `ssh://user@host`.
+   *
+   * Without it, synth reads the current Docker context, including its certificates, and writes its address
+   * into the stack. Rootless Docker, Colima and Docker Desktop each set a context. Terraform's provider
+   * prefers `DOCKER_CONTEXT` to any address and looks it up only in `~/.docker`, so synth fails if that
+   * variable would send the provider to another engine.
+   * @default the engine of `provider`, or else the one that the `docker` command uses
    */
   readonly engine?: string;
   /**
-   * A provider that the stack already has.
-   * @default the one of the stack that is for `engine`, or a new one
+   * A Docker provider that the stack already has.
+   * @default the stack's provider for `engine`, or a new one
    */
   readonly provider?: TerraformProvider;
   /**
-   * Makes Terraform refuse any plan that would delete a volume: a destroy, fewer hosts, or a cluster that is
-   * renamed or removed. To do that, deploy with `false` first.
+   * Makes Terraform reject any plan that would delete a volume: a destroy, fewer hosts, or a renamed or
+   * removed cluster. To make such a change, deploy with `false` first.
    * @default false
    */
   readonly deletionProtection?: boolean;
 }
 
-/** Option names of `DockerPlatformProps`, to refuse misspelt ones. */
+/** The option names of `DockerPlatformProps`, so that misspelt ones are rejected. */
 export const DOCKER_PLATFORM_PROPS: OptionNames<DockerPlatformProps> = {
   ...OPTIONS.DockerPlatformProps,
   provider: having('toTerraform', 'a DockerProvider', false),

@@ -49,8 +49,12 @@ const PREDEFINED_NETWORKS: readonly string[] = ['bridge', 'host', 'none'];
 
 /**
  * Runs hosts as containers with fixed addresses on one Docker engine. On Linux, the engine's machine can
- * reach these addresses. Other clients need `publish`.
- * The `docker` command must be on the path when the stack is applied.
+ * reach these addresses; other clients need `publish`. The `docker` command must be on the path when you
+ * deploy.
+ *
+ * Whenever hosts or images change, a deploy first adds up the `memoryMiB` of all hosts in the stack,
+ * including defaults. It fails if the engine has less, or only warns if no new host needs memory. RabbitMQ
+ * and HAProxy count only if they have a `memoryMiB`, and other stacks do not count.
  */
 export class DockerPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
@@ -71,10 +75,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   /** The group of each container, by the container's name. */
   private readonly containerNames = new Map<string, string>();
   private readonly hostNames: string[] = [];
-  // Private to JavaScript, so that subclasses may have members of the same names.
+  // These are #private, so that subclasses can have members with the same names.
   readonly #groups = new PlacedGroups();
   readonly #mirrors: Mirrors;
-  /** Made with the first published port. */
+  /** Created when the first port is published. */
   #forwarders: PortForwarders | undefined;
 
   /** @throws ValidationError for an invalid subnet, engine address or network name */
@@ -92,9 +96,9 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.agent = new AgentProgram(this, 'agent', 'docker');
     this.networkName = props.networkName ?? `${stack.node.id}-${id}`;
     this.assertNames();
-    // The guard must stay when the last cluster goes.
+    // The guard must stay when the last cluster is removed.
     if (props.deletionProtection !== undefined) RemovalGuard.of(this);
-    // The stack alone does not tell two deployments of it on one engine apart; their networks do.
+    // Two deployments of one stack on one engine differ only in their networks.
     const labels = { [STACK_LABEL]: stack.node.id, [NETWORK_LABEL]: this.networkName };
     this.identity = { ...shareEngine(this, this.provider, props.engine), labels };
     this.plan = new AddressPlan(this, props.subnet ?? this.#freeSubnet());
@@ -124,7 +128,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return this.plan.hosts(request.group, request.count, request.addresses);
   }
 
-  /** Reserves an address that moves between the hosts of `group`. */
+  /** Reserves a VIP that moves between the hosts of `group`. */
   public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
     const floating = this.plan.floating(group, address);
     this.#groups.addFloatingAddress(group, floating);
@@ -142,7 +146,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     if (this.node.tryFindChild(shape.name) !== undefined) {
       throw new ValidationError(
         this,
-        `name must differ from the parts of the platform and its groups, got "${shape.name}": choose another name`,
+        `name "${shape.name}" is already used by another group or by a part of the platform: choose another name`,
       );
     }
     this.#claimContainers(shape);
@@ -175,13 +179,27 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /**
-   * Opens ports of the engine's machine for clients elsewhere, e.g. `{ amqp: 5672 }`.
-   * A port leads to the floating address of `group`. Without one, it leads to the first host that accepts
-   * connections. Servers that tell their clients where to connect tell them the published address.
-   * @param group proxies or a cluster on this platform
-   * @param ports an IPv4 address of the machine opens all that clients need there, under the same numbers
-   * @throws ValidationError for a group of another platform, an unknown name, a malformed or repeated port,
-   * and when `images` has no `proxy`
+   * Opens ports on the engine's machine for outside clients, e.g. `{ amqp: 5672 }`. The keys are the names of
+   * a pair's listeners and `statistics`, or of a cluster's ports, such as `amqp`, `management`, `mqtt` or
+   * `grpc`.
+   *
+   * A port leads to the VIP of `group`, or without one to the first host that accepts connections. Servers
+   * that advertise an address advertise the published one. Changing it restarts RocketMQ's proxies one at a
+   * time, but not its brokers. RocketMQ's remoting port must be published as `remotingPort`; with
+   * `sendRemotingClientsTo` or Kafka's `sendClientsTo`, another number is only a warning.
+   *
+   * Each port is a HAProxy container with an address from the end of the subnet. It holds about 25,000
+   * connections, or half the engine's limit of open files if that is less. Changing one port does not affect
+   * connections on the others, and a failed roll-out leaves both the old and the new port open. Clients must
+   * reconnect after the container restarts or the VIP moves.
+   *
+   * Brokers see the address of the proxy host, or that of the port's container if you use `proxyProtocol` or
+   * publish the cluster itself. Source address rules in a listener's `extraLines` also see the container. In
+   * its log, clients on the engine's own machine may appear as the network's gateway.
+   * @param group a HAProxy pair or a cluster on this platform
+   * @param ports ports by name, or an IPv4 address of the machine on which to open all client ports
+   * @throws ValidationError for a group of another platform, an unknown name, an invalid or repeated port,
+   *   or if `images` has no `proxy`
    */
   public publish(group: IPublishable, ports: PublishedPorts | string): void {
     const published = this.#groups.of(this, group);
@@ -194,7 +212,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     }
   }
 
-  /** Describes the Docker network for a picture. */
+  /** Describes the Docker network for a diagram. */
   public describeTopology(): Partial<Topology> {
     const details = [`Docker network ${this.plan.cidr}`];
     return { areas: [{ id: this.node.path, kind: 'network', name: this.networkName, details }] };
@@ -242,16 +260,16 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /**
-   * Refuses overlapping subnets in one stack, since both preflights run before either network exists.
-   * Skips other stacks, which may be alternatives that never meet.
+   * Rejects overlapping subnets in one stack, because both preflights run before either network exists.
+   * Ignores other stacks, which may be alternatives that are never deployed together.
    */
   private assertApart(): void {
     const taken = this.#neighbours(TerraformStack.of(this)).find(({ plan }) => plan.overlaps(this.plan));
     if (taken === undefined) return;
     throw new ValidationError(
       this,
-      `platforms on one engine must not share addresses, got ${this.plan.cidr} beside ${taken.plan.cidr} of ` +
-        `${taken.node.id}: give one of them another subnet`,
+      `platforms on one engine must not share addresses, but ${this.plan.cidr} overlaps ` +
+        `${taken.plan.cidr} of ${taken.node.id}: give one of them another subnet`,
     );
   }
 
@@ -288,15 +306,16 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     if (this.networkName.trim() === '' || PREDEFINED_NETWORKS.includes(this.networkName)) {
       throw new ValidationError(
         this,
-        `networkName must be a name of its own, got "${this.networkName}": use neither ${PREDEFINED_NETWORKS.join(', ')} nor nothing`,
+        `networkName must not be empty or one of ${PREDEFINED_NETWORKS.join(', ')}, got ` +
+          `"${this.networkName}": choose another name`,
       );
     }
   }
 
   /**
-   * Creates the resource whose id names the state.
-   * It is made once, and anything already on the engine then belongs to another state.
-   * An earlier release had its preflight under this construct id, so its states keep their deployments.
+   * Creates the resource whose id identifies the state. It is created once, and anything already on the
+   * engine at that time belongs to another state. An earlier release had its preflight under this construct
+   * id, so its states keep their deployments.
    */
   private createBeginning(): TerraformData {
     const request: Beginning = { ...this.identity, network: this.networkName };
@@ -308,7 +327,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     });
   }
 
-  /** Runs again while a container is absent, since its image may be gone too and need the user's login. */
+  /**
+   * Runs again while a container is missing, because its image may be gone too and need the user's
+   * credentials.
+   */
   private createPreflight(): TerraformData {
     const request = (): Preflight => ({
       ...this.identity,
@@ -342,7 +364,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return new Network(this, 'network', {
       name: this.networkName,
       provider: this.provider,
-      // Reports conflicts before anything is made.
+      // Reports conflicts before anything is created.
       dependsOn: [this.preflight],
       labels: resourceLabels({ ...this.identity.labels, [STATE_LABEL]: this.beginning.id }),
       // Labels are set at creation. A network of an earlier release must not be replaced to get them.
@@ -352,10 +374,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /**
-   * Creates the resource that is replaced when groups come or go.
-   * It removes the containers of undeclared groups, whose own destroy steps Terraform skips.
-   * It precedes all containers, so a new group finds a former group's names and addresses free.
-   * It follows all volumes, so it is destroyed before a former group's volumes.
+   * Creates the resource that is replaced when groups are added or removed. It removes the containers of
+   * undeclared groups, whose own destroy steps Terraform skips. It precedes all containers, so a new group
+   * can reuse a removed group's names and addresses. It follows all volumes, so it is destroyed before a
+   * removed group's volumes.
    */
   private createDeclaredGroups(): TerraformData {
     const request = (): AgentGroups => ({ ...this.identity, groups: this.groupNames });
@@ -392,7 +414,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     });
   }
 
-  /** Counts the forwarders as a group, so that they go when the last port is no longer published. */
+  /** Counts the forwarders as a group, so that they are removed with the last published port. */
   private get groupNames(): readonly string[] {
     const { names } = this.#groups;
     return this.#forwarders === undefined ? names : [...names, this.#forwarders.group];

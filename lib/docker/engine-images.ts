@@ -10,7 +10,7 @@ import { ImageOrder } from '../images/order';
 import { orderFor, RECIPES_FOLDER } from '../images/recipes';
 import { Preflight } from './agent/preflight';
 
-/** The images of a platform, each a resource, with all that its users need of it. */
+/** A platform's images, each a resource, with the requirements of the services that run it. */
 export class EngineImages {
   private readonly byName = new Map<string, { readonly id: string; needed: NeededImage }>();
 
@@ -18,8 +18,8 @@ export class EngineImages {
   private recipes: TerraformAsset | undefined;
 
   /**
-   * @param platform scope of the resources
-   * @param source is absent where the package's own images run
+   * @param platform the scope of the resources
+   * @param source undefined if the package's own images are used
    */
   public constructor(
     private readonly platform: Construct,
@@ -31,7 +31,7 @@ export class EngineImages {
     return [...this.byName.values()].map(({ needed }) => needed);
   }
 
-  /** Describes the images that the deploy provides, and where their recipes lie beside the stack. */
+  /** Describes the images that the deploy builds, and where their build files are next to the stack. */
   public get own(): Pick<Preflight, 'orders' | 'recipes'> {
     return this.recipes === undefined
       ? {}

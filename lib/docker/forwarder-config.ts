@@ -1,12 +1,12 @@
 import { HostAlias } from '../core/model/host';
 
 /**
- * HAProxy takes half as many connections, or fewer if the engine allows fewer open files.
- * One address has about 28,000 source ports for connections to one port of a server.
+ * HAProxy accepts half this many connections, or fewer if the engine allows fewer open files. One address has
+ * about 28,000 source ports for connections to one port of a server.
  */
 const MOST_OPEN_FILES = 50_000;
 
-/** Where a forwarder passes its connections. */
+/** Where a forwarder sends its connections. */
 export interface ForwarderTarget {
   readonly port: number;
   /** The first of them that accepts connections gets all new ones. */
@@ -15,12 +15,12 @@ export interface ForwarderTarget {
   readonly reclaims: boolean;
 }
 
-/** Renders the `haproxy.cfg` of a forwarder, which passes TCP on unchanged. Equal input gives equal bytes. */
+/** Renders the `haproxy.cfg` of a forwarder, which forwards TCP unchanged. The output is deterministic. */
 export function renderForwarder({ port, servers, reclaims }: ForwarderTarget): string {
   const serverLine = ({ name, address }: HostAlias, index: number): string =>
     [
       `server ${name} ${address}:${port}`,
-      // A check of the only server could just delay its return.
+      // With a single server, a health check could only delay its recovery.
       ...(servers.length > 1 ? ['check inter 2s fastinter 500ms on-marked-down shutdown-sessions'] : []),
       ...(index === 0 && reclaims ? ['on-marked-up shutdown-backup-sessions'] : []),
       ...(index > 0 ? ['backup'] : []),
@@ -31,11 +31,11 @@ export function renderForwarder({ port, servers, reclaims }: ForwarderTarget): s
     'log stdout format raw local0 info',
     'option tcplog',
     'option dontlognull',
-    // A new client waits while the floating address moves, or until a check has found a dead server.
+    // A new client waits while the VIP moves, or until a health check has found a dead server.
     'retries 8',
     'option redispatch 1',
     'timeout connect 1s',
-    // The longest time that HAProxy counts. Keep-alive finds a vanished peer after 60 + 3 × 10 s.
+    // The longest timeout that HAProxy accepts. Keep-alive detects a lost peer after 60 + 3 × 10 s.
     ...['client', 'server'].flatMap((side) => [`timeout ${side} 24d`, `timeout ${side}-fin 30s`]),
     ...['cli', 'srv'].flatMap((side) => [
       `option ${side}tcpka`,

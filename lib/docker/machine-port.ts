@@ -18,7 +18,7 @@ export function machinePortOf(subject: ErrorSubject, name: string, value: unknow
   if (port >= 1 && port <= 65_535) {
     if (ipv4 === undefined && ipv6 === undefined) return { port };
     if (ipv4 !== undefined && isIPv4(ipv4)) return { address: ipv4, port };
-    // `URL` writes each address in one way only.
+    // `URL` normalises the address.
     if (ipv6 !== undefined && isIPv6(ipv6))
       return { address: new URL(`http://[${ipv6}]`).hostname.slice(1, -1), port };
   }

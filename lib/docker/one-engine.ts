@@ -8,10 +8,10 @@ import { EngineName } from '../rollout/agent/docker-command';
 import { currentContext, DEFAULT_CONTEXT, findContext } from './docker-contexts';
 
 /**
- * Leads provider and agent to one engine, and returns the agent's name for it.
- * A provider that names no engine gets that of Docker's current context, which it would not look up itself.
+ * Points the provider and the agent at the same engine, and returns the agent's name for it. A provider
+ * without an address gets that of Docker's current context, which it would not look up itself.
  * @param engine the address that the platform was given
- * @throws ValidationError for a context that does not exist, or that would lead the provider elsewhere
+ * @throws ValidationError for a context that does not exist, or that would send the provider elsewhere
  */
 export function shareEngine(
   subject: ErrorSubject,
@@ -47,7 +47,7 @@ function followDocker(
     );
   }
   assertFollowable(subject, context.address, variables);
-  // Overrides leave the provider's own members unset, by which another platform finds it.
+  // An override leaves the provider's own members unset, which is how another platform finds it.
   provider.addOverride('host', terraformText(context.address));
   if (context.certificates !== undefined)
     provider.addOverride('cert_path', terraformText(context.certificates));
@@ -59,7 +59,7 @@ function literal(text: string | undefined): string | undefined {
   return text === undefined || hasExpression(text) ? undefined : text;
 }
 
-/** The provider puts `DOCKER_CONTEXT` above every address, and looks it up in `~/.docker` alone. */
+/** The provider prefers `DOCKER_CONTEXT` to any address, and looks it up only in `~/.docker`. */
 function assertFollowable(
   subject: ErrorSubject,
   address: string | undefined,

@@ -21,13 +21,13 @@ export class PlacedGroups {
     return [...this.specs.keys()].map(({ ready }) => ready);
   }
 
-  /** Addresses of all hosts, and all floating addresses. */
+  /** The addresses of all hosts, and all VIPs. */
   public get addresses(): readonly string[] {
     const hosts = [...this.specs.values()].flatMap((spec) => spec.hosts);
     return [...hosts.map(({ address }) => address), ...this.floatingAddresses.values()];
   }
 
-  /** The name of each host and its MiB, with the services that it has got since it was placed. */
+  /** Each host's name and memory in MiB, including services added since it was placed. */
   public get memory(): readonly (readonly [string, number])[] {
     const hosts = [...this.specs.keys()].flatMap((group) => group.hosts);
     return hosts.map(({ name, services }) => [name, memoryOf(services)]);
@@ -54,7 +54,8 @@ export class PlacedGroups {
     const given = Construct.isConstruct(construct) ? construct.node.path : kindOf(construct);
     throw new ValidationError(
       subject,
-      `publish takes proxies or a cluster of this platform, got ${given}: pass a construct that has it as its platform`,
+      `publish needs a HaproxyPair or a cluster on this platform, got ${given}: ` +
+        'pass a construct that uses this platform',
     );
   }
 }

@@ -7,7 +7,7 @@ import { SoftwareSpec } from '../core/model/service';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
 import { AgentProgram } from '../rollout/delivery/agent-program';
-import { forwarderName, keeperName, unfinishedName } from './agent/container-name';
+import { forwarderName, watchdogName, unfinishedName } from './agent/container-name';
 import { AgentForwarder, AgentPlatform, AgentPorts, AgentPortsGroup } from './agent/request';
 import { OWN_STATE } from './docker-group';
 import { EngineContainers } from './engine-containers';
@@ -16,7 +16,7 @@ import { renderForwarder } from './forwarder-config';
 import { machinePortText } from './machine-port';
 import { isFront, proxyProtocolProblems, Publication, titleOf } from './publications';
 
-/** Forwards the ports of a cluster. It is what proxies run by default, so that one image serves both. */
+/** The software that forwards a cluster's ports. It matches the proxies' default, so both use one image. */
 const HAPROXY: SoftwareSpec = {
   kind: 'proxy',
   label: 'HAProxy',
@@ -33,7 +33,7 @@ export interface PortForwardersProps {
   /** The literal name of `network`. */
   readonly networkName: string;
   readonly subnet: string;
-  /** Addresses of hosts, and floating addresses. */
+  /** The addresses of all hosts, and all VIPs. */
   readonly reserved: () => readonly string[];
   readonly advertisedAddresses: AdvertisedAddresses;
   /** Id of the state, a token. */
@@ -46,9 +46,8 @@ export interface PortForwardersProps {
 }
 
 /**
- * The containers that hold the published ports of a platform. Each port has its own, so that a change of one
- * port cuts no connection of another. New ports open before any host changes, and former ones
- * close afterwards.
+ * The containers that hold a platform's published ports. Each port has its own, so that changing one does not
+ * interrupt connections on another. New ports open before any host changes, and old ones close afterwards.
  */
 export class PortForwarders extends Construct {
   /** The group in the labels of the containers. No group of hosts has a dot in its name. */
@@ -96,7 +95,7 @@ export class PortForwarders extends Construct {
     });
   }
 
-  /** Puts the roll-out `ready` of a group between the opening of new ports and the closing of former ones. */
+  /** Orders a group's roll-out `ready` after the opening of new ports and before the closing of old ones. */
   public enclose(ready: TerraformData): void {
     ready.addDependency(this.opening);
     this.publishing.addDependency(ready);
@@ -141,7 +140,7 @@ export class PortForwarders extends Construct {
     const triggers = (): object => ({
       follows: before.id,
       containers: engineContainers.triggerWhileMissing(
-        [...forwarders().map(({ name }) => name), keeperName(this.group)],
+        [...forwarders().map(({ name }) => name), watchdogName(this.group)],
         unfinishedName(this.group),
       ),
       reserved: reserved(),

@@ -13,8 +13,8 @@ import { ForwarderTarget } from './forwarder-config';
 import { machinePortOf, machinePortText } from './machine-port';
 
 /**
- * Ports of the engine's machine, by the name of a listener or of a cluster's port.
- * A number opens the port on all addresses. A text names one address, e.g. `'127.0.0.1:15672'`.
+ * Ports of the engine's machine, by the name of a listener or of a cluster's port. A number opens the port on
+ * all addresses. A string names one address, e.g. `'127.0.0.1:15672'` or `'[::1]:5672'`.
  */
 export type PublishedPorts = Readonly<Record<string, number | string | undefined>>;
 
@@ -24,9 +24,9 @@ export interface IPublishable extends IPlacedGroup {
   readonly reclaims?: boolean;
   /** Whether AMQP connections must begin with the PROXY protocol, which only proxies send. @default false */
   readonly proxyProtocol?: boolean;
-  /** Lists the ports that an address alone publishes. @default all ports for clients */
+  /** The ports to publish when only an address is given. @default all client ports */
   listeners?(): readonly Listener[];
-  /** Names the servers behind the listeners of proxies. @default no server learns of a published port */
+  /** Describes the servers behind a pair's listeners. @default no server advertises a published port */
   describeTopology?(): Partial<Topology>;
 }
 
@@ -49,8 +49,8 @@ export interface Publication {
 const PORTS = { ...REQUIRED_OBJECT, what: 'an IPv4 address, or ports by name, e.g. { amqp: 5672 }' };
 
 /**
- * Publishes each port that clients of `group` need on `address`, under its own number.
- * @throws ValidationError for servers of which only the leader may be reached
+ * Publishes every client port of `group` on `address`, with the same number.
+ * @throws ValidationError if clients must reach the leader, which a published port cannot find
  */
 export function portsForClients(
   subject: ErrorSubject,
@@ -62,7 +62,7 @@ export function portsForClients(
   if (listeners?.some(({ reach }) => reach === 'leader') === true) {
     throw new ValidationError(
       subject,
-      `a published port cannot tell which server of ${spec.name} takes writes: publish a HaproxyPair with its listeners()`,
+      `a published port cannot find the primary of ${spec.name}: publish a HaproxyPair with its listeners()`,
     );
   }
   const needed = ({ from, audience }: PortSpec): boolean =>
@@ -94,7 +94,7 @@ export function publicationsOf(
   return added;
 }
 
-/** Tells the group's hosts, and the servers behind a listener, where clients reach them. */
+/** Records the published address for the group's hosts, and for the servers behind a listener. */
 export function advertise(addresses: AdvertisedAddresses, { group, at, target }: Publication): void {
   const { port, servers } = target;
   const own = [...servers, ...group.spec.hosts].map(({ address }) => ({ address, port }));
@@ -115,8 +115,8 @@ export function proxyProtocolProblems(publication: Publication): string[] {
   if (publication.group.construct.proxyProtocol !== true || !/^amqps?(?:-|$)/.test(publication.name))
     return [];
   return [
-    `a published port sends no PROXY protocol, got ${titleOf(publication)}, whose brokers expect it: ` +
-      'publish the listener of their proxies',
+    `${titleOf(publication)} cannot be published, because its brokers expect the PROXY protocol and a ` +
+      'published port does not send it: publish the listener of their proxies',
   ];
 }
 
@@ -139,7 +139,7 @@ function targetOf(subject: ErrorSubject, group: PublishedGroup, name: string): F
   return { port, servers, reclaims: construct.reclaims === true };
 }
 
-/** Lists the ports that others than the group's own hosts use. */
+/** Lists the ports that are used from outside the group. */
 function offeredPorts(host: HostSpec): readonly PortSpec[] {
   return portsOf(host).filter(
     ({ protocol, from, to, audience }) => protocol === 'tcp' && from === to && audience !== 'group',
@@ -162,7 +162,7 @@ function assertApart(subject: ErrorSubject, one: Publication, other: Publication
   );
 }
 
-/** Tells whether the hosts of `spec` are proxies. */
+/** Returns whether the hosts of `spec` are proxies. */
 export function isFront({ hosts }: GroupSpec): boolean {
   return hosts.every(({ services }) => services.every(({ software }) => software.look === 'proxy'));
 }

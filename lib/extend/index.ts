@@ -1,4 +1,4 @@
-// The entry `cdktf-brokers/extend`: what you need to write a product or a platform of your own.
+// The entry point `cdktf-brokers/extend`: what you need to write a product or a platform of your own.
 export { HostGroup } from '../core/host-group';
 export { AdvertisedAddresses } from '../core/model/advertised-addresses';
 export type { ErrorSubject } from '../core/model/errors';

@@ -1,7 +1,7 @@
 /** Finds and pulls images by architecture, with the classic image store and with that of containerd. */
 import { CommandResult, Engine } from '../rollout/agent/engine';
 
-/** Hundreds of MB may come over a slow line. */
+/** Hundreds of MB may be transferred over a slow connection. */
 export const TRANSFER_SECONDS = 7200;
 
 /** Resolves to the engine's own architecture, e.g. `arm64`. @throws AgentError when it does not answer */
@@ -25,8 +25,8 @@ export async function hasImage(engine: Engine, image: string, architecture: stri
 }
 
 /**
- * Pulls images for one architecture. A pull for another one than the engine's takes over the image's name,
- * and the user's next container would start from it. `restore` reverts that.
+ * Pulls images for one architecture. Pulling for a foreign architecture takes over the image's name, so the
+ * user's next container would start from it. `restore` reverts that.
  */
 export class Pulls {
   /** The previous id of each name that was taken over. */

@@ -10,7 +10,7 @@ import { CarriedImage, IImageStore, ImageArchive } from './wanted-image';
 
 /** Settings of `ImageArchives`. */
 export interface ImageArchivesProps {
-  /** Has a folder for each kind of software. */
+  /** The folder of build files, with a subfolder for each kind of image. */
   readonly recipes: string;
   readonly print: (line: string) => void;
   /** @default the engine of this machine's `docker` command */
@@ -19,7 +19,7 @@ export interface ImageArchivesProps {
 
 /** Writes temporary archives of images for machines that reach no registry, from the engine or a bundle. */
 export class ImageArchives {
-  /** A pull for another processor takes the name from the image that is being saved. */
+  /** A pull for another architecture would take the name from the image that is being saved. */
   private readonly turns = new Turns();
   private readonly archives = new Map<string, Promise<ImageArchive>>();
   private readonly store: IImageStore;
@@ -31,9 +31,9 @@ export class ImageArchives {
   }
 
   /**
-   * Resolves to one uncompressed archive of `images`. Equal calls share it.
-   * @param architecture the machine's processor as Docker names it, e.g. `arm64`
-   * @throws AgentError for an image that cannot be had for that processor
+   * Resolves to one uncompressed archive of `images`. Identical calls share it.
+   * @param architecture the machine's CPU architecture as Docker names it, e.g. `arm64`
+   * @throws AgentError if an image is not available for that architecture
    */
   public of(images: readonly CarriedImage[], architecture: string): Promise<ImageArchive> {
     const key = [architecture, ...images.map(({ name }) => name).sort()].join(' ');

@@ -8,19 +8,19 @@ import { rootCertificates } from 'node:tls';
 import { Mirrors } from './mirrors';
 import { filesOf, ImageOrder } from './order';
 
-const APT_AUTHORITIES = 'mirror-authorities.crt';
+const APT_CA_FILE = 'mirror-authorities.crt';
 const APT_SETTING = '99mirror-authorities';
 
 /** Sources of a build. */
 export interface BuildSources {
-  /** Has a folder for each kind of software. */
+  /** The folder of build files, with a subfolder for each kind of image. */
   readonly recipes: string;
   readonly mirrors: Mirrors;
-  /** File with further certificate authorities, such as that of a company's proxy. May be missing. */
+  /** A file with additional CA certificates, such as that of a company proxy. It need not exist. */
   readonly authorities: string;
 }
 
-/** Fills the empty `folder` for the build of `order`. */
+/** Fills the empty `folder` with the build context of an image. */
 export function writeContext(folder: string, order: ImageOrder, sources: BuildSources): void {
   const { recipes, mirrors, authorities } = sources;
   const read = (path: string): string => readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
@@ -34,10 +34,10 @@ export function writeContext(folder: string, order: ImageOrder, sources: BuildSo
   for (const text of own) write('authorities.crt', text);
   let dockerfile = read(join(folder, 'Dockerfile'));
   if (mirrors.debian?.startsWith('https:') === true) {
-    // Debian's image has no certificate authorities, and would have to download them from that mirror.
-    write(APT_AUTHORITIES, `${[...rootCertificates, ...own].join('\n')}\n`);
-    write(APT_SETTING, `Acquire::https::CAInfo "/etc/apt/${APT_AUTHORITIES}";\n`);
-    const copies = `COPY ${APT_AUTHORITIES} /etc/apt/\nCOPY ${APT_SETTING} /etc/apt/apt.conf.d/`;
+    // Debian's image has no CA certificates, and would have to download them from that same mirror.
+    write(APT_CA_FILE, `${[...rootCertificates, ...own].join('\n')}\n`);
+    write(APT_SETTING, `Acquire::https::CAInfo "/etc/apt/${APT_CA_FILE}";\n`);
+    const copies = `COPY ${APT_CA_FILE} /etc/apt/\nCOPY ${APT_SETTING} /etc/apt/apt.conf.d/`;
     dockerfile = dockerfile.replace(/^ARG DEBIAN_MIRROR=$/m, `$&\n${copies}`);
   }
   const check = ['sh', '-c', read(join(recipes, 'check-series.sh')), 'sh', order.kind, seriesOf(order)];

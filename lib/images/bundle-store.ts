@@ -7,12 +7,12 @@ import { imageProblem, MANIFEST, SavedImage } from './saved-images';
 import { fileEntry, TarEntry, writeTar } from './tar-file';
 import { CarriedImage, IImageStore, ImageArchive } from './wanted-image';
 
-/** Names the folder with the images of an unpacked bundle. Each processor has a folder in it. */
+/** The variable that names an unpacked bundle's image folder, which has a subfolder per architecture. */
 export const BUNDLE_VARIABLE = 'BROKERS_BUNDLE';
 
 const NAMES = 'names.json';
 
-/** Lists the files that a `BundleStore` needs in `folder` for the images of one processor. */
+/** Lists the files that a `BundleStore` needs in `folder` for the images of one architecture. */
 export async function* storeEntries(folder: string, { path, names }: ImageArchive): AsyncGenerator<TarEntry> {
   const members = extract();
   // The loop below gets the error.
@@ -40,7 +40,8 @@ export class BundleStore implements IImageStore {
     const read = (file: string): unknown => JSON.parse(readFileSync(present(folder, file), 'utf8'));
     if (!existsSync(folder)) {
       throw new AgentError(
-        `the bundle has no images for ${architecture}: write a new one with \`cdktf-brokers bundle --architecture ${architecture}\``,
+        `the bundle has no images for ${architecture}: ` +
+          `create a new one with \`cdktf-brokers bundle --architecture ${architecture}\``,
       );
     }
     const known = read(NAMES) as Partial<Record<string, string>>;
@@ -51,7 +52,8 @@ export class BundleStore implements IImageStore {
       const image = saved.find(({ RepoTags }) => RepoTags?.map(shortName).includes(tag));
       if (image === undefined) {
         throw new AgentError(
-          `the bundle lacks image ${name} for ${architecture}: run \`cdktf-brokers bundle\` on the changed program, and unpack it over this folder`,
+          `the bundle has no image ${name} for ${architecture}: ` +
+            'run `cdktf-brokers bundle` on the changed program, and unpack it over this folder',
         );
       }
       const problem = imageProblem(image, readFileSync(present(folder, image.Config), 'utf8'), architecture);
@@ -77,7 +79,7 @@ function* entriesOf(folder: string, manifest: readonly SavedImage[]): Generator<
 function present(folder: string, file: string): string {
   const path = join(folder, file);
   if (existsSync(path)) return path;
-  throw new AgentError(`the bundle has lost ${path}: unpack it again`);
+  throw new AgentError(`${path} is missing from the bundle: unpack it again`);
 }
 
 /** Docker leaves its own registry out of the names in an archive. */

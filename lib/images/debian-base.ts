@@ -7,11 +7,11 @@ import { AgentError, Engine, lastLine } from '../rollout/agent/engine';
 
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
 const PACKAGES = ['mmdebstrap', 'debian-archive-keyring'];
-/** The testing release renews its lists all the time. apt would take nothing from a mirror that lags. */
+/** Debian testing updates its package lists constantly, and apt would reject a mirror that lags behind. */
 const TESTING = 'forky';
 const IMPORT_SECONDS = 1800;
 
-/** Says which Debian is made, and from where. */
+/** Which Debian base image to build, and from which mirror. */
 export interface DebianBase {
   readonly name: string;
   readonly suite: string;
@@ -20,20 +20,20 @@ export interface DebianBase {
 }
 
 /**
- * Makes an image of Debian from its signed packages, for an engine that reaches no registry.
- * @throws AgentError where this machine cannot run mmdebstrap, or the mirror does not answer
+ * Builds a Debian image from signed packages, for an engine that cannot reach a registry.
+ * @throws AgentError if this machine cannot run mmdebstrap, or the mirror does not respond
  */
-export async function makeDebian(
+export async function buildDebianBase(
   engine: Engine,
   { name, suite, architecture, mirror }: DebianBase,
   print: (line: string) => void,
 ): Promise<void> {
   await provideMmdebstrap(print);
-  print(`making Debian ${suite} from ${mirror}`);
+  print(`building Debian ${suite} from ${mirror}`);
   const folder = mkdtempSync(join(tmpdir(), 'brokers-debian-'));
   const archive = join(folder, 'base.tar');
   const deb = suite === TESTING ? 'deb [check-valid-until=no]' : 'deb';
-  const words = [
+  const args = [
     ...['--variant=minbase', `--architectures=${architecture}`, `--keyring=${KEYRING}`],
     ...['--dpkgopt=force-unsafe-io', '--aptopt=Acquire::Languages "none"', suite, archive],
     `${deb} ${mirror} ${suite} main`,
@@ -41,7 +41,7 @@ export async function makeDebian(
     `${deb} ${mirror}-security ${suite}-security main`,
   ];
   try {
-    await run('mmdebstrap', words, `Debian cannot be made from ${mirror}; name other mirrors`);
+    await run('mmdebstrap', args, `Debian cannot be built from ${mirror}; set another mirror in mirrors`);
     await engine.require(
       ['import', `--platform=linux/${architecture}`, archive, name],
       `${name} cannot be imported`,
@@ -56,18 +56,18 @@ async function provideMmdebstrap(print: (line: string) => void): Promise<void> {
   if (existsSync('/usr/bin/mmdebstrap') && existsSync(KEYRING)) return;
   if (process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get')) {
     throw new AgentError(
-      `no registry answers: name one in mirrors, or install the packages ${PACKAGES.join(' and ')} on Linux`,
+      `no registry is reachable: set one in mirrors, or install the packages ${PACKAGES.join(' and ')} on Linux`,
     );
   }
-  print(`installing ${PACKAGES.join(' and ')}, since no registry answers`);
+  print(`installing ${PACKAGES.join(' and ')}, because no registry is reachable`);
   const failure = 'mmdebstrap cannot be installed';
   await run('apt-get', ['update'], failure);
   await run('apt-get', ['install', '--yes', '--no-install-recommends', ...PACKAGES], failure);
 }
 
-async function run(program: string, words: readonly string[], failure: string): Promise<void> {
+async function run(program: string, args: readonly string[], failure: string): Promise<void> {
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  await promisify(execFile)(program, words, { env, maxBuffer: Infinity }).catch((error: unknown) => {
+  await promisify(execFile)(program, args, { env, maxBuffer: Infinity }).catch((error: unknown) => {
     throw new AgentError(`${failure}: ${lastLine((error as Error).message)}`);
   });
 }

@@ -2,13 +2,13 @@ import { AgentError, Engine, engineReason } from '../rollout/agent/engine';
 import { defaultArchitecture, engineArchitecture, hasImage, Pulls } from './architectures';
 import { saveImages } from './saved-images';
 import { CarriedImage, IImageStore } from './wanted-image';
-import { ImageWorkshop, WorkshopProps } from './workshop';
+import { ImageWorkshop, ImageBuilderProps } from './workshop';
 
-/** Takes images from the deployer's engine, which pulls or builds those that it lacks. */
+/** Takes images from the local Docker engine, which pulls or builds the missing ones. */
 export class EngineStore implements IImageStore {
   public constructor(
     private readonly engine: Engine,
-    private readonly props: Omit<WorkshopProps, 'mirrors'>,
+    private readonly props: Omit<ImageBuilderProps, 'mirrors'>,
   ) {}
 
   public async save(
@@ -19,7 +19,8 @@ export class EngineStore implements IImageStore {
     const list = images.map(({ name }) => name).join(', ');
     const own = await engineArchitecture(this.engine).catch((error: unknown) => {
       throw new AgentError(
-        `${list} must come from Docker on this machine: start it, or deploy from what \`cdktf-brokers bundle\` writes on a machine that has it (${(error as Error).message})`,
+        `Docker is needed on this machine to provide ${list}: start it, or deploy from a bundle that ` +
+          `\`cdktf-brokers bundle\` created on a machine with Docker (${(error as Error).message})`,
       );
     });
     const pulls = new Pulls(this.engine, architecture, architecture !== own);

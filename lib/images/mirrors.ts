@@ -1,18 +1,29 @@
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 
-/** Where a build of images downloads. */
+/**
+ * Mirrors for building the package's images. Changing them does not change image names, so it replaces no
+ * container.
+ *
+ * `NODE_EXTRA_CA_CERTS` is trusted for Maven Central and Go modules. Those CA certificates stay out of the
+ * image, unless `debian` begins with `https://`. In that case they and Node.js's own stay in `/etc/apt`,
+ * where only apt trusts them. `mmdebstrap` uses your system's CA certificates.
+ */
 export interface Mirrors {
-  /** Host that serves Docker Hub's images, the official ones below `library`. @default Docker Hub */
+  /**
+   * A mirror of Docker Hub, with the official images under `library` and others under their own names. Images
+   * are pulled by tag, so only TLS protects them.
+   * @default Docker Hub
+   */
   readonly registry?: string;
-  /** Address of Debian's packages, which ends with `/debian`. @default Debian's own */
+  /** URL of a Debian mirror, ending in `/debian`. Debian's signatures are verified. @default Debian's own */
   readonly debian?: string;
-  /** Address of Maven Central. @default Maven Central itself */
+  /** URL of a Maven Central mirror. The SHA-256 of each archive is verified. @default Maven Central */
   readonly maven?: string;
-  /** Address of a proxy of Go's modules. @default Go's own */
+  /** URL of a Go module proxy. Modules are verified against Go's checksum database. @default Go's own */
   readonly go?: string;
 }
 
-/** Names mirrors one by one. `china` chooses all of them for mainland China. */
+/** Your own mirrors, or `china` to use public mirrors in mainland China for all four sources. */
 export type MirrorChoice = 'china' | Mirrors;
 
 const CHINA: Required<Mirrors> = {
@@ -25,22 +36,23 @@ const ADDRESS = /^https?:\/\/[\w.:-]+(?:\/[\w.~-]*)*$/;
 const FORMS = { registry: /^[\w.-]+(?::\d+)?(?:\/[\w.-]*)*$/, debian: ADDRESS, maven: ADDRESS, go: ADDRESS };
 
 /**
- * Returns the mirrors that `choice` means.
- * @throws ValidationError for another word or option, and for an address of another form
+ * Returns the mirrors that `choice` selects.
+ * @throws ValidationError for an unknown value or key, or a malformed URL
  */
 export function mirrorsOf(subject: ErrorSubject, choice: unknown = {}): Mirrors {
   if (choice === 'china') return CHINA;
   if (typeof choice !== 'object' || choice === null) {
     throw new ValidationError(
       subject,
-      `mirrors must be 'china' or addresses by name, got ${JSON.stringify(choice)}: write e.g. { maven: '${CHINA.maven}' }`,
+      `mirrors must be 'china' or an object of URLs, got ${JSON.stringify(choice)}: write e.g. { maven: ` +
+        `'${CHINA.maven}' }`,
     );
   }
   const given = Object.entries(choice).filter(([, value]) => value !== undefined);
   return Object.fromEntries(given.map(([name, value]) => [name, checked(subject, name, value)]));
 }
 
-/** Lays the variables of the deploying machine over the mirrors of the code. */
+/** Applies the environment variables, which override the mirrors in the code. */
 export function withVariables(
   mirrors: Mirrors,
   variables: Readonly<Record<string, string | undefined>>,
@@ -55,7 +67,7 @@ export function withVariables(
   return {
     ...mirrors,
     ...mirrorsOf('BROKERS_MIRRORS', set('BROKERS_MIRRORS')),
-    ...mirrorsOf('a variable of the environment', single),
+    ...mirrorsOf('a BROKERS_*_MIRROR variable', single),
   };
 }
 
@@ -63,10 +75,10 @@ function checked(subject: ErrorSubject, name: string, value: unknown): string {
   if (!Object.hasOwn(FORMS, name))
     throw new ValidationError(
       subject,
-      `mirrors are registry, debian, maven and go, got ${name}: leave it out`,
+      `mirrors accepts registry, debian, maven and go, got ${name}: remove it`,
     );
   const kind = name as keyof Mirrors;
   if (typeof value === 'string' && FORMS[kind].test(value)) return value.replace(/\/+$/, '');
   // An address may hold a password.
-  throw new ValidationError(subject, `mirrors.${name} must look like ${CHINA[kind]}, without a login`);
+  throw new ValidationError(subject, `mirrors.${name} must look like ${CHINA[kind]}, without credentials`);
 }

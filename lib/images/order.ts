@@ -1,23 +1,23 @@
-/** An entry of `images/KIND/series.json`: how the image of one release series is had. */
+/** An entry of `images/KIND/series.json`: how to get the image of one release series. */
 export interface Recipe {
-  /** The makers' image, which is taken as it is where a registry answers. */
+  /** The official image, which is used unchanged if a registry is reachable. */
   readonly official?: string;
-  /** The makers' image that the Dockerfile builds on where a registry answers. */
+  /** The official image that the Dockerfile builds on if a registry is reachable. */
   readonly base?: string;
-  /** Release of Debian that the Dockerfile builds on otherwise. Without one, a registry must answer. */
+  /** The Debian release that the Dockerfile builds on otherwise. Without one, a registry is required. */
   readonly debian?: string;
   /** List of archives from Maven Central. */
   readonly jars?: string;
   /**
-   * The makers' images that the Dockerfile takes programs from, by its build argument.
-   * Without a registry it compiles them with Go, or takes Debian's.
+   * Official images that the Dockerfile copies programs from, by build argument. Without a registry, it
+   * compiles them with Go or uses Debian's packages.
    */
   readonly programs?: Readonly<Record<string, string>>;
   /** Further files that the Dockerfile reads. */
   readonly files?: readonly string[];
 }
 
-/** An image of this package, with all that a build needs to know. */
+/** The build spec of one of this package's images. */
 export interface ImageOrder extends Recipe {
   /** Ends with a digest of the recipe, so an engine that has this name needs no build. */
   readonly name: string;

@@ -21,12 +21,12 @@ export function orderFor(
   { kind, version }: Pick<SoftwareSpec, 'kind' | 'version'>,
 ): ImageOrder {
   const key = `${kind}:${version}`;
-  const order = orders.get(key) ?? readOrder(subject, kind, version);
+  const order = orders.get(key) ?? readBuildSpec(subject, kind, version);
   orders.set(key, order);
   return order;
 }
 
-function readOrder(subject: ErrorSubject, kind: string, series: string): ImageOrder {
+function readBuildSpec(subject: ErrorSubject, kind: string, series: string): ImageOrder {
   const read = (file: string): string =>
     readFileSync(join(RECIPES_FOLDER, kind, file), 'utf8').replaceAll('\r\n', '\n');
   const known = existsSync(join(RECIPES_FOLDER, kind, 'series.json'));

@@ -16,7 +16,7 @@ type Print = (line: string) => void;
 
 /** An image of this package that a stack runs. */
 interface Job {
-  /** The name that the stack's hosts know it by. */
+  /** The name that the stack's hosts use for it. */
   readonly name: string;
   readonly order: ImageOrder;
   /** @default the engine's */
@@ -26,14 +26,14 @@ interface Job {
 }
 
 /** The images that the preflight of a Docker platform provides, and their engine. */
-interface EngineOrders extends EngineName {
+interface EngineBuildSpecs extends EngineName {
   readonly orders?: readonly ImageOrder[];
   readonly mirrors?: Mirrors;
 }
 
 /**
- * Provides the images of a synthesised stack, and pushes them if there is a `registry`.
- * @throws AgentError when the stack has none of this package, and with the step that failed
+ * Builds or pulls the images of a synthesised stack, and pushes them if `registry` is set.
+ * @throws AgentError if the stack uses none of this package's images, or with the step that failed
  */
 export async function supplyImages(
   stack: { readonly name: string; readonly directory: string },
@@ -53,7 +53,7 @@ export async function supplyImages(
   }
 }
 
-/** Lists the images that a deploy of the stack in `directory` carries to its machines. */
+/** Lists the images that a deploy of the stack in `directory` transfers to its machines. */
 export function carriedImages(directory: string): readonly CarriedImage[] {
   const file = join(directory, CARRIED_FILE);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly CarriedImage[]) : [];
@@ -67,7 +67,7 @@ function ofServers(directory: string): readonly Job[] {
 
 function ofEngines(directory: string): readonly Job[] {
   return resourcesIn(directory).flatMap((resource) => {
-    const request = JSON.parse(agentVariablesOf(resource)['BROKERS_PREFLIGHT'] ?? '{}') as EngineOrders;
+    const request = JSON.parse(agentVariablesOf(resource)['BROKERS_PREFLIGHT'] ?? '{}') as EngineBuildSpecs;
     const { orders = [], mirrors = {} } = request;
     return orders.map((order) => ({ name: order.name, order, mirrors, engine: new DockerCommand(request) }));
   });
@@ -81,7 +81,7 @@ function ofMachines(directory: string, print: Print): readonly Job[] {
       return { ...image, order: orderFor(image.name, { kind, version }), engine: new DockerCommand() };
     } catch (error) {
       if (!(error instanceof ValidationError)) throw error;
-      print(`${image.name}: is left out, since this package builds no image for ${kind} ${version}`);
+      print(`${image.name}: skipped, because this package builds no image for ${kind} ${version}`);
       return [];
     }
   });
@@ -93,7 +93,8 @@ function assertOneArchitecture(jobs: readonly Job[]): void {
   );
   if (twice === undefined) return;
   throw new AgentError(
-    `image ${twice.name} runs on two kinds of processor, and a push has one: set registry instead of images`,
+    `image ${twice.name} is needed for two CPU architectures, but a push has only one: ` +
+      'set registry instead of images',
   );
 }
 
@@ -104,11 +105,11 @@ function provide({ engine, order, architecture, mirrors }: Job, print: Print): P
 async function push(job: Job, target: string, print: Print): Promise<void> {
   const kept = await reasonToKeep(job, target);
   if (kept !== undefined) {
-    print(`${target}: stays as it is, since ${kept}`);
+    print(`${target}: not pushed, because ${kept}`);
     return;
   }
   const built = await provide(job, print);
-  await job.engine.require(['tag', built, target], `${built} cannot be named ${target}`);
+  await job.engine.require(['tag', built, target], `${built} cannot be tagged as ${target}`);
   print(`${target}: pushing ${built}`);
   // The containerd image store would push the engine's own architecture, if the image has that too.
   const shown = await defaultArchitecture(job.engine, built);
@@ -118,7 +119,7 @@ async function push(job: Job, target: string, print: Print): Promise<void> {
     `${target} cannot be pushed; check that its namespace exists, and run \`docker login\``,
     { limitSeconds: TRANSFER_SECONDS },
   );
-  print(`${target}: is pushed${job.name === target ? '' : `; the stack runs it as ${job.name}`}`);
+  print(`${target}: pushed${job.name === target ? '' : `; the stack runs it as ${job.name}`}`);
 }
 
 /** Protects an image that a user has named, which may be their own work. */
@@ -127,8 +128,8 @@ async function reasonToKeep(
   target: string,
 ): Promise<string | undefined> {
   if (architecture === undefined || name.includes(posix.basename(order.name))) return undefined;
-  if (name.includes('@')) return 'no build can have its digest';
-  const words = ['pull', '--quiet', `--platform=linux/${architecture}`, target];
-  const { code } = await engine.run(words, undefined, TRANSFER_SECONDS);
-  return code === 0 ? 'the registry has it' : undefined;
+  if (name.includes('@')) return 'its name pins a digest';
+  const args = ['pull', '--quiet', `--platform=linux/${architecture}`, target];
+  const { code } = await engine.run(args, undefined, TRANSFER_SECONDS);
+  return code === 0 ? 'the registry already has it' : undefined;
 }

@@ -12,22 +12,22 @@ const REGISTRY = /^(?:localhost|[\w-]+(?=[.:]))(?:\.[\w-]+)*(?::\d+)?(?:\/[a-z0-
 
 /** An image that machines run. */
 export interface WantedImage {
-  /** The name that the machines know it by. */
+  /** The name that the machines use for it. */
   readonly name: string;
   readonly kind: string;
   readonly series: string;
-  /** Processor of the machines, as Docker names it. */
+  /** The machines' CPU architecture, as Docker names it. */
   readonly architecture: string;
   readonly mirrors: Mirrors;
 }
 
-/** An image that a deploy carries to machines, which need no registry for it. */
+/** An image that a deploy transfers to machines, so that they need no registry. */
 export interface CarriedImage {
-  /** The name that the machines know it by. */
+  /** The name that the machines use for it. */
   readonly name: string;
-  /** Is absent for an image that the user has named. */
+  /** Undefined for an image that the user has named. */
   readonly order?: ImageOrder;
-  /** Whether the deployer's engine pulls a named image that it lacks. */
+  /** Whether the local engine pulls a named image if it is missing. */
   readonly pulls: boolean;
   readonly mirrors: Mirrors;
 }
@@ -35,21 +35,23 @@ export interface CarriedImage {
 /** A file for `docker load`. */
 export interface ImageArchive {
   readonly path: string;
-  /** The name in the file, by the name that the machines know an image by. */
+  /** Maps the name that the machines use for each image to its name in the file. */
   readonly names: Record<string, string>;
 }
 
-/** Where the deployer has the images that it carries. */
+/** The local source of the images that a deploy transfers. */
 export interface IImageStore {
-  /** Writes an archive for `docker load` to `path`. Resolves to the name in it of each image. */
+  /** Writes an archive for `docker load` to `path`. Resolves to each image's name in the archive. */
   save(images: readonly CarriedImage[], architecture: string, path: string): Promise<Record<string, string>>;
 }
 
-/** @throws ValidationError unless `registry` can stand before the name of an image */
+/**
+ * @throws ValidationError unless `registry` is a valid prefix for an image name
+ */
 export function assertRegistry(subject: ErrorSubject, option: string, registry: string): void {
   if (REGISTRY.test(registry)) return;
   // An address may hold a password.
-  const given = registry.includes('@') ? 'one with a login' : `"${registry}"`;
+  const given = registry.includes('@') ? 'one with credentials' : `"${registry}"`;
   throw new ValidationError(
     subject,
     `${option} must be a host and a namespace, got ${given}: write e.g. acme-registry.cn-hangzhou.cr.aliyuncs.com/brokers`,

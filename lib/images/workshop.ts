@@ -5,7 +5,7 @@ import { AgentError, Engine, engineReason } from '../rollout/agent/engine';
 import { Turns } from '../rollout/agent/turns';
 import { engineArchitecture, hasImage, Pulls, TRANSFER_SECONDS } from './architectures';
 import { seriesMismatch, writeContext } from './build-context';
-import { makeDebian } from './debian-base';
+import { buildDebianBase } from './debian-base';
 import { Mirrors, withVariables } from './mirrors';
 import { ImageOrder } from './order';
 
@@ -13,15 +13,15 @@ import { ImageOrder } from './order';
 const EXCERPT = /^(?:-+|Dockerfile:\d+|\s*\d+ \|.*)$/;
 const DEBIAN = 'http://deb.debian.org/debian';
 
-/** Settings of an `ImageWorkshop`. */
-export interface WorkshopProps {
-  /** Has a folder for each kind of software. */
+/** Options of the image builder. */
+export interface ImageBuilderProps {
+  /** The folder of build files, with a subfolder for each kind of image. */
   readonly recipes: string;
   readonly mirrors: Mirrors;
   readonly print: (line: string) => void;
 }
 
-/** Puts the package's images on an engine: pulled where the makers have one, built otherwise. */
+/** Puts the package's images on an engine. Pulls an official image if there is one, and builds otherwise. */
 export class ImageWorkshop {
   /** Images share bases and layers, which the next build finds on the engine. */
   private readonly turns = new Turns();
@@ -29,14 +29,14 @@ export class ImageWorkshop {
 
   public constructor(
     private readonly engine: Engine,
-    private readonly props: WorkshopProps,
+    private readonly props: ImageBuilderProps,
   ) {
     this.mirrors = withVariables(props.mirrors, process.env);
   }
 
   /**
-   * Resolves to the name under which the engine has the image. Does nothing if it is there.
-   * @param architecture e.g. `arm64`. It ends the name if the engine has another
+   * Resolves to the image's name on the engine. Does nothing if the image is already there.
+   * @param architecture e.g. `arm64`. It is appended to the name if it differs from the engine's
    * @throws AgentError with the step that failed
    */
   public provide(order: ImageOrder, architecture?: string): Promise<string> {
@@ -46,7 +46,7 @@ export class ImageWorkshop {
       if (await this.has(name, target)) return name;
       const started = Date.now();
       await this.make(order, name, target).finally(() => target.pulls.restore());
-      this.props.print(`${name}: is there after ${Math.round((Date.now() - started) / 1000)} s`);
+      this.props.print(`${name}: ready after ${Math.round((Date.now() - started) / 1000)} s`);
       return name;
     });
   }
@@ -68,10 +68,13 @@ export class ImageWorkshop {
     const wanted = official ?? base;
     const pulled = wanted === undefined ? undefined : await this.pull(wanted, target);
     if (pulled !== undefined && official !== undefined) {
-      await this.engine.require(['tag', pulled, name], `${pulled} cannot be named ${name}`);
+      await this.engine.require(['tag', pulled, name], `${pulled} cannot be tagged as ${name}`);
     } else if (pulled !== undefined) await this.build(order, name, pulled, target);
     else if (debian !== undefined) await this.build(order, name, await this.debian(debian, target), target);
-    else throw new AgentError(`only a registry has ${wanted ?? name}: name one that answers in mirrors`);
+    else
+      throw new AgentError(
+        `${wanted ?? name} is only available from a registry: set a reachable one in mirrors`,
+      );
   }
 
   private async debian(suite: string, target: Target): Promise<string> {
@@ -80,11 +83,11 @@ export class ImageWorkshop {
     const pulled = await this.pull(`debian:${suite}-slim`, target);
     if (pulled !== undefined) return pulled;
     const { debian: mirror = DEBIAN } = this.mirrors;
-    await makeDebian(this.engine, { name, suite, mirror, ...target }, this.props.print);
+    await buildDebianBase(this.engine, { name, suite, mirror, ...target }, this.props.print);
     return name;
   }
 
-  /** Resolves to the engine's name for an image of Docker Hub, or to nothing where no registry gives it. */
+  /** Resolves to the engine's name for a Docker Hub image, or to undefined if no registry provides it. */
   private async pull(image: string, target: Target): Promise<string | undefined> {
     const { registry } = this.mirrors;
     const path = image.includes('/') ? image : `library/${image}`;
@@ -97,7 +100,9 @@ export class ImageWorkshop {
     return undefined;
   }
 
-  /** Resolves to the makers' images by build argument. Stops at the first that fails, which may take long. */
+  /**
+   * Resolves to the official images by build argument. Stops at the first failure, since failing can be slow.
+   */
   private async programs({ programs = {} }: ImageOrder, target: Target): Promise<Record<string, string>> {
     const names: Record<string, string> = {};
     for (const [argument, image] of Object.entries(programs)) {
@@ -122,16 +127,12 @@ export class ImageWorkshop {
       // The build goes through the same proxy as this machine.
       const authorities = process.env['NODE_EXTRA_CA_CERTS'] ?? '';
       writeContext(context, order, { recipes: this.props.recipes, mirrors: this.mirrors, authorities });
-      const words = [
+      const args = [
         ...['build', '--force-rm', `--tag=${name}`],
         ...(target.suffix === '' ? [] : [`--platform=linux/${target.architecture}`]),
         ...Object.entries(values).flatMap(([key, value]) => (value ? [`--build-arg=${key}=${value}`] : [])),
       ];
-      const { code, stdout, stderr } = await this.engine.run(
-        [...words, context],
-        undefined,
-        TRANSFER_SECONDS,
-      );
+      const { code, stdout, stderr } = await this.engine.run([...args, context], undefined, TRANSFER_SECONDS);
       if (code !== 0) throw new AgentError(buildFailure(order, name, `${stdout}\n${stderr}`, target));
     } finally {
       rmSync(context, { recursive: true, force: true });
@@ -143,7 +144,7 @@ export class ImageWorkshop {
   }
 }
 
-/** The processor that an image is for, and the end of its name. */
+/** The CPU architecture of an image, and the suffix of its name. */
 interface Target {
   readonly architecture: string;
   readonly suffix: string;

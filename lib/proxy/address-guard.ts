@@ -4,8 +4,8 @@ import { ADDRESS_GUARD, sidecarService } from '../core/model/sidecar';
 import { nodeScript } from '../core/node/script';
 
 /**
- * Describes the service that takes the floating address off a host whose proxy was killed.
- * A network that several services share outlives each of them, and would keep the address.
+ * Describes the sidecar that removes the VIP from a host whose proxy was killed. A network that several
+ * services share outlives each of them, and would otherwise keep the address.
  */
 export function addressGuard({ software, environment }: ServiceSpec): ServiceSpec {
   return sidecarService({

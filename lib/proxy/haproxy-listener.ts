@@ -27,16 +27,16 @@ export interface ListenerServers {
   readonly ports: readonly Port[];
 }
 
-const SERVERS = having('nodes', 'what has nodes, e.g. a RabbitMqCluster', true);
+const SERVERS = having('nodes', 'an object with nodes, e.g. a RabbitMqCluster', true);
 
 /** A port of a `HaproxyPair` and the servers behind it. Servers that are added later are balanced too. */
 export class HaproxyListener {
   /**
-   * Passes AMQP through as TCP.
-   * By default the listener is named `amqp` and picks the node with the fewest connections.
-   * By default a node lives while it accepts AMQP connections.
-   * If the target has management pages, those must answer too, which finds a frozen node.
-   * Clients speak TLS to the listener if the target has `tls.only`.
+   * Forwards AMQP as TCP. By default the listener is named `amqp` and picks the node with the fewest
+   * connections.
+   *
+   * A node is healthy while it accepts AMQP connections. If the target has a management UI, that must respond
+   * too, which detects a frozen node. If the target has `tls.only`, clients must use TLS.
    */
   public static amqp(target: IRabbitMqTarget, options: AmqpListenerOptions = {}): HaproxyListener {
     assertOptions(`listener ${options.name ?? 'amqp'}`, options, OPTIONS.AmqpListenerOptions);
@@ -68,9 +68,10 @@ export class HaproxyListener {
   }
 
   /**
-   * Serves AMQP over TLS, by default under the name `amqps` on port 5671. Is otherwise like `amqp`.
-   * TLS passes through to the brokers, so they see the certificates of clients. With `tls`, it ends here.
-   * @throws ValidationError when neither the target nor the listener has `tls`
+   * Like `amqp`, but over TLS, by default with the name `amqps` on port 5671. TLS passes through to the
+   * brokers, so they see client certificates and EXTERNAL authentication works. With `tls`, the proxy
+   * terminates it.
+   * @throws ValidationError if neither the target nor the listener has `tls`
    */
   public static amqps(target: IRabbitMqTarget, options: AmqpListenerOptions = {}): HaproxyListener {
     const name = options.name ?? 'amqps';
@@ -83,17 +84,19 @@ export class HaproxyListener {
     if (targetPort !== target.tls?.amqpPort && (options.tls ?? options.serverTls) === undefined) {
       throw new ValidationError(
         `listener ${name}`,
-        `the brokers or the listener must speak TLS, got plain port ${targetPort}: give one of them the option tls`,
+        `the brokers or the listener must use TLS, got plain port ${targetPort}: ` +
+          'set the option tls on one of them',
       );
     }
     return HaproxyListener.amqp(target, { ...options, name, targetPort });
   }
 
   /**
-   * Serves the management pages and their HTTP API, under the name `management`.
-   * By default the listener is not essential, since AMQP may work without the pages.
-   * The floating address then stays even when no node answers here.
-   * HTTPS of a target with `tls` passes through as TCP, unless the listener has `tls`.
+   * Forwards the management UI and HTTP API, with the name `management`. A node is healthy while its UI
+   * responds. By default the listener is not essential, so the VIP stays even if no node responds here.
+   *
+   * HTTPS from a target with `tls` passes through as TCP, unless the listener has `tls`. While the brokers'
+   * plain ports are open, set `targetPort: 15671` to forward HTTPS.
    */
   public static management(target: IRabbitMqTarget, options: ListenerOptions = {}): HaproxyListener {
     const name = options.name ?? 'management';
@@ -115,7 +118,7 @@ export class HaproxyListener {
         essential: false,
         ...shared(name, port, targetPort, target, settings),
         mode: passes ? 'tcp' : 'http',
-        // A node lives while its management pages answer.
+        // A node is healthy while its management UI responds.
         check: withHttps(
           checkOf({ kind: 'http', path: target.managementPath ?? '/' }, target, options),
           target,
@@ -125,14 +128,14 @@ export class HaproxyListener {
   }
 
   /**
-   * Passes any protocol on TCP through, e.g. gRPC to the proxies of a `RocketMqCluster`.
-   * A node lives while it accepts connections, unless the target or `options` have another check.
+   * Forwards any TCP protocol, e.g. gRPC to the proxies of a `RocketMqCluster`. A node is healthy while it
+   * accepts connections, unless the target or `options` have another check.
    */
   public static tcp(target: IListenerTarget, options: TcpListenerOptions): HaproxyListener {
     assertOptions('HaproxyListener.tcp', options, OPTIONS.TcpListenerOptions);
     const { name, targetPort } = options;
     assertKind('HaproxyListener.tcp', 'the target', SERVERS, target);
-    // Proxies without a server for an essential listener do not serve, so they cannot come first.
+    // Proxies are unhealthy while an essential listener has no server, so they cannot be deployed first.
     const comeAfter = options.essential === true ? undefined : target.comeAfter;
     return new HaproxyListener(
       name,
@@ -152,9 +155,9 @@ export class HaproxyListener {
   }
 
   /**
-   * Serves one of a cluster's `listeners()` with options of your own. A pair also takes those as they are.
-   * A listener to a leader is not essential, so that the floating address stays during a fail-over.
-   * @throws ValidationError for another port where the servers advertise theirs
+   * Wraps one of a cluster's `listeners()` with your own options. A pair also accepts those listeners
+   * directly. A listener for a leader is not essential, so that the VIP stays during a failover.
+   * @throws ValidationError if the port differs from the one that the servers advertise
    */
   public static from(listener: Listener, options: ListenerOptions = {}): HaproxyListener {
     assertKind(
@@ -168,7 +171,8 @@ export class HaproxyListener {
     if (reach === 'each' && (options.port ?? targetPort) !== targetPort) {
       throw new ValidationError(
         `listener ${name}`,
-        `port must be ${targetPort}, which its server tells clients, got ${options.port}: leave it out`,
+        `port must be ${targetPort}, which its server advertises to clients, got ${options.port}: ` +
+          'remove the option',
       );
     }
     const defaults = {
@@ -185,7 +189,7 @@ export class HaproxyListener {
     return made;
   }
 
-  /** Makes a listener from a full configuration, with fixed servers. */
+  /** Creates a listener from a full configuration, with a fixed list of servers. */
   public static of(config: HaproxyListenerConfig): HaproxyListener {
     const ports = { named: config.port, byDefault: config.port };
     return new HaproxyListener(config.name, ports, 'clients', undefined, undefined, () => config);
@@ -200,7 +204,7 @@ export class HaproxyListener {
     private readonly ports: { readonly named: number | undefined; readonly byDefault: number },
     /** Who needs to reach that port. */
     public readonly audience: PortSpec['audience'],
-    /** Resource that must serve before the proxy is placed. */
+    /** The resource that must be ready before the proxies are deployed. */
     public readonly after: ITerraformDependable | undefined,
     /** The servers' firewall and the ports to open in it, if the target has connections. */
     public readonly servers: ListenerServers | undefined,
@@ -222,21 +226,21 @@ export class HaproxyListener {
   }
 
   /**
-   * Tells the brokers which protocol the proxy will send. Call it when placing a proxy.
-   * @throws ValidationError when the brokers cannot take that protocol
+   * Configures the brokers for the protocol that the proxy will send. Call it when placing a proxy.
+   * @throws ValidationError if the brokers cannot accept that protocol
    */
   public prepareTarget(): void {
     this.prepare();
   }
 
-  /** Tells servers that advertise this listener the `address` of the proxies. */
+  /** Makes the servers that advertise this listener use the proxies' `address`. */
   public advertise(address: string): void {
     this.#source?.advertise(address, this.port);
   }
 
   /**
-   * Returns the configuration of the listener, with the target's current nodes.
-   * @throws ValidationError when a backup node is none of the target's nodes
+   * Returns the listener's configuration, with the target's current nodes.
+   * @throws ValidationError if a backup node is not one of the target's nodes
    */
   public config(): HaproxyListenerConfig {
     return this.produce(this.port);

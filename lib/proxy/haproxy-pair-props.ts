@@ -15,13 +15,13 @@ const LISTENERS: OptionKind = {
     Array.isArray(value) && value.every((listener) => has(listener, 'prepareTarget') || isListener(listener)),
   required: true,
 };
-/** Programs of earlier releases may pass `null` for the default. */
+/** Programs for earlier releases may pass `null` for the default. */
 const FLOATING_ADDRESS: OptionKind = {
-  what: 'a text or false',
+  what: 'a string or false',
   matches: (value) => typeof value === 'string' || value === false || value === null,
   required: false,
 };
-/** Option names of `HaproxyPairProps`, to refuse misspelt ones. */
+/** The option names of `HaproxyPairProps`, so that misspelt ones are rejected. */
 export const HAPROXY_PAIR_PROPS = {
   ...OPTIONS.HaproxyPairProps,
   listeners: LISTENERS,
@@ -38,7 +38,7 @@ export interface StatisticsOptions extends Partial<HaproxyStatistics> {
   readonly password?: ISecret;
 }
 
-/** How the hosts agree on who holds the floating address. */
+/** VRRP options, which determine how the hosts elect the holder of the VIP. */
 export interface VrrpOptions extends VrrpTimers {
   /**
    * 1 to 255. Two pairs may share a number, unless they share a machine.
@@ -57,41 +57,51 @@ export interface HaproxyExtraLines {
   readonly defaults?: readonly string[];
 }
 
-/** Settings of a `HaproxyPair`. */
+/** Options of a `HaproxyPair`. */
 export interface HaproxyPairProps<Given = HaproxyListener> extends HostGroupProps {
-  /** The ports to serve. The pair is made after their targets. */
+  /** The ports to listen on. The pair is deployed after their targets. */
   readonly listeners: readonly Given[];
   /**
-   * Number of proxies, 1 to 4. On Alibaba Cloud at most two share a floating address.
+   * The number of proxies, 1 to 4. On Alibaba Cloud at most two can share a VIP. A single proxy with a VIP
+   * reserves an address for a second one, so `addresses` must then have two entries.
    * @default 2
    */
   readonly hosts?: number;
   /** @default port 1080, uri /haproxy_stats, refresh every 30 s, user admin */
   readonly statistics?: StatisticsOptions;
   /**
-   * The address that clients use. With `false`, Keepalived does not run and clients use the hosts' own.
-   * @default chosen by the platform; none on a platform that chooses none, e.g. `SshPlatform`
+   * The virtual IP (VIP) that clients use. With `false`, Keepalived does not run, and clients use the hosts'
+   * own addresses.
+   * @default chosen by the platform; none on a platform that does not choose one, e.g. `SshPlatform`
    */
   readonly floatingAddress?: string | false;
-  /** @default the address moves in 0.56 s at most when its holder dies */
+  /** @default the VIP moves within 0.56 s after its holder fails */
   readonly vrrp?: VrrpOptions;
   /**
    * Series of HAProxy in the image. A series later than 3.2 gives a warning.
    * @default '3.2', or '3.0' where only 3.0 has an image
    */
   readonly version?: HaproxyVersion;
-  /**
-   * Port of the health answers, open to the hosts only.
-   * @default 8405
-   */
+  /** Port of the health endpoint, which only the pair's own hosts can reach. @default 8405 */
   readonly healthPort?: number;
-  /** Port of HAProxy's metrics. It is open only while a `Monitoring` watches the pair. @default 8404 */
+  /**
+   * Port of HAProxy's metrics. It is open only while a `Monitoring` watches the pair. No listener may then
+   * use this port, 9100 or 9101.
+   * @default 8404
+   */
   readonly metricsPort?: number;
-  /** How HAProxy and Keepalived write their log. `json` needs Perl in the image. @default 'text' */
+  /**
+   * The log format of HAProxy and Keepalived. `json` needs Perl in the image.
+   *
+   * In JSON, a connection has `time`, `client`, `listener`, `server`, `milliseconds`, `bytes_in`, `bytes_out`
+   * and `termination`. An HTTP request also has `status`, `method` and `uri`. All other lines have `time` and
+   * `message`.
+   * @default 'text'
+   */
   readonly logFormat?: LogFormat;
   /**
-   * How long connections from before a reload may go on. Their old worker no longer checks its servers.
-   * @default no limit: a reload cuts no connection
+   * How long connections from before a reload may stay open. Their old worker no longer checks its servers.
+   * @default no limit: a reload closes no connection
    */
   readonly reloadDrainSeconds?: number;
   /** Lines to add to `haproxy.cfg`. Listeners and `vrrp` have their own `extraLines`. @default none */
@@ -100,10 +110,7 @@ export interface HaproxyPairProps<Given = HaproxyListener> extends HostGroupProp
   readonly extraGlobalLines?: readonly string[];
   /** @deprecated Use `extraLines.defaults`. */
   readonly extraDefaultsLines?: readonly string[];
-  /**
-   * Hard memory limit of each container, from 64.
-   * @default none
-   */
+  /** Hard memory limit of each container, at least 64. @default none */
   readonly memoryMiB?: number;
   /** How long a deploy waits for all hosts, 1 to 86,400. @default 60 */
   readonly readyTimeoutSeconds?: number;

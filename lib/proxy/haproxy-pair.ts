@@ -37,23 +37,24 @@ import { besideServers } from './shared-ports';
 /** Default ports of the pair, besides those of its listeners. */
 const PORTS = { statistics: 1080, metrics: 8404, health: 8405 } as const;
 const VRRP: PortSpec = { name: 'vrrp', protocol: 'vrrp', from: 0, to: 0, audience: 'group' };
-/** High priorities let another host take over within milliseconds of an orderly stop. */
+/** High priorities let another host take over within milliseconds of a graceful stop. */
 const PRIORITY = { first: 250, step: 10 } as const;
 /** The first two hosts always know each other. */
 const PAIR = 2;
 const MOST_HOSTS = 4;
 /** Name that an earlier release gave to every pair without `name`. */
-const FORMER_NAME = 'proxy';
+const PREVIOUS_NAME = 'proxy';
 const NO_ADDRESS =
-  'The pair has no floating address, so endpoint() and what brokers advertise lead to its first host alone. ' +
+  'The pair has no virtual IP, so endpoint() and the addresses that brokers advertise lead only to its ' +
+  'first host. ' +
   'Set floatingAddress to a free address of the network, or to false and give clients all endpoints().';
 
-/** Describes a listener that speaks TLS, for a client. */
+/** What a client needs to know about a listener that uses TLS. */
 export interface TlsForClients extends Pick<
   ServedTls,
   'authority' | 'serverName' | 'wildcard' | 'clientCertificates'
 > {
-  /** Whether the proxies end TLS and show their own certificate. Otherwise the servers show theirs. */
+  /** Whether the proxies terminate TLS with their own certificate. Otherwise clients see the servers'. */
   readonly ended: boolean;
 }
 
@@ -64,10 +65,11 @@ export interface ProxyHost {
 }
 
 /**
- * Hosts with HAProxy and Keepalived, by default two, one of which holds a floating address.
- * The address moves when its holder dies, stops, or has no living server for an essential listener.
- * It does not move back by itself, unless the first host wakes up from a freeze.
- * Both hosts are holders then, and VRRP lets the higher priority win.
+ * HAProxy and Keepalived on two hosts by default, one of which holds a virtual IP (VIP).
+ *
+ * The VIP moves when its holder fails, stops, or has no healthy server for an essential listener. It does not
+ * move back automatically, unless the first host recovers from a freeze. Both hosts then hold it, and VRRP
+ * gives it to the one with the higher priority.
  */
 export class HaproxyPair extends HostGroup implements ITopologySource {
   public readonly statisticsPassword: ISecret;
@@ -76,7 +78,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   private readonly statistics: HaproxyStatistics;
   readonly #listeners: readonly HaproxyListener[];
   readonly #hosts: readonly ProxyHost[];
-  /** The hosts, and the place of a second one where a single host has a floating address. */
+  /** The hosts, plus a reserved second one if a single host has a VIP. */
   readonly #members: readonly ProxyHost[];
 
   /** @throws ValidationError for bad input, e.g. two listeners on one port */
@@ -101,7 +103,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     if (floatingAddress === false && props.vrrp !== undefined) {
       throw new ValidationError(
         this,
-        `vrrp needs a floating address, ${this.#withoutAddress(props.floatingAddress === false ? 'leave one out' : 'leave vrrp out')}`,
+        'vrrp needs a virtual IP, ' +
+          `${this.#withoutAddress(props.floatingAddress === false ? 'remove one of the two options' : 'remove vrrp')}`,
       );
     }
     this.#members = this.reserveMembers(hosts, floatingAddress !== false);
@@ -122,7 +125,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     for (const { precede } of props.listeners) precede?.(this.ready);
     const listeners = this.#listeners.map((listener) => listener.config());
     const address = this.#clientAddresses[0] ?? '';
-    // A client of a listener that ends or begins TLS needs other settings than one of the servers.
+    // A listener that terminates or originates TLS needs different client settings from its servers.
     for (const { port, servers } of listeners.filter(({ tls, serverTls }) => !tls && !serverTls))
       for (const server of servers) noteFrontEnd(this, server, { address, port });
     for (const warning of dateWarnings(listeners)) Annotations.of(this).addWarning(warning);
@@ -131,36 +134,36 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     }
   }
 
-  /** The hosts, in a fixed order. Which of them holds the floating address is known at run time only. */
+  /** The hosts, in a fixed order. Which one holds the VIP is known only at run time. */
   public get nodes(): readonly ProxyHost[] {
     return [...this.#hosts];
   }
 
-  /** @deprecated Use `nodes`, which clusters have too. */
+  /** @deprecated Use `nodes`, as with clusters. */
   public get hosts(): readonly ProxyHost[] {
     return [...this.#hosts];
   }
 
   /**
-   * The address that clients use.
+   * The virtual IP (VIP) that clients use.
    * @throws ValidationError for a pair without one
    */
   public get floatingAddress(): string {
     if (this.floating !== undefined) return this.floating.address;
     throw new ValidationError(
       this,
-      `there is no floating address, ${this.#withoutAddress('use endpoints or nodes')}`,
+      `there is no virtual IP, ${this.#withoutAddress('use endpoints or nodes')}`,
     );
   }
 
-  /** Ends an error with the reason why no address floats, and the ways out. */
-  #withoutAddress(way: string): string {
+  /** Returns the end of an error message: why the pair has no VIP, and how to fix that. */
+  #withoutAddress(fix: string): string {
     return this.props.floatingAddress === false
-      ? `got floatingAddress: false: ${way}`
-      : `got a platform that chooses none: set floatingAddress to a free address of the network, or ${way}`;
+      ? `got floatingAddress: false: ${fix}`
+      : `but this platform does not choose one: set floatingAddress to a free address of the network, or ${fix}`;
   }
 
-  /** Address of the statistics page on the host that holds the floating address, or on the first host. */
+  /** URL of the statistics page on the VIP, or without one on the first host. */
   public get statisticsUrl(): string {
     return `http://${this.#clientAddresses[0] ?? ''}:${this.statisticsPort}${this.statistics.uri}`;
   }
@@ -180,16 +183,16 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   }
 
   /**
-   * Returns the `address:port` that clients use. Without a floating address, it is that of the first host.
-   * @throws ValidationError when no listener has that name
+   * Returns the `address:port` that clients use. Without a VIP, it is that of the first host.
+   * @throws ValidationError if no listener has that name
    */
   public endpoint(listenerName: string): string {
     return this.endpoints(listenerName)[0] ?? '';
   }
 
   /**
-   * Returns each `address:port` that clients may use: the floating address, or without one every host.
-   * @throws ValidationError when no listener has that name
+   * Returns every `address:port` that clients can use: the VIP, or without one every host.
+   * @throws ValidationError if no listener has that name
    */
   public endpoints(listenerName: string): readonly string[] {
     const { port } = this.#listener(listenerName);
@@ -197,8 +200,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   }
 
   /**
-   * Tells whether clients must speak TLS to a listener, be it ended there or passed through.
-   * @throws ValidationError when no listener has that name
+   * Returns whether clients must use TLS with a listener, whether it terminates TLS or passes it through.
+   * @throws ValidationError if no listener has that name
    */
   public usesTls(listenerName: string): boolean {
     return this.listenerTls(listenerName) !== undefined;
@@ -240,7 +243,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
       frontEnds: [
         {
           kind: 'floating-address',
-          title: 'floating address',
+          title: 'virtual IP',
           name,
           address,
           ports: ports.map((port) => ({ name: port.name, port: port.from })),
@@ -259,11 +262,11 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const members = floats ? Math.max(count, PAIR) : count;
     if (addresses !== undefined && addresses.length !== members) {
       const rule = hosts === undefined ? 'two hosts' : `${members} hosts`;
-      const way =
+      const fix =
         members > count
-          ? 'a floating address keeps a place for a second host'
+          ? 'a pair with a virtual IP reserves an address for a second host'
           : 'name one address for each, or set hosts';
-      throw new ValidationError(this, `addresses must name ${rule}, got ${addresses.length}: ${way}`);
+      throw new ValidationError(this, `addresses must name ${rule}, got ${addresses.length}: ${fix}`);
     }
     return this.reserveHosts({ count: members, ...ofKind(PROXY_KIND) });
   }
@@ -301,8 +304,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     };
     return {
       name: this.hostGroupName,
-      ...(typeof this.props.name !== 'string' && this.hostGroupName !== FORMER_NAME
-        ? { formerName: FORMER_NAME }
+      ...(typeof this.props.name !== 'string' && this.hostGroupName !== PREVIOUS_NAME
+        ? { formerName: PREVIOUS_NAME }
         : {}),
       hosts: this.#hosts.map(describe),
       readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? 60,

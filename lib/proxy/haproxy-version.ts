@@ -6,11 +6,11 @@ import { compareSeries, newerSeriesWarning } from '../core/model/series';
 /** Series of HAProxy, e.g. `3.2`. */
 export type HaproxyVersion = `${number}.${number}`;
 
-/** Newest series with long-term support that this library was made for: that support ends in 2030. */
+/** The newest LTS series that this library supports. Its upstream support ends in 2030. */
 export const DEFAULT_HAPROXY_VERSION: HaproxyVersion = '3.2';
-/** Default of an earlier release, whose programs may name an image of that series alone. */
-export const FORMER_HAPROXY_VERSION: HaproxyVersion = '3.0';
-/** Series that this library was made for. */
+/** The default of an earlier release, whose programs may name an image only for that series. */
+export const PREVIOUS_HAPROXY_VERSION: HaproxyVersion = '3.0';
+/** The series that this library supports. */
 const SERIES: readonly HaproxyVersion[] = ['2.6', '2.8', '3.0', DEFAULT_HAPROXY_VERSION];
 
 /**

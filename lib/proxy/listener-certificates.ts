@@ -10,17 +10,17 @@ import { ServedPair } from '../core/tls/served-pair';
 import { HaproxyListenerConfig } from './config/haproxy-config';
 import { tlsPaths } from './config/haproxy-tls';
 
-/** Tells whether one of `listeners` ends TLS. */
+/** Returns whether any of `listeners` terminates TLS. */
 export function endsTls(listeners: readonly HaproxyListenerConfig[]): boolean {
   return listeners.some(({ tls }) => tls !== undefined);
 }
 
 /**
- * Describes the certificates that `listeners` show.
+ * Describes the certificates that `listeners` present.
  * @param address where clients reach this host
- * @throws ValidationError for a certificate that names another host, or a key that does not fit
+ * @throws ValidationError for a certificate that names another host, or a key that does not match
  */
-export function listenerPairs(
+export function listenerCertificates(
   listeners: readonly HaproxyListenerConfig[],
   address: string,
 ): readonly ServedPair[] {
@@ -29,8 +29,8 @@ export function listenerPairs(
     const { certificate, key, authority, serverName = address } = tls;
     const subject = `listener ${name}`;
     const first = firstCertificateOf(subject, 'tls.certificate', certificate);
-    const way = 'use another certificate, or set tls.serverName to the name that clients connect to';
-    assertCertificateNames(subject, 'tls.certificate', first, [serverName], way);
+    const fix = 'use another certificate, or set tls.serverName to the name that clients connect to';
+    assertCertificateNames(subject, 'tls.certificate', first, [serverName], fix);
     assertKeyFits(subject, 'tls', first, key);
     const { pair: path, issuers: authorityPath } = tlsPaths(name);
     return [
@@ -50,8 +50,8 @@ export function listenerPairs(
   });
 }
 
-/** Renders the authorities by which `listeners` verify their clients and their servers. */
-export function authorityFiles(listeners: readonly HaproxyListenerConfig[]): readonly FileSpec[] {
+/** Renders the CA certificates with which `listeners` verify their clients and servers. */
+export function caFiles(listeners: readonly HaproxyListenerConfig[]): readonly FileSpec[] {
   return listeners.flatMap(({ name, tls, serverTls }) => {
     if (tls === undefined) return [];
     const { clients, servers } = tlsPaths(name);

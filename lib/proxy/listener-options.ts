@@ -6,20 +6,24 @@ export interface ListenerOptions {
   /** @default 'amqp', 'amqps' or 'management' */
   readonly name?: string;
   /**
-   * Port of the proxy.
-   * @default the port of the brokers; with `tls`, 5671 for their AMQP and 15671 for their management pages.
-   *   Where groups share machines, 1000 above the port of the brokers.
+   * The port on the proxy. Synth fails if another service on the same machine has it.
+   * @default the servers' port; with `tls`, 5671 for AMQP and 15671 for the management UI. On a platform
+   *   with shared machines it is the servers' port plus 1000, even if they run on other machines, so that no
+   *   port changes when a group grows
    */
   readonly port?: number;
   /** Port of the brokers. @default the target's port for this protocol */
   readonly targetPort?: number;
   readonly balance?: HaproxyBalance;
-  /** Names of nodes that get connections only while no other node lives. @default `backup` of the target */
+  /** Nodes that receive connections only while no other node is healthy. @default `backup` of the target */
   readonly backup?: readonly string[];
   readonly check?: HaproxyCheck;
-  /** Ends the TLS of clients on the proxy. @default bytes pass through as they are, with TLS or without */
+  /** Terminates client TLS on the proxy. @default traffic passes through unchanged, with or without TLS */
   readonly tls?: ListenerTls;
-  /** Says that `targetPort` speaks TLS. @default as the target's `tls` says for AMQP and management */
+  /**
+   * Declares that `targetPort` uses TLS; `{}` is enough for pass-through.
+   * @default follows the target's `tls` for AMQP and management
+   */
   readonly serverTls?: ServerTls;
   readonly timeouts?: HaproxyTimeouts;
   readonly maxConnections?: number;
@@ -34,13 +38,12 @@ export interface AmqpListenerOptions extends ListenerOptions {
    * @default `heartbeatSeconds` of the target
    */
   readonly heartbeatSeconds?: number;
-  /** Allows a time-out that cuts idle connections. @default false */
+  /** Allows a timeout that closes idle connections. @default false */
   readonly cutsIdleConnections?: boolean;
   /**
-   * Tells the brokers the addresses of their clients, by version 2 of the PROXY protocol.
-   * A `RabbitMqCluster` then closes every AMQP connection without the protocol.
-   * Clients, shovels and federation must therefore go through a proxy that sends it.
-   * A change restarts the brokers. Configure brokers that run elsewhere yourself.
+   * Passes client addresses to the brokers, using version 2 of the PROXY protocol. A `RabbitMqCluster` then
+   * closes every AMQP connection without it, so clients, shovels and federation must all go through a proxy
+   * that sends it. Changing this restarts the brokers. You must configure brokers outside the stack yourself.
    * @default `proxyProtocol` of the target
    */
   readonly proxyProtocol?: boolean;

@@ -26,7 +26,7 @@ const KEPT = [
 
 /** Declares the metrics, alerts and panels of a pair. */
 export function pairMetrics({ hosts, port, listeners, floatingAddress }: WatchedPair): ProductMetrics {
-  // A listener that leads to one broker of a cluster is down with it, which that cluster tells.
+  // A listener for a single broker is down whenever that broker is, and the cluster's alerts report that.
   const needed = listeners.filter(({ servers, essential }) => servers.length > 1 || essential !== false);
   return {
     product: 'haproxy',
@@ -75,7 +75,7 @@ function proxyWithoutServer(series: Series, listeners: readonly HaproxyListenerC
     severity: 'critical',
     role: 'impact',
     summary: {
-      en: '{host} reaches no server of listener {proxy}, although another proxy does',
+      en: '{host} cannot reach any server of listener {proxy}, although another proxy can',
       zh: '{host} 无法连通监听器 {proxy} 的任何后端服务器，而另一个代理可以',
     },
     next: 'status',
@@ -99,7 +99,7 @@ function shareOfLimit(series: Series): string {
   return `100 * ${ofListeners(series, 'frontend_current_sessions')} / ${ofListeners(series, 'frontend_limit_sessions')}`;
 }
 
-/** Has one series for each holder. The address may be a token, so it is not quoted as a text. */
+/** Has one series for each holder of the VIP. The address may be a token, so it is not escaped. */
 function holders(series: Series, address: string): string {
   return `count by (host) (${series('node_network_address_info').slice(0, -1)},address="${address}"})`;
 }
@@ -144,7 +144,7 @@ function listenerPanels(series: Series): readonly Panel[] {
     panel('Share of maxConnections', 'percent', `max by (proxy) (${shareOfLimit(series)})`),
     panel('New connections', 'per second', `sum by (proxy) (rate(${of('frontend_connections_total')}[1m]))`),
     panel(
-      'Living servers',
+      'Healthy servers',
       'count',
       `min by (proxy) (${of('backend_active_servers')} + ${of('backend_backup_servers')})`,
     ),
@@ -158,5 +158,5 @@ function listenerPanels(series: Series): readonly Panel[] {
 
 function holderPanel(series: Series, address: string): Panel {
   const expression = `${holders(series, address)} or 0 * max by (host) (${series('up', { service: '' })})`;
-  return { title: 'Holds the floating address', unit: 'count', queries: [{ expression, legend: '{host}' }] };
+  return { title: 'Holds the virtual IP', unit: 'count', queries: [{ expression, legend: '{host}' }] };
 }

@@ -24,13 +24,13 @@ const WITHOUT_FLOATING_ADDRESS = [
   'proxy-reload',
   'proxy-secrets',
 ];
-/** A part of a script that deals with Keepalived and the floating address. */
+/** A part of a script that deals with Keepalived and the VIP. */
 const KEEPALIVED_PART = /^# begin keepalived\n[^]*?^# end keepalived\n/gm;
 
-/** Decides the scripts of a proxy. */
+/** The features that determine which scripts a proxy needs. */
 export interface ProxyFeatures {
   readonly floats: boolean;
-  /** Whether the host may start while the holder of the floating address does not know it yet. */
+  /** Whether the host may start before the holder of the VIP knows about it. */
   readonly joins: boolean;
   readonly hasTls: boolean;
   /** Whether the log is JSON. @default false */

@@ -1,4 +1,4 @@
-import { HaproxyConfig, probeLogin, totalConnections } from './config/haproxy-config';
+import { HaproxyConfig, probeCredentials, totalConnections } from './config/haproxy-config';
 import { ISecret } from '../core/model/secret';
 import {
   FailurePattern,
@@ -10,9 +10,9 @@ import {
 } from '../core/model/service';
 import { programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
-import { DEFAULT_HAPROXY_VERSION, FORMER_HAPROXY_VERSION } from './haproxy-version';
+import { DEFAULT_HAPROXY_VERSION, PREVIOUS_HAPROXY_VERSION } from './haproxy-version';
 import { withPairs } from '../core/tls/served-pair';
-import { authorityFiles, endsTls, listenerPairs } from './listener-certificates';
+import { caFiles, endsTls, listenerCertificates } from './listener-certificates';
 import { proxyScripts } from './proxy-scripts';
 
 /** Names the software, the one service of a host, its unit and its container. */
@@ -34,16 +34,16 @@ const FIRST_JSON_ALERT: FailurePattern = {
   fatal: true,
 };
 
-/** Parts that the service of a proxy is made from. */
+/** The inputs for a proxy's service. */
 export interface ProxyService {
   /** Series of HAProxy, if the user has chosen one. */
   readonly version?: string;
   readonly haproxy: HaproxyConfig;
   /** The host's own address. */
   readonly address: string;
-  /** The address that the hosts hand to each other. Without one, Keepalived does not run. */
+  /** The VIP. Without one, Keepalived does not run. */
   readonly floatingAddress: string | undefined;
-  /** Whether the host may start while the holder of the floating address does not know it yet. */
+  /** Whether the host may start before the holder of the VIP knows about it. */
   readonly joins: boolean;
   readonly statisticsPassword: ISecret;
   readonly files: readonly FileSpec[];
@@ -68,7 +68,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       look: 'proxy',
       version: version ?? DEFAULT_HAPROXY_VERSION,
       versionIsChecked: false,
-      ...(version === undefined ? { formerVersion: FORMER_HAPROXY_VERSION } : {}),
+      ...(version === undefined ? { formerVersion: PREVIOUS_HAPROXY_VERSION } : {}),
     },
     imageNeeds: {
       ...programs('haproxy', 'od', 'timeout'),
@@ -104,7 +104,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
     // Two for each connection; the rest for listeners, checks and pollers of all threads.
     openFiles: 2 * totalConnections(haproxy) + 1000,
     ...defined({ memoryMiB }),
-    files: [...files, ...authorityFiles(haproxy.listeners)],
+    files: [...files, ...caFiles(haproxy.listeners)],
     scripts: proxyScripts({ floats, joins: proxy.joins, hasTls, isJson }),
     secrets: secretsOf(proxy),
     ports,
@@ -118,13 +118,13 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       failures: [...(isJson ? [FIRST_JSON_ALERT] : []), FIRST_ALERT],
     },
   };
-  return withPairs(service, address, listenerPairs(haproxy.listeners, floatingAddress ?? address));
+  return withPairs(service, address, listenerCertificates(haproxy.listeners, floatingAddress ?? address));
 }
 
-/** Lists the passwords. HAProxy takes a changed password by a reload. */
+/** Lists the passwords. HAProxy applies a changed password with a reload. */
 function secretsOf({ statisticsPassword, haproxy }: ProxyService): readonly ServiceSecret[] {
   const ofProbes = haproxy.listeners.flatMap((listener) => {
-    const login = probeLogin(listener);
+    const login = probeCredentials(listener);
     return login === undefined ? [] : [{ name: `${PROBE_PASSWORD}${listener.name}`, secret: login.password }];
   });
   return [{ name: STATISTICS_PASSWORD, secret: statisticsPassword }, ...ofProbes].map((secret) => ({

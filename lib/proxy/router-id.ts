@@ -3,12 +3,13 @@ import { ValidationError } from '../core/model/errors';
 import { HostAlias } from '../core/model/host';
 import { IPlatform } from '../core/platform';
 
-/** The pair that has each id of VRRP on each machine. */
+/** The pair that uses each VRRP router id on each machine. */
 const routers = new WeakMap<IPlatform, Map<string, Construct>>();
 
 /**
- * Keeps a router id for `pair` on the machines of `hosts`. Each Keepalived hears all adverts to its machine.
- * @throws ValidationError when another pair has the id on one of them
+ * Reserves a router id for `pair` on the machines of `hosts`. Every Keepalived on a machine receives all its
+ * adverts.
+ * @throws ValidationError if another pair has that id on one of them
  */
 export function claimRouterId(
   pair: Construct,
@@ -24,7 +25,8 @@ export function claimRouterId(
     if (other !== undefined) {
       throw new ValidationError(
         pair,
-        `pairs on one machine must differ in vrrp.virtualRouterId, got ${id} as for ${other.node.path}: set another`,
+        `pairs on one machine must differ in vrrp.virtualRouterId, but ${other.node.path} also uses ` +
+          `${id}: set another`,
       );
     }
     owners.set(`${address} ${id}`, pair);

@@ -4,7 +4,7 @@ import { IPlatform } from '../core/platform';
 import { isSharedMachine } from '../core/shared-machines';
 import { HaproxyListener } from './haproxy-listener';
 
-/** A listener that gives way to its servers listens this far above their port. */
+/** A listener that would collide with its servers uses their port plus this offset. */
 const PORTS_ABOVE = 1000;
 
 /**
@@ -24,7 +24,7 @@ export function besideServers(
     const moved = listener.withDefaultPort(port + PORTS_ABOVE);
     if (moved.port !== port) {
       Annotations.of(pair).addInfo(
-        `Listener ${name} has port ${moved.port}, since its servers have ${port} on the shared machines.`,
+        `Listener ${name} uses port ${moved.port}, because its servers use ${port} on the shared machines.`,
       );
     }
     return moved;

@@ -25,12 +25,14 @@ policy = any
 commonName = supplied
 `;
 
-/** An authority in a folder of its own, which signs certificates for any time. */
+/** A CA in its own folder, which can sign certificates for any validity period. */
 export class Authority {
   public readonly certificate: string;
   private readonly folder = mkdtempSync(join(tmpdir(), 'brokers-authority-'));
 
-  /** @param source the name of a new authority, or the files of one that exists */
+  /**
+   * @param source the name of a new CA, or the files of an existing one
+   */
   public constructor(source: string | PairFiles) {
     writeFileSync(join(this.folder, 'ca.cnf'), SETTINGS);
     writeFileSync(join(this.folder, 'index'), '');

@@ -20,7 +20,7 @@ import {
   IssuedCertificate,
   issueClientCertificate,
   issueServerCertificate,
-  ServerCertificateOrder,
+  ServerCertificateRequest,
 } from '../../lib/certificates/issue';
 
 const root = mkdtempSync(join(tmpdir(), 'certificates-'));
@@ -40,7 +40,7 @@ afterAll(() => {
   rmSync(root, { recursive: true });
 });
 
-/** Copies the authority, since making one takes a second. */
+/** Copies the CA, because creating one takes a second. */
 function anotherFolder(): string {
   const copy = mkdtempSync(join(root, 'copy-'));
   cpSync(join(folder, 'authority'), join(copy, 'authority'), { recursive: true });
@@ -74,7 +74,7 @@ async function seenAs(serving: IssuedCertificate, calling: IssuedCertificate): P
 }
 
 describe('issued certificates', () => {
-  it('let a client and another node connect to a server, and no client serve', async () => {
+  it('let a client and another node connect to a server, but do not let a client act as a server', async () => {
     expect(await seenAs(server, client)).toBe('orders');
     expect(await seenAs(server, server)).toBe('mq');
     await expect(seenAs(client, client)).rejects.toMatchObject({ code: 'INVALID_PURPOSE' });
@@ -88,7 +88,7 @@ describe('issued certificates', () => {
     expect(execFileSync('openssl', verify, { encoding: 'utf8' })).toContain(': OK');
   });
 
-  it('last as long as ordered', () => {
+  it('are valid for the requested number of days', () => {
     const days = (issued: IssuedCertificate): number =>
       Math.round((issued.validUntil.getTime() - Date.parse(parsed(issued).validFrom)) / 86_400_000);
     expect([days(server), days(client)]).toEqual([365, 30]);
@@ -108,7 +108,7 @@ describe('issued certificates', () => {
     );
   });
 
-  it('get a new key at a renewal, from the same authority', () => {
+  it('get a new key from the same CA when renewed', () => {
     const order = { folder: anotherFolder(), name: 'mq', hosts };
     const before = text(issueServerCertificate(order).key);
     const renewed = issueServerCertificate(order);
@@ -122,7 +122,7 @@ describe('issued certificates', () => {
   it.each([
     ['../a/O=b+c\\ $d, é', '%2E.%2Fa%2FO%3Db%2Bc%5C%20%24d%2C%20%C3%A9'],
     ['..', '%2E.'],
-  ])('keep the name %s as text', (name, folderName) => {
+  ])('keep the name %s unchanged', (name, folderName) => {
     const copy = anotherFolder();
     const issued = issueClientCertificate({ folder: copy, name });
     expect({ ...parsed(issued).toLegacyObject().subject }).toEqual({ CN: name });
@@ -139,8 +139,8 @@ describe('issued certificates', () => {
   });
 });
 
-describe('an order', () => {
-  it.each<readonly [Partial<ServerCertificateOrder>, string]>([
+describe('a certificate request', () => {
+  it.each<readonly [Partial<ServerCertificateRequest>, string]>([
     [{ hosts: [] }, 'a server needs at least one host'] as const,
     ...[
       'mq:5671',
@@ -155,14 +155,14 @@ describe('an order', () => {
     ].map((host) => [{ hosts: [host] }, 'a host must be an IP address or a name'] as const),
     ...['', 'a\nb', ' a', 'é'.repeat(33)].map((name) => [{ name }, 'name must have 1 to 64 bytes'] as const),
     ...[0, 1.5, 3651].map((days) => [{ days }, 'days must be a whole number from 1 to 3650'] as const),
-  ])('with %j is refused before anything is written', (wrong, message) => {
+  ])('with %j is rejected before anything is written', (wrong, message) => {
     const empty = mkdtempSync(join(root, 'empty-'));
     expect(() => issueServerCertificate({ folder: empty, name: 'mq', hosts, ...wrong })).toThrow(message);
     expect(readdirSync(empty)).toEqual([]);
   });
 });
 
-describe('an authority that cannot sign', () => {
+describe('a CA that cannot sign', () => {
   const ending = (): string => {
     const request = ['req', '-new', '-x509', '-key', server.authority.key, '-subj', '/CN=a', '-days', '11'];
     return String(execFileSync('openssl', [...request, '-addext', 'basicConstraints = CA:TRUE']));
@@ -171,11 +171,11 @@ describe('an authority that cannot sign', () => {
   it.each([
     ['key.pem', () => undefined, 'key.pem is missing: restore'],
     ['certificate.pem', () => undefined, 'certificate.pem is missing: restore'],
-    ['key.pem', () => 'half a key', 'key.pem is no PEM key without a passphrase'],
+    ['key.pem', () => 'half a key', 'key.pem is not a PEM key without a passphrase'],
     ['key.pem', () => text(client.key), 'key.pem is not the key of'],
-    ['certificate.pem', () => text(client.certificate), 'is not the certificate of an authority'],
+    ['certificate.pem', () => text(client.certificate), 'is not a CA certificate'],
     ['certificate.pem', ending, 'before the certificate would: pass --days 10, or'],
-  ])('is told and left as it is (%s, %#)', (file, content, message) => {
+  ])('is reported and left unchanged (%s, %#)', (file, content, message) => {
     const copy = anotherFolder();
     const home = join(copy, 'authority');
     const replacement = content();

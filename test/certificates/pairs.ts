@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { PairFiles } from '../../lib/certificates/pair-folder';
 
-/** Says how a certificate differs from a sound one. */
+/** How a certificate differs from a valid one. */
 export interface Flaws {
   /** Arguments of `openssl req` after `-newkey`. @default a key on the curve P-256 */
   readonly key?: readonly string[];
@@ -25,7 +25,7 @@ export const RSA_1024: Flaws = { key: ['rsa:1024'] };
 export const ODD_CURVE: Flaws = { key: curve('secp256k1') };
 export const INTERMEDIATE: Flaws = { extensions: 'basicConstraints=critical,CA:TRUE' };
 
-/** Issues certificates as files, sound ones and others. */
+/** Issues valid and invalid certificates as files. */
 export class Pairs {
   public readonly authority: string;
   private readonly folder = mkdtempSync(join(tmpdir(), 'brokers-pairs-'));

@@ -8,7 +8,7 @@ import { GroupSpec } from '../../lib/core/model/host';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 
-it('a platform of the time when a host had one container finds that, its files and how to ask it', () => {
+it('a platform written for single-container hosts still finds the container, its files and its ready command', () => {
   const specs: (() => GroupSpec)[] = [];
   const roles: unknown[] = [];
   const platform = {
@@ -40,11 +40,11 @@ it('a platform of the time when a host had one container finds that, its files a
     service?.secrets,
     service?.scripts,
   ]);
-  // They are for reading alone: what copies or compares a host does not meet them.
+  // They are not enumerable, so copies and comparisons of a host skip them.
   expect(Object.keys(host ?? {})).toEqual(['name', 'address', 'services', 'aliases']);
 });
 
-it('a source of images of that time, which asks for the role, names the image', () => {
+it('an older image source that reads the role still resolves the image', () => {
   const stack = new TerraformStack(new App(), 'stack');
   const images: IImageSource = {
     local: false,
@@ -55,7 +55,7 @@ it('a source of images of that time, which asks for the role, names the image', 
   expect(Testing.synth(stack, true)).toContain('"name": "mine/rabbitmq:4.3"');
 });
 
-/** Builds a broker behind a pair, whose images are named by the series of that time. */
+/** Builds a broker behind a pair, with images named for the older series. */
 function withProxies(settings: { readonly version?: '3.2' } = {}): TerraformStack {
   const stack = new TerraformStack(new App(), 'stack');
   const images = Images.fromRegistry({ rabbitmq: 'rabbitmq:4.0.9', proxy: { '3.0': 'front:3.0' } });
@@ -65,12 +65,12 @@ function withProxies(settings: { readonly version?: '3.2' } = {}): TerraformStac
   return stack;
 }
 
-it('a pair of that time runs the image of the default of that time, unless it asks for another series', () => {
+it('an older pair runs the previous default series, unless it requests another', () => {
   expect(Testing.synth(withProxies(), true)).toContain('"name": "front:3.0"');
   expect(() => withProxies({ version: '3.2' })).toThrow('no image for proxy 3.2');
 });
 
-it('a program of that time reads image and ports of a topology, and has a host of its own drawn', async () => {
+it('an older program can read image and ports from a topology, and have its own host drawn', async () => {
   const stack = withProxies();
   const [{ image, ports, area } = {}] = topologyOf(stack).hosts;
   expect(image).toMatchObject({ role: 'rabbitmq', version: '4.0' });

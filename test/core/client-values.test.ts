@@ -15,7 +15,7 @@ import { TerraformFolder } from './terraform/folder';
 const PASSWORD = 'a "b" \\c/d+${e}@';
 const QUOTED = 'password="a \\"b\\" \\\\c/d+${e}@";';
 const FRONT = { endpoint: (name: string) => `${name}.example.com:1` };
-/** Makes no resources, so that Terraform needs no provider. */
+/** Creates no resources, so that Terraform needs no provider. */
 const platform: IPlatform = {
   reserveAddresses: ({ count }) => Array.from({ length: count }, (_, index) => `10.0.0.${index + 1}`),
   reserveFloatingAddress: () => ({ address: '10.0.0.9', prefixLength: 24 }),
@@ -46,7 +46,7 @@ function manual(language: string): Record<string, string> {
 }
 
 describe('a user', () => {
-  it("of Kafka has the manual's properties, and the servers of a front end that comes later", () => {
+  it("of Kafka has the manual's properties, and the address of a front end that is added later", () => {
     const values = evaluated((stack, password) => {
       const kafka = new KafkaCluster(stack, 'it', { platform, hosts: 1 });
       const user = kafka.addUser('shop', { password });
@@ -81,7 +81,7 @@ describe('a user', () => {
     expect(sentinels).toMatch(/^redis-sentinel:\/\/a%40b:[^@]+@10\.0\.0\.1:26379,.*10\.0\.0\.3:26379#it$/);
   });
 
-  it('of RocketMQ and of ZooKeeper has its servers and its login', () => {
+  it('of RocketMQ and of ZooKeeper has its servers and credentials', () => {
     const values = evaluated((stack, password) => [
       new RocketMqCluster(stack, 'mq', { platform }).addUser('shop', { password }).clientProperties(FRONT),
       new ZooKeeperEnsemble(stack, 'zk', { platform }).addUser('shop', { password }).clientProperties(),
@@ -97,7 +97,7 @@ describe('a user', () => {
     ]);
   });
 
-  it('has values that Terraform refuses to show', () => {
+  it('has values that Terraform treats as sensitive', () => {
     const properties = (stack: TerraformStack, password: Secret): unknown =>
       new KafkaCluster(stack, 'it', { platform }).addUser('shop', { password }).clientProperties();
     expect(() => evaluated(properties, false)).toThrow('sensitive');

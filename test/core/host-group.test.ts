@@ -2,7 +2,7 @@ import { App, Lazy, TerraformLocal, TerraformStack, Testing } from 'cdktf';
 import { Connections, HostAlias, HostGroupProps, IPlatform, ValidationError } from '../../lib';
 import { GroupSpec, HostGroup } from '../../lib/extend';
 
-/** Keeps the function by which a group is asked, and has three addresses. */
+/** Stores the spec function of a group, and has three addresses. */
 class Platform implements IPlatform {
   public spec: () => unknown = () => undefined;
 
@@ -64,18 +64,18 @@ describe('a group of hosts', () => {
     expect(Object.assign(product, { ready: { fqn: 'own' } }).ready).toEqual({ fqn: 'own' });
   });
 
-  it('refuses a platform that reserves too few addresses', () => {
+  it('rejects a platform that reserves too few addresses', () => {
     expect(() => new Product({ platform: new Platform() }, 4)).toThrow('must reserve 4 addresses, got 3');
   });
 
-  it('refuses what is no platform, also where a subclass lists no options', () => {
+  it('rejects a value that is not a platform, even if a subclass lists no options', () => {
     const platform = [new Platform(), new Platform()] as unknown as IPlatform;
     expect(() => new Product({ platform })).toThrow(
       'stack/cache: platform must be a platform, e.g. a DockerPlatform or an EcsPlatform, got a list',
     );
   });
 
-  it('has a synth throw the sentence of a broken rule alone, and other errors with their trace', () => {
+  it('throws validation errors at synth without a stack trace, and other errors with one', () => {
     const traceOf = (produce: (product: Product, platform: Platform) => unknown): string | undefined => {
       const platform = new Platform();
       const product = new Product({ platform });
@@ -95,7 +95,7 @@ describe('a group of hosts', () => {
     expect(traceOf((_, platform) => platform.reserveFloatingAddress())).toMatch(/has one[^]*\n +at /);
   });
 
-  it('gives its platform the same spec until it changes, or something that it reads', () => {
+  it('gives its platform the same spec until the group or its inputs change', () => {
     const platform = new Platform();
     const product = new Product({ platform });
     const first = platform.spec();
@@ -107,7 +107,7 @@ describe('a group of hosts', () => {
     expect(platform.spec()).not.toBe(second);
   });
 
-  it('tells at synth what is wrong with a later change', () => {
+  it('reports an invalid later change at synth', () => {
     const product = new Product({ platform: new Platform() });
     expect(product.node.validate()).toEqual([]);
     product.wait(0);

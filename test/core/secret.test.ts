@@ -61,16 +61,13 @@ describe('Secret', () => {
     });
   });
 
-  it.each(['admin password', '1st', 'a.b', 'größe', 'count', ''])(
-    'comes from no variable called %j',
-    (id) => {
-      expect(() => synthesise((stack) => Secret.fromVariable(stack, id))).toThrow(
-        `Secret.fromVariable: id must be a name that a variable can have (letters, digits, _ and -, no digit or - first), got "${id}"`,
-      );
-    },
-  );
+  it.each(['admin password', '1st', 'a.b', 'größe', 'count', ''])('rejects the variable name %j', (id) => {
+    expect(() => synthesise((stack) => Secret.fromVariable(stack, id))).toThrow(
+      `Secret.fromVariable: id must be a valid Terraform variable name (letters, digits, _ and -, no digit or - first), got "${id}"`,
+    );
+  });
 
-  it('takes the token of another resource', () => {
+  it('accepts the token of another resource', () => {
     const synthesised = synthesise((stack) =>
       Secret.of(new TerraformData(stack, 'other', { input: 'x' }).id),
     );
@@ -79,14 +76,14 @@ describe('Secret', () => {
     });
   });
 
-  it('refuses plain text without repeating it', () => {
+  it('rejects plain text without repeating it', () => {
     const message = refusalOf(() => Secret.of('hunter2'));
     expect(message).toMatch(/Secret\.of: token must be .* got plain text: use Secret\.generate/);
     expect(message).not.toContain('hunter2');
   });
 });
 
-describe('a secret that a node fetches', () => {
+describe('a secret that a machine fetches', () => {
   it('is a reference, with nothing secret in it', () => {
     const kms = Secret.fromKms('prod/rabbitmq', { field: 'cookie', versionId: 'v1' });
     const oos = Secret.fromOosParameter('brokers-admin', { version: 3 });
@@ -98,16 +95,16 @@ describe('a secret that a node fetches', () => {
     expect(() => Secret.fromKms('prod/rabbitmq', { field: 'cookie' }).value).toThrow(
       new ValidationError(
         'KMS secret "prod/rabbitmq", field "cookie"',
-        'an ECS node fetches the value with its RAM role, so there is none that Terraform could use: ' +
+        'only the ECS machines can fetch this secret, so Terraform does not know its value: ' +
           'use Secret.generate, Secret.fromVariable or Secret.of where a value is needed',
       ),
     );
     expect(() => Secret.fromOosParameter('admin').value).toThrow(
-      /^OOS parameter "admin": an ECS node fetches/,
+      /^OOS parameter "admin": only the ECS machines can fetch/,
     );
   });
 
-  it('passes for a secret, and others have no reference', () => {
+  it('is accepted as a secret, while other secrets have no reference', () => {
     const stack = new TerraformStack(new App(), 'stack');
     expect(() => {
       assertSecret('cluster', 'cookie', Secret.fromKms('cookie'));
@@ -122,26 +119,26 @@ describe('a secret that a node fetches', () => {
     'acs/rds/x',
     'acs:kms:cn-hangzhou:1234567890:secret/prod/x',
     'x'.repeat(192),
-  ])('takes %s as the name of a KMS secret', (name) => {
+  ])('accepts %s as the name of a KMS secret', (name) => {
     expect(Secret.fromKms(name).reference?.name).toBe(name);
   });
 
   it.each(['', 'with space', 'ünïcode', 'x'.repeat(193), 'acs:kms:cn-hangzhou:x:secret/prod', 'a"b'])(
-    'refuses "%s" as the name of a KMS secret',
+    'rejects "%s" as the name of a KMS secret',
     (name) => {
       expect(() => Secret.fromKms(name)).toThrow(/^Secret\.fromKms: name must be 1-192 letters, .*, got "/);
     },
   );
 
   it.each(['admin', 'brokers_admin-1', 'oosAdmin', 'x'.repeat(180)])(
-    'takes %s as an OOS parameter',
+    'accepts %s as an OOS parameter',
     (name) => {
       expect(Secret.fromOosParameter(name).reference?.name).toBe(name);
     },
   );
 
   it.each(['', 'a/b', 'OOS-admin', 'ALIYUNx', 'x'.repeat(181)])(
-    'refuses "%s" as an OOS parameter',
+    'rejects "%s" as an OOS parameter',
     (name) => {
       expect(() => Secret.fromOosParameter(name)).toThrow(
         /^Secret\.fromOosParameter: name must be 1-180 .*, got "/,
@@ -155,23 +152,23 @@ describe('a secret that a node fetches', () => {
       { endpoint: 'https://kms.example' },
       'endpoint must be a host name with or without a port, got "https://kms',
     ],
-    [{ endpoint: 'kms.example/path' }, 'leave out https:// and any path'],
+    [{ endpoint: 'kms.example/path' }, 'remove https:// and any path'],
     [{ authority: '/etc/ca.pem' }, 'authority must be PEM text'],
-    [{ field: '' }, 'field of "x" must have a name'],
+    [{ field: '' }, 'field of "x" must not be empty'],
     [{ versionId: '' }, 'versionId of "x" must not be empty'],
     [{ versionStage: '' }, 'versionStage of "x" must not be empty'],
-  ])('refuses %j', (options, problem) => {
+  ])('rejects %j', (options, problem) => {
     expect(() => Secret.fromKms('x', options)).toThrow(ValidationError);
     expect(() => Secret.fromKms('x', options)).toThrow(problem);
   });
 
-  it.each([0, 101, 1.5, NaN])('refuses version %d of an OOS parameter', (version) => {
+  it.each([0, 101, 1.5, NaN])('rejects version %d of an OOS parameter', (version) => {
     expect(() => Secret.fromOosParameter('x', { version })).toThrow(
-      `Secret.fromOosParameter: version must be a whole number from 1 to 100, got ${version}: leave it out`,
+      `Secret.fromOosParameter: version must be a whole number from 1 to 100, got ${version}: omit it`,
     );
   });
 
-  it('takes a KMS instance, and what Terraform learns when it runs', () => {
+  it('accepts a KMS instance, and values that are known only at apply', () => {
     const { id: token } = new TerraformData(new TerraformStack(new App(), 'stack'), 'instance', {
       input: 'x',
     });
@@ -201,9 +198,9 @@ describe('Secret.derive', () => {
     );
   });
 
-  it('refuses a token as label, and a secret that only nodes know', () => {
+  it('rejects a token as label, and a secret in KMS or OOS', () => {
     const seed = Secret.generate(new TerraformStack(new App(), 'stack'), 'seed');
     expect(() => seed.derive(seed.value)).toThrow('label must be known at synth');
-    expect(() => Secret.fromKms('seed').derive('a')).toThrow('there is none that Terraform could use');
+    expect(() => Secret.fromKms('seed').derive('a')).toThrow('Terraform does not know its value');
   });
 });

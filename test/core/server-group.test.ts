@@ -107,7 +107,7 @@ describe.each(ROWS)('$product', ({ make, port, listeners, setting: [settings, li
     );
   });
 
-  it('takes settings and innerPassword', () => {
+  it('accepts settings and innerPassword', () => {
     const { stack, platform } = onDocker();
     const props = { platform, settings, innerPassword: Secret.fromVariable(stack, 'shared') };
     make(stack, props);
@@ -117,13 +117,13 @@ describe.each(ROWS)('$product', ({ make, port, listeners, setting: [settings, li
     expect(text).not.toMatch(/it_(inner-password|erlang-cookie)/);
   });
 
-  it('refuses the version of another product', () => {
+  it('rejects the version of another product', () => {
     const { stack, platform } = onDocker();
     const props = { platform, version: port === 9092 ? ValkeyVersion.V8_1 : KafkaVersion.V4_4 };
     expect(() => make(stack, props)).toThrow(/version must be a \w+Version, e\.g\. \w+Version\.V\d/);
   });
 
-  it('stands behind a pair that takes its listeners, which an address alone publishes', () => {
+  it('works behind a pair with its listeners, published with only an address', () => {
     const { stack, platform } = onDocker();
     const pair = new HaproxyPair(stack, 'front', {
       platform,
@@ -138,7 +138,7 @@ describe.each(ROWS)('$product', ({ make, port, listeners, setting: [settings, li
     expect(text).not.toContain('statistics of front');
   });
 
-  it('opens its ports for clients, and none of those between its hosts', () => {
+  it('opens its client ports, but no inter-node ports', () => {
     const made = resourcesOf((stack) => {
       make(stack, { platform: onEcs(stack).platform }).connections.allowDefaultPortFrom(CLIENTS);
     });
@@ -153,7 +153,7 @@ describe.each(BALANCED)('$product', ({ make, listeners }) => {
   it.each([
     { name: 'classic', Balancer: LoadBalancer },
     { name: 'network', Balancer: NetworkLoadBalancer },
-  ])('stands behind a $name load balancer that takes its listeners', ({ Balancer }) => {
+  ])('works behind a $name load balancer with its listeners', ({ Balancer }) => {
     const made = resourcesOf((stack) => {
       const { platform, front } = onEcs(stack);
       new Balancer(stack, 'front', { ...front, listeners: make(stack, { platform }).listeners() });
@@ -162,7 +162,7 @@ describe.each(BALANCED)('$product', ({ make, listeners }) => {
     expect(new Set(ports)).toEqual(new Set(Object.values(listeners)));
   });
 
-  it('is published by an address alone', () => {
+  it('can be published with only an address', () => {
     const { stack, platform } = onDocker();
     platform.publish(make(stack, { platform }), '10.1.0.5');
     const published = Testing.synth(stack, true).match(/(?<= of it": "10\.1\.0\.5:)\d+/g);
@@ -171,7 +171,7 @@ describe.each(BALANCED)('$product', ({ make, listeners }) => {
 });
 
 describe("Valkey's primary", () => {
-  it('is refused by a load balancer and by a published port, which cannot find it', () => {
+  it('is rejected by a load balancer and by a published port, which cannot find it', () => {
     const { stack, platform } = onDocker();
     const valkey = new ValkeyReplication(stack, 'it', { platform });
     expect(() => valkey.listeners().map((each) => LoadBalancerListener.from(each))).toThrow(
@@ -183,8 +183,8 @@ describe("Valkey's primary", () => {
   });
 });
 
-describe('the address that Kafka tells its clients', () => {
-  it("is the front end's, unless the code names one before or after", () => {
+describe('the address that Kafka advertises', () => {
+  it("is the front end's, unless the program sets one before or after", () => {
     const { stack, platform } = onDocker();
     const [plain, before, after] = ['plain', 'before', 'after'].map(
       (id) => new KafkaCluster(stack, id, { platform }),
@@ -217,7 +217,7 @@ describe('the address that Kafka tells its clients', () => {
     const { stack, platform } = onDocker();
     const [listener] = new KafkaCluster(stack, 'it', { platform }).listeners() as [Listener];
     expect(() => Kind.from(listener, { port: 9000 })).toThrow(
-      'port must be 19091, which its server tells clients',
+      'port must be 19091, which its server advertises to clients',
     );
   });
 });

@@ -33,7 +33,7 @@ describe.each<[string, (at: ReturnType<typeof site>, options: brokers.RemovalOpt
     expect(synthesised({ removalPolicy: 'delete' })).toContain('removalPolicy');
   });
 
-  it('is one of two words', () => {
+  it('must be retain or delete', () => {
     expect(refusalOf(() => add(site(), { removalPolicy: 'destroy' as never }))).toContain(
       'removalPolicy must be one of retain, delete, got "destroy"',
     );
@@ -56,7 +56,7 @@ describe('the option tls', () => {
     return refusalOf(() => new PRODUCTS[kind](scope, id, { ...props, tls }));
   }
 
-  it.each(Object.keys(PRODUCTS) as (keyof typeof PRODUCTS)[])('has the same mistakes in %s', (kind) => {
+  it.each(Object.keys(PRODUCTS) as (keyof typeof PRODUCTS)[])('rejects the same mistakes in %s', (kind) => {
     expect(refused(kind, { serverName: 'other.example.com' })).toContain('must name other.example.com');
     expect(refused(kind, { key: certificateFor('other').key })).toContain('tls.key must belong to the first');
     expect(refused(kind, { certificate: 'mq.pem' })).toContain('tls.certificate must be PEM text');
@@ -66,7 +66,7 @@ describe('the option tls', () => {
     ['kafka', { plain: true }, 'a port of Kafka speaks either TLS or none'],
     ['rocketmq', { betweenNodes: { certificate, key, authority } }, 'replicates only over plain TCP'],
     ['valkey', { plain: false }, 'tls.plain false needs tls.betweenNodes'],
-  ] as const)('gives the reason for what %s cannot do', (kind, more, reason) => {
+  ] as const)('explains what %s does not support', (kind, more, reason) => {
     expect(refused(kind, more)).toContain(reason);
   });
 });

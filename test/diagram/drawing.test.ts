@@ -2,7 +2,7 @@ import { App, TerraformStack } from 'cdktf';
 import { drawStack, topologyOf } from '../../lib/diagram';
 import { renderDot } from '../../lib/diagram/dot';
 import { layOut, Rectangle } from '../../lib/diagram/layout';
-import { Picture, pictureOf } from '../../lib/diagram/picture';
+import { Diagram, pictureOf } from '../../lib/diagram/picture';
 import { paint } from '../../lib/diagram/svg';
 import { Topology, TopologyService } from '../../lib/core/model/topology';
 import { createApp } from '../../stacks/app';
@@ -18,7 +18,7 @@ const NOTHING: Topology = {
   names: [],
 };
 
-function stackOf(name: string): Picture {
+function stackOf(name: string): Diagram {
   return pictureOf(name, topologyOf(createApp({}).node.findChild(name)));
 }
 
@@ -52,45 +52,45 @@ function unclosed(svg: string): string[] {
   return open;
 }
 
-const pictures = [
+const diagrams = [
   ['local', stackOf('local')],
   ['prod', stackOf('prod')],
   ['warren', stackOf('warren')],
   ['thirty hosts', pictureOf('thirty', topologyOf(thirtyHosts()))],
 ] as const;
 
-describe.each(pictures)('the layout of %s', (_, picture) => {
-  it('has no box over another, and each in its frame', async () => {
-    const { boxes, frames, width, height } = await layOut(renderDot(picture), picture);
-    expect(boxes).toHaveLength(picture.nodes.length);
+describe.each(diagrams)('the layout of %s', (_, diagram) => {
+  it('has no overlapping boxes, and each box is inside its frame', async () => {
+    const { boxes, frames, width, height } = await layOut(renderDot(diagram), diagram);
+    expect(boxes).toHaveLength(diagram.nodes.length);
     boxes.forEach((box, index) => {
       expect(boxes.filter((other) => other !== box && overlap(box, other))).toEqual([]);
       expect(inside(box, { x: 0, y: 0, width, height })).toBe(true);
-      const area = picture.nodes[index]?.area;
-      const frame = frames[picture.areas.findIndex(({ id }) => id === area)];
+      const area = diagram.nodes[index]?.area;
+      const frame = frames[diagram.areas.findIndex(({ id }) => id === area)];
       expect(frame === undefined).toBe(area === undefined);
       if (frame !== undefined) expect(inside(box, frame)).toBe(true);
     });
-    expect(picture.nodes.filter(({ kind, area }) => kind === 'host' && area === undefined)).toEqual([]);
+    expect(diagram.nodes.filter(({ kind, area }) => kind === 'host' && area === undefined)).toEqual([]);
   });
 
   it('has a description that names every host', async () => {
-    const stack = picture.title === 'thirty' ? thirtyHosts() : createApp({}).node.findChild(picture.title);
+    const stack = diagram.title === 'thirty' ? thirtyHosts() : createApp({}).node.findChild(diagram.title);
     const svg = await drawStack(stack);
     const description = /<desc[^>]*>(.*)<\/desc>/.exec(svg)?.[1] ?? '';
-    const hosts = picture.nodes.flatMap((node) => (node.kind === 'host' ? node.host.name : []));
+    const hosts = diagram.nodes.flatMap((node) => (node.kind === 'host' ? node.host.name : []));
     expect(hosts.length).toBeGreaterThanOrEqual(2);
     expect(hosts.filter((host) => !new RegExp(`\\b${host}\\b`).test(description))).toEqual([]);
   });
 });
 
 // A zone of prod has one host.
-it.each(pictures.filter(([name]) => name !== 'prod'))(
+it.each(diagrams.filter(([name]) => name !== 'prod'))(
   'the hosts of a group in a zone of %s are from top to bottom in their order',
-  async (_, picture) => {
-    const { boxes } = await layOut(renderDot(picture), picture);
+  async (_, diagram) => {
+    const { boxes } = await layOut(renderDot(diagram), diagram);
     const tops = new Map<string, number[]>();
-    picture.nodes.forEach((node, index) => {
+    diagram.nodes.forEach((node, index) => {
       if (node.kind !== 'host') return;
       const key = `${node.host.group.id} ${node.area ?? ''}`;
       tops.set(key, [...(tops.get(key) ?? []), boxes[index]?.y ?? NaN]);
@@ -106,7 +106,7 @@ describe('a drawing', () => {
     expect(await drawStack(thirtyHosts())).toBe(await drawStack(thirtyHosts()));
   });
 
-  it('is well formed, needs nothing else, and knows no tokens', async () => {
+  it('is well formed and self-contained, and contains no tokens', async () => {
     const svg = await drawStack(thirtyHosts());
     expect(unclosed(svg)).toEqual([]);
     expect(svg).not.toMatch(/NaN|undefined|\$\{|<!|href|url\(|@import|<script/);
@@ -116,9 +116,9 @@ describe('a drawing', () => {
     expect(svg).toContain('prefers-color-scheme:dark');
   });
 
-  it('takes names that mean something to the layout engine or to XML', async () => {
+  it('accepts names with characters that are special in Graphviz or XML', async () => {
     const name = 'a "b" <c> & \\N d';
-    const picture = pictureOf(name, {
+    const diagram = pictureOf(name, {
       ...NOTHING,
       areas: [{ id: 'area', kind: 'network', name, details: [name] }],
       hosts: ['cluster0', name].map((host, index) => ({
@@ -139,15 +139,15 @@ describe('a drawing', () => {
         },
       ],
     });
-    const svg = paint(picture, await layOut(renderDot(picture), picture), name);
+    const svg = paint(diagram, await layOut(renderDot(diagram), diagram), name);
     expect(unclosed(svg)).toEqual([]);
     expect(svg.match(/a "b" &lt;c&gt; &amp; \\N d/g)).toHaveLength(9);
   });
 
-  it('is refused where there is nothing to draw', async () => {
+  it('is rejected where there is nothing to draw', async () => {
     const stack = new TerraformStack(new App(), 'empty');
     await expect(drawStack(stack)).rejects.toThrow(
-      /empty.*nothing to draw, got no hosts: add e\.g\. a RabbitMqCluster/s,
+      /empty.*nothing to draw, because the stack has no hosts: add e\.g\. a RabbitMqCluster/s,
     );
   });
 });
@@ -158,7 +158,7 @@ const BROKER: TopologyService = {
   ports: [],
 };
 
-describe('the text for the layout engine', () => {
+describe('the input of the layout engine', () => {
   it('has a subgraph for each frame, room for the text of each box, and each line', () => {
     const dot = renderDot(
       pictureOf('two', {

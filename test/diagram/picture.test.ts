@@ -3,7 +3,7 @@ import { SecurityGroup } from '../../lib/alicloud/security-group';
 import { Peer } from '../../lib/core/connections/peer';
 import { Port } from '../../lib/core/connections/port';
 import { topologyOf } from '../../lib/diagram';
-import { Picture, PictureEdge, pictureOf } from '../../lib/diagram/picture';
+import { Diagram, DiagramEdge, pictureOf } from '../../lib/diagram/picture';
 import { boxOf } from '../../lib/diagram/boxes';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { Images } from '../../lib/core/images';
@@ -22,32 +22,32 @@ import { Links, site } from './topologies';
 
 const version = RabbitMqVersion.V4_3;
 
-function pictureOfStack(name: string, variables: NodeJS.ProcessEnv = {}): Picture {
+function diagramOfStack(name: string, variables: NodeJS.ProcessEnv = {}): Diagram {
   const stack = createApp(variables).node.findChild(name);
   return pictureOf(name, topologyOf(stack));
 }
 
-function draw(build: (stack: TerraformStack) => void): Picture {
+function draw(build: (stack: TerraformStack) => void): Diagram {
   const stack = new TerraformStack(new App(), 'stack');
   build(stack);
   return pictureOf('stack', topologyOf(stack));
 }
 
 /** Lines as `from > to`, of one kind. */
-function lines(picture: Picture, kind: PictureEdge['kind']): string[] {
-  return picture.edges.filter((edge) => edge.kind === kind).map(({ from, to }) => `${from} > ${to}`);
+function lines(diagram: Diagram, kind: DiagramEdge['kind']): string[] {
+  return diagram.edges.filter((edge) => edge.kind === kind).map(({ from, to }) => `${from} > ${to}`);
 }
 
 /** What is written in a box. */
-function written(picture: Picture, id: string): string[] {
-  const node = picture.nodes.find((candidate) => candidate.id === id);
+function written(diagram: Diagram, id: string): string[] {
+  const node = diagram.nodes.find((candidate) => candidate.id === id);
   return node === undefined ? [] : boxOf(node).parts.flatMap((part) => part.lines.map(({ text }) => text));
 }
 
 /** Name of the frame that a box is in. */
-function frameOf(picture: Picture, id: string): string | undefined {
-  const node = picture.nodes.find((candidate) => candidate.id === id);
-  return picture.areas.find((area) => area.id === node?.area)?.name;
+function frameOf(diagram: Diagram, id: string): string | undefined {
+  const node = diagram.nodes.find((candidate) => candidate.id === id);
+  return diagram.areas.find((area) => area.id === node?.area)?.name;
 }
 
 function docker(stack: TerraformStack): DockerPlatform {
@@ -57,44 +57,44 @@ function docker(stack: TerraformStack): DockerPlatform {
   });
 }
 
-describe('the picture of local', () => {
-  const picture = pictureOfStack('local');
+describe('the diagram of local', () => {
+  const diagram = diagramOfStack('local');
 
-  it('leads clients and operators by the floating address and the proxies to the brokers', () => {
-    const address = 'floating address proxy';
-    expect(lines(picture, 'uses')).toEqual([`clients > ${address}`, `operators > ${address}`]);
-    expect(lines(picture, 'holds')).toEqual([`${address} > proxy-1`, `${address} > proxy-2`]);
-    expect(lines(picture, 'serves')).toEqual([
+  it('routes clients and operators through the VIP and the proxies to the brokers', () => {
+    const address = 'virtual IP proxy';
+    expect(lines(diagram, 'uses')).toEqual([`clients > ${address}`, `operators > ${address}`]);
+    expect(lines(diagram, 'holds')).toEqual([`${address} > proxy-1`, `${address} > proxy-2`]);
+    expect(lines(diagram, 'serves')).toEqual([
       'proxy-1 > passes on',
       'proxy-2 > passes on',
       'passes on > rabbitmq-1',
       'passes on > rabbitmq-2',
       'passes on > rabbitmq-3',
     ]);
-    expect(written(picture, 'passes on')).toEqual(['passes on', '5672 amqp', '15672 management']);
-    expect(written(picture, 'clients')).toEqual(['clients', '5672 amqp']);
-    expect(written(picture, 'operators')).toEqual(['operators', '15672 management', '1080 statistics']);
+    expect(written(diagram, 'passes on')).toEqual(['passes on', '5672 amqp', '15672 management']);
+    expect(written(diagram, 'clients')).toEqual(['clients', '5672 amqp']);
+    expect(written(diagram, 'operators')).toEqual(['operators', '15672 management', '1080 statistics']);
   });
 
-  it('shows what members of a group say to each other, of brokers and of proxies', () => {
-    expect(lines(picture, 'members')).toEqual([
-      'rabbitmq-1 > rabbitmq among each other',
-      'rabbitmq-2 > rabbitmq among each other',
-      'rabbitmq-3 > rabbitmq among each other',
+  it('shows inter-node traffic of brokers and of proxies', () => {
+    expect(lines(diagram, 'members')).toEqual([
+      'rabbitmq-1 > rabbitmq inter-node',
+      'rabbitmq-2 > rabbitmq inter-node',
+      'rabbitmq-3 > rabbitmq inter-node',
     ]);
-    expect(written(picture, 'rabbitmq among each other').slice(2)).toEqual([
+    expect(written(diagram, 'rabbitmq inter-node').slice(2)).toEqual([
       '5672 amqp',
       '4369 epmd',
       '25672 clustering',
       '35672–35682 tools',
       '6000–6500 streams',
     ]);
-    expect(lines(picture, 'pair')).toEqual(['proxy-1 > proxy-2']);
-    expect(written(picture, 'proxy-1')).toEqual(expect.arrayContaining(['8405 health', 'VRRP']));
+    expect(lines(diagram, 'pair')).toEqual(['proxy-1 > proxy-2']);
+    expect(written(diagram, 'proxy-1')).toEqual(expect.arrayContaining(['8405 health', 'VRRP']));
   });
 
   it('writes address, container, ports and volume into a host', () => {
-    expect(written(picture, 'rabbitmq-2')).toEqual([
+    expect(written(diagram, 'rabbitmq-2')).toEqual([
       'rabbitmq-2',
       '172.29.0.12',
       'container RabbitMQ 4.3',
@@ -103,100 +103,100 @@ describe('the picture of local', () => {
       '15692 prometheus',
       'volume: /var/lib/rabbitmq',
     ]);
-    expect(frameOf(picture, 'rabbitmq-2')).toBe('brokers');
+    expect(frameOf(diagram, 'rabbitmq-2')).toBe('brokers');
   });
 });
 
-describe('the picture of prod', () => {
-  it('has zones with their hosts and disks, and a load balancer for those who are let in', () => {
-    const picture = pictureOfStack('prod', { BROKERS_PROD_OPERATORS: '[10.9.0.0/24]' });
-    expect(picture.areas.map(({ name }) => name)).toEqual([
+describe('the diagram of prod', () => {
+  it('has zones with their hosts and disks, and a load balancer with its allowed clients', () => {
+    const diagram = diagramOfStack('prod', { BROKERS_PROD_OPERATORS: '[10.9.0.0/24]' });
+    expect(diagram.areas.map(({ name }) => name)).toEqual([
       'prod',
       'cn-hangzhou-h',
       'cn-hangzhou-i',
       'cn-hangzhou-j',
     ]);
-    expect(frameOf(picture, 'prod-rabbitmq-2')).toBe('cn-hangzhou-i');
-    expect(written(picture, 'prod-rabbitmq-2')).toEqual(
+    expect(frameOf(diagram, 'prod-rabbitmq-2')).toBe('cn-hangzhou-i');
+    expect(written(diagram, 'prod-rabbitmq-2')).toEqual(
       expect.arrayContaining(['10.0.1.12, ecs.g8i.large', 'disk 100 GiB: /var/lib/rabbitmq']),
     );
     const balancer = 'classic load balancer prod';
-    expect(lines(picture, 'uses')).toEqual([`clients > ${balancer}`, `operators > ${balancer}`]);
-    expect(written(picture, 'clients')).toEqual(['clients', '10.0.0.0/8', '5672 amqp']);
-    expect(written(picture, 'operators')).toEqual(['operators', '10.9.0.0/24', '15672 management']);
-    expect(lines(picture, 'serves')).toEqual([1, 2, 3].map((node) => `${balancer} > prod-rabbitmq-${node}`));
-    expect(frameOf(picture, balancer)).toBe('prod');
+    expect(lines(diagram, 'uses')).toEqual([`clients > ${balancer}`, `operators > ${balancer}`]);
+    expect(written(diagram, 'clients')).toEqual(['clients', '10.0.0.0/8', '5672 amqp']);
+    expect(written(diagram, 'operators')).toEqual(['operators', '10.9.0.0/24', '15672 management']);
+    expect(lines(diagram, 'serves')).toEqual([1, 2, 3].map((node) => `${balancer} > prod-rabbitmq-${node}`));
+    expect(frameOf(diagram, balancer)).toBe('prod');
   });
 
   it('has a network load balancer with its private name', () => {
-    const picture = pictureOfStack('prod', {
+    const diagram = diagramOfStack('prod', {
       BROKERS_PROD_FRONT_END: 'nlb',
       BROKERS_PROD_DNS_ZONE: 'brokers.internal',
     });
     const balancer = 'network load balancer prod';
-    expect(written(picture, balancer)).toContain('amqp.brokers.internal');
-    expect(lines(picture, 'uses')).toEqual([`clients > ${balancer}`]);
+    expect(written(diagram, balancer)).toContain('amqp.brokers.internal');
+    expect(lines(diagram, 'uses')).toEqual([`clients > ${balancer}`]);
   });
 
-  it('has a floating address in the zone of its proxies', () => {
-    const picture = pictureOfStack('prod', { BROKERS_PROD_FRONT_END: 'haproxy-keepalived' });
-    const address = 'floating address prod-proxy';
-    expect(frameOf(picture, address)).toBe('cn-hangzhou-h');
-    expect(lines(picture, 'uses')).toEqual([`clients > ${address}`]);
+  it('has a VIP in the zone of its proxies', () => {
+    const diagram = diagramOfStack('prod', { BROKERS_PROD_FRONT_END: 'haproxy-keepalived' });
+    const address = 'virtual IP prod-proxy';
+    expect(frameOf(diagram, address)).toBe('cn-hangzhou-h');
+    expect(lines(diagram, 'uses')).toEqual([`clients > ${address}`]);
   });
 });
 
-describe('the picture of a warren', () => {
-  it('tells the standby from the active broker, and hands back', () => {
-    const picture = pictureOfStack('warren');
-    expect(lines(picture, 'serves')).toContain('passes on > warren-rabbitmq-1');
-    expect(lines(picture, 'standby')).toContain('while the others are down > warren-rabbitmq-2');
-    expect(lines(picture, 'messages')).toEqual([
+describe('the diagram of a warren', () => {
+  it('distinguishes the standby from the active broker, and shows the failback', () => {
+    const diagram = diagramOfStack('warren');
+    expect(lines(diagram, 'serves')).toContain('passes on > warren-rabbitmq-1');
+    expect(lines(diagram, 'standby')).toContain('while the others are down > warren-rabbitmq-2');
+    expect(lines(diagram, 'messages')).toEqual([
       'warren-rabbitmq-2 > hand-back',
       'hand-back > warren-rabbitmq-1',
     ]);
   });
 });
 
-describe('firewalls in a picture', () => {
-  it('show a network that is let in without a front end, at the hosts', () => {
-    const picture = draw((stack) => {
+describe('firewalls in a diagram', () => {
+  it('show an allowed network at the hosts if there is no front end', () => {
+    const diagram = draw((stack) => {
       const { cluster } = site(stack, 'hangzhou', 'cn-hangzhou', '10.1.0.0/16', 3);
       cluster.connections.allowFrom(Peer.ipv4('10.8.0.0/16'), Port.prometheus);
     });
-    expect(written(picture, 'operators')).toEqual(['operators', '10.8.0.0/16', '15692 prometheus']);
-    expect(lines(picture, 'uses').filter((line) => line.startsWith('operators'))).toEqual(
+    expect(written(diagram, 'operators')).toEqual(['operators', '10.8.0.0/16', '15692 prometheus']);
+    expect(lines(diagram, 'uses').filter((line) => line.startsWith('operators'))).toEqual(
       [1, 2, 3].map((node) => `operators > hangzhou-rabbitmq-${node}`),
     );
   });
 
-  it('put networks that may do the same into one box, others into another', () => {
-    const picture = draw((stack) => {
+  it('put networks with the same access into one box', () => {
+    const diagram = draw((stack) => {
       const { pair } = site(stack, 'hangzhou', 'cn-hangzhou', '10.1.0.0/16', 1);
       pair.connections.allowFrom(Peer.ipv4('172.16.0.0/12'), Port.amqp);
       pair.connections.allowFrom(Peer.ipv4('192.168.0.0/16'), Port.management);
     });
-    expect(written(picture, 'clients')).toEqual(['clients', '10.0.0.0/8', '172.16.0.0/12', '5672 amqp']);
-    expect(written(picture, 'operators')).toEqual(['operators', '192.168.0.0/16', '15672 management']);
+    expect(written(diagram, 'clients')).toEqual(['clients', '10.0.0.0/8', '172.16.0.0/12', '5672 amqp']);
+    expect(written(diagram, 'operators')).toEqual(['operators', '192.168.0.0/16', '15672 management']);
   });
 
   it('show members of a security group that has no hosts here', () => {
-    const picture = draw((stack) => {
+    const diagram = draw((stack) => {
       const { cluster, network } = site(stack, 'hangzhou', 'cn-hangzhou', '10.1.0.0/16', 1);
       const application = new SecurityGroup(stack, 'application', { network });
       cluster.connections.allowFrom(application, Port.amqp);
     });
-    const [, box = ''] = /^(.*) > hangzhou-rabbitmq-1$/m.exec(lines(picture, 'uses').join('\n')) ?? [];
-    expect(written(picture, box)).toEqual(['clients', 'security group application', '5672 amqp']);
+    const [, box = ''] = /^(.*) > hangzhou-rabbitmq-1$/m.exec(lines(diagram, 'uses').join('\n')) ?? [];
+    expect(written(diagram, box)).toEqual(['clients', 'security group application', '5672 amqp']);
   });
 
-  it('show one cluster that is let into another, from host to host', () => {
-    const picture = draw((stack) => {
+  it('show access from one cluster to another, from host to host', () => {
+    const diagram = draw((stack) => {
       const here = site(stack, 'hangzhou', 'cn-hangzhou', '10.1.0.0/16', 1);
       const there = site(stack, 'beijing', 'cn-beijing', '10.2.0.0/16', 1);
       there.cluster.connections.allowFrom(here.cluster, Port.amqp);
     });
-    expect(lines(picture, 'uses')).toContain('hangzhou-rabbitmq-1 > beijing-rabbitmq-1');
+    expect(lines(diagram, 'uses')).toContain('hangzhou-rabbitmq-1 > beijing-rabbitmq-1');
   });
 });
 
@@ -217,7 +217,7 @@ describe('ports of hosts', () => {
   const dns: PortSpec = { name: 'dns', protocol: 'udp', from: 53, to: 53, audience: 'clients' };
   const transfer = tcpPort('transfer', 53, 'operators');
 
-  it('are told apart by their protocol', () => {
+  it('are distinguished by protocol', () => {
     const host = hostWith('names', '10.0.0.11', { names: [transfer, dns] });
     const rule = (cidr: string, protocol: 'tcp' | 'udp'): TopologyRule => ({
       peer: { cidr },
@@ -226,35 +226,35 @@ describe('ports of hosts', () => {
       to: 53,
     });
     const rules = [rule('10.8.0.0/16', 'udp'), rule('10.9.0.0/16', 'tcp')];
-    const picture = pictureOf(
+    const diagram = pictureOf(
       'names',
       mergeTopology([{ hosts: [host], firewalls: [{ id: 'names', members: [host], rules }] }]),
     );
-    expect(written(picture, 'clients')).toEqual(['clients', '10.8.0.0/16', '53/udp dns']);
-    expect(written(picture, 'operators')).toEqual(['operators', '10.9.0.0/16', '53 transfer']);
+    expect(written(diagram, 'clients')).toEqual(['clients', '10.8.0.0/16', '53/udp dns']);
+    expect(written(diagram, 'operators')).toEqual(['operators', '10.9.0.0/16', '53 transfer']);
   });
 
-  it('have users beside a service that a proxy stands in front of', () => {
+  it('have direct users even if another service is behind a proxy', () => {
     const host = hostWith('both', '10.0.0.11', {
       page: [tcpPort('page', 8000, 'clients')],
       names: [transfer, dns],
     });
     const proxy = hostWith('proxy', '10.0.0.21', { proxy: [] });
     const ports = [{ name: 'page', port: 8000 }];
-    const picture = pictureOf(
+    const diagram = pictureOf(
       'both',
       mergeTopology([
         { hosts: [host, proxy], links: [{ kind: 'serves', from: [proxy], to: [host], ports }] },
       ]),
     );
-    expect(lines(picture, 'uses')).toEqual(['clients > both', 'operators > both']);
-    expect(written(picture, 'clients')).toEqual(['clients', '53/udp dns']);
+    expect(lines(diagram, 'uses')).toEqual(['clients > both', 'operators > both']);
+    expect(written(diagram, 'clients')).toEqual(['clients', '53/udp dns']);
   });
 });
 
 describe('links between sites', () => {
-  it('show a shovel by its name, and say nothing twice where a rule opens its port', () => {
-    const picture = draw((stack) => {
+  it('show a shovel by its name, and only once if a rule also opens its port', () => {
+    const diagram = draw((stack) => {
       const here = site(stack, 'hangzhou', 'cn-hangzhou', '10.1.0.0/16', 3);
       const there = site(stack, 'beijing', 'cn-beijing', '10.2.0.0/16', 3);
       for (const { cluster } of [here, there]) cluster.addQueue('orders');
@@ -266,18 +266,18 @@ describe('links between sites', () => {
         },
       });
     });
-    expect(lines(picture, 'messages')).toEqual([
-      'hangzhou-rabbitmq among each other > shovel orders',
-      'shovel orders > beijing-rabbitmq among each other',
+    expect(lines(diagram, 'messages')).toEqual([
+      'hangzhou-rabbitmq inter-node > shovel orders',
+      'shovel orders > beijing-rabbitmq inter-node',
     ]);
-    expect(lines(picture, 'uses')).toEqual([
-      'clients > floating address hangzhou-proxy',
-      'clients > floating address beijing-proxy',
+    expect(lines(diagram, 'uses')).toEqual([
+      'clients > virtual IP hangzhou-proxy',
+      'clients > virtual IP beijing-proxy',
     ]);
   });
 
   it('show what one site sends to several once', () => {
-    const picture = draw((stack) => {
+    const diagram = draw((stack) => {
       const [hangzhou, ...others] = ['hangzhou', 'beijing', 'chengdu'].map(
         (name, index) => site(stack, name, `cn-${name}`, `10.${index + 1}.0.0/16`, 3).cluster,
       );
@@ -293,28 +293,28 @@ describe('links between sites', () => {
         others.map((cluster) => ({ ...link, to: cluster.nodes })),
       );
     });
-    expect(lines(picture, 'messages')).toEqual([
-      'hangzhou-rabbitmq among each other > federation events',
-      'federation events > beijing-rabbitmq among each other',
-      'federation events > chengdu-rabbitmq among each other',
+    expect(lines(diagram, 'messages')).toEqual([
+      'hangzhou-rabbitmq inter-node > federation events',
+      'federation events > beijing-rabbitmq inter-node',
+      'federation events > chengdu-rabbitmq inter-node',
     ]);
   });
 
-  it('go once from each host where hosts register among each other, and on to others', () => {
+  it('go once from each host where hosts register inter-node, and on to others', () => {
     const all = [1, 2, 3].map((host) => ({ name: `mq-${host}`, address: `172.30.0.1${host}` }));
     const registered = (from: typeof all, to: typeof all): string[] => {
       const ports = [{ name: 'name-server', port: 9876 }];
-      const picture = draw((stack) => {
+      const diagram = draw((stack) => {
         new Links(stack, 'links', [{ kind: 'registers', from, to, ports }]);
       });
-      return lines(picture, 'registers');
+      return lines(diagram, 'registers');
     };
     expect(registered(all, all)).toEqual(all.map(({ name }) => `${name} > brokers register`));
     expect(registered(all.slice(0, 2), all.slice(2)).at(-1)).toBe('brokers register > mq-3');
   });
 
-  it('end outside where the stack knows no such broker, by the pair where that is named', () => {
-    const picture = draw((stack) => {
+  it('end outside the stack for an unknown broker, and at the pair if the link names it', () => {
+    const diagram = draw((stack) => {
       const { cluster, pair } = site(stack, 'hangzhou', 'cn-hangzhou', '10.1.0.0/16', 1);
       const password = Secret.fromVariable(stack, 'elsewhere', 'Password of the link');
       cluster.addUpstream('elsewhere', {
@@ -336,18 +336,18 @@ describe('links between sites', () => {
         },
       ]);
     });
-    expect(lines(picture, 'messages')).toEqual([
+    expect(lines(diagram, 'messages')).toEqual([
       'mq.example.com > federation elsewhere',
       'federation elsewhere > hangzhou-rabbitmq-1',
       'mq.example.com > back',
-      'back > floating address hangzhou-proxy',
+      'back > virtual IP hangzhou-proxy',
     ]);
   });
 });
 
-describe('a picture', () => {
-  it('has those who use an open network beside each network', () => {
-    const picture = draw((stack) => {
+describe('a diagram', () => {
+  it('shows the users of each open network next to it', () => {
+    const diagram = draw((stack) => {
       for (const name of ['north', 'south']) {
         const platform = new DockerPlatform(stack, name, {
           subnet: name === 'north' ? '172.30.0.0/24' : '172.31.0.0/24',
@@ -356,7 +356,7 @@ describe('a picture', () => {
         new RabbitMqCluster(stack, `${name}-orders`, { platform, hosts: 1, version });
       }
     });
-    expect(lines(picture, 'uses')).toEqual([
+    expect(lines(diagram, 'uses')).toEqual([
       'clients > north-orders-1',
       'clients 2 > south-orders-1',
       'operators > north-orders-1',
@@ -364,8 +364,8 @@ describe('a picture', () => {
     ]);
   });
 
-  it('shows servers that are no brokers of the stack, and a port that is another one behind the proxies', () => {
-    const picture = draw((stack) => {
+  it('shows servers outside the stack, and a listener whose target port differs', () => {
+    const diagram = draw((stack) => {
       const listener = HaproxyListener.of({
         name: 'mqtt',
         port: 8883,
@@ -374,23 +374,23 @@ describe('a picture', () => {
       });
       new HaproxyPair(stack, 'proxy', { platform: docker(stack), listeners: [listener] });
     });
-    expect(written(picture, 'passes on')).toEqual(['passes on', '8883 → 1883 mqtt']);
-    expect(written(picture, 'elsewhere')).toEqual(['elsewhere', '192.0.2.7']);
+    expect(written(diagram, 'passes on')).toEqual(['passes on', '8883 → 1883 mqtt']);
+    expect(written(diagram, 'elsewhere')).toEqual(['elsewhere', '192.0.2.7']);
   });
 
-  it('leads to the hosts of a cluster that nothing stands in front of', () => {
-    const picture = draw((stack) => {
+  it('leads directly to the hosts of a cluster without a front end', () => {
+    const diagram = draw((stack) => {
       new RabbitMqCluster(stack, 'orders', { platform: docker(stack), hosts: 1, version });
     });
-    expect(lines(picture, 'uses')).toEqual(['clients > orders-1', 'operators > orders-1']);
+    expect(lines(diagram, 'uses')).toEqual(['clients > orders-1', 'operators > orders-1']);
   });
 
-  it('says what is asked for health alone', () => {
-    const picture = draw((stack) => {
+  it('marks ports that are used only for health checks', () => {
+    const diagram = draw((stack) => {
       const platform = docker(stack);
       const cluster = new RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version });
       new HaproxyPair(stack, 'proxy', { platform, listeners: [HaproxyListener.amqp(cluster)] });
     });
-    expect(written(picture, 'passes on')).toEqual(['passes on', '5672 amqp', '15672 health check']);
+    expect(written(diagram, 'passes on')).toEqual(['passes on', '5672 amqp', '15672 health check']);
   });
 });

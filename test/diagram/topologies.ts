@@ -13,7 +13,7 @@ import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 
-/** A construct that tells of links alone. */
+/** A construct that describes only links. */
 export class Links extends Construct implements ITopologySource {
   public constructor(
     scope: Construct,

@@ -27,8 +27,8 @@ export interface AgentView extends DeclaredService {
   readonly secretValues: Readonly<Record<string, string>>;
 }
 
-/** A container as the agent makes it. */
-export interface MadeContainer {
+/** A container as the agent creates it. */
+export interface CreatedContainer {
   /** Arguments of `docker create`. */
   readonly arguments: readonly string[];
   /** Arguments of `docker run` of the container that holds its host's address, where that has several services. */
@@ -45,7 +45,7 @@ export function provisionersOf(resources: Resources, part: string): readonly Pro
   return provisioner.map((each) => each['local-exec']);
 }
 
-/** What the agent is told of each group, by its roll-out. */
+/** The agent's request for each group's roll-out. */
 export function agentRequests(resources: Resources, folder = REQUESTS): readonly AgentGroup[] {
   return Object.keys(resources['terraform_data'] ?? {})
     .filter((id) => id.includes('_roll-out_'))
@@ -70,12 +70,14 @@ export function agentService(resources: Resources, host: string, name?: string):
   return only;
 }
 
-/** The container of a service of `host`, made by the agent itself on an engine that only notes what it is asked. */
+/**
+ * The container of a service of `host`, created by the real agent on an engine that only records commands.
+ */
 export async function madeContainer(
   resources: Resources,
   host: string,
   name?: string,
-): Promise<MadeContainer> {
+): Promise<CreatedContainer> {
   const { host: placed, ...service } = agentService(resources, host, name);
   const request = agentRequests(resources).find((group) => group.hosts.some(({ name }) => name === host));
   if (request === undefined) throw new Error(`no group has ${host}`);
@@ -84,11 +86,11 @@ export async function madeContainer(
   return { arguments: engine.created, holder: engine.started, files: engine.files };
 }
 
-/** Takes every command, and does none: what is there runs. */
+/** Accepts every command without running it, and reports every container as running. */
 class NotingEngine extends Engine {
   public created: readonly string[] = [];
   public started: readonly string[] = [];
-  public files: MadeContainer['files'] = {};
+  public files: CreatedContainer['files'] = {};
 
   public override async run(args: readonly string[], input?: string | Buffer): Promise<CommandResult> {
     const [command] = args;
@@ -100,8 +102,8 @@ class NotingEngine extends Engine {
   }
 }
 
-async function filesIn(archive: string | Buffer): Promise<MadeContainer['files']> {
-  const files: Record<string, MadeContainer['files'][string]> = {};
+async function filesIn(archive: string | Buffer): Promise<CreatedContainer['files']> {
+  const files: Record<string, CreatedContainer['files'][string]> = {};
   const entries = extract();
   entries.end(archive);
   for await (const entry of entries) {

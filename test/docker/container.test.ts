@@ -21,7 +21,7 @@ describe('the settings of a container', () => {
     expect(differingSettings(JSON.stringify(SETTINGS), declared)).toEqual(names);
   });
 
-  it.each(['', '<no value>', '{'])('are not known by the label %j', (label) => {
+  it.each(['', '<no value>', '{'])('are unknown for the label %j', (label) => {
     expect(differingSettings(label, SETTINGS)).toEqual(['all']);
   });
 });
@@ -29,7 +29,7 @@ describe('the settings of a container', () => {
 describe('the containers of a group', () => {
   const listed = { stdout: 'app-1 app-1\napp-1-b app-1\napp-1-a app-1\napp-2 app-2\n' };
 
-  it('are removed by their labels, those that share a network before the one that has it', async () => {
+  it('are removed by label, with the holder of a shared network last', async () => {
     const engine = new FakeEngine((line) => (line.startsWith('ps ') ? listed : undefined));
     await removeHosts(engine, GROUP, ['app-1']);
     expect(engine.with('ps')[0]).toContain(
@@ -47,13 +47,13 @@ describe('the containers of a group', () => {
     ]);
   });
 
-  it('are removed on all hosts when nobody says on which', async () => {
+  it('are removed on all hosts if no hosts are given', async () => {
     const engine = new FakeEngine((line) => (line.startsWith('ps ') ? listed : undefined));
     await removeHosts(engine, GROUP);
     expect(engine.with('rm')).toHaveLength(4);
   });
 
-  it('are not taken for gone while the engine does not answer', async () => {
+  it('are not assumed to be gone while the engine does not respond', async () => {
     const engine = new FakeEngine((line) =>
       line.startsWith('ps ') ? { code: 1, stderr: 'cannot connect\n' } : undefined,
     );
@@ -62,7 +62,7 @@ describe('the containers of a group', () => {
     );
   });
 
-  it('are gone also when somebody else has removed them meanwhile', async () => {
+  it('count as removed if somebody else has removed them meanwhile', async () => {
     const engine = new FakeEngine((line) => {
       if (!line.startsWith('ps ')) return { code: 1, stderr: 'some words' };
       return line.includes('--filter=label') ? listed : undefined;
@@ -84,7 +84,7 @@ describe('the containers of a group', () => {
     expect(failure).toBe(message);
   });
 
-  it('go with a group that is not declared any more, and no others', async () => {
+  it('are removed with a group that is no longer declared, and no others are', async () => {
     const all = 'app-1 app-1 app\nold-1 old-1 old\nold-1-a old-1 old\nterraform  \n';
     const engine = new FakeEngine((line) => (line.startsWith('ps ') ? { stdout: all } : undefined));
     await removeOtherGroups(engine, { labels: GROUP.labels, groups: ['app'] });
@@ -92,7 +92,7 @@ describe('the containers of a group', () => {
     expect(engine.with('ps')[0]).toContain('--all --filter=label=cdktf-brokers.stack=stack --format');
   });
 
-  it('go in the end, all of them, and the network after them', async () => {
+  it('are all removed with the platform, followed by the network', async () => {
     const all = 'app-1 app-1 app\nold-1 old-1 old\n';
     const engine = new FakeEngine((line) => {
       if (line.startsWith('ps ')) return { stdout: all };
@@ -108,13 +108,13 @@ describe('the containers of a group', () => {
     ]);
   });
 
-  it('are made where they are missing, on all hosts, and the host is named where that fails', async () => {
+  it('are created where they are missing, and a failure names the host', async () => {
     const engine = new FakeEngine((line) => {
       if (line.startsWith('inspect')) return { code: 1, stderr: 'No such container' };
       return line.startsWith('create --name=app-1 ') ? { code: 1, stderr: 'address in use' } : undefined;
     });
     await expect(createMissing(engine, GROUP)).rejects.toThrow(
-      'app-1: the container cannot be made: address in use',
+      'app-1: the container cannot be created: address in use',
     );
     expect(engine.with('start')).toEqual(['start app-2']);
   });
@@ -131,15 +131,15 @@ describe('the containers of a group', () => {
         : undefined;
     });
 
-  it('name what the engine itself says when one does not start', async () => {
+  it("report the engine's own error if one does not start", async () => {
     await expect(createMissing(refusing('no such device', 'app-1'), GROUP)).rejects.toThrow(
       /^app-1: the container does not start: no such device$/,
     );
   });
 
-  it('name who has the address of one', async () => {
+  it('report which container already has the address', async () => {
     await expect(createMissing(refusing('some words', 'other'), GROUP)).rejects.toThrow(
-      /^app-1: address 172\.29\.0\.11 is taken: container other has it in network net; remove that one$/,
+      /^app-1: address 172\.29\.0\.11 is already used by container other in network net: remove that container$/,
     );
   });
 });

@@ -11,15 +11,15 @@ describe('the default subnet', () => {
     expect([chooseSubnet(app, 'shop', []), chooseSubnet(app, 'mail', []) === FIRST]).toEqual([FIRST, false]);
   });
 
-  it('avoids one in use, and stays when that is free again', () => {
+  it('avoids one in use, and does not change when that is free again', () => {
     const next = chooseSubnet(app, 'shop', [{ name: 'other', subnet: FIRST.replace('.0/24', '.128/25') }]);
     expect(next).not.toBe(FIRST);
     expect(chooseSubnet(app, 'shop', [{ name: 'shop', subnet: next }])).toBe(next);
   });
 
-  it('is refused where all are in use', () => {
+  it('is rejected where all are in use', () => {
     expect(() => chooseSubnet(app, 'shop', [{ subnet: '10.1.2.3/8' }])).toThrow(
-      'name a free network in subnet',
+      'set subnet to a free network',
     );
   });
 

@@ -17,7 +17,7 @@ function placed(): Resources {
   return resourcesOf(s);
 }
 
-/** Addresses of all that must exist before `address`, directly or not: what Terraform destroys after it. */
+/** The addresses of all direct and indirect dependencies of `address`, which Terraform destroys after it. */
 function outliving(resources: Resources, address: string): ReadonlySet<string> {
   const all = Object.entries(resources).flatMap(([type, byId]) =>
     Object.entries(byId).map(([id, content]) => ({
@@ -45,23 +45,28 @@ describe('the resources of a group', () => {
   const volumesOf = (name: string): readonly string[] =>
     addresses('docker_volume').filter((address) => address.includes(`_${name}_`));
 
-  it.each(['one', 'two'])('go in an order: network and volumes of %s outlive its containers', (name) => {
-    const containers = outliving(resources, addressOf(resources, `${name}_containers`));
-    const kept = [...addresses('docker_network'), ...volumesOf(name)];
-    expect(kept.length).toBeGreaterThan(1);
-    expect([...containers]).toEqual(expect.arrayContaining(kept));
-    const members = outliving(resources, addressOf(resources, `${name}_members`));
-    expect([...members]).toContain(addressOf(resources, `${name}_containers`));
-    const rollOut = outliving(resources, addressOf(resources, `${name}_roll-out`));
-    expect([...rollOut]).toEqual(
-      expect.arrayContaining([
-        ...[`${name}_members`, `${name}_containers`, 'preflight_'].map((part) => addressOf(resources, part)),
-        ...addresses('docker_image'),
-      ]),
-    );
-  });
+  it.each(['one', 'two'])(
+    'are ordered so that the network and volumes of %s outlive its containers',
+    (name) => {
+      const containers = outliving(resources, addressOf(resources, `${name}_containers`));
+      const kept = [...addresses('docker_network'), ...volumesOf(name)];
+      expect(kept.length).toBeGreaterThan(1);
+      expect([...containers]).toEqual(expect.arrayContaining(kept));
+      const members = outliving(resources, addressOf(resources, `${name}_members`));
+      expect([...members]).toContain(addressOf(resources, `${name}_containers`));
+      const rollOut = outliving(resources, addressOf(resources, `${name}_roll-out`));
+      expect([...rollOut]).toEqual(
+        expect.arrayContaining([
+          ...[`${name}_members`, `${name}_containers`, 'preflight_'].map((part) =>
+            addressOf(resources, part),
+          ),
+          ...addresses('docker_image'),
+        ]),
+      );
+    },
+  );
 
-  /** Environment of the one thing that `part` does, which is to end with `action` of the agent. */
+  /** The environment of the only provisioner of `part`, which runs the agent's `action` on destroy. */
   function onlyEnd(part: string, action: string): Readonly<Record<string, string>> {
     const [end, ...others] = provisionersOf(resources, part);
     expect(others).toEqual([]);
@@ -77,7 +82,7 @@ describe('the resources of a group', () => {
     }
   });
 
-  it.each(['one', 'two'])('name nothing but themselves when those of %s end', (name) => {
+  it.each(['one', 'two'])('refer only to themselves when those of %s are destroyed', (name) => {
     const ends = [`${name}_containers`, `${name}_members`]
       .flatMap((part) => provisionersOf(resources, part))
       .filter(({ when }) => when === 'destroy');
@@ -94,7 +99,7 @@ describe('the resources of a group', () => {
     }
   });
 
-  it('tell who stays to those that leave, and only there', () => {
+  it('pass the remaining hosts only to the step that removes hosts', () => {
     const [leave] = provisionersOf(resources, 'one_members');
     const stays = readRequest(
       { BROKERS_REQUEST: join(REQUESTS, leave?.environment['BROKERS_REQUEST'] ?? '') },
@@ -109,7 +114,7 @@ describe('the resources of a group', () => {
     });
   });
 
-  it('start side by side: only what a group does beyond its start waits for another one', () => {
+  it('start in parallel, and only the rest of a roll-out waits for another group', () => {
     const ready = addressOf(resources, 'one_roll-out');
     expect([...outliving(resources, addressOf(resources, 'two_roll-out'))]).toContain(ready);
     expect([...outliving(resources, addressOf(resources, 'two_containers'))]).not.toContain(ready);
@@ -122,7 +127,7 @@ describe('the resources of a group', () => {
     expect(actions('two_roll-out')).toEqual(['roll-out']);
   });
 
-  it.each(['one', 'two'])('of %s start first without waiting for the network as Terraform has it', (name) => {
+  it.each(['one', 'two'])("of %s start first, without waiting for Terraform's network resource", (name) => {
     const before = [...outliving(resources, addressOf(resources, `${name}_first-start`))];
     expect(before.filter((address) => /docker_network|declared-groups/.test(address))).toEqual([]);
     expect(before).toEqual(
@@ -133,7 +138,7 @@ describe('the resources of a group', () => {
     );
   });
 
-  it('are all removed in the end by a resource that makes nothing, before the volumes go', () => {
+  it('are all removed before the volumes, by a resource that creates nothing', () => {
     const removal = addressOf(resources, 'container-removal');
     expect([...outliving(resources, removal)]).toEqual(
       expect.arrayContaining([...volumesOf('one'), ...volumesOf('two')]),
@@ -145,7 +150,7 @@ describe('the resources of a group', () => {
     });
   });
 
-  it('end after the list of groups, which has the agent remove those that are no longer declared', () => {
+  it('are destroyed after the list of groups, which removes undeclared groups', () => {
     const groups = addressOf(resources, 'declared-groups');
     const before = [...outliving(resources, groups)];
     expect(before).toEqual(expect.arrayContaining([...volumesOf('one'), ...volumesOf('two')]));

@@ -23,7 +23,7 @@ import { shownService } from '../rollout/requests';
 const shown = (resources: Resources) => shownService(resources['terraform_data'], 'app-1');
 
 describe('DockerPlatform', () => {
-  it('makes a container with a fixed address, a volume and only the capabilities asked for', async () => {
+  it('creates a container with a fixed address, a volume and only the requested capabilities', async () => {
     const s = stack();
     const healthCheck = { ...service().healthCheck, command: ['check', "it's", '$HOME'] };
     platformIn(s).place(() =>
@@ -69,7 +69,7 @@ describe('DockerPlatform', () => {
     });
   });
 
-  it('lets the preflight look for all names and images before anything is made', () => {
+  it('checks all names and images in the preflight, before anything is created', () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
     const resources = resourcesOf(s);
@@ -90,7 +90,7 @@ describe('DockerPlatform', () => {
     }
   });
 
-  it('keeps the engine from giving away an address that it plans', () => {
+  it('keeps the engine from allocating a planned address', () => {
     const s = stack();
     const platform = platformIn(s);
     expect(platform.reserveFloatingAddress('proxy')).toMatchObject({
@@ -121,7 +121,7 @@ describe('DockerPlatform', () => {
     });
   });
 
-  it('delivers files that no variable of a process holds', () => {
+  it('delivers files that are too large for an environment variable', () => {
     const s = stack();
     const text = randomBytes(120_000).toString('hex');
     const file = {
@@ -138,7 +138,7 @@ describe('DockerPlatform', () => {
     );
   });
 
-  it('escapes texts in the diff and in what the agent gets alike', async () => {
+  it("escapes strings the same way in the diff and in the agent's request", async () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1', { environment: { MOTD: '${x}' } })));
     const resources = resourcesOf(s);
@@ -175,7 +175,7 @@ describe('DockerPlatform', () => {
     expect(shown(resources)).toMatchObject({ files: { '/etc/open.conf': 'no end\n' } });
   });
 
-  it('labels all it makes with the stack and the network', async () => {
+  it('labels everything that it creates with the stack and the network', async () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1')));
     const resources = resourcesOf(s);
@@ -211,7 +211,7 @@ describe('DockerPlatform', () => {
     expect(ofContainer.slice(-1)).toEqual([`--label=cdktf-brokers.settings=${JSON.stringify(settings)}`]);
   });
 
-  it('refuses a file that would be taken for two', () => {
+  it('rejects a file that would be unpacked as two', () => {
     const s = stack();
     const file = {
       path: '/etc/a',
@@ -233,7 +233,7 @@ describe('DockerPlatform', () => {
     expect(shown(resourcesOf(s))).toMatchObject({ files: { '/etc/app.conf': 'late\n' } });
   });
 
-  it('refuses secrets that only a machine of EcsPlatform can fetch, also those that come later', () => {
+  it('rejects secrets that only a machine of EcsPlatform can fetch, also those that come later', () => {
     const problem =
       'secrets must have a value in a container, got KMS secret "prod/cookie" as cookie of app-1, which only a machine ' +
       'of EcsPlatform can fetch: use Secret.generate, Secret.fromVariable or Secret.of';
@@ -299,7 +299,7 @@ describe('DockerPlatform', () => {
     expect(digest('a', 'b', 'a')).not.toBe(digest('a', 'b', 'b'));
   });
 
-  it('changes hosts in one roll-out, after the members, and all that it reads', () => {
+  it('changes hosts in one roll-out, after the members step and all its inputs', () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
     const resources = resourcesOf(s);
@@ -337,9 +337,9 @@ describe('DockerPlatform', () => {
       'engine must be an address as in DOCKER_HOST, got "mq-host:2375": begin it with',
     ],
     [{ engine: '' }, 'engine must be an address as in DOCKER_HOST, got ""'],
-    [{ networkName: 'host' }, 'networkName must be a name of its own, got "host"'],
-    [{ networkName: ' ' }, 'networkName must be a name of its own, got " "'],
-  ])('refuses %j', (props, message) => {
+    [{ networkName: 'host' }, 'networkName must not be empty or one of bridge, host, none, got "host"'],
+    [{ networkName: ' ' }, 'networkName must not be empty or one of bridge, host, none, got " "'],
+  ])('rejects %j', (props, message) => {
     const images = Images.onEngine(IMAGES);
     const create = (): DockerPlatform =>
       new DockerPlatform(stack(), 'docker', { subnet: '172.29.0.0/24', images, ...props });

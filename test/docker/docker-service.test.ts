@@ -13,17 +13,17 @@ function serviceOn(engine: Engine, ...hosts: readonly DeclaredHost[]): IServiceC
   return service;
 }
 
-/** An engine with a container that runs, of which `others` says more. */
+/** An engine with a running container. `others` supplies further responses. */
 function running(others: (line: string) => Partial<CommandResult> | undefined): FakeEngine {
   return new FakeEngine(
     (line) => others(line) ?? (line.startsWith('inspect') ? { stdout: 'running 0 0 now\n' } : undefined),
   );
 }
 
-describe('a service whose engine does not answer', () => {
+describe('a service whose engine does not respond', () => {
   const service = serviceOn(new FakeEngine(() => NO_ANSWER));
 
-  it('is not taken for absent, since it would be made anew then', async () => {
+  it('is not assumed to be absent, because it would then be recreated', async () => {
     await expect(service.inspect()).rejects.toThrow(
       'the Docker engine does not answer: Cannot connect to the Docker daemon. Is it running?',
     );
@@ -32,22 +32,25 @@ describe('a service whose engine does not answer', () => {
   it.each([
     ['app-10\napp-1-a\n', { presence: 'absent' }],
     ['app-10\napp-1\n', { message: 'the Docker engine does not answer: some words' }],
-  ])('is absent only if the list %j lacks it, whatever the engine says', async (stdout, outcome) => {
-    const engine = new FakeEngine((line) =>
-      line.startsWith('ps ') ? { stdout } : { code: 1, stderr: 'some words' },
-    );
-    const found: unknown = await serviceOn(engine)
-      .inspect()
-      .catch((error: unknown) => error);
-    expect(found).toMatchObject(outcome);
-  });
+  ])(
+    'is absent only if the list %j does not contain it, whatever error the engine prints',
+    async (stdout, outcome) => {
+      const engine = new FakeEngine((line) =>
+        line.startsWith('ps ') ? { stdout } : { code: 1, stderr: 'some words' },
+      );
+      const found: unknown = await serviceOn(engine)
+        .inspect()
+        .catch((error: unknown) => error);
+      expect(found).toMatchObject(outcome);
+    },
+  );
 
-  it('is waited for, as one that does not serve', async () => {
+  it('is waited for, like one that is not ready', async () => {
     expect(await service.ready({ without: [] })).toContain('the Docker engine does not answer');
     expect(await service.whyDown()).toBeUndefined();
   });
 
-  it('has not said that it must not stop', async () => {
+  it('is not treated as having vetoed its stop', async () => {
     await expect(service.mayStop?.()).rejects.toThrow('the Docker engine does not answer');
   });
 });
@@ -56,7 +59,7 @@ describe('a service that is asked whether it may stop', () => {
   const refused = { code: 1, stderr: 'queue orders would lose its majority\n' };
   const asked = (line: string): boolean => line.startsWith('exec app-1 may-stop');
 
-  it('must not when its script refuses', async () => {
+  it('must not stop if its script says no', async () => {
     const engine = running((line) => (asked(line) ? refused : undefined));
     expect(await serviceOn(engine).mayStop?.()).toEqual({
       answer: 'no',
@@ -64,7 +67,7 @@ describe('a service that is asked whether it may stop', () => {
     });
   });
 
-  it('may when its container has ended meanwhile, or no deploy could heal it', async () => {
+  it('may stop if its container has exited meanwhile, since otherwise no deploy could repair it', async () => {
     const engine = running((line) => {
       if (asked(line)) return { code: 1, stderr: 'Error response from daemon: Container 1 is not running\n' };
       return line.startsWith('inspect') ? { stdout: 'exited 1 0 now\n' } : undefined;
@@ -73,8 +76,8 @@ describe('a service that is asked whether it may stop', () => {
   });
 });
 
-describe('a service that is asked whether it serves', () => {
-  it('says that it is starting before its files are in place, whatever its script says without them', async () => {
+describe("a service's readiness check", () => {
+  it('reports that it is starting until its files are installed, whatever its script says', async () => {
     const engine = running((line) => {
       if (line.startsWith('exec app-1 test -e')) return { code: 1 };
       return line.startsWith('exec app-1 ready') ? { code: 1, stderr: 'line 7: no such file\n' } : undefined;
@@ -82,13 +85,13 @@ describe('a service that is asked whether it serves', () => {
     expect(await serviceOn(engine).ready({ without: [] })).toBe('is starting');
   });
 
-  it('says that it is starting if its container was made only after the question', async () => {
+  it('reports that it is starting if its container was created during the check', async () => {
     const stderr = 'Error response from daemon: No such container: app-1\n';
     const engine = running((line) => (line.startsWith('exec app-1 ready') ? { code: 1, stderr } : undefined));
     expect(await serviceOn(engine).ready({ without: [] })).toBe('is starting');
   });
 
-  it('says what its script says once its files are in place', async () => {
+  it("reports its script's result once its files are installed", async () => {
     const engine = running((line) =>
       line.startsWith('exec app-1 ready') ? { code: 1, stderr: 'too early\n' } : undefined,
     );
@@ -110,23 +113,23 @@ describe('a host', () => {
       return line.endsWith(` ${container}`) ? { stdout: answer } : { code: 1 };
     });
 
-  it('does not move to another address, which others would not know', async () => {
+  it('does not move to another address, which other hosts would not know', async () => {
     const at = (address: string): FakeEngine =>
       inspecting('app-1', `running\nnet 2026-12-18T10:00:00Z ${address} \napp\n${settings}`);
     await expect(serviceOn(at('172.29.0.21')).inspect()).rejects.toThrow(
-      'keeps its address 172.29.0.21, declared is 172.29.0.11: pass the addresses that the hosts of app have so far as its `addresses`',
+      'cannot change its address from 172.29.0.21 to 172.29.0.11: set the option `addresses` of app to the current addresses of its hosts',
     );
     expect(await serviceOn(at('172.29.0.11')).inspect()).toMatchObject({ presence: 'running', settings: [] });
   });
 
-  it('gets no second service where it had one, since data would lie elsewhere', async () => {
+  it('cannot gain a second service, because its data would move', async () => {
     const engine = inspecting('app-1', `4f true 2026-12-18T10:00:00Z 172.29.0.11 \n${settings}`);
     await expect(serviceOn(engine, several).inspect()).rejects.toThrow(
       'has had a main service so far, and would not find its data: keep its first service with isMain: true',
     );
   });
 
-  it('keeps its several services where one is declared', async () => {
+  it('cannot go from several services to one', async () => {
     const engine = inspecting('app-1', 'running\nnet 2026-12-18T10:00:00Z 172.29.0.11 \napp\n');
     await expect(serviceOn(engine).inspect()).rejects.toThrow(
       'has had no main service so far, and would not find its data: keep its first service with isMain: false',

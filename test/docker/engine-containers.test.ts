@@ -2,7 +2,7 @@ import { Testing } from 'cdktf';
 import { TerraformFolder } from '../core/terraform/folder';
 import { group, host, one, platformIn, Resources, stack } from './fixture';
 
-/** A container as the data source tells of it. */
+/** A container as the data source reports it. */
 interface Found {
   readonly names: readonly string[];
   readonly state: string;
@@ -21,7 +21,7 @@ afterAll(() => {
 
 const container = (name: string, state = 'running'): Found => ({ names: [`/${name}`], state });
 
-/** The roll-out of `app-1` and `app-2` without what it does, where a plan would find `found` on the engine. */
+/** The roll-out of `app-1` and `app-2` without provisioners, for a plan that finds `found` on the engine. */
 function write(found: readonly Found[]): void {
   folder.write({
     locals: { found },
@@ -33,7 +33,7 @@ function write(found: readonly Found[]): void {
   });
 }
 
-/** As it is synthesised, but for the data source, whose provider needs an engine. */
+/** As synthesised, except for the data source, whose provider needs an engine. */
 function trigger(): string {
   const s = stack();
   platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
@@ -47,13 +47,13 @@ function trigger(): string {
   return containers.replaceAll(containersOf, 'local.found');
 }
 
-describe('a container that a plan misses', () => {
+describe('a container that is missing at plan time', () => {
   it.each<[string, readonly Found[]]>([
     ['all run', [container('app-2'), container('app-1')]],
     ['others run as well', [container('other'), container('app-1'), container('app-2')]],
     ['one has several names', [{ names: ['/app-1', '/x/app'], state: 'running' }, container('app-2')]],
     ['one starts again', [container('app-1', 'restarting'), container('app-2', 'paused')]],
-  ])('is none while %s', (_, found) => {
+  ])('is not reported while %s', (_, found) => {
     write(found);
     expect(folder.plan()).toBe('empty');
   });

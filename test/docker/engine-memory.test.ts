@@ -45,7 +45,7 @@ describe("the engine's memory", () => {
     expect(log).toHaveBeenCalledWith(expect.stringContaining('Warning: the hosts need 3072 MiB'));
   });
 
-  it('is not judged where the engine does not report it', async () => {
+  it('is not checked if the engine does not report it', async () => {
     await expect(preflight(engineWith({ info: '<no value>' }), REQUEST)).resolves.toBeUndefined();
   });
 

@@ -29,7 +29,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-describe('a watcher', () => {
+describe('a watchdog', () => {
   it.each([
     [OF_CLIENT, [OF_CLIENT], []],
     [USUAL, [OF_CLIENT, USUAL], []],

@@ -40,7 +40,7 @@ export const AGENT_GROUP: AgentGroup = {
   readyTimeoutSeconds: 10,
 };
 
-/** An engine that answers as `answers` say, by the first words of a command, and notes what it is asked. */
+/** An engine that responds from `answers`, by the start of each command, and records the commands. */
 export class FakeEngine extends Engine {
   public readonly asked: string[] = [];
   /** Standard input of the commands that take one. */
@@ -57,7 +57,7 @@ export class FakeEngine extends Engine {
     return Promise.resolve({ code: 0, stdout: '', stderr: '', ...this.answers(line) });
   }
 
-  /** Commands that begin with `word`, of those that it was asked. */
+  /** The recorded commands that begin with `word`. */
   public with(word: string): readonly string[] {
     return this.asked.filter((line) => line.startsWith(`${word} `));
   }

@@ -4,7 +4,9 @@ import { AGENT_GROUP as GROUP, FakeEngine } from './fake-engine';
 
 const DECLARED = ['app', 'other'];
 
-/** An engine with `containers`, whose network is there from the second question on, after that of another state. */
+/**
+ * An engine with `containers`. Its first network listing has another state's network, and later ones ours.
+ */
 function engineWith(
   containers: string,
   answers: (line: string) => Partial<CommandResult> | undefined = () => undefined,
@@ -20,7 +22,7 @@ function engineWith(
 }
 
 describe('the first start of a group', () => {
-  it('makes its containers as soon as its own network is there, beside those of other groups', async () => {
+  it('creates its containers as soon as its own network exists, in parallel with other groups', async () => {
     const engine = engineWith('other-1 other-1 other\n');
     await startFirst(engine, GROUP, DECLARED, 'state-1');
     expect(engine.with('network')).toEqual(
@@ -47,7 +49,7 @@ describe('the first start of a group', () => {
     expect(engine.asked).toEqual([]);
   });
 
-  it('leaves what fails to the roll-out, and says so', async () => {
+  it('reports failures and leaves them to the roll-out', async () => {
     const print = vi.spyOn(console, 'log').mockReturnValue();
     const engine = engineWith('', (line) =>
       line.startsWith('create --name=app-1 ') ? { code: 1, stderr: 'address in use' } : undefined,
@@ -55,8 +57,8 @@ describe('the first start of a group', () => {
     await startFirst(engine, GROUP, DECLARED, 'state-1');
     expect(engine.with('start')).toEqual(['start app-2']);
     expect(print.mock.calls).toEqual([
-      ['app-2: made'],
-      ['app-1: the container cannot be made: address in use (tried again by the roll-out)'],
+      ['app-2: created'],
+      ['app-1: the container cannot be created: address in use (the roll-out will retry)'],
     ]);
     print.mockRestore();
   });

@@ -46,7 +46,7 @@ describe('a forwarder', () => {
     expect(engine.with('run')[0]).toContain('--ip=172.29.0.11 --publish=5672:5672/tcp');
   });
 
-  it('is refused where the subnet is full', async () => {
+  it('is rejected where the subnet is full', async () => {
     const reserved = Array.from({ length: 13 }, (_, index) => `172.29.0.${index + 2}`);
     await expect(publish(engineWith({}), { ...PORTS, reserved })).rejects.toThrow('has no address left');
   });
@@ -64,7 +64,7 @@ describe('a forwarder', () => {
     ],
     [false, 'other 0.0.0.0:5672->80/tcp', 'some words'],
   ])(
-    'is removed and explained when the engine refuses it (made: %s, beside %s)',
+    'is removed, with an explanation, if the engine rejects it (created: %s, beside %s)',
     async (made, other, reason) => {
       const stderr =
         "docker: Error response from daemon: some words\n\nRun 'docker run --help' for more information\n";
@@ -85,11 +85,11 @@ describe('a forwarder', () => {
 
   it("leaves somebody else's container of its name alone", async () => {
     const engine = engineWith({ 'ps --all --filter=name': { stdout: `${AMQP.name}\n` } });
-    await expect(publish(engine, PORTS)).rejects.toThrow(`container ${AMQP.name} is in the way`);
+    await expect(publish(engine, PORTS)).rejects.toThrow(`a container named ${AMQP.name} already exists`);
     expect(engine.with('rm')).toEqual([]);
   });
 
-  it('fails the deploy with the last words of an HAProxy that ends', async () => {
+  it('fails the deploy with the last log lines if HAProxy exits', async () => {
     const engine = engineWith({
       exec: { code: 1 },
       inspect: { stdout: 'restarting 127 1 now' },
@@ -111,7 +111,7 @@ describe('before the hosts change', () => {
     });
   }
 
-  it('a port opens on its new address, beside the former', async () => {
+  it('a port opens on its new address while the old one stays open', async () => {
     const engine = engineHaving(AMQP.name, '127.0.0.1');
     await openPorts(engine, { ...PORTS, forwarders: [ON_TWO] });
     expect(engine.with('rename')).toEqual([`rename ${AMQP.name} ${AMQP.name}.01234567`]);
@@ -129,11 +129,11 @@ describe('before the hosts change', () => {
     expect(engine.with('run')).toHaveLength(made);
   });
 
-  it('a port that leads elsewhere stays, and servers must not be made to advertise it', async () => {
+  it('a port with another target stays, and servers must not advertise it', async () => {
     const engine = engineHaving('other', '');
     await openPorts(engine, PORTS);
     await expect(openPorts(engine, { ...PORTS, advertised: [AMQP.name] })).rejects.toThrow(
-      'amqp of front cannot move to 5672 while clients are still sent there for other',
+      'amqp of front cannot move to 5672 while that port is still advertised for other',
     );
     expect([...engine.with('run'), ...engine.with('stop')]).toEqual([]);
   });

@@ -36,7 +36,7 @@ describe('a container that awaits a full stop', () => {
     expect(await checked(true, then)).toEqual([PASSED, PASSED]);
   });
 
-  it('fails its checks if it runs on', async () => {
+  it('fails its checks if it keeps running', async () => {
     expect(await checked(true, 'runs on')).toEqual([FAILED, FAILED]);
   });
 });

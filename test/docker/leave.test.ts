@@ -7,7 +7,7 @@ const GROUP: AgentGroup = { ...AGENT_GROUP, leaveCommand: ['leave'] };
 const MEMBERS = ['app-1', 'app-2', 'app-3', 'app-4'];
 const NOTE = /^exec (\S+) sh -c .*echo 'restart app' >>\/run\/brokers\/unapplied/;
 const TAKEN_BACK = /^exec (\S+) sh -c sed -i '\$d' \/run\/brokers\/unapplied/;
-/** Answers the question for the labels of a service, and of a holder of an address. */
+/** Responds to a query for the labels of a service or of an address holder. */
 const [OF_SERVICE, OF_HOLDER] = [{ stdout: 'app\n{}\n' }, { stdout: 'app\n\n' }];
 
 /** An engine on which all containers run but `down`, and that answers a leave of `host` with `answer`. */
@@ -20,7 +20,7 @@ function engineWith(host = '', answer: Partial<CommandResult> = {}, down = ''): 
   });
 }
 
-/** Hosts of the lines that fit, in their order. */
+/** The hosts of the matching lines, in order. */
 const hostsIn = (engine: FakeEngine, line: RegExp): readonly (string | undefined)[] =>
   engine.asked.flatMap((asked) => {
     const found = line.exec(asked);
@@ -35,7 +35,7 @@ afterEach(() => {
 });
 
 describe('hosts that leave a group', () => {
-  it('are told of each other, and each has a note before it is touched', async () => {
+  it("are given each other's names, and each gets a marker file before it is changed", async () => {
     const engine = engineWith();
     await leave(engine, GROUP, MEMBERS);
     const steps = engine.asked.filter((line) => NOTE.test(line) || line.startsWith('exec app-1 leave'));
@@ -48,7 +48,7 @@ describe('hosts that leave a group', () => {
     expect(hostsIn(engine, TAKEN_BACK)).toEqual([]);
   });
 
-  it('keep the note where they may be half-way out, and not where they stay as they were', async () => {
+  it('keep the marker file if they may be partly removed, but not if they are unchanged', async () => {
     for (const [code, takenBack] of [
       [1, []],
       [3, ['app-3']],
@@ -63,14 +63,14 @@ describe('hosts that leave a group', () => {
     }
   });
 
-  it('have no note where they do not run: such a container is made anew', async () => {
+  it('get no marker file if they are not running, since such a container is recreated', async () => {
     const engine = engineWith('', {}, 'app-4');
     await leave(engine, GROUP, MEMBERS);
     expect(hostsIn(engine, NOTE)).toEqual(['app-3']);
   });
 });
 
-describe('services that a host has not any more', () => {
+describe('services that are removed from a host', () => {
   const [one, two] = GROUP.hosts;
   const [service] = one?.services ?? [];
   if (one === undefined || two === undefined || service === undefined) throw new Error('no hosts');
@@ -86,14 +86,14 @@ describe('services that a host has not any more', () => {
       return line.startsWith('exec') ? answer : undefined;
     });
 
-  it('go once the group can do without them, while the others of the host stay', async () => {
+  it("are removed once the group can do without them, while the host's other services stay", async () => {
     const engine = engineAnswering({});
     await leave(engine, group, ['app-1', 'app-2']);
     expect(engine.with('exec')).toEqual(['exec app-1-a leave app-1/c app-1/d']);
     expect(engine.with('rm')).toEqual(['rm --force --volumes app-1-c', 'rm --force --volumes app-1-d']);
   });
 
-  it('stay where the one that is left would look for its data elsewhere', async () => {
+  it("are kept if the remaining service's data would move", async () => {
     const engine = engineAnswering({});
     await expect(leave(engine, GROUP, ['app-1', 'app-2'])).rejects.toThrow(
       'app-1: has had no main service so far',
@@ -104,13 +104,13 @@ describe('services that a host has not any more', () => {
   it.each([
     ['b', 'app-1-b'],
     ['app', 'app-2'],
-  ])('are asked about in service %s, on the first host that has it', async (commandService, container) => {
+  ])('are checked in service %s, on the first host that has it', async (commandService, container) => {
     const engine = engineAnswering({});
     await leave(engine, { ...group, commandService }, ['app-1', 'app-2']);
     expect(engine.with('exec')).toEqual([`exec ${container} leave app-1/c app-1/d`]);
   });
 
-  it('are told of, and nobody is asked, where the group has nothing to say', async () => {
+  it('are only reported if the group has no leave command', async () => {
     const engine = engineAnswering({});
     await leave(engine, { ...AGENT_GROUP, hosts: [several, two] }, ['app-1', 'app-2', 'app-3']);
     expect(console.log).toHaveBeenCalledWith('app: app-1/c, app-1/d end');
@@ -118,7 +118,7 @@ describe('services that a host has not any more', () => {
     expect(engine.with('rm')).toContain('rm --force --volumes app-1-c');
   });
 
-  it('stay while the group cannot', async () => {
+  it('are kept while the group needs them', async () => {
     const engine = engineAnswering({ code: 3, stderr: 'c holds messages\n' });
     await expect(leave(engine, group, ['app-1', 'app-2'])).rejects.toThrow(
       'app cannot do without app-1/c, app-1/d: c holds messages',

@@ -61,7 +61,7 @@ describe('provider and agent', () => {
   const USUAL = { provider: [{}], agent: { context: 'default' } };
   const OF_ROOTLESS = { provider: [{ host: ROOTLESS }], agent: { context: 'rootless' } };
 
-  it.each([undefined, '', 'default'])('take the usual engine with the context %j', (name) => {
+  it.each([undefined, '', 'default'])('use the default engine with the context %j', (name) => {
     expect(engines()).toEqual(USUAL);
     configure(join(home, '.docker'), name);
     expect(engines()).toEqual(USUAL);
@@ -82,7 +82,7 @@ describe('provider and agent', () => {
     });
   });
 
-  it('put DOCKER_CONTEXT above the current context, and DOCKER_HOST above both', () => {
+  it('prefer DOCKER_CONTEXT to the current context, and DOCKER_HOST to both', () => {
     configure(join(home, '.docker'), 'remote');
     vi.stubEnv('DOCKER_CONTEXT', 'rootless');
     expect(engines()).toEqual(OF_ROOTLESS);
@@ -90,7 +90,7 @@ describe('provider and agent', () => {
     expect(engines()).toEqual(USUAL);
   });
 
-  it('put the engine that the program names above the current context', () => {
+  it("prefer the program's engine to the current context", () => {
     configure(join(home, '.docker'), 'rootless');
     const named = { provider: [{ host: REMOTE }], agent: { engine: REMOTE } };
     expect(engines({ engine: REMOTE })).toEqual(named);
@@ -102,7 +102,7 @@ describe('provider and agent', () => {
     });
   });
 
-  it('refuse a context that does not exist', () => {
+  it('reject a context that does not exist', () => {
     configure(join(home, '.docker'), 'gone');
     expect(refusalOf(() => engines())).toContain('the Docker context must exist, got "gone"');
   });
@@ -112,7 +112,7 @@ describe('provider and agent', () => {
     ['rootless', {}, { engine: REMOTE }],
     ['default', {}, {}],
   ])(
-    'refuse DOCKER_CONTEXT=%s where only the provider would follow it (%j, %j)',
+    'reject DOCKER_CONTEXT=%s where only the provider would follow it (%j, %j)',
     (name, variables, props) => {
       configure(join(home, '.docker'));
       for (const [variable, value] of Object.entries({ ...variables, DOCKER_CONTEXT: name }))

@@ -13,8 +13,8 @@ const used = (): FakeEngine =>
     return undefined;
   });
 
-describe('the beginning of a state', () => {
-  it('goes on where the engine has nothing of the stack', async () => {
+describe('the first deploy from a state', () => {
+  it('continues if the engine has nothing from the stack', async () => {
     const engine = new FakeEngine(() => undefined);
     await begin(engine, REQUEST, undefined);
     expect(engine.with('network')).toEqual([
@@ -22,26 +22,29 @@ describe('the beginning of a state', () => {
     ]);
   });
 
-  it.each([undefined, '', 'others'])('leaves alone what another state has made (%j)', async (takenOver) => {
-    const engine = used();
-    await expect(begin(engine, REQUEST, takenOver)).rejects.toThrow(
-      /^2 containers, 1 network, 1 volume of brokers are on this engine, .* deploy with BROKERS_TAKE_OVER=brokers in the environment$/,
-    );
-    expect(engine.asked.filter((line) => /\b(stop|rm|create)\b/.test(line))).toEqual([]);
-  });
+  it.each([undefined, '', 'others'])(
+    'does not touch what another state has created (%j)',
+    async (takenOver) => {
+      const engine = used();
+      await expect(begin(engine, REQUEST, takenOver)).rejects.toThrow(
+        /^2 containers, 1 network, 1 volume of brokers already exist on this Docker engine, .* deploy with BROKERS_TAKE_OVER=brokers in the environment$/,
+      );
+      expect(engine.asked.filter((line) => /\b(stop|rm|create)\b/.test(line))).toEqual([]);
+    },
+  );
 
-  it('takes it over where it is told to: containers and network go, volumes stay', async () => {
+  it('takes over on request, removing containers and network but keeping volumes', async () => {
     const print = vi.spyOn(console, 'log').mockReturnValue();
     const engine = used();
     await begin(engine, REQUEST, 'brokers');
     expect(engine.with('rm')).toEqual(['rm --force --volumes rabbitmq-1', 'rm --force --volumes proxy-1']);
     expect(engine.with('network').at(-1)).toBe('network rm brokers');
     expect(engine.with('volume').filter((line) => !line.startsWith('volume ls'))).toEqual([]);
-    expect(print.mock.calls).toEqual([['brokers: taken over, kept are the volumes rabbitmq-1-data']]);
+    expect(print.mock.calls).toEqual([['brokers: taken over. Volumes kept: rabbitmq-1-data']]);
     print.mockRestore();
   });
 
-  it('removes no container with the key of the backups until a copy is confirmed', async () => {
+  it('removes no container with the backup key until a copy is confirmed', async () => {
     const print = vi.spyOn(console, 'log').mockReturnValue();
     onTestFinished(() => {
       print.mockRestore();
@@ -57,7 +60,7 @@ describe('the beginning of a state', () => {
     expect(engine.with('rm')).toEqual(['rm --force --volumes cache-1-backup']);
   });
 
-  it('does not take an engine that does not answer for an empty one', async () => {
+  it('does not mistake an unresponsive engine for an empty one', async () => {
     const engine = new FakeEngine((line) =>
       line.startsWith('volume') ? { code: 1, stderr: 'Cannot connect' } : undefined,
     );

@@ -53,7 +53,7 @@ const serversOf = (of: TerraformStack): string[] =>
   requestOf(of).forwarders.flatMap(({ config }) => config.match(/(?<=^ {2})server .*/gm) ?? []);
 
 describe('a published port', () => {
-  it('leads to the floating address, and has a container of its own', () => {
+  it('leads to the VIP, and has a container of its own', () => {
     const { of, platform, front } = rabbitMq();
     platform.publish(front, { amqp: 5673, management: '127.0.0.1:15672', statistics: '[0:0::1]:1080' });
     expect(requestOf(of).forwarders).toMatchObject([
@@ -67,7 +67,7 @@ describe('a published port', () => {
     expect(requestOf(of).reserved).toEqual(expect.arrayContaining([front.floatingAddress, '172.29.0.13']));
   });
 
-  it('leads to the first living host of a cluster', () => {
+  it('leads to the first healthy host of a cluster', () => {
     const { of, platform, cluster } = rabbitMq();
     platform.publish(cluster, { amqp: 5672 });
     expect(serversOf(of)).toEqual([
@@ -77,7 +77,7 @@ describe('a published port', () => {
     ]);
   });
 
-  it('leads to the first living host of proxies without a floating address', () => {
+  it('leads to the first healthy host of proxies without a VIP', () => {
     const { of, platform, cluster } = rabbitMq();
     const listeners = [HaproxyListener.amqp(cluster)];
     const plain = new HaproxyPair(of, 'plain', { platform, listeners, floatingAddress: false });
@@ -88,13 +88,13 @@ describe('a published port', () => {
     ]);
   });
 
-  it('takes clients back to the active broker of a warren', () => {
+  it('returns clients to the active broker of a warren', () => {
     const { of, platform } = platformWith({ ...IMAGES, proxy: { [DEFAULT_HAPROXY_VERSION]: 'proxy:test' } });
     platform.publish(new Warren(of, 'warren', { platform, version }), { amqp: 5672 });
     expect(serversOf(of)[0]).toContain('on-marked-up shutdown-backup-sessions');
   });
 
-  it('changes no resource of the hosts, and counts as a group that can go', () => {
+  it('changes no host resource, and counts as a group that can be removed', () => {
     const [without, published] = [rabbitMq(), rabbitMq()];
     without.platform.publish(without.front, { amqp: undefined });
     published.platform.publish(published.front, { amqp: 5672 });
@@ -133,7 +133,7 @@ describe('a published port', () => {
     expect(requestOf(of).advertised).toEqual(['mq.remoting.port-8080']);
   });
 
-  it('is asked for by the same bytes in any order', () => {
+  it('produces the same request in any declaration order', () => {
     const [first, second] = [rabbitMq(), rabbitMq()];
     first.platform.publish(first.front, { amqp: 5672, management: 15_672 });
     second.platform.publish(second.front, { management: '15672' });
@@ -151,7 +151,7 @@ describe('a published port', () => {
   });
 });
 
-describe('publishing refuses', () => {
+describe('publishing rejects', () => {
   it.each<[unknown, string]>([
     [{ ampq: 5672 }, 'front has no such port to publish, got "ampq": did you mean amqp?'],
     [{ health: 8405 }, 'got "health": use one of amqp, management, statistics'],
@@ -198,9 +198,9 @@ describe('publishing refuses', () => {
     }).toThrow('and 5672 for amqp of mq');
   });
 
-  it('what does not run on the platform', () => {
+  it('a group on another platform', () => {
     const { platform } = rabbitMq();
-    const refusal = 'publish takes proxies or a cluster of this platform, got';
+    const refusal = 'publish needs a HaproxyPair or a cluster on this platform, got';
     expect(() => {
       platform.publish(rabbitMq().front, { amqp: 5672 });
     }).toThrow(`${refusal} stack/front`);
@@ -222,12 +222,14 @@ describe('publishing refuses', () => {
     platform.publish(front, { amqp: 5672 });
     platform.publish(cluster, { amqp: 5673, management: 15_672 });
     expect(of.node.findAll().flatMap(({ node }) => node.validate())).toEqual([
-      expect.stringContaining('sends no PROXY protocol, got amqp of mq'),
+      expect.stringContaining(
+        'amqp of mq cannot be published, because its brokers expect the PROXY protocol',
+      ),
     ]);
   });
 });
 
-describe('the proxies of RocketMQ tell remoting clients', () => {
+describe("RocketMQ's proxies advertise to remoting clients", () => {
   function told(
     declare: (platform: DockerPlatform, cluster: RocketMqCluster, front: HaproxyPair) => void,
   ): string[] {
@@ -254,7 +256,7 @@ describe('the proxies of RocketMQ tell remoting clients', () => {
     ).toEqual(['10.0.0.5']);
   });
 
-  it('the published address in the place of the floating one', () => {
+  it('the published address instead of the VIP', () => {
     const addresses = told((platform, cluster, front) => {
       platform.publish(front, { old: '10.0.0.5:8080' });
       cluster.sendRemotingClientsTo(front.floatingAddress);
@@ -279,9 +281,9 @@ describe('the proxies of RocketMQ tell remoting clients', () => {
   });
 
   it.each([
-    [8080, "got all addresses of the machine: publish it as 'ADDRESS:8080', or name the machine"],
+    [8080, "on all addresses of the machine: publish it as 'ADDRESS:8080', or set the address"],
     ['10.0.0.5:18080', 'a proxy tells remoting clients its own port, got 18080'],
-  ])('nothing that they could not follow: %s', (old, message) => {
+  ])('no address that clients could not use: %s', (old, message) => {
     expect(() =>
       told((platform, _, front) => {
         platform.publish(front, { old });

@@ -77,7 +77,7 @@ describe('several services of a host', () => {
     expect(volumes.sort()).toEqual(['app-1-broker-data', 'app-1-exporter-cache', 'pool']);
   });
 
-  it('leave before their volumes go, when the host has one of them no more', () => {
+  it('leave the cluster before their volumes are deleted, when one is removed from the host', () => {
     expect(one(placed(), 'terraform_data', 'members')['triggers_replace']).toEqual({
       hosts: ['app-1'],
       services: { 'app-1': ['broker', 'exporter'] },
@@ -103,7 +103,7 @@ describe('several services of a host', () => {
   it.each<[string, (a: HostSpec, b: HostSpec) => readonly HostSpec[]]>([
     ['first', (a, b) => [a, b]],
     ['last', (a, b) => [b, a]],
-  ])('refuse a host that is called like one of their containers, be it the %s one', (_, order) => {
+  ])('reject a host that is named like one of their containers, when it is the %s one', (_, order) => {
     const other = host('app-1-broker', { address: '172.29.0.12' });
     const [first, last] = order(other, pair('app-1'));
     if (first === undefined || last === undefined) throw new Error('two hosts are needed');

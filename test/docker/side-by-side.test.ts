@@ -18,15 +18,15 @@ import {
 
 describe('platforms, groups and hosts side by side', () => {
   it.each(['agent', 'containers', 'declared-groups', 'network', 'preflight', 'preflight-checks', 'provider'])(
-    'refuses a group called %s, as its own part is',
+    'rejects a group named %s, like one of its own parts',
     (name) => {
       expect(() => platformIn(stack()).place(() => ({ ...group(host('app-1')), name }))).toThrow(
-        `stack/docker: name must differ from the parts of the platform and its groups, got "${name}": choose another`,
+        `stack/docker: name "${name}" is already used by another group or by a part of the platform: choose another`,
       );
     },
   );
 
-  it('comes after another stack as a whole, since Terraform takes no resource of it for a dependency', () => {
+  it('depends on another stack as a whole, because Terraform cannot depend on its resources', () => {
     const app = new App();
     const [brokers, front] = ['brokers', 'front'].map((id) => new TerraformStack(app, id));
     if (brokers === undefined || front === undefined) throw new Error('no stacks');
@@ -40,14 +40,14 @@ describe('platforms, groups and hosts side by side', () => {
     expect(front.dependsOn(brokers)).toBe(true);
   });
 
-  it('refuses the addresses of another platform of the stack on its engine', () => {
+  it('rejects the addresses of another platform of the stack on its engine', () => {
     const s = stack();
     const of = (id: string, subnet: string, engine: string): DockerPlatform =>
       new DockerPlatform(s, id, { subnet, engine, images: Images.onEngine(IMAGES) });
     of('a', '172.29.0.0/24', 'ssh://one');
     of('b', '172.29.0.0/24', 'ssh://two');
     expect(() => of('c', '172.29.0.128/25', 'ssh://two')).toThrow(
-      'stack/c: platforms on one engine must not share addresses, got 172.29.0.128/25 beside 172.29.0.0/24 of b: ' +
+      'stack/c: platforms on one engine must not share addresses, but 172.29.0.128/25 overlaps 172.29.0.0/24 of b: ' +
         'give one of them another subnet',
     );
   });
@@ -75,7 +75,7 @@ describe('platforms, groups and hosts side by side', () => {
     ]);
   });
 
-  it('refuses services of one host that listen on one port', () => {
+  it('rejects services of one host that listen on one port', () => {
     const port = { name: 'app', protocol: 'tcp', from: 80, to: 80, audience: 'clients' } as const;
     const services = ['one', 'two'].map((name) => service({ name, ports: [port] }));
     expect(() => platformIn(stack()).place(() => group({ ...host('app-1'), services }))).toThrow(
@@ -83,7 +83,7 @@ describe('platforms, groups and hosts side by side', () => {
     );
   });
 
-  it('refuses two hosts of one name', () => {
+  it('rejects two hosts of one name', () => {
     const platform = platformIn(stack());
     platform.place(() => group(host('app-1')));
     expect(() => platform.place(() => ({ ...group(host('app-1')), name: 'other' }))).toThrow(

@@ -29,7 +29,7 @@ const withTopics = (count: number): TerraformStack => {
 };
 
 describe('the size of a stack on Docker', () => {
-  it('ends where the values of a group do not fit into the variables of a process', () => {
+  it('is limited by what fits into the environment of a process', () => {
     const scope = stack();
     const tokens = Array.from({ length: 15_000 }, (_, index) =>
       Lazy.stringValue({ produce: () => `\${var.all[${index}]}` }),
@@ -59,7 +59,7 @@ describe('the size of a stack on Docker', () => {
     expect(texts.some(({ text }) => text.includes('"topic-40000"'))).toBe(true);
   });
 
-  it('is refused at once where no names would fit', LINEAR_LIMIT, () => {
+  it('is rejected early if even the names would not fit', LINEAR_LIMIT, () => {
     const declare = (): unknown =>
       brokers((cluster) => {
         for (let queue = 0; queue < 400_000; queue += 1) cluster.addQueue(`q${queue}`);

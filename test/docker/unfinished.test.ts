@@ -5,8 +5,8 @@ import { AGENT_GROUP, FakeEngine } from './fake-engine';
 const MARK = 'app.roll-out';
 const done = (): Promise<void> => Promise.resolve();
 
-describe('the mark of a roll-out', () => {
-  it('is on the engine while that goes on, with the labels by which it goes with its group', async () => {
+describe('the marker container of a roll-out', () => {
+  it("exists during the roll-out, and has its group's labels", async () => {
     const engine = new FakeEngine(() => undefined);
     await markedUntilDone(engine, AGENT_GROUP, () => {
       expect(engine.asked).toEqual([
@@ -25,7 +25,7 @@ describe('the mark of a roll-out', () => {
     expect(engine.with('rm')).toEqual([]);
   });
 
-  it('may be there from one that was killed', async () => {
+  it('may be left over from a killed roll-out', async () => {
     const refusing = (stderr: string, stdout = ''): FakeEngine =>
       new FakeEngine((line) => (line.startsWith('create') ? { code: 1, stderr } : { stdout }));
     const there = refusing('some words\n', `${MARK}\n`);
@@ -36,7 +36,7 @@ describe('the mark of a roll-out', () => {
     expect(told).toEqual([true, false]);
     expect(there.with('rm')).toHaveLength(1);
     await expect(markedUntilDone(refusing('no space left\n'), AGENT_GROUP, done)).rejects.toThrow(
-      'the roll-out cannot be noted on the engine: no space left',
+      'the marker container of the roll-out cannot be created: no space left',
     );
   });
 });

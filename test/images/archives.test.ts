@@ -5,12 +5,12 @@ import { CarriedImage } from '../../lib/images/wanted-image';
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 import { writeSaved } from './saved-archive';
 
-/** An engine for amd64 that notes its changes. */
+/** An engine for amd64 that records its changes. */
 class SavingEngine extends Engine {
   public readonly changes: string[] = [];
   public answers = true;
 
-  /** @param images the processor of each */
+  /** @param images the CPU of each */
   public constructor(private readonly images: Record<string, string | undefined>) {
     super();
   }
@@ -63,7 +63,7 @@ describe('archives of images', () => {
     expect(present()).toBe(0);
   });
 
-  it("have the images for the machine's processor, each under a tag", async () => {
+  it("have the images for the machine's CPU, each under a tag", async () => {
     const order = orderFor('test', { kind: 'rabbitmq', version: '4.3' });
     const engine = new SavingEngine({ 'a:1': 'amd64', b: 'arm64', 'b:latest': 'arm64' });
     const images = [{ ...named(order.name), order }, named('a:1', true), named('b', true)];
@@ -84,8 +84,8 @@ describe('archives of images', () => {
   it.each([
     ['b:1', true, "image b:1 is not on this machine's Docker engine"],
     ['a:1', true, 'image a:1 is for amd64, but a machine needs arm64'],
-    ['a:1', false, 'a:1 must come from Docker on this machine'],
-  ])('are refused for %s, with an engine: %s', async (name, answers, message) => {
+    ['a:1', false, 'Docker is needed on this machine to provide a:1'],
+  ])('are rejected for %s, with an engine: %s', async (name, answers, message) => {
     const engine = Object.assign(new SavingEngine({ 'a:1': 'amd64' }), { answers });
     await expect(archivesOn(engine).of([named(name)], 'arm64')).rejects.toThrow(message);
   });

@@ -5,7 +5,7 @@ import { orderFor, RECIPES_FOLDER } from '../../lib/images/recipes';
 import { ImageWorkshop } from '../../lib/images/workshop';
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 
-/** An engine for amd64 that notes each change. */
+/** An engine for amd64 that records each change. */
 class NotingEngine extends Engine {
   public readonly changes: string[] = [];
 
@@ -46,11 +46,11 @@ async function changesFor(
 }
 
 describe('an image of the package', () => {
-  it('is left alone where the engine has it from the same recipe', async () => {
+  it('is not rebuilt if the engine has it from the same recipe', async () => {
     expect(await changesFor(KAFKA, new NotingEngine([KAFKA.name], true))).toEqual([]);
   });
 
-  it('is the official one, for the processor that is asked for', async () => {
+  it('is the official one, for the requested architecture', async () => {
     expect(await changesFor(RABBITMQ, new NotingEngine([], true), {}, 'arm64')).toEqual([
       'pull --quiet --platform=linux/arm64 rabbitmq:4.3.5',
       `tag rabbitmq:4.3.5 ${RABBITMQ.name}-arm64`,
@@ -62,7 +62,7 @@ describe('an image of the package', () => {
     expect(build).toContain(`--tag=${RABBITMQ.name} --build-arg=BASE=cdktf-brokers/debian:forky `);
   });
 
-  it('comes from three mirrors by one word', async () => {
+  it('uses three mirrors with the single value china', async () => {
     const { registry, debian, maven } = mirrorsOf('test', 'china');
     const [pull, build] = await changesFor(KAFKA, new NotingEngine([], true), mirrorsOf('test', 'china'));
     expect(pull).toContain(` ${registry}/library/debian:trixie-slim`);
@@ -70,7 +70,7 @@ describe('an image of the package', () => {
       expect(build).toContain(value);
   });
 
-  it("takes the makers' programs from a mirror under their own names", async () => {
+  it('takes official programs from a mirror under their own names', async () => {
     const changes = await changesFor(MONITORING, new NotingEngine([], true), { registry: 'hub.example.com' });
     for (const value of [
       'BASE=hub.example.com/library/debian:forky-slim',
@@ -89,7 +89,7 @@ describe('an image of the package', () => {
     expect(dockerfile).toContain(` version=${pull.split(':').at(-1)} `);
   });
 
-  it('is refused for a series without a recipe', () => {
+  it('is rejected for a series without a recipe', () => {
     expect(() => orderFor('test', { kind: 'valkey', version: '7.2' })).toThrow(
       'valkey 7.2: use 8.1, 9.1, or name one in images',
     );
@@ -107,7 +107,7 @@ describe('an image of the package', () => {
 });
 
 describe('mirrors', () => {
-  it('of the machine win over those of the code', () => {
+  it('in environment variables override those in the code', () => {
     const variables = { BROKERS_MAVEN_MIRROR: 'https://example.com/maven/', BROKERS_MIRRORS: '' };
     expect(withVariables({ registry: 'example.com', maven: 'http://other' }, variables)).toEqual({
       registry: 'example.com',
@@ -120,7 +120,7 @@ describe('mirrors', () => {
     { npm: 'https://example.com' },
     { debian: 'http://a#b' },
     { maven: 'https://me:secret@a/b' },
-  ])('refuse %j, and repeat no login', (choice) => {
+  ])('reject %j without repeating credentials', (choice) => {
     expect(() => mirrorsOf('test', choice)).toThrow(/^test: mirrors(?!.*secret)/);
   });
 });

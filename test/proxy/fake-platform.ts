@@ -7,7 +7,7 @@ import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { HaproxyPairProps } from '../../lib/proxy/haproxy-pair-props';
 
-/** Remembers what it was asked for; it places nothing. */
+/** Records requests without placing anything. */
 export class FakePlatform implements IPlatform {
   public constructor(private readonly connections = new Connections([])) {}
 

@@ -22,7 +22,7 @@ describe('HaproxyListener.amqp', () => {
     });
   });
 
-  it('asks the management port as well where there is one, so that a frozen node is noticed', () => {
+  it('also checks the management port if there is one, to detect a frozen node', () => {
     const target = { ...brokers(1), managementPort: 15_672 };
     const { check } = HaproxyListener.amqp(target, { check: { fall: 2 } }).config();
     expect(check).toEqual({ probe: { kind: 'tcp-and-http', port: 15_672, path: '/' }, fall: 2 });
@@ -53,7 +53,7 @@ describe('HaproxyListener.amqp', () => {
     expect(listener.config().servers.map(({ backup }) => backup ?? false)).toEqual([false, true]);
   });
 
-  it('takes backup nodes from the target, and whether their connections are closed when they are not needed', () => {
+  it('takes backup nodes and the reclaims setting from the target', () => {
     const target = { ...brokers(2), backup: ['rabbit-2'], reclaims: true };
     const servers = HaproxyListener.amqp(target)
       .config()
@@ -66,14 +66,14 @@ describe('HaproxyListener.amqp', () => {
     expect(first?.backup).toBeUndefined();
   });
 
-  it('refuses a backup node that the target does not have', () => {
+  it('rejects a backup node that the target does not have', () => {
     const listener = HaproxyListener.amqp(brokers(2), { backup: ['rabbit-9'] });
     expect(() => listener.config()).toThrow(
       /listener amqp: backup must name nodes .* got "rabbit-9": use rabbit-1, rabbit-2/,
     );
   });
 
-  it('refuses ports that the nodes have each for itself, and knows none where the target names none', () => {
+  it('rejects per-node ports, but only those that the target declares', () => {
     const text = (target: IRabbitMqTarget) => (): string =>
       renderHaproxy({
         listeners: [HaproxyListener.amqp(target, { port: 5672, targetPort: 25_672 }).config()],
@@ -88,7 +88,7 @@ describe('HaproxyListener.amqp', () => {
     });
     expect(text(cluster)).toThrow(
       'listener amqp: port must not be one that belongs to a single node, got 25672 (traffic between RabbitMQ nodes): ' +
-        'never balance it',
+        'it cannot be load-balanced',
     );
     expect(text(brokers(1))()).toContain('server rabbit-1 10.0.0.11:25672 ');
   });
@@ -108,7 +108,7 @@ describe('HaproxyListener.amqp', () => {
     expect(HaproxyListener.management(target).config().proxyProtocol).toBeUndefined();
   });
 
-  it('compares time-outs with the heartbeat, unless there is none', () => {
+  it('compares timeouts with the heartbeat, unless there is none', () => {
     const text = (options: Parameters<typeof HaproxyListener.amqp>[1]) => () =>
       renderHaproxy({
         listeners: [HaproxyListener.amqp(brokers(1), options).config()],
@@ -126,7 +126,7 @@ describe('HaproxyListener.amqp', () => {
 });
 
 describe('HaproxyListener.management', () => {
-  it('balances HTTP and does not decide who holds the floating address', () => {
+  it('balances HTTP and does not affect which host holds the VIP', () => {
     expect(
       HaproxyListener.management(brokers(1), { balance: 'source', maxConnections: 50 }).config(),
     ).toEqual({
@@ -141,7 +141,7 @@ describe('HaproxyListener.management', () => {
     });
   });
 
-  it('decides it when asked to', () => {
+  it('affects the VIP if it is essential', () => {
     expect(HaproxyListener.management(brokers(1), { essential: true }).config().essential).toBe(true);
   });
 });

@@ -16,17 +16,17 @@ const HAPROXY = '/etc/haproxy/haproxy.cfg';
 const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 
 describe('HaproxyPair', () => {
-  it('takes extra lines under their former names, unless both names differ', () => {
+  it('accepts extra lines under their previous names, unless both names differ', () => {
     const [global, defaults] = [['spread-checks 5'], ['option dontlog-normal']];
     const former = { extraGlobalLines: global, extraDefaultsLines: defaults };
     const text = (props: object): string => placePair(props).platform.file(0, HAPROXY);
     expect(text(former)).toBe(text({ extraLines: { global, defaults } }));
     expect(() => text({ ...former, extraLines: { global: [] } })).toThrow(
-      'extraGlobalLines is the former name of extraLines.global',
+      'extraGlobalLines is the deprecated name of extraLines.global',
     );
   });
 
-  it('may reach what its listeners go to, and is not opened itself', () => {
+  it("can reach its listeners' targets, and opens none of its own ports", () => {
     const rules: string[] = [];
     const group = (securityGroupId: string) => ({
       securityGroupId,
@@ -69,7 +69,7 @@ describe('HaproxyPair', () => {
     expect(pair.endpoint('amqp')).toBe('10.0.0.30:5672');
   });
 
-  it('tells where its listeners and its statistics are', () => {
+  it('exposes the addresses of its listeners and its statistics page', () => {
     const { pair } = placePair({
       listeners: [HaproxyListener.amqp(brokers(1)), HaproxyListener.management(brokers(1), { port: 8080 })],
       statistics: { port: 9000, uri: '/state' },
@@ -94,7 +94,7 @@ describe('HaproxyPair', () => {
     expect(Number(first)).toBeGreaterThan(Number(second));
   });
 
-  it('lets only the two hosts ask for its health', () => {
+  it('lets only its two hosts reach the health port', () => {
     expect(placePair().platform.file(0, HAPROXY)).toContain(
       'reject unless { src 127.0.0.0/8 10.0.0.21 10.0.0.22 10.0.0.20 }',
     );
@@ -116,7 +116,7 @@ describe('HaproxyPair', () => {
     expect(platform.file(0, HAPROXY)).toContain('server rabbit-5 10.0.0.15:5672 check');
   });
 
-  it('is worked out once as long as nothing behind its listeners changes', () => {
+  it("is computed once while its listeners' targets are unchanged", () => {
     const target = brokers(3);
     const { platform } = placePair({ listeners: [HaproxyListener.amqp(target)] });
     const before = platform.group;
@@ -125,7 +125,7 @@ describe('HaproxyPair', () => {
     expect(platform.group).not.toBe(before);
   });
 
-  it('comes after its brokers and what it is told, each once', () => {
+  it('depends once on each of its brokers and its after resources', () => {
     const target = brokers(1);
     const other = { fqn: 'docker_network.other' };
     const { platform } = placePair({
@@ -188,7 +188,7 @@ describe('HaproxyPair', () => {
     }
   });
 
-  it('is named after its id unless it has a name: two pairs of a stack are apart', () => {
+  it('is named after its id by default, so that two pairs in a stack differ', () => {
     const platform = new FakePlatform();
     const stack = new TerraformStack(Testing.app(), 'stack');
     const listeners = [HaproxyListener.amqp(brokers(1))];
@@ -210,7 +210,7 @@ describe('HaproxyPair', () => {
     expect(told).toBe(1);
   });
 
-  it('takes a password that is a secret, and no plain text', () => {
+  it('accepts a password that is a secret, and no plain text', () => {
     const platform = new FakePlatform();
     const stack = new TerraformStack(Testing.app(), 'stack');
     const password = Secret.fromVariable(stack, 'statistics_password');
@@ -226,8 +226,8 @@ describe('HaproxyPair', () => {
   it.each<[HaproxyVersion | undefined, string, readonly string[]]>([
     [undefined, '3.2', []],
     ['3.0', '3.0', []],
-    ['3.4', '3.4', ['version 3.4 is newer than the newest that this library was made for, 3.2,']],
-    ['4.0', '4.0', ['version 4.0 is newer than the newest that this library was made for, 3.2,']],
+    ['3.4', '3.4', ['version 3.4 is newer than the newest that this library supports, 3.2,']],
+    ['4.0', '4.0', ['version 4.0 is newer than the newest that this library supports, 3.2,']],
   ])(
     'of version %s has the image of %s, and warns of one that is not known',
     (version, expected, warnings) => {
@@ -239,7 +239,7 @@ describe('HaproxyPair', () => {
     },
   );
 
-  it.each(['2.7', '1.8', '3.2.1', '3', 'latest'])('refuses version %s', (version) => {
+  it.each(['2.7', '1.8', '3.2.1', '3', 'latest'])('rejects version %s', (version) => {
     expect(() => placePair({ version: version as HaproxyVersion })).toThrow(
       `version must be one of 2.6, 2.8, 3.0, 3.2 or a later series, got "${version}"`,
     );
@@ -280,7 +280,7 @@ describe('HaproxyPair', () => {
     expect(platform.group.readyTimeoutSeconds).toBe(30);
   });
 
-  it('derives the router id from its name: the same on both hosts, other for another pair', () => {
+  it('derives the router id from its name, so it is the same on both hosts and differs between pairs', () => {
     const ids = (name: string) => {
       const { platform } = placePair({ name });
       return [0, 1].map((host) => /virtual_router_id (\d+)/.exec(platform.file(host, KEEPALIVED))?.[1]);
@@ -319,7 +319,7 @@ describe('HaproxyPair', () => {
     ['a floating address that a host owns', { floatingAddress: '10.0.0.21' }, /must differ, got 10.0.0.21/],
   ];
 
-  it.each(refused)('refuses %s at construction', (_, props, message) => {
+  it.each(refused)('rejects %s at construction', (_, props, message) => {
     expect(() => placePair(props)).toThrow(ValidationError);
     expect(() => placePair(props)).toThrow(message);
   });

@@ -23,8 +23,8 @@ function textOf(listener: HaproxyListener): string {
   return placePair({ listeners: [listener] }).platform.file(0, HAPROXY);
 }
 
-describe('listeners before brokers with TLS', () => {
-  it('pass it through where it is all that the brokers speak, and probe without verifying', () => {
+describe('listeners in front of brokers with TLS', () => {
+  it('pass TLS through if the brokers accept nothing else, and probe without verifying', () => {
     const target = withTls({ only: true });
     const amqp = textOf(HaproxyListener.amqp(target));
     expect(amqp).toContain('bind 0.0.0.0:5671 transparent\n');
@@ -56,7 +56,7 @@ describe('listeners before brokers with TLS', () => {
     expect(textOf(HaproxyListener.management(withTls({})))).toBe(textOf(HaproxyListener.management(PLAIN)));
   });
 
-  it('tell clients what to speak', () => {
+  it('report whether clients need TLS', () => {
     const target = withTls({ authority, serverName: 'mq.example.com', clientCertificates: 'asked' });
     const ended = { ...tls, serverName: 'front.example.com', clientAuthority: authority };
     const { pair } = placePair({
@@ -78,7 +78,7 @@ describe('listeners before brokers with TLS', () => {
   });
 });
 
-describe('a listener that ends TLS', () => {
+describe('a listener that terminates TLS', () => {
   const serviceOf = (options: AmqpListenerOptions) =>
     placePair({ listeners: [HaproxyListener.amqp(PLAIN, options)] }).platform.service(0);
 
@@ -113,7 +113,7 @@ describe('a listener that ends TLS', () => {
   it.each([
     [{}, 'required'],
     [{ clientCertificates: 'asked' }, 'optional'],
-  ] as const)('verifies clients by their authority with %j', (options, word) => {
+  ] as const)('verifies clients by their CA with %j', (options, word) => {
     const listener = HaproxyListener.amqp(PLAIN, { tls: { ...tls, clientAuthority: authority, ...options } });
     expect(textOf(listener)).toContain(`amqp.clients.crt" verify ${word}`);
   });
@@ -135,22 +135,22 @@ describe('a listener that ends TLS', () => {
     [{ serverName: 'a b' }, 'tls.serverName must be a DNS name'],
     [{ clientCertificates: 'required' }, 'tls.clientCertificates needs tls.clientAuthority'],
     [{ cert: 'text' }, 'there is no such option, got "tls.cert"'],
-  ])('refuses wrong options (%#)', (wrong, message) => {
+  ])('rejects wrong options (%#)', (wrong, message) => {
     expect(() => serviceOf({ tls: { ...tls, ...wrong } as ListenerTls })).toThrow(message);
   });
 });
 
 it.each<[IRabbitMqTarget, AmqpListenerOptions, string]>([
-  [PLAIN, {}, 'the brokers or the listener must speak TLS, got plain port 5672'],
-  [withTls({}), { tls }, 'serverTls.authority must be given'],
-  [withTls({ authority, clientCertificates: 'required' }), { tls }, 'let TLS pass through'],
+  [PLAIN, {}, 'the brokers or the listener must use TLS, got plain port 5672'],
+  [withTls({}), { tls }, 'serverTls.authority is required'],
+  [withTls({ authority, clientCertificates: 'required' }), { tls }, 'so that TLS passes through'],
   [
     withTls({ clientCertificates: 'required' }),
     { check: { probe: { kind: 'amqp' } } },
     'must not talk to a port',
   ],
   [{ ...withTls({}), proxyProtocol: true }, { proxyProtocol: false }, 'proxyProtocol must be true'],
-])('refuses an amqps listener that could not serve (%#)', (target, options, message) => {
+])('rejects an amqps listener that could not work (%#)', (target, options, message) => {
   expect(() => textOf(HaproxyListener.amqps(target, options))).toThrow(message);
 });
 
@@ -164,7 +164,7 @@ describe('servers by name', () => {
     );
   });
 
-  it.each(['mq a', 'mq..example', 'mq:5672', '-mq', '', '::1'])('are not called "%s"', (address) => {
+  it.each(['mq a', 'mq..example', 'mq:5672', '-mq', '', '::1'])('must not be named "%s"', (address) => {
     expect(() => textOf(HaproxyListener.amqp(named(address)))).toThrow('an IPv4 address or a DNS name');
   });
 });

@@ -21,7 +21,7 @@ describe('a watched pair', () => {
     expect(placePair({ metricsPort: 9200 }).platform.file(0, CONFIG)).not.toContain('9200');
   });
 
-  it('guards a floating address, and keeps the name of its container', () => {
+  it('guards a VIP, and keeps the name of its container', () => {
     const layout = (props = {}) => watchedPair(props).services.map(({ name, isMain }) => [name, isMain]);
     expect(layout()).toEqual([
       ['proxy', true],
@@ -37,20 +37,20 @@ describe('a watched pair', () => {
   it.each([
     [8404, 'metricsPort'],
     [9101, 'the reports to the node exporter'],
-  ])('refuses a listener on port %i', (port, owner) => {
+  ])('rejects a listener on port %i', (port, owner) => {
     const listeners = [HaproxyListener.amqp(brokers(3), { port })];
     expect(() => watchedPair({ listeners })).toThrow(
       `got ${port} for listener amqp and ${owner}: change one`,
     );
   });
 
-  it('refuses a bad port or format', () => {
+  it('rejects a bad port or format', () => {
     expect(() => placePair({ metricsPort: 0 })).toThrow('metricsPort must be');
     expect(() => placePair({ logFormat: 'xml' as never })).toThrow('logFormat must be');
   });
 });
 
-describe("a pair's log of JSON", () => {
+describe("a pair's JSON log", () => {
   const { platform } = placePair({ logFormat: 'json' });
 
   it('has a format of its own for the traffic', () => {
@@ -58,7 +58,7 @@ describe("a pair's log of JSON", () => {
     expect(platform.file(0, CONFIG)).toContain(`"listener":"%f"`);
   });
 
-  it('wraps other lines, keeps the exit code, and tells why a start has failed', () => {
+  it('wraps other lines, keeps the exit code, and reports why a start failed', () => {
     const lines = ['{"listener":"amqp"}', '{"cut":"short', '[ALERT] cannot bind\t\\', '[ALERT] exiting'];
     const program = ['sh', '-c', 'printf "%s\\n" "$@" >&2; exit 3', 'sh', ...lines];
     const { status, stdout } = spawnSync('sh', ['-c', nodeScript('proxy-json-log').text, 'sh', ...program], {

@@ -13,8 +13,8 @@ import { brokers, placePair } from './fake-platform';
 
 const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 
-describe('proxies with a floating address', () => {
-  it('tell each of the others, and have priorities of their own', () => {
+describe('proxies with a VIP', () => {
+  it('list each other as peers, and have distinct priorities', () => {
     const { pair, platform } = placePair({ hosts: 4 });
     const texts = pair.nodes.map((_, host) => platform.file(host, KEEPALIVED));
     expect(texts.map((text) => /priority (\d+)/.exec(text)?.[1])).toEqual(['250', '240', '230', '220']);
@@ -30,19 +30,19 @@ describe('proxies with a floating address', () => {
   });
 });
 
-describe('proxies without a floating address', () => {
+describe('proxies without a VIP', () => {
   const { pair, platform } = placePair({ hosts: 3, floatingAddress: false });
 
   it('are reached on their own addresses', () => {
     expect(pair.endpoints('amqp')).toEqual(['10.0.0.21:5672', '10.0.0.22:5672', '10.0.0.23:5672']);
     expect(pair.endpoint('amqp')).toBe('10.0.0.21:5672');
     expect(pair.statisticsUrl).toBe('http://10.0.0.21:1080/haproxy_stats');
-    expect(() => pair.floatingAddress).toThrow('there is no floating address, got floatingAddress: false');
+    expect(() => pair.floatingAddress).toThrow('there is no virtual IP, got floatingAddress: false');
     expect(platform.floating).toEqual([]);
     expect(pair.describeTopology()).toEqual({ links: [expect.objectContaining({ from: pair.nodes })] });
   });
 
-  it('have nothing of Keepalived, and no rights on the network', () => {
+  it('have no Keepalived and no network capabilities', () => {
     const service = platform.service(0);
     expect(JSON.stringify(service)).not.toMatch(/keepalived|vrrp|FLOATING|transparent/);
     expect(service.capabilities).toEqual(['KILL', 'SETGID', 'SETUID']);
@@ -58,10 +58,10 @@ it.each<[object, string]>([
   [{ hosts: 0 }, 'hosts must be a whole number from 1 to 4, got 0'],
   [{ hosts: 5 }, 'hosts must be a whole number from 1 to 4, got 5'],
   [{ hosts: 3, addresses: ['10.0.0.31'] }, 'addresses must name 3 hosts, got 1'],
-  [{ hosts: 1, addresses: ['10.0.0.31'] }, 'a floating address keeps a place for a second host'],
-  [{ floatingAddress: true }, 'floatingAddress must be a text or false, got true'],
-  [{ floatingAddress: false, vrrp: {} }, 'vrrp needs a floating address'],
-])('proxies refuse %j', (props, message) => {
+  [{ hosts: 1, addresses: ['10.0.0.31'] }, 'a pair with a virtual IP reserves an address for a second host'],
+  [{ floatingAddress: true }, 'floatingAddress must be a string or false, got true'],
+  [{ floatingAddress: false, vrrp: {} }, 'vrrp needs a virtual IP'],
+])('proxies reject %j', (props, message) => {
   expect(() => placePair(props)).toThrow(message);
 });
 
@@ -93,14 +93,14 @@ describe('proxies on Alibaba Cloud', () => {
   }
   const count = (ofType: object = {}): number => Object.keys(ofType).length;
 
-  it('span zones without a floating address, and can stand behind a load balancer', () => {
+  it('span zones without a VIP, and can stand behind a load balancer', () => {
     const made = resources({ hosts: 4, floatingAddress: false }, 3);
     expect(count(made['alicloud_instance'])).toBe(4);
     expect(count(made['alicloud_slb_server_group_server_attachment'])).toBe(4);
     expect(made['alicloud_vpc_ha_vip']).toBeUndefined();
   });
 
-  it('share a floating address as one or two', () => {
+  it('share a VIP as one or two', () => {
     expect(count(resources({ hosts: 1 }, 1)['alicloud_havip_attachment'])).toBe(1);
     expect(count(resources({}, 1)['alicloud_havip_attachment'])).toBe(2);
     expect(() => resources({ hosts: 3 }, 1)).toThrow('a floating address has at most 2 hosts');

@@ -35,7 +35,7 @@ function notesOf({ node }: HaproxyPair): string {
 }
 
 describe('a listener on shared machines', () => {
-  it('gives way to its servers, and tells clients so', () => {
+  it("avoids its servers' port, and gives clients the new one", () => {
     const { stack, platform, front } = site();
     const cache = new brokers.ValkeyReplication(stack, 'cache', { platform });
     const pair = front(cache.listeners());
@@ -47,7 +47,7 @@ describe('a listener on shared machines', () => {
     ).toContain(endpoint);
     expect(platform.groups[0]?.().operator?.().endpoints).toEqual([endpoint]);
     expect(platform.group.hosts[0]?.services[0]?.files[0]?.text).toMatch(/0\.0:7379[^]*10\.0\.0\.21:6379/);
-    expect(notesOf(pair)).toContain('Listener primary has port 7379');
+    expect(notesOf(pair)).toContain('Listener primary uses port 7379');
   });
 
   it.each([3, 5])('has one port before and after its servers grow onto its machines: %i hosts', (hosts) => {
@@ -91,27 +91,27 @@ describe('a listener on shared machines', () => {
 describe('a pair on shared machines', () => {
   const listeners = [HaproxyListener.amqp(elsewhere(3))];
 
-  it('has no floating address unless it names one, and says how to get one', () => {
+  it('has no VIP unless it names one, and says how to get one', () => {
     const { platform, front } = site();
     const pair = front(listeners, {});
     expect(platform.floating).toEqual([]);
-    expect(notesOf(pair)).toContain('has no floating address');
+    expect(notesOf(pair)).toContain('has no virtual IP');
     expect(notesOf(front(listeners, { floatingAddress: false }, 'plain'))).toBe('');
-    expect(() => pair.floatingAddress).toThrow('got a platform that chooses none: set floatingAddress');
-    expect(() => front(listeners, { vrrp: {} }, 'other')).toThrow(/set floatingAddress.*or leave vrrp out/);
+    expect(() => pair.floatingAddress).toThrow('but this platform does not choose one: set floatingAddress');
+    expect(() => front(listeners, { vrrp: {} }, 'other')).toThrow(/set floatingAddress.*or remove vrrp/);
   });
 
-  it('guards its floating address, which outlives a killed container', () => {
+  it('guards its VIP, which outlives a killed container', () => {
     const { platform, front } = site();
     front(listeners);
     expect(platform.group.hosts[0]?.services.map(({ name }) => name)).toEqual(['proxy', 'address-guard']);
   });
 
-  it('refuses the router id of another pair on its machines', () => {
+  it('rejects the router id of another pair on its machines', () => {
     const { front } = site();
     const props = { floatingAddress, vrrp: { virtualRouterId: 7 } };
     front(listeners, props);
     front(listeners, { ...props, addresses: ['10.0.0.23', '10.0.0.24'] }, 'apart');
-    expect(() => front(listeners, props, 'beside')).toThrow('virtualRouterId, got 7 as for stack/front');
+    expect(() => front(listeners, props, 'beside')).toThrow('virtualRouterId, but stack/front also uses 7');
   });
 });

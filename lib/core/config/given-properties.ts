@@ -5,7 +5,7 @@ import { assertNoPlaceholder } from '../model/secret';
 import { describeValue } from '../model/unresolved';
 import { assertExtraLines } from './extra-lines';
 
-/** Properties of a Java server by name. A member that is `undefined` counts as left out. */
+/** Properties of a Java server, by name. An `undefined` value counts as unset. */
 export type ServerProperties = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** A property that a user has set. */
@@ -13,7 +13,7 @@ export interface GivenProperty {
   readonly name: string;
   /** The value as it goes into the file. */
   readonly value: string;
-  /** Where the user has set it, for messages. */
+  /** The option in which the user set it, for error messages. */
   readonly source: string;
 }
 
@@ -23,11 +23,11 @@ const LINE = /^(?<name>[\w.][\w.-]*) *[=:] *(?<value>.*)$/s;
 const NO_PROPERTY = /^(?:$|[#!])/;
 
 /**
- * Reads the properties that a user gives one kind of server. Keeps one of several that say the same.
+ * Reads the user's properties for one kind of server, and drops identical duplicates.
  * @param records properties by the name of their option
  * @param lines lines of a Java properties file
- * @param written turns a text of `records` into the notation of its file; by default that of Java properties
- * @throws ValidationError with each line or member that is no property, and each property with two values
+ * @param written escapes a string from `records` for its file; by default for Java properties
+ * @throws ValidationError listing every invalid line or entry, and every property with two values
  */
 export function givenProperties(
   within: ErrorSubject | Refusals,
@@ -35,19 +35,19 @@ export function givenProperties(
   lines: readonly string[] = [],
   written: (text: string) => string = escaped,
 ): readonly GivenProperty[] {
-  return Refusals.gather(within, (refusals) => {
-    const { subject } = refusals;
+  return Refusals.gather(within, (collector) => {
+    const { subject } = collector;
     const all = [
-      ...refusals.each(lines, (line) => ofLine(subject, line)),
+      ...collector.each(lines, (line) => ofLine(subject, line)),
       ...Object.entries(records).flatMap(([option, record = {}]) =>
-        refusals.each(Object.entries(record), (member) => ofMember(subject, option, member, written)),
+        collector.each(Object.entries(record), (member) => ofMember(subject, option, member, written)),
       ),
     ];
     const byName = new Map<string, GivenProperty>();
     for (const property of all.flat()) {
       const first = byName.get(property.name) ?? property;
       if (first.value.trim() !== property.value.trim())
-        refusals.add(
+        collector.add(
           `a property must have one value, got ${quoted(first)} and ${quoted(property)}: keep one`,
         );
       byName.set(property.name, first);
@@ -56,7 +56,7 @@ export function givenProperties(
   });
 }
 
-/** Returns the value of the property `name` without blanks around it, if it is given. */
+/** Returns the trimmed value of the property `name`, if it is set. */
 export function valueOf(given: readonly GivenProperty[], name: string): string | undefined {
   return given.find((property) => property.name === name)?.value.trim();
 }
@@ -68,8 +68,8 @@ export function quoted({ name, value }: Pick<GivenProperty, 'name' | 'value'>): 
 
 function ofLine(subject: ErrorSubject, given: unknown): readonly GivenProperty[] {
   if (typeof given !== 'string')
-    throw new ValidationError(subject, `extra line must be a text, got ${kindOf(given)}: write name=value`);
-  // Java keeps blanks at the end of a value.
+    throw new ValidationError(subject, `extra line must be a string, got ${kindOf(given)}: write name=value`);
+  // Java keeps trailing whitespace in a value.
   const line = given.replace(/\r$/, '').replaceAll('\t', ' ').trimStart();
   if (NO_PROPERTY.test(line) && !/[\r\n]/.test(line)) return [];
   assertExtraLines(subject, [line], problemOf);
@@ -106,13 +106,13 @@ function textOf(subject: ErrorSubject, option: string, value: unknown): string {
     if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return String(value);
     throw new ValidationError(
       subject,
-      `${option} must be a number that JavaScript holds exactly, got ${describeValue(value)}: give it as a text`,
+      `${option} must be a number that JavaScript holds exactly, got ${describeValue(value)}: pass it as a string`,
     );
   }
   if (typeof value !== 'string') {
     throw new ValidationError(
       subject,
-      `${option} must be a text, a number, true or false, got ${kindOf(value)}`,
+      `${option} must be a string, a number, true or false, got ${kindOf(value)}`,
     );
   }
   if (/\p{Cc}/u.test(value))

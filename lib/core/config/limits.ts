@@ -8,9 +8,9 @@ const MAX_FILES = 1_073_741_816;
 
 /** Limits that can be chosen for any group of hosts. */
 export interface Limits {
-  /** Memory of a container, from 64. */
+  /** Memory limit of a container, at least 64. */
   readonly memoryMiB?: number | undefined;
-  /** Open files of a container, from 1024. */
+  /** Limit of open files in a container, at least 1024. */
   readonly openFiles?: number | undefined;
   /** How long a deploy waits, up to a day. */
   readonly readyTimeoutSeconds?: number | undefined;

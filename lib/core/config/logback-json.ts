@@ -13,7 +13,7 @@ const MEMBERS = [
   `"exception":"${escaped('%ex{5}')}"`,
 ];
 
-/** Has Logback write one JSON object a line. `%nopex` drops a second stack trace. */
+/** Makes Logback write one JSON object per line. `%nopex` suppresses a second stack trace. */
 export const LOGBACK_JSON_PATTERN = `{${MEMBERS.join(',')}}%nopex%n`;
 
 function escaped(conversion: string): string {

@@ -5,7 +5,7 @@ import { GivenProperty, quoted } from './given-properties';
 /** Lines `key=value`, as Java reads them. */
 export type Properties = Readonly<Record<string, string | number | boolean>>;
 
-/** What to do instead of setting a property, by its name. Other properties are fixed. */
+/** What to use instead of setting a property, by its name. Other generated properties cannot be changed. */
 export type Ways = Readonly<Record<string, string>>;
 
 /**
@@ -16,23 +16,23 @@ export function renderProperties(
   within: ErrorSubject | Refusals,
   properties: Properties,
   given: readonly GivenProperty[] = [],
-  ways: Ways = {},
+  alternatives: Ways = {},
 ): string {
-  const added = additionsTo(within, properties, given, ways).map(({ name, value }) => [name, value]);
+  const added = additionsTo(within, properties, given, alternatives).map(({ name, value }) => [name, value]);
   return [...Object.entries(properties), ...added].map(([name, value]) => `${name}=${value}\n`).join('');
 }
 
 /**
- * Returns those of `given` that `properties` lack. Drops those that say the same.
- * @throws ValidationError with each property that contradicts ours
+ * Returns the `given` properties that are not in `properties`. Drops those with the same value.
+ * @throws ValidationError listing every property that contradicts a generated one
  */
 export function additionsTo(
   within: ErrorSubject | Refusals,
   properties: Properties,
   given: readonly GivenProperty[],
-  ways: Ways,
+  alternatives: Ways,
 ): readonly GivenProperty[] {
-  return Refusals.gather(within, (refusals) =>
+  return Refusals.gather(within, (collector) =>
     given.filter((property) => {
       const { name, value, source } = property;
       if (!Object.hasOwn(properties, name)) return true;
@@ -40,9 +40,9 @@ export function additionsTo(
       // Java reads true and false in any case.
       const said = typeof properties[name] === 'boolean' ? value.toLowerCase() : value;
       if (said.trim() !== own) {
-        refusals.add(
+        collector.add(
           `${source} must not contradict ${quoted({ name, value: own })}, got ${quoted(property)}: ` +
-            (ways[name] ?? 'leave it out, it is fixed'),
+            (alternatives[name] ?? 'remove it, this setting cannot be changed'),
         );
       }
       return false;

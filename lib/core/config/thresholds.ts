@@ -3,8 +3,8 @@ import { assertOptions, OptionNames } from '../model/options';
 import { describeValue } from '../model/unresolved';
 
 /**
- * Checks the option `alarm` of a declaration. An alert fires when a count reaches its threshold.
- * @throws ValidationError for a name outside `names`, and for anything but a whole number from 1
+ * Validates the `alarm` option of a declaration. An alert fires when a count reaches its threshold.
+ * @throws ValidationError for a name that is not in `names`, or a value that is not a positive integer
  */
 export function assertThresholds<Alarm extends object>(
   subject: ErrorSubject,
@@ -16,7 +16,8 @@ export function assertThresholds<Alarm extends object>(
     if (value === undefined || (Number.isSafeInteger(value) && Number(value) >= 1)) continue;
     throw new ValidationError(
       subject,
-      `alarm.${name} must be a whole number from 1, got ${describeValue(value as number)}: leave it out for no alert`,
+      `alarm.${name} must be a whole number of at least 1, got ${describeValue(value as number)}: ` +
+        'omit it to disable the alert',
     );
   }
 }

@@ -2,7 +2,7 @@ import { isIPv4 } from 'node:net';
 import { ErrorSubject, ValidationError } from '../model/errors';
 import { describeValue, isUnresolved } from '../model/unresolved';
 
-/** Longest time that HAProxy and Keepalived can count, in seconds: 2^31 - 1 ms. */
+/** The longest duration that HAProxy and Keepalived accept, in seconds: 2^31 - 1 ms. */
 const MAX_SECONDS = 2_147_483;
 
 /** @throws ValidationError unless `value` is a whole number from `min` to `max` */
@@ -37,7 +37,9 @@ export function assertIpv4(subject: ErrorSubject, address: string): void {
   throw new ValidationError(subject, `address must be an IPv4 address, got "${address}"`);
 }
 
-/** @throws ValidationError unless `value` is one of `known`. JavaScript may pass any text. */
+/**
+ * @throws ValidationError unless `value` is one of `known`. JavaScript callers can pass any string.
+ */
 export function assertOneOf<Value extends string>(
   subject: ErrorSubject,
   name: string,

@@ -5,22 +5,25 @@ import { Port } from './port';
 /** A firewall around hosts. */
 export interface ISecurityGroup {
   readonly securityGroupId: string;
-  /** Lets `peer` reach `port` of the members. The same rule twice is one rule. */
+  /** Allows `peer` to reach `port` on the members. Duplicate rules are merged. */
   addIngress(peer: Peer, port: Port, description?: string): void;
 }
 
-/** Something that has connections, e.g. a cluster, a pair of proxies, or a security group. */
+/** Anything with firewall rules, such as a cluster, a HAProxy pair or a security group. */
 export interface IConnectable {
   readonly connections: Connections;
 }
 
 /**
- * Controls who may reach something, e.g. `cluster.connections.allowFrom(app, Port.amqp)`.
- * A platform without firewalls, such as Docker, has no security groups.
- * Everything on its network is reachable, and the calls change nothing.
+ * Controls network access, e.g. `cluster.connections.allowFrom(app, Port.amqp)`.
+ *
+ * A platform without firewalls, such as Docker, has no security groups. Everything on its network is
+ * reachable, and these methods have no effect.
  */
 export class Connections implements IConnectable {
-  /** @param defaultPorts lists the ports that clients use; absent where there is no such port */
+  /**
+   * @param defaultPorts returns the ports that clients use; omit it if there are none
+   */
   public constructor(
     private readonly groups: readonly ISecurityGroup[],
     private readonly defaultPorts?: () => readonly Port[],
@@ -48,8 +51,8 @@ export class Connections implements IConnectable {
   }
 
   /**
-   * Lets `other` reach every port that the hosts have for clients by now.
-   * @throws ValidationError for a firewall that belongs to no cluster or pair
+   * Allows `other` to reach every client port that the hosts have at the time of the call.
+   * @throws ValidationError if the firewall does not belong to a cluster or HAProxy pair
    */
   public allowDefaultPortFrom(other: IConnectable | Peer, description?: string): void {
     if (this.defaultPorts === undefined)

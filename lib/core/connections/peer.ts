@@ -12,8 +12,8 @@ export type PeerRule =
 /** The other side of a connection: a network or the members of a security group. */
 export class Peer {
   /**
-   * Names an IPv4 network, e.g. `10.2.0.0/16`, or one address.
-   * @throws ValidationError for anything else, and for 0.0.0.0/0: that is `Peer.anyIpv4()`
+   * An IPv4 network, e.g. `10.2.0.0/16`, or a single address.
+   * @throws ValidationError for anything else, and for 0.0.0.0/0: use `Peer.anyIpv4()` for that
    */
   public static ipv4(cidr: string): Peer {
     if (!Address4.isValid(cidr)) {
@@ -26,20 +26,20 @@ export class Peer {
     if (network.subnetMask === 0) {
       throw new ValidationError(
         'Peer.ipv4',
-        `cidr ${cidr} is the whole internet: use Peer.anyIpv4() if that is meant`,
+        `cidr ${cidr} is the whole internet: use Peer.anyIpv4() if you intend that`,
       );
     }
     return new Peer({ kind: 'ipv4', cidr: `${network.correctForm()}/${network.subnetMask}` });
   }
 
-  /** Names every IPv4 address. */
+  /** Every IPv4 address. */
   public static anyIpv4(): Peer {
     return new Peer({ kind: 'ipv4', cidr: '0.0.0.0/0' });
   }
 
   /**
-   * Names the members of a security group.
-   * @param accountId the Alibaba Cloud account that owns the group, if that is another account
+   * The members of a security group.
+   * @param accountId the Alibaba Cloud account that owns the group, if it is not yours
    */
   public static securityGroup(securityGroupId: string, accountId?: string): Peer {
     return new Peer({

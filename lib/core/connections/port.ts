@@ -3,8 +3,10 @@ import { ErrorSubject, ValidationError } from '../model/errors';
 import { PortSpec } from '../model/service';
 
 /**
- * One port, a range of ports, or a protocol without ports.
- * The named ports are defaults. A cluster tells the ports that it really uses, e.g. `cluster.amqpPort`.
+ * A port, a range of ports, or a protocol without ports.
+ *
+ * The named ports are the defaults. A cluster exposes the ports that it actually uses, e.g.
+ * `cluster.amqpPort`.
  */
 export class Port {
   /** AMQP 0-9-1 and 1.0: 5672. */
@@ -25,7 +27,7 @@ export class Port {
   public static readonly webMqtt = Port.tcp(15_675);
   /** STOMP over WebSockets: 15674. */
   public static readonly webStomp = Port.tcp(15_674);
-  /** Management pages and API: 15672. */
+  /** Management UI and HTTP API: 15672. */
   public static readonly management = Port.tcp(15_672);
   /** Metrics for Prometheus: 15692. */
   public static readonly prometheus = Port.tcp(15_692);
@@ -40,7 +42,7 @@ export class Port {
   }
 
   /**
-   * Names the TCP ports `from` to `to`, both inclusive.
+   * The TCP ports `from` to `to`, both inclusive.
    * @throws ValidationError unless 1 <= from <= to <= 65535
    */
   public static tcpRange(from: number, to: number): Port {
@@ -61,7 +63,7 @@ export class Port {
     const subject: ErrorSubject = 'Port';
     for (const port of [from, to]) assertInteger(subject, 'port', port, 1, 65_535);
     if (from > to) {
-      throw new ValidationError(subject, `a range must go upwards, got ${from} to ${to}: swap them`);
+      throw new ValidationError(subject, `a port range must be ascending, got ${from} to ${to}: swap them`);
     }
     return new Port(protocol, from, to);
   }
@@ -74,7 +76,7 @@ export class Port {
     public readonly to: number,
   ) {}
 
-  /** Returns a short, unique text for construct ids, e.g. `tcp-5672`, `tcp-35672-35682` or `vrrp`. */
+  /** Returns a short, unique string for construct ids, e.g. `tcp-5672`, `tcp-35672-35682` or `vrrp`. */
   public toString(): string {
     if (this.protocol === 'vrrp') return 'vrrp';
     return `${this.protocol}-${this.from}${this.to === this.from ? '' : `-${this.to}`}`;

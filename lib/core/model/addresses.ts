@@ -5,23 +5,23 @@ import { describeValue } from './unresolved';
 
 /** Distance between the address blocks of two groups. A group can grow without moving its neighbours. */
 const BLOCK_SIZE = 10;
-/** Most hosts of a group in its block, whose first address is the floating one. */
+/** The maximum number of hosts in a group's block. The block's first address is the VIP. */
 export const MOST_HOSTS = BLOCK_SIZE - 1;
 
-/** Networks in which no host has its own address; see "IANA IPv4 Special-Purpose Address Registry". */
+/** Networks that cannot contain a host address; see "IANA IPv4 Special-Purpose Address Registry". */
 export const UNUSABLE_NETWORKS = [
   { network: new Address4('127.0.0.0/8'), use: 'loopback' },
   { network: new Address4('169.254.0.0/16'), use: 'link-local addresses' },
-  { network: new Address4('224.0.0.0/3'), use: 'multicast and later use' },
+  { network: new Address4('224.0.0.0/3'), use: 'multicast and future use' },
   { network: new Address4('0.0.0.0/8'), use: 'hosts without an address' },
 ] as const;
 
-/** Tells whether `text` is an IPv4 address at which others can reach a host. */
+/** Returns whether `text` is an IPv4 address at which others can reach a host. */
 export function isHostAddress(text: string): boolean {
   return isIPv4(text) && !UNUSABLE_NETWORKS.some(({ network }) => new Address4(text).isInSubnet(network));
 }
 
-/** Tells whether the two networks share an address. */
+/** Returns whether the two networks share an address. */
 export function overlaps(one: Address4, other: Address4): boolean {
   return one.isInSubnet(other) || other.isInSubnet(one);
 }
@@ -47,9 +47,10 @@ export function networkOf(subject: ErrorSubject, option: string, cidr: string, e
 }
 
 /**
- * Hands out the fixed addresses of one IPv4 network. Groups are counted from 1 in the order of creation.
- * Group n owns host number `10n` for its floating address, and `10n + 1` to `10n + 9` for its hosts.
- * A group therefore keeps its addresses when another group changes its size.
+ * Allocates the fixed addresses of one IPv4 network.
+ *
+ * Groups are numbered from 1 in order of creation. Group n owns host number `10n` for its VIP, and `10n + 1`
+ * to `10n + 9` for its hosts. A group therefore keeps its addresses when another group changes its size.
  */
 export class AddressPlan {
   /** First usable address: the gateway. */
@@ -63,10 +64,10 @@ export class AddressPlan {
   private readonly owners = new Map<string, string>();
 
   /**
-   * @param subject who asks, for error messages
+   * @param subject the caller, for error messages
    * @param cidr the network, e.g. `172.29.0.0/24`
-   * @param reservedAtEnd how many last addresses the network's operator keeps, with the broadcast address
-   * @throws ValidationError when `cidr` is no IPv4 network, has host bits set, or is of no use to hosts
+   * @param reservedAtEnd how many addresses are reserved at the end, including the broadcast address
+   * @throws ValidationError if `cidr` is not an IPv4 network, has host bits set, or is a reserved range
    */
   public constructor(
     private readonly subject: ErrorSubject,
@@ -79,7 +80,8 @@ export class AddressPlan {
     if (unusable !== undefined) {
       throw new ValidationError(
         subject,
-        `subnet overlaps ${unusable.network.address}, kept for ${unusable.use}, got ${cidr}: use e.g. 172.29.0.0/24`,
+        `subnet overlaps ${unusable.network.address}, which is reserved for ${unusable.use}, got ` +
+          `${cidr}: use e.g. 172.29.0.0/24`,
       );
     }
     this.prefixLength = this.network.subnetMask;
@@ -92,7 +94,7 @@ export class AddressPlan {
     this.owners.set(this.gateway, 'the gateway');
   }
 
-  /** Tells whether the two networks share an address. */
+  /** Returns whether the two networks share an address. */
   public overlaps(other: AddressPlan): boolean {
     return overlaps(this.network, other.network);
   }
@@ -105,7 +107,7 @@ export class AddressPlan {
     if (fixed !== undefined && fixed.length !== count) {
       throw new ValidationError(
         this.subject,
-        `addresses of ${group} must name one address a host, got ${fixed.length} for ${count} hosts`,
+        `addresses of ${group} must have one address per host, got ${fixed.length} for ${count} hosts`,
       );
     }
     return Array.from({ length: count }, (_, index) => this.host(group, index + 1, fixed?.[index]));
@@ -119,25 +121,26 @@ export class AddressPlan {
     if (fixed === undefined && number > MOST_HOSTS) {
       throw new ValidationError(
         this.subject,
-        `${group} has ${number} hosts, more than the ${MOST_HOSTS} addresses of its block: pass addresses`,
+        `${group} has ${number} hosts, more than the ${MOST_HOSTS} addresses of its block: ` +
+          'set the option addresses',
       );
     }
-    // A group that names its addresses keeps its block, so that pinning them moves no other group.
+    // A group with explicit addresses still gets a block, so that pinning them moves no other group.
     this.reserveBlock(group);
     return this.claim(fixed ?? this.inBlock(group, number), `${group}-${number}`);
   }
 
-  /** Gives `group` its block before a host asks, so that blocks have the same order in several networks. */
+  /** Reserves the block of `group` early, so that blocks have the same order in every network. */
   public reserveBlock(group: string): void {
     if (!this.blocks.has(group)) this.blocks.set(group, this.blocks.size + 1);
   }
 
   /**
-   * Reserves the floating address of a group.
-   * @throws ValidationError for an address that is taken or outside the network, and for a full network
+   * Reserves the VIP of a group.
+   * @throws ValidationError if the address is taken or outside the network, or if the network is full
    */
   public floating(group: string, fixed?: string): string {
-    return this.claim(fixed ?? this.inBlock(group, 0), `the floating address of ${group}`);
+    return this.claim(fixed ?? this.inBlock(group, 0), `the virtual IP of ${group}`);
   }
 
   private inBlock(group: string, index: number): string {
@@ -176,7 +179,7 @@ export class AddressPlan {
     if (holder !== undefined) {
       throw new ValidationError(
         this.subject,
-        `address ${key} is asked for twice: by ${holder} and by ${owner}: give one of them another`,
+        `address ${key} is used by both ${holder} and ${owner}: give one of them another address`,
       );
     }
     this.owners.set(key, owner);

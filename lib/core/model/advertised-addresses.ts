@@ -14,12 +14,14 @@ export interface Endpoint {
 
 /** Where clients outside a platform reach one of its endpoints. */
 export interface PublishedEndpoint {
-  /** @default all addresses of a machine, of which the platform knows none */
+  /** @default all addresses of a machine, which the platform does not know */
   readonly address?: string;
   readonly port: number;
 }
 
-/** @throws ValidationError unless a client can connect to `address`, once it is given a port */
+/**
+ * @throws ValidationError unless `address` is an IP address or DNS name that a client can connect to
+ */
 export function assertAdvertisable(subject: ErrorSubject, address: unknown): void {
   if (typeof address === 'string' && isAdvertisable(address)) return;
   const got = typeof address === 'string' && address !== '' ? describeValue(address) : kindOf(address);
@@ -38,8 +40,8 @@ function isAdvertisable(address: string): boolean {
 }
 
 /**
- * Says where clients reach each port of each host on a platform. Software that tells its clients where to
- * connect reads the answer here. Whatever forwards a port to a host records itself here.
+ * Records where clients reach each port of each host on a platform. Whatever forwards a port to a host
+ * registers here, and servers that advertise an address read it from here.
  */
 export class AdvertisedAddresses {
   private readonly endpoints = new Map<string, Endpoint>();
@@ -48,7 +50,7 @@ export class AdvertisedAddresses {
   private readonly told = new Set<PublishedEndpoint>();
 
   /**
-   * Records that clients reach `port` of the host named `host` at `endpoint`. The last record counts.
+   * Records that clients reach `port` of the host named `host` at `endpoint`. The last record wins.
    * @throws ValidationError for anything but an IP address or a DNS name, or a port outside 1 to 65535
    * @throws ValidationError at synth for a host that the platform does not have
    */
@@ -64,8 +66,8 @@ export class AdvertisedAddresses {
   }
 
   /**
-   * Records that clients reach `inner` at `outer`. Hosts that would tell their clients `inner` then tell them
-   * `outer`. A platform calls this. The last record counts.
+   * Records that clients reach `inner` at `outer`, so that hosts advertise `outer` instead of `inner`. Called
+   * by platforms. The last record wins.
    */
   public publish(inner: Endpoint, outer: PublishedEndpoint): void {
     this.published.set(`${inner.address}:${inner.port}`, outer);
@@ -80,10 +82,10 @@ export class AdvertisedAddresses {
     if (unknown === undefined) return;
     const meant = nearest(unknown, names);
     const choice = names.length === 0 ? 'place its group here' : `use one of ${names.join(', ')}`;
-    const way = meant === undefined ? choice : `did you mean ${meant}?`;
+    const fix = meant === undefined ? choice : `did you mean ${meant}?`;
     throw new ValidationError(
       platform,
-      `an advertised address must belong to a host of this platform, got "${unknown}": ${way}`,
+      `an advertised address must belong to a host of this platform, got "${unknown}": ${fix}`,
     );
   }
 
@@ -98,23 +100,24 @@ export class AdvertisedAddresses {
     if (outer.address !== undefined) return { address: outer.address, port: outer.port };
     throw new ValidationError(
       host.name,
-      `port ${port} tells its clients one address to come back to, got all addresses of the machine: publish it as ` +
-        `'ADDRESS:${outer.port}', or name the machine by sendClientsTo, for RocketMQ by sendRemotingClientsTo`,
+      `port ${port} must advertise one address to clients, but it is published on all addresses of the ` +
+        `machine: publish it as 'ADDRESS:${outer.port}', or set the address with sendClientsTo (for ` +
+        'RocketMQ, sendRemotingClientsTo)',
     );
   }
 
-  /** Returns where the engine's machine publishes `inner`. The loopback stands for all addresses. */
+  /** Returns where `inner` is published. A port on all addresses is reported on the loopback address. */
   public publishedAt(inner: Endpoint): Endpoint | undefined {
     const outer = this.published.get(`${inner.address}:${inner.port}`);
     return outer && { address: outer.address ?? '127.0.0.1', port: outer.port };
   }
 
-  /** Tells whether a host has asked for the published endpoint `outer`, to send its clients there. */
+  /** Returns whether any host advertises the published endpoint `outer` to its clients. */
   public isTold({ address, port }: PublishedEndpoint): boolean {
     return [...this.told].some((each) => each.address === address && each.port === port);
   }
 
-  /** Returns all records, by which a group notices a change. */
+  /** Returns all records, so that a group can detect changes. */
   public snapshot(): ReadonlyMap<string, Endpoint> {
     const published = [...this.published].map(
       ([inner, { address = '', port }]) => [`published ${inner}`, { address, port }] as const,

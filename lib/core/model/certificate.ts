@@ -14,7 +14,7 @@ export const CERTIFICATE_FORM: SecretForm = {
   rule: 'must be a certificate in PEM',
 };
 
-/** Lists the certificates of a text or of a secret's file. Lists none where one cannot be read. */
+/** Parses the certificates in a PEM string or a secret's file. Returns none if any is unreadable. */
 export function knownChainOf(pem: string | ISecret): readonly X509Certificate[] {
   try {
     const text = typeof pem === 'string' ? pem : pem.file === undefined ? '' : readFileSync(pem.file, 'utf8');
@@ -24,17 +24,17 @@ export function knownChainOf(pem: string | ISecret): readonly X509Certificate[] 
   }
 }
 
-/** Returns the first certificate of a text or of a secret's file. Returns nothing where it finds none. */
+/** Returns the first certificate in a PEM string or a secret's file, if there is one. */
 export function knownCertificateOf(pem: string | ISecret): X509Certificate | undefined {
   return knownChainOf(pem)[0];
 }
 
-/** Returns the certificates of a text without what stands around them. A token stays as it is. */
+/** Extracts the certificates from a string, dropping any text around them. A token is left unchanged. */
 export function certificatesIn(text: string): string {
   return (isUnresolved(text) ? text.trim() : (text.match(PEM) ?? [text]).join('\n')).replaceAll('\r', '');
 }
 
-/** Returns the name with a wildcard by which a certificate has `name`, if a synth knows of one. */
+/** Returns the wildcard name through which a certificate matches `name`, if that is known at synth. */
 export function wildcardFor(pem: string | ISecret, name: string | undefined): string | undefined {
   if (name === undefined || isUnresolved(name) || isIP(name) !== 0) return undefined;
   const certificate = knownCertificateOf(pem);
@@ -42,7 +42,7 @@ export function wildcardFor(pem: string | ISecret, name: string | undefined): st
   return certificate?.checkHost(name, { subject: 'never' });
 }
 
-/** Parses all certificates of a text, and returns the first. Of a secret, returns what its file shows. */
+/** Parses all certificates in a string and returns the first. For a secret, reads its file if it has one. */
 export function firstCertificateOf(
   subject: ErrorSubject,
   option: string,
@@ -57,7 +57,7 @@ export function firstCertificateOf(
   if (pem.includes('PRIVATE KEY-----')) {
     throw new ValidationError(
       subject,
-      `${option} must not contain a private key, which would show in every plan: give the certificates alone`,
+      `${option} must not contain a private key, which would appear in every plan: pass only the certificates`,
     );
   }
   if (pem.includes('----------BEGIN')) {
@@ -70,7 +70,10 @@ export function firstCertificateOf(
     try {
       return new X509Certificate(block);
     } catch {
-      throw new ValidationError(subject, `${option} must be whole, got a damaged certificate ${index + 1}`);
+      throw new ValidationError(
+        subject,
+        `${option} must contain valid certificates, but certificate ${index + 1} is damaged`,
+      );
     }
   });
   if (first !== undefined) return first;
@@ -81,15 +84,15 @@ export function firstCertificateOf(
 }
 
 /**
- * Checks the alternative names of `certificate`, if a synth knows it.
- * @throws ValidationError that ends in `way`, for a name or address that the certificate lacks
+ * Checks the subject alternative names of `certificate`, if it is known at synth.
+ * @throws ValidationError, ending with the fix in `fix`, if a name or address is missing
  */
 export function assertCertificateNames(
   subject: ErrorSubject,
   option: string,
   certificate: X509Certificate | undefined,
   names: readonly string[],
-  way: string,
+  fix: string,
 ): void {
   if (certificate === undefined) return;
   // Erlang and most clients ignore the common name.
@@ -100,14 +103,14 @@ export function assertCertificateNames(
   if (missing.length === 0) return;
   throw new ValidationError(
     subject,
-    `${option} must name ${missing.join(', ')}, got ${certificate.subjectAltName ?? 'no alternative names'}: ${way}`,
+    `${option} must name ${missing.join(', ')}, got ${certificate.subjectAltName ?? 'no alternative names'}: ${fix}`,
   );
 }
 
 /**
- * Checks the key of `certificate`, if the key is a file and a synth knows the certificate.
- * @param option name of the pair, e.g. `tls`
- * @throws ValidationError for a key that cannot be read, or belongs to another certificate
+ * Checks that the key matches `certificate`, if the key is a file and the certificate is known at synth.
+ * @param option the option that holds both, e.g. `tls`
+ * @throws ValidationError if the key is unreadable or belongs to another certificate
  */
 export function assertKeyFits(
   subject: ErrorSubject,
@@ -119,21 +122,22 @@ export function assertKeyFits(
   if (certificate.checkPrivateKey(keyIn(subject, `${option}.key`, file))) return;
   throw new ValidationError(
     subject,
-    `${option}.key must belong to the first certificate of ${option}.certificate, got another in ${file}: ` +
-      "give both of one pair, and put the server's certificate before its issuers",
+    `${option}.key must belong to the first certificate of ${option}.certificate, but the key in ${file} ` +
+      "does not: pass the matching key, and put the server's certificate before its issuers",
   );
 }
 
 /**
- * Words the warning for a certificate that is not valid today.
- * A refusal would also stop `destroy`, and every other stack of the app.
+ * Returns a warning if the certificate is not valid today. An error would also block `destroy` and every
+ * other stack of the app.
  */
 export function dateWarningOf(option: string, pem: string | ISecret): string | undefined {
   const certificate = knownCertificateOf(pem);
   if (certificate === undefined) return undefined;
   const { validFrom, validTo } = certificate;
   if (Date.parse(validTo) < Date.now()) return `${option} expired on ${validTo}: renew it`;
-  if (Date.parse(validFrom) > Date.now()) return `${option} is not valid before ${validFrom}: deploy it then`;
+  if (Date.parse(validFrom) > Date.now())
+    return `${option} is not valid before ${validFrom}: deploy it after that date`;
   return undefined;
 }
 

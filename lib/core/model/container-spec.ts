@@ -10,7 +10,7 @@ import {
   SoftwareSpec,
 } from './service';
 
-/** The purpose of a host in the former model. */
+/** The purpose of a host in the previous model. */
 export type HostRole = 'rabbitmq' | 'proxy';
 
 /** Which image a container needed. */

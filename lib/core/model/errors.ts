@@ -1,16 +1,16 @@
-/** Subject of an error: a construct, whose path is printed, or a text such as `listener amqp`. */
+/** The subject of an error: a construct, whose path is printed, or a string such as `listener amqp`. */
 export type ErrorSubject = string | { readonly node: { readonly path: string } };
 
 /**
- * Thrown for bad input, at construction or at synth. The message reads
- * `<subject>: <what must hold>, got <value>: <way out>`.
+ * Thrown for invalid input, at construction or at synth. The message has the form `<subject>: <rule>, got
+ * <value>: <fix>`.
  */
 export class ValidationError extends Error {
   public override readonly name = 'ValidationError';
 
   /**
-   * @param subject the construct or part that is wrong
-   * @param problem lower case, with the value got and the way out
+   * @param subject the construct or part that is invalid
+   * @param problem the rule, the actual value and the fix, starting in lower case
    */
   public constructor(subject: ErrorSubject, problem: string) {
     const message = `${typeof subject === 'string' ? subject : subject.node.path}: ${problem}`;

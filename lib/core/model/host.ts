@@ -11,7 +11,7 @@ export interface HostAlias {
 
 /** One host: pure data, the same on every platform. */
 export interface HostSpec extends Partial<SingleContainer> {
-  /** Host name, unique in the topology; it never shifts when hosts are added. */
+  /** Host name, unique in the topology. It does not change when hosts are added. */
   readonly name: string;
   /** Fixed private IPv4 address. */
   readonly address: string;
@@ -21,11 +21,11 @@ export interface HostSpec extends Partial<SingleContainer> {
   readonly aliases: readonly HostAlias[];
 }
 
-/** In which order a change rolls over the hosts of a group. */
+/** The order in which a change is rolled out to the hosts of a group. */
 export interface RollOutSpec {
   /** Host names in waves. Each wave ends before the next begins. @default the declared order */
   readonly waves?: readonly (readonly string[])[];
-  /** Whether first containers must wait for all that the group comes after. @default they start at once */
+  /** Whether the first containers wait for all of the group's dependencies. @default they start at once */
   readonly startsLast?: boolean;
 }
 
@@ -37,7 +37,7 @@ export interface GroupSpec {
   readonly hosts: readonly HostSpec[];
   /** @deprecated Use `ServiceOperations.ready`. */
   readonly readyCommand?: Command;
-  /** How long a deploy waits until all services of all hosts serve, in seconds. */
+  /** How long a deploy waits for all services on all hosts to be healthy, in seconds. */
   readonly readyTimeoutSeconds: number;
   /**
    * Name of the service that runs the commands of the group, on the first host that has this service.
@@ -45,27 +45,33 @@ export interface GroupSpec {
    */
   readonly commandService?: string;
   /**
-   * Exits 0 when the running group can take the declared changes, or cannot tell. Otherwise prints one
-   * sentence on standard error. Runs before a roll-out stops anything, also for another image.
-   * It has the new scripts, and the new files that only scripts read.
+   * Exits 0 if the running group can accept the declared changes, or if that is unknown. Otherwise prints one
+   * sentence to standard error.
+   *
+   * Runs before a roll-out stops anything, including for a new image. It sees the new scripts, and the new
+   * files that only scripts read.
    */
   readonly checkCommand?: Command;
-  /** Runs in every roll-out, once all hosts serve. Must be idempotent. */
+  /** Runs in every roll-out, once all hosts are healthy. Must be idempotent. */
   readonly joinedCommand?: Command;
   /**
    * Prints a line for each way in which the running group differs from its declarations. Changes nothing.
    * @default `status` compares only the files
    */
   readonly driftCommand?: Command;
-  /** Mends what `driftCommand` prints, and prints each change. @default `joinedCommand` */
+  /** Fixes the drift that `driftCommand` reports, and prints each change. @default `joinedCommand` */
   readonly repairCommand?: Command;
-  /** Whether the last three run on every host in turn, for servers that share no state. @default false */
+  /**
+   * Whether the three commands above run on every host in turn, for servers that share no state.
+   * @default false
+   */
   readonly joinsEachHost?: boolean;
   /**
-   * Runs on a remaining host before another host goes away. Gets the leaving host's name, then the names of
-   * all other leaving hosts. Gets `HOST/SERVICE` for each service that a remaining host loses, unless that
-   * host has a main service.
-   * Exit code 3 means that the leaving host is unchanged. After any other failure it may be half-way out.
+   * Runs on a remaining host before another host is removed. Its arguments are the leaving host's name,
+   * followed by the names of all other leaving hosts. It gets `HOST/SERVICE` for each service that a
+   * remaining host loses, unless that host has a main service.
+   *
+   * Exit code 3 means that the leaving host is unchanged. After any other failure it may be partly removed.
    */
   readonly leaveCommand?: Command;
   /** Runs after hosts were restarted, replaced or added. Must be idempotent. */
@@ -73,9 +79,9 @@ export interface GroupSpec {
   /** Time limit of each command of the group, in seconds. @default 180 for `check`, else 3600 */
   readonly limitSeconds?: Readonly<Partial<Record<'check' | 'joined' | 'leave' | 'settle', number>>>;
   readonly rollOut?: RollOutSpec;
-  /** A `Backup` sets it. @default it has no backups */
+  /** Set by a `Backup`. @default no backups */
   readonly backup?: GroupBackup;
-  /** Is asked at synth, when all users and front ends are known. @default no tools, logins or drill */
+  /** Called at synth, when all users and front ends are known. @default no tools, credentials or drill */
   readonly operator?: () => OperatorSpec;
 }
 
@@ -85,13 +91,13 @@ export interface SingleContainerGroup extends Omit<GroupSpec, 'hosts' | 'readyCo
   readonly readyCommand: Command;
 }
 
-/** Holds the part of a host, or of its request, that decides the names of containers and folders. */
+/** The part of a host that determines the names of its containers and folders. */
 export interface HostLayout {
   readonly name: string;
   readonly services: readonly Pick<ServiceSpec, 'name' | 'isMain'>[];
 }
 
-/** Names the service whose container and data go by the name of the host, if there is one. */
+/** Returns the service whose container and data are named after the host, if there is one. */
 export function mainServiceOf({ services: [first, ...others] }: HostLayout): string | undefined {
   return (first?.isMain ?? others.length === 0) ? first?.name : undefined;
 }
@@ -113,7 +119,7 @@ export function secretsOf(hosts: readonly HostSpec[]): readonly ServiceSecret[] 
 
 /**
  * Returns host `name` of `group`.
- * @throws Error when the group lost it after being placed
+ * @throws Error if the host was removed after the group was placed
  */
 export function hostNamed(group: GroupSpec, name: string): HostSpec {
   const host = group.hosts.find((candidate) => candidate.name === name);
@@ -124,7 +130,7 @@ export function hostNamed(group: GroupSpec, name: string): HostSpec {
 
 /**
  * Returns service `name` of `host`.
- * @throws Error when the host lost it after being placed
+ * @throws Error if the service was removed after the host was placed
  */
 export function serviceNamed(host: HostSpec, name: string): ServiceSpec {
   const service = host.services.find((candidate) => candidate.name === name);

@@ -1,10 +1,10 @@
 /**
- * Lists all that an image must have. Each key names one thing, such as `bash` or `the user kafka`.
- * Its value is a shell command that exits 0 in an image that has it.
+ * What an image must contain. Each key names one requirement, such as `bash` or `the user kafka`. Its value
+ * is a shell command that exits 0 if the image meets it.
  */
 export type ImageNeeds = Readonly<Record<string, string>>;
 
-/** An image, and its use. */
+/** An image and its requirements. */
 export interface NeededImage {
   readonly name: string;
   /** Key under which the user has named the image, e.g. `rabbitmq`. */
@@ -12,15 +12,15 @@ export interface NeededImage {
   readonly needs: ImageNeeds;
 }
 
-/** Needs each of these programs on the path. */
+/** Requires each of these programs on the path. */
 export function programs(...names: readonly string[]): ImageNeeds {
   return Object.fromEntries(names.map((name) => [name, `command -v ${name}`]));
 }
 
-/** Unpack and install the files of every service. */
+/** The programs that unpack and install the files of every service. */
 const INSTALLING_PROGRAMS = programs('awk', 'cmp', 'find', 'flock', 'grep', 'sed', 'sha256sum', 'xargs');
 
-/** Needs Bash, and a way to become the first of `users` that exists. BusyBox has a `setpriv` that cannot. */
+/** Requires Bash, and a way to switch to the first of `users` that exists. BusyBox's `setpriv` cannot. */
 export function serverOf(...users: readonly string[]): ImageNeeds {
   return {
     ...programs('bash'),
@@ -29,7 +29,7 @@ export function serverOf(...users: readonly string[]): ImageNeeds {
   };
 }
 
-/** Needs a Java server from this project's Dockerfile of `kind`, and Python for its scripts. */
+/** Requires a Java server from this project's Dockerfile for `kind`, and Python for its scripts. */
 export function javaServer(kind: string): ImageNeeds {
   return {
     ...serverOf(kind),
@@ -38,7 +38,7 @@ export function javaServer(kind: string): ImageNeeds {
   };
 }
 
-/** Lists all that the image of `service` must have. */
+/** Returns all requirements for the image of `service`. */
 export function needsOf(service: { readonly imageNeeds?: ImageNeeds }): ImageNeeds {
   return { ...INSTALLING_PROGRAMS, ...service.imageNeeds };
 }

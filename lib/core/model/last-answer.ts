@@ -1,5 +1,5 @@
 /**
- * Caches the last answer of `make`. A synth asks many times for a group that has not changed.
+ * Caches the last result of `make`. A synth asks for an unchanged group many times.
  * @param same compares two inputs; by default, by identity
  */
 export function keepingLast<Input, Answer>(

@@ -1,4 +1,4 @@
-/** Says how a service writes its log: as lines for people, or as one JSON object a line. */
+/** The format of a service's log: plain text, or one JSON object per line. */
 export type LogFormat = 'text' | 'json';
 
 export const LOG_FORMATS: readonly LogFormat[] = ['text', 'json'];

@@ -9,8 +9,8 @@ export interface Login {
 }
 
 /**
- * Makes the check of a product's user names.
- * @param punctuation allowed besides letters and digits, with any hyphen last
+ * Creates the validator for a product's user names.
+ * @param punctuation characters allowed besides letters and digits, with any hyphen last
  * @param reserved names that the servers use themselves
  */
 export function userNameCheck(
@@ -28,7 +28,7 @@ export function userNameCheck(
     if (!reserved.includes(name)) return;
     throw new ValidationError(
       subject,
-      `user must not be one of the servers' own, got "${name}": choose another name`,
+      `user name "${name}" is reserved for the servers: choose another name`,
     );
   };
 }

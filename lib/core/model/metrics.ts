@@ -1,42 +1,42 @@
 import { HostAlias } from './host';
 import { Login } from './login';
 
-/** A text for people, in each language that alerts have. */
+/** A message in each language that alerts support. */
 export interface Texts {
   readonly en: string;
   readonly zh: string;
 }
 
 /**
- * A page with metrics in Prometheus's text format.
- * Its series get the labels `cluster`, `product`, `host` and `service`.
+ * An HTTP endpoint with metrics in Prometheus's text format. Its series get the labels `cluster`, `product`,
+ * `host` and `service`.
  */
 export interface MetricsEndpoint {
-  /** Names the kind of page within its group, e.g. `broker` or `queues`. */
+  /** The kind of endpoint within its group, e.g. `broker` or `queues`. */
   readonly name: string;
   readonly host: HostAlias;
-  /** The service that it tells of. That service counts as down while the page does not answer. */
+  /** The service that it measures. That service counts as down while the endpoint does not respond. */
   readonly service: string;
   readonly port: number;
   /** @default '/metrics' */
   readonly path?: string;
   /** Parameters of the request. @default none */
   readonly query?: Readonly<Record<string, readonly string[]>>;
-  /** Whether the page has TLS. Its certificate is not verified, so that an expired one hides nothing. */
+  /** Whether the endpoint uses TLS. Its certificate is not verified, so metrics continue after it expires. */
   readonly hasTls?: boolean;
-  /** @default the page needs none */
+  /** @default no authentication */
   readonly login?: Login;
-  /** Regular expressions for the whole names of the metrics to store. @default all */
+  /** Regular expressions that match the full names of the metrics to store. @default all */
   readonly keep?: readonly string[];
 }
 
 /**
- * Says what an alert means for the state of its cluster. Without a role, the cluster stays healthy.
+ * What an alert means for the state of its cluster. Without a role, the cluster stays healthy.
  * - `outage`: clients cannot publish or write, so the cluster is out of service. Nothing inhibits it.
  * - `impact`: some clients are affected, or the next failure cannot be handled. The cluster is degraded.
  * - `cause`: a host or a service is down. The cluster is degraded.
- * - `consequence`: a replica is missing, which is not sent while a `cause` or a planned stop explains it.
- * - `clients`: the former name of `impact`.
+ * - `consequence`: a replica is missing. It is not sent while a `cause` or a planned stop explains it.
+ * - `clients`: the previous name of `impact`.
  */
 export type AlertRole = 'outage' | 'impact' | 'cause' | 'consequence' | 'clients';
 
@@ -48,25 +48,25 @@ export interface Measurement {
   readonly labels: readonly string[];
 }
 
-/** A condition that people must be told of. */
+/** A condition that operators must be notified of. */
 export interface AlertRule {
-  /** In PascalCase. Names its section of the manual's page `alerts.md`, too. */
+  /** In PascalCase. It is also the heading of the alert's section in `alerts.md`. */
   readonly name: string;
   /** PromQL with one series for each thing that is wrong. Select series with `Series`. */
   readonly expression: string;
   /**
-   * Tells a recovery from a series that has disappeared. The alert stays while this has no series for it.
-   * @default the alert stays until every target of the cluster answers
+   * Distinguishes a recovery from missing data. The alert keeps firing while this has no matching series.
+   * @default the alert keeps firing until every target of the cluster responds
    */
   readonly measuredBy?: Measurement;
-  /** How long it must last. A condition that comes and goes must hold for three times as long in total. */
+  /** How long the condition must last. A flapping condition must hold three times as long in total. */
   readonly forSeconds: number;
   readonly severity: 'critical' | 'warning';
   /** @default it does not change the state of the cluster */
   readonly role?: AlertRole;
   /** One sentence without a full stop. `{LABEL}` stands for a series' label, `{value}` for its value. */
   readonly summary: Texts;
-  /** Arguments of `cdktf-brokers` that help next, e.g. `logs {host}`. `'{LABEL}'` quotes a value. */
+  /** Arguments of the `cdktf-brokers` command to run next, e.g. `logs {host}`. `'{LABEL}'` quotes a value. */
   readonly next: string;
   /** Whether the manual has no section for it. @default false */
   readonly isCustom?: boolean;
@@ -74,7 +74,7 @@ export interface AlertRule {
 
 /** A number of messages at which an alert fires, for the queues, topics or groups whose names match. */
 export interface PatternThreshold {
-  /** Regular expression for whole names. */
+  /** A regular expression that must match the whole name. */
   readonly names: string;
   /** @default all */
   readonly vhost?: string;
@@ -97,7 +97,7 @@ export interface Panel {
   readonly queries: readonly PanelQuery[];
 }
 
-/** Selects a metric of one cluster, e.g. `series('rabbitmq_queue_messages', { queue })`. Labels stay text. */
+/** Selects a metric of one cluster, e.g. `series('rabbitmq_queue_messages', { queue })`. Escapes labels. */
 export type Series = (metric: string, labels?: Readonly<Record<string, string>>) => string;
 
 /** Declares what a product adds to the metrics, alerts and panels that every host has. */
@@ -117,13 +117,13 @@ export interface ProductMetrics {
 export interface GroupMetrics extends ProductMetrics {
   readonly cluster: string;
   readonly hosts: readonly HostAlias[];
-  /** Port of the hosts' node exporters, which also have the reports of the services. @default 9100 */
+  /** Port of the hosts' node exporters, which also expose the services' reports. @default 9100 */
   readonly nodeExporterPort?: number;
 }
 
 /**
- * Tells whether a service only measures others. It has no data, and no cluster needs it.
- * Goes by the name, since nothing else is known of a service that is no longer declared.
+ * Returns whether a service is an exporter, which has no data and which no cluster depends on. Decides by
+ * name, because nothing else is known about a service that is no longer declared.
  */
 export function isExporter(service: string): boolean {
   return service.endsWith('-exporter');

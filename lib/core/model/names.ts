@@ -9,12 +9,12 @@ const MAX_GROUP_LENGTH = 60;
 const DNS_LABEL = /^\w(?:[\w-]{0,61}\w)?$/;
 const MAX_DNS_LENGTH = 253;
 
-/** Tells whether `text` is labels of DNS with dots between them. An IPv4 address is that too. */
+/** Returns whether `text` consists of DNS labels separated by dots. An IPv4 address does too. */
 export function hasDnsLabels(text: string): boolean {
   return text.length <= MAX_DNS_LENGTH && text.split('.').every((label) => DNS_LABEL.test(label));
 }
 
-/** Tells whether `text` is a name in DNS. A mistyped address, which ends in a number, is none. */
+/** Returns whether `text` is a DNS name. A mistyped IP address, which ends in a number, is not. */
 export function isDnsName(text: string): boolean {
   return hasDnsLabels(text) && !/(?:^|\.)\d+$/.test(text);
 }

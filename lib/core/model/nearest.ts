@@ -1,7 +1,7 @@
-/** Most edits that still look like one mistake: an extra letter, a swap, a plural, another unit. */
+/** The largest edit distance that still looks like one typo: an extra letter, a swap, a plural, a unit. */
 const MOST_EDITS = 3;
 
-/** Fewest letters that count as the beginning of a longer name. */
+/** The shortest string that counts as a prefix of a longer name. */
 const LEAST_PREFIX = 4;
 
 /**

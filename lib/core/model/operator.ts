@@ -1,16 +1,17 @@
 import { Command } from './service';
 
-/** Names a way in which `connect` prints a login. */
+/** An output format of `connect`. */
 export type ClientFormat = 'uri' | 'env' | 'java' | 'librdkafka' | 'spring' | 'spring-direct';
 
 /**
- * Texts for a client, by format. The first format is the default. `connect` fills in `{user}`, `{password}`
- * and `{vhost}`, with `:uri` or `:quoted` before the brace for an encoding, `{endpoints}`, and the
- * first `{endpoint}`.
+ * Templates of client settings, by format. The first format is the default.
+ *
+ * `connect` fills in `{user}`, `{password}`, `{vhost}`, `{endpoints}` and `{endpoint}`, which is the first
+ * endpoint. Add `:uri` or `:quoted` before the closing brace to encode one of the first three.
  */
 export type ClientTexts = Readonly<Partial<Record<ClientFormat, string | Readonly<Record<string, string>>>>>;
 
-/** Says where a client connects. */
+/** Where a client connects. */
 export interface WayIn {
   /** Each is `address:port`. */
   readonly endpoints: readonly string[];
@@ -18,7 +19,7 @@ export interface WayIn {
   readonly isFront: boolean;
 }
 
-/** A user as `connect` finds its password on the hosts. */
+/** A user, and where `connect` finds its password on the hosts. */
 export interface ClientUser {
   readonly name: string;
   /** The service that has the password, and the name of that secret. */
@@ -27,39 +28,39 @@ export interface ClientUser {
   readonly vhost?: string;
 }
 
-/** The programs of a product for people. They run in the service of the group's commands. */
+/** A product's programs for operators. They run in the group's command service. */
 export interface ProductCommands {
-  /** The product's own tools by name, logged in. Each gets the user's words as further arguments. */
+  /** The product's own tools by name, already authenticated. The user's arguments are appended. */
   readonly tools: Readonly<Record<string, Command>>;
   /**
-   * Sends messages through a scratch queue, topic or key. Gets one of these actions:
-   * - `prepare` makes it, and prints the host and the service that lead it. Further words on that line name
+   * Sends messages through a temporary queue, topic or key. Its argument is one of these actions:
+   * - `prepare` creates it, and prints the host and service of its leader. Further fields on that line name
    *   kinds of messages that wait inside the broker, such as `dead-lettered`.
-   * - `send` reads one message a line, and tries once to send it, and `MESSAGE:KIND` for each kind. Answers
-   *   `ok` when all are confirmed, or else `no`.
-   * - `read` waits for those that are still due, and prints all messages. Other words may surround them. A
-   *   message of a kind that `prepare` has not named, such as `aborted`, fails the drill.
+   * - `send` reads one message per line and makes one attempt to send it, plus `MESSAGE:KIND` for each
+   *   kind. It prints `ok` if all are confirmed, and `no` otherwise.
+   * - `read` waits for messages that are still due, and prints all messages. Other text may surround them.
+   *   A message of a kind that `prepare` did not name, such as `aborted`, fails the drill.
    * - `remove` deletes it.
    * @default the product carries no messages
    */
   readonly drill?: Command;
   /**
-   * Exits 0 if clients can publish or write, as far as this host can tell. Otherwise prints why not.
-   * @default they can while any server of the group serves
+   * Exits 0 if clients can publish or write, as far as this host knows. Otherwise prints the reason.
+   * @default they can while any server of the group is healthy
    */
   readonly takesWrites?: Command;
   /** Exits 0 on a host that `switch-over` restarts. @default `ServiceOperations.leads` */
   readonly leads?: Command;
 }
 
-/** All that the commands of `cdktf-brokers` know of a group besides its hosts. */
+/** What the `cdktf-brokers` commands need to know about a group, besides its hosts. */
 export interface OperatorSpec extends Partial<ProductCommands> {
-  /** Runs the action `send` of `drill`, and counts. */
+  /** Runs the `send` action of `drill`, and counts the confirmed messages. */
   readonly drillSender?: Command;
   readonly users: readonly ClientUser[];
   readonly texts: ClientTexts;
   readonly endpoints: readonly string[];
-  /** Stands between two endpoints. */
+  /** The separator between endpoints. */
   readonly separator: string;
   /** Whether a front end exists whose address only Terraform knows. */
   readonly hasUnknownFront: boolean;

@@ -1,8 +1,8 @@
 import { isUnresolved } from './unresolved';
 
-/** Describes the values that an option takes. Programs without a compiler may pass others. */
+/** The values that an option accepts. Programs without type checking may pass others. */
 export interface OptionKind {
-  /** The kind in words, e.g. `a list`. */
+  /** A description for error messages, e.g. `a list`. */
   readonly what: string;
   readonly matches: (value: unknown) => boolean;
   /** Whether the option must be given. */
@@ -16,12 +16,12 @@ export const FLAG: OptionKind = {
 };
 export const LIST: OptionKind = { what: 'a list', matches: Array.isArray, required: false };
 
-/** Tells whether `value` is an object with `member`, whichever copy of a package it comes from. */
+/** Returns whether `value` is an object with `member`, whichever copy of a package it comes from. */
 export function has(value: unknown, member: string): boolean {
   return typeof value === 'object' && value !== null && member in value;
 }
 
-/** Describes objects that are known by a member. */
+/** Describes objects that are recognised by one of their members. */
 export function having(member: string, what: string, required: boolean): OptionKind {
   return { what, matches: (value) => has(value, member), required };
 }
@@ -38,7 +38,7 @@ export const IMAGES: OptionKind = having(
 );
 
 export const TEXT: OptionKind = {
-  what: 'a text',
+  what: 'a string',
   matches: (value) => typeof value === 'string',
   required: false,
 };
@@ -50,15 +50,15 @@ export const OBJECT: OptionKind = {
 };
 export const REQUIRED_OBJECT: OptionKind = { ...OBJECT, required: true };
 
-/** Tells whether `value` is of the kind, or is a token object that may stand for any kind. */
+/** Returns whether `value` is of the kind, or is a token object that may stand for any kind. */
 export function isOfKind(kind: OptionKind, value: unknown): boolean {
   return kind.matches(value) || (OBJECT.matches(value) && isUnresolved(value));
 }
 
-/** Names the kind of a value for a message. Never repeats a text, which may be a misplaced password. */
+/** Describes a value's type for an error. Never repeats a string, which may be a misplaced password. */
 export function kindOf(value: unknown): string {
   if (value === undefined) return 'nothing';
-  if (typeof value === 'string') return 'a text';
+  if (typeof value === 'string') return 'a string';
   if (typeof value === 'function') return 'a function';
   if (Array.isArray(value)) return 'a list';
   return typeof value === 'object' && value !== null ? 'an object' : `${value as number | boolean | null}`;

@@ -2,7 +2,7 @@ import { ErrorSubject, ValidationError } from './errors';
 import { nearest } from './nearest';
 import { has, isOfKind, kindOf, OptionKind, REQUIRED_OBJECT, REQUIRED_TEXT, TEXT } from './option-kinds';
 
-/** Optional texts for which `null` counts as left out. Programs of earlier releases rely on that. */
+/** String options for which `null` counts as unset. Programs for earlier releases rely on that. */
 const NULLABLE_TEXTS = [
   'name',
   'networkName',
@@ -24,10 +24,10 @@ type NameOf<Options> = Options extends unknown ? keyof Options & string : never;
 export type OptionNames<Options> = Readonly<Record<NameOf<Options>, unknown>>;
 
 /**
- * Checks the names and kinds of `options`, for programs without a compiler. A member that is `undefined`
- * counts as left out. Constructs skip this check for a subclass, which may pass on options of its own.
+ * Validates the names and types of `options`, for programs without type checking. An `undefined` value counts
+ * as unset. Constructs skip this check for subclasses, which may pass on options of their own.
  * @param within the option that holds `options`, e.g. `statistics`
- * @throws ValidationError for a value of another kind, and for an unknown name, suggesting the nearest name
+ * @throws ValidationError for a value of the wrong type, or an unknown name, suggesting the closest name
  */
 export function assertOptions<Options extends object>(
   subject: ErrorSubject,
@@ -44,11 +44,11 @@ export function assertOptions<Options extends object>(
     if (value === undefined || Object.hasOwn(names, name)) continue;
     const known = Object.keys(names);
     const meant = nearest(name, known);
-    const way =
+    const fix =
       meant === undefined
-        ? `leave it out, or use one of ${known.join(', ')}`
+        ? `remove it, or use one of ${known.join(', ')}`
         : `did you mean ${prefix}${meant}?`;
-    throw new ValidationError(subject, `there is no such option, got "${prefix}${name}": ${way}`);
+    throw new ValidationError(subject, `there is no such option, got "${prefix}${name}": ${fix}`);
   }
   for (const [name, kind] of Object.entries(names)) {
     if (!isOptionKind(kind)) continue;
@@ -68,7 +68,7 @@ export function assertKind(subject: ErrorSubject, option: string, kind: OptionKi
   throw new ValidationError(subject, `${option} must be ${kind.what}, got ${kindOf(value)}`);
 }
 
-/** Fills `options` up with `defaults`. A member that is `undefined` counts as left out. */
+/** Fills in `defaults` for the unset `options`. An `undefined` value counts as unset. */
 export function withDefaults<Defaults extends object, Options extends object>(
   defaults: Defaults,
   options: Options | undefined,
@@ -85,7 +85,10 @@ export function defined<Members extends object>(
   return Object.fromEntries(given) as { [Name in keyof Members]?: Exclude<Members[Name], undefined> };
 }
 
-/** Returns the name of a handle, or the text that stands for one. @throws ValidationError for neither */
+/**
+ * Returns the name of a handle, or the string given in its place.
+ * @throws ValidationError for anything else
+ */
 export function nameOf(
   subject: ErrorSubject,
   what: string,

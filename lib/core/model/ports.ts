@@ -1,6 +1,6 @@
 import { PortSpec } from './service';
 
-/** An inclusive range of ports that belong to a single node. Nothing may balance them. */
+/** An inclusive range of ports that belong to a single node, and so must not be load-balanced. */
 export interface NodePorts {
   readonly from: number;
   readonly to: number;

@@ -7,11 +7,11 @@ import { SoftwareVersion } from './software-version';
 import { ServerTlsOptions } from './tls';
 
 /**
- * Says which server a connection must reach:
- * - `any`: whichever server answers.
- * - `first`: the first that lives, so that all clients meet at one.
- * - `leader`: the one that takes writes at the moment.
- * - `each`: the one that the client names. Host N has the port N above `port`.
+ * Which server a connection must reach:
+ * - `any`: any healthy server.
+ * - `first`: the first healthy server, so that all clients use the same one.
+ * - `leader`: the server that currently accepts writes.
+ * - `each`: the server that the client chooses. Host N uses `port` + N.
  */
 export type Reach = 'any' | 'first' | 'leader' | 'each';
 
@@ -23,7 +23,7 @@ export interface ClientPort {
   /** Port in place of `port` where the group has `tls`. @default `port` */
   readonly tlsPort?: number;
   readonly reach: Reach;
-  /** Whether servers tell clients where to come back to. @default true for the reach `each` */
+  /** Whether the servers advertise an address to clients. @default true for the reach `each` */
   readonly advertised?: boolean;
   /** Lets a front end use what it knows of the protocol. @default 'tcp' */
   readonly protocol?: 'tcp' | 'amqp';
@@ -33,7 +33,10 @@ export interface ClientPort {
 export interface ProductTls {
   /** Names that the option `tls` takes. */
   readonly options: OptionNames<ServerTlsOptions>;
-  /** Says why the product cannot do what `tls` asks, and what to do instead. @default it can do all */
+  /**
+   * Returns why the product does not support `tls`, and what to do instead.
+   * @default it supports everything
+   */
   readonly refusalOf?: (tls: ServerTlsOptions) => string | undefined;
 }
 
@@ -41,7 +44,7 @@ export interface ProductTls {
 export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   /** Names the software where images and machines are chosen. Also names its user and its folders. */
   readonly kind: string;
-  /** Name for people, e.g. `ZooKeeper`. */
+  /** Display name, e.g. `ZooKeeper`. */
   readonly title: string;
   readonly defaultVersion: Version;
   /** Default of the option `readyTimeoutSeconds`. */
@@ -50,16 +53,16 @@ export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   readonly endpoint: Pick<ClientPort, 'port' | 'tlsPort'>;
   /** Ports of `listeners()`. */
   readonly clients: readonly ClientPort[];
-  /** Reads the programs behind `cli` and `drill`. @default the product has neither */
+  /** Returns the programs behind `cli` and `drill`. @default the product has neither */
   readonly commands?: () => ProductCommands;
-  /** Reads what a `Backup` saves. @default it refuses the product */
+  /** Returns what a `Backup` saves. @default a `Backup` rejects the product */
   readonly backup?: () => ProductBackup;
   /** Names that the option `administrator` takes. @default `name` and `password` */
   readonly administratorOptions?: OptionNames<Partial<Login>>;
-  /** @default the product has no TLS, and refuses the option */
+  /** @default the product has no TLS, and rejects the option */
   readonly tls?: ProductTls;
   /** The product's own option and construct id for `innerPassword`. @default none, and `inner-password` */
   readonly innerSecret?: { readonly option: string; readonly id: string };
-  /** Throws a `ValidationError` for a name that no user can have. @default the product checks names itself */
+  /** Throws a `ValidationError` for an invalid user name. @default the product validates names itself */
   readonly assertUserName?: (subject: ErrorSubject, name: string) => void;
 }

@@ -1,38 +1,39 @@
 import { ErrorSubject, ValidationError } from './errors';
 
-/** Limits the refusals in one error to about two screens. */
+/** Limits the problems in one error to about two screens. */
 const MOST_SHOWN = 40;
-/** Most characters of one refusal in a list. A longer one loses its middle, and keeps rule and way out. */
+/** The maximum length of one listed problem. A longer one is cut in the middle, keeping rule and fix. */
 const MOST_CHARACTERS = 500;
 
-/** Lists several refusals, and keeps them apart for a `Refusals` further out. */
-class RefusalList extends ValidationError {
+/** An error with several problems. It keeps them separate for an enclosing collector. */
+class ProblemList extends ValidationError {
   public constructor(
     subject: ErrorSubject,
     public readonly problems: readonly string[],
   ) {
     const shown = problems.slice(0, MOST_SHOWN).map((problem) => `- ${shortened(problem)}`);
     const more = problems.length > MOST_SHOWN ? [`and ${problems.length - MOST_SHOWN} more`] : [];
-    super(subject, [`${problems.length} refusals:`, ...shown, ...more].join('\n  '));
+    super(subject, [`${problems.length} problems:`, ...shown, ...more].join('\n  '));
   }
 }
 
-/** Collects the refusals of a user's file or settings. One error then lists all refusals. */
+/** Collects the problems in a user's file or settings, so that one error can list them all. */
 export class Refusals {
   /**
-   * Runs `work`, and then throws what it has refused. One refusal reads like any `ValidationError`.
-   * @param within an outer collection takes the refusals instead, so that its later checks run too
-   * @throws ValidationError that lists the refusals in their order, each once
+   * Runs `work`, then throws the problems that it collected. A single problem is an ordinary
+   * `ValidationError`.
+   * @param within an enclosing collector receives the problems instead, so that its later checks also run
+   * @throws ValidationError that lists each problem once, in order
    */
   public static gather<Result>(
     within: ErrorSubject | Refusals,
-    work: (refusals: Refusals) => Result,
+    work: (collector: Refusals) => Result,
   ): Result {
     if (within instanceof Refusals) return work(within);
-    const refusals = new Refusals(within);
-    const [result] = refusals.each([refusals], work);
-    const [first, ...others] = refusals.errors.values();
-    if (others.length > 0) throw new RefusalList(within, [...refusals.errors.keys()]);
+    const collector = new Refusals(within);
+    const [result] = collector.each([collector], work);
+    const [first, ...others] = collector.errors.values();
+    if (others.length > 0) throw new ProblemList(within, [...collector.errors.keys()]);
     if (first !== undefined) throw first;
     return result as Result;
   }
@@ -42,17 +43,20 @@ export class Refusals {
 
   private constructor(public readonly subject: ErrorSubject) {}
 
-  /** Notes a refusal. @param problem lower case, with the value got and the way out */
+  /**
+   * Records a problem.
+   * @param problem the rule, the actual value and the fix, starting in lower case
+   */
   public add(problem: string): void {
     this.errors.set(problem, new ValidationError(this.subject, problem));
   }
 
-  /** Runs `check`, and notes its `ValidationError`. Returns its result, or nothing if it refuses. */
+  /** Runs `check` and records its `ValidationError`. Returns its result, or undefined if it failed. */
   public attempt<Result>(check: () => Result): Result | undefined {
     return this.each([check], (each) => each())[0];
   }
 
-  /** Runs `check` on each item, and notes each `ValidationError`. Returns the results of the others. */
+  /** Runs `check` on each item and records each `ValidationError`. Returns the results of the valid items. */
   public each<Item, Result>(items: readonly Item[], check: (item: Item) => Result): Result[] {
     return items.flatMap((item) => {
       try {
@@ -66,7 +70,7 @@ export class Refusals {
   }
 
   private note(error: ValidationError): void {
-    if (error instanceof RefusalList) {
+    if (error instanceof ProblemList) {
       for (const problem of error.problems) this.add(problem);
       return;
     }

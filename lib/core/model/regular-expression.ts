@@ -6,7 +6,7 @@ export function escapePattern(text: string): string {
   return text.replace(/[.*+?^$()|[\]{}\\]/g, '\\$&');
 }
 
-/** Makes a regular expression for exactly these texts: `^jobs\.v1$`, or `^(?:jobs\.v1|jobs\.v2)$`. */
+/** Builds a regular expression for exactly these strings: `^jobs\.v1$`, or `^(?:jobs\.v1|jobs\.v2)$`. */
 export function exactPattern(texts: readonly string[]): string {
   const [first = '', ...others] = texts.map(escapePattern);
   return others.length === 0 ? `^${first}$` : `^(?:${[first, ...others].join('|')})$`;
@@ -21,7 +21,7 @@ export function exactTexts(pattern: string): readonly string[] | undefined {
   return exactPattern(texts) === pattern ? texts : undefined;
 }
 
-/** Returns the evident beginning of all matches of `pattern`, or an empty text: `jobs.` for `^jobs\.v\d`. */
+/** Returns the literal prefix of all matches of `pattern`, or an empty string: `jobs.` for `^jobs\.v\d`. */
 export function literalPrefix(pattern: string): string {
   if (pattern.includes('|')) return '';
   // A character before a quantifier may be missing.

@@ -1,21 +1,21 @@
 import { assertOneOf } from '../config/values';
 import { ErrorSubject } from './errors';
 
-/** What a deploy does with something that holds messages, once its declaration has left the code. */
+/** What a deploy does with an object that holds messages when it is removed from the code. */
 export type RemovalPolicy = 'retain' | 'delete';
 
-/** Settings of everything that holds messages. */
+/** Options of every object that holds messages. */
 export interface RemovalOptions {
   /**
-   * With `delete`, removing the declaration deletes this with all that it holds.
-   * Deploy the option first, and remove the declaration afterwards.
-   * @default 'retain': it stays, and the deploy says so
+   * With `delete`, removing the declaration deletes the object and its messages. Deploy this option first,
+   * and remove the declaration in a later deploy.
+   * @default 'retain': the object is kept, and the deploy reports that
    */
   readonly removalPolicy?: RemovalPolicy;
 }
 
 /**
- * Returns what a declaration tells the nodes of its removal. The default adds nothing.
+ * Returns the removal policy as the hosts receive it. The default adds nothing.
  * @throws ValidationError for an unknown policy
  */
 export function removalOf(

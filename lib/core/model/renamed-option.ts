@@ -2,21 +2,26 @@ import { isDeepStrictEqual } from 'node:util';
 import { ErrorSubject, ValidationError } from './errors';
 
 /**
- * Reads the option `name`, which earlier releases called `formerName`.
+ * Reads the option `name`, which earlier releases called `previousName`.
  * @throws ValidationError when both are given and differ. The message has no value: a value may be a secret.
  */
 export function renamedOption<
   Options,
   Name extends keyof Options & string,
-  Former extends keyof Options & string,
->(subject: ErrorSubject, options: Options, name: Name, formerName: Former): Options[Name] | Options[Former] {
+  Previous extends keyof Options & string,
+>(
+  subject: ErrorSubject,
+  options: Options,
+  name: Name,
+  previousName: Previous,
+): Options[Name] | Options[Previous] {
   const value = options[name];
-  const former = options[formerName];
-  if (value === undefined) return former;
-  if (former === undefined || isDeepStrictEqual(value, former)) return value;
+  const previous = options[previousName];
+  if (value === undefined) return previous;
+  if (previous === undefined || isDeepStrictEqual(value, previous)) return value;
   throw new ValidationError(
     subject,
-    `${formerName} is the former name of ${name}, got both with different values: leave ${formerName} out`,
+    `${previousName} is the deprecated name of ${name}, got both with different values: remove ${previousName}`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** Which values of a secret its software takes. */
+/** The values of a secret that its software accepts. */
 export interface SecretForm {
   /** Regular expression of a whole value, as Terraform and Python read it. */
   readonly pattern: string;
@@ -6,7 +6,7 @@ export interface SecretForm {
   readonly rule: string;
 }
 
-/** The default form. It refuses a final line break, which clients would have to send and scripts lose. */
+/** The default format. It rejects a trailing line break, which clients would need but scripts would drop. */
 export const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[\s\S]*\S[^\n]*`,
   rule: 'must not be empty or end with a line break',

@@ -5,8 +5,8 @@ import { ISecret } from './secret';
 const MAX_SLUG = 40;
 
 /**
- * Names the secret of `owner` on the nodes. Two owners of a kind never share a name.
- * An owner whose name is a plain word gets `<kind>-<owner>`. Others get `<kind>--<slug>-<hash of the name>`.
+ * Returns the name of the secret of `owner` on the hosts. Two owners of one kind never share a name. An owner
+ * with a simple name gets `<kind>-<owner>`. Others get `<kind>--<slug>-<hash of the name>`.
  */
 export function secretNameOf(kind: string, owner: string): string {
   if (/^[a-z0-9]+(?:-[a-z0-9]+)*$/.test(owner) && owner.length <= MAX_SLUG) return `${kind}-${owner}`;

@@ -1,7 +1,7 @@
 import { ErrorSubject, ValidationError } from './errors';
 import { isUnresolved } from './unresolved';
 
-/** How a node reaches the service that keeps a secret, and which part of the secret it takes. */
+/** How a machine reaches the service that stores a secret, and which part of the secret it uses. */
 export interface SecretFetchOptions {
   /**
    * Region of the secret, e.g. `cn-hangzhou`.
@@ -28,10 +28,10 @@ export interface SecretFetchOptions {
   readonly field?: string;
 }
 
-/** Which version of a KMS secret a node takes. */
+/** Which version of a KMS secret a machine fetches. */
 export interface KmsSecretOptions extends SecretFetchOptions {
   /**
-   * Pins a version, so that a machine made after a rotation gets the same value as the other machines.
+   * Pins a version, so that a machine created after a rotation gets the same value as the others.
    * @default the version that has `versionStage`
    */
   readonly versionId?: string;
@@ -42,10 +42,10 @@ export interface KmsSecretOptions extends SecretFetchOptions {
   readonly versionStage?: string;
 }
 
-/** Which version of an OOS parameter a node takes. */
+/** Which version of an OOS parameter a machine fetches. */
 export interface OosParameterOptions extends SecretFetchOptions {
   /**
-   * Pins a version, 1 to 100, so that a machine made after a change gets the same value as the others.
+   * Pins a version, 1 to 100, so that a machine created after a change gets the same value as the others.
    * @default the newest
    */
   readonly version?: number;
@@ -56,7 +56,7 @@ export interface KmsSecretReference extends Omit<KmsSecretOptions, 'authority' |
   readonly store: 'kms';
   /** The option `authority`, under the name that hosts read. */
   readonly certificateAuthority?: string;
-  /** Name in the account of the node, or the ARN of a secret that another account shares. */
+  /** The name in the machine's account, or the ARN of a secret that another account shares. */
   readonly name: string;
 }
 
@@ -71,7 +71,7 @@ export interface OosParameterReference extends Omit<
   readonly name: string;
 }
 
-/** Where a node fetches a secret that never passes through Terraform. Holds nothing secret. */
+/** Where a machine fetches a secret that never passes through Terraform. Contains nothing secret. */
 export type SecretReference = KmsSecretReference | OosParameterReference;
 
 const NAMES = {
@@ -113,17 +113,21 @@ export function assertReference(subject: ErrorSubject, reference: SecretReferenc
   check(
     endpoint,
     ENDPOINT,
-    `endpoint must be a host name with or without a port, got "${endpoint}": leave out https:// and any path`,
+    `endpoint must be a host name with or without a port, got "${endpoint}": remove https:// and any path`,
   );
   check(
     reference.certificateAuthority,
     new RegExp(CERTIFICATE),
     `authority must be PEM text that begins with ${CERTIFICATE}: give the certificate, not its path`,
   );
-  check(field, NOT_EMPTY, `field of "${name}" must have a name: leave it out for the whole secret`);
+  check(field, NOT_EMPTY, `field of "${name}" must not be empty: omit it to use the whole secret`);
   if (reference.store === 'kms') {
     for (const prop of ['versionId', 'versionStage'] as const) {
-      check(reference[prop], NOT_EMPTY, `${prop} of "${name}" must not be empty: leave it out`);
+      check(
+        reference[prop],
+        NOT_EMPTY,
+        `${prop} of "${name}" must not be empty: omit it to use the current version`,
+      );
     }
   } else assertOosVersion(subject, reference.version);
 }
@@ -133,6 +137,6 @@ function assertOosVersion(subject: ErrorSubject, version: number | undefined): v
   if (version === undefined || (Number.isInteger(version) && version >= first && version <= last)) return;
   throw new ValidationError(
     subject,
-    `version must be a whole number from ${first} to ${last}, got ${version}: leave it out for the newest`,
+    `version must be a whole number from ${first} to ${last}, got ${version}: omit it to use the newest`,
   );
 }

@@ -3,16 +3,18 @@ import { SecretForm } from './secret-form';
 import { SecretReference } from './secret-reference';
 import { hasExpression } from './unresolved';
 
-/** A value that is never rendered into a file: files carry a placeholder, the node puts the value in. */
+/**
+ * A value that is never written into a synthesised file. Files have a placeholder, which the host replaces.
+ */
 export interface ISecret {
   /**
-   * Opaque to everything but the platform: a Terraform expression, never the text itself. Never print it.
-   * @throws ValidationError when the node fetches the value itself, as `reference` says
+   * A Terraform expression, never the secret itself. Only platforms should use it. Never print it.
+   * @throws ValidationError if the machine fetches the value itself; see `reference`
    */
   readonly value: string;
   /** Where the node fetches the value; absent when Terraform knows it. */
   readonly reference?: SecretReference;
-  /** Whether the value is 64 hexadecimal digits, which any software takes. @default false */
+  /** Whether the value is 64 hexadecimal digits, which every product accepts. @default false */
   readonly generated?: boolean;
   /** Absolute path of the file that has the value. Synth reads it only to check a certificate or its key. */
   readonly file?: string;
@@ -23,14 +25,14 @@ export interface NamedSecret {
   /** `[a-z0-9][a-z0-9-]*`, unique on its host. */
   readonly name: string;
   readonly secret: ISecret;
-  /** The values that the software takes. @default any text without a line break at its end */
+  /** The values that the software accepts. @default any string without a trailing line break */
   readonly form?: SecretForm;
 }
 
 /**
- * How a value is escaped in its file: not at all, as the inside of a JSON string, or as part of a URI.
- * The URI form has no character that is special in JSON or Erlang.
- * `key` takes the private key out of a PEM text, and `chain` the certificates.
+ * How a value is escaped in its file: not at all, for a JSON string, or for a URI. The URI form contains no
+ * character that is special in JSON or Erlang. `key` extracts the private key from PEM text, and `chain`
+ * extracts the certificates.
  */
 export type SecretEncoding = 'raw' | 'json' | 'uri' | 'key' | 'chain';
 
@@ -42,7 +44,7 @@ const MARKERS: Record<SecretEncoding, string> = {
   chain: '@@secret-chain:',
 };
 
-/** Returns the text that stands for secret `name` in a file until the node replaces it. */
+/** Returns the placeholder for secret `name`, which the host replaces with the value. */
 export function secretPlaceholder(name: string, encoding: SecretEncoding): string {
   return `${MARKERS[encoding]}${name}@@`;
 }
@@ -53,8 +55,8 @@ export function secretNamesIn(text: string): readonly string[] {
 }
 
 /**
- * Refuses user text that would be taken for a placeholder.
- * @throws ValidationError when `text` contains a placeholder marker.
+ * Rejects user input that would be mistaken for a placeholder.
+ * @throws ValidationError if `text` contains a placeholder marker
  */
 export function assertNoPlaceholder(subject: ErrorSubject, text: string): void {
   for (const marker of Object.values(MARKERS)) {
@@ -65,9 +67,9 @@ export function assertNoPlaceholder(subject: ErrorSubject, text: string): void {
 }
 
 /**
- * Refuses anything but a secret, above all a password in plain text, even one wrapped in an object.
- * The message does not repeat the value.
- * @throws ValidationError when `candidate` is no `ISecret`, or its value is no Terraform expression
+ * Rejects anything but a secret, in particular a plain-text password, even one wrapped in an object. The
+ * error does not repeat the value.
+ * @throws ValidationError if `candidate` is not an `ISecret`, or its value is not a Terraform expression
  */
 export function assertSecret(
   subject: ErrorSubject,
@@ -84,7 +86,7 @@ export function assertSecret(
   );
 }
 
-/** Tells whether the value is plain text. Does not read `value` of a fetched secret, which has none. */
+/** Returns whether the value is plain text. Does not read `value` of a fetched secret, which has none. */
 function isPlain(secret: { readonly value: unknown; readonly reference?: unknown }): boolean {
   return secret.reference === undefined && !hasExpression(String(secret.value));
 }

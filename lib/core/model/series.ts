@@ -1,14 +1,14 @@
-/** Compares two series as numbers, for sorting the older first: `3.9` comes before `3.10`. */
+/** Compares two release series numerically, oldest first: `3.9` comes before `3.10`. */
 export function compareSeries(one: string, other: string): number {
   const [major = 0, minor = 0] = one.split('.').map(Number);
   const [otherMajor = 0, otherMinor = 0] = other.split('.').map(Number);
   return major - otherMajor || minor - otherMinor;
 }
 
-/** Words the warning for a `version` after `newest`, the newest series that this library knows. */
+/** Returns the warning for a `version` later than `newest`, the newest series that this library knows. */
 export function newerSeriesWarning(version: string, newest: string): string {
   return (
-    `version ${version} is newer than the newest that this library was made for, ${newest}, and gets what that one gets: ` +
-    'read its release notes, and look for a newer release of this library'
+    `version ${version} is newer than the newest that this library supports, ${newest}, and is ` +
+    'configured the same way: read its release notes, and look for a newer release of this library'
   );
 }

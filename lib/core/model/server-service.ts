@@ -4,8 +4,8 @@ import { ChangeEffect, FileSpec, HealthCheck, SCRIPTS_DIRECTORY, ServiceSpec, So
 import { SoftwareVersion } from './software-version';
 
 /**
- * Capabilities of an entry point that hands files to a user, then becomes that user.
- * The container's init runs as root, and passes the stop signal on.
+ * Capabilities for an entry point that changes the owner of files and then switches to that user. The
+ * container's init runs as root and forwards the stop signal.
  */
 export const SWITCHING_USER: readonly string[] = [
   'CHOWN',
@@ -27,7 +27,7 @@ export interface Server extends Omit<
   readonly software?: Partial<Pick<SoftwareSpec, 'label' | 'look' | 'versionIsChecked'>>;
   /** Arguments of the script `KIND-entrypoint`. @default none */
   readonly arguments?: readonly string[];
-  /** @default every 30 s, with 5 s to answer, and 120 s for the start */
+  /** @default every 30 s, with a timeout of 5 s and a start period of 120 s */
   readonly healthCheck: Pick<HealthCheck, 'command'> & Partial<HealthCheck>;
 }
 
@@ -35,7 +35,7 @@ export interface Server extends Omit<
 export function serverService(
   { kind, title }: Pick<Product, 'kind' | 'title'>,
   { version, openFiles }: { readonly version: SoftwareVersion; readonly openFiles?: number | undefined },
-  { name = kind, software, arguments: words = [], healthCheck, ...server }: Server,
+  { name = kind, software, arguments: args = [], healthCheck, ...server }: Server,
 ): ServiceSpec {
   const {
     command,
@@ -54,7 +54,7 @@ export function serverService(
       versionIsChecked: false,
       ...software,
     },
-    command: [`${SCRIPTS_DIRECTORY}/${kind}-entrypoint`, ...words],
+    command: [`${SCRIPTS_DIRECTORY}/${kind}-entrypoint`, ...args],
     capabilities: SWITCHING_USER,
     volumes: [{ name: 'data', mountPath: `/var/lib/${kind}` }],
     healthCheck: { command, intervalSeconds, timeoutSeconds, retries, startPeriodSeconds },
@@ -63,7 +63,7 @@ export function serverService(
   };
 }
 
-/** Describes a file of root that everybody may read. */
+/** Describes a world-readable file that root owns. */
 export function readableFile(path: string, text: string, onChange: ChangeEffect): FileSpec {
   return { path, text, mode: '0644', owner: 'root', onChange };
 }

@@ -1,7 +1,7 @@
 import { ImageNeeds } from './image-needs';
 import { NamedSecret } from './secret';
 
-/** A program with its arguments, as an absolute path and words; no shell reads them. */
+/** A program's absolute path and its arguments. No shell interprets them. */
 export type Command = readonly string[];
 
 /** How a running service applies a changed file or secret, from mildest to strongest. */
@@ -11,7 +11,7 @@ export type ChangeEffect = 'none' | 'reload' | 'restart';
 export interface FileSpec {
   /** Absolute path. */
   readonly path: string;
-  /** UTF-8 text; secrets stand in it as placeholders (see `secretPlaceholder`). */
+  /** UTF-8 text, with placeholders for secrets (see `secretPlaceholder`). */
   readonly text: string;
   /** Named parts that a diff shows instead of a long text. @default the text */
   readonly shownAs?: Readonly<Record<string, string>>;
@@ -20,7 +20,7 @@ export interface FileSpec {
   /** User and group that own the file, e.g. `root` or `rabbitmq`; it exists in the image. */
   readonly owner: string;
   readonly onChange: ChangeEffect;
-  /** Stronger effect of another text than of adding or removing the file. @default `onChange` */
+  /** The effect of changed contents, if stronger than that of adding or removing it. @default `onChange` */
   readonly onReplace?: ChangeEffect;
 }
 
@@ -29,7 +29,7 @@ export interface ScriptSpec {
   readonly name: string;
   readonly text: string;
   /**
-   * Whether it only uses what a roll-out makes. A machine without a roll-out then lacks it.
+   * Whether it is useful only after a roll-out. A machine without a roll-out does not get it.
    * @default false
    */
   readonly needsRollOut?: boolean;
@@ -64,9 +64,9 @@ export interface VolumeSpec {
 }
 
 /**
- * A command that exits 0 while the container works.
- * It is for people who look at the engine; deploys, proxies and load balancers run their own checks.
- * It repeats throughout the container's life, and each run costs the engine 0.1 s of processor time.
+ * A command that exits 0 while the container is healthy. It only sets the status that Docker shows: deploys,
+ * proxies and load balancers run their own checks. It repeats for the container's whole life, and each run
+ * costs the engine 0.1 s of CPU time.
  */
 export interface HealthCheck {
   readonly command: readonly string[];
@@ -82,9 +82,9 @@ export interface HealthCheck {
 export interface SoftwareSpec {
   /** Key by which people choose images and machines, e.g. `rabbitmq` or `rocketmq`. */
   readonly kind: string;
-  /** Name as people know it, e.g. `RabbitMQ`. */
+  /** Display name, e.g. `RabbitMQ`. */
   readonly label: string;
-  /** Look of its box in a picture. */
+  /** The style of its box in a diagram. */
   readonly look: 'broker' | 'proxy';
   /** Version line, e.g. `4.3`. */
   readonly version: string;
@@ -98,28 +98,29 @@ export interface SoftwareSpec {
   readonly versionIsChecked: boolean;
 }
 
-/** Says why a host is stopped on purpose: it comes back, or it has left its cluster. */
+/** Why a host is stopped on purpose: it is restarting, or it has been removed from its cluster. */
 export type StopReason = 'restart' | 'removed';
 
-/** How a platform asks a running service. Each command runs in the service's container. */
+/** The commands that a platform runs on a service. Each runs in the service's container. */
 export interface ServiceOperations {
   /**
-   * Exits 0 when the service serves, otherwise prints one sentence on standard error. A platform may append:
+   * Exits 0 if the service is ready, and otherwise prints one sentence to standard error. A platform may
+   * append:
    * - `--wait SECONDS`: wait up to this long.
-   * - `--explain`: give all reasons.
-   * - `--without HOST`, repeatable: ignore this host's absence or trouble.
+   * - `--explain`: print all reasons.
+   * - `--without HOST`, repeatable: ignore that this host is missing or unhealthy.
    */
   readonly ready: Command;
   /**
-   * Exits 0 when the service can stop now without loss. Exit code 75 means ask again, 69 that the software
-   * does not answer, and any other code no. Each failure prints one sentence on standard error.
-   * It must change nothing while the variable `ONLY_ASKING` is set.
+   * Exits 0 if the service can stop now without data loss. Exit code 75 means try again, 69 means that the
+   * software does not respond, and any other code means no. Every failure prints one sentence to standard
+   * error. It must change nothing while the variable `ONLY_ASKING` is set.
    * @default it may stop at any time
    */
   readonly mayStop?: Command;
-  /** Run before an orderly stop: drains, or hands the lead over. Idempotent. @default nothing to do */
+  /** Runs before a graceful stop, to drain or transfer leadership. Idempotent. @default nothing to do */
   readonly beforeStop?: Command;
-  /** Exits 0 while this service leads others of its group, which then stop before it. @default none leads */
+  /** Exits 0 while this service is a leader. Leaders are stopped last. @default there is no leader */
   readonly leads?: Command;
   /**
    * Exits 0 when the software would start with its changed files.
@@ -136,29 +137,29 @@ export interface ServiceOperations {
    */
   readonly upgrade?: Command;
   /**
-   * Prints in a few words why the running software needs a restart, or nothing. Runs before and after files
-   * are installed, so it can tell which changed settings the software takes at run time.
+   * Prints a short reason if the running software needs a restart, and nothing otherwise. Runs before and
+   * after files are installed, so it can determine which changed settings apply at run time.
    * @default the files say which change needs a restart
    */
   readonly restartCause?: Command;
   /**
-   * Notes what the installed files say, before a deploy replaces them. Has the new scripts. Idempotent.
-   * @default nothing to note
+   * Records the installed settings before a deploy replaces the files. Sees the new scripts. Idempotent.
+   * @default nothing to record
    */
   readonly remember?: Command;
-  /** Checks the service's certificates. `withPairs` sets it. @default it has none */
+  /** Checks the service's certificates. Set when certificates are added to it. @default it has none */
   readonly certificates?: Command;
   /** Makes the running software read its changed files. @default it reads them by itself */
   readonly reload?: Command;
   /**
-   * Prints one line with the software, its release and its role, e.g. `HAProxy 3.2.4, holds 10.0.0.20`.
-   * @default nothing is told
+   * Prints one line with the software, its version and its role, e.g. `HAProxy 3.2.4, holds 10.0.0.20`.
+   * @default nothing is printed
    */
   readonly describe?: Command;
   /**
-   * Tells monitoring that hosts are stopped on purpose. Gets the `StopReason`, the seconds for which that
-   * holds, the name of its own host, and the names of the stopped hosts.
-   * @default nobody is told
+   * Reports a planned stop to monitoring. Its arguments are the `StopReason`, the duration in seconds, the
+   * name of its own host, and the names of the stopped hosts.
+   * @default nothing is reported
    */
   readonly atWork?: Command;
   /**
@@ -167,7 +168,7 @@ export interface ServiceOperations {
    */
   readonly limitSeconds?: Readonly<Partial<Record<ServiceCommand, number>>>;
   /**
-   * Finds in the container's log why the software ended. The first pattern that matches gives the reason.
+   * Patterns that find in the container's log why the software exited. The first match gives the reason.
    * @default the last lines of the log
    */
   readonly failures?: readonly FailurePattern[];
@@ -182,7 +183,7 @@ export function commandsOf(operations: ServiceOperations): readonly Command[] {
   return Object.values(commands);
 }
 
-/** Recognises why software ended. It is no command, since a container that has ended runs none. */
+/** Recognises why software exited. This is not a command, because a stopped container cannot run one. */
 export interface FailurePattern {
   /** JavaScript regular expression with the flags `gm`. Each match adds its group `reason`. */
   readonly pattern: string;
@@ -192,7 +193,7 @@ export interface FailurePattern {
   readonly keyword?: string;
 }
 
-/** Metrics that no exporter has. */
+/** Custom metrics that no exporter provides. */
 export interface Report {
   /** Prints metrics in Prometheus's text format within 60 s. They get the label `service`. Runs as root. */
   readonly command: Command;
@@ -205,13 +206,13 @@ export interface ServiceSpec {
   /** Unique on the host, e.g. `broker-a`. Names its unit, and its container and volumes unless it is main. */
   readonly name: string;
   /**
-   * Whether its container and its data go by the name of the host. Only the first service can be main.
-   * This never changes: write `true` when a host gains a second service, `false` when it goes down to one.
+   * Whether its container and data are named after the host. Only the first service can be the main one. This
+   * must never change: set `true` when a host gains a second service, and `false` when it goes down to one.
    * @default whether it is the host's only service
    */
   readonly isMain?: boolean;
   readonly software: SoftwareSpec;
-  /** A deploy refuses an image that lacks one of these. @default only the programs that install files */
+  /** A deploy rejects an image without one of these. @default only the programs that install files */
   readonly imageNeeds?: ImageNeeds;
   /** Replaces the image's entry point. */
   readonly command: Command;
@@ -230,7 +231,7 @@ export interface ServiceSpec {
   /** Paths in the container, by the folder of the machine that is mounted there. @default none */
   readonly machineFolders?: Readonly<Record<string, string>>;
   readonly healthCheck: HealthCheck;
-  /** Time for an orderly stop before the container is killed. */
+  /** Time allowed for a graceful stop before the container is killed. */
   readonly stopTimeoutSeconds: number;
   /** Hard memory limit; none when absent. */
   readonly memoryMiB?: number;
@@ -240,7 +241,8 @@ export interface ServiceSpec {
   readonly openFiles?: number;
   readonly files: readonly FileSpec[];
   /**
-   * Paths of the files whose change `operations.restartCause` judges. The diff says that they may restart it.
+   * Paths of the files whose changes `operations.restartCause` evaluates. The diff shows that they may cause
+   * a restart.
    * @default all files with `onChange: 'reload'`
    */
   readonly restartCauseFiles?: readonly string[];
@@ -279,9 +281,9 @@ export interface ServiceSecret extends NamedSecret {
 
 /** Where the platform delivers a service's files. `install-files` renders them to their own paths. */
 export const DELIVERY_DIRECTORY = '/etc/brokers/delivered';
-/** Where the platform puts one file a secret, named after it, mode 0400. */
+/** Where the platform stores secrets: one file each, named after the secret, with mode 0400. */
 export const SECRETS_DIRECTORY = '/etc/brokers/secrets';
 /** Where scripts live. */
 export const SCRIPTS_DIRECTORY = '/opt/brokers/bin';
-/** Where a service has the pair that hosts show to each other. All hosts stop when it comes or goes. */
+/** Path of the inter-node certificate and key. Adding or removing this file stops all hosts at once. */
 export const NODE_PAIR_PATH = '/etc/ssl/brokers/node.pem';

@@ -65,7 +65,7 @@ function assertMain(subject: ErrorSubject, { name, services: [first, ...others] 
   if (first?.isMain !== true || clash === undefined) return;
   throw new ValidationError(
     subject,
-    `a service must not be called like a volume of the main one, got ${clash.name} on ${name}: rename it`,
+    `a service must not have the name of a volume of the main service, got ${clash.name} on ${name}: rename it`,
   );
 }
 
@@ -75,7 +75,10 @@ function assertTimeLimits(
 ): void {
   for (const [name, seconds] of Object.entries(limits)) {
     if (seconds === undefined || (Number.isInteger(seconds) && seconds > 0)) continue;
-    throw new ValidationError(subject, `limitSeconds.${name} must be a whole number from 1, got ${seconds}`);
+    throw new ValidationError(
+      subject,
+      `limitSeconds.${name} must be a whole number of at least 1, got ${seconds}`,
+    );
   }
 }
 

@@ -1,19 +1,22 @@
 /** Ports of the services that `watch` and a `Backup` add to each host. */
 export interface SidecarPorts {
-  /** Offers the machine's metrics, and the reports of the host's services. */
+  /** Exposes the machine's metrics and the reports of the host's services. */
   readonly nodeExporter: number;
-  /** Takes those reports on the loopback interface. */
+  /** Receives those reports on the loopback interface. */
   readonly reports: number;
-  /** Takes the calls of a server's courier on the loopback interface. */
+  /** The backup sidecar's port on the loopback interface, which the backup agent calls. */
   readonly keeper: number;
 }
 
-/** Numbers the ports of a group. @param first by default that of a host with an address of its own */
+/**
+ * Assigns a group's sidecar ports.
+ * @param first the first port; by default that of a host with its own address
+ */
 export function sidecarPorts(first = 9100): SidecarPorts {
   return { nodeExporter: first, reports: first + 1, keeper: first + 2 };
 }
 
-/** The ports that the scripts take without a variable. */
+/** The ports that the scripts use by default. */
 export const USUAL_SIDECAR_PORTS = sidecarPorts();
 
 const VARIABLES: Readonly<Record<keyof SidecarPorts, string>> = {
@@ -22,7 +25,7 @@ const VARIABLES: Readonly<Record<keyof SidecarPorts, string>> = {
   keeper: 'BROKERS_KEEPER_PORT',
 };
 
-/** Tells the scripts of a container those of the ports `names` that are not the usual ones. */
+/** Returns environment variables for those of the ports `names` that differ from the defaults. */
 export function portVariables(
   ports: SidecarPorts,
   ...names: readonly (keyof SidecarPorts)[]

@@ -42,12 +42,12 @@ export function sidecarService({ ready, ...given }: Sidecar): ServiceSpec {
   };
 }
 
-/** Tells whether a service is one that `watch` or a `Backup` has added. No cluster needs it. */
+/** Returns whether a service is one that `watch` or a `Backup` has added. No cluster needs it. */
 export function isAdded(service: string): boolean {
   return isExporter(service) || service.split('/').at(-1) === KEEPER;
 }
 
-/** Tells whether a service serves no client and holds no data, so that its state says nothing of its host. */
+/** Returns whether a service is a sidecar: it has no clients or data, so it does not affect host health. */
 export function isSidecar(service: string): boolean {
   return isAdded(service) || service === ADDRESS_GUARD;
 }

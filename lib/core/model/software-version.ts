@@ -1,25 +1,25 @@
 import { ValidationError } from './errors';
 import { compareSeries, newerSeriesWarning } from './series';
 
-/** The release series of one software that this library was made for. */
+/** The release series of a product that this library supports. */
 export interface KnownSeries<Kind extends string = string> {
   readonly kind: Kind;
   readonly oldest: string;
   readonly newest: string;
 }
 
-/** A release series, optionally with a patch release. A series after the known ones gets a warning. */
+/** A release series, optionally with a patch version. A series newer than the known ones causes a warning. */
 export abstract class SoftwareVersion<Kind extends string = string> {
   /**
-   * Returns `version` if it is a series or a release, and not too old.
-   * @param way ends the message of a refusal
+   * Returns `version` if it is a valid series or release that is not too old.
+   * @param fix the fix, which ends the error message
    * @throws ValidationError for anything else
    */
-  protected static checked(version: string, { oldest }: KnownSeries, way: string): string {
+  protected static checked(version: string, { oldest }: KnownSeries, fix: string): string {
     if (/^\d+\.\d+(?:\.\d+)?$/.test(version) && compareSeries(version, oldest) >= 0) return version;
     throw new ValidationError(
       `${this.name}.of`,
-      `version must be ${oldest} or later, got "${version}": ${way}`,
+      `version must be ${oldest} or later, got "${version}": ${fix}`,
     );
   }
 
@@ -37,7 +37,7 @@ export abstract class SoftwareVersion<Kind extends string = string> {
     this.line = this.text.split('.', 2).join('.');
   }
 
-  /** Whether this library was made for the series. */
+  /** Whether this library supports the series. */
   public get isKnown(): boolean {
     return compareSeries(this.line, this.newest) <= 0;
   }

@@ -1,9 +1,9 @@
-/** The part of a first program that is about its product. */
+/** The product-specific part of the program that `init` writes. */
 export interface Starter {
-  /** Makes `cluster` with the user `app`. */
+  /** Creates `cluster` with the user `app`. */
   readonly lines: readonly string[];
-  /** Whether only a pair of proxies can find the server that takes writes. @default false */
+  /** Whether only a HAProxy pair can find the primary. @default false */
   readonly needsPair?: boolean;
-  /** What the services of each host are given by default. @default they have no fixed size */
+  /** The default memory of each host's services. @default they have no fixed size */
   readonly hostMemoryMiB?: readonly number[];
 }

@@ -1,56 +1,80 @@
 import { ISecret } from './secret';
 
-/** A certificate that servers show to their clients, and its key. */
+/** A certificate that servers present to their clients, and its key. */
 export interface TlsOptions {
-  /** PEM certificate for the names or addresses that clients connect to, followed by its issuers. */
+  /**
+   * PEM certificate for the names or addresses that clients connect to, followed by its issuers. An
+   * intermediate certificate that appears only in `authority` is appended at synth.
+   */
   readonly certificate: string | ISecret;
-  /** Private key of the certificate, as PEM without a passphrase. */
+  /** The private key, as PEM without a passphrase. It may be in the same file as the certificate. */
   readonly key: ISecret;
 }
 
-/** The certificate that hosts show to each other. It must serve both servers and clients. */
+/**
+ * The certificate for inter-node traffic. It needs the usages `serverAuth` and `clientAuth`.
+ *
+ * It encrypts all traffic between RabbitMQ nodes, Kafka's replication and controllers, ZooKeeper's
+ * replication and elections, and Valkey's replication and sentinels. Only RabbitMQ checks host names in it.
+ * It makes RabbitMQ's deploys and `status` slower, because every query then starts `rabbitmqctl`.
+ */
 export interface NodeTls extends TlsOptions {
-  /** PEM certificates of the authority that signed `certificate`. Hosts trust all that it signs. */
+  /** PEM certificates of the CA that signed `certificate`. Hosts trust every certificate that it signs. */
   readonly authority: string;
 }
 
 /**
- * The TLS of a product. A deploy checks a new pair, installs it, and makes a handshake on every listener.
- * It puts the former pair back if that fails.
+ * TLS options of a cluster.
+ *
+ * Synth checks certificates and keys that are strings or come from `Secret.fromFile`. It only warns about
+ * dates, because an error would also block `destroy`. Only the hosts can check a value from a variable, KMS
+ * or OOS, and with `rollOut: false` they do not.
+ *
+ * A deploy checks a new certificate, installs it, and tests a handshake on every listener. If that fails, it
+ * restores the previous certificate; new connections to that host fail for those seconds. A new container is
+ * checked after it starts. The check needs `openssl` in the image. Valkey and proxies also run without it,
+ * and the deploy then reports that it cannot check.
+ *
+ * An installed certificate that expires stops neither a server nor a deploy.
  */
 export interface ServerTlsOptions extends TlsOptions {
   /**
-   * PEM certificates of the authority that signed `certificate`. Deploys and links verify servers by them.
-   * @default none: deploys verify no issuer
+   * PEM certificates of the CA that signed `certificate`. Deploys and links use them to verify servers.
+   * @default none: deploys do not verify the issuer
    */
   readonly authority?: string;
   /**
-   * Name or address that clients expect in the certificate. A certificate without it is refused.
-   * @default clients expect the address of each host
+   * The name or address that clients expect in the certificate. A certificate without it is rejected. For
+   * Kafka, it must be the name that the brokers advertise.
+   * @default clients expect each host's address. If one is missing, RabbitMQ fails and the others warn
    */
   readonly serverName?: string;
-  /** Whether clients without TLS are served too. @default true for RabbitMQ and RocketMQ, else false */
+  /**
+   * Whether clients may also connect without TLS. Kafka does not support `true`. Valkey's plain port is
+   * closed only by the firewall, unless you set `false`, which needs `betweenNodes`.
+   * @default true for RabbitMQ and RocketMQ, otherwise false
+   */
   readonly plain?: boolean;
-  /** Encrypts the traffic between hosts. Adding or removing this stops all hosts at once. @default plain */
+  /** Encrypts inter-node traffic. Adding or removing this stops all hosts at once. @default not encrypted */
   readonly betweenNodes?: NodeTls;
 }
 
-/** Whether servers want a certificate of each client. */
+/** Whether servers ask clients for a certificate. */
 export type ClientCertificates = 'none' | 'asked' | 'required';
 
 /** Describes the TLS of brokers for proxies, load balancers, links and clients. */
 export interface ServedTls {
   /** Port of AMQP over TLS. */
   readonly amqpPort: number;
-  /** Port of the management pages over TLS, beside plain ports. @default 15671 */
+  /** Port of the management UI over TLS, when plain ports are open too. @default 15671 */
   readonly managementPort?: number;
   /** Whether plain ports are closed. The brokers' `amqpPort` and `managementPort` then speak TLS. */
   readonly only: boolean;
-  /** PEM certificates that verify the brokers. Undefined when a public authority does. */
+  /** PEM certificates of the brokers' CA. Undefined for a public CA. */
   readonly authority?: string;
   /** A name in the brokers' certificate. Undefined when the certificate has their addresses. */
   readonly serverName?: string;
-  /** The name with a wildcard by which the certificate has `serverName`, if a synth knows of one. */
+  /** The wildcard name through which the certificate matches `serverName`, if that is known at synth. */
   readonly wildcard?: string;
   readonly clientCertificates: ClientCertificates;
 }

@@ -2,7 +2,7 @@ import { HostSpec } from './host';
 import { PortSpec, SoftwareSpec, VolumeSpec } from './service';
 import { ImageSpec } from './container-spec';
 
-/** A frame around hosts: a network, or a zone of one. */
+/** A network, or a zone of one, that contains hosts. */
 export interface TopologyArea {
   /** Unique. Descriptions with the same id are one area, which has the first name. */
   readonly id: string;
@@ -65,11 +65,11 @@ export interface TopologyFrontEndPort {
   readonly allowFrom?: readonly string[];
 }
 
-/** Addresses that clients connect to in the place of hosts. */
+/** An address that clients connect to instead of the hosts. */
 export interface TopologyFrontEnd extends TopologyEnd {
-  /** A `floating-address` moves between its hosts. A `load-balancer` is a service of the cloud. */
+  /** A `floating-address` is a VIP that moves between hosts. A `load-balancer` is a cloud service. */
   readonly kind: 'floating-address' | 'load-balancer';
-  /** e.g. `floating address`. */
+  /** e.g. `virtual IP`. */
   readonly title: string;
   readonly ports: readonly TopologyFrontEndPort[];
   /** Networks that the front end connects from. Firewalls name these networks in its place. @default none */
@@ -89,11 +89,11 @@ export interface TopologyLinkPort {
 /** Connections from each of `from` to each of `to`. */
 export interface TopologyLink {
   /**
-   * Meaning of the link.
-   * - `holds`: The hosts hold a floating address.
-   * - `serves`: Traffic of clients is passed on.
-   * - `registers`: Brokers announce themselves to a registry.
-   * - `messages`: Messages are moved or copied to other brokers, in the direction of the link.
+   * The meaning of the link.
+   * - `holds`: the hosts hold a VIP.
+   * - `serves`: client traffic is forwarded.
+   * - `registers`: brokers register with a name server.
+   * - `messages`: messages are moved or copied to other brokers, in the direction of the link.
    */
   readonly kind: 'holds' | 'serves' | 'registers' | 'messages';
   /** e.g. `shovel orders`. @default the names of its ports */
@@ -140,7 +140,7 @@ export interface TopologyName {
   readonly target: string;
 }
 
-/** Where everything in a stack stands, and who connects to whom. */
+/** The layout of a stack: where everything runs, and what connects to what. */
 export interface Topology {
   readonly areas: readonly TopologyArea[];
   readonly hosts: readonly TopologyHost[];
@@ -151,9 +151,9 @@ export interface Topology {
   readonly names: readonly TopologyName[];
 }
 
-/** A construct that tells its part of the topology, e.g. for a picture. */
+/** A construct that describes its part of the topology, e.g. for a diagram. */
 export interface ITopologySource {
-  /** Describes this construct's own part, without its children. Is called after everything is declared. */
+  /** Describes this construct's own part, without its children. Called after everything is declared. */
   describeTopology(): Partial<Topology>;
 }
 
@@ -181,7 +181,7 @@ export function topologyPorts({ services }: TopologyHost): readonly PortSpec[] {
   return services.flatMap(({ ports }) => ports);
 }
 
-/** Tells whether `candidate`, e.g. a construct, describes a part of the topology. */
+/** Returns whether `candidate`, e.g. a construct, describes a part of the topology. */
 export function isTopologySource(candidate: object): candidate is ITopologySource {
   return 'describeTopology' in candidate && typeof candidate.describeTopology === 'function';
 }

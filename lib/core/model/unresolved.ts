@@ -1,10 +1,10 @@
-/** Marks a token of cdktf: `$` in a text, `#` in the one element of a list, `&` in the one key of a map. */
+/** Marks a cdktf token: `$` in a string, `#` in the only element of a list, `&` in the only key of a map. */
 const TOKEN_MARKER = /[$#&]\{TfToken\[/;
 /** cdktf encodes the token of a number as a number near -1.9e289. */
 const NUMBER_TOKENS_BELOW = -1e280;
 
 /**
- * Tells whether `value` is or contains a token, whose value is known only when the stack is applied.
+ * Returns whether `value` is or contains a token, whose value is known only when the stack is applied.
  * Stands in for `Token.isUnresolved` everywhere, since pure code does not import cdktf.
  */
 export function isUnresolved(value: unknown): boolean {
@@ -15,7 +15,7 @@ export function isUnresolved(value: unknown): boolean {
   return (Array.isArray(value) ? value : Object.keys(value)).some(isUnresolved);
 }
 
-/** Tells whether Terraform evaluates a part of the unescaped `text`: a token or a written `${var.name}`. */
+/** Returns whether Terraform evaluates a part of the unescaped `text`: a token or a written `${var.name}`. */
 export function hasExpression(text: string): boolean {
   return text.includes('${') || isUnresolved(text);
 }

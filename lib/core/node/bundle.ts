@@ -19,7 +19,7 @@ export const HOSTS_PATH = '/etc/brokers/hosts';
 export const BUNDLE_PATH = '/opt/brokers/bundle';
 export const UNPACK_PATH = '/opt/brokers/unpack';
 
-/** A file as it lands in the container, before secrets are put in. */
+/** A file as it is delivered to the container, before secrets are inserted. */
 export interface DeliveredFile {
   /** Where the file takes effect. */
   readonly path: string;
@@ -142,7 +142,7 @@ export function bundleOf(files: readonly { readonly path: string; readonly text:
   return files.map(({ path, text }) => `@@file ${path}\n${text}`).join('');
 }
 
-/** Replaces the text of each file that equals the file before it by a line that `unpack` knows. */
+/** Replaces the contents of a file that equals the previous one with a marker line that `unpack` expands. */
 export function withoutRepeats(bundle: string): string {
   const files = bundle.split(/(?<=\n)(?=@@file \/)/).map((file) => {
     const start = file.indexOf('\n') + 1;

@@ -1,23 +1,23 @@
 #!/bin/sh
 # certificates ACTION
-# Checks the certificates of any service. A refusal is one sentence on standard error.
-#   check FOLDER   exits 0 when the changed pairs among the files below FOLDER may be served
-#   keep           copies the pairs in service, before a deploy replaces them
-#   files          exits 0 when the installed pairs may be served
-#   listeners      exits 0 when every listener makes a handshake with its pair, which is then in service
-#   restore        delivers the copies of `keep` again, and prints their paths
-# A pair in service passes as it is, so that an expired one keeps no deploy from running.
+# Checks the certificates of any service. A failure is one sentence on standard error.
+#   check FOLDER   exits 0 if the changed certificates below FOLDER are valid
+#   keep           copies the certificates in use, before a deploy replaces them
+#   files          exits 0 if the installed certificates are valid
+#   listeners      exits 0 if every listener completes a handshake, and records its certificate as in use
+#   restore        delivers the copies from `keep` again, and prints their paths
+# A certificate that is already in use always passes, so that an expired one does not block a deploy.
 set -euf
 
 readonly LIST=/etc/brokers/certificates FORMER=/etc/brokers/former DELIVERED=/etc/brokers/delivered
-# Java looks for a new pair once a second, and a busy machine lets it wait.
+# Java checks for a new certificate once a second, and later than that on a busy machine.
 readonly RELOAD_SECONDS=60 TRIES=3
-# Kafka's network threads load a new pair one after the other, and take connections in turn.
+# Kafka's network threads load a new certificate one after another, and accept connections in turn.
 readonly JAVA_HANDSHAKES=10
 action=$1 staged=${2:-}
 
-refuse() {
-  echo "$option is refused: $*" >&2
+reject() {
+  echo "$option is rejected: $*" >&2
   exit 1
 }
 
@@ -47,37 +47,37 @@ verify() {
 }
 
 assert_key() {
-  public=$(openssl x509 -in "$pair" -noout -pubkey 2>/dev/null) || refuse 'its certificate cannot be read: give it as PEM'
+  public=$(openssl x509 -in "$pair" -noout -pubkey 2>/dev/null) || reject 'its certificate cannot be read: give it as PEM'
   key=$(openssl pkey -in "$pair" -passin pass: -pubout 2>/dev/null) ||
-    refuse 'its key cannot be read: give it as PEM, without a passphrase'
-  [ "$public" = "$key" ] || refuse 'the key does not belong to the first certificate: give both of one pair'
+    reject 'its key cannot be read: give it as PEM, without a passphrase'
+  [ "$public" = "$key" ] || reject 'the key does not belong to the first certificate: pass the matching key'
   ! has java || echo "$text" | grep -q 'Key Algorithm: \(rsaEncryption\|id-ecPublicKey\)' ||
-    refuse 'Java cannot read its kind of key: give an RSA or EC key'
+    reject 'Java cannot read its kind of key: give an RSA or EC key'
 }
 
-# Clients refuse a weak certificate, and so does Erlang as a server.
+# Clients reject a weak certificate, and so does an Erlang server.
 assert_sound_today() {
   dates=$(openssl x509 -in "$pair" -noout -dates | sed 's/^[^=]*=//' | paste -sd '|')
   verify "$pair" -partial_chain -trusted "$pair" || case $reason in
-    *expired* | *'not yet valid'*) refuse "$reason: it is valid from ${dates%|*} to ${dates#*|}" ;;
+    *expired* | *'not yet valid'*) reject "$reason: it is valid from ${dates%|*} to ${dates#*|}" ;;
   esac
   verify "$pair" -partial_chain -trusted "$pair" -no_check_time -auth_level 2 || case $reason in
-    *weak*) refuse "$reason: give an RSA key of 2,048 bits or more, or an EC key of 256" ;;
+    *weak*) reject "$reason: give an RSA key of 2,048 bits or more, or an EC key of 256" ;;
   esac
   ! echo "$text" | grep -qi 'Signature Algorithm: .*\(sha1\|md5\)' ||
-    refuse 'it is signed with SHA-1 or MD5: have it signed with SHA-256'
+    reject 'it is signed with SHA-1 or MD5: have it signed with SHA-256'
 }
 
 assert_issuer() {
   trusted=$staged${authority:-$file}
   for purpose in sslserver $(! has client || echo sslclient); do
     verify "$pair" -partial_chain -trusted "$trusted" -purpose "$purpose" "$@" ||
-      refuse "$reason ($(openssl x509 -in "$pair" -noout -issuer))"
+      reject "$reason ($(openssl x509 -in "$pair" -noout -issuer))"
   done
   # A client has only the root.
   ! has mutual && [ "$authority" ] && verify "$pair" -trusted "$trusted" -no_check_time -show_chain || return 0
   [ "$(echo "$report" | grep -c '^depth=')" -le $(($(grep -c 'BEGIN CERTIFICATE' "$pair") + 1)) ] ||
-    refuse 'its certificate lacks the issuers that only authority has: append them to the certificate'
+    reject 'its chain is missing issuers that are only in authority: append them to the certificate'
 }
 
 # Most clients ignore the common name, which OpenSSL takes where there is no alternative name.
@@ -91,8 +91,8 @@ is_named() {
 assert_names() {
   for name in $names; do
     case $name in
-      \?*) is_named "${name#?}" || echo "the certificate of $option does not name ${name#?}: clients that connect there refuse it" ;;
-      *) is_named "$name" || refuse "its certificate does not name $name" ;;
+      \?*) is_named "${name#?}" || echo "the certificate of $option does not name ${name#?}: clients that connect there will reject it" ;;
+      *) is_named "$name" || reject "its certificate does not name $name" ;;
     esac
   done
 }
@@ -102,13 +102,13 @@ assert_trust_meanwhile() {
   has mutual && [ "$staged" ] && [ -e "$file" ] && [ -e "$authority" ] || return 0
   { verify "$pair" -partial_chain -trusted "$authority" -no_check_time &&
     verify "$file" -partial_chain -trusted "$staged$authority" -no_check_time; } ||
-    refuse 'hosts would not trust each other meanwhile: deploy both authorities first, then the certificate'
+    reject 'hosts would not trust each other during the roll-out: deploy both CAs first, then the certificate'
 }
 
 assert_pair() {
   pair=$staged$file
   if has authority; then
-    fingerprint -in "$pair" >/dev/null || refuse 'it cannot be read: give it as PEM'
+    fingerprint -in "$pair" >/dev/null || reject 'it cannot be read: give it as PEM'
     return
   fi
   text=$(openssl x509 -in "$pair" -noout -text 2>/dev/null || true)
@@ -125,7 +125,7 @@ assert_pair() {
 
 check() {
   if [ ! -e $LIST ] && [ -e "$file" ]; then
-    # A release without this script has put the pair into service.
+    # The certificate was installed by a release that did not have this script.
     [ -e "$record" ] || note_in_service
     ! is_in_service "$staged$file" || { pair=$staged$file text=rsaEncryption traits='' && assert_key && return; }
   elif grep -qsxF "$line" $LIST && cmp -s "$staged$file" "$file" &&
@@ -147,7 +147,7 @@ files() {
   is_in_service "$file" || assert_pair >/dev/null
 }
 
-# Lets OpenSSL reach port $2 of address $1, which wants the PROXY protocol, by the socket $3.
+# Relays the socket $3 to port $2 of address $1, adding the PROXY protocol header that OpenSSL cannot send.
 relay() {
   # shellcheck disable=SC2016 # the variables are Perl's
   timeout 20 perl -MIO::Socket -MIO::Select -e '
@@ -199,7 +199,7 @@ assert_handshake() {
     # After a revert, handshakes fail for as long as the server has not loaded the previous certificate again.
     [ "$outcome" = another ] || [ -e "$FORMER$file.back" ] || failures=$((failures + 1))
     if [ $failures -ge $TRIES ] || [ "$(date +%s)" -ge $deadline ]; then
-      refuse "port ${1#+} makes no handshake with it (${reason:-no answer})"
+      reject "port ${1#+} fails the TLS handshake with it (${reason:-no answer})"
     fi
     sleep 0.3
   done
@@ -214,7 +214,7 @@ listeners() {
   rm -f "$FORMER$file" "$FORMER$file.back" "$FORMER${authority:-$file}"
 }
 
-# A copy has its key in it, and needs no secret. It stays until the next deploy, also over a restart.
+# A copy includes its key, so it needs no secret. It lasts until the next deploy, even across a restart.
 restore() {
   for path in $authority $file; do
     if [ ! -e "$FORMER$file" ] || [ ! -e "$FORMER$path" ] || cmp -s "$FORMER$path" "$path"; then continue; fi

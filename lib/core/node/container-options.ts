@@ -4,7 +4,7 @@ import { ServiceSettings } from '../model/service';
 /** Label with a container's settings, as JSON. Earlier releases did not always set it. */
 export const SETTINGS_LABEL = 'cdktf-brokers.settings';
 
-/** Settings that a container is made with. A change of any of them replaces the container. */
+/** The settings that a container is created with. Changing any of them replaces the container. */
 export interface ContainerSettings extends Omit<ServiceSettings, 'machineFolders'> {
   /** Name or id of the image. */
   readonly image: string;
@@ -77,7 +77,7 @@ function parse(label: string): Readonly<Record<string, unknown>> | undefined {
   }
 }
 
-/** Quotes `text` as one word of a shell. */
+/** Quotes `text` as a single shell argument. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,7 +1,7 @@
 #!/bin/bash
 # drill-sender ID COMMAND...
-# Sends the messages ID-1, ID-2 and so on through COMMAND, and repeats each until it is confirmed.
-# Ends when /run/brokers/drill-ID.stop exists. Prints the count of confirmed ones and the longest wait in ms.
+# Sends the messages ID-1, ID-2 and so on through COMMAND, and retries each until it is confirmed.
+# Exits when /run/brokers/drill-ID.stop exists. Prints the confirmed count and the longest wait in ms.
 set -euo pipefail
 
 id=$1 marks=/run/brokers/drill-$1

@@ -6,9 +6,9 @@ import { LOG_OPTIONS } from './unit-options';
 export const UNIT_LABEL = new RegExp(String.raw` --label "${SETTINGS_LABEL}=((?:\\.|[^"\\])*)"`);
 
 /**
- * Returns the parts of `unit` whose change needs a new container.
- * A new label, another order of starts, and naming root, as which every container runs, need none.
- * The client's environment, optional steps, the check of the data folder and the log limit wait for a start.
+ * Returns the parts of `unit` that need a new container when they change. A new label, a different start
+ * order and an explicit root user do not. Changes to the client's environment, optional steps, the data
+ * folder check and the log limit take effect at the next start.
  */
 export function effectiveUnit(unit: string): string {
   return unit

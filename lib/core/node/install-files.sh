@@ -108,22 +108,22 @@ install_file() {
   if cmp -s "$new" "$path" && [ "$(stat -c %a:%U:%G "$new")" = "$(stat -c %a:%U:%G "$path")" ]; then
     rm -f "$new"
   else
-    # Noted first, since a later run sees no change once the file is in place.
+    # Record the change first: once the file is in place, a later run cannot detect it.
     echo "$effect $path" >>"$unapplied"
     mv -f "$new" "$path"
   fi
 }
 
-# Notes a changed secret, which the platform has already installed.
-# Files that contain it have their own effects. Without earlier digests, the secret counts as unchanged.
+# Records a changed secret, which the platform has already installed. Files that contain it have their own
+# effects. Without earlier digests, the secret counts as unchanged.
 install_secret() {
   if [ "$1" != none ] && [ -z "$into" ] && [ -f "$2" ] && [ -f "$root/digests" ] && ! grep -qxF "$(sha256sum "$2")" "$root/digests"; then
     echo "$1 $2" >>"$unapplied"
   fi
 }
 
-# Prints effect and path for each path on standard input that the manifest lacks.
-# A file without a recorded effect gets the strongest one.
+# Prints the effect and path of each path on standard input that is not in the manifest. A file without a
+# recorded effect gets the strongest one.
 undeclared() {
   awk -v manifest="$root/manifest" -v installed="$root/installed" '
     function read(list, effects,   line, field) {

@@ -1,7 +1,7 @@
 #!/bin/sh
 # java-pair FROM TO OWNER
 # Copies a key and its certificates for a Java server, which reads keys only as PKCS #8.
-# Ends with the time, so that a server sees each copy as new.
+# Appends a timestamp, so that the server sees every copy as new.
 set -eu
 
 umask 077

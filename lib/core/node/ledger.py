@@ -1,7 +1,7 @@
-"""Tells what has left the code. A cluster keeps a ledger with an entry for each thing that was declared.
+"""Finds objects that were removed from the code, using the cluster's record of managed objects.
 
-A deploy writes new entries before it makes their things, and strikes an entry after its thing is dealt with.
-A deploy that is killed in between thus forgets nothing.
+An object is recorded before it is created, and its record is removed only after it has been deleted or
+reported. A deploy that is killed in between therefore forgets nothing.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -12,7 +12,7 @@ MOST_LINES = 40
 
 
 class Entry(NamedTuple):
-    # Says what becomes of the thing when it leaves the code.
+    # What happens to the object when it is removed from the code.
     policy: str
     kind: str
     name: str
@@ -29,18 +29,18 @@ class Entry(NamedTuple):
         if self.policy == DELETE:
             return f"deleted {what}"
         return (
-            f"{what} has left the code, and stays: "
+            f"{what} was removed from the code, but is kept: "
             "to delete it, deploy it with removalPolicy: 'delete', and remove it again"
         )
 
 
 def entries_of(kind: str, declared: Iterable[Mapping[str, str]]) -> set[Entry]:
-    """Lists things that hold messages. They stay unless their declaration says otherwise."""
+    """Lists objects that hold messages. They are retained unless their declaration says otherwise."""
     return {Entry(each.get("removalPolicy", RETAIN), kind, each["name"]) for each in declared}
 
 
 def left(ledger: set[Entry], declared: set[Entry]) -> Iterator[Entry]:
-    """Lists what has left the code. Where a killed deploy has written both policies, the thing stays."""
+    """Lists objects removed from the code. If a killed deploy recorded both policies, "retain" wins."""
     staying = {(each.kind, each.name) for each in declared}
     for each in sorted(ledger):
         is_overruled = each.policy == DELETE and each._replace(policy=RETAIN) in ledger
@@ -49,7 +49,7 @@ def left(ledger: set[Entry], declared: set[Entry]) -> Iterator[Entry]:
 
 
 def tell(lines: Iterable[str]) -> None:
-    """Prints the first lines, since a cloud passes on only a short answer."""
+    """Prints only the first lines, because Cloud Assistant truncates long output."""
     distinct = list(dict.fromkeys(lines))
     more = [f"and {len(distinct) - MOST_LINES} more"] if distinct[MOST_LINES:] else []
     for line in distinct[:MOST_LINES] + more:

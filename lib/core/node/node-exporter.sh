@@ -1,8 +1,8 @@
 #!/bin/bash
-# Offers the machine's metrics, and the reports of the host's services.
-#   serve SERVICE...   runs the node exporter, and takes reports at a port of the loopback interface
+# Exposes the machine's metrics and the reports of the host's services.
+#   serve SERVICE...   runs the node exporter, and receives reports on a loopback port
 #   store              stores the report on standard input: a line with service and start time, then metrics
-#   at-work REASON SECONDS OWN_HOST HOST...   records that these hosts are stopped on purpose, for so long
+#   at-work REASON SECONDS OWN_HOST HOST...   records a planned stop of these hosts
 set -euo pipefail
 folder=/tmp/reports
 lease=/tmp/at-work
@@ -45,7 +45,7 @@ store() {
   } | publish "$service"
 }
 
-# Takes back the reports of silent services, so that no alert rests on an old one.
+# Removes the metrics of services that have stopped reporting, so that no alert uses stale data.
 expire() {
   local service working published=''
   while :; do

@@ -1,4 +1,4 @@
-"""Runs the actions of a node's command, and reports their trouble as a roll-out reads it."""
+"""Runs the actions of a host command, and reports errors in the form that a roll-out expects."""
 
 import contextlib
 import os
@@ -15,7 +15,7 @@ UNCHANGED, NO_ANSWER, NOT_YET = 3, 69, 75
 
 
 class Trouble(Exception):
-    """Ends a command with one sentence."""
+    """Ends a command with a one-sentence error."""
 
     def __init__(self, sentence: str, exit_code: int = 1) -> None:
         super().__init__(sentence)
@@ -23,18 +23,18 @@ class Trouble(Exception):
 
 
 def is_only_asked() -> bool:
-    """Tells whether `may-stop` answers `status`, for which it must neither change nor await anything."""
+    """Returns whether `may-stop` runs for `status`, in which case it must not change or wait for anything."""
     return "ONLY_ASKING" in os.environ
 
 
 def assert_may_bootstrap() -> None:
-    """Raises the reason that a deploy has left once the cluster had served."""
+    """Fails if the cluster has run before, with the reason that a deploy stored in a marker file."""
     with contextlib.suppress(FileNotFoundError):
         raise Trouble(Path("/etc/brokers/no-bootstrap").read_text().strip())
 
 
 def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
-    """Repeats an attempt while it has trouble, and raises the last trouble when the time is over."""
+    """Retries an attempt until it succeeds, and raises the last error after the timeout."""
     deadline = time.monotonic() + seconds
     while True:
         began = time.process_time()

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Exits 0 when a port of this host takes connections. With a path, that page must answer with status 200.
+# Exits 0 if a port of this host accepts connections. With a path, the response must have status 200.
 #   port-ready PORT[/PATH] [--wait SECONDS]
 set -u
 port=${1%%/*} path=${1#"${1%%/*}"}

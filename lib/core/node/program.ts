@@ -1,9 +1,9 @@
 import { Command, SCRIPTS_DIRECTORY } from '../model/service';
 import { nodeScript, pythonScript } from './script';
 
-/** Runs the Bash script `name` of the library from its text. So it works on hosts of any release. */
-export function bashProgram(name: string, ...words: readonly string[]): Command {
-  return ['bash', '-c', nodeScript(name).text, name, ...words];
+/** Runs the library's Bash script `name` inline, so that it works on hosts of any release. */
+export function bashProgram(name: string, ...args: readonly string[]): Command {
+  return ['bash', '-c', nodeScript(name).text, name, ...args];
 }
 
 /** Runs the POSIX shell script `name` likewise. */
@@ -12,6 +12,6 @@ export function shProgram(name: string, ...args: readonly string[]): Command {
 }
 
 /** Runs the Python script `name` likewise. It can import the modules that the host has. */
-export function pythonProgram(name: string, ...words: readonly string[]): Command {
-  return ['env', `PYTHONPATH=${SCRIPTS_DIRECTORY}`, 'python3', '-B', '-c', pythonScript(name).text, ...words];
+export function pythonProgram(name: string, ...args: readonly string[]): Command {
+  return ['env', `PYTHONPATH=${SCRIPTS_DIRECTORY}`, 'python3', '-B', '-c', pythonScript(name).text, ...args];
 }

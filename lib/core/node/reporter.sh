@@ -1,5 +1,5 @@
 #!/bin/bash
-# Tells the node exporter of this host what only a service's own container knows.
+# Describes the node exporter of this host what only a service's own container knows.
 #   start SERVICE FOLDER MEMORY_MIB COMMAND...   reports in the background, and becomes COMMAND
 #   run SERVICE FOLDER MEMORY_MIB                reports every 10 s
 #   may-stop COMMAND...                          prints the answer of COMMAND as a metric

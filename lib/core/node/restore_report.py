@@ -14,14 +14,14 @@ DONE: dict[Verb, str] = {
     "remove": "removed",
     "leave": "left as they are",
 }
-# A cloud passes on only a short answer. Each section has its own limit, so that none hides another.
+# Cloud Assistant truncates long output. Each section has its own limit, so that none hides another.
 MOST_ITEMS, MOST_CHARACTERS = 25, 200
 
 
 class Section(NamedTuple):
-    """Things of one kind that a restore treats alike."""
+    """Objects of one kind that a restore treats alike."""
 
-    # Is a plural, such as "ACLs".
+    # A plural, such as "ACLs".
     things: str
     verb: Verb
     items: Sequence[str]
@@ -55,7 +55,7 @@ class Move(NamedTuple):
     group: str
     topic: str
     saved: int
-    # Is None where the group has no offset.
+    # None if the group has no offset.
     present: int | None
     target: int
 
@@ -64,7 +64,7 @@ def offset_sections(moves: Iterable[Move]) -> list[Section]:
     """Adds up the distances for each group and topic, and lists the longest first."""
     back: dict[str, int] = {}
     forward: dict[str, int] = {}
-    # Tells for each whether all its offsets are the saved ones.
+    # For each group and topic, whether all its offsets are the saved ones.
     new: dict[str, bool] = {}
     for group, topic, saved, present, target in moves:
         name = f"group {group} on topic {topic}"

@@ -1,4 +1,4 @@
-/** Options of `docker run` that units have besides their service's settings. The check tries them too. */
+/** Options of `docker run` that every unit has besides its service's settings. `check` tests them too. */
 
 /** For every unit. */
 export const UNIT_OPTIONS = ['--rm', '--init', '--network', 'host', '--pull', 'never'] as const;

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 const ofStacks = new WeakMap<TerraformStack, Map<string, (() => readonly object[])[]>>();
 
 /**
- * Adds entries to a JSON list beside the synthesised stack, for a command of `cdktf-brokers`.
- * @param entries is asked at synth, and must have no secret
+ * Adds entries to a JSON list next to the synthesised stack, for a `cdktf-brokers` command.
+ * @param entries called at synth; must not return a secret
  */
 export function listBesideStack(scope: IConstruct, file: string, entries: () => readonly object[]): void {
   const stack = TerraformStack.of(scope);

@@ -1,17 +1,17 @@
 import { Fn, Token } from 'cdktf';
 import { Login } from '../model/login';
 
-/** Marks a text as sensitive, so that no plan shows it. */
+/** Marks a string as sensitive, so that no plan shows it. */
 export function sensitive(text: string): string {
   return Token.asString(Fn.sensitive(text));
 }
 
-/** Encodes an expression for a URI. Terraform's `urlencode` writes a blank as `+`, which clients keep. */
+/** Encodes an expression for a URI. Terraform's `urlencode` writes a space as `+`, which clients keep. */
 export function uriEncoded(expression: string): string {
   return Fn.replace(Fn.urlencode(expression), '+', '%20');
 }
 
-/** Writes the line by which a Java client logs in with the class `module`, as a sensitive text. */
+/** Builds the JAAS line with which a Java client authenticates using the class `module`. */
 export function jaasLogin(module: string, { name, password }: Login): string {
   // Base64 keeps quotes and backslashes out of the expression.
   const literal = (text: string): string => Fn.base64decode(Buffer.from(text).toString('base64'));

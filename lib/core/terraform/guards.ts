@@ -8,7 +8,7 @@ import { TerraformData } from './terraform-data';
 
 /** What a platform tells its guard. */
 export interface GuardedPlatform {
-  /** Its Docker network, whose name the volumes have as a label. @default none */
+  /** Its Docker network, whose name is a label on the volumes. @default none */
   readonly network?: string;
   /** Fails where another state has deployed. @default nothing fails */
   readonly claim?: TerraformData;

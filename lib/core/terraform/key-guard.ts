@@ -19,8 +19,8 @@ export class KeyGuard extends TerraformElement {
   /** Returns the guard of the stack of `scope`. */
   public static of(scope: Construct): KeyGuard {
     const stack = TerraformStack.of(scope);
-    const made = stack.node.tryFindChild(KEY_GUARD);
-    return made instanceof KeyGuard ? made : new KeyGuard(stack, KEY_GUARD);
+    const existing = stack.node.tryFindChild(KEY_GUARD);
+    return existing instanceof KeyGuard ? existing : new KeyGuard(stack, KEY_GUARD);
   }
 
   private readonly copied = confirmedIn(KEY_COPIED_VARIABLE);

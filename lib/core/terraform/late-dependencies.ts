@@ -21,8 +21,8 @@ interface LateDependency {
 const ofStacks = new WeakMap<TerraformStack, LateDependency[]>();
 
 /**
- * Makes `resource` depend on resources that are known only at synth. Skips those of other stacks.
- * Also skips those that come after `resource` themselves, since Terraform refuses a cycle.
+ * Makes `resource` depend on resources that are known only at synth. Skips resources of other stacks, and
+ * those that depend on `resource` themselves, because Terraform rejects cycles.
  */
 export function dependAtSynth(resource: TerraformResource, before: LateDependency['before']): void {
   const stack = resource.cdktfStack;
@@ -42,7 +42,7 @@ export function dependAtSynth(resource: TerraformResource, before: LateDependenc
   };
 }
 
-/** Tells which blocks of a configuration refer to which. Reads only the blocks that it is asked about. */
+/** Describes which blocks of a configuration refer to which. Reads only the blocks that it is asked about. */
 class References {
   private readonly known = new Map<string, Set<string>>();
 

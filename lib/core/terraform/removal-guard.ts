@@ -6,27 +6,28 @@ import { terraformText } from './text';
 /** Named after the setting that lifts the guard, since Terraform's error shows this id. */
 const ID = 'deletionProtection';
 /** The id in earlier releases. */
-const FORMER_ID = 'deletion-protection';
+const PREVIOUS_ID = 'deletion-protection';
 
 /** Something that no plan may remove. */
 interface Guarded {
-  /** An instance of the block, and what Terraform calls it when it refuses. */
+  /** The instance key, which Terraform shows in its error. */
   readonly name: string;
   readonly isProtected: boolean;
 }
 
 /**
- * Makes Terraform refuse a plan that removes something protected. A resource's own `prevent_destroy`
- * disappears with its block, so it prevents only a replacement. The guard's block stays, with one instance a
- * name. A missing name would destroy an instance, which Terraform refuses before any change. The guard
- * depends on nothing, so even a failed deploy guards every name.
+ * Makes Terraform reject a plan that removes a protected resource.
+ *
+ * A resource's own `prevent_destroy` disappears with its block, so it only prevents replacement. The guard's
+ * block stays, with one instance per name. A missing name would destroy an instance, which Terraform rejects
+ * before any change. The guard has no dependencies, so even a failed deploy guards every name.
  */
 export class RemovalGuard extends TerraformElement {
   /** Returns the guard of the stack of `scope`. */
   public static of(scope: Construct): RemovalGuard {
     const stack = TerraformStack.of(scope);
-    const made = stack.node.tryFindChild(ID);
-    return made instanceof RemovalGuard ? made : new RemovalGuard(stack, ID);
+    const existing = stack.node.tryFindChild(ID);
+    return existing instanceof RemovalGuard ? existing : new RemovalGuard(stack, ID);
   }
 
   private readonly guarded: Guarded[] = [];
@@ -37,8 +38,8 @@ export class RemovalGuard extends TerraformElement {
 
   /**
    * Guards `construct`. Once it is unprotected, one apply releases it and the next can remove it.
-   * @param construct whose path is its name
-   * @param kind what it is, for the message
+   * @param construct its path is used as the name
+   * @param kind what it is, for the error message
    */
   public add(construct: Construct, kind: string, isProtected: boolean): void {
     const path = construct.node.path.slice(this.cdktfStack.node.path.length + 1);
@@ -59,7 +60,7 @@ export class RemovalGuard extends TerraformElement {
         },
       },
       moved: [
-        { from: `terraform_data.${FORMER_ID}`, to: `terraform_data.${this.friendlyUniqueId}` },
+        { from: `terraform_data.${PREVIOUS_ID}`, to: `terraform_data.${this.friendlyUniqueId}` },
         // Moves released names to a block that does not exist, so nothing protects them.
         ...released.map(({ name }) => ({
           from: instanceOf(this.friendlyUniqueId, name),

@@ -31,8 +31,8 @@ export class RenameGuard extends TerraformElement {
   /** Returns a guard of the stack of `scope`. */
   public static of(scope: Construct, kind: Kind): RenameGuard {
     const stack = TerraformStack.of(scope);
-    const made = stack.node.tryFindChild(RENAME_GUARDS[kind].names);
-    return made instanceof RenameGuard ? made : new RenameGuard(stack, kind);
+    const existing = stack.node.tryFindChild(RENAME_GUARDS[kind].names);
+    return existing instanceof RenameGuard ? existing : new RenameGuard(stack, kind);
   }
 
   private readonly confirmed = confirmedIn(NEW_VARIABLE);
@@ -56,7 +56,9 @@ export class RenameGuard extends TerraformElement {
     this.names.set(identity, name);
   }
 
-  /** Records nothing until `claim` has succeeded. A first deploy that it refuses must choose another name. */
+  /**
+   * Records nothing until `claim` succeeds, so that a rejected first deploy can still choose another name.
+   */
   public comeAfter(claim: TerraformData): void {
     this.claims.push(claim);
   }

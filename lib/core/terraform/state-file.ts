@@ -16,9 +16,9 @@ export interface StateResource {
   }[];
 }
 
-/** A generated key of backups in a state. */
+/** A generated backup key in a state. */
 export interface StoredKey {
-  /** Name of the `terraform_data` that has it. Is empty for a key that is derived from another secret. */
+  /** Name of the `terraform_data` that holds it. Empty for a key that is derived from another secret. */
   readonly resource: string;
   /** The construct path that confirms a copy. Without a guard, it is guessed from the resource's name. */
   readonly path: string;
@@ -32,7 +32,7 @@ export function instancesIn(resources: readonly StateResource[], name: string): 
   return found?.instances ?? [];
 }
 
-/** Lists the generated keys of backups. A state of an earlier release has no guard. */
+/** Lists the generated backup keys. A state from an earlier release has no guard. */
 export function keysIn(resources: readonly StateResource[]): readonly StoredKey[] {
   const guarded = instancesIn(resources, KEY_GUARD).map(({ index_key: key, attributes }) => ({
     resource: String(attributes.input?.value),

@@ -1,15 +1,15 @@
 import { Lazy } from 'cdktf';
 import { hasExpression } from '../model/unresolved';
 
-/** A token of cdktf in a text. */
+/** A cdktf token in a string. */
 export const TOKEN = /\$\{TfToken\[[^\]]*\]\}/g;
 const TOKEN_OR_MARKER = /\$\{TfToken\[[^\]]*\]\}|[$%]\{/g;
 /**
- * Most lines of a text that stays readable in the synthesised stack.
+ * Most lines of a string that stays readable in the synthesised stack.
  * Terraform 1.11 takes 7 s for 8,500 lines and 29 s for 17,000, but 1 s for one literal.
  */
 const MOST_LINES = 1500;
-/** Replaces the two escapes of JSON that Terraform's literals lack. */
+/** Replacements for the two JSON escapes that Terraform's literals do not support. */
 const UNKNOWN_ESCAPES: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f': '\\u000c' };
 
 /**

@@ -7,7 +7,7 @@ import { TerraformData } from './terraform-data';
 export interface UndeclaredProps {
   /** Names of what the stack declares, known at synth. */
   readonly declared: () => readonly string[];
-  /** Expression for the texts of what exists and is not declared. */
+  /** Expression for the descriptions of entries that exist but are not declared. */
   readonly existing: () => string;
   /** Builds the warning from `texts`, an expression for all undeclared entries. */
   readonly warning: (texts: string) => string;
@@ -19,7 +19,7 @@ export interface UndeclaredProps {
  * So does a plan that changes the declarations, since entries about to be removed look undeclared too.
  */
 export class Undeclared extends Construct {
-  /** Expression for the texts. */
+  /** Expression for the descriptions of the undeclared entries. */
   public readonly texts: string;
 
   public constructor(scope: Construct, id: string, { declared, existing, warning }: UndeclaredProps) {

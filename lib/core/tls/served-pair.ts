@@ -1,4 +1,4 @@
-/** Delivers certificates to a service, and has every deploy check them by the script `certificates`. */
+/** Delivers certificates to a service, and makes every deploy check them with the script `certificates`. */
 import { CERTIFICATE_FORM, certificatesIn, knownChainOf } from '../model/certificate';
 import { ISecret, secretPlaceholder } from '../model/secret';
 import { PRIVATE_KEY_FORM } from '../model/secret-form';
@@ -7,22 +7,22 @@ import { ChangeEffect, FileSpec, NODE_PAIR_PATH, SCRIPTS_DIRECTORY, ServiceSpec 
 import { NodeTls, ServerTlsOptions } from '../model/tls';
 import { nodeScript } from '../node/script';
 
-/** The authority of the pair at `NODE_PAIR_PATH`. */
+/** Path of the CA certificate for inter-node traffic. */
 export const NODE_AUTHORITY_PATH = '/etc/ssl/brokers/node-authority.pem';
 const LIST_PATH = '/etc/brokers/certificates';
 
 /**
- * Says what a check demands beyond a sound certificate for servers:
- * - `client`: hosts also show it as clients.
- * - `mutual`: hosts verify each other by it, also while a deploy has changed only some.
- * - `java`: Java must read its key.
- * - `authority`: it has no key, and verifies clients.
+ * What the check requires besides a valid server certificate:
+ * - `client`: hosts also present it as clients.
+ * - `mutual`: hosts verify each other with it, including in the middle of a roll-out.
+ * - `java`: Java must be able to read its key.
+ * - `authority`: it is a CA certificate without a key, which verifies clients.
  */
 export type PairTrait = 'client' | 'mutual' | 'java' | 'authority';
 
-/** A certificate with its key, as a service shows it. Both share a file, so one rename changes both. */
+/** A certificate and key that a service presents. They share one file, so a single rename replaces both. */
 export interface ServedPair {
-  /** Names the pair in a refusal, e.g. `tls.betweenNodes`. */
+  /** The option that error messages name, e.g. `tls.betweenNodes`. */
   readonly option: string;
   readonly certificate: string | ISecret;
   /** @default none, for the trait `authority` */
@@ -39,17 +39,17 @@ export interface ServedPair {
   readonly onChange: ChangeEffect;
   /** @default none */
   readonly traits?: readonly PairTrait[];
-  /** Names and addresses without which it is refused. @default none */
+  /** Names and addresses that the certificate must include. @default none */
   readonly names?: readonly string[];
-  /** Names and addresses whose lack a deploy only mentions. @default none */
+  /** Names and addresses that only cause a warning if they are missing. @default none */
   readonly wantedNames?: readonly string[];
-  /** Ports that show it. */
+  /** Ports that present the certificate. */
   readonly ports: readonly number[];
-  /** Those of `ports` that want the PROXY protocol. @default none */
+  /** Those of `ports` that expect the PROXY protocol. @default none */
   readonly proxiedPorts?: readonly number[];
 }
 
-/** Describes the pair that a product shows to its clients. Clients expect `addresses` without a name. */
+/** Describes the certificate for client connections. Without `serverName`, clients expect `addresses`. */
 export function clientPair(
   { certificate, key, authority, serverName }: ServerTlsOptions,
   addresses: readonly string[],
@@ -58,7 +58,7 @@ export function clientPair(
   return { option: 'tls', certificate, key, authority, ...names };
 }
 
-/** Describes the pair that the hosts of a product show to each other, at `NODE_PAIR_PATH`. */
+/** Describes the certificate for inter-node traffic. */
 export function nodePair(
   tls: NodeTls,
   served: Pick<ServedPair, 'ports' | 'onChange' | 'traits' | 'owner'>,
@@ -73,7 +73,7 @@ export function nodePair(
   };
 }
 
-/** Gives the service on the host at `address` its pairs and their check. */
+/** Adds certificates, and their check, to the service on the host at `address`. */
 export function withPairs(service: ServiceSpec, address: string, pairs: readonly ServedPair[]): ServiceSpec {
   if (pairs.length === 0) return service;
   // A record outlives the container where the service has a disk.
@@ -93,12 +93,12 @@ export function withPairs(service: ServiceSpec, address: string, pairs: readonly
   };
 }
 
-/** Lists the paths of a pair and of its authority. */
+/** Returns the paths of a certificate file and of its CA certificate. */
 export function pathsOf(pair: ServedPair): readonly string[] {
-  return pair.authority === undefined ? [pair.path] : [pair.path, authorityPathOf(pair)];
+  return pair.authority === undefined ? [pair.path] : [pair.path, caPathOf(pair)];
 }
 
-function authorityPathOf({ path, authorityPath }: ServedPair): string {
+function caPathOf({ path, authorityPath }: ServedPair): string {
   return authorityPath ?? path.replace(/\.pem$/, '-authority.pem');
 }
 
@@ -128,12 +128,13 @@ function filesOf(pair: ServedPair): readonly FileSpec[] {
   const own: FileSpec = { path, text: `${parts.join('\n')}\n`, mode: '0400', owner, onChange };
   if (authority === undefined) return [own];
   const text = `${certificatesIn(authority)}\n`;
-  // Only the check reads the authority of a pair for clients. Erlang reads that of its nodes only at a start.
+  // Only the check reads the CA of a client-facing certificate. Erlang reads the inter-node CA only at
+  // startup.
   const effect = traits.includes('mutual') ? 'restart' : 'none';
-  return [own, { ...own, path: authorityPathOf(pair), text, onChange: effect }];
+  return [own, { ...own, path: caPathOf(pair), text, onChange: effect }];
 }
 
-/** Finds in the authority the intermediates that the chain lacks. A client has only the root. */
+/** Finds intermediates in `authority` that are missing from the chain. A client has only the root. */
 function missingIssuers({ certificate, authority }: ServedPair): string[] {
   const chain = [...knownChainOf(certificate)];
   const given = chain.length;

@@ -1,4 +1,4 @@
-/** Checks what a synth can know of a product's `tls`. Hosts check the rest; see `served-pair.ts`. */
+/** Checks what a synth can know of a product's `tls`. Hosts check the rest with the script `certificates`. */
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import {
@@ -22,9 +22,10 @@ import { OPTIONS } from '../options.generated';
 const BOTH_ENDS = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 
 /**
- * Returns the warnings for `tls`. A date is no error, since that would also stop `destroy`.
- * @throws ValidationError for what the product cannot do, text that is no certificate, a key that does not
- *   fit, and a missing name
+ * Validates `tls` and returns its warnings. An invalid date only warns, because an error would block
+ * `destroy`.
+ * @throws ValidationError for an unsupported option, an invalid certificate, a key that does not match, or
+ *   a missing name
  */
 export function checkTls(
   subject: ErrorSubject,
@@ -35,7 +36,7 @@ export function checkTls(
   const { serverName, betweenNodes } = tls;
   const refusal = product.refusalOf?.(tls);
   if (refusal !== undefined) throw new ValidationError(subject, refusal);
-  const certificate = assertPair(subject, 'tls', tls);
+  const certificate = assertCertificateAndKey(subject, 'tls', tls);
   if (serverName !== undefined) {
     if (!isUnresolved(serverName) && !isDnsName(serverName) && !isIP(serverName)) {
       throw new ValidationError(
@@ -43,8 +44,8 @@ export function checkTls(
         `tls.serverName must be one name or address, got ${JSON.stringify(serverName)}: write e.g. mq.example.com`,
       );
     }
-    const way = 'correct tls.serverName or the certificate';
-    assertCertificateNames(subject, 'tls.certificate', certificate, [serverName], way);
+    const fix = 'correct tls.serverName or the certificate';
+    assertCertificateNames(subject, 'tls.certificate', certificate, [serverName], fix);
   }
   if (betweenNodes !== undefined) assertNodeTls(subject, betweenNodes);
   return [
@@ -53,7 +54,7 @@ export function checkTls(
   ].filter((warning) => warning !== undefined);
 }
 
-/** Warns of `addresses` that the certificate lacks. That is no error, since clients may use other names. */
+/** Warns about `addresses` that are missing from the certificate. Clients may use other names instead. */
 export function addressWarnings(
   subject: ErrorSubject,
   { certificate, serverName }: ServerTlsOptions,
@@ -61,24 +62,28 @@ export function addressWarnings(
 ): readonly string[] {
   if (serverName !== undefined) return [];
   return problemsIn(() => {
-    const way = 'clients that connect there will refuse it, so add them, or set tls.serverName';
-    assertCertificateNames(subject, 'tls.certificate', knownCertificateOf(certificate), addresses, way);
+    const fix = 'clients that connect there will reject it, so add them, or set tls.serverName';
+    assertCertificateNames(subject, 'tls.certificate', knownCertificateOf(certificate), addresses, fix);
   });
 }
 
 function assertNodeTls(subject: ErrorSubject, tls: NodeTls): void {
   assertOptions(subject, tls, OPTIONS.NodeTls, 'tls.betweenNodes');
-  // A certificate without this extension serves every purpose.
-  const usages: readonly string[] | undefined = assertPair(subject, 'tls.betweenNodes', tls)?.keyUsage;
+  // A certificate without this extension is valid for every purpose.
+  const usages: readonly string[] | undefined = assertCertificateAndKey(
+    subject,
+    'tls.betweenNodes',
+    tls,
+  )?.keyUsage;
   if (usages === undefined || BOTH_ENDS.every((usage) => usages.includes(usage))) return;
   throw new ValidationError(
     subject,
-    `tls.betweenNodes.certificate must have the usages serverAuth and clientAuth, got ${usages.join(', ')}: ` +
-      'make one with npx cdktf-brokers certificates server',
+    'tls.betweenNodes.certificate must have the usages serverAuth and clientAuth, got ' +
+      `${usages.join(', ')}: create one with npx cdktf-brokers certificates server`,
   );
 }
 
-function assertPair(
+function assertCertificateAndKey(
   subject: ErrorSubject,
   option: string,
   { certificate, key, authority }: ServerTlsOptions,

@@ -17,7 +17,7 @@ export function connectionAlerts(percent: string): readonly AlertRule[] {
       forSeconds: 60,
       severity: 'warning',
       summary: {
-        en: '{listener} on {host} has {value} % of the connections that it allows',
+        en: '{listener} on {host} is at {value} % of its connection limit',
         zh: '{host} 上 {listener} 的连接数已达上限的 {value}%',
       },
     },
@@ -29,7 +29,7 @@ export function connectionAlerts(percent: string): readonly AlertRule[] {
       severity: 'critical',
       role: 'impact',
       summary: {
-        en: '{listener} on {host} has reached its connection limit, and accepts no new client',
+        en: '{listener} on {host} has reached its connection limit and accepts no new clients',
         zh: '{host} 上 {listener} 的连接数已达上限，无法接受新的客户端',
       },
     },

@@ -42,7 +42,7 @@ export function consumerAlerts({
       expression: `${lag()} > 0 and max_over_time(${recent}) == min_over_time(${recent})`,
       forSeconds: 180,
       summary: {
-        en: `Consumer group {consumer_group} consumes nothing, and {value} messages wait${en}`,
+        en: `Consumer group {consumer_group} has stopped consuming, and {value} messages are waiting${en}`,
         zh: `消费组 {consumer_group} 已停止消费，${zh}有 {value} 条消息在等待`,
       },
     },

@@ -19,7 +19,7 @@ export interface Exporter extends Partial<
   /** Ends with `-exporter`. */
   readonly name: string;
   readonly label: string;
-  /** Its ports by name. The first tells whether it is ready. */
+  /** Its ports by name. The first is used for the readiness check. */
   readonly ports: Readonly<Record<string, number>>;
   /** The program and its arguments. It runs as the user `exporter`. */
   readonly command: Command;
@@ -43,7 +43,7 @@ export function exporterService(exporter: Exporter): ServiceSpec {
   });
 }
 
-/** Describes the exporter of the machine's metrics, which also offers the reports of `services`. */
+/** Describes the node exporter, which also exposes the reports of `services`. */
 export function nodeExporter(services: readonly string[], ports: SidecarPorts): ServiceSpec {
   const program = `${SCRIPTS_DIRECTORY}/node-exporter`;
   const service = exporterService({

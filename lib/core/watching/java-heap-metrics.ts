@@ -11,7 +11,7 @@ export interface HeapMetrics {
 /** The collector reclaims the garbage among the old objects before they take this much. */
 const MOST_PERCENT = 80;
 
-/** Tells of a heap that long-lived objects fill. */
+/** Declares the alert for a heap that is filling up with long-lived objects. */
 export function heapAlert(series: Series, metrics: HeapMetrics): AlertRule {
   return {
     name: 'HeapLow',
@@ -27,7 +27,7 @@ export function heapAlert(series: Series, metrics: HeapMetrics): AlertRule {
   };
 }
 
-/** Shows the share of each heap that `heapAlert` judges. */
+/** Shows the share of each heap that `heapAlert` evaluates. */
 export function heapPanel(series: Series, metrics: HeapMetrics): Panel {
   return {
     title: 'Long-lived objects in the heap',

@@ -3,7 +3,7 @@ import { AlertRule, Series } from '../model/metrics';
 import { measured } from '../model/promql';
 import { plannedStops } from './planned-stops';
 
-/** Outlasts a failover. With the scrape and the evaluation, the message is sent within a minute. */
+/** Lasts longer than a failover. Including scrape and evaluation, the alert is sent within a minute. */
 export const OUTAGE = { forSeconds: 20, severity: 'critical', role: 'outage', next: 'status' } as const;
 
 /** Has one series for each host of `service`, which is 1 while it answers. Leaves out removed hosts. */

@@ -8,7 +8,7 @@ import { nodeScript } from '../node/script';
 import { nodeExporter } from './exporters';
 
 const REPORTER = `${SCRIPTS_DIRECTORY}/reporter`;
-/** Asking RabbitMQ starts an Erlang machine, which costs a second of processor time. */
+/** Querying RabbitMQ starts an Erlang VM, which costs a second of CPU time. */
 const MAY_STOP_SECONDS = 120;
 
 /** Gives each host of `group` a node exporter, and has each service report to it. */
@@ -37,8 +37,8 @@ function reporting(service: ServiceSpec, ports: SidecarPorts): ServiceSpec {
     ...reports,
     { command: [REPORTER, 'open-files'], everySeconds: 30 },
   ];
-  const lines = all.map(({ everySeconds, command: words }) =>
-    [everySeconds, ...words.map(shellWord)].join(' '),
+  const lines = all.map(({ everySeconds, command: args }) =>
+    [everySeconds, ...args.map(shellWord)].join(' '),
   );
   const folder = volumes.find(({ mountPath }) => mountPath.startsWith('/var/'))?.mountPath ?? '/';
   return {

@@ -5,7 +5,7 @@ export function containerName(host: HostLayout, service: { readonly name: string
   return service.name === mainServiceOf(host) ? host.name : `${host.name}-${service.name}`;
 }
 
-/** Names the idle container that holds a host's address. A main service that is alone holds it itself. */
+/** Names the idle container that holds a host's address. A host with only a main service needs none. */
 export function holderName(host: HostLayout): string | undefined {
   if (mainServiceOf(host) === undefined) return host.name;
   return host.services.length > 1 ? holderBesideMain(host.name) : undefined;
@@ -22,8 +22,8 @@ export function containerNames(host: HostLayout): readonly string[] {
 }
 
 /**
- * Names the container that marks an unfinished roll-out of `group`. The container never runs.
- * Terraform records a resource before its provisioner ends, so after a kill only the engine knows.
+ * Names the marker container of an unfinished roll-out of `group`. It never runs. Terraform records a
+ * resource before its provisioner ends, so after a killed deploy only this marker shows the unfinished work.
  */
 export function unfinishedName(group: string): string {
   return `${group}.roll-out`;
@@ -34,12 +34,12 @@ export function starterName(group: string): string {
   return `${group}.starter`;
 }
 
-/** Names the container that passes `machinePort` on to the port `portName` of `group`. */
+/** Names the container that forwards `machinePort` to the port `portName` of `group`. */
 export function forwarderName(group: string, portName: string, machinePort: number): string {
   return `${group}.${portName.replace(/[^\w.-]/g, '-')}.port-${machinePort}`;
 }
 
-/** Names the container that starts the killed forwarders of `group` again. */
-export function keeperName(group: string): string {
+/** Names the watchdog container that restarts the killed forwarders of `group`. */
+export function watchdogName(group: string): string {
   return `${group}.keeper`;
 }

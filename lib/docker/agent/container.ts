@@ -8,7 +8,7 @@ import { DeclaredHost } from '../../rollout/agent/request';
 import { ContainerSettings, containerOptions, settingsLabel } from '../../core/node/container-options';
 import { LOG_OPTIONS } from '../../core/node/unit-options';
 
-/** Returns a `docker inspect` format for a label. A missing label gives an empty text, not `<no value>`. */
+/** Returns a `docker inspect` format for a label. A missing label gives an empty string, not `<no value>`. */
 export function valueOf(label: string): string {
   return `{{with index .Config.Labels "${label}"}}{{.}}{{end}}`;
 }
@@ -19,7 +19,7 @@ const STOP_MARGIN_SECONDS = 60;
 /** A container's network: its host's name and address, or the network of another container. */
 export type Place = 'host' | { readonly networkOf: string };
 
-/** A container to be made. */
+/** A container to create. */
 export interface NewContainer {
   readonly name: string;
   readonly place: Place;
@@ -28,8 +28,8 @@ export interface NewContainer {
 }
 
 /**
- * Makes a container, with the files that it starts with, and starts it.
- * @throws AgentError when the engine refuses
+ * Creates a container with its initial files, and starts it.
+ * @throws AgentError if the engine reports an error
  */
 export async function createContainer(
   engine: Engine,
@@ -56,7 +56,7 @@ export async function createContainer(
       settings.image,
       ...settings.command,
     ],
-    'the container cannot be made',
+    'the container cannot be created',
   );
   await copyInto(engine, name, copies);
   await atItsAddress(engine, group, host, () =>
@@ -78,7 +78,7 @@ async function imageProxies(engine: Engine, image: string): Promise<readonly str
 export function helperOptions(name: string, labels: Readonly<Record<string, string>>): readonly string[] {
   return [
     ...['run', '--detach', '--init', '--restart=unless-stopped', '--pull=never', '--cap-drop=ALL'],
-    // HAProxy's own image has a signal that waits for all clients.
+    // The stop signal of the official HAProxy image would wait for all clients to disconnect.
     '--stop-signal=SIGTERM',
     ...[`--name=${name}`, '--no-healthcheck', ...LOG_OPTIONS],
     ...Object.entries(labels).map(([label, value]) => `--label=${label}=${value}`),
@@ -87,7 +87,7 @@ export function helperOptions(name: string, labels: Readonly<Record<string, stri
 
 /**
  * Creates the idle container that holds a host's address. The host's services share its network.
- * @throws AgentError when the engine refuses
+ * @throws AgentError if the engine reports an error
  */
 export async function createNetworkHolder(
   engine: Engine,
@@ -103,7 +103,7 @@ export async function createNetworkHolder(
     ...['--entrypoint=sleep', image, '2147483647'],
   ];
   await atItsAddress(engine, group, host, () =>
-    engine.require(run, 'the container that holds the address cannot be made'),
+    engine.require(run, 'the container that holds the address cannot be created'),
   );
 }
 
@@ -127,7 +127,7 @@ async function atItsAddress<T>(
         ?.split(' ') ?? [];
     if (holder === undefined || holder === name) throw error;
     throw new AgentError(
-      `address ${address} is taken: container ${holder} has it in network ${network}; remove that one`,
+      `address ${address} is already used by container ${holder} in network ${network}: remove that container`,
     );
   }
 }

@@ -25,10 +25,10 @@ export function dockerData(
       'the Docker engine does not answer',
     );
     if (!names.split('\n').includes(volume)) return undefined;
-    const [program = '', ...words] = command;
+    const [program = '', ...programArgs] = command;
     return engine.run([
       ...['run', '--rm', '--network=none', '--pull=never', '--user=0', '--no-healthcheck'],
-      ...[`--volume=${volume}:${data.path}`, `--entrypoint=${program}`, settings.image, ...words],
+      ...[`--volume=${volume}:${data.path}`, `--entrypoint=${program}`, settings.image, ...programArgs],
     ]);
   });
 }

@@ -9,10 +9,12 @@ import { AgentGroup, AgentGroups, AgentPlatform } from './request';
 
 /** Stop timeout of a container whose settings the stack no longer has. */
 const STOP_SECONDS = 60;
-/** Stop timeout when a platform goes with its data. The provider retries a network in use for only 30 s. */
+/**
+ * Stop timeout when a platform is destroyed with its data. The provider retries a busy network for only 30 s.
+ */
 const END_SECONDS = 20;
 
-/** Presents `group` and its containers to the rules of the roll-out. */
+/** Adapts `group` and its containers to the interface that the roll-out uses. */
 export function groupControl(engine: Engine, group: AgentGroup): ReturnType<typeof groupControlOf> {
   const hosts = group.hosts.map((host) => {
     const turns = new Turns();
@@ -25,8 +27,8 @@ export function groupControl(engine: Engine, group: AgentGroup): ReturnType<type
 }
 
 /**
- * Presents `group` without the services that have no network yet, or returns nothing where all have one.
- * A main service that holds its host's address must first move to a holder, in its turn of a roll-out.
+ * Returns `group` without the services that have no network yet, or undefined if all have one. A main service
+ * that holds its host's address must first hand it to a holder container, during the roll-out.
  */
 export async function beforeMoves(
   engine: Engine,
@@ -45,7 +47,7 @@ export async function beforeMoves(
   return groupControlOf(group, hosts);
 }
 
-/** Creates the missing containers side by side and reports each. Does not wait for them to serve. */
+/** Creates the missing containers in parallel and reports each. Does not wait for them to be healthy. */
 export async function createMissing(engine: Engine, group: AgentGroup): Promise<void> {
   const { hosts } = groupControl(engine, group);
   const made = await Promise.allSettled(
@@ -54,7 +56,7 @@ export async function createMissing(engine: Engine, group: AgentGroup): Promise<
         const { presence } = await service.inspect();
         if (presence !== 'absent') continue;
         await service.replace();
-        console.log(`${services.length === 1 ? name : `${name}, ${service.name}`}: made`);
+        console.log(`${services.length === 1 ? name : `${name}, ${service.name}`}: created`);
       }
     }),
   );
@@ -81,7 +83,7 @@ export async function removeHosts(
 }
 
 /** Finds the containers of undeclared services on declared hosts. */
-export async function formerServices(engine: Engine, group: AgentGroup): Promise<readonly FoundContainer[]> {
+export async function removedServices(engine: Engine, group: AgentGroup): Promise<readonly FoundContainer[]> {
   const containers = await labelled(engine, { ...group.labels, [GROUP_LABEL]: group.name });
   return containers.filter(({ name, host }) => {
     const declared = group.hosts.find((each) => each.name === host);
@@ -93,16 +95,16 @@ export async function formerServices(engine: Engine, group: AgentGroup): Promise
 /** Removes the containers of groups that are not declared any more. Their volumes stay. */
 export async function removeOtherGroups(engine: Engine, { labels, groups }: AgentGroups): Promise<void> {
   const containers = await labelled(engine, labels);
-  // Terraform made the containers without a group for an earlier release. They go with their resources.
+  // Containers without a group were created by Terraform in an earlier release. Terraform removes them.
   const others = containers.filter(({ group }) => group !== '' && !groups.includes(group));
   for (const group of new Set(others.map((each) => each.group)))
-    console.log(`${group}: is not declared any more, its containers are removed`);
+    console.log(`${group}: removing its containers, because it is no longer declared`);
   await removeContainers(engine, others);
 }
 
 /**
- * Removes a platform's remaining containers, then its network. Volumes stay.
- * The state lacks the network if a deploy was killed while the provider waited for it.
+ * Removes a platform's remaining containers, then its network. Volumes are kept. The network is missing from
+ * the state if a deploy was killed while the provider was waiting for it.
  */
 export async function removePlatform(engine: Engine, { labels }: AgentPlatform): Promise<void> {
   await removeContainers(engine, await labelled(engine, labels), END_SECONDS);

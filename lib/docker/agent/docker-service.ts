@@ -25,7 +25,7 @@ export class DockerService extends ContainerService {
     private readonly group: AgentGroup,
     private readonly host: DeclaredHost,
     service: DeclaredService,
-    /** A host's services are made in turns, since they share the holder of its address. */
+    /** A host's services are created one at a time, because they share the holder of its address. */
     private readonly turns: Turns,
   ) {
     super(engine, containerName(host, service), service, [
@@ -41,7 +41,7 @@ export class DockerService extends ContainerService {
     const found = await this.engine.inspect(this.container, format);
     if (found === undefined) return { presence: 'absent', settings: [], current: false, fullStop: [] };
     const [status = '', place = '', group = '', ...label] = found.split('\n');
-    // Terraform made a container without a group for an earlier release. Its settings are unknown.
+    // A container without a group was created by Terraform in an earlier release. Its settings are unknown.
     if (label.join('\n').trim() === '' && group !== '') throw new AgentError(otherMainService(false));
     const settings = [
       ...differingSettings(label.join('\n'), this.declared.settings),
@@ -65,10 +65,10 @@ export class DockerService extends ContainerService {
   }
 
   public override replace(): Promise<void> {
-    return this.turns.take(() => this.makeAnew());
+    return this.turns.take(() => this.recreate());
   }
 
-  private async makeAnew(): Promise<void> {
+  private async recreate(): Promise<void> {
     await removeContainer(this.engine, this.container, this.declared.settings.stopTimeoutSeconds);
     await this.network.provide();
     const networkOf = this.network.sharedOf;

@@ -8,7 +8,10 @@ import { LOCK_LABEL } from './labels';
 const PREFIX = 'cdktf-brokers-lock';
 const DETAILS = `{{.Name}} {{.CreatedAt}} {{index .Labels "${LOCK_LABEL}"}}`;
 
-/** Returns the lock of a deployment on an engine. @param deployment tells it from the others there */
+/**
+ * Returns the lock of a deployment on an engine.
+ * @param deployment distinguishes it from other deployments on that engine
+ */
 export function engineLock(engine: Engine, ...deployment: readonly string[]): Lock {
   return new Lock(shortDigest(deployment.join(' ')), [new VolumeStore(engine)], IO);
 }
@@ -21,7 +24,7 @@ export class VolumeStore implements ILockStore {
 
   public async exchange(own: Holder): Promise<readonly Holder[]> {
     const name = `${PREFIX}-${own.id}-${this.renewals++}`;
-    // An engine with a full disk must still take a deploy, and still tells of the other holders.
+    // An engine with a full disk must still allow a deploy, and can still list the other holders.
     await this.engine.run(['volume', 'create', `--label=${LOCK_LABEL}=${encodeHolder(own)}`, name]);
     const names = await this.names();
     if (names.every((each) => each === name)) return [own];

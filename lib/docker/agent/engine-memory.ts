@@ -2,15 +2,15 @@ import { AgentError, Engine } from '../../rollout/agent/engine';
 import { labelled } from './docker-hosts';
 import { STACK_LABEL } from './labels';
 
-/** The MiB that each host of a stack gets on one engine, by the host's name. */
+/** The memory of each host of a stack on one engine, in MiB, by host name. */
 export type HostMemory = Readonly<Record<string, number>>;
 
-/** Says why `hosts` do not fit an engine with `totalMiB`. Returns nothing if they do. */
+/** Explains why `hosts` do not fit on an engine with `totalMiB`. Returns undefined if they fit. */
 export function memoryShortage(hosts: HostMemory, totalMiB: number): string | undefined {
   const shares = Object.entries(hosts).filter(([, mib]) => mib > 0);
   const needed = shares.reduce((sum, [, mib]) => sum + mib, 0);
   if (needed <= totalMiB) return undefined;
-  // The kernel of the engine's virtual machine takes a part.
+  // The kernel of the engine's virtual machine needs some of the memory.
   const gib = Math.ceil(needed / 1024) + 1;
   return (
     `the hosts need ${needed} MiB of memory (${shares.map((share) => share.join(' ')).join(', ')}), and the Docker engine has ${totalMiB} MiB. ` +

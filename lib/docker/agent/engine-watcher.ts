@@ -26,8 +26,8 @@ export interface EngineWatcher extends Pick<AgentPlatform, 'labels'> {
 }
 
 /**
- * Creates a watcher, unless it runs with this script. The container has the engine's socket and no network.
- * Without Perl in the image or without the socket, the container only sleeps and the deploy warns.
+ * Creates a watchdog container, unless one already runs this script. It mounts the engine's socket and has no
+ * network. Without Perl in the image or without the socket, it only sleeps, and the deploy warns.
  */
 export async function provideWatcher(engine: Engine, watcher: EngineWatcher): Promise<void> {
   const { name, image, labels, watchedLabel, warning } = watcher;
@@ -46,7 +46,7 @@ export async function provideWatcher(engine: Engine, watcher: EngineWatcher): Pr
       ...['--entrypoint=perl', image, '-e', script, watchedLabel],
       ...Object.entries(labels).map(([label, value]) => `${label}=${value}`),
     ]);
-    // The engine also starts a container that lacks Perl, or whose socket leads elsewhere.
+    // The container also starts if it has no Perl, or if the socket belongs to another engine.
     if (code === 0 && (await engine.exec(name, ['perl', '-e', asking + KNOWS, id.trim()])).code === 0) return;
   }
   await engine.run(remove);

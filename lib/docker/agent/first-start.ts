@@ -4,14 +4,14 @@ import { Engine, pause } from '../../rollout/agent/engine';
 import { STATE_LABEL } from './labels';
 import { AgentGroup } from './request';
 
-/** How long to wait for the network. After that, the roll-out makes the containers. */
+/** How long to wait for the network. After that, the roll-out creates the containers. */
 const NETWORK_SECONDS = 10;
 const POLL_MILLISECONDS = 100;
 
 /**
- * Creates a group's first containers side by side, as soon as the network exists.
- * Does not wait for them to serve. Leaves failures to the roll-out, which retries and explains them.
- * Does nothing while groups outside `declared` have containers, which may hold the names and addresses.
+ * Creates a group's first containers in parallel, as soon as the network exists. Does not wait for them to be
+ * healthy. Leaves failures to the roll-out, which retries and explains them. Does nothing while groups
+ * outside `declared` have containers, which may hold the same names and addresses.
  */
 export async function startFirst(
   engine: Engine,
@@ -27,11 +27,11 @@ export async function startFirst(
     await createMissing(engine, group);
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
-    console.log(`${error.message} (tried again by the roll-out)`);
+    console.log(`${error.message} (the roll-out will retry)`);
   }
 }
 
-/** Waits for our network, and returns whether it came. Ignores a namesake of another owner or state. */
+/** Waits for our network and returns whether it appeared. Ignores one of the same name from another state. */
 async function hasNetwork(engine: Engine, { network, labels }: AgentGroup, state: string): Promise<boolean> {
   const deadline = Date.now() + NETWORK_SECONDS * 1000;
   const format = `{{.Name}} {{.Label "${STATE_LABEL}"}}`;

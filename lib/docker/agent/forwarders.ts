@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { AgentError, Engine, engineReason, pause } from '../../rollout/agent/engine';
 import { HostStatus } from '../../rollout/agent/host-status';
 import { helperOptions, removeContainer, valueOf } from './container';
-import { keeperName } from './container-name';
+import { watchdogName } from './container-name';
 import { labelled, labelFilters, removeContainers } from './docker-hosts';
 import { provideWatcher } from './engine-watcher';
 import { FORWARDER_LABEL, GROUP_LABEL, PORT_LABEL } from './labels';
@@ -26,20 +26,20 @@ interface Found {
 }
 
 /**
- * Opens the new ports before any host changes, and leaves the former ones open.
- * A port that must wait until a former one has closed is left to `publish`.
- * @throws AgentError when the machine refuses a port, or when servers would advertise one that must wait
+ * Opens the new ports before any host changes, and leaves the old ones open. A port that must wait for an old
+ * one to close is left to `publish`.
+ * @throws AgentError if a port cannot be opened, or if servers would advertise a port that must wait
  */
 export async function openPorts(engine: Engine, ports: AgentPorts): Promise<void> {
   await marked(engine, { ...ports, image: ports.forwarders[0]?.image ?? '' }, async () => {
     const found = await forwardersOn(engine, ports);
     const opening = missingOf(ports, found).filter((forwarder) => {
-      const holder = inTheWayOf(forwarder, found).find((each) => !givesWay(ports, each, forwarder));
+      const holder = conflictsOf(forwarder, found).find((each) => !isRemovedAtOnce(ports, each, forwarder));
       if (holder === undefined) return true;
       if (holder.name === forwarder.name || !ports.advertised.includes(forwarder.name)) return false;
       throw new AgentError(
-        `${forwarder.title} cannot move to ${forwarder.at} while clients are still sent there for ` +
-          `${holder.name}: deploy ports that are free first, and then these`,
+        `${forwarder.title} cannot move to ${forwarder.at} while that port is still advertised for ` +
+          `${holder.name}: deploy with unused ports first, and then with these`,
       );
     });
     await open(engine, ports, opening, found);
@@ -47,9 +47,9 @@ export async function openPorts(engine: Engine, ports: AgentPorts): Promise<void
 }
 
 /**
- * Brings the forwarders to the declared state, and leaves those alone that have it.
- * A former port closes after the new ones are open, unless one of them needs its place.
- * @throws AgentError when the machine refuses a port
+ * Brings the forwarders to the declared state, without touching those that already match. An old port closes
+ * after the new ones are open, unless one of them needs the same port.
+ * @throws AgentError if a port cannot be opened
  */
 export async function publish(engine: Engine, ports: AgentPorts): Promise<void> {
   const { name, forwarders } = ports;
@@ -59,32 +59,34 @@ export async function publish(engine: Engine, ports: AgentPorts): Promise<void> 
     const kept = await open(engine, ports, missingOf(ports, found), found);
     for (const each of kept.filter((one) => !forwarders.some((other) => isCurrent(ports, one, other)))) {
       await removeContainer(engine, each.name, STOP_SECONDS);
-      console.log(`${each.name}: is not declared any more, its port is closed`);
+      console.log(`${each.name}: port closed, because it is no longer declared`);
     }
     await provideWatcher(engine, {
-      name: keeperName(name),
+      name: watchdogName(name),
       image,
       labels: labelsOf(ports),
       script: 'docker-keep-forwarders',
       watchedLabel: FORWARDER_LABEL,
-      warning: `${name}: a published port stays closed after its container is killed: deploy again then`,
+      warning:
+        `${name}: the port watchdog cannot run. ` +
+        'If the container of a published port is killed, deploy again to reopen it',
     });
   });
 }
 
-/** Removes the forwarders and their keeper. */
+/** Removes the forwarders and their watchdog. */
 export async function unpublish(engine: Engine, ports: AgentPortsGroup): Promise<void> {
   await removeContainers(engine, await labelled(engine, labelsOf(ports)), STOP_SECONDS);
 }
 
-/** Tells of each published port whether its forwarder runs. Its group tells whether hosts serve behind it. */
+/** Reports whether each published port's forwarder is running. Its group reports the health of the hosts. */
 export function portStatuses(engine: Engine, { forwarders }: AgentPorts): Promise<readonly HostStatus[]> {
   const statuses = forwarders.map(async ({ name, title, at }) => {
     const status = { host: title, service: name, description: `on ${at}`, differing: [] };
     const [state, since = ''] =
       (await engine.inspect(name, '{{.State.Status}} {{.State.StartedAt}}'))?.split(' ') ?? [];
     if (state === 'running') return { ...status, since };
-    // Its log has connections, which explain nothing.
+    // Its log lists only connections, so it would not explain the problem.
     return { ...status, problem: `container ${name} is ${state ?? 'missing'}` };
   });
   return Promise.all(statuses);
@@ -98,14 +100,18 @@ function missingOf(ports: AgentPorts, found: readonly Found[]): readonly AgentFo
   return ports.forwarders.filter((declared) => !found.some((each) => isCurrent(ports, each, declared)));
 }
 
-function inTheWayOf(forwarder: AgentForwarder, found: readonly Found[]): readonly Found[] {
+function conflictsOf(forwarder: AgentForwarder, found: readonly Found[]): readonly Found[] {
   return found.filter(({ at }) => collide(at, portOf(forwarder)));
 }
 
-/** Tells whether `former` goes at once: it is down, has a host's address, or serves fewer addresses. */
-function givesWay({ reserved }: AgentPorts, former: Found, forwarder: AgentForwarder): boolean {
-  const widens = onlyAddressOf(former.at) !== undefined && onlyAddressOf(portOf(forwarder)) === undefined;
-  return !former.running || reserved.includes(former.address) || (former.name === forwarder.name && widens);
+/**
+ * Whether an old forwarder is removed at once: it is down, has a host's address, or binds fewer addresses.
+ */
+function isRemovedAtOnce({ reserved }: AgentPorts, previous: Found, forwarder: AgentForwarder): boolean {
+  const widens = onlyAddressOf(previous.at) !== undefined && onlyAddressOf(portOf(forwarder)) === undefined;
+  return (
+    !previous.running || reserved.includes(previous.address) || (previous.name === forwarder.name && widens)
+  );
 }
 
 function portOf({ at, port }: AgentForwarder): MachinePort {
@@ -113,16 +119,16 @@ function portOf({ at, port }: AgentForwarder): MachinePort {
   return address === undefined ? { port } : { address, port };
 }
 
-/** Makes `forwarders`, after removing what holds their ports. Returns the others of `found`. */
+/** Creates `forwarders`, after removing whatever holds their ports. Returns the rest of `found`. */
 async function open(
   engine: Engine,
   ports: AgentPorts,
   forwarders: readonly AgentForwarder[],
   found: readonly Found[],
 ): Promise<readonly Found[]> {
-  const inTheWay = new Set(forwarders.flatMap((forwarder) => inTheWayOf(forwarder, found)));
-  for (const each of inTheWay) await removeContainer(engine, each.name, STOP_SECONDS);
-  const others = found.filter((each) => !inTheWay.has(each));
+  const conflicting = new Set(forwarders.flatMap((forwarder) => conflictsOf(forwarder, found)));
+  for (const each of conflicting) await removeContainer(engine, each.name, STOP_SECONDS);
+  const others = found.filter((each) => !conflicting.has(each));
   const kept = await renamed(engine, ports, forwarders, others);
   const taken = [...ports.reserved, ...kept.map(({ address }) => address)];
   for (const forwarder of forwarders) {
@@ -135,8 +141,8 @@ async function open(
 }
 
 /**
- * Moves a former forwarder aside whose name is needed, as when a port moves to another address.
- * Gives one its name back when that move is taken back.
+ * Renames an old forwarder whose name is needed, as when a port moves to another address. Restores its name
+ * if that move is reverted.
  */
 async function renamed(
   engine: Engine,
@@ -147,12 +153,13 @@ async function renamed(
   const declaredOf = (each: Found): AgentForwarder | undefined =>
     ports.forwarders.find((forwarder) => isCurrent(ports, each, forwarder));
   const needed = [...coming, ...found.flatMap((each) => declaredOf(each) ?? [])].map(({ name }) => name);
-  const former = found.filter((each) => declaredOf(each) === undefined);
+  const previous = found.filter((each) => declaredOf(each) === undefined);
   const result: Found[] = [];
-  for (const each of [...former, ...found.filter((one) => !former.includes(one))]) {
+  for (const each of [...previous, ...found.filter((one) => !previous.includes(one))]) {
     const aside = needed.includes(each.name) ? `${each.name}.${each.digest.slice(0, 8)}` : each.name;
     const name = declaredOf(each)?.name ?? aside;
-    if (name !== each.name) await engine.require(['rename', each.name, name], `${each.name} keeps its name`);
+    if (name !== each.name)
+      await engine.require(['rename', each.name, name], `container ${each.name} cannot be renamed`);
     result.push({ ...each, name });
   }
   return result;
@@ -185,8 +192,8 @@ async function forwardersOn(engine: Engine, ports: AgentPorts): Promise<readonly
 }
 
 /**
- * Finds the highest free address of the subnet. Groups and the engine hand theirs out from below.
- * An address of the engine's choice could be a floating one, or that of a host which is down.
+ * Finds the highest free address of the subnet. Groups and the engine allocate from the bottom. An address
+ * that the engine chose could be a VIP, or belong to a host that is down.
  */
 async function freeAddress(engine: Engine, ports: AgentPorts, taken: readonly string[]): Promise<string> {
   const { network, subnet } = ports;
@@ -215,8 +222,9 @@ async function create(
   const { name, at, port, innerPort, image, config } = forwarder;
   const labels = { ...labelsOf(ports), [FORWARDER_LABEL]: digestOf(forwarder), [PORT_LABEL]: String(port) };
   const failure = `${forwarder.title} cannot be published on ${at}`;
-  // A former forwarder of this name is gone by now.
-  if (await engine.has(name)) throw new AgentError(`${failure}: container ${name} is in the way; remove it`);
+  // Any old forwarder with this name has been removed by now.
+  if (await engine.has(name))
+    throw new AgentError(`${failure}: a container named ${name} already exists; remove it`);
   const { code, stderr } = await engine.run([
     ...helperOptions(name, labels),
     ...[`--network=${ports.network}`, `--ip=${address}`, `--publish=${at}:${innerPort}/tcp`],
@@ -225,15 +233,19 @@ async function create(
     ...[`--env=CONFIG=${config}`, '--entrypoint=sh', image, '-c', RUN_HAPROXY],
   ]);
   if (code === 0) return awaitListening(engine, forwarder);
-  const reason = await refusal(engine, forwarder, engineReason(stderr));
+  const reason = await explainFailure(engine, forwarder, engineReason(stderr));
   await removeContainer(engine, name, 0);
   throw new AgentError(`${failure}: ${reason}`);
 }
 
-/** Explains why the engine has not started a forwarder. `words` are the engine's. */
-async function refusal(engine: Engine, { name, port }: AgentForwarder, words: string): Promise<string> {
-  // The engine opens the port only after it has made the container.
-  if (!(await engine.has(name))) return words;
+/** Explains why the engine did not start a forwarder, given the engine's own error message. */
+async function explainFailure(
+  engine: Engine,
+  { name, port }: AgentForwarder,
+  engineError: string,
+): Promise<string> {
+  // The engine opens the port only after it has created the container.
+  if (!(await engine.has(name))) return engineError;
   const { stdout } = await engine.run(['ps', '--format', '{{.Names}} {{.Ports}}']);
   const [holder] =
     stdout
@@ -241,8 +253,8 @@ async function refusal(engine: Engine, { name, port }: AgentForwarder, words: st
       .find((line) => line.includes(`:${port}->`))
       ?.split(' ') ?? [];
   return holder === undefined
-    ? `check that the engine's machine has this address, and that no program listens on the port (${words})`
-    : `the port is taken by container ${holder}; stop that, or publish another port (${words})`;
+    ? `check that the engine's machine has this address, and that no program listens on the port (${engineError})`
+    : `the port is taken by container ${holder}; stop that, or publish another port (${engineError})`;
 }
 
 async function awaitListening(engine: Engine, { name, title, at, innerPort }: AgentForwarder): Promise<void> {

@@ -9,10 +9,10 @@ import { SETTINGS_LABEL } from '../../core/node/container-options';
 
 const ADDRESSES = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}';
 
-/** Where a container is, as `docker inspect` tells it with `PLACE`, on one line. */
+/** A `docker inspect` format that prints a container's network mode, start time and addresses. */
 export const PLACE = `{{.HostConfig.NetworkMode}} {{.State.StartedAt}} ${ADDRESSES}`;
 
-/** The container that holds the address of a host with several services: its id and its start. */
+/** The id and start time of the container that holds the address of a host with several services. */
 interface Holder {
   readonly id: string;
   readonly startedAt: string;
@@ -32,17 +32,17 @@ export class HostNetwork {
   }
 
   /**
-   * Whether a container must be made anew, since its host gains or loses the holder of its address.
-   * @param place the answer to `PLACE`
+   * Whether a container must be recreated, because its host gains or loses the holder of its address.
+   * @param place the output of `PLACE`
    */
   public mustMove(place: string): boolean {
     return place.startsWith('container:') !== (this.sharedOf !== undefined);
   }
 
   /**
-   * Whether a running container is reachable at its host's address, and not stuck in a vanished network.
-   * @param place the answer to `PLACE`
-   * @throws AgentError when the host would move: others know it by the address that it has
+   * Whether a running container is reachable at its host's address, rather than in a network that is gone.
+   * @param place the output of `PLACE`
+   * @throws AgentError if the host's address would change, because other hosts know it by that address
    */
   public async reaches(place: string): Promise<boolean> {
     const [mode = '', startedAt = '', ...addresses] = place.split(' ');
@@ -58,22 +58,26 @@ export class HostNetwork {
     );
   }
 
-  /** Makes the container that holds the address where the host needs one, and removes it elsewhere. */
+  /** Creates the container that holds the address if the host needs one, and removes it otherwise. */
   public async provide(): Promise<void> {
     const { engine, sharedOf } = this;
     if (sharedOf === undefined) {
-      const former = holderBesideMain(this.host.name);
-      if ((await engine.inspect(former, '{{.Id}}')) !== undefined) await removeContainer(engine, former, 0);
+      const previous = holderBesideMain(this.host.name);
+      if ((await engine.inspect(previous, '{{.Id}}')) !== undefined)
+        await removeContainer(engine, previous, 0);
     } else if ((await this.holder()) === undefined) {
       await removeContainer(engine, sharedOf, 0);
       await createNetworkHolder(engine, this.group, this.host, sharedOf);
     }
   }
 
-  /** Starts the holder of the address if it has ended. Its services can start only beside it. */
+  /** Starts the holder of the address if it has stopped. The services cannot start without it. */
   public async resume(): Promise<void> {
     if (this.sharedOf === undefined || (await this.holder()) !== undefined) return;
-    await this.engine.require(['start', this.sharedOf], 'the holder of its address cannot be started');
+    await this.engine.require(
+      ['start', this.sharedOf],
+      'the container that holds its address cannot be started',
+    );
   }
 
   /**
@@ -92,12 +96,12 @@ export class HostNetwork {
   }
 
   private assertKept(addresses: readonly string[]): void {
-    // Some releases of the `docker` command print words in the place of a missing address.
+    // Some versions of the `docker` command print a placeholder for a missing address.
     const own = addresses.filter((address) => isIP(address) !== 0);
     if (own.length === 0 || own.includes(this.host.address)) return;
     throw new AgentError(
-      `keeps its address ${own.join(', ')}, declared is ${this.host.address}: pass the addresses that the hosts of ` +
-        `${this.group.name} have so far as its \`addresses\``,
+      `cannot change its address from ${own.join(', ')} to ${this.host.address}: ` +
+        `set the option \`addresses\` of ${this.group.name} to the current addresses of its hosts`,
     );
   }
 }

@@ -5,41 +5,41 @@ import { Member, takeOut } from '../../rollout/agent/leave';
 import { otherMainService } from '../../rollout/agent/main-service';
 import { removeContainer, valueOf } from './container';
 import { containerName, holderName, starterName } from './container-name';
-import { formerServices, groupControl, removeContainers, removeHosts } from './docker-hosts';
+import { removedServices, groupControl, removeContainers, removeHosts } from './docker-hosts';
 import { GROUP_LABEL } from './labels';
 import { AgentGroup } from './request';
 
 /**
- * Takes undeclared hosts and services out of the group while they still run. Then removes their containers.
- * Volumes stay.
- * @param members hosts before the change
- * @throws AgentError when something cannot go without loss; nothing is removed then
+ * Removes undeclared hosts and services from the cluster while they are still running, then removes their
+ * containers. Volumes are kept.
+ * @param members the hosts before the change
+ * @throws AgentError if a removal would lose data; nothing is removed in that case
  */
 export async function leave(engine: Engine, group: AgentGroup, members: readonly string[]): Promise<void> {
   const { hosts, commandService } = group;
   const declared = hosts.map((host) => host.name);
   const memberOf = (host: string): Member => {
-    // The request has no leaving host. Such a host is taken to be like the last one that stays.
+    // The request does not describe a leaving host, so assume that it is like the last remaining one.
     const { services = [] } = hosts.find(({ name }) => name === host) ?? hosts.at(-1) ?? {};
     return { host, container: containerName({ name: host, services }, { name: commandService }), engine };
   };
   await assertSameMain(engine, group);
   const leaving = members.filter((host) => !declared.includes(host));
-  const former = await formerServices(engine, group);
+  const removed = await removedServices(engine, group);
   await takeOut(
     group,
     declared.map(memberOf),
     leaving.map(memberOf),
-    former.map((container) => `${container.host}/${container.name.slice(container.host.length + 1)}`),
+    removed.map((container) => `${container.host}/${container.name.slice(container.host.length + 1)}`),
     groupControl(engine, group).plannedStops,
   );
   if (leaving.length > 0) await removeHosts(engine, group, leaving);
-  await removeContainers(engine, former);
-  if (former.length > 0 && hosts.every((host) => holderName(host) === undefined))
+  await removeContainers(engine, removed);
+  if (removed.length > 0 && hosts.every((host) => holderName(host) === undefined))
     await removeContainer(engine, starterName(group.name), 0);
 }
 
-/** Refuses a host that gains or loses its main service, before Terraform turns to the volumes of its data. */
+/** Rejects a host that gains or loses its main service, before Terraform changes its data volumes. */
 async function assertSameMain(engine: Engine, { hosts }: AgentGroup): Promise<void> {
   for (const host of hosts) {
     const found = await engine.inspect(host.name, `${valueOf(GROUP_LABEL)}\n${valueOf(SETTINGS_LABEL)}`);

@@ -30,7 +30,7 @@ const STATE = process.env['BROKERS_STATE'] ?? '';
 async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise<void>): Promise<void> {
   const engine = new DockerCommand(platform);
   if (await isOwn(engine, platform.labels, STATE)) await work(engine);
-  else console.log('another state has made what is on this engine: it is left alone');
+  else console.log('skipped: the deployment on this Docker engine belongs to another Terraform state');
 }
 
 async function main(action: string | undefined): Promise<void> {

@@ -11,10 +11,10 @@ export interface Beginning extends AgentPlatform {
 }
 
 /**
- * Runs first, once in the life of a state. Anything already on the engine belongs to another state.
- * It is left alone unless `takenOver` names its network.
- * A take-over removes the containers and the network, and keeps the volumes for the new containers.
- * @throws AgentError when something is there
+ * Runs first, and once per state. Anything already on the engine belongs to another state, and is not touched
+ * unless `takenOver` names its network. A take-over removes the containers and the network, and keeps the
+ * volumes for the new containers.
+ * @throws AgentError if the engine already has objects of this deployment
  */
 export async function begin(
   engine: Engine,
@@ -34,27 +34,29 @@ export async function begin(
   if (found.length === 0) return;
   if (takenOver !== network) {
     throw new AgentError(
-      `${found.join(', ')} of ${network} are on this engine, and no deploy from this state has made them: another checkout runs them, ` +
-        'or their state is lost. Deploy from there, or give this stack another network name. After a lost state, run ' +
-        'npx cdktf-brokers adopt. To replace them on purpose, with their data, new passwords and a new backup key, ' +
-        `deploy with BROKERS_TAKE_OVER=${network} in the environment`,
+      `${found.join(', ')} of ${network} already exist on this Docker engine, and were not created from ` +
+        'this Terraform state. ' +
+        'If another project deployed them, deploy from there, or give this stack another networkName. ' +
+        'If their state is lost, run npx cdktf-brokers adopt. To recreate them on the existing data, with ' +
+        `new passwords and a new backup key, deploy with BROKERS_TAKE_OVER=${network} in the environment`,
     );
   }
   const holder = containers.find(({ name, host }) => name === `${host}-${KEEPER}`);
   if (holder !== undefined && confirmedIn(KEY_COPIED_VARIABLE).length === 0) {
     throw new AgentError(
-      `${holder.name} may have the last copy of the backup key, and no backup opens without it. Run npx cdktf-brokers adopt ` +
-        `to keep the key. Or copy it with npx cdktf-brokers backup key, then repeat with ${KEY_COPIED_VARIABLE}=backup/key`,
+      `${holder.name} may have the last copy of the backup key, and backups cannot be read without it. ` +
+        'Run npx cdktf-brokers adopt to keep the key. ' +
+        `Or copy it with npx cdktf-brokers backup key, then repeat with ${KEY_COPIED_VARIABLE}=backup/key`,
     );
   }
   await removeContainers(engine, containers);
   for (const name of networks) await engine.require(['network', 'rm', name], 'its network cannot be removed');
-  console.log(`${network}: taken over, kept are the volumes ${volumes.join(', ') || '(none)'}`);
+  console.log(`${network}: taken over. Volumes kept: ${volumes.join(', ') || '(none)'}`);
 }
 
 /**
- * Whether the deployment's network, if any, was made by this state or by an earlier release.
- * @throws AgentError when the engine does not tell
+ * Whether the deployment's network, if any, was created by this state or by an earlier release.
+ * @throws AgentError if the engine does not respond
  */
 export async function isOwn(
   engine: Engine,

@@ -12,7 +12,7 @@ export function onlyAddressOf({ address }: MachinePort): string | undefined {
   return address === '0.0.0.0' || address === '::' ? undefined : address;
 }
 
-/** Tells whether a machine could open only one of the two ports. */
+/** Returns whether a machine could open only one of the two ports. */
 export function collide(one: MachinePort, other: MachinePort): boolean {
   if (one.port !== other.port) return false;
   if (one.address === undefined || other.address === undefined || one.address === other.address) return true;

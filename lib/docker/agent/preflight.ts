@@ -10,7 +10,7 @@ import { assertMemory, HostMemory } from './engine-memory';
 import { STACK_LABEL } from './labels';
 import { AgentPlatform } from './request';
 
-/** An image of hundreds of MB may come over a slow line. */
+/** An image of hundreds of MB may be downloaded over a slow connection. */
 const PULL_SECONDS = 7200;
 
 /** Contents of `BROKERS_PREFLIGHT`. */
@@ -22,12 +22,12 @@ export interface Preflight extends AgentPlatform {
   readonly pulls: boolean;
   /** The images among them that this package provides. @default none */
   readonly orders?: readonly ImageOrder[];
-  /** Folder with the recipes of `orders`. */
+  /** The folder with the build files of the package's images. */
   readonly recipes?: string;
   readonly mirrors?: Mirrors;
-  /** Names of the containers that are to be made, or are there already. */
+  /** Names of the containers that will be created or already exist. */
   readonly hosts: readonly string[];
-  /** Has the hosts of all platforms of the stack on this engine. @default none */
+  /** The memory of the hosts of all the stack's platforms on this engine. @default none */
   readonly memory?: HostMemory;
 }
 
@@ -38,18 +38,18 @@ export interface NetworkDescription {
 }
 
 /**
- * Checks before any change that the engine answers and has enough memory, that subnet and names are free,
- * and that the images work.
- * Pulls missing images with the `docker` command, since the provider knows none of the user's logins.
- * @throws AgentError naming the network or container that is in the way
+ * Checks, before any change, that the engine responds and has enough memory, that the subnet and names are
+ * free, and that the images work. Pulls missing images with the `docker` command, because the provider does
+ * not know the user's registry credentials.
+ * @throws AgentError naming the conflicting network or container
  * @throws RollOutError naming each image that is missing or cannot work
  */
 export async function preflight(engine: Engine, request: Preflight): Promise<void> {
   await assertRoom(engine, request);
   const { labels, memory = {}, orders = [], recipes = '', mirrors = {} } = request;
   await assertMemory(engine, labels[STACK_LABEL] ?? '', memory);
-  const workshop = new ImageWorkshop(engine, { recipes, mirrors, print: console.log });
-  for (const order of orders) await workshop.provide(order);
+  const builder = new ImageWorkshop(engine, { recipes, mirrors, print: console.log });
+  for (const order of orders) await builder.provide(order);
   await sideBySide(request.images, async (image) => {
     const found = await engine.run(['image', 'inspect', '--format', '{{.Id}}', image.name]);
     if (found.code !== 0) await pull(engine, image.name, request.pulls);
@@ -60,7 +60,7 @@ export async function preflight(engine: Engine, request: Preflight): Promise<voi
 async function pull(engine: Engine, image: string, allowed: boolean): Promise<void> {
   if (!allowed) {
     throw new AgentError(
-      `image ${image} is not on the engine: build or load it there, or name one of a registry`,
+      `image ${image} is not on the engine: build or load it there, or use Images.fromRegistry`,
     );
   }
   console.log(`pulling ${image}`);
@@ -91,7 +91,7 @@ async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
   }
 }
 
-/** Returns a format with one line a container: its name, then its labels. */
+/** Returns a format with one line per container: its name, then its labels. */
 function containerFormat({ labels }: Preflight): string {
   return [
     '{{.Names}}',
@@ -99,15 +99,16 @@ function containerFormat({ labels }: Preflight): string {
   ].join('\t');
 }
 
-/** Refuses names that foreign containers have. Our own containers stay or are replaced. */
+/** Rejects names that other containers already have. Our own containers are kept or replaced. */
 function assertFreeNames({ hosts, labels }: Preflight, listing: string): void {
   for (const line of listing.split('\n')) {
     const [names = '', stack = '', ...values] = line.split('\t');
     const taken = names.split(',').find((name) => hosts.includes(name));
     if (taken === undefined || Object.values(labels).join('\t') === values.join('\t')) continue;
+    const owner = stack === '' ? 'something other than this library' : `stack ${stack}`;
     throw new AgentError(
-      `host name ${taken} is taken: ${stack === '' ? 'a container that is not of this library' : `stack ${stack}`} has a ` +
-        'container of that name on this engine; choose another name for the cluster or the pair',
+      `host name ${taken} is taken: a container of that name on this engine belongs to ${owner}; ` +
+        'choose another name for the cluster or the pair',
     );
   }
 }

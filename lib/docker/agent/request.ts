@@ -33,7 +33,7 @@ export interface AgentPorts extends AgentPortsGroup {
   /** Addresses that no forwarder may have. */
   readonly reserved: readonly string[];
   readonly forwarders: readonly AgentForwarder[];
-  /** Names the forwarders to which servers send their clients. */
+  /** The names of the forwarders that servers advertise to their clients. */
   readonly advertised: readonly string[];
 }
 

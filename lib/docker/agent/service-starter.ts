@@ -16,6 +16,8 @@ export async function provideStarter(engine: Engine, group: AgentGroup): Promise
     labels: { ...group.labels, [GROUP_LABEL]: group.name },
     script: 'docker-start-services',
     watchedLabel: HOST_LABEL,
-    warning: `${group.name}: services may stay down after a restart of the engine: deploy again then`,
+    warning:
+      `${group.name}: services may not start again after a restart of the Docker engine. ` +
+      'If that happens, deploy again',
   });
 }

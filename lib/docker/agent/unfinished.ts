@@ -4,10 +4,10 @@ import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
 import { AgentGroup, AgentPlatform } from './request';
 
 /**
- * Marks the engine, runs the roll-out `work`, and removes the mark on success.
- * The mark tells the next plan that a killed deploy left work undone.
- * @param work is told whether an earlier roll-out did not come to its end
- * @throws AgentError when the engine takes no mark, and whatever `work` throws
+ * Creates a marker container, runs the roll-out `work`, and removes the marker on success. The marker shows
+ * the next plan that a killed deploy left work unfinished.
+ * @param work receives whether an earlier roll-out was interrupted
+ * @throws AgentError if the marker cannot be created, and whatever `work` throws
  */
 export function markedUntilDone(
   engine: Engine,
@@ -17,7 +17,7 @@ export function markedUntilDone(
   return marked(engine, { ...group, image: group.hosts[0]?.services[0]?.settings.image ?? '' }, work);
 }
 
-/** Works as `markedUntilDone`, for containers that are no hosts. The mark is made from `image`. */
+/** Like `markedUntilDone`, for containers that are not hosts. The marker is created from `image`. */
 export async function marked(
   engine: Engine,
   group: AgentPlatform & { readonly name: string; readonly image: string },
@@ -32,7 +32,12 @@ export async function marked(
   ]);
   const resumed = made.code !== 0 && (await engine.has(name));
   if (made.code !== 0 && !resumed)
-    throw new AgentError(`the roll-out cannot be noted on the engine: ${engineReason(made.stderr)}`);
+    throw new AgentError(
+      `the marker container of the roll-out cannot be created: ${engineReason(made.stderr)}`,
+    );
   await work(resumed);
-  await engine.require(['rm', '--force', '--volumes', name], 'the end of the roll-out cannot be noted');
+  await engine.require(
+    ['rm', '--force', '--volumes', name],
+    'the marker container of the roll-out cannot be removed',
+  );
 }

@@ -11,14 +11,11 @@ export interface HaproxyServer {
   /** IPv4 address, or a full DNS name that the proxy looks up every 2 s. */
   readonly address: string;
   readonly port: number;
-  /**
-   * Gets connections only while no other server lives.
-   * @default false
-   */
+  /** Receives connections only while no other server is healthy. @default false */
   readonly backup?: boolean;
   /**
-   * Closes connections to backup servers when this server lives again, so that their clients return to it.
-   * @default false: those connections go on until they end
+   * Closes connections to backup servers when this server recovers, so that their clients return to it.
+   * @default false: those connections stay open
    */
   readonly reclaims?: boolean;
 }
@@ -26,7 +23,7 @@ export interface HaproxyServer {
 /** How HAProxy chooses a server; see "balance" in its configuration manual. */
 export type HaproxyBalance = 'roundrobin' | 'static-rr' | 'leastconn' | 'first' | 'source';
 
-/** How often a server is probed, and how many answers in a row change its state. */
+/** How often a server is checked, and how many consecutive results change its state. */
 export interface HaproxyCheck {
   /** @default `{ kind: 'tcp' }` */
   readonly probe?: HaproxyProbe;
@@ -37,19 +34,16 @@ export interface HaproxyCheck {
    * @default 0.5, or `intervalSeconds` where that was given
    */
   readonly changeIntervalSeconds?: number;
-  /**
-   * Good answers in a row until the server counts as living.
-   * @default 2
-   */
+  /** Consecutive successes after which the server counts as healthy. @default 2 */
   readonly rise?: number;
   /**
-   * Bad answers in a row until the server counts as dead. Its connections are then closed.
+   * Consecutive failures after which the server counts as down. Its connections are then closed.
    * @default 3
    */
   readonly fall?: number;
 }
 
-/** Time limits of a listener, in seconds down to 0.001. */
+/** Timeouts of a listener, in seconds, with a resolution of 0.001. */
 export interface HaproxyTimeouts {
   /** Limit for opening a connection to a server. HAProxy then tries another server. @default 1 */
   readonly connectSeconds?: number;
@@ -71,7 +65,7 @@ export interface HaproxyTimeouts {
   readonly tunnelSeconds?: number;
 }
 
-/** Time-outs with their defaults filled in. */
+/** Timeouts with their defaults filled in. */
 export type ResolvedTimeouts = Required<Omit<HaproxyTimeouts, 'tunnelSeconds'>> &
   Pick<HaproxyTimeouts, 'tunnelSeconds'>;
 
@@ -86,9 +80,9 @@ export interface HaproxyListenerConfig {
   /** The servers, in the order in which they are rendered. */
   readonly servers: readonly HaproxyServer[];
   readonly check?: HaproxyCheck;
-  /** Ends the TLS of clients. @default bytes pass through as they are */
+  /** Terminates client TLS on the proxy. @default traffic passes through unchanged */
   readonly tls?: ListenerTls;
-  /** Says that the servers speak TLS. Without `tls`, the mode must be `tcp`. @default they are plain */
+  /** Declares that the servers use TLS. Without `tls`, the mode must be `tcp`. @default they do not */
   readonly serverTls?: ServerTls;
   /**
    * Begins each connection to a server with the PROXY protocol, version 2, which carries the client's
@@ -98,27 +92,26 @@ export interface HaproxyListenerConfig {
   readonly proxyProtocol?: boolean;
   readonly timeouts?: HaproxyTimeouts;
   /**
-   * Most connections at a time. Further connections wait in the kernel's queue.
+   * The maximum number of concurrent connections. Further ones wait in the kernel's queue.
    * @default 4000 for `tcp`, 500 for `http`
    */
   readonly maxConnections?: number;
   /**
-   * Heartbeat of the protocol. In AMQP 0-9-1, an idle connection carries one frame every half heartbeat.
-   * A time-out below twice the heartbeat cuts healthy connections and is refused.
-   * @default none: time-outs are not compared with a heartbeat
+   * The protocol's heartbeat interval. In AMQP 0-9-1, an idle connection carries one frame every half
+   * interval. A timeout below twice the heartbeat would close healthy connections, and is rejected.
+   * @default none: timeouts are not compared with a heartbeat
    */
   readonly heartbeatSeconds?: number;
-  /** Allows a time-out that cuts idle connections. @default false */
+  /** Allows a timeout that closes idle connections. @default false */
   readonly cutsIdleConnections?: boolean;
   /**
-   * Makes the proxy unhealthy while no server of this listener lives.
-   * An unhealthy proxy gives up the floating address.
+   * Makes the proxy unhealthy while this listener has no healthy server. An unhealthy proxy releases the VIP.
    * @default true
    */
   readonly essential?: boolean;
-  /** Lets a deploy of the proxies end before a server of this listener lives. @default false */
+  /** Lets the proxies' deploy finish before this listener has a healthy server. @default false */
   readonly opensFirst?: boolean;
-  /** Ports that the listener refuses to balance. @default none */
+  /** Ports that must not be load-balanced. The listener rejects them. @default none */
   readonly nodePorts?: readonly NodePorts[];
   /** Lines that are added unchanged to the end of the `listen` section. */
   readonly extraLines?: readonly string[];
@@ -137,7 +130,7 @@ export interface HaproxyStatistics {
 /** The port on which the proxy reports its health. */
 export interface HaproxyHealth {
   readonly port: number;
-  /** IPv4 addresses that may ask, besides the machine itself. */
+  /** IPv4 addresses that may connect, besides the machine itself. */
   readonly allowFrom: readonly string[];
 }
 
@@ -154,8 +147,8 @@ export interface HaproxyConfig {
   /** @default no page */
   readonly statistics?: HaproxyStatistics;
   /**
-   * How long connections from before a reload may go on. Without a limit, a reload cuts no connection.
-   * The old worker then stays until its last connection closes, but no longer checks its servers.
+   * How long connections from before a reload may stay open. Without a limit, a reload closes none. The old
+   * worker then runs until its last connection closes, but no longer checks its servers.
    * @default no limit
    */
   readonly reloadDrainSeconds?: number;
@@ -167,13 +160,13 @@ export interface HaproxyConfig {
 
 /** Environment variable from which HAProxy reads the password of the statistics page. */
 export const STATISTICS_PASSWORD_VARIABLE = 'STATISTICS_PASSWORD';
-/** Path on the health port. Answers 200 while every essential listener has a living server, else 503. */
+/** Path on the health port. Returns 200 while every essential listener has a healthy server, else 503. */
 export const HEALTH_PATH = '/alive';
-/** Path on the health port. Always answers 200: names a listener without a living server, or says `ok`. */
+/** Path on the health port. Always returns 200, with `ok` or a listener that has no healthy server. */
 export const LISTENERS_PATH = '/listeners';
-/** Path on the health port. Tells the state of all servers to the machine itself. Append `;csv` for CSV. */
+/** Path on the health port, for local clients. Returns the state of all servers. Append `;csv` for CSV. */
 export const SERVERS_PATH = '/servers';
-/** Path on the health port. Answers the worker's process id, which a reload changes. */
+/** Path on the health port. Returns the worker's process id, which changes on a reload. */
 export const WORKER_PATH = '/worker';
 /** Sections that this renderer names itself. */
 export const RESERVED_SECTION_NAMES: readonly string[] = ['health', 'statistics'];
@@ -187,29 +180,29 @@ export const MODE_DEFAULTS = {
 /** Connections kept free for the health port and the statistics page, whatever clients do. */
 const RESERVED_CONNECTIONS = 100;
 
-/** Returns the login of the probe of `listener`, if the probe logs in. */
-export function probeLogin({ check }: HaproxyListenerConfig): HaproxyProbeLogin | undefined {
+/** Returns the credentials of the probe of `listener`, if it has any. */
+export function probeCredentials({ check }: HaproxyListenerConfig): HaproxyProbeLogin | undefined {
   return loginOf(check?.probe);
 }
 
-/** Tells whether the first connection of the probe of `listener` begins with a TLS handshake. */
+/** Returns whether the first connection of the probe of `listener` begins with a TLS handshake. */
 export function probesOverTls({ check, serverTls }: HaproxyListenerConfig): boolean {
   const own = serverTls !== undefined && serverTls.clientCertificates !== 'required';
   const probe = check?.probe;
   return probe?.kind === 'http' ? (probe.tls ?? (own && probe.port === undefined)) : own;
 }
 
-/** Returns how many connections one listener takes at a time. */
+/** Returns the connection limit of one listener. */
 export function maxConnections(listener: HaproxyListenerConfig): number {
   return listener.maxConnections ?? MODE_DEFAULTS[listener.mode].maxConnections;
 }
 
-/** Returns how many connections the whole proxy takes at a time. */
+/** Returns the connection limit of the whole proxy. */
 export function totalConnections(config: Pick<HaproxyConfig, 'listeners'>): number {
   return config.listeners.reduce((sum, listener) => sum + maxConnections(listener), RESERVED_CONNECTIONS);
 }
 
-/** Returns the time-outs of `listener` with their defaults. */
+/** Returns the timeouts of `listener` with their defaults. */
 export function timeoutsOf({ mode, timeouts }: HaproxyListenerConfig): ResolvedTimeouts {
   const idle = MODE_DEFAULTS[mode].idleSeconds;
   return withDefaults({ connectSeconds: 1, clientSeconds: idle, serverSeconds: idle }, timeouts);

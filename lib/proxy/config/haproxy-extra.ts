@@ -6,7 +6,7 @@ import { noPlainSetting, unquoted } from './haproxy-validation';
 
 /** Settings that each rendered server has itself, and so never takes from `default-server`. */
 const OF_EACH_SERVER = ['inter', 'rise', 'fall', 'on-marked-down'];
-/** First words that HAProxy ignores in a section of mode tcp, or takes for HTTP only. */
+/** Keywords that HAProxy ignores in a section of mode tcp, or accepts only for HTTP. */
 const OF_HTTP = [
   'capture',
   'compression',
@@ -32,14 +32,14 @@ const OF_HTTP_OPTION =
 /** Settings that each rendered section has itself, and so never takes from `defaults`. */
 const OF_EACH_SECTION = ['mode', 'option httplog', 'option tcplog'];
 
-/** Tells whether a line sets defaults for the servers after it. */
+/** Returns whether a line sets defaults for the servers after it. */
 export function setsServerDefaults(line: string): boolean {
   return wordsOf(line)[0] === 'default-server';
 }
 
 /**
- * Checks the lines that a user adds to haproxy.cfg.
- * @throws ValidationError for a line that is no setting of its section, or has no effect there
+ * Validates the lines that a user adds to haproxy.cfg.
+ * @throws ValidationError for a line that is not a setting of its section, or has no effect there
  */
 export function assertHaproxyExtra(config: HaproxyConfig): void {
   const check = (
@@ -58,7 +58,7 @@ export function assertHaproxyExtra(config: HaproxyConfig): void {
   };
   check('haproxy global', config.extraGlobalLines, (line) =>
     wordsOf(line)[0] === 'daemon'
-      ? 'HAProxy stays in the foreground of its container; leave it out'
+      ? 'HAProxy stays in the foreground of its container; remove the line'
       : undefined,
   );
   check('haproxy defaults', config.extraDefaultsLines, whyIdleInDefaults);
@@ -72,7 +72,7 @@ function whyIdleInDefaults(line: string): string | undefined {
   const [first = '', second = ''] = wordsOf(line);
   if (first === 'balance') return 'every listener has its own; use its option balance';
   const own = OF_EACH_SECTION.find((setting) => setting === first || setting === `${first} ${second}`);
-  return own === undefined ? whyIdleForServers(line) : `every section sets ${own} itself; leave it out`;
+  return own === undefined ? whyIdleForServers(line) : `every section sets ${own} itself; remove the line`;
 }
 
 function whyIdleInListener(line: string, listener: HaproxyListenerConfig): string | undefined {
@@ -82,7 +82,7 @@ function whyIdleInListener(line: string, listener: HaproxyListenerConfig): strin
     return 'the servers would close every connection unless they expect it; use the option proxyProtocol';
   }
   if (mode === 'tcp' && (OF_HTTP.includes(first) || OF_HTTP_OPTION.test(`${first} ${second}`))) {
-    return 'it is for HTTP, and this listener passes TCP through; leave it out';
+    return 'it is for HTTP, and this listener passes TCP through; remove the line';
   }
   const asks = (option: string): boolean =>
     extraLines.some((other) => wordsOf(other).slice(0, 2).join(' ') === `option ${option}`);
@@ -104,7 +104,7 @@ function whyIdleForServers(line: string): string | undefined {
     : `every server sets ${own} itself; use the option check of its listener`;
 }
 
-/** Splits a line into words. Drops a leading `no` or `default`, which takes a setting back. */
+/** Splits a line into words. Drops a leading `no` or `default`, which reverts a setting. */
 function wordsOf(line: string): readonly string[] {
   const words = unquoted(line).trim().split(/\s+/);
   return words[0] === 'no' || words[0] === 'default' ? words.slice(1) : words;

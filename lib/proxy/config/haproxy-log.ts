@@ -1,6 +1,6 @@
 import { LogFormat } from '../../core/model/log-format';
 
-/** Each value is a text, since HAProxy writes `-` or a leading `+` for some numbers. */
+/** Every value is a string, because HAProxy writes `-` or a leading `+` for some numbers. */
 const OF_CONNECTION = {
   time: '%[date,utime(%Y-%m-%dT%H:%M:%SZ)]',
   client: '%ci:%cp',

@@ -11,13 +11,13 @@ export const RESOLVER_LINES: readonly string[] = [
   'parse-resolv-conf',
   'accepted_payload_size 8192',
   'timeout resolve 2s',
-  // Servers keep their last addresses while DNS itself fails. A name that is gone ends its server.
+  // Servers keep their last addresses during a DNS outage. A name that no longer exists disables its server.
   'hold nx 30s',
   ...['timeout', 'refused', 'other'].map((failure) => `hold ${failure} 7d`),
 ];
 
-/** Words of the line of a server by name. The start waits for no answer, so DNS cannot hold it up. */
-export const RESOLVING_WORDS = `resolvers ${RESOLVERS} resolve-prefer ipv4 resolve-opts allow-dup-ip init-addr none`;
+/** Options for a server with a DNS name. HAProxy starts without waiting for DNS. */
+export const RESOLVER_OPTIONS = `resolvers ${RESOLVERS} resolve-prefer ipv4 resolve-opts allow-dup-ip init-addr none`;
 
 /** @throws ValidationError unless `address` is an IPv4 address, a DNS name, or not known yet */
 export function assertServerAddress(subject: ErrorSubject, address: string): void {

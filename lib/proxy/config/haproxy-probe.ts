@@ -6,7 +6,7 @@ import { assertNoPlaceholder, assertSecret, ISecret } from '../../core/model/sec
 import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
 
-/** The user that a probe logs in as. */
+/** The credentials of a probe. */
 export interface HaproxyProbeLogin {
   /** Letters, digits, `.`, `_` and `-`. A RabbitMQ user needs the tag `monitoring` and no permissions. */
   readonly user: string;
@@ -14,10 +14,10 @@ export interface HaproxyProbeLogin {
 }
 
 /**
- * One step of a probe's dialogue with a server.
- * - `send` sends a text. It may name the probe's login as `{{user}}`, `{{password}}` and `{{passwordBytes}}`.
- *   The last is the length of the password in bytes.
- * - `expect` waits for an answer that contains a text.
+ * One step of a probe's exchange with a server.
+ * - `send` sends a string. It can include the probe's credentials as `{{user}}`, `{{password}}` and
+ *   `{{passwordBytes}}`, which is the length of the password in bytes.
+ * - `expect` waits for a response that contains a string.
  * - `sendBinary` and `expectBinary` do the same with bytes, written as hexadecimal digits.
  */
 export type HaproxyProbeStep =
@@ -42,25 +42,26 @@ export type HaproxyProbeStep =
  */
 export interface HaproxyStepsProbe {
   readonly kind: 'steps';
-  /** At least one step. Texts must be known at synth. */
+  /** At least one step. The strings must be known at synth. */
   readonly steps: readonly HaproxyProbeStep[];
-  /** The password is sent as it is, without quoting. It never stands in `haproxy.cfg`. @default none */
+  /** The password is sent unchanged, without quoting. It never appears in `haproxy.cfg`. @default none */
   readonly login?: HaproxyProbeLogin;
 }
 
 /**
- * The test that a server must pass to count as living.
- * - `tcp`: The server accepts a connection.
- * - `http`: It answers `GET path` with a status of 200 to 399, on its own port or on `port`.
- *   Most of RabbitMQ's management API answers 401 without `login`.
- * - `tcp-and-http`: It accepts a connection, and gives any HTTP response to `GET path` on `port`.
- *   This finds a frozen process, whose kernel still accepts connections.
- * - `steps`: It answers as a `HaproxyStepsProbe` expects.
- * - `amqp`: Short for the steps that open an AMQP 0-9-1 handshake.
- *   RabbitMQ logs each such check as a client that went away.
+ * The test that a server must pass to count as healthy.
+ * - `tcp`: the server accepts a connection.
+ * - `http`: it answers `GET path` with a status of 200 to 399, on its own port or on `port`. Most of
+ *   RabbitMQ's management API returns 401 without `login`.
+ * - `tcp-and-http`: it accepts a connection, and gives any HTTP response to `GET path` on `port`. This
+ *   detects a frozen process, whose kernel still accepts connections.
+ * - `steps`: it responds as a `HaproxyStepsProbe` expects.
+ * - `amqp`: shorthand for the steps that begin an AMQP 0-9-1 handshake. RabbitMQ logs each such check as a
+ *   client that disconnected.
  *
- * On the port of a server that speaks TLS, a probe does too. `tls` says whether `port` speaks HTTPS.
- * It is known for the management port of a target. A probe takes any certificate, even an expired one.
+ * A probe uses TLS on a server port that uses TLS. `tls` says whether `port` uses HTTPS, which is already
+ * known for a target's management port. A probe accepts any certificate, even an expired one, so that expiry
+ * does not close open connections.
  */
 export type HaproxyProbe =
   | { readonly kind: 'tcp' }
@@ -115,7 +116,7 @@ export function probeLines(listener: string, probe: HaproxyProbe, opening: Probe
       return [
         'option tcp-check',
         opening.proxyProtocol && !opening.tls ? `${connect} send-proxy` : connect,
-        ...probe.steps.map((step) => `tcp-check ${stepWords(listener, step, probe.login)}`),
+        ...probe.steps.map((step) => `tcp-check ${stepArguments(listener, step, probe.login)}`),
       ];
     case 'amqp':
       return probeLines(listener, AMQP_PROBE, opening);
@@ -140,7 +141,11 @@ function authorization(listener: string, login: HaproxyProbeLogin | undefined): 
   return ` hdr Authorization "Basic %[str(${login.user}:),concat(,${passwordVariable(listener)}),base64]"`;
 }
 
-function stepWords(listener: string, given: HaproxyProbeStep, login: HaproxyProbeLogin | undefined): string {
+function stepArguments(
+  listener: string,
+  given: HaproxyProbeStep,
+  login: HaproxyProbeLogin | undefined,
+): string {
   const step = defined(given) as HaproxyProbeStep;
   if ('sendBinary' in step) return `send-binary ${step.sendBinary}`;
   if ('expectBinary' in step) return `expect binary ${step.expectBinary}`;
@@ -182,7 +187,7 @@ export function assertProbe(subject: ErrorSubject, probe: HaproxyProbe): void {
   assertSecret(subject, 'login.password of the probe', login.password);
 }
 
-/** Returns the login of `probe`, if the probe logs in. */
+/** Returns the credentials of `probe`, if it has any. */
 export function loginOf(probe: HaproxyProbe | undefined): HaproxyProbeLogin | undefined {
   return probe?.kind === 'http' || probe?.kind === 'steps' ? probe.login : undefined;
 }
@@ -210,13 +215,13 @@ function assertSteps(subject: ErrorSubject, probe: HaproxyStepsProbe): void {
   });
 }
 
-/** Names the rule that a step breaks. Does not repeat the text, which may hold a password by mistake. */
+/** Returns the rule that a step violates. Does not repeat the string, which may contain a password. */
 function brokenRule(action: string, text: string, hasLogin: boolean): string | undefined {
   if (isUnresolved(text)) return 'be known at synth, got a token: pass a password as login';
   if (action.endsWith('Binary')) {
     return /^(?:[\da-f]{2})+$/i.test(text) ? undefined : 'be pairs of hexadecimal digits: write e.g. 0d0a';
   }
-  if (text === '') return 'not be empty: leave the step out';
+  if (text === '') return 'not be empty: remove the step';
   if (text.includes('\0')) return `have no zero byte: use ${action}Binary`;
   const known = hasLogin && action === 'send' ? LOGIN_PLACEHOLDERS : [];
   const unknown = text.match(PLACEHOLDER)?.find((placeholder) => !known.includes(placeholder));

@@ -1,7 +1,7 @@
 import { HaproxyListenerConfig, HaproxyServer, probesOverTls, time } from './haproxy-config';
 import { isDnsName } from '../../core/model/names';
-import { RESOLVING_WORDS } from './haproxy-names';
-import { verifyWords } from './haproxy-tls';
+import { RESOLVER_OPTIONS } from './haproxy-names';
+import { verifyOptions } from './haproxy-tls';
 
 /** How often a certificate is verified. `fall 2` makes the first check wait for `fastinter`, not `inter`. */
 const TRUST_TIMES = 'inter 60s fastinter 1s downinter 2s rise 1 fall 2';
@@ -25,32 +25,32 @@ function verifiesServers({ tls, serverTls }: HaproxyListenerConfig): boolean {
 }
 
 function plainLine(server: HaproxyServer, listener: HaproxyListenerConfig): string {
-  const check = [...probeWords(server, listener, 'verify none'), ...timeWords(listener)];
-  return line(server.name, server, listener, [...check, ...trafficWords(server)]);
+  const check = [...probeOptions(server, listener, 'verify none'), ...timingOptions(listener)];
+  return line(server.name, server, listener, [...check, ...trafficOptions(server)]);
 }
 
 /**
- * Renders three entries for a server: one for clients, one that probes it, and one that verifies it.
- * A probe that verified would close all open connections when the servers' certificate expires.
+ * Renders three entries for a server: one for clients, one that probes it, and one that verifies it. If the
+ * probe verified the certificate, its expiry would close all open connections.
  */
 function verifiedLines(server: HaproxyServer, listener: HaproxyListenerConfig): readonly string[] {
   const { name } = server;
   const serverName = serverNameOf(server, listener);
-  const verify = verifyWords(listener.name, serverName);
+  const verify = verifyOptions(listener.name, serverName);
   return [
     line(name, server, listener, [
       `ssl ${verify}`,
       ...(serverName === undefined ? [] : [`sni str(${serverName})`]),
       `track ${name}.probe`,
-      ...trafficWords(server),
+      ...trafficOptions(server),
     ]),
     line(`${name}.probe`, server, listener, [
-      ...probeWords(server, listener, 'verify none'),
-      ...timeWords(listener),
+      ...probeOptions(server, listener, 'verify none'),
+      ...timingOptions(listener),
       'weight 0',
     ]),
     line(`${name}.trust`, server, listener, [
-      ...probeWords(server, listener, verify),
+      ...probeOptions(server, listener, verify),
       TRUST_TIMES,
       'weight 0',
     ]),
@@ -67,11 +67,11 @@ function line(
     `server ${entry} ${address}:${port}`,
     ...words,
     ...(proxyProtocol ? ['send-proxy-v2'] : []),
-    ...(isDnsName(address) ? [RESOLVING_WORDS] : []),
+    ...(isDnsName(address) ? [RESOLVER_OPTIONS] : []),
   ].join(' ');
 }
 
-function probeWords(
+function probeOptions(
   server: HaproxyServer,
   listener: HaproxyListenerConfig,
   verify: string,
@@ -88,7 +88,7 @@ function probeWords(
   ];
 }
 
-function timeWords({ check = {} }: HaproxyListenerConfig): readonly string[] {
+function timingOptions({ check = {} }: HaproxyListenerConfig): readonly string[] {
   const interval = check.intervalSeconds ?? 2;
   const change = check.changeIntervalSeconds ?? check.intervalSeconds ?? 0.5;
   return [
@@ -98,7 +98,7 @@ function timeWords({ check = {} }: HaproxyListenerConfig): readonly string[] {
   ];
 }
 
-function trafficWords({ backup, reclaims }: HaproxyServer): readonly string[] {
+function trafficOptions({ backup, reclaims }: HaproxyServer): readonly string[] {
   return [
     'on-marked-down shutdown-sessions',
     ...(reclaims === true ? ['on-marked-up shutdown-backup-sessions'] : []),

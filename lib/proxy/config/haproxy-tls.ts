@@ -8,38 +8,54 @@ import { ClientCertificates, TlsOptions } from '../../core/model/tls';
 import { OPTIONS } from '../options.generated';
 import { isDnsName } from '../../core/model/names';
 
-/** TLS that a listener ends. A new certificate or key is a deploy that cuts no connection. */
+/**
+ * TLS termination on a listener, with TLS 1.2 and 1.3. Renewing the certificate needs no reload and closes no
+ * connection. A certificate and key larger than 16 kB, or a changed CA, need a reload.
+ */
 export interface ListenerTls extends TlsOptions {
   /**
-   * Name or address that clients connect to. A deploy refuses a certificate without it.
-   * @default the certificate must have the floating address, or without one the address of each host
+   * The name or address that clients connect to. A certificate without it is rejected.
+   * @default the certificate must include the VIP, or without one the address of each host
    */
   readonly serverName?: string;
-  /** PEM certificates that verify `certificate`, for deploys and links. @default a public authority */
+  /** PEM certificates of the CA that signed `certificate`, for deploys and links. @default a public CA */
   readonly authority?: string;
-  /** PEM certificates that verify those of clients. @default clients show none */
+  /** PEM certificates of the CA that signs client certificates. @default clients present none */
   readonly clientAuthority?: string;
-  /** With `asked`, a client without a certificate is let in. @default 'required' with `clientAuthority` */
+  /**
+   * With `asked`, clients without a certificate are admitted too.
+   * @default 'required' with `clientAuthority`
+   */
   readonly clientCertificates?: Exclude<ClientCertificates, 'none'>;
 }
 
-/** TLS that the servers of a listener speak. */
+/**
+ * The TLS of the servers behind a listener.
+ *
+ * If the listener terminates TLS, the statistics page shows each server three times: `NAME` has the client
+ * connections, `NAME.probe` its health, and `NAME.trust` whether its certificate was verified.
+ */
 export interface ServerTls {
-  /** PEM certificates that verify the servers. A listener that ends TLS needs them. @default none */
+  /**
+   * PEM certificates of the servers' CA. A listener that terminates TLS needs them even for a public CA,
+   * because the image may have no CA certificates.
+   * @default none
+   */
   readonly authority?: string;
   /**
-   * DNS name in the servers' certificates.
-   * @default a server's own name. For a server by address, any certificate of `authority` is taken
+   * The DNS name in the servers' certificates.
+   * @default each server's own DNS name. For a server given by IP address, any certificate signed by
+   *   `authority` is accepted, because HAProxy does not compare addresses
    */
   readonly serverName?: string;
-  /** Probes make no handshake with servers that require a certificate. @default 'none' */
+  /** Probes skip the handshake with servers that require a client certificate. @default 'none' */
   readonly clientCertificates?: ClientCertificates;
 }
 
 /** Folder with the certificates and keys of all listeners. */
 const TLS_FOLDER = '/etc/haproxy/tls';
 
-/** Returns the paths of a listener's pair, of its issuers, and of the authorities of both sides. */
+/** Returns the paths of a listener's certificate and key, its issuers, and the client and server CAs. */
 export function tlsPaths(
   listener: string,
 ): Readonly<Record<'pair' | 'issuers' | 'clients' | 'servers', string>> {
@@ -53,25 +69,27 @@ export function tlsPaths(
 }
 
 /** Renders a path. While a deploy checks new files, the variable names their folder. */
-function pathWord(path: string): string {
+function quotedPath(path: string): string {
   return `"\${STAGED_FOLDER}${path}"`;
 }
 
-/** Renders the words of a `bind` line that end TLS. HAProxy takes TLS 1.2 and later. */
-export function bindWords(listener: string, { clientAuthority, clientCertificates }: ListenerTls): string {
+/** Renders the `bind` options that terminate TLS. HAProxy accepts TLS 1.2 and later. */
+export function bindOptions(listener: string, { clientAuthority, clientCertificates }: ListenerTls): string {
   const { pair, clients } = tlsPaths(listener);
-  const own = `ssl crt ${pathWord(pair)}`;
+  const own = `ssl crt ${quotedPath(pair)}`;
   if (clientAuthority === undefined) return own;
-  return `${own} ca-file ${pathWord(clients)} verify ${clientCertificates === 'asked' ? 'optional' : 'required'}`;
+  return `${own} ca-file ${quotedPath(clients)} verify ${clientCertificates === 'asked' ? 'optional' : 'required'}`;
 }
 
-/** Renders the words of a `server` line that verify its certificate. HAProxy compares no addresses. */
-export function verifyWords(listener: string, serverName: string | undefined): string {
-  const chain = `verify required ca-file ${pathWord(tlsPaths(listener).servers)}`;
+/** Renders the `server` options that verify its certificate. HAProxy does not compare IP addresses. */
+export function verifyOptions(listener: string, serverName: string | undefined): string {
+  const chain = `verify required ca-file ${quotedPath(tlsPaths(listener).servers)}`;
   return serverName === undefined ? chain : `${chain} verifyhost ${serverName}`;
 }
 
-/** @throws ValidationError for a key in plain text, a text that is no PEM, or a wrong server name */
+/**
+ * @throws ValidationError for a plain-text key, a string that is not PEM, or an invalid server name
+ */
 export function assertListenerTls(subject: ErrorSubject, tls: ListenerTls): void {
   assertOptions(subject, tls, OPTIONS.ListenerTls, 'tls');
   const { certificate, key, serverName, authority, clientAuthority, clientCertificates } = tls;
@@ -85,13 +103,13 @@ export function assertListenerTls(subject: ErrorSubject, tls: ListenerTls): void
   if (clientAuthority !== undefined) return;
   throw new ValidationError(
     subject,
-    'tls.clientCertificates needs tls.clientAuthority, got none: name the authority that verifies clients',
+    'tls.clientCertificates needs tls.clientAuthority, got none: set it to the CA that signs client certificates',
   );
 }
 
 /**
- * @param ended whether the listener ends TLS, and so is a client of the servers itself
- * @throws ValidationError also when the proxy could not verify the servers, or they would refuse it
+ * @param ended whether the listener terminates TLS, and so is itself a client of the servers
+ * @throws ValidationError also if the proxy could not verify the servers, or they would reject it
  */
 export function assertServerTls(subject: ErrorSubject, serverTls: ServerTls, ended: boolean): void {
   assertOptions(subject, serverTls, OPTIONS.ServerTls, 'serverTls');
@@ -101,15 +119,15 @@ export function assertServerTls(subject: ErrorSubject, serverTls: ServerTls, end
   if (clientCertificates === 'required') {
     throw new ValidationError(
       subject,
-      'tls must be left out before servers that require client certificates, which a proxy cannot pass on: ' +
-        'let TLS pass through',
+      'tls cannot be terminated in front of servers that require client certificates, which a proxy ' +
+        'cannot forward: remove tls, so that TLS passes through',
     );
   }
   if (authority === undefined) {
     throw new ValidationError(
       subject,
-      'serverTls.authority must be given to end TLS before servers that speak it, got none: ' +
-        'name the authority of the servers, even a public one, or leave tls out',
+      'serverTls.authority is required to terminate TLS in front of servers that use TLS: ' +
+        "set it to the servers' CA, even a public one, or remove tls",
     );
   }
   firstCertificateOf(subject, 'serverTls.authority', authority);

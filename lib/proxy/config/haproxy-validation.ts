@@ -131,8 +131,8 @@ function assertIdleTime(subject: ErrorSubject, listener: HaproxyListenerConfig):
   if (idle >= 2 * heartbeatSeconds || cutsIdleConnections === true) return;
   throw new ValidationError(
     subject,
-    `time-outs must be at least twice the heartbeat of ${heartbeatSeconds} s, got ${idle} s, which cuts healthy idle ` +
-      `connections: use ${2 * heartbeatSeconds} s or more, or set cutsIdleConnections`,
+    `timeouts must be at least twice the heartbeat of ${heartbeatSeconds} s, got ${idle} s, which closes ` +
+      `healthy idle connections: use ${2 * heartbeatSeconds} s or more, or set cutsIdleConnections`,
   );
 }
 
@@ -157,7 +157,7 @@ function assertBalancedPort(
   if (node === undefined) return;
   throw new ValidationError(
     subject,
-    `port must not be one that belongs to a single node, got ${port} (${node.use}): never balance it`,
+    `port must not be one that belongs to a single node, got ${port} (${node.use}): it cannot be load-balanced`,
   );
 }
 
@@ -197,7 +197,7 @@ export function unquoted(line: string): string {
   return line.replace(/["'\\]/g, '');
 }
 
-/** Returns the reason to refuse a line that opens a section or names one of `nodePorts`. */
+/** Returns the reason to reject a line that opens a section or names one of `nodePorts`. */
 export function noPlainSetting(line: string, nodePorts: readonly NodePorts[] = []): string | undefined {
   if (SECTION.test(unquoted(line))) {
     return `extra line must not open a section, got "${line}": write only settings of this section`;
@@ -206,5 +206,5 @@ export function noPlainSetting(line: string, nodePorts: readonly NodePorts[] = [
   const node = nodePorts.find(({ from, to }) => ports.some((port) => port >= from && port <= to));
   return node === undefined
     ? undefined
-    : `extra line must not name a port of ${node.use}, got "${line}": never balance it`;
+    : `extra line must not name a port of ${node.use}, got "${line}": it cannot be load-balanced`;
 }

@@ -8,7 +8,7 @@ import {
   maxConnections,
   METRICS_SECTION,
   MODE_DEFAULTS,
-  probeLogin,
+  probeCredentials,
   probesOverTls,
   SERVERS_PATH,
   STATISTICS_PASSWORD_VARIABLE,
@@ -23,12 +23,12 @@ import { isDnsName } from '../../core/model/names';
 import { RESOLVER_LINES, RESOLVERS } from './haproxy-names';
 import { probeLines, probePasswordLine } from './haproxy-probe';
 import { serverLines, trustEntries } from './haproxy-servers';
-import { bindWords } from './haproxy-tls';
+import { bindOptions } from './haproxy-tls';
 import { assertHaproxy, unquoted } from './haproxy-validation';
 
 /** An old worker holds about 20 MB; this bounds what many reloads in a row can cost. */
 const MAX_RELOADS = 10;
-/** Keywords that may stand several times in a section. */
+/** Keywords that may appear several times in a section. */
 const ADDITIVE = [
   'acl',
   'http-after-response',
@@ -41,14 +41,14 @@ const ADDITIVE = [
 /** Keywords that mean nothing without their second word. */
 const TWO_WORDS = ['http-check', 'option', 'set-var', 'stats', 'tcp-check', 'timeout'];
 
-/** Options to use in the place of an extra line of a section, by what the line sets. */
-const WAYS_OF_GLOBAL = {
+/** The option to use instead of an extra line, by the setting that the line changes. */
+const GLOBAL_ALTERNATIVES = {
   maxconn: 'it is the sum of the listeners, use maxConnections of those',
   'hard-stop-after': 'use reloadDrainSeconds',
 };
-/** The way out for a default that a listener's section may override. */
+/** The fix for a default that a listener's section can override. */
 const IN_A_LISTENER = 'write it in extraLines of a listener';
-const WAYS_OF_DEFAULTS = {
+const DEFAULTS_ALTERNATIVES = {
   retries: IN_A_LISTENER,
   'option dontlognull': IN_A_LISTENER,
   'option redispatch': IN_A_LISTENER,
@@ -61,11 +61,11 @@ const WAYS_OF_DEFAULTS = {
   'timeout http-request': IN_A_LISTENER,
   'timeout queue': IN_A_LISTENER,
 };
-const WAYS_OF_LISTENER = {
+const LISTENER_ALTERNATIVES = {
   bind: 'use port and tls',
   maxconn: 'use maxConnections',
   balance: 'use balance',
-  'log-format': 'leave out logFormat',
+  'log-format': 'remove logFormat',
   server:
     'servers are the nodes of the target; use backup, check and targetPort, or HaproxyListener.of for servers of your own',
   'option httpchk': 'use check',
@@ -77,9 +77,9 @@ const WAYS_OF_LISTENER = {
 };
 
 /**
- * Renders `haproxy.cfg` for HAProxy 2.6 and later. Equal input gives equal bytes.
- * The password of the statistics page comes from another file, which only root may read.
- * @throws ValidationError when `config` is not valid, e.g. when two listeners share a port
+ * Renders `haproxy.cfg` for HAProxy 2.6 and later. The output is deterministic. The password of the
+ * statistics page comes from another file, which only root can read.
+ * @throws ValidationError if `config` is not valid, e.g. if two listeners share a port
  */
 export function renderHaproxy(config: HaproxyConfig): string {
   assertHaproxy(config);
@@ -101,18 +101,18 @@ interface Section {
   readonly head: string;
   readonly lines: readonly string[];
   readonly extraLines?: readonly string[] | undefined;
-  /** Options to use in the place of an extra line. */
-  readonly ways?: Readonly<Record<string, string>>;
+  /** The options to use instead of extra lines. */
+  readonly alternatives?: Readonly<Record<string, string>>;
 }
 
-function sectionText({ head, lines, extraLines = [], ways = {} }: Section): string {
+function sectionText({ head, lines, extraLines = [], alternatives = {} }: Section): string {
   // `timeout tunnel` is reserved even where it is not rendered: it decides whether idle connections are cut.
-  assertNoContradiction(`haproxy ${head}`, ['timeout tunnel', ...lines], extraLines, settingOf, ways);
+  assertNoContradiction(`haproxy ${head}`, ['timeout tunnel', ...lines], extraLines, settingOf, alternatives);
   const extra = extraLines.length === 0 ? [] : ['# extra lines', ...extraLines];
   return [head, ...[...lines, ...extra].map((line) => `  ${line}`)].join('\n');
 }
 
-/** Names the setting of a line. Returns nothing for a setting that may stand several times. */
+/** Returns the setting of a line, or undefined for a setting that may appear several times. */
 function settingOf(line: string): string | undefined {
   const [first = '', second = ''] = unquoted(line)
     .replace(/^\s*(?:(?:no|default)\s+)?/, '')
@@ -135,11 +135,11 @@ function globalSection(config: HaproxyConfig): Section {
         ? []
         : [`hard-stop-after ${time(config.reloadDrainSeconds)}`]),
       ...config.listeners
-        .filter((listener) => probeLogin(listener) !== undefined)
+        .filter((listener) => probeCredentials(listener) !== undefined)
         .map(({ name }) => probePasswordLine(name)),
     ],
     extraLines: config.extraGlobalLines,
-    ways: WAYS_OF_GLOBAL,
+    alternatives: GLOBAL_ALTERNATIVES,
   };
 }
 
@@ -160,7 +160,7 @@ function defaultsSection(config: HaproxyConfig): Section {
       'timeout queue 10s',
     ],
     extraLines: config.extraDefaultsLines,
-    ways: WAYS_OF_DEFAULTS,
+    alternatives: DEFAULTS_ALTERNATIVES,
   };
 }
 
@@ -178,7 +178,7 @@ function healthSection({ health, listeners }: HaproxyConfig): Section {
       ...essential.map(({ name }) => `monitor fail if { nbsrv(${name}) lt 1 }`),
       ...awaited.map(
         ({ name }) =>
-          `http-request return status 200 content-type text/plain string "listener ${name} has no living server\\n" ` +
+          `http-request return status 200 content-type text/plain string "listener ${name} has no healthy server\\n" ` +
           `if { path ${LISTENERS_PATH} } { nbsrv(${name}) lt 1 }`,
       ),
       ...awaited.flatMap(distrustLines),
@@ -192,7 +192,7 @@ function healthSection({ health, listeners }: HaproxyConfig): Section {
   };
 }
 
-/** Renders the answer that fails a deploy whose listener can verify none of its servers. */
+/** Renders the health response that fails a deploy if a listener can verify none of its servers. */
 function distrustLines(listener: HaproxyListenerConfig): readonly string[] {
   const { name } = listener;
   const acls = trustEntries(listener).map((entry) => `acl trusts-${name} srv_is_up(${entry})`);
@@ -252,9 +252,9 @@ function listenerSection(
       `mode ${mode}`,
       [
         `bind 0.0.0.0:${listener.port}`,
-        // `transparent` lets a connection close properly after the floating address has moved away.
+        // `transparent` lets a connection close properly after the VIP has moved away.
         ...(floats ? ['transparent'] : []),
-        ...(tls === undefined ? [] : [bindWords(listener.name, tls)]),
+        ...(tls === undefined ? [] : [bindOptions(listener.name, tls)]),
       ].join(' '),
       `maxconn ${maxConnections(listener)}`,
       trafficLogLine(mode, logFormat),
@@ -276,11 +276,11 @@ function listenerSection(
       ...serverLines(listener),
     ],
     extraLines: others,
-    ways: WAYS_OF_LISTENER,
+    alternatives: LISTENER_ALTERNATIVES,
   };
 }
 
-/** Renders TCP keep-alive. It notices a vanished peer after 60 + 3 × 10 s, whatever the idle time-out. */
+/** Renders TCP keep-alive. It detects a lost peer after 60 + 3 × 10 s, whatever the idle timeout. */
 function keepAlive(side: 'cli' | 'srv'): readonly string[] {
   return [`option ${side}tcpka`, `${side}tcpka-idle 60s`, `${side}tcpka-intvl 10s`, `${side}tcpka-cnt 3`];
 }

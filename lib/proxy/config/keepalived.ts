@@ -3,16 +3,15 @@ import { assertExtraLines, assertNoContradiction } from '../../core/config/extra
 import { assertInteger, assertIpv4, assertSeconds } from '../../core/config/values';
 import { SCRIPTS_DIRECTORY } from '../../core/model/service';
 
-/** How the hosts of a pair tell each other that they live. Must be the same on all. */
+/**
+ * The VRRP timers, with which the proxies detect each other's failure. They must be the same on all hosts.
+ */
 export interface VrrpTimers {
-  /**
-   * Time between two adverts of the holder, in steps of 0.01, at most 40.95.
-   * @default 0.1
-   */
+  /** The interval between VRRP advertisements, in steps of 0.01, at most 40.95. @default 0.1 */
   readonly advertSeconds?: number;
   /**
-   * Adverts that may be missed before the other host takes the address, 1 to 100. With 0.1 s adverts, the
-   * address moves 0.46 to 0.56 s after its holder died. A holder that pauses for less keeps the address.
+   * How many advertisements may be missed before another host takes the VIP, 1 to 100. With the defaults, the
+   * VIP moves 0.46 to 0.56 s after its holder fails. A shorter pause does not move it.
    * @default 5
    */
   readonly missedAdverts?: number;
@@ -38,7 +37,7 @@ export interface KeepalivedConfig extends VrrpTimers {
    * A host takes over from a stopping host after (256 - priority) / 256 of `advertSeconds`.
    */
   readonly priority: number;
-  /** Port on which HAProxy says whether this host may hold the floating address. */
+  /** The port on which HAProxy reports whether this host may hold the VIP. */
   readonly healthPort: number;
   /** Whether the host may start while the holder of the address does not know it yet. @default false */
   readonly joins?: boolean;
@@ -48,8 +47,8 @@ export interface KeepalivedConfig extends VrrpTimers {
 
 /** File that names the network interface with the host's own address. `proxy-interface` writes it. */
 const INTERFACE_PATH = '/run/brokers/interface.conf';
-/** Options to use in the place of an extra line, by its first word. */
-const WAYS = {
+/** The option to use instead of an extra line, by the line's keyword. */
+const ALTERNATIVES = {
   virtual_router_id: 'use vrrp.virtualRouterId',
   advert_int: 'use vrrp.advertSeconds',
   down_timer_adverts: 'use vrrp.missedAdverts',
@@ -59,11 +58,10 @@ const WAYS = {
 };
 
 /**
- * Renders `keepalived.conf` for Keepalived 2.2.7 to 2.3. Equal input gives equal bytes.
- * All hosts begin as backup and with `nopreempt`, so an address that has moved stays where it is.
- * The check starts as failed, so a host never takes the address before its proxy serves.
- * The host finds its network interface itself.
- * @throws ValidationError when `config` is not valid
+ * Renders `keepalived.conf` for Keepalived 2.2.7 to 2.3. The output is deterministic. All hosts start as
+ * backup with `nopreempt`, so a VIP that has moved stays where it is. The check starts as failed, so a host
+ * never takes the VIP before its proxy is ready. The host finds its network interface itself.
+ * @throws ValidationError if `config` is not valid
  */
 export function renderKeepalived(config: KeepalivedConfig): string {
   assertKeepalived(config);
@@ -73,7 +71,7 @@ export function renderKeepalived(config: KeepalivedConfig): string {
       ? `proxy-check-joining ${config.healthPort} ${config.floatingAddress}`
       : `proxy-check ${config.healthPort}`;
   const extra = config.extraLines ?? [];
-  assertNoContradiction(`keepalived of ${config.host}`, instance, extra, settingOf, WAYS);
+  assertNoContradiction(`keepalived of ${config.host}`, instance, extra, settingOf, ALTERNATIVES);
   return `${[
     `include ${INTERFACE_PATH}`,
     '',
@@ -87,9 +85,9 @@ export function renderKeepalived(config: KeepalivedConfig): string {
     '}',
     '',
     'vrrp_script proxy {',
-    // Keepalived refuses a symbolic link, and a file that others than root may write.
+    // Keepalived rejects a symbolic link, and a file that anyone but root can write.
     `  script "${SCRIPTS_DIRECTORY}/${check}"`,
-    // Keepalived takes whole seconds only.
+    // Keepalived accepts only whole seconds.
     '  interval 1',
     '  timeout 2',
     '  rise 2',
@@ -164,7 +162,10 @@ function assertAddresses(subject: ErrorSubject, { address, peers, floatingAddres
   for (const candidate of all) assertIpv4(subject, candidate);
   const twice = all.find((candidate, index) => all.indexOf(candidate) !== index);
   if (twice === undefined) return;
-  throw new ValidationError(subject, `own, peer and floating address must differ, got ${twice} twice`);
+  throw new ValidationError(
+    subject,
+    `the host's address, its peers' addresses and the virtual IP must differ, got ${twice} twice`,
+  );
 }
 
 /**
@@ -178,7 +179,8 @@ function assertTimers(subject: ErrorSubject, { advertSeconds, missedAdverts }: V
     if (Math.abs(hundredths - Math.round(hundredths)) > 1e-6 || advertSeconds > 40.95) {
       throw new ValidationError(
         subject,
-        `advertSeconds must be whole hundredths from 0.01 to 40.95, got ${advertSeconds}: VRRP carries no other`,
+        `advertSeconds must be whole hundredths from 0.01 to 40.95, got ${advertSeconds}: ` +
+          'VRRP supports no other values',
       );
     }
   }

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Takes the floating address off this host while no HAProxy listens here.
-# A killed Keepalived leaves the address behind, and the host would go on answering ARP for it.
+# Removes the VIP from this host while HAProxy is not listening.
+# A killed Keepalived leaves the address behind, and the host would keep answering ARP requests for it.
 set -euo pipefail
 trap 'exit 0' TERM INT USR1
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints the release of HAProxy, and whether this host holds the floating address.
+# Prints the version of HAProxy, and whether this host holds the VIP.
 set -eu
 
 release=$(haproxy -v | sed -n 's/^HA-\{0,1\}Proxy version \([0-9.]*\).*/\1/p')

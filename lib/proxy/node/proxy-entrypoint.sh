@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs HAProxy and Keepalived as the main process of a proxy's container, under the engine's init.
-# When either ends, the floating address is handed over and the container fails. The engine then restarts it.
+# If either exits, the VIP is handed over and the container fails. The engine then restarts it.
 set -eu
 
 runtime=/run/brokers
@@ -57,7 +57,7 @@ end_all() {
   wait "$haproxy" || true
 }
 
-# Closes open connections only after the other proxy serves the address, so that their clients can reconnect.
+# Closes open connections only after the other proxy answers on the VIP, so that clients can reconnect.
 # shellcheck disable=SC2317 # a trap runs it
 stop() {
   trap '' TERM INT USR1 USR2
@@ -71,7 +71,7 @@ stop() {
     done
     # The answer takes a second if the first packet was lost while the address moved.
     answers "$FLOATING_ADDRESS" alive || answers "$FLOATING_ADDRESS" alive ||
-      say 'the other proxy does not answer on the floating address'
+      say 'the other proxy does not answer on the virtual IP'
   else
     hand_over
   fi

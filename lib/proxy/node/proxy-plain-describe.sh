@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints the release of HAProxy on a proxy without a floating address.
+# Prints the version of HAProxy on a proxy without a VIP.
 set -eu
 
 haproxy -v | sed -n 's/^HA-\{0,1\}Proxy version \([0-9.]*\).*/HAProxy \1/p'

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs HAProxy as the main process of a proxy without a floating address, under the engine's init.
+# Runs HAProxy as the main process of a proxy without a VIP, under the engine's init.
 set -eu
 
 runtime=/run/brokers

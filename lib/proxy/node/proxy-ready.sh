@@ -1,6 +1,6 @@
 #!/bin/sh
-# Exits 0 when this proxy serves. Otherwise prints one sentence on standard error.
-# Every listener needs a living server, Keepalived must run, and a proxy must answer on the floating address.
+# Exits 0 if this proxy is ready. Otherwise prints one sentence to standard error.
+# Every listener needs a healthy server, Keepalived must be running, and a proxy must answer on the VIP.
 set -eu
 
 fail() {
@@ -29,5 +29,5 @@ fi
 # begin keepalived
 kill -0 "$(cat /run/brokers/keepalived.pid 2>/dev/null)" 2>/dev/null || fail 'keepalived does not run'
 fetch "$FLOATING_ADDRESS" alive >/dev/null ||
-  fail "the floating address $FLOATING_ADDRESS does not answer: neither proxy of the pair serves it"
+  fail "the virtual IP $FLOATING_ADDRESS does not answer: no healthy proxy holds it"
 # end keepalived

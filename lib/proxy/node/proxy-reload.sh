@@ -1,7 +1,7 @@
 #!/bin/sh
-# Reloads the changed files of HAProxy and Keepalived. If they refuse a file, the old file stays in force.
-# Connections go on through a reload.
-#   --check FOLDER   only checks the files below FOLDER, which lie there under their final paths
+# Reloads the changed files of HAProxy and Keepalived. If they reject a file, the old one stays in effect.
+# Connections stay open during a reload.
+#   --check FOLDER   only checks the files, which are under their final paths below FOLDER
 set -eu
 
 below=''
@@ -37,7 +37,7 @@ changed() {
 if changed "$below/etc/haproxy/haproxy.cfg" "$runtime/haproxy.loaded"; then
   # To check the file any password will do.
   report=$(STATISTICS_PASSWORD=unknown haproxy -c -f "$below/etc/haproxy/haproxy.cfg" 2>&1) ||
-    fail "haproxy refuses its configuration: $(printf '%s\n' "$report" | grep -m 1 ALERT | sed "s#$below/#/#")"
+    fail "haproxy rejects its configuration: $(printf '%s\n' "$report" | grep -m 1 ALERT | sed "s#$below/#/#")"
 fi
 # begin keepalived
 if changed "$below/etc/keepalived/keepalived.conf" "$runtime/keepalived.loaded"; then
@@ -46,7 +46,7 @@ if changed "$below/etc/keepalived/keepalived.conf" "$runtime/keepalived.loaded";
   report=$(keepalived -t -f "$below/etc/keepalived/keepalived.conf" 2>&1) || status=$?
   # Keepalived 2.2.7 reads the file, then ends its test with SIGTERM (143) if checks do not run as root.
   if [ "$status" -ne 0 ] && { [ "$status" -ne 143 ] || [ -n "$report" ]; }; then
-    fail "keepalived refuses its configuration: $(printf '%s\n' "$report" | head -n 1 | sed "s#$below/#/#")"
+    fail "keepalived rejects its configuration: $(printf '%s\n' "$report" | head -n 1 | sed "s#$below/#/#")"
   fi
 fi
 # end keepalived

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Does what proxy-reload does, on a proxy that ends TLS. Hands certificates to the running worker.
-# A renewal thus needs no reload, whose old worker would end at reloadDrainSeconds.
-#   --check FOLDER   only checks the files below FOLDER, which lie there under their final paths
+# Like proxy-reload, for a proxy that terminates TLS. Passes certificates to the running worker, so a renewal
+# needs no reload, whose old worker would exit after reloadDrainSeconds.
+#   --check FOLDER   only checks the files, which are under their final paths below FOLDER
 set -eu
 
 scripts=${0%/*}
@@ -9,14 +9,14 @@ runtime=/run/brokers
 
 if [ "${1:-}" = --check ]; then
   export STAGED_FOLDER="$2"
-  # HAProxy finds a key that does not fit. To check the files any password will do.
+  # HAProxy detects a key that does not match. Any password will do for checking the files.
   if ! report=$(STATISTICS_PASSWORD=unknown haproxy -c -f "$2/etc/haproxy/haproxy.cfg" 2>&1); then
     alert=$(printf '%s\n' "$report" | grep -m 1 ALERT | sed "s#$2/#/#g")
     listener=$(printf '%s\n' "$alert" | sed -n 's#.*inconsistencies between private key.*/tls/\([a-z0-9-]*\)\.pem.*#\1#p')
     if [ -n "$listener" ]; then
-      echo "the key of listener $listener does not fit its certificate: give both of one pair" >&2
+      echo "the key of listener $listener does not match its certificate: pass the matching key" >&2
     else
-      printf 'haproxy refuses its configuration: %s\n' "$alert" >&2
+      printf 'haproxy rejects its configuration: %s\n' "$alert" >&2
     fi
     exit 1
   fi
@@ -38,12 +38,12 @@ hand_over() {
     echo "commit ssl cert $1" | ask | grep -q 'Success!'
 }
 
-# A changed authority needs a reload.
+# A changed CA needs a reload.
 ! grep -qs '^reload /etc/haproxy/tls/.*\.crt$' "$runtime/unapplied" || rm -f "$runtime/haproxy.loaded"
 "$scripts/proxy-reload"
 for pair in /etc/haproxy/tls/*.pem; do
   ! hand_over "$pair" || continue
-  # The socket takes no text above 16 kB.
+  # The socket accepts at most 16 kB.
   rm -f "$runtime/haproxy.loaded"
   "$scripts/proxy-reload"
   break

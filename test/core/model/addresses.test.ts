@@ -4,7 +4,7 @@ import { AddressPlan } from '../../../lib/core/model/addresses';
 const plan = (cidr = '172.29.0.0/24'): AddressPlan => new AddressPlan('platform', cidr);
 
 describe('AddressPlan', () => {
-  it('gives every group its own block, floating address first', () => {
+  it('gives every group its own block, with the VIP first', () => {
     const addresses = plan();
     expect(addresses.hosts('orders', 3)).toEqual(['172.29.0.11', '172.29.0.12', '172.29.0.13']);
     expect(addresses.hosts('proxy', 2)).toEqual(['172.29.0.21', '172.29.0.22']);
@@ -37,15 +37,15 @@ describe('AddressPlan', () => {
   it.each([
     ['127.1.0.0/24', '127.0.0.0/8', 'loopback'],
     ['169.254.8.0/24', '169.254.0.0/16', 'link-local addresses'],
-    ['239.0.0.0/24', '224.0.0.0/3', 'multicast and later use'],
+    ['239.0.0.0/24', '224.0.0.0/3', 'multicast and future use'],
     ['0.0.0.0/24', '0.0.0.0/8', 'hosts without an address'],
-  ])('refuses %s, where no host has an address of its own', (cidr, network, use) => {
+  ])('rejects the reserved range %s', (cidr, network, use) => {
     expect(() => plan(cidr)).toThrow(
-      `platform: subnet overlaps ${network}, kept for ${use}, got ${cidr}: use e.g. 172.29.0.0/24`,
+      `platform: subnet overlaps ${network}, which is reserved for ${use}, got ${cidr}: use e.g. 172.29.0.0/24`,
     );
   });
 
-  it('says that two groups have one name, and which value must be known', () => {
+  it('reports duplicate group names, and addresses that are unknown at synth', () => {
     const addresses = plan();
     addresses.hosts('proxy', 2);
     expect(() => addresses.hosts('proxy', 2)).toThrow(
@@ -69,7 +69,7 @@ describe('AddressPlan', () => {
     ['172.29.0.5/24', 'subnet has host bits set, got 172.29.0.5/24: use 172.29.0.0/24'],
     ['172.29.0.0/29', 'subnet 172.29.0.0/29 is too small: use /28 or larger'],
     ['nonsense', 'subnet must be an IPv4 network, got nonsense'],
-  ])('refuses the subnet %s', (cidr, message) => {
+  ])('rejects the subnet %s', (cidr, message) => {
     expect(() => plan(cidr)).toThrow(message);
   });
 
@@ -77,7 +77,7 @@ describe('AddressPlan', () => {
     [
       'one address for two hosts',
       ['172.29.0.30', '172.29.0.30'],
-      'address 172.29.0.30 is asked for twice: by orders-1 and by orders-2',
+      'address 172.29.0.30 is used by both orders-1 and orders-2',
     ],
     [
       'an address outside',
@@ -88,15 +88,15 @@ describe('AddressPlan', () => {
     [
       'the gateway',
       ['172.29.0.30', '172.29.0.1'],
-      'address 172.29.0.1 is asked for twice: by the gateway and by orders-2',
+      'address 172.29.0.1 is used by both the gateway and orders-2',
     ],
     ['no address', ['172.29.0.30', 'broker'], 'orders-2 needs an IPv4 address, got broker'],
     [
       'too few addresses',
       ['172.29.0.30'],
-      'addresses of orders must name one address a host, got 1 for 2 hosts',
+      'addresses of orders must have one address per host, got 1 for 2 hosts',
     ],
-  ])('refuses %s', (_, fixed, message) => {
+  ])('rejects %s', (_, fixed, message) => {
     expect(() => plan().hosts('orders', 2, fixed)).toThrow(message);
   });
 

@@ -30,7 +30,7 @@ describe('a key in a file', () => {
     ['as OpenSSL writes it', key],
     ['as an editor on Windows saves it', `\uFEFF${key.replaceAll('\n', '\r\n')}`],
     ['behind its certificate', `Bag Attributes\n${cert}${key}`],
-  ])('fits %s', (_, text) => {
+  ])('matches %s', (_, text) => {
     expect(checking(cert + authority.certificate, fileWith(text))).not.toThrow();
   });
 
@@ -38,7 +38,7 @@ describe('a key in a file', () => {
     ['another certificate', authority.issue('other', 'DNS:mq').cert],
     ['a chain in the wrong order', authority.certificate + cert],
     ['another certificate in a file', fileWith(authority.certificate)],
-  ])('is refused for %s', (_, certificate) => {
+  ])('is rejected for %s', (_, certificate) => {
     expect(refusalOf(checking(certificate, fileWith(key)))).toContain(
       'tls.key must belong to the first certificate of tls.certificate',
     );
@@ -47,14 +47,14 @@ describe('a key in a file', () => {
   it.each([
     ['cut short', key.slice(0, 120)],
     ['in UTF-16', Buffer.from(`\uFEFF${key}`, 'utf16le')],
-  ])('is refused when it is %s, and not quoted', (_, content) => {
+  ])('is rejected when it is %s, without being quoted', (_, content) => {
     const message = refusalOf(checking(cert, fileWith(content)));
     expect(message).toContain('tls.key must be a private key in PEM');
     expect(message).not.toContain(key.split('\n')[1]);
   });
 });
 
-it('leaves to the nodes what a synth cannot read', () => {
+it('leaves what synth cannot read for the hosts to check', () => {
   expect(checking(cert, Secret.fromKms('key'))).not.toThrow();
   expect(checking(Secret.fromKms('certificate'), fileWith(key))).not.toThrow();
 });
@@ -62,7 +62,7 @@ it('leaves to the nodes what a synth cannot read', () => {
 it.each([
   [2020, 2120, undefined],
   [2020, 2021, 'tls.certificate expired on Jan  1 00:00:00 2021 GMT: renew it'],
-  [2119, 2120, 'tls.certificate is not valid before Jan  1 00:00:00 2119 GMT: deploy it then'],
+  [2119, 2120, 'tls.certificate is not valid before Jan  1 00:00:00 2119 GMT: deploy it after that date'],
 ])('compares the years %i to %i with today', (from, to, warning) => {
   expect(dateWarningOf('tls.certificate', authority.issue('mq', '', [from, to]).cert)).toBe(warning);
 });

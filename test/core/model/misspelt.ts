@@ -1,7 +1,7 @@
-/** What a caller without a compiler may pass. */
+/** What a caller without type checking may pass. */
 export type Extra = Readonly<Record<string, unknown>>;
 
-/** What takes options, a misspelt one, and what was meant, with the option that it is a member of. */
+/** A function that takes options, a misspelt option, and the intended name with its parent option. */
 export type Misspelt = readonly [
   name: string,
   take: (extra: Extra) => unknown,
@@ -9,9 +9,9 @@ export type Misspelt = readonly [
   meant: string,
 ];
 
-/** Each refuses the misspelt option, but not one that is left out. */
+/** Each rejects the misspelt option, unless its value is undefined. */
 export function refusesMisspelt(cases: readonly Misspelt[]): void {
-  it.each(cases)('of %s is refused with the one that was meant', (_, take, misspelt, meant) => {
+  it.each(cases)('of %s is rejected with a suggestion', (_, take, misspelt, meant) => {
     expect(() => take({ [misspelt]: undefined })).not.toThrow();
     const got = meant.includes('.') ? `${meant.slice(0, meant.lastIndexOf('.'))}.${misspelt}` : misspelt;
     expect(() => take({ [misspelt]: 1 })).toThrow(

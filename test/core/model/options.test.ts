@@ -7,20 +7,20 @@ import { Secret } from '../../../lib/core/secret';
 import { brokers, placePair } from '../../proxy/fake-platform';
 import { Testing, TerraformStack } from 'cdktf';
 
-/** What a caller may write whose compiler does not tell `undefined` from an option that is left out. */
+/** What a caller may write if its compiler does not distinguish `undefined` from a missing option. */
 function unset<Options>(...names: (keyof Options & string)[]): Options {
   return Object.fromEntries(names.map((name) => [name, undefined])) as Options;
 }
 
-describe('an option that is given as undefined is left out', () => {
+describe('an option that is undefined counts as unset', () => {
   const managed = { ...brokers(1), managementPort: 15_672 };
 
-  it('takes the default for it, and what else is given', () => {
+  it('gets its default, and the other options are kept', () => {
     expect(withDefaults({ a: 1, b: 2 }, { a: undefined, b: 3, c: false })).toEqual({ a: 1, b: 3, c: false });
     expect(withDefaults({ a: 1 }, undefined)).toEqual({ a: 1 });
   });
 
-  it('in the time-outs of a listener', () => {
+  it('in the timeouts of a listener', () => {
     const listener = HaproxyListener.amqp(brokers(1), {
       timeouts: unset('connectSeconds', 'clientSeconds', 'serverSeconds', 'tunnelSeconds'),
     });

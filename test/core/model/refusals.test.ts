@@ -14,24 +14,24 @@ function messageOf(work: (refusals: Refusals) => unknown): string {
 }
 
 describe('Refusals', () => {
-  it('returns the result when nothing is refused', () => {
+  it('returns the result when there is no problem', () => {
     expect(Refusals.gather('it', (refusals) => refusals.each([1, 2], (n) => 2 * n))).toEqual([2, 4]);
   });
 
-  it('words one refusal like any error', () => {
+  it('reports a single problem as an ordinary error', () => {
     expect(messageOf((refusals) => refusals.each(['a', 'a'], refuse))).toBe('it: a');
   });
 
-  it('lists inner collections and the error that ends the work, flat and in order', () => {
+  it('lists the problems of nested collectors and the final error, flattened and in order', () => {
     const message = messageOf((refusals) => {
       refusals.add('a');
       refusals.attempt(() => Refusals.gather('it', (inner) => inner.each(['b', 'c'], refuse)));
       throw new ValidationError('other', 'd');
     });
-    expect(message).toBe('it: 4 refusals:\n  - a\n  - b\n  - c\n  - other: d');
+    expect(message).toBe('it: 4 problems:\n  - a\n  - b\n  - c\n  - other: d');
   });
 
-  it('stays short, and keeps both ends of a long refusal', () => {
+  it('stays short, and keeps both ends of a long message', () => {
     const problems = Array.from({ length: 100 }, (_, n) => `rule ${n} ${'x'.repeat(600)}: way out`);
     const lines = messageOf((refusals) => refusals.each(problems, refuse)).split('\n');
     expect(lines).toHaveLength(42);
@@ -47,7 +47,7 @@ describe('Refusals', () => {
 });
 
 describe('properties', () => {
-  it('are refused in one error, from reading to rendering', () => {
+  it('are reported in one error, from parsing to rendering', () => {
     const message = messageOf((refusals) => {
       const given = givenProperties(refusals, { settings: { 'a b': 1, port: 2 } }, [
         'oops',

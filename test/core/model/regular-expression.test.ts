@@ -8,7 +8,7 @@ import {
 import { patternMatches, patternProblem } from '../../../lib/rabbitmq/declarations/pattern';
 
 describe('a pattern of names', () => {
-  it('matches exactly these, whatever is in them', () => {
+  it('matches exactly those names, whatever characters they contain', () => {
     const name = fc.string({ unit: 'grapheme-ascii', minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(fc.array(name, { minLength: 1, maxLength: 3 }), name, (names, other) => {
@@ -22,13 +22,13 @@ describe('a pattern of names', () => {
     );
   });
 
-  it('tells the names that it was made of', () => {
+  it('can be converted back to its names', () => {
     for (const names of [['a\\', 'b|c'], ['(?:a|b)'], ['a', 'b']])
       expect(exactTexts(exactPattern(names))).toEqual(names);
     expect(exactTexts('^orders')).toBeUndefined();
   });
 
-  it('is the name itself where no character has a meaning', () => {
+  it('is the name itself if it has no special characters', () => {
     expect(exactPattern(['orders-1_a:b/c'])).toBe('^orders-1_a:b/c$');
     expect(escapePattern('a+b.c')).toBe('a\\+b\\.c');
   });

@@ -3,13 +3,13 @@ import { assertNoPlaceholder, assertSecret, secretPlaceholder } from '../../../l
 import { refusalOf } from '../../refusal';
 
 describe('secrets in files', () => {
-  it('stand as a marker that says how to escape', () => {
+  it('are placeholders that say how to escape the value', () => {
     expect(secretPlaceholder('erlang-cookie', 'raw')).toBe('@@secret:erlang-cookie@@');
     expect(secretPlaceholder('user-app', 'json')).toBe('@@secret-json:user-app@@');
     expect(secretPlaceholder('upstream-a', 'uri')).toBe('@@secret-uri:upstream-a@@');
   });
 
-  it('cannot be asked for by user text', () => {
+  it('cannot be referenced from user input', () => {
     expect(() => {
       assertNoPlaceholder('extra lines', 'motd = @@secret:erlang-cookie@@');
     }).toThrow('extra lines: text must not contain the reserved marker @@secret:');
@@ -18,7 +18,7 @@ describe('secrets in files', () => {
     }).not.toThrow();
   });
 
-  it('are refused as plain text, without repeating it', () => {
+  it('are rejected as plain text, without repeating it', () => {
     const message = refusalOf(() => {
       assertSecret('cluster', 'administrator.password', 'hunter2');
     });
@@ -26,7 +26,7 @@ describe('secrets in files', () => {
     expect(message).not.toContain('hunter2');
   });
 
-  it('are refused as plain text in an object, and taken as an expression or as what a node fetches', () => {
+  it('are rejected as plain text in an object, and accepted as an expression or a KMS or OOS reference', () => {
     const check =
       (candidate: object): (() => void) =>
       () => {

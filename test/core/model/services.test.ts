@@ -45,7 +45,7 @@ describe('the services of a host', () => {
     expect(check(...services)).not.toThrow();
   });
 
-  it('may listen on what services of other hosts listen on', () => {
+  it('may use the same ports as services on other hosts', () => {
     const services = [service({ ports: [main] })];
     expect(checkGroup(group({ ...host('app-1'), services }, { ...host('app-2'), services }))).not.toThrow();
   });
@@ -80,18 +80,18 @@ describe('the services of a host', () => {
       ],
       'got 5000-6000 (range) of a and 5672 (main) of b on app-1',
     ],
-  ])('are not %s', (_, services, message) => {
+  ])('must not be %s', (_, services, message) => {
     expect(check(...services)).toThrow(message);
   });
 });
 
 it.each<[Partial<GroupSpec>, Partial<ServiceOperations>, string]>([
   [{ commandService: 'other' }, {}, 'commandService must name a service of the group, got other: use app'],
-  [{ limitSeconds: { leave: 0.5 } }, {}, 'limitSeconds.leave must be a whole number from 1, got 0.5'],
-  [{}, { limitSeconds: { ready: 0 } }, 'limitSeconds.ready must be a whole number from 1, got 0'],
+  [{ limitSeconds: { leave: 0.5 } }, {}, 'limitSeconds.leave must be a whole number of at least 1, got 0.5'],
+  [{}, { limitSeconds: { ready: 0 } }, 'limitSeconds.ready must be a whole number of at least 1, got 0'],
   [{}, { failures: [{ pattern: '(?<reason>', fatal: true }] }, 'must be a regular expression'],
   [{}, { failures: [{ pattern: 'FATAL.*', fatal: true }] }, 'with a group (?<reason>…), got FATAL.*'],
-])('refuses a group with %j and operations with %j', (spec, operations, message) => {
+])('rejects a group with %j and operations with %j', (spec, operations, message) => {
   const made = group(host('app-1', { operations: { ready: ['ready'], ...operations } }));
   expect(() => {
     assertServices('app', { ...made, ...spec });
@@ -105,10 +105,10 @@ describe('the main service of a host', () => {
     );
   });
 
-  it('has no volume with the name of another service, whose folder that would be', () => {
+  it('must not have a volume named like another service, since their folders would collide', () => {
     const volumes = [{ name: 'data', mountPath: '/data' }];
     expect(check({ name: 'a', isMain: true, volumes }, { name: 'data', ports: [] })).toThrow(
-      'a service must not be called like a volume of the main one, got data on app-1',
+      'a service must not have the name of a volume of the main service, got data on app-1',
     );
   });
 });

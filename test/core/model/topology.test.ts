@@ -1,7 +1,7 @@
 import { isTopologySource, mergeTopology } from '../../../lib/core/model/topology';
 
 describe('the parts of a topology', () => {
-  it('become one in their order', () => {
+  it('are merged in order', () => {
     const link = { kind: 'serves', from: [], to: [], ports: [] } as const;
     const merged = mergeTopology([
       { names: [{ name: 'amqp.example', target: '10.0.0.1' }] },
@@ -12,7 +12,7 @@ describe('the parts of a topology', () => {
     expect(merged.hosts).toEqual([]);
   });
 
-  it('complete each other where they tell of the same area or firewall', () => {
+  it('are combined where they describe the same area or firewall', () => {
     const peer = { cidr: '10.0.0.0/8' };
     const rules = [{ peer, protocol: 'tcp', from: 5672, to: 5672 }] as const;
     const merged = mergeTopology([
@@ -32,6 +32,6 @@ it.each([
   [{ describeTopology: () => ({}) }, true],
   [{ describeTopology: 'no method' }, false],
   [{}, false],
-])('what can describe itself does: %o', (candidate, expected) => {
+])('recognises a topology source: %o', (candidate, expected) => {
   expect(isTopologySource(candidate)).toBe(expected);
 });

@@ -252,18 +252,18 @@ const CASES: readonly Misspelt[] = [
   ],
 ];
 
-describe('an option that there is not', () => {
+describe('an unknown option', () => {
   refusesMisspelt(CASES);
 
-  it('is refused with all that there are where none is near', () => {
+  it('is rejected with a list of all options if none is similar', () => {
     expect(() => {
       cluster().addVhost('a', { ...({ colour: 'red' } as object) });
     }).toThrow(
-      'vhost "a": there is no such option, got "colour": leave it out, or use one of description, tags, defaultQueueType',
+      'vhost "a": there is no such option, got "colour": remove it, or use one of description, tags, defaultQueueType',
     );
   });
 
-  it('may be one of a subclass, which passes all of its options on', () => {
+  it('is allowed for a subclass, which passes on all of its options', () => {
     class Orders extends RabbitMqCluster {
       public constructor(
         scope: Construct,
@@ -278,7 +278,7 @@ describe('an option that there is not', () => {
     expect(orders.nodes).toHaveLength(1);
   });
 
-  it('does not compile in a list of names, nor does a list without one that there is', () => {
+  it('does not compile in a list of option names, and neither does a list with one missing', () => {
     const options: { readonly a?: number; readonly b?: string } = { a: 1, b: 'x' };
     const names: OptionNames<typeof options> = { a: true, b: true };
     // @ts-expect-error -- b is missing
@@ -304,7 +304,7 @@ describe('the nearest name', () => {
     expect(nearest(name, ['nodes', 'notes'])).toBe(meant);
   });
 
-  it('is the one with the fewest changes, and of several the first', () => {
+  it('is the one with the fewest edits, and the first of several', () => {
     expect(nearest('portt', ['sort', 'port'])).toBe('port');
     expect(nearest('cort', ['sort', 'port'])).toBe('sort');
   });

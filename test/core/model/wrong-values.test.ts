@@ -14,12 +14,12 @@ import {
   ZooKeeperEnsemble,
 } from '../../../lib';
 
-/** Lists values of different kinds: most settings take one of them at most. */
+/** Values of different types. Most options accept at most one of them. */
 const WRONG: readonly unknown[] = [undefined, null, 'a', 5, ['x'], { x: 1 }];
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** A stack in which nothing is wrong, and ways to make one thing so. */
+/** A valid stack, and ways to make one part of it invalid. */
 class Site {
   public readonly stack = new TerraformStack(new App(), 'stack');
   public readonly platform: DockerPlatform;
@@ -75,12 +75,12 @@ const BINDING = { source: 'amq.topic', destination: 'q' };
 const POLICY = { pattern: 'a', definition: { expires: 1000 } };
 const ACL = { topics: ['a'], actions: ['Pub'] };
 
-/** Calls a method of a cluster as a program without a compiler does. */
+/** Calls a method of a cluster as a program without type checking would. */
 function call(cluster: object, method: string, ...values: readonly unknown[]): void {
   Reflect.apply(Reflect.get(cluster, method) as () => void, cluster, values);
 }
 
-/** Lists methods that declare something, its name, the names of its settings, and those that it needs. */
+/** Methods that declare something, with its name, their option names and their required options. */
 const DECLARATIONS: readonly (readonly [string, string, string, object])[] = [
   ['addVhost', 'v', 'description tags defaultQueueType', {}],
   ['addQueue', 'q', 'vhost type durable arguments maxLength deadLetterExchange overflow', {}],
@@ -222,7 +222,7 @@ const FUNCTIONS: readonly (readonly [string, (site: Site, wrong: never) => unkno
   ['Secret.generate', (site, wrong) => Secret.generate(site.stack, wrong)],
 ];
 
-/** The error of `run` unless it is one that tells people what to do. */
+/** The error of `run`, unless it is a validation error that explains the fix. */
 function unclear(run: (site: Site) => unknown): unknown {
   const site = new Site();
   try {
@@ -234,8 +234,8 @@ function unclear(run: (site: Site) => unknown): unknown {
   return undefined;
 }
 
-describe('a value of the wrong kind, as programs without a compiler have it', () => {
-  it.each(CASES)('is taken by %s or refused with a sentence', (_, names, give) => {
+describe('a value of the wrong type, from a program without type checking', () => {
+  it.each(CASES)('is accepted by %s or rejected with a validation error', (_, names, give) => {
     for (const name of names.split(' '))
       for (const wrong of WRONG)
         expect([name, wrong, unclear((site) => give(site, { [name]: wrong }))]).toEqual([
@@ -245,7 +245,7 @@ describe('a value of the wrong kind, as programs without a compiler have it', ()
         ]);
   });
 
-  it.each(METHODS)('is no argument of %s.%s without a sentence', (kind, method, before) => {
+  it.each(METHODS)('as an argument of %s.%s causes only validation errors', (kind, method, before) => {
     for (const wrong of WRONG) {
       const run = (site: Site): void => {
         call(site[kind](), method, ...before, wrong);
@@ -254,7 +254,7 @@ describe('a value of the wrong kind, as programs without a compiler have it', ()
     }
   });
 
-  it.each(FUNCTIONS)('is no argument of %s without a sentence', (_, give) => {
+  it.each(FUNCTIONS)('as an argument of %s causes only validation errors', (_, give) => {
     for (const wrong of WRONG)
       expect([wrong, unclear((site) => give(site, wrong as never))]).toEqual([wrong, undefined]);
   });
@@ -265,22 +265,22 @@ describe('a value of the wrong kind, as programs without a compiler have it', ()
       (site) => {
         site.rabbitmq().addUser('u', { password: site.password, tags: 'administrator' as never });
       },
-      'tags must be a list, got a text',
+      'tags must be a list, got a string',
     ],
     [
       'a text for a flag',
       (site) => site.proxies({}, { proxyProtocol: 'no' }),
-      'proxyProtocol must be true or false, got a text',
+      'proxyProtocol must be true or false, got a string',
     ],
     [
       'a text for a version',
       (site) => site.rabbitmq({ version: '4.3' }),
-      'version must be a RabbitMqVersion, e.g. RabbitMqVersion.V4_3, got a text',
+      'version must be a RabbitMqVersion, e.g. RabbitMqVersion.V4_3, got a string',
     ],
     [
       'null for a text that would be rendered',
       (site) => site.proxies({ statistics: { user: null } }),
-      'statistics.user must be a text, got null',
+      'statistics.user must be a string, got null',
     ],
     [
       'no platform',
@@ -294,11 +294,11 @@ describe('a value of the wrong kind, as programs without a compiler have it', ()
       },
       'destinationType must be queue or exchange, got "que"',
     ],
-  ])('says what is wanted for %s', (_, run, message) => {
+  ])('reports the expected type for %s', (_, run, message) => {
     expect(() => run(new Site())).toThrow(message);
   });
 
-  it('may be null for the texts that earlier releases took as left out', () => {
+  it('may be null for the strings that earlier releases treated as unset', () => {
     const synthesised = (none: null | undefined): string => {
       const site = new Site({ networkName: none });
       const cluster = site.rabbitmq({ name: none, administrator: { name: none } });

@@ -1,6 +1,6 @@
 import { TerraformFolder } from './folder';
 
-/** The output `texts` of `configuration`, JSON without providers, as Terraform says it. */
+/** Applies `configuration`, which is JSON without providers, and returns its output `texts`. */
 export function applied(configuration: object): string[] {
   const folder = new TerraformFolder();
   try {

@@ -11,6 +11,6 @@ it.each([
 ])('cdktf deploy %s asks for %j', (word, names) => {
   const app = new App();
   const stacks = ['prod', 'prod-2', 'test'].map((name) => new TerraformStack(app, name));
-  const asked = stacks.filter((stack) => isAskedFor(stack, { action: 'deploy', words: [word] }));
+  const asked = stacks.filter((stack) => isAskedFor(stack, { action: 'deploy', args: [word] }));
   expect(asked.map(({ node }) => node.id)).toEqual(names);
 });

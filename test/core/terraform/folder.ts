@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** What a plan finds: nothing to do, or something. */
+/** Whether a plan has changes. */
 export type PlanResult = 'empty' | 'changes';
 
 /** A folder with a configuration without providers, which the real Terraform plans and applies. */

@@ -1,7 +1,7 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { ForgottenResource } from '../../../lib/core/terraform/forgotten-resource';
 
-it('a forgotten resource stays where it is, and asks for a Terraform that knows how', () => {
+it('a forgotten resource is not destroyed, and requires a Terraform version with removed blocks', () => {
   const stack = new TerraformStack(new App(), 'stack');
   new ForgottenResource(stack, 'app-1', 'docker_container');
   expect(JSON.parse(Testing.synth(stack, true))).toMatchObject({
@@ -10,7 +10,7 @@ it('a forgotten resource stays where it is, and asks for a Terraform that knows 
   });
 });
 
-it('a stack may ask for a later one', () => {
+it('a stack may require a later Terraform version', () => {
   const stack = new TerraformStack(new App(), 'stack');
   stack.addOverride('terraform.required_version', '>= 1.9');
   new ForgottenResource(stack, 'app-1', 'docker_container');

@@ -25,7 +25,7 @@ export function configurationOf(program: Program, variables: Record<string, stri
   }
 }
 
-/** A state that Terraform applies one configuration after another to. It goes with its test. */
+/** A state to which Terraform applies one configuration after another. It is deleted after its test. */
 export class GuardedState {
   public readonly folder = new TerraformFolder();
 

@@ -4,7 +4,7 @@ import { terraformText } from '../../../lib/core/terraform/text';
 import { applied } from './applied';
 
 describe('jsonWithTokens', () => {
-  it('is JSON with the values that Terraform and synth put in, whatever they have', () => {
+  it('produces valid JSON, whatever values Terraform and synth insert', () => {
     const stack = new TerraformStack(new App(), 'stack');
     const texts = ['^orders\\.\\d+$', '"', '\\', 'a "b"\nc', '<é> & 表', ''];
     const variables = texts.map(

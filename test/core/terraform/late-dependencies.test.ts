@@ -24,7 +24,7 @@ describe('a dependency that is known only at synth', () => {
     return resource.terraform_data[id]?.depends_on;
   }
 
-  it('joins the others once, in every synth', () => {
+  it('is added to the others once, in every synth', () => {
     const later: TerraformData[] = [];
     dependAtSynth(host, () => [...later, ...later]);
     later.push(data('rule'));
@@ -53,7 +53,7 @@ describe('a dependency that is known only at synth', () => {
     expect(dependencies()).toEqual(['terraform_data.network']);
   });
 
-  it('closes no cycle with another one', () => {
+  it('does not form a cycle with another one', () => {
     const rule = data('rule');
     dependAtSynth(host, () => [rule]);
     dependAtSynth(rule, () => [host]);

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { isPlain, plain } from './plain-text';
 import { terraformText } from '../../../lib/core/terraform/text';
 
-describe('a text as Terraform has it', () => {
-  it('is read as what it was made from, whatever is in it', () => {
+describe('a string in a Terraform configuration', () => {
+  it('is parsed back to the original, whatever it contains', () => {
     const pieces = fc.constantFrom('$', '%', '{', '}', '"', '\\', '\n', 'a');
     fc.assert(
       fc.property(fc.array(pieces), (made) => {
@@ -15,7 +15,7 @@ describe('a text as Terraform has it', () => {
     );
   });
 
-  it('of many lines is a literal, and read as well', () => {
+  it('with many lines is a literal, and is also parsed back', () => {
     const text = 'a "line" with ${this}\n'.repeat(2000);
     expect(terraformText(text)).toMatch(/^\$\{"/);
     expect(plain(terraformText(text))).toBe(text);
@@ -23,7 +23,7 @@ describe('a text as Terraform has it', () => {
   });
 
   it.each(['${alicloud_vpc.vpc.id}', 'in ${var.name}', '${"a ${var.name}"}'])(
-    'is not known before Terraform where it has an expression: %s',
+    'is unknown before apply if it has an expression: %s',
     (text) => {
       expect(isPlain(text)).toBe(false);
     },

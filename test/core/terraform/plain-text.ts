@@ -1,6 +1,6 @@
-/** What Terraform reads from a text that it has as `text`; tokens stay as they are. */
+/** The value that Terraform reads from the string `text`. Tokens are left unchanged. */
 export function plain(text: string): string {
-  // A long text is one quoted literal.
+  // A long string is one quoted literal.
   const literal = /^\$\{(".*")\}$/s.exec(text)?.[1];
   return literal === undefined ? unescaped(text) : literalText(literal);
 }

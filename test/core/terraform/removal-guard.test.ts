@@ -8,7 +8,7 @@ interface Synthesised {
   readonly moved?: readonly object[];
 }
 
-/** The block of earlier releases goes on as this one. */
+/** The block of earlier releases is moved to this one. */
 const FORMER = { from: 'terraform_data.deletion-protection', to: 'terraform_data.deletionProtection' };
 
 /** A stack of things with their protection, by construct id. */
@@ -16,14 +16,14 @@ function guarded(things: Readonly<Record<string, boolean>>): Synthesised {
   const stack = new TerraformStack(new App(), 'stack');
   const scope = new Construct(stack, 'place');
   for (const [id, isProtected] of Object.entries(things)) {
-    const made = new TerraformData(scope, id, keptWhen(isProtected));
-    RemovalGuard.of(scope).add(made, 'thing', isProtected);
+    const existing = new TerraformData(scope, id, keptWhen(isProtected));
+    RemovalGuard.of(scope).add(existing, 'thing', isProtected);
   }
   return JSON.parse(Testing.synth(stack, true)) as Synthesised;
 }
 
 describe('a removal guard', () => {
-  it('is one block for a stack, with an instance for what is protected, which waits for nothing', () => {
+  it('is one block per stack, with an instance per protected resource and no dependencies', () => {
     const { resource, moved } = guarded({ one: true, two: true });
     expect(resource.terraform_data['deletionProtection']).toEqual({
       for_each: '${toset(["place/one (thing)","place/two (thing)"])}',
@@ -32,7 +32,7 @@ describe('a removal guard', () => {
     expect(moved).toEqual([FORMER]);
   });
 
-  it('stays when nothing is protected any more, and lets go what is there', () => {
+  it('stays when nothing is protected any more, and releases the existing instances', () => {
     const { resource, moved } = guarded({ one: false });
     expect(resource.terraform_data['deletionProtection']).toMatchObject({
       for_each: '${toset([])}',
@@ -47,7 +47,7 @@ describe('a removal guard', () => {
     ]);
   });
 
-  it('goes with prevent_destroy of the resource itself, against a replacement', () => {
+  it("is combined with the resource's own prevent_destroy, which prevents a replacement", () => {
     const { resource } = guarded({ one: true, two: false });
     const lifecycles = Object.entries(resource.terraform_data).map(([id, { lifecycle }]) => [id, lifecycle]);
     expect(lifecycles).toEqual(

@@ -72,7 +72,7 @@ describe('a rename', () => {
     expect(state.folder.plan()).toBe('empty');
   });
 
-  it('changes nothing of a whole stack, so that the old name works again', async () => {
+  it('changes nothing in the stack, so that the old name works again', async () => {
     const named = (platform: string, id: string, name: string): object =>
       configurationOf((stack) => {
         new brokers.ValkeyReplication(stack, id, { platform: PLATFORMS.SSH(stack, platform), name });
@@ -102,7 +102,7 @@ describe('a rename', () => {
     expect(await state.apply(named('servers'), '-destroy')).toBe('');
   });
 
-  it('is told from additions and removals, also beside them', async () => {
+  it('is distinguished from additions and removals, even in the same plan', async () => {
     const state = new GuardedState();
     for (const ids of [['a'], ['b', 'a', 'c'], ['c', 'b']])
       expect(await state.apply(guardsOf(caches(...ids)))).toBe('');
@@ -121,7 +121,7 @@ describe('a rename', () => {
     expect(await state.apply(guardsOf(caches('b', 'a'), { BROKERS_NEW: 'b,c' }))).toContain('adds a.');
   });
 
-  it('is not looked for by an import or a refresh, whose state may have none or other names', async () => {
+  it('is not checked during an import or refresh, whose state may have no names or other ones', async () => {
     const state = new GuardedState();
     const withImported = (id: string): object => {
       const guards = guardsOf(caches(id)) as Configuration;
@@ -134,7 +134,7 @@ describe('a rename', () => {
     expect(await state.apply(withImported('b'))).toContain('adds b.');
   });
 
-  it('is watched for all products and the monitoring host, and not for proxies, which have no data', () => {
+  it('is checked for all products and the monitoring host, but not for proxies, which have no data', () => {
     const { locals } = configurationOf((stack) => {
       const platform = PLATFORMS.Docker(stack, 'docker');
       const orders = new brokers.RabbitMqCluster(stack, 'orders', { platform });

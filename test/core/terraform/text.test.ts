@@ -34,7 +34,7 @@ describe('terraformText', () => {
     expect(evaluate(texts.map(terraformText))).toEqual(texts);
   });
 
-  it('arrives unchanged as one literal when it has many lines, with what tokens have in it', () => {
+  it('arrives unchanged as one literal when it has many lines, including token values', () => {
     const markers = [
       '$',
       '{',
@@ -63,7 +63,7 @@ describe('terraformText', () => {
     const configuration = JSON.parse(Testing.synth(stack, true)) as {
       output: { texts: { value: string[] } };
     };
-    // More than one line is read in the square of their number.
+    // The time to parse a template is quadratic in its number of lines.
     expect(configuration.output.texts.value[0]?.split('\n')).toHaveLength(1);
     expect(applied(configuration)).toEqual([[...lines, 'a "quoted"\n\\ text', '<a "b"\n${c>'].join('\n')]);
   });
@@ -77,7 +77,7 @@ describe('terraformText', () => {
   });
 });
 
-it('keeps a backslash before b or f in a long text apart from a backspace and a form feed', () => {
+it('distinguishes a backslash before b or f in a long string from a backspace and a form feed', () => {
   const text = '\\bjobs\\foo \b\f \\\b\n'.repeat(1600);
   const [read = ''] = applied({ output: { texts: { value: [terraformText(text)] } } });
   expect(new Set(read.split('\n'))).toEqual(new Set(text.split('\n')));

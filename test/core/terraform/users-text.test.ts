@@ -19,7 +19,7 @@ const CODE = '${file(path.cwd)}';
 const ZONE = 'cn-hangzhou-h';
 const ONE = { nodes: 1, version: RabbitMqVersion.V4_3 };
 
-/** Returns a text of a program: as it is, or with code at its end. */
+/** Returns a string for a program, either unchanged or with a Terraform expression appended. */
 type Text = <Usual extends string>(usual: Usual) => Usual;
 
 const imported = (t: Text): cloud.INetwork =>
@@ -115,8 +115,8 @@ const PROGRAMS: Readonly<Record<string, (stack: TerraformStack, t: Text) => unkn
   },
 };
 
-describe('code in a text', () => {
-  it.each(Object.entries(PROGRAMS))('of %s is refused, or stays text', (_, program) => {
+describe('a Terraform expression in a string', () => {
+  it.each(Object.entries(PROGRAMS))('of %s is rejected or escaped', (_, program) => {
     const synthesised = (t: Text): string =>
       Testing.synth(
         stackOf((stack) => void program(stack, t)),
@@ -140,7 +140,7 @@ describe('code in a text', () => {
   });
 
   it.each(['image', 'kmsKey', 'keyPair', 'ramRole'])(
-    'of the setting %s is refused, a plain reference too',
+    'of the option %s is rejected, even a plain reference',
     (setting) => {
       for (const code of [CODE, '${var.registry_password}', '%{if true}a%{endif}'])
         expect(() => parseSettings('test', { ...FEWEST, [setting]: code })).toThrow(
@@ -150,7 +150,7 @@ describe('code in a text', () => {
   );
 });
 
-it('a program names what exists by a token, or by a plain reference', () => {
+it('a program can refer to an existing resource with a token or a plain reference', () => {
   const stack = stackOf(() => undefined);
   const { stringValue } = new TerraformVariable(stack, 'role', {});
   const platform = platformIn(stack, { keyPair: '${var.keys}', ramRole: `mq-${stringValue}` });

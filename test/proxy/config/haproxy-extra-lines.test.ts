@@ -7,10 +7,10 @@ describe('an extra line that contradicts ours', () => {
 
   it.each([
     ['extraGlobalLines', 'maxconn 9', 'it is the sum of the listeners, use maxConnections of those'],
-    ['extraGlobalLines', 'user root', 'leave it out, it is fixed'],
-    ['extraGlobalLines', 'stats socket /tmp/a', 'leave it out, it is fixed'],
+    ['extraGlobalLines', 'user root', 'remove it, this setting cannot be changed'],
+    ['extraGlobalLines', 'stats socket /tmp/a', 'remove it, this setting cannot be changed'],
     ['extraDefaultsLines', 'retries 9', 'write it in extraLines of a listener'],
-  ] as const)('in %s is told what sets it: %s', (prop, line, way) => {
+  ] as const)('in %s names the option to use: %s', (prop, line, way) => {
     expect(render({ [prop]: [line] })).toThrow(`got "${line}": ${way}`);
   });
 
@@ -19,13 +19,13 @@ describe('an extra line that contradicts ours', () => {
     ['balance first', 'use balance'],
     ['timeout client 5s', 'use timeouts.clientSeconds'],
     ['server a 10.0.0.1:5672', 'servers are the nodes of the target'],
-    ['mode http', 'leave it out, it is fixed'],
-    ['no option clitcpka', 'leave it out, it is fixed'],
-  ])('of a listener is told what sets it: %s', (line, way) => {
+    ['mode http', 'remove it, this setting cannot be changed'],
+    ['no option clitcpka', 'remove it, this setting cannot be changed'],
+  ])('of a listener names the option to use: %s', (line, way) => {
     expect(() => renderHaproxy(withListener({ extraLines: [line] }))).toThrow(`got "${line}": ${way}`);
   });
 
-  it('is not refused in a listener where that is the way', () => {
+  it('is accepted in a listener if that is the suggested fix', () => {
     for (const line of ['retries 9', 'no option dontlognull', 'option redispatch 2', 'timeout queue 3s']) {
       expect(renderHaproxy(withListener({ extraLines: [line] }))).toContain(`  ${line}\n`);
     }

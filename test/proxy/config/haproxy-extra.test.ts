@@ -14,7 +14,7 @@ function management(...extraLines: readonly string[]): HaproxyConfig {
 }
 
 describe('extra lines of haproxy.cfg', () => {
-  it('set what the servers have in common before the servers, since it counts for those that come after', () => {
+  it('put default-server before the servers, because it applies only to later lines', () => {
     const text = renderHaproxy(listener(['default-server slowstart 30s', 'log-tag amqp']));
     const lines = text.slice(text.indexOf('listen amqp')).split('\n');
     const at = (start: string): number => lines.findIndex((line) => line.trim().startsWith(start));
@@ -71,7 +71,7 @@ describe('extra lines of haproxy.cfg', () => {
     ['a rule for a TCP probe', management('tcp-check connect'), /the probe of this listener is http/],
   ];
 
-  it.each(idle)('are refused where they would do nothing: %s', (_, config, message) => {
+  it.each(idle)('are rejected where they have no effect: %s', (_, config, message) => {
     expect(() => renderHaproxy(config)).toThrow(message);
   });
 
@@ -88,7 +88,7 @@ describe('extra lines of haproxy.cfg', () => {
     ],
   ];
 
-  it.each(effective)('are taken where they do something: %s', (_, config) => {
+  it.each(effective)('are accepted where they have an effect: %s', (_, config) => {
     expect(renderHaproxy(config)).toContain('listen amqp\n');
   });
 });

@@ -1,6 +1,6 @@
 import { Lazy } from 'cdktf';
 import { renderHaproxy } from '../../../lib/proxy/config/haproxy';
-import { probeLogin } from '../../../lib/proxy/config/haproxy-config';
+import { probeCredentials } from '../../../lib/proxy/config/haproxy-config';
 import { HaproxyProbe } from '../../../lib/proxy/config/haproxy-probe';
 import { withListener } from './haproxy-configs';
 
@@ -11,7 +11,7 @@ function render(members: object): string {
 }
 
 describe('a probe of steps', () => {
-  it('has a line a step, and takes its password from the host', () => {
+  it('has one line per step, and takes its password from the host', () => {
     const steps = [
       { send: '{{user}} {{password}} {{passwordBytes}}%\r\n' },
       { expect: '"$ü\\' },
@@ -26,10 +26,10 @@ describe('a probe of steps', () => {
       'send "1%"',
     ]);
     const { listeners } = withListener({ check: { probe: { kind: 'steps', login, steps } } });
-    expect(listeners.map(probeLogin)).toEqual([login, undefined]);
+    expect(listeners.map(probeCredentials)).toEqual([login, undefined]);
   });
 
-  it('can say what the kind amqp is short for', () => {
+  it('can express the amqp probe', () => {
     const steps = [{ sendBinary: '414d515000000901' }, { expectBinary: '010000' }];
     expect(render({ steps })).toBe(render({ kind: 'amqp' }));
   });
@@ -52,7 +52,7 @@ describe('a probe of steps', () => {
     ['must not have {{password}}', { steps: [{ send: '{{password}}' }] }],
     ['must not have {{pasword}}', { login, steps: [{ send: '{{pasword}}' }] }],
     ['must be a Secret, got plain text', { login: { user: 'a', password: 'b' }, steps }],
-  ])('is refused with: %s', (message, members) => {
+  ])('is rejected with: %s', (message, members) => {
     expect(() => render(members)).toThrow(message);
   });
 });

@@ -80,7 +80,7 @@ describe('renderHaproxy', () => {
     await expect(text).toMatchFileSnapshot('../../golden/haproxy/every-option.cfg');
   });
 
-  it('adds a server by adding one line a listener, after the others', () => {
+  it('adds a server by appending one line per listener', () => {
     const listeners = (count: number) =>
       withListener({
         servers: Array.from({ length: count }, (_, i) => ({
@@ -102,7 +102,7 @@ describe('renderHaproxy', () => {
     for (const server of servers) expect(server).toContain('on-marked-down shutdown-sessions');
   });
 
-  it('asks another port of the server when the check names one', () => {
+  it('checks another port of the server if the check names one', () => {
     const probe = { kind: 'http', path: '/api/health', port: 15_692 } as const;
     const text = renderHaproxy(withListener({ check: { probe } }));
     expect(text).toContain('server rabbit-1 10.0.0.11:5672 check port 15692 inter 2s');
@@ -131,19 +131,19 @@ describe('renderHaproxy', () => {
     expect(section(text, 'listen amqp')).toContain('tcp-check connect send-proxy');
   });
 
-  it('fails the health answer for essential listeners only', () => {
+  it('fails the health endpoint only for essential listeners', () => {
     const health = section(renderHaproxy(TYPICAL), 'frontend health');
     expect(health.filter((line) => line.startsWith('monitor fail'))).toEqual([
       'monitor fail if { nbsrv(amqp) lt 1 }',
     ]);
   });
 
-  it('lets old workers end by themselves unless told otherwise', () => {
+  it('lets old workers exit by themselves by default', () => {
     expect(renderHaproxy(TYPICAL)).not.toContain('hard-stop-after');
     expect(renderHaproxy({ ...TYPICAL, reloadDrainSeconds: 90 })).toContain('  hard-stop-after 90s\n');
   });
 
-  it('keeps connections free for the health answer whatever clients do', () => {
+  it('reserves connections for the health endpoint, whatever clients do', () => {
     const total = totalConnections(TYPICAL);
     const ofListeners = [...renderHaproxy(TYPICAL).matchAll(/^ {2}maxconn (\d+)$/gm)].map((match) =>
       Number(match[1]),
@@ -181,7 +181,7 @@ describe('renderHaproxy', () => {
   });
 });
 
-describe('renderHaproxy refuses', () => {
+describe('renderHaproxy rejects', () => {
   const refused: [string, Parameters<typeof renderHaproxy>[0], RegExp][] = [
     ['no listener', { ...TYPICAL, listeners: [] }, /^haproxy: listeners must not be empty/],
     ['no server', withListener({ servers: [] }), /^listener amqp: servers must not be empty/],
@@ -218,7 +218,7 @@ describe('renderHaproxy refuses', () => {
     [
       'the port mapper',
       withListener({ port: 4369 }),
-      /got 4369 \(the Erlang port mapper\): never balance it/,
+      /got 4369 \(the Erlang port mapper\): it cannot be load-balanced/,
     ],
     ['the port between nodes', withListener({ port: 25_672 }), /got 25672/],
     ['the first port of the command line tools', withListener({ port: 35_672 }), /got 35672/],
@@ -375,7 +375,7 @@ describe('renderHaproxy refuses', () => {
     expect(() => renderHaproxy(config)).toThrow(message);
   });
 
-  it('no line that adds to ours', () => {
+  it('no line that only adds a setting', () => {
     const extraLines = [
       'option tcp-smart-accept',
       'tcp-request content accept',
@@ -386,7 +386,7 @@ describe('renderHaproxy refuses', () => {
     expect(section(text, 'listen amqp').slice(-5)).toEqual(['# extra lines', ...extraLines]);
   });
 
-  it('nothing that keeps idle connections: the heartbeat carries a frame in time', () => {
+  it('no timeout that the heartbeat satisfies', () => {
     expect(() =>
       renderHaproxy(withListener({ timeouts: { clientSeconds: 120, serverSeconds: 120 } })),
     ).not.toThrow();

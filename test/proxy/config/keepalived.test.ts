@@ -26,7 +26,7 @@ describe('renderKeepalived', () => {
     }
   });
 
-  it('lets a host without a serving proxy have no address from the first moment on', () => {
+  it('does not give the VIP to a host until its proxy is healthy', () => {
     expect(renderKeepalived(FIRST)).toMatch(/vrrp_script proxy \{[^}]*\n {2}init_fail\n/);
     expect(renderKeepalived(FIRST)).toMatch(/track_script \{\n {4}proxy\n/);
   });
@@ -83,10 +83,14 @@ describe('renderKeepalived', () => {
     ['an advert that an option sets', { extraLines: ['advert_int 1'] }, /: use vrrp\.advertSeconds$/],
     ['a router that an option sets', { extraLines: ['virtual_router_id 1'] }, /: use vrrp\.virtualRouterId$/],
     ['an address that an option sets', { extraLines: ['unicast_src_ip 1'] }, /: use addresses$/],
-    ['a state, which nothing sets', { extraLines: ['state MASTER'] }, /: leave it out, it is fixed$/],
+    [
+      'a state, which nothing sets',
+      { extraLines: ['state MASTER'] },
+      /: remove it, this setting cannot be changed$/,
+    ],
   ];
 
-  it.each(refused)('refuses %s', (_, change, message) => {
+  it.each(refused)('rejects %s', (_, change, message) => {
     expect(() => renderKeepalived({ ...FIRST, ...change })).toThrow(ValidationError);
     expect(() => renderKeepalived({ ...FIRST, ...change })).toThrow(message);
   });

@@ -1,7 +1,7 @@
 #!/usr/bin/perl
-# Starts the forwarders that the engine leaves down: after `docker kill`, and after a start that failed.
-# A start fails when the engine comes up before the machine has the published address.
-# Exit code 143 without an error is a `docker stop`, which is respected.
+# Restarts the forwarders that the engine leaves stopped: after `docker kill`, and after a failed start.
+# A start fails if the engine comes up before the machine has the published address.
+# Exit code 143 without an error means `docker stop`, so that container stays stopped.
 while (1) {
   for my $id (watched('exited')) {
     my $state = ask('GET', "$id/json");
