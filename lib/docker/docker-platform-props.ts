@@ -5,7 +5,13 @@ import { OptionNames } from '../core/model/options';
 import { MirrorChoice } from '../images/mirrors';
 import { OPTIONS } from './options.generated';
 
-/** Options of a `DockerPlatform`. */
+/**
+ * Options of a `DockerPlatform`.
+ *
+ * Whenever hosts or images change, a deploy first adds up the `memoryMiB` of all hosts in the stack,
+ * including defaults. It fails if the engine has less, or only warns if no new host needs memory. RabbitMQ
+ * and HAProxy count only if they have a `memoryMiB`, and other stacks do not count.
+ */
 export interface DockerPlatformProps {
   /**
    * The IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine.

@@ -51,10 +51,6 @@ const PREDEFINED_NETWORKS: readonly string[] = ['bridge', 'host', 'none'];
  * Runs hosts as containers with fixed addresses on one Docker engine. On Linux, the engine's machine can
  * reach these addresses; other clients need `publish`. The `docker` command must be on the path when you
  * deploy.
- *
- * Whenever hosts or images change, a deploy first adds up the `memoryMiB` of all hosts in the stack,
- * including defaults. It fails if the engine has less, or only warns if no new host needs memory. RabbitMQ
- * and HAProxy count only if they have a `memoryMiB`, and other stacks do not count.
  */
 export class DockerPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
@@ -179,23 +175,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /**
-   * Opens ports on the engine's machine for outside clients, e.g. `{ amqp: 5672 }`. The keys are the names of
-   * a pair's listeners and `statistics`, or of a cluster's ports, such as `amqp`, `management`, `mqtt` or
-   * `grpc`.
-   *
-   * A port leads to the VIP of `group`, or without one to the first host that accepts connections. Servers
-   * that advertise an address advertise the published one. Changing it restarts RocketMQ's proxies one at a
-   * time, but not its brokers. RocketMQ's remoting port must be published as `remotingPort`; with
-   * `sendRemotingClientsTo` or Kafka's `sendClientsTo`, another number is only a warning.
-   *
-   * Each port is a HAProxy container with an address from the end of the subnet. It holds about 25,000
-   * connections, or half the engine's limit of open files if that is less. Changing one port does not affect
-   * connections on the others, and a failed roll-out leaves both the old and the new port open. Clients must
-   * reconnect after the container restarts or the VIP moves.
-   *
-   * Brokers see the address of the proxy host, or that of the port's container if you use `proxyProtocol` or
-   * publish the cluster itself. Source address rules in a listener's `extraLines` also see the container. In
-   * its log, clients on the engine's own machine may appear as the network's gateway.
+   * Opens ports on the engine's machine for outside clients, e.g. `{ amqp: 5672 }`; see `PublishedPorts`.
    * @param group a HAProxy pair or a cluster on this platform
    * @param ports ports by name, or an IPv4 address of the machine on which to open all client ports
    * @throws ValidationError for a group of another platform, an unknown name, an invalid or repeated port,
@@ -259,10 +239,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     );
   }
 
-  /**
-   * Rejects overlapping subnets in one stack, because both preflights run before either network exists.
-   * Ignores other stacks, which may be alternatives that are never deployed together.
-   */
+  /** Rejects overlapping subnets in one stack, which its preflights would miss. Other stacks may overlap. */
   private assertApart(): void {
     const taken = this.#neighbours(TerraformStack.of(this)).find(({ plan }) => plan.overlaps(this.plan));
     if (taken === undefined) return;

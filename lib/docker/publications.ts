@@ -13,8 +13,23 @@ import { ForwarderTarget } from './forwarder-config';
 import { machinePortOf, machinePortText } from './machine-port';
 
 /**
- * Ports of the engine's machine, by the name of a listener or of a cluster's port. A number opens the port on
- * all addresses. A string names one address, e.g. `'127.0.0.1:15672'` or `'[::1]:5672'`.
+ * Ports of the engine's machine, by name. A pair has the names of its listeners, and `statistics`. A cluster
+ * has names such as `amqp`, `management`, `mqtt` or `grpc`. A number opens the port on all addresses.
+ * A string names one address, e.g. `'127.0.0.1:15672'` or `'[::1]:5672'`.
+ *
+ * A port leads to the group's VIP, or without one to the first host that accepts connections. Servers
+ * that advertise an address advertise the published one. Changing it restarts RocketMQ's proxies one at a
+ * time, but not its brokers. RocketMQ's remoting port must be published as `remotingPort`; with
+ * `sendRemotingClientsTo` or Kafka's `sendClientsTo`, another number is only a warning.
+ *
+ * Each port is a HAProxy container with an address from the end of the subnet. It holds about 25,000
+ * connections, or half the engine's limit of open files if that is less. Changing one port does not affect
+ * connections on the others, and a failed roll-out leaves both the old and the new port open. Clients must
+ * reconnect after the container restarts or the VIP moves.
+ *
+ * Brokers see the address of the proxy host, or that of the port's container if you use `proxyProtocol` or
+ * publish the cluster itself. Source address rules in a listener's `extraLines` also see the container. In
+ * its log, clients on the engine's own machine may appear as the network's gateway.
  */
 export type PublishedPorts = Readonly<Record<string, number | string | undefined>>;
 

@@ -104,7 +104,9 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
       throw new ValidationError(
         this,
         'vrrp needs a virtual IP, ' +
-          `${this.#withoutAddress(props.floatingAddress === false ? 'remove one of the two options' : 'remove vrrp')}`,
+          this.#withoutAddress(
+            props.floatingAddress === false ? 'remove one of the two options' : 'remove vrrp',
+          ),
       );
     }
     this.#members = this.reserveMembers(hosts, floatingAddress !== false);

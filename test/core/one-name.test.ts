@@ -113,14 +113,14 @@ describe.each<[string, (ca: { authority?: string; certificateAuthority?: string 
 
   it('must not contradict authority', () => {
     expect(() => read({ authority: CA, certificateAuthority: OTHER_CA })).toThrow(
-      'leave certificateAuthority out',
+      'remove certificateAuthority',
     );
   });
 });
 
 it('a receiver rejects two different CAs', () => {
   const options = { url: brokers.Secret.fromKms('url'), authority: CA, certificateAuthority: OTHER_CA };
-  expect(() => brokers.Notify.webhook(options)).toThrow('leave certificateAuthority out');
+  expect(() => brokers.Notify.webhook(options)).toThrow('remove certificateAuthority');
 });
 
 it('grantPublish has the effect of grantProduce', () => {

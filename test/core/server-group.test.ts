@@ -216,8 +216,6 @@ describe('the address that Kafka advertises', () => {
   ])('keeps $name from taking another port', ({ Kind }) => {
     const { stack, platform } = onDocker();
     const [listener] = new KafkaCluster(stack, 'it', { platform }).listeners() as [Listener];
-    expect(() => Kind.from(listener, { port: 9000 })).toThrow(
-      'port must be 19091, which its server advertises to clients',
-    );
+    expect(() => Kind.from(listener, { port: 9000 })).toThrow('port must be 19091, which its server');
   });
 });

@@ -65,13 +65,13 @@ describe('the diagram of local', () => {
     expect(lines(diagram, 'uses')).toEqual([`clients > ${address}`, `operators > ${address}`]);
     expect(lines(diagram, 'holds')).toEqual([`${address} > proxy-1`, `${address} > proxy-2`]);
     expect(lines(diagram, 'serves')).toEqual([
-      'proxy-1 > passes on',
-      'proxy-2 > passes on',
-      'passes on > rabbitmq-1',
-      'passes on > rabbitmq-2',
-      'passes on > rabbitmq-3',
+      'proxy-1 > forwards',
+      'proxy-2 > forwards',
+      'forwards > rabbitmq-1',
+      'forwards > rabbitmq-2',
+      'forwards > rabbitmq-3',
     ]);
-    expect(written(diagram, 'passes on')).toEqual(['passes on', '5672 amqp', '15672 management']);
+    expect(written(diagram, 'forwards')).toEqual(['forwards', '5672 amqp', '15672 management']);
     expect(written(diagram, 'clients')).toEqual(['clients', '5672 amqp']);
     expect(written(diagram, 'operators')).toEqual(['operators', '15672 management', '1080 statistics']);
   });
@@ -149,7 +149,7 @@ describe('the diagram of prod', () => {
 describe('the diagram of a warren', () => {
   it('distinguishes the standby from the active broker, and shows the failback', () => {
     const diagram = diagramOfStack('warren');
-    expect(lines(diagram, 'serves')).toContain('passes on > warren-rabbitmq-1');
+    expect(lines(diagram, 'serves')).toContain('forwards > warren-rabbitmq-1');
     expect(lines(diagram, 'standby')).toContain('while the others are down > warren-rabbitmq-2');
     expect(lines(diagram, 'messages')).toEqual([
       'warren-rabbitmq-2 > hand-back',
@@ -374,7 +374,7 @@ describe('a diagram', () => {
       });
       new HaproxyPair(stack, 'proxy', { platform: docker(stack), listeners: [listener] });
     });
-    expect(written(diagram, 'passes on')).toEqual(['passes on', '8883 → 1883 mqtt']);
+    expect(written(diagram, 'forwards')).toEqual(['forwards', '8883 → 1883 mqtt']);
     expect(written(diagram, 'elsewhere')).toEqual(['elsewhere', '192.0.2.7']);
   });
 
@@ -391,6 +391,6 @@ describe('a diagram', () => {
       const cluster = new RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version });
       new HaproxyPair(stack, 'proxy', { platform, listeners: [HaproxyListener.amqp(cluster)] });
     });
-    expect(written(diagram, 'passes on')).toEqual(['passes on', '5672 amqp', '15672 health check']);
+    expect(written(diagram, 'forwards')).toEqual(['forwards', '5672 amqp', '15672 health check']);
   });
 });

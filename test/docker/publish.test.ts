@@ -206,7 +206,7 @@ describe('publishing rejects', () => {
     }).toThrow(`${refusal} stack/front`);
     expect(() => {
       platform.publish('front' as unknown as IPublishable, {});
-    }).toThrow(`${refusal} a text`);
+    }).toThrow(`${refusal} a string`);
   });
 
   it('a cluster where there is no image of HAProxy', () => {
