@@ -9,45 +9,57 @@ import { describeValue } from '../core/model/unresolved';
 import { ISavable, Keeping } from '../core/savable';
 import { generatorOf, Secret } from '../core/secret';
 import { KeyGuard } from '../core/terraform/key-guard';
-import { KeeperSettings, withKeepers } from './keepers';
+import { SidecarSettings, withKeepers } from './keepers';
 import { KeyNotice } from './key-notice';
 import { OPTIONS } from './options.generated';
 import { BackupTarget, folderTarget, OssOptions, ossTarget, S3Options, s3Target } from './target';
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = { m: 60, h: 3600, d: 86_400 };
-const MOST_KEPT = 1000;
+const MAX_KEPT = 1000;
 /** Matches a repository in OSS that is reached without TLS. */
 const PLAIN_OSS = /^s3:http:\/\/([^/]+\.aliyuncs\.com(?::\d+)?)\//i;
 
 /** Settings of a `Backup`. */
 export interface BackupProps {
-  /** The clusters to save. **No message of RabbitMQ, Kafka or RocketMQ is saved.** */
+  /** The clusters to back up. **RabbitMQ, Kafka and RocketMQ messages are not backed up.** */
   readonly of: readonly ISavable[];
   /** Where backups are stored: `Backup.oss(…)`, `Backup.s3(…)` or `Backup.folder(…)`. */
   readonly to: BackupTarget;
-  /** Time between two backups, in minutes, hours or days, e.g. `30m`. @default '6h' */
+  /**
+   * Time between two backups, in minutes, hours or days, e.g. `30m`. A failed backup is retried within five
+   * minutes.
+   * @default '6h'
+   */
   readonly every?: `${number}${'m' | 'h' | 'd'}`;
-  /** How many backups of each cluster stay, 1 to 1,000. @default 28 */
+  /**
+   * How many backups of each cluster are kept, 1 to 1,000. Backups of other clusters, backups dated in the
+   * future, and the two backups around a drop of a count by more than half are kept until you delete them.
+   * @default 28
+   */
   readonly keep?: number;
   /**
-   * Encrypts the backups. Keep a copy outside the state. Terraform rejects a plan that deletes or replaces a
+   * The key that encrypts the backups. Keep a copy outside the Terraform state. A repository keeps its first
+   * key, so use a new `prefix` or folder with a new key. Terraform rejects a plan that deletes or replaces a
    * generated key, until the variable `BROKERS_KEY_COPIED` names it.
-   * @default a generated one
+   * @default a generated key
    */
   readonly key?: ISecret;
 }
 
 /**
- * Has clusters save themselves with restic. **Saves no message of RabbitMQ, Kafka or RocketMQ.**
- * Saves their definitions and offsets, and all data of Valkey and ZooKeeper.
- * The next deploy rolls over the hosts once.
+ * Backs up clusters on a schedule with restic. **RabbitMQ, Kafka and RocketMQ messages are not backed up.**
+ * Backups contain their definitions and offsets, and all data of Valkey and ZooKeeper. They omit Valkey
+ * users that were created by hand, and RabbitMQ definitions with bytes that are not UTF-8.
+ * The next deploy adds a backup sidecar to each host, in one roll-out.
  *
  * @example
  * new Backup(stack, 'backup', { of: [orders, cache], to: Backup.oss(bucket), every: '6h', keep: 28 });
  */
 export class Backup extends Construct {
   /**
-   * Stores in a bucket of OSS, which the machines reach by their RAM role. Works on ECS only.
+   * Stores backups in an OSS bucket. Works on ECS only. The machines' RAM role gets a policy for `prefix`,
+   * and a machine can delete only its own cluster's backups. Machines that pull from a registry have a role
+   * only if you set `ramRole`.
    * @param bucket its name, or an `OssBucket`
    * @throws ValidationError for a bad name or option
    */
@@ -55,20 +67,24 @@ export class Backup extends Construct {
     return ossTarget(bucket, options);
   }
 
-  /** Stores in a bucket of any service that speaks S3. @throws ValidationError for a bad option */
+  /**
+   * Stores backups in any S3-compatible bucket. The access key must be able to list, read, write and delete.
+   * @throws ValidationError for a bad option
+   */
   public static s3(options: S3Options): BackupTarget {
     return s3Target(options);
   }
 
   /**
-   * Stores in a folder of the machines, such as a mounted network share. All hosts must see the same files.
+   * Stores backups in a folder on the machines, such as a mounted network share. All hosts must see the same
+   * files; `backup now` warns about each host that does not.
    * @throws ValidationError for a path that is not absolute
    */
   public static folder(path: string): BackupTarget {
     return folderTarget(path);
   }
 
-  /** The key of the backups, given or generated. */
+  /** The key that encrypts the backups, supplied or generated. */
   public readonly key: ISecret;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
@@ -85,17 +101,17 @@ export class Backup extends Construct {
     const [, plain] = PLAIN_OSS.exec(target.repositories) ?? [];
     if (plain !== undefined) {
       Annotations.of(this).addWarning(
-        `OSS rejects the chunked uploads that restic sends without TLS, got endpoint http://${plain}: remove http://`,
+        `OSS rejects the chunked uploads that restic sends without TLS, got endpoint http://${plain}. Remove http:// from it.`,
       );
     }
-    assertInteger(this, 'keep', keep, 1, MOST_KEPT);
+    assertInteger(this, 'keep', keep, 1, MAX_KEPT);
     const everySeconds = this.secondsOf(every);
     if (key !== undefined) assertSecret(this, 'key', key);
     this.key = key ?? Secret.generate(this, 'key');
     this.guardKey();
     const link = Secret.generate(this, 'link');
     const stack = TerraformStack.of(this).node.id;
-    const settings: KeeperSettings = { target, stack, everySeconds, keep, key: this.key, link };
+    const settings: SidecarSettings = { target, stack, everySeconds, keep, key: this.key, link };
     const keeping: Keeping = {
       withKeepers: (spec, cluster) => withKeepers(spec, cluster, settings),
       ...(target.oss && { roleAccess: { ...target.oss, id: this.node.addr } }),
@@ -113,10 +129,14 @@ export class Backup extends Construct {
   }
 
   private assertClusters(clusters: readonly unknown[] = []): void {
-    if (clusters.length === 0) throw new ValidationError(this, 'of must name a cluster, got none: add one');
+    if (clusters.length === 0)
+      throw new ValidationError(this, 'of must list at least one cluster, got none.');
     for (const cluster of clusters.filter((each) => !has(each, 'keepBackups'))) {
       const given = Construct.isConstruct(cluster) ? cluster.node.path : kindOf(cluster);
-      throw new ValidationError(this, `of takes clusters that this library runs, got ${given}: leave it out`);
+      throw new ValidationError(
+        this,
+        `of accepts only clusters that this library runs, got ${given}. Remove it from the list.`,
+      );
     }
   }
 
@@ -126,7 +146,7 @@ export class Backup extends Construct {
     if (seconds !== undefined) return Number(count) * seconds;
     throw new ValidationError(
       this,
-      `every must be whole minutes, hours or days, got ${describeValue(every)}: write e.g. 30m, 6h or 1d`,
+      `every must be whole minutes, hours or days, got ${describeValue(every)}. Use a value such as 30m, 6h or 1d.`,
     );
   }
 }

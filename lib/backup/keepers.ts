@@ -1,4 +1,4 @@
-/** Describes the hosts of a group that is saved. */
+/** Adds the backup sidecar and backup agent to the hosts of a group. */
 import { BACKUP_FORMAT, KEEPER, USER_SEED } from '../core/model/backup';
 import { GroupSpec, HostSpec, mainServiceOf } from '../core/model/host';
 import { programs } from '../core/model/image-needs';
@@ -12,44 +12,47 @@ import { nodeScript, pythonScript } from '../core/node/script';
 import { SavedCluster } from '../core/savable';
 import { BackupTarget } from './target';
 
-/** The software of the keepers' image. Its version is that of restic. */
+/** The software of the backup sidecar's image. Its version is that of restic. */
 export const KEEPER_SOFTWARE = { kind: KEEPER, version: '0.19' } as const;
 const NODE = `${SCRIPTS_DIRECTORY}/backup-node`;
-const COURIER = `${SCRIPTS_DIRECTORY}/backup-courier`;
+const AGENT = `${SCRIPTS_DIRECTORY}/backup-courier`;
 /** Opening a repository takes restic 64 MiB, and its packs as much again. */
-const KEEPER_MIB = 128;
+const SIDECAR_MIB = 128;
 const MODULES = 'access catalog history identity link record repair repository schedule settings state take';
 
 /** The checked options of a `Backup`. */
-export interface KeeperSettings {
+export interface SidecarSettings {
   readonly target: BackupTarget;
   /** Is recorded with each backup, as its origin. */
   readonly stack: string;
-  /** Is 0 for keepers that only read. */
+  /** Is 0 for sidecars that only read. */
   readonly everySeconds: number;
   readonly keep: number;
   readonly key: ISecret;
-  /** Lets a keeper and its server know each other. Also tells this deployment's backups from earlier ones. */
+  /** Authenticates a sidecar and its server to each other. Also identifies this deployment's backups. */
   readonly link: ISecret;
 }
 
-/** Gives each host of `group` a keeper, which runs restic, and its servers a courier, which talks to that. */
-export function withKeepers(group: GroupSpec, cluster: SavedCluster, settings: KeeperSettings): GroupSpec {
+/**
+ * Gives each host of `group` a backup sidecar, which runs restic. Gives its servers a backup agent, which
+ * talks to the sidecar.
+ */
+export function withKeepers(group: GroupSpec, cluster: SavedCluster, settings: SidecarSettings): GroupSpec {
   const { scripts: _, userSeed: __, sidecarPort, ...declared } = cluster;
   const ports = sidecarPorts(sidecarPort);
   const home = `/var/lib/${cluster.product}/restore`;
   const link = { name: 'backup-link', secret: settings.link };
-  const giver = group.commandService ?? group.hosts[0]?.services[0]?.name;
-  const keeping = group.hosts.filter(({ services }) => services.some(({ name }) => name === giver));
+  const source = group.commandService ?? group.hosts[0]?.services[0]?.name;
+  const sourceHosts = group.hosts.filter(({ services }) => services.some(({ name }) => name === source));
   const serviceOf = (service: ServiceSpec): ServiceSpec => {
-    if (service.name === giver)
-      return withCourier(giving(service, cluster, link, ports), home, cluster.program);
+    if (service.name === source)
+      return withAgent(asSource(service, cluster, link, ports), home, cluster.program);
     return isAdded(service.name) || cluster.restoresOn === 'live'
       ? service
-      : withCourier(withScripts(service, cluster.scripts), home);
+      : withAgent(withScripts(service, cluster.scripts), home);
   };
   const hostOf = (host: HostSpec): HostSpec => {
-    if (!keeping.includes(host)) return host;
+    if (!sourceHosts.includes(host)) return host;
     const main = mainServiceOf(host);
     // The container and the data of a main service keep their names beside a second service.
     const services = host.services.map((each) => ({
@@ -57,18 +60,24 @@ export function withKeepers(group: GroupSpec, cluster: SavedCluster, settings: K
       ...(each.name === main ? { isMain: true } : {}),
     }));
     const { product, file } = cluster;
-    const facts = { group: group.name, product, file, rank: keeping.indexOf(host), hosts: keeping.length };
-    return { ...host, services: [...services, keeper(facts, settings, link, ports)] };
+    const facts = {
+      group: group.name,
+      product,
+      file,
+      rank: sourceHosts.indexOf(host),
+      hosts: sourceHosts.length,
+    };
+    return { ...host, services: [...services, backupSidecar(facts, settings, link, ports)] };
   };
   return {
     ...group,
     hosts: group.hosts.map(hostOf),
-    backup: { ...declared, keeper: [NODE], courier: [COURIER, home], staged: `${home}/staged` },
+    backup: { ...declared, keeper: [NODE], courier: [AGENT, home], staged: `${home}/staged` },
   };
 }
 
-/** Gives the service that hands files to its keeper all that it needs. */
-function giving(
+/** Equips the source service, which hands the backup files to the sidecar. */
+function asSource(
   service: ServiceSpec,
   { scripts, userSeed }: SavedCluster,
   link: ServiceSecret,
@@ -88,19 +97,19 @@ function withScripts(service: ServiceSpec, scripts: readonly ScriptSpec[]): Serv
   return { ...service, scripts: [...service.scripts, ...added] };
 }
 
-/** @param program answers the keeper. A service without one only waits while a restore lasts */
-function withCourier(service: ServiceSpec, home: string, program: Command = ['-']): ServiceSpec {
+/** @param program answers the sidecar. A service without one only waits during a restore */
+function withAgent(service: ServiceSpec, home: string, program: Command = ['-']): ServiceSpec {
   return {
     ...withScripts(service, [nodeScript('backup-courier')]),
-    command: [COURIER, home, 'start', program.join(' '), ...service.command],
+    command: [AGENT, home, 'start', program.join(' '), ...service.command],
     imageNeeds: { ...service.imageNeeds, ...programs('bash') },
-    operations: { ...service.operations, ready: [COURIER, home, 'ready', ...service.operations.ready] },
+    operations: { ...service.operations, ready: [AGENT, home, 'ready', ...service.operations.ready] },
   };
 }
 
-function keeper(
+function backupSidecar(
   facts: object,
-  settings: KeeperSettings,
+  settings: SidecarSettings,
   link: ServiceSecret,
   ports: SidecarPorts,
 ): ServiceSpec {
@@ -120,7 +129,7 @@ function keeper(
     // A folder of the machine may belong to anybody.
     capabilities: ['DAC_OVERRIDE', 'SETGID'],
     machineFolders,
-    reservedMemoryMiB: KEEPER_MIB,
+    reservedMemoryMiB: SIDECAR_MIB,
     files: [readableFile('/etc/backup/settings.json', `${JSON.stringify(file, null, 2)}\n`, 'restart')],
     scripts: [
       ...['install-files', 'run-as'].map(nodeScript),
@@ -130,7 +139,7 @@ function keeper(
     secrets: [{ name: 'backup-key', secret: key }, ...Object.values(credentials)]
       .map((secret): ServiceSecret => ({ ...secret, onChange: 'restart' }))
       .concat(link),
-    // A target that is away must not stop a deploy. The shell ignores the options that a roll-out appends.
+    // An unreachable target must not stop a deploy. The shell ignores the options that a roll-out appends.
     ready: ['bash', '-c', 'test -e /run/brokers/started', 'ready'],
     reports: [{ command: [NODE, 'metrics'], everySeconds: 60 }],
   });

@@ -4,7 +4,7 @@ import { DeploySummary } from '../core/deploy-summary';
 import { setSummaryEntry } from '../core/summary-entries';
 
 const NOTICE =
-  'No backup opens without its key, and a lost state takes the key with it. ' +
+  'Backups cannot be read without their key, which is lost if the state is lost. ' +
   'Keep a copy elsewhere: npx cdktf-brokers backup key';
 
 /** Ends each deploy with a notice about a generated key: in the `DeploySummary`, or else as an output. */

@@ -7,7 +7,7 @@ import { describeValue, isUnresolved } from '../core/model/unresolved';
 import { RoleAccess } from '../core/savable';
 import { OPTIONS } from './options.generated';
 
-/** Where the keepers see a folder of their machine. */
+/** Where the backup sidecars see a folder of their machine. */
 const MOUNT = '/var/backups/brokers';
 /** Has no empty name, no `.` and no `..`. */
 const NAMES = String.raw`[\w-][\w.-]*(?:/[\w-][\w.-]*)*`;
@@ -21,14 +21,14 @@ const FORMS = {
 /** These services take the bucket only as a part of the host name. */
 const BUCKET_IN_HOST = /\.(?:aliyuncs|myqcloud)\.com(?::\d+)?$/;
 
-/** A bucket of a service that speaks S3. */
+/** A bucket of an S3-compatible service. */
 export interface S3Options {
   /** Host of the service, e.g. `oss-cn-hangzhou.aliyuncs.com`. Only `http://` turns TLS off. */
   readonly endpoint: string;
   readonly bucket: string;
-  /** Folder in the bucket, e.g. `brokers/prod`. @default the top */
+  /** Folder in the bucket, e.g. `brokers/prod`. @default the root of the bucket */
   readonly prefix?: string;
-  /** @default the service is asked */
+  /** @default discovered from the service */
   readonly region?: string;
   readonly accessKeyId: ISecret;
   readonly secretAccessKey: ISecret;
@@ -36,19 +36,25 @@ export interface S3Options {
   readonly bucketInHost?: boolean;
 }
 
-/** Says where in OSS backups lie. */
+/** Where in OSS backups are stored. */
 export interface OssOptions {
-  /** Folder in the bucket, e.g. `brokers/prod`. @default the top */
+  /** Folder in the bucket, e.g. `brokers/prod`. @default the root of the bucket */
   readonly prefix?: string;
-  /** Region of the bucket. Machines reach another region only through the internet. @default the machines' */
+  /**
+   * Region of the bucket. Machines reach another region only through a NAT gateway.
+   * @default the machines' region
+   */
   readonly region?: string;
-  /** Host of OSS, e.g. that of a private link. OSS takes no backups over `http://`. @default the region's */
+  /**
+   * OSS endpoint, e.g. that of a private link. OSS rejects backups over `http://`.
+   * @default the region's endpoint
+   */
   readonly endpoint?: string;
 }
 
 /** A place for backups, such as `Backup.oss(…)`. Each cluster gets a restic repository in it. */
 export interface BackupTarget {
-  /** The place as restic names it. */
+  /** The location of the repositories, in restic's syntax. */
   readonly repositories: string;
   /** Values of restic's `--option`. */
   readonly options: readonly string[];
@@ -83,7 +89,7 @@ export function ossTarget(given: string | { readonly id: string }, options: OssO
   const bucket = has(given, 'id') ? (given as { readonly id: string }).id : (given as string);
   assertKind(subject, 'bucket', REQUIRED_TEXT, bucket);
   assertForms(subject, { ...options, bucket });
-  // A keeper fills in the region of its machine.
+  // The backup sidecar fills in the region of its machine.
   const region = `oss-${options.region ?? '{region}'}`;
   const { endpoint = `${region}.aliyuncs.com`, prefix = '' } = options;
   return { ...bucketTarget({ ...options, endpoint, bucket, region }), oss: { bucket, prefix } };
@@ -113,7 +119,7 @@ function assertForms(subject: string, given: Partial<Record<keyof typeof FORMS, 
     const value = given[name as keyof typeof FORMS];
     if (value === undefined || form.test(value) || isUnresolved(value)) continue;
     // An address may hold a password.
-    const shown = value.includes('@') ? 'one with a login' : describeValue(value);
+    const shown = value.includes('@') ? 'a value with credentials' : describeValue(value);
     throw new ValidationError(subject, `${name} must look like ${example}, got ${shown}`);
   }
 }
@@ -124,7 +130,7 @@ export function folderTarget(path: string): BackupTarget {
   if (!new RegExp(`^/${NAMES}$`).test(path)) {
     throw new ValidationError(
       'Backup.folder',
-      `path must be absolute, of letters, digits and ._-, got ${describeValue(path)}: write e.g. /mnt/backups`,
+      `path must be absolute and contain only letters, digits and ._-, got ${describeValue(path)}. Use a path such as /mnt/backups.`,
     );
   }
   return { repositories: MOUNT, options: [], credentials: {}, machineFolders: { [path]: MOUNT } };

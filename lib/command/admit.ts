@@ -1,20 +1,20 @@
 import { Command } from 'commander';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command } from './usage';
 
-const MORE = `A machine with snapshots starts no service after its data disk was rolled back.
-This starts the youngest disks until a majority runs, and then each other one while those serve.
-It needs all machines. Repeat it if it was interrupted.
+const MORE = `A machine with snapshots does not start its services after its data disk was rolled back. This
+command starts the newest disks until a majority is running, then each remaining one while
+those are healthy. It needs all machines. Run it again if it is interrupted.
 
-Exit code: 0 all serve, 1 a host is away or does not serve, 2 wrong usage.`;
+Exit code: 0 all hosts are healthy, 1 a host is unreachable or unhealthy, 2 wrong usage.`;
 
 export function admitCommand(): Command {
   return command('admit', 'Start the hosts whose data disks were rolled back, in a safe order', MORE)
     .usage('[STACK] GROUP')
-    .argument('<words...>')
-    .action(async (words: string[]) => {
-      const { agent } = Project.synthesise().choose(words, 'group');
-      process.exitCode = await tellAgent(agent, { command: 'admit' });
+    .argument('<arguments...>')
+    .action(async (args: string[]) => {
+      const { agent } = Project.synthesise().choose(args, 'group');
+      process.exitCode = await runAgent(agent, { command: 'admit' });
     });
 }

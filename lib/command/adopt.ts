@@ -13,17 +13,18 @@ import { Terraform } from './terraform';
 import { TerraformState } from './terraform-state';
 import { command } from './usage';
 
-const MORE = `Reads the generated passwords, cookies and keys from the hosts, and writes them into the state.
-Changes no host. The next deploy restarts nothing. For ECS, it prints the import blocks of that deploy:
+const MORE = `Reads the generated passwords, cookies and keys from the hosts, and writes them into the
+Terraform state. It changes no host, and the next deploy restarts nothing. On ECS, it also
+prints the import blocks for that deploy:
   npx cdktf synth
   npx cdktf-brokers adopt prod > cdktf.out/stacks/prod/imports.tf
 
-Exit code: 0 done, 1 failed or refused, 2 wrong usage.`;
+Exit code: 0 done, 1 failed or cancelled, 2 wrong usage.`;
 
 export function adoptCommand(): Command {
-  return command('adopt', 'Take running clusters into a new state, when theirs is lost', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('-y, --yes', 'do not ask about secrets that no host has')
+  return command('adopt', 'Rebuild a lost Terraform state from the running clusters', MORE)
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('-y, --yes', 'do not ask about secrets that cannot be recovered')
     .action(async (name: string | undefined, { yes = false }: { readonly yes?: boolean }) => {
       const project = Project.synthesise();
       const stack = project.stack(name);
@@ -32,13 +33,13 @@ export function adoptCommand(): Command {
       const state = await TerraformState.pull(terraform);
       if (agents.some(({ resource }) => state.has(`terraform_data.${resource}`)))
         throw new Error(
-          `the state of ${stack.name} has its clusters already: npx cdktf deploy ${stack.name}`,
+          `The state of ${stack.name} already has its clusters, so there is nothing to adopt. Run: npx cdktf deploy ${stack.name}`,
         );
       const secrets = await heldSecrets(agents, generatedSecretsOf);
       const absent = resources.filter((each) => generates(each) && !secrets.has(each.name));
       const lost = await lostSecrets(absent, state, agents);
       if (lost.length > 0) {
-        const warning = `No host has these secrets, so the next deploy gives the hosts others: ${lost.join(', ')}.`;
+        const warning = `No host has these secrets, so the next deploy generates new ones: ${lost.join(', ')}.`;
         if (yes) console.error(warning);
         else await confirm(warning, stack.name, 'the state is unchanged');
       }
@@ -58,7 +59,9 @@ export function adoptCommand(): Command {
       await state.push();
       for (const { address, id } of networks)
         if (!state.has(address)) await terraform.run(['import', address, id]);
-      console.error(`${stack.name}: the state has the ${secrets.size} generated secrets of its hosts again`);
+      console.error(
+        `${stack.name}: recovered ${secrets.size} generated secrets from the hosts into the state`,
+      );
       if (resources.some(({ type }) => type.startsWith('alicloud_'))) printImports(stack.name, resources);
       console.error(
         'The plan may replace resources of type terraform_data, which are steps of the deploy. ' +
@@ -72,8 +75,8 @@ function generates({ values }: StackResource): boolean {
 }
 
 /**
- * Names those of the `absent` secrets that the next deploy would change. The state may still have the right
- * value, or one that a refused deploy has just generated. What the hosts have derived from it tells which.
+ * Returns those of the `absent` secrets that the next deploy would change. The state may still have the right
+ * value, or one that a failed deploy has just generated. A value that the hosts derived from it shows which.
  */
 async function lostSecrets(
   absent: readonly StackResource[],
@@ -124,12 +127,12 @@ async function networkOf(
 ): Promise<Readonly<Record<'address' | 'id' | 'owner' | 'ownerId', string>>> {
   const network = String(values['name']);
   const group = agents.map(({ request }) => request as AgentGroup).find((each) => each.network === network);
-  const told = await new DockerCommand(group).require(
+  const output = await new DockerCommand(group).require(
     ['network', 'inspect', `--format={{.Id}} {{index .Labels "${STATE_LABEL}"}}`, network],
-    `the network ${network} is not on the engine`,
+    `Cannot find the network ${network} on the Docker engine`,
   );
   // A network of an earlier release has no owner.
-  const [id = '', ownerId = randomUUID()] = told.trim().split(' ');
+  const [id = '', ownerId = randomUUID()] = output.trim().split(' ');
   const [, owner = ''] = /terraform_data\.([\w-]+)\.id/.exec(JSON.stringify(values['labels'])) ?? [];
   return { address: `${type}.${name}`, id, owner, ownerId };
 }
@@ -138,7 +141,9 @@ function printImports(stack: string, resources: readonly StackResource[]): void 
   const blocks = importBlocks(resources);
   const open = blocks.split(FILL_IN).length - 1;
   process.stdout.write(blocks);
-  console.error(`Save the blocks as cdktf.out/stacks/${stack}/imports.tf, and delete that after the deploy.`);
+  console.error(
+    `Save the blocks as cdktf.out/stacks/${stack}/imports.tf, and delete the file after the deploy.`,
+  );
   if (open > 0) console.error(`Look up the ${open} ids that are marked ${FILL_IN} in the cloud's console.`);
   console.error(
     'If Terraform reports that an object does not exist, delete its import block. The deploy then creates it. ' +

@@ -1,12 +1,15 @@
 import { Command } from 'commander';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command, known, UsageError } from './usage';
 
 const TOOL = 'alerts';
-const MORE = `Asks the stack's Monitoring. Says which alerts are silenced or inhibited, and which receivers fail.
+const MORE = `Queries the stack's Monitoring. Also shows which alerts are silenced or inhibited, and whether
+each receiver accepted its last message. A second receiver of one kind is named like
+dingtalk-2.
 
-Exit code: 0 alerts can reach all receivers, whatever fires; 1 they cannot; 2 wrong usage.`;
+Exit code: 0 alerts can reach all receivers, whether or not any are firing; 1 a receiver fails
+or no rules are evaluated; 2 wrong usage.`;
 
 interface Options {
   readonly test?: boolean;
@@ -15,11 +18,11 @@ interface Options {
 }
 
 export function alertsCommand(): Command {
-  return command('alerts', 'List the alerts that fire, or send a trial to each receiver', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('--test', 'send a trial, and say for each receiver whether it was taken')
+  return command('alerts', 'List the firing alerts, or test the receivers', MORE)
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('--test', 'send a test message to each receiver, and print its answer')
     .option('--json', 'print JSON')
-    .option('--monitoring <NAME>', 'ask this one, where the stack has several')
+    .option('--monitoring <NAME>', 'the Monitoring to query, if the stack has several')
     .action(async (name: string | undefined, { test = false, json = false, monitoring }: Options) => {
       const project = Project.forReading();
       const stack = project.stack(name);
@@ -30,15 +33,15 @@ export function alertsCommand(): Command {
       const [first] = names;
       if (first === undefined)
         throw new UsageError(
-          `stack ${stack.name} has no Monitoring: add one, let it watch the clusters, and deploy`,
+          `Stack ${stack.name} has no Monitoring. Add one, call its watch method, and deploy.`,
         );
       if (monitoring === undefined && names.length > 1)
         throw new UsageError(
-          `stack ${stack.name} has several: add --monitoring with one of ${names.join(', ')}`,
+          `Stack ${stack.name} has more than one Monitoring. Add --monitoring with one of ${names.join(', ')}.`,
         );
       const chosen = known('Monitoring', monitoring ?? first, names);
       const words = [...(test ? ['--test'] : []), ...(json ? ['--json'] : [])];
       for (const agent of all.filter(({ request }) => request.name === chosen))
-        process.exitCode = await tellAgent(agent, { command: 'cli', tool: TOOL, words });
+        process.exitCode = await runAgent(agent, { command: 'cli', tool: TOOL, words });
     });
 }

@@ -1,4 +1,4 @@
-/** Chooses the backup that `restore` and `backup verify` take. */
+/** Chooses the backup that `restore` and `backup verify` use. */
 import { BACKUP_FORMAT } from '../core/model/backup';
 import { isFuture } from '../rollout/operator/backup-status';
 import { StoredBackup } from '../rollout/operator/backups';
@@ -7,12 +7,12 @@ import { backupLine, clusterOf, timeOf } from './stored-backups';
 import { UsageError } from './usage';
 
 /** Says which backup is wanted. */
-export interface Wish {
+export interface BackupQuery {
   /** Name of the cluster that has taken them. */
   readonly group: string;
   /** Kind of the product that gets it. */
   readonly product: string;
-  /** @default the newest, unless another one is as likely to be meant */
+  /** @default the newest, unless the choice is ambiguous */
   readonly at?: At | undefined;
   /** In seconds since 1970. */
   readonly now: number;
@@ -24,37 +24,37 @@ export interface Wish {
  * @throws UsageError with the candidates, when there are several
  * @throws Error when none fits, and for a backup of a newer release or of another product
  */
-export function chooseBackup(backups: readonly StoredBackup[], wish: Wish): StoredBackup {
-  const { group, product } = wish;
+export function chooseBackup(backups: readonly StoredBackup[], query: BackupQuery): StoredBackup {
+  const { group, product } = query;
   if (backups.length === 0) {
     throw new Error(
-      `there is no backup of ${group}: take one with backup now, check the option to, or name another cluster with --of`,
+      `There is no backup of ${group}. Take one with "backup now", check the Backup's "to" option, or name another cluster with --of.`,
     );
   }
-  const chosen = wanted(backups, wish);
+  const chosen = wanted(backups, query);
   if (!(Number(chosen.format) <= BACKUP_FORMAT)) {
     throw new Error(
-      `the backup of ${timeOf(chosen)} has format ${chosen.format}, and this release reads up to ${BACKUP_FORMAT}: update cdktf-brokers`,
+      `The backup from ${timeOf(chosen)} has format ${chosen.format}, but this release reads only up to ${BACKUP_FORMAT}. Upgrade cdktf-brokers.`,
     );
   }
   if (chosen.product !== product)
     throw new Error(
-      `the backup of ${timeOf(chosen)} is of ${chosen.product}, not of ${product}: name another`,
+      `The backup from ${timeOf(chosen)} is of ${chosen.product}, not of ${product}. Choose another one.`,
     );
   return chosen;
 }
 
-function wanted(backups: readonly StoredBackup[], wish: Wish): StoredBackup {
-  const { at, group, now } = wish;
+function wanted(backups: readonly StoredBackup[], query: BackupQuery): StoredBackup {
+  const { at, group, now } = query;
   if (typeof at === 'object' && 'id' in at) return backupWithId(backups, group, at.id);
   const past = backups.filter(({ time }) => !isFuture(time, now));
-  if (typeof at === 'object') return newestOfOneCluster(upTo(past, at), backups, wish);
+  if (typeof at === 'object') return newestOfOneCluster(upTo(past, at), backups, query);
   const regular = past.filter(({ reason }) => reason !== 'restore');
   const candidates = regular.filter(({ isOwn, isSuperseded }) => (at === 'latest' ? isOwn : !isSuperseded));
-  const newest = newestOfOneCluster(candidates, backups, wish);
+  const newest = newestOfOneCluster(candidates, backups, query);
   if (at === undefined) {
-    assertNoCollapse(newest, backups, wish);
-    assertNoOtherRestore(newest, past, wish);
+    assertNoCollapse(newest, backups, query);
+    assertNoOtherRestore(newest, past, query);
   }
   return newest;
 }
@@ -63,7 +63,7 @@ function wanted(backups: readonly StoredBackup[], wish: Wish): StoredBackup {
 export function backupWithId(backups: readonly StoredBackup[], group: string, id: string): StoredBackup {
   const found = backups.find((each) => each.id === id);
   if (found !== undefined) return found;
-  throw new UsageError(`${group} has no backup with the id ${id}: backup list shows the ids`);
+  throw new UsageError(`${group} has no backup with the id ${id}. Run "backup list" to see the ids.`);
 }
 
 /** A time to the second, as `backup list` prints it, names that backup and so its cluster. */
@@ -75,25 +75,25 @@ function upTo(backups: readonly StoredBackup[], { from, until }: TimeSpan): read
 function newestOfOneCluster(
   fitting: readonly StoredBackup[],
   all: readonly StoredBackup[],
-  wish: Wish,
+  query: BackupQuery,
 ): StoredBackup {
   const newest = [...new Map(fitting.map((each) => [clusterOf(each), each])).values()];
   const [only] = newest;
   if (only === undefined) {
-    const nearest = typeof wish.at === 'object' ? all.slice(0, 1) : all.slice(-1);
+    const nearest = typeof query.at === 'object' ? all.slice(0, 1) : all.slice(-1);
     throw new Error(
-      withLines(`no backup of ${wish.group} fits: name one with --at ID, such as`, nearest, wish),
+      withLines(`No backup of ${query.group} matches. Choose one with --at ID, such as`, nearest, query),
     );
   }
   if (newest.length === 1) return only;
   const candidates = newest.flatMap((each) => withLarger(each, all));
-  throw refusal(`${wish.group} has backups of ${newest.length} clusters`, candidates, wish);
+  throw ambiguity(`${query.group} has backups of ${newest.length} clusters`, candidates, query);
 }
 
-function assertNoCollapse(newest: StoredBackup, all: readonly StoredBackup[], wish: Wish): void {
+function assertNoCollapse(newest: StoredBackup, all: readonly StoredBackup[], query: BackupQuery): void {
   if (newest.collapsedFrom === undefined) return;
-  const problem = `the newest backup of ${wish.group} has less than half of an earlier one`;
-  throw refusal(problem, withLarger(newest, all), wish);
+  const problem = `The newest backup of ${query.group} has less than half the data of an earlier one`;
+  throw ambiguity(problem, withLarger(newest, all), query);
 }
 
 /** Lists a backup after the last ones before the collapses that it follows. */
@@ -103,25 +103,25 @@ function withLarger(backup: StoredBackup, all: readonly StoredBackup[]): readonl
 }
 
 /** Somebody who repeats a restore may have left out its `--at`, `--of` or `--from`. */
-function assertNoOtherRestore(newest: StoredBackup, all: readonly StoredBackup[], wish: Wish): void {
+function assertNoOtherRestore(newest: StoredBackup, all: readonly StoredBackup[], query: BackupQuery): void {
   const { precedes = newest.id } = all.filter(({ isOwn }) => isOwn).at(-1) ?? {};
   if (precedes === newest.id) return;
   const [of, id] = precedes.split('/');
   const taken =
     precedes === 'file' ? '--from' : id === undefined ? `--at ${precedes}` : `--of ${of} --at ${id}`;
   const candidates = [...all.filter((each) => each.id === precedes), newest];
-  throw refusal(
-    `the last restore of ${wish.group} had ${taken}, and no backup has followed it`,
+  throw ambiguity(
+    `The last restore of ${query.group} used ${taken}, and no backup has been taken since`,
     candidates,
-    wish,
+    query,
   );
 }
 
-function refusal(problem: string, candidates: readonly StoredBackup[], wish: Wish): UsageError {
+function ambiguity(problem: string, candidates: readonly StoredBackup[], query: BackupQuery): UsageError {
   const latest = candidates.some(({ isOwn }) => isOwn) ? ", or this cluster's newest with --at latest" : '';
-  return new UsageError(withLines(`${problem}. Choose one with --at ID${latest}`, candidates, wish));
+  return new UsageError(withLines(`${problem}. Choose one with --at ID${latest}`, candidates, query));
 }
 
-function withLines(heading: string, backups: readonly StoredBackup[], { now }: Wish): string {
+function withLines(heading: string, backups: readonly StoredBackup[], { now }: BackupQuery): string {
   return [`${heading}:`, ...backups.map((each) => backupLine(each, now))].join('\n  ');
 }

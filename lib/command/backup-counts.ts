@@ -41,12 +41,12 @@ export function shortfalls({ counts = {}, wasBusy, after, flags = [] }: Comparis
 /** Says why a restore into an empty cluster does not prove a backup. Is empty where it does. */
 export function whyUnverified(comparison: Comparison): readonly string[] {
   const { counts, before = {}, after } = comparison;
-  if (counts === undefined) return ['nothing was recorded with it'];
+  if (counts === undefined) return ['no counts were recorded with it'];
   const missing = shortfalls(comparison);
   if (missing.length > 0) return missing;
   // The record of an earlier release has fewer kinds of counts.
   const hasGrown = Object.entries(after).some(
     ([what, count]) => Math.min(count, counts[what] ?? count) > (before[what] ?? 0),
   );
-  return hasGrown ? [] : ['it has no more than an empty cluster, so there is nothing to compare'];
+  return hasGrown ? [] : ['it contains no more than an empty cluster, so there is nothing to compare'];
 }

@@ -32,23 +32,25 @@ export async function printKey(stack: Stack, only: string | undefined): Promise<
     }
     return;
   }
-  if (saved.length === 0) throw new UsageError(`stack ${stack.name} has no Backup, and its state has no key`);
+  if (saved.length === 0)
+    throw new UsageError(`Stack ${stack.name} has no Backup, and its state has no key.`);
   const names = saved.map(({ request }) => request.name);
-  const chosen = only === undefined ? names : [known('saved cluster', only, names)];
+  const chosen = only === undefined ? names : [known('backed-up cluster', only, names)];
   const agents = saved.filter(({ request }) => chosen.includes(request.name));
   const keys = await Promise.all(agents.map((agent) => keyOf(agent, state)));
-  if (new Set(keys).size > 1) throw new UsageError('the clusters have several keys: name one with --only');
+  if (new Set(keys).size > 1)
+    throw new UsageError('The clusters have different keys. Choose a cluster with --only.');
   console.log(keys[0]);
 }
 
-/** Prefers the hosts, since a deploy that was refused after a lost state has generated a key of no use. */
+/** Prefers the hosts, since a deploy that failed after a lost state has generated a useless key. */
 async function keyOf(agent: GroupAgent, state: TerraformState | undefined): Promise<string> {
   try {
     return ((await askAgent(agent, { command: 'backup-access' })) as TargetAccess).key;
   } catch (error) {
     const key = state?.secret(resourceOf(agent) ?? '');
     if (key === undefined) throw error;
-    console.error(`No host of ${agent.request.name} tells its key. The state has this one:`);
+    console.error(`Cannot read the key from any host of ${agent.request.name}. The state has this one:`);
     return key;
   }
 }

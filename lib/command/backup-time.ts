@@ -16,7 +16,8 @@ const DATE = String.raw`(?<year>\d{4})[-/](?<month>\d\d?)[-/](?<day>\d\d?)`;
 const CLOCK = String.raw`(?<hour>\d\d?):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,]\d+)?)?`;
 const ZONE = String.raw`(?<utc>Z|UTC|GMT)? ?(?:(?<sign>[+-])(?<hours>\d\d?):?(?<minutes>[0-5]\d)?)?`;
 const TIME = new RegExp(`^(?:${DATE}(?:T| |$))?(?:${CLOCK})? ?${ZONE}$`, 'i');
-const EXAMPLES = 'Write an id from backup list, latest, or e.g. 2026-12-24T18:00:00Z or "2026-12-24 18:00".';
+const EXAMPLES =
+  'Expected an id from "backup list", "latest", or a time such as 2026-12-24T18:00:00Z or "2026-12-24 18:00".';
 const MOST_OFFSET_MINUTES = 14 * 60;
 
 /**

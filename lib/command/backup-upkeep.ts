@@ -1,5 +1,5 @@
 /** The actions of `backup` that delete from a repository. */
-import { GroupAgent, tellAgent } from '../rollout/status/stack-agents';
+import { GroupAgent, runAgent } from '../rollout/status/stack-agents';
 import { backupWithId } from './backup-choice';
 import { confirm } from './confirm';
 import { backupLine, backupsOf } from './stored-backups';
@@ -14,8 +14,8 @@ export async function deleteBackups(
   const backups = await backupsOf(agent, name);
   const lines = ids.map((id) => backupLine(backupWithId(backups, name, id), Date.now() / 1000));
   console.log([`${name}:`, ...lines].join('\n  '));
-  if (!yes) await confirm('This deletes these backups for good.', name, 'nothing was deleted');
-  return tellAgent(agent, { command: 'backup-delete', ids });
+  if (!yes) await confirm('This permanently deletes these backups.', name, 'nothing was deleted');
+  return runAgent(agent, { command: 'backup-delete', ids });
 }
 
 /** Resolves to an exit code. */
@@ -23,5 +23,5 @@ export async function repairBackups(agent: GroupAgent, yes: boolean): Promise<nu
   const { name } = agent.request;
   const warning = `This reads all backups of ${name}, takes a new one, and deletes those that stay unreadable.`;
   if (!yes) await confirm(warning, name, 'nothing was repaired');
-  return tellAgent(agent, { command: 'backup-repair' });
+  return runAgent(agent, { command: 'backup-repair' });
 }

@@ -1,5 +1,5 @@
 import { Argument, Command } from 'commander';
-import { GroupAgent, tellAgent } from '../rollout/status/stack-agents';
+import { GroupAgent, runAgent } from '../rollout/status/stack-agents';
 import { printKey } from './backup-key';
 import { At } from './backup-time';
 import { deleteBackups, repairBackups } from './backup-upkeep';
@@ -9,14 +9,26 @@ import { backupLines, backupsOf } from './stored-backups';
 import { verify } from './verify';
 import { command, known, UsageError, withChoices } from './usage';
 
-const MORE = `  list     shows the backups of each cluster, the oldest first, with times in UTC
-  now      takes one of each cluster, and deletes those beyond keep
-  verify   restores what restore would take into a throw-away cluster on this machine, and compares counts
-  repair   removes damaged data from the repository, and deletes the backups that stay unreadable
-  delete   deletes the backups that --id names
-  key      prints the key, without which no backup opens
+const MORE = `Actions:
+  list     show each cluster's backups, oldest first: UTC time, id, size, age, origin, counts
+  now      back up each cluster, and delete the backups beyond "keep"
+  verify   restore a backup into a temporary cluster on the local Docker engine; compare counts
+  repair   remove damaged data, take a backup, and delete the backups that remain unreadable
+  delete   delete the backups that --id names
+  key      print the key, without which no backup can be read
 
-Exit code: 0 done, 1 failed for a cluster, 2 wrong usage or several backups fit.`;
+verify reads the key and credentials from a running host, and writes nothing to the target. It
+fails for a backup that contains no more than an empty cluster. Its cluster has your memory
+limits and the settings that the data needs, such as databases and jute.maxbuffer. It runs
+this package's images without community plugins; BROKERS_MIRRORS chooses their mirrors. It
+neither starts nor counts shovels and federation links, which would consume real messages.
+Valkey needs memory for three times its data, and keys that have expired since the backup
+count as restored.
+
+repair also deletes unreadable backups of other clusters in the repository. restic cannot
+delete a damaged file in "snapshots", so repair names it for you to delete.
+
+Exit code: 0 done, 1 failed for a cluster, 2 wrong usage or several backups match.`;
 
 interface Options {
   readonly only?: string;
@@ -33,8 +45,8 @@ export function backupCommand(): Command {
         'list',
       ),
     )
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('--only <GROUP>', 'only this cluster')
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('--only <GROUP>', 'act on this cluster only')
     .option('--json', 'list as one line of JSON for each cluster')
     .addOption(atOption())
     .option('--id <ID...>', 'the backups to delete')
@@ -42,22 +54,23 @@ export function backupCommand(): Command {
     .action(async (action: string, name: string | undefined, options: Options) => {
       const { only, at, id } = options;
       if (at !== undefined && action !== 'verify')
-        throw new UsageError(`--at is for verify, not for ${action}`);
-      if ((id !== undefined) !== (action === 'delete')) throw new UsageError('delete and --id go together');
+        throw new UsageError(`--at works only with verify, not with ${action}.`);
+      if ((id !== undefined) !== (action === 'delete'))
+        throw new UsageError('delete needs --id, and --id works only with delete.');
       const project = action === 'list' ? Project.forReading() : Project.synthesise();
       const stack = project.stack(name);
       if (action === 'key') return printKey(stack, only);
       const saved = project.groups(stack).filter(({ request }) => request.backup !== undefined);
-      if (saved.length === 0) throw new UsageError(`stack ${stack.name} has no Backup: add one, and deploy`);
+      if (saved.length === 0) throw new UsageError(`Stack ${stack.name} has no Backup. Add one, and deploy.`);
       if (only !== undefined)
         known(
-          'saved cluster',
+          'backed-up cluster',
           only,
           saved.map(({ request }) => request.name),
         );
       const agents = saved.filter(({ request }) => request.name === (only ?? request.name));
       if (agents.length > 1 && (id !== undefined || (typeof at === 'object' && 'id' in at)))
-        throw new UsageError('an id belongs to one cluster: name it with --only');
+        throw new UsageError('A backup id belongs to one cluster. Name that cluster with --only.');
       // One cluster that fails must not cost the others their backup.
       for (const agent of agents) {
         const code = await act(action, agent, options).catch((error: unknown) => {
@@ -75,7 +88,7 @@ async function act(
   agent: GroupAgent,
   { json = false, at, id = [], yes = false }: Options,
 ): Promise<number> {
-  if (action === 'now') return tellAgent(agent, { command: 'backup' });
+  if (action === 'now') return runAgent(agent, { command: 'backup' });
   if (action === 'verify') return verify(agent, at);
   if (action === 'repair') return repairBackups(agent, yes);
   if (action === 'delete') return deleteBackups(agent, id, yes);

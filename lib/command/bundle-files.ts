@@ -3,19 +3,19 @@ import { Dirent, existsSync, readdirSync, readFileSync, realpathSync, statSync }
 import { dirname, join, relative } from 'node:path';
 import { OWN_FOLDER } from './bundle-tools';
 
-/** A larger file is not searched for secrets, and so stays behind. */
+/** A larger file is not searched for secrets, and is therefore left out. */
 const MOST_READ_BYTES = 64 * 1024 * 1024;
 
 type Rules = Readonly<Record<string, RegExp>>;
 
-/** Names that stay behind wherever they are, by the reason. */
+/** File names that are left out wherever they are, keyed by the reason. */
 const NAMES: Rules = {
   states: /\.tf(state|plan)($|\.)|^tfplan$/,
   variables: /^\.env($|\.|rc$)|\.env$|\.tfvars($|\.)/,
-  logins: /^\.(ssh|aws|aliyun|docker|npmrc|netrc|terraformrc|git-credentials)$/,
+  credentials: /^\.(ssh|aws|aliyun|docker|npmrc|netrc|terraformrc|git-credentials)$/,
   'history and output': /^(\.git|\.terraform|cdktf\.out)$|^\.unfinished-/,
 };
-/** Names that stay behind outside of `node_modules`. */
+/** Names that are left out outside of `node_modules`. */
 const OWN_NAMES: Rules = {
   'private keys': /\.(key|p8|p12|pfx|jks|keystore|ppk)$/i,
   archives: /\.(tar|gz|tgz|xz|zst|zip|7z)$/i,
@@ -97,7 +97,7 @@ export class ProjectFiles {
     if (`${target}/`.startsWith(`${this.root}/`)) return undefined;
     if (!isInstalled) return 'links out of the project';
     throw new Error(
-      `${path} must lie in the project, got a link to ${target}: run npm install --install-links`,
+      `${path} must be inside the project, but it is a link to ${target}. Run npm install --install-links.`,
     );
   }
 }

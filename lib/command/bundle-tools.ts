@@ -27,7 +27,7 @@ export function launcherOf(id: string): string {
 export function executables(): Readonly<Record<string, string>> {
   if (process.platform !== 'linux') {
     throw new Error(
-      `a bundle takes this machine's programs, so it must be written on Linux, got ${process.platform}: use WSL or a virtual machine`,
+      `A bundle includes this computer's programs, so it must be created on Linux, not on ${process.platform}. Use WSL or a virtual machine.`,
     );
   }
   return { node: portableNode(), terraform: portableTerraform() };
@@ -40,7 +40,7 @@ function portableNode(): string {
   const unusual = stdout.match(/\S+(?= => )/g)?.find((library) => !USUAL_LIBRARY.test(basename(library)));
   if (unusual === undefined) return process.execPath;
   throw new Error(
-    `${process.execPath} needs ${unusual}, which another machine may lack: run this with a Node.js from nodejs.org`,
+    `${process.execPath} needs ${unusual}, which another machine may not have. Run this command with Node.js from nodejs.org.`,
   );
 }
 
@@ -50,9 +50,11 @@ function portableTerraform(): string {
   const found = folders
     .map((folder) => resolve(folder, name))
     .find((path) => existsSync(path) && statSync(path).isFile());
-  if (found === undefined) throw new Error(`there is no ${name} on the PATH: install Terraform`);
+  if (found === undefined) throw new Error(`There is no ${name} on the PATH. Install Terraform.`);
   const path = realpathSync(found);
-  // Version managers put a starter there, which lacks the built-in provider.
+  // Version managers put a wrapper there, which does not contain the built-in provider.
   if (readFileSync(path).includes('terraform_remote_state')) return path;
-  throw new Error(`${found} only starts Terraform: name the executable itself in TERRAFORM_BINARY_NAME`);
+  throw new Error(
+    `${found} is only a wrapper for Terraform. Set TERRAFORM_BINARY_NAME to the real executable.`,
+  );
 }

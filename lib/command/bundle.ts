@@ -16,14 +16,16 @@ import { executables, LAUNCHER, launcherOf, OWN_FOLDER } from './bundle-tools';
 import { Project, Stack } from './project';
 import { command, UsageError } from './usage';
 
-const MORE = `Packs this folder with its node_modules, the stack's images, and this machine's Node.js and Terraform.
-The machine that unpacks it needs Linux on the same kind of processor, and OpenSSH's client:
+const MORE = `Packs this folder with its node_modules, the stack's images, and this computer's Node.js and
+Terraform. The machine that unpacks it needs Linux on the same CPU architecture, and the
+OpenSSH client:
 
   tar -xzf STACK-bundle.tar.gz && cd STACK-bundle
   ./${LAUNCHER} cdktf deploy
 
-Leaves out states, .git, cdktf.out, .env, tfvars and private keys, and lists them. Unpack a newer bundle over the
-old folder: the state stays. Takes only stacks without a provider, such as those of SshPlatform.`;
+State files, .git, cdktf.out, .env, tfvars and private keys are left out and listed. To
+update, unpack a newer bundle over the old folder, which keeps the state. Only stacks without
+a Terraform provider can be bundled, such as those that use SshPlatform.`;
 const ARCHITECTURES = ['amd64', 'arm64'];
 const UNFINISHED = '.unfinished-bundle-';
 /** Higher levels take several times as long, and save little. */
@@ -35,14 +37,14 @@ interface Options {
 }
 
 export function bundleCommand(): Command {
-  return command('bundle', 'Write one archive for a deploy from a machine without internet or Docker', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
+  return command('bundle', 'Create an archive for deploying without internet access or Docker', MORE)
+    .argument('[STACK]', 'optional if the app has only one stack')
     .option(
       '--architecture <LIST>',
-      "of the servers: amd64, arm64 or amd64,arm64 (default: this machine's)",
+      "the servers' CPU: amd64, arm64 or amd64,arm64 (default: this computer's)",
       architecturesIn,
     )
-    .option('--output <FILE>', 'default: STACK-bundle.tar.gz')
+    .option('--output <FILE>', 'the archive to write (default: STACK-bundle.tar.gz)')
     .action(bundle);
 }
 
@@ -69,18 +71,18 @@ async function bundle(name: string | undefined, options: Options): Promise<void>
   for (const [reason, paths] of files.leftOut) console.log(`Left out ${reason}: ${paths.join(', ')}`);
   if (files.leftOut.has('states'))
     console.log('If the stack is deployed already, move its state into the unpacked folder.');
-  const words = name === undefined ? '' : ` ${name}`;
+  const stackArgument = name === undefined ? '' : ` ${name}`;
   console.log(`Wrote ${output}, ${Math.ceil(statSync(output).size / 1e6)} MB. Next, on the other machine:
 
   tar -xzf ${basename(output)} && cd ${folder}
-  ./${LAUNCHER} cdktf-brokers check${words}
-  ./${LAUNCHER} cdktf deploy${words}`);
+  ./${LAUNCHER} cdktf-brokers check${stackArgument}
+  ./${LAUNCHER} cdktf deploy${stackArgument}`);
 }
 
 function architecturesIn(text: string): readonly string[] {
   const names = [...new Set(text.split(','))];
   if (names.every((name) => ARCHITECTURES.includes(name))) return names;
-  throw new InvalidArgumentError('Write amd64, arm64 or amd64,arm64.');
+  throw new InvalidArgumentError('Expected amd64, arm64 or amd64,arm64.');
 }
 
 function assertOutput(output: string): void {
@@ -88,10 +90,12 @@ function assertOutput(output: string): void {
   if (!/\.(tar\.gz|tgz)$/.test(output) || isFolder(output))
     throw new UsageError(`--output must be a file that ends with .tar.gz or .tgz, got ${output}`);
   if (!isFolder(dirname(output)))
-    throw new UsageError(`--output must lie in a folder that exists, got ${output}: make ${dirname(output)}`);
+    throw new UsageError(
+      `--output must be in an existing folder, got ${output}. Create ${dirname(output)} first.`,
+    );
 }
 
-/** Refuses a stack for which `terraform init` would ask a registry. */
+/** Rejects a stack for which `terraform init` would need a registry. */
 function assertNoDownloads({ name, directory }: Stack): void {
   const { terraform, module = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
     readonly terraform?: { readonly required_providers?: object };
@@ -105,7 +109,7 @@ function assertNoDownloads({ name, directory }: Stack): void {
   ];
   if (needed.length === 0) return;
   throw new Error(
-    `stack ${name} needs ${needed.join(' and ')}, which a bundle does not carry: put what runs on SshPlatform into a stack of its own`,
+    `Stack ${name} needs ${needed.join(' and ')}, which a bundle cannot include. Move what runs on SshPlatform into its own stack.`,
   );
 }
 
@@ -117,15 +121,19 @@ function filesOf({ directory }: Stack): ProjectFiles {
   };
   const [manager] = /(?<=(?:^|[;&|(])\s*)(?:npm|pnpm|yarn|bunx?)(?= )/.exec(app) ?? [];
   if (manager !== undefined)
-    throw new Error(`app in cdktf.json must run without ${manager}, got "${app}": start it by node or npx`);
+    throw new Error(
+      `app in cdktf.json must run without ${manager}, got "${app}". Start it with node or npx.`,
+    );
   const taken = [LAUNCHER, OWN_FOLDER].find((name) => existsSync(name));
   if (taken !== undefined)
     throw new Error(
-      `a bundle needs the name ${taken}, which this folder has: rename it, or go to the original project`,
+      `This folder already contains ${taken}, a name that the bundle needs. Rename it, or run this in the original project.`,
     );
   for (const [program, name] of Object.entries({ cdktf: 'cdktf-cli', 'cdktf-brokers': 'cdktf-brokers' })) {
     if (!existsSync(join('node_modules/.bin', program)))
-      throw new Error(`node_modules of this folder lacks ${name}: install it here, beside cdktf.json`);
+      throw new Error(
+        `${name} is missing from this folder's node_modules. Install it here, beside cdktf.json.`,
+      );
   }
   const stacks = readdirSync(dirname(directory)).map((each) =>
     readFileSync(join(directory, '..', each, 'cdk.tf.json'), 'utf8'),
@@ -133,7 +141,7 @@ function filesOf({ directory }: Stack): ProjectFiles {
   return new ProjectFiles(process.cwd(), resolve(output), stacks.join('\n'));
 }
 
-/** Makes a folder in `parent` that goes with this process. Removes those of killed runs. */
+/** Creates a folder in `parent` that is removed when this process exits. Removes those of killed runs. */
 function workFolder(parent: string): string {
   const remove = (name: string): void => {
     rmSync(join(parent, name), { recursive: true, force: true });

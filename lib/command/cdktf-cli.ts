@@ -54,7 +54,7 @@ function isCliReady(): boolean {
 
 function installCommands(project: NpmProject): readonly string[] {
   const override = project.overrideOf(PTY.name);
-  // The project's own override stays, and npm refuses a dependency that differs from it.
+  // The project's own override stays, and npm rejects a dependency that differs from it.
   const pty = (override ?? PTY.replacement) === PTY.replacement ? [`${PTY.name}@${PTY.replacement}`] : [];
   return [
     ...project.creation(),
@@ -98,7 +98,7 @@ function startFailure(): string | undefined {
         cwd,
         encoding: 'utf8',
         timeout: START_SECONDS * 1000,
-        // The version check would refuse cdktn in the place of cdktf.
+        // The version check would reject cdktn in the place of cdktf.
         env: {
           ...process.env,
           CI: '1',
@@ -112,7 +112,7 @@ function startFailure(): string | undefined {
     const lines = `${stderr}\n${stdout}`
       .split('\n')
       .filter((line) => /\S/.test(line) && !/^\s+at /.test(line));
-    return [...lines.slice(0, 12), `It ended with ${status ?? signal}.`]
+    return [...lines.slice(0, 12), `It exited with ${status ?? signal}.`]
       .map((line) => `  ${line.slice(0, 200)}`)
       .join('\n');
   } finally {

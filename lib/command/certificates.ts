@@ -7,49 +7,54 @@ import {
 } from '../certificates/issue';
 import { command, UsageError } from './usage';
 
-const MORE = `Issues a certificate with a new key, by the openssl of this machine, and says where both lie. The first call
-makes an authority for ten years, which no later call changes. Repeat a call to renew its certificate.
+const MORE = `Issues a certificate with a new key, using the local openssl, and prints the paths of both.
+The first run creates a certificate authority (CA) that is valid for ten years, and later runs
+reuse it. To renew a certificate, repeat its command.
 
-  NAME  Common name of the certificate, and name of its folder. A client logs in as this user.
-  HOST  A name or IP address that clients or other nodes connect to, e.g. mq.example.com or 10.0.0.20.
+  NAME  The certificate's common name and folder. A client logs in as this user.
+  HOST  A DNS name or IP address that clients or other nodes connect to, e.g. mq.example.com.
 
-Exit code: 0 issued, 1 openssl, the authority or the folder fails, 2 wrong usage.`;
+Exit code: 0 issued, 1 a problem with openssl, the CA or the folder, 2 wrong usage.`;
 
 export function certificatesCommand(): Command {
   return command('certificates', 'Issue a certificate for servers or for a client', MORE)
     .usage('server NAME HOST... | client NAME [options]')
-    .argument('[words...]')
+    .argument('[arguments...]')
     .option('--days <DAYS>', 'how long the certificate is valid', String(DEFAULT_DAYS))
-    .option('--folder <FOLDER>', 'where the authority and all that it issues lie', 'certificates')
-    .action((words: string[], { folder, days }: { readonly folder: string; readonly days: string }) => {
-      console.log(report(issue(words, folder, days)));
+    .option('--folder <FOLDER>', 'where the CA and its certificates are stored', 'certificates')
+    .action((args: string[], { folder, days }: { readonly folder: string; readonly days: string }) => {
+      console.log(report(issue(args, folder, days)));
     });
 }
 
 function issue([kind, name, ...hosts]: readonly string[], folder: string, days: string): IssuedCertificate {
   if (kind !== 'server' && kind !== 'client') {
     throw new UsageError(
-      `the first word must be server or client, got ${kind === undefined ? 'none' : `"${kind}"`}`,
+      `The first argument must be server or client, got ${kind === undefined ? 'none' : `"${kind}"`}`,
     );
   }
-  if (name === undefined) throw new UsageError(`a ${kind} needs a name, got none`);
-  if (!/^\d+$/.test(days)) throw new UsageError(`days must be a whole number, got "${days}"`);
-  const order = { folder, name, days: Number(days) };
-  if (kind === 'server') return issueServerCertificate({ ...order, hosts });
+  if (name === undefined) throw new UsageError(`A ${kind} certificate needs a name.`);
+  if (!/^\d+$/.test(days)) throw new UsageError(`--days must be a whole number, got "${days}"`);
+  const spec = { folder, name, days: Number(days) };
+  if (kind === 'server') return issueServerCertificate({ ...spec, hosts });
   if (hosts.length > 0)
-    throw new UsageError(`a client has one name, got ${hosts.length + 1}: call once for each`);
-  return issueClientCertificate(order);
+    throw new UsageError(
+      `A client certificate has one name, got ${hosts.length + 1}. Run the command once for each.`,
+    );
+  return issueClientCertificate(spec);
 }
 
 function report({ certificate, key, authority, validUntil }: IssuedCertificate): string {
   return [
-    ...(authority.isNew ? ['Made a new authority. Back up its key: every renewal needs it.'] : []),
+    ...(authority.isNew
+      ? ['Created a new certificate authority (CA). Back up its key: every renewal needs it.']
+      : []),
     `Issued a certificate that is valid until ${validUntil.toISOString().slice(0, 10)}.`,
     '',
     `  certificate      ${certificate}`,
     `  key              ${key}`,
-    `  authority        ${authority.certificate}`,
-    `  authority's key  ${authority.key}`,
+    `  CA certificate   ${authority.certificate}`,
+    `  CA key           ${authority.key}`,
     '',
     'The keys have no passphrase. Only you may read them, and git ignores them.',
   ].join('\n');

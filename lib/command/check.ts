@@ -1,31 +1,31 @@
 import { Command } from 'commander';
-import { machineAgents, tellAgent } from '../rollout/status/stack-agents';
+import { machineAgents, runAgent } from '../rollout/status/stack-agents';
 import { accountAgents } from './cloud-accounts';
 import { Project } from './project';
 import { command } from './usage';
 
-const MORE = `Prints one table, with a fix for each failure. A deploy checks the same.
+const MORE = `Prints one table, with a fix for each failure. A deploy runs the same checks.
 
-On your own servers, tries the login, root, the clock, memory, disks, ports, Docker, the images, and the network
-between the machines. Lists the ports that a firewall must let through. Sends the images that a machine lacks, once
-nothing else fails. Changes nothing else.
+On your own servers, it checks SSH access, sudo, the clock, memory, disks, ports, Docker, the
+images, and the network between the machines, and lists the ports to open in a firewall. If
+nothing else fails, it uploads missing images. It changes nothing else.
 
-On Alibaba Cloud, checks the credentials, permissions, OSS, Docker, what each zone sells, and the quotas. Then
-estimates the monthly price. Creates nothing.
+On Alibaba Cloud, it checks the credentials, permissions, OSS, Docker, the quotas and what
+each zone offers, and estimates the monthly price. It creates nothing.
 
-Exit code: 0 nothing has failed, 1 something has, 2 wrong usage.`;
+Exit code: 0 all checks passed, 1 a check failed, 2 wrong usage.`;
 
 export function checkCommand(): Command {
-  return command('check', 'Tell whether your servers or your cloud account can run a stack', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
+  return command('check', 'Check that your servers or cloud account can run a stack', MORE)
+    .argument('[STACK]', 'optional if the app has only one stack')
     .action(async (name: string | undefined) => {
       const project = Project.synthesise();
       const stack = project.stack(name);
       const accounts = accountAgents(stack);
       const codes: number[] = [];
-      for (const agent of accounts) codes.push(await tellAgent(agent, { command: 'check' }));
+      for (const agent of accounts) codes.push(await runAgent(agent, { command: 'check' }));
       for (const agent of accounts.length === 0 ? project.pools(stack) : machineAgents(stack.directory))
-        codes.push(await tellAgent(agent, { command: 'check' }));
+        codes.push(await runAgent(agent, { command: 'check' }));
       process.exitCode = Math.max(...codes);
     });
 }

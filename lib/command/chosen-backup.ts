@@ -3,7 +3,7 @@ import { defined } from '../core/model/options';
 import { isFuture } from '../rollout/operator/backup-status';
 import { BackupRecord, StoredBackup } from '../rollout/operator/backups';
 import { askAgent, GroupAgent } from '../rollout/status/stack-agents';
-import { chooseBackup, Wish } from './backup-choice';
+import { chooseBackup, BackupQuery } from './backup-choice';
 import { parseAt } from './backup-time';
 import { backupLine, backupsOf, timeOf } from './stored-backups';
 
@@ -11,25 +11,25 @@ import { backupLine, backupsOf, timeOf } from './stored-backups';
 export function atOption(): Option {
   return new Option(
     '--at <ID|TIME>',
-    "take the backup with this id, the newest up to this time (in this machine's zone unless it names one), " +
-      "or with latest this cluster's newest",
+    'the backup to use: an id, a time (the newest backup up to then, in local time unless you give a zone), ' +
+      `or "latest" for this cluster's newest`,
   ).argParser((text) => parseAt(text));
 }
 
 /** Lists the backups, chooses one, and prints which. @throws Error as `chooseBackup` does */
 export async function chosenBackup(
   agent: GroupAgent,
-  wish: Omit<Wish, 'now'>,
+  query: Omit<BackupQuery, 'now'>,
 ): Promise<{ readonly chosen: StoredBackup; readonly record: BackupRecord }> {
-  const { group, at } = wish;
+  const { group, at } = query;
   if (typeof at === 'object' && 'until' in at)
     console.log(`--at is read in the time zone ${at.zone}: up to ${timeOf({ time: at.until })}`);
   const backups = await backupsOf(agent, group);
   const now = Date.now() / 1000;
-  const chosen = chooseBackup(backups, { ...wish, now });
+  const chosen = chooseBackup(backups, { ...query, now });
   for (const each of backups.filter((other) => other !== chosen && isFuture(other.time, now)))
-    console.log(`${group}: ignores the backup ${each.id}, which is dated in the future: ${timeOf(each)}`);
-  console.log(`${group}: takes this backup:\n  ${backupLine(chosen, now)}`);
+    console.log(`${group}: ignoring the backup ${each.id}, which is dated in the future: ${timeOf(each)}`);
+  console.log(`${group}: using this backup:\n  ${backupLine(chosen, now)}`);
   const record = await askAgent(agent, { command: 'backup-record', group, id: chosen.id, names: [] }).catch(
     // The data may be readable all the same. The list has the counts too.
     (error: unknown): BackupRecord => {

@@ -2,7 +2,7 @@ import { ACCOUNT_VARIABLE, AccountRequest } from '../alicloud/agent/account/requ
 import { AgentCall, agentsIn } from '../rollout/status/stack-agents';
 import { Stack } from './project';
 
-/** The agent that speaks to the cloud for one platform on ECS. */
+/** The agent that calls the cloud for one platform on ECS. */
 export interface AccountAgent extends AgentCall {
   readonly request: AccountRequest;
 }
@@ -17,6 +17,6 @@ export function accountAgents({ directory }: Stack): readonly AccountAgent[] {
 /** @throws Error for a stack without a platform on ECS */
 export function requireAccountAgents(stack: Stack): readonly AccountAgent[] {
   const agents = accountAgents(stack);
-  if (agents.length === 0) throw new Error(`stack ${stack.name} has no machines on Alibaba Cloud`);
+  if (agents.length === 0) throw new Error(`Stack ${stack.name} has no machines on Alibaba Cloud.`);
   return agents;
 }

@@ -2,15 +2,19 @@ import { Command, InvalidArgumentError } from 'commander';
 import { ClientFormat } from '../core/model/operator';
 import { defined } from '../core/model/options';
 import { spelledAs } from '../core/model/spelling';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command, known, UsageError } from './usage';
 
-const MORE = `Reads the password from a host, so the stack needs no output for it. Names a published port if there is one,
-else a pair or a load balancer, else the hosts.
+const MORE = `Reads the password from a host, even one from KMS, so the stack needs no output for it. Prints
+a published port if there is one, otherwise the HAProxy pair or load balancer, otherwise the
+hosts. A RabbitMQ URI has the user's first vhost.
 
-Formats: RabbitMQ and Valkey uri, env; Kafka java, librdkafka, env; ZooKeeper env, java.
-RocketMQ has env and java for gRPC, spring for the proxies' remoting port, and spring-direct for the name servers.`;
+Formats, the default first:
+  RabbitMQ, Valkey  uri, env
+  Kafka             java, librdkafka, env
+  ZooKeeper         env, java
+  RocketMQ          env, java (gRPC), spring (proxy remoting port), spring-direct (name servers)`;
 
 interface Options {
   readonly user: string;
@@ -19,18 +23,18 @@ interface Options {
 }
 
 export function connectCommand(): Command {
-  return command('connect', 'Print what a client needs, with the password', MORE)
+  return command('connect', 'Print the address and credentials for a client', MORE)
     .usage('[STACK] GROUP --user NAME [options]')
-    .argument('<words...>')
+    .argument('<arguments...>')
     .requiredOption('--user <NAME>', 'a declared user, or the administrator')
-    .option('--as <FORMAT>', 'one of the formats below (default: the first that the product has)')
-    .option('--at <HOST:PORT>', 'name this endpoint instead', endpoint)
-    .action(async (words: string[], options: Options) => {
-      const { agent } = Project.forReading().choose(words, 'group');
+    .option('--as <FORMAT>', 'one of the formats below')
+    .option('--at <HOST:PORT>', 'print this address instead', endpoint)
+    .action(async (args: string[], options: Options) => {
+      const { agent } = Project.forReading().choose(args, 'group');
       const { operator, name } = agent.request;
-      if (operator === undefined) throw new UsageError(`${name} has no users: name a cluster`);
+      if (operator === undefined) throw new UsageError(`${name} has no users. Name a cluster instead.`);
       const formats = Object.keys(operator.texts) as ClientFormat[];
-      process.exitCode = await tellAgent(agent, {
+      process.exitCode = await runAgent(agent, {
         command: 'connect',
         user: known(
           'user',
@@ -45,5 +49,5 @@ export function connectCommand(): Command {
 
 function endpoint(text: string): string {
   if (/^[\w.-]+:\d{1,5}$/.test(text)) return text;
-  throw new InvalidArgumentError('Write e.g. mq.example.com:5672.');
+  throw new InvalidArgumentError('Expected HOST:PORT, such as mq.example.com:5672.');
 }

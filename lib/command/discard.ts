@@ -4,21 +4,21 @@ import { join } from 'node:path';
 import { usesProvider } from '../alicloud/agent/permissions/deploy-policy';
 import { StateResource } from '../core/terraform/state-file';
 import { GroupStatus } from '../rollout/agent/drift';
-import { askAgent, groupAgents, tellAgent } from '../rollout/status/stack-agents';
+import { askAgent, groupAgents, runAgent } from '../rollout/status/stack-agents';
 import { resourcesIn } from '../rollout/status/stack-resources';
 import { AccountAgent, requireAccountAgents } from './cloud-accounts';
 import { confirm } from './confirm';
 import { Project, Stack } from './project';
 import { Terraform } from './terraform';
 import { TerraformState } from './terraform-state';
-import { assertNoneUsable, whyMayHaveServed } from './unserved-state';
+import { assertNoneUsable, whyMayHoldData } from './unserved-state';
 import { command } from './usage';
 
-const MORE = `Turns off deletion protection and destroys the stack, without another deploy. Rejects a stack in which a deploy
-has ever completed a cluster. If enough brokers have started for clients to use a cluster, it needs --delete-data.
-You can run it again if it is interrupted.
+const MORE = `Turns off deletion protection and destroys the stack, without another deploy. It rejects a
+stack in which a deploy has ever completed a cluster. If enough brokers have started for
+clients to use a cluster, it needs --delete-data. Run it again if it is interrupted.
 
-Exit code: 0 done, 1 failed or refused, 2 wrong usage.`;
+Exit code: 0 done, 1 failed or cancelled, 2 wrong usage.`;
 /** The arguments by which the cloud protects a resource. */
 const PROTECTIONS = ['deletion_protection', 'deletion_protection_enabled', 'delete_protection'];
 
@@ -29,8 +29,8 @@ interface Options {
 
 export function discardCommand(): Command {
   return command('discard', 'Destroy a stack on Alibaba Cloud whose first deploy has failed', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('-y, --yes', 'do not ask first')
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option('--delete-data', 'also destroy a cluster that clients can already use')
     .action(async (name: string | undefined, { yes = false, deleteData = false }: Options) => {
       const stack = Project.synthesise().stack(name);
@@ -42,7 +42,7 @@ export function discardCommand(): Command {
         console.log(`${stack.name} has no resources.`);
         return;
       }
-      assertNeverServed(stack, accounts, present);
+      assertNoData(stack, accounts, present);
       const count = (type: string): number => present.filter((each) => each.type === type).length;
       if (!deleteData && count('alicloud_instance') > 0) assertNoneUsable(await statesOfGroups(stack));
       const keys = state.backupKeys().size;
@@ -50,22 +50,22 @@ export function discardCommand(): Command {
         `This destroys all of ${stack.name}. Machines: ${count('alicloud_instance')}. ` +
         `Data disks: ${count('alicloud_ecs_disk')}.${keys > 0 ? ` Backup keys: ${keys}.` : ''}`;
       if (yes) console.log(warning);
-      else await confirm(warning, stack.name, 'nothing is destroyed');
+      else await confirm(warning, stack.name, 'nothing was destroyed');
       for (const agent of accounts) await unprotect(stack, agent, present);
-      console.log(`${stack.name}: is being destroyed, which can take some minutes`);
+      console.log(`${stack.name}: destroying, which can take several minutes`);
       await withoutPreventDestroy(stack, () => terraform.run(['destroy', '-auto-approve']));
-      console.log(`${stack.name}: is destroyed`);
+      console.log(`${stack.name}: destroyed`);
     });
 }
 
-function assertNeverServed(
+function assertNoData(
   stack: Stack,
   accounts: readonly AccountAgent[],
   present: readonly StateResource[],
 ): void {
   const programs = accounts.map(({ program }) => program);
   const hasOtherGroups = groupAgents(stack.directory).some(({ program }) => !programs.includes(program));
-  const reason = whyMayHaveServed(present, { platforms: accounts.length, hasOtherGroups });
+  const reason = whyMayHoldData(present, { platforms: accounts.length, hasOtherGroups });
   if (reason === undefined) return;
   throw new Error(
     `${stack.name} may hold data, since ${reason}. To destroy it, deploy with deletionProtection: false, and then ` +
@@ -87,8 +87,8 @@ async function unprotect(
         .filter((values) => PROTECTIONS.some((each) => values[each] === true || values[each] === 'on'))
         .map(({ id }) => ({ type, id: String(id) })),
     );
-  if (resources.length > 0 && (await tellAgent(agent, { command: 'unprotect', resources })) !== 0)
-    throw new Error('deletion protection cannot be turned off, so nothing is destroyed');
+  if (resources.length > 0 && (await runAgent(agent, { command: 'unprotect', resources })) !== 0)
+    throw new Error('Cannot turn off deletion protection, so nothing was destroyed.');
 }
 
 /** Asks each group for its state. A group that cannot be asked is left out, since its deploy has failed. */

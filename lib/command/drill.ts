@@ -1,26 +1,38 @@
 import { Command } from 'commander';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { confirm } from './confirm';
 import { Project } from './project';
 import { command, UsageError } from './usage';
 
-const MORE = `Sends numbered messages through a scratch queue, topic or key named cdktf-brokers-drill, kills the service that
-leads it, and starts that again after 15 s. Prints the lost messages, the duplicates and the longest wait.
-Your clients of that service are cut off as in a real crash. Refuses while a copy is missing.
+const MORE = `Sends numbered messages through a temporary queue, topic or key named cdktf-brokers-drill,
+kills its leader, and starts that again after 15 s, or sooner under systemd. Prints the lost
+messages, the duplicates and the longest wait. Your own clients of that service are
+disconnected, as in a real crash. The drill starts only if every service is healthy and may
+stop.
 
-Exit code: 0 nothing was lost, 1 something was or the drill was refused, 2 wrong usage.`;
+It also sends and counts:
+  RabbitMQ  unacknowledged messages, and ones that are dead-lettered at-least-once after 10 s
+  Kafka     committed transactions and offsets; a message of an aborted one fails the drill
+  RocketMQ  delayed, unacknowledged, retried, transactional and dead-lettered messages
+
+Reading them back can take 4 minutes for RabbitMQ and 3 for RocketMQ. Kafka creates and keeps
+__consumer_offsets and __transaction_state. The sender runs inside the cluster and retries
+until each message is confirmed, so the wait excludes front ends and your clients' timeouts.
+
+Exit code: 0 nothing was lost, 1 messages were lost or the drill did not start, 2 wrong usage.`;
 
 export function drillCommand(): Command {
   return command('drill', 'Kill a leader under traffic, and count what is lost', MORE)
     .usage('[STACK] GROUP [options]')
-    .argument('<words...>')
-    .option('-y, --yes', 'do not ask first')
-    .action(async (words: string[], { yes = false }: { readonly yes?: boolean }) => {
-      const { agent } = Project.synthesise().choose(words, 'group');
+    .argument('<arguments...>')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .action(async (args: string[], { yes = false }: { readonly yes?: boolean }) => {
+      const { agent } = Project.synthesise().choose(args, 'group');
       const { name, stack, operator } = agent.request;
-      if (operator?.drill === undefined) throw new UsageError(`${name} holds no messages: name a cluster`);
-      const warning = `This kills one server of ${name} in ${stack}, and cuts its clients off.`;
+      if (operator?.drill === undefined)
+        throw new UsageError(`${name} holds no messages. Name a cluster instead.`);
+      const warning = `This kills one server of ${name} in ${stack}, and disconnects its clients.`;
       if (!yes) await confirm(warning, name, 'nothing was killed');
-      process.exitCode = await tellAgent(agent, { command: 'drill' });
+      process.exitCode = await runAgent(agent, { command: 'drill' });
     });
 }

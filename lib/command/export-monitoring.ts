@@ -5,22 +5,24 @@ import { Project } from './project';
 import { command, UsageError } from './usage';
 
 const MORE = `Writes these files for the clusters that an ExternalMonitoring watches, or else a Monitoring:
-
   prometheus/scrape.yaml           for scrape_config_files
   prometheus/rules.yaml            for rule_files
-  alertmanager/inhibit-rules.yaml  keeps deploys silent, and makes one alert of one fault
-  grafana/CLUSTER.json             a dashboard
+  alertmanager/inhibit-rules.yaml  suppresses alerts that follow from another; affects no others
+  grafana/CLUSTER.json             a dashboard; choose the data source at its top
+  grafana/all_clusters.json        an overview
 
-They have no secret. The command asks no host, overwrites these files, and deletes none.
+The files contain no secrets. If an endpoint needs a password, the command says where to put
+it. The same code gives the same files, and a dashboard keeps its uid. The command contacts no
+host, overwrites these files, and deletes none.
 
 Exit code: 0 done, 1 failed, 2 wrong usage.`;
 
 export function exportMonitoringCommand(): Command {
   return command('export-monitoring', 'Write the files for your own Prometheus and Grafana', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('--to <FOLDER>', 'where the files go (default: monitoring/STACK)')
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('--to <FOLDER>', 'the folder to write to (default: monitoring/STACK)')
     .action(async (given: string | undefined, { to }: { readonly to?: string }) => {
-      if (to === '') throw new UsageError('--to must name a folder, got none');
+      if (to === '') throw new UsageError('--to must name a folder, got an empty string.');
       const { name, directory } = Project.synthesise().stack(given);
       // No other command pays for loading Grafana's SDK.
       const { exportMonitoring } = await import('../monitoring/export/export-files.js');

@@ -40,7 +40,7 @@ export function generatedSecretsOf(agent: GroupAgent): readonly GeneratedSecret[
   }));
 }
 
-/** Lists each secret of a group once that `Secret.derive` has made of a generated one. */
+/** Lists each secret of a group once that `Secret.derive` has derived from a generated one. */
 export function derivedSecretsOf(agent: GroupAgent): readonly DerivedSecret[] {
   return secretsMatching(agent, DERIVED).map(({ service, name, groups: { prefix = '', resource = '' } }) => ({
     service,
@@ -67,8 +67,8 @@ function secretsMatching({ request, directory, resource }: GroupAgent, pattern: 
 }
 
 /**
- * Asks for the values of `secrets`, some at a time. Resolves to those that are told, by their resource.
- * @param ask resolves to values by the names on the hosts
+ * Requests the values of `secrets` in batches. Resolves to those that were returned, keyed by resource.
+ * @param ask resolves to values, keyed by the names on the hosts
  */
 export async function valuesOf(
   secrets: readonly GeneratedSecret[],
@@ -77,9 +77,11 @@ export async function valuesOf(
   const values = new Map<string, string>();
   for (let first = 0; first < secrets.length; first += AT_ONCE) {
     const some = secrets.slice(first, first + AT_ONCE);
-    const told = new Map(Object.entries((await ask(some.map(({ name }) => name))) as Record<string, string>));
+    const answers = new Map(
+      Object.entries((await ask(some.map(({ name }) => name))) as Record<string, string>),
+    );
     for (const { name, resource } of some) {
-      const value = told.get(name);
+      const value = answers.get(name);
       if (value !== undefined) values.set(resource, value);
     }
   }

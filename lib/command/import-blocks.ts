@@ -1,4 +1,4 @@
-/** Writes the `import` blocks that take the resources of Alibaba Cloud into a new state. */
+/** Writes the `import` blocks that import Alibaba Cloud resources into a new state. */
 import { StackResource } from '../rollout/status/stack-resources';
 
 /** Begins an id that only a person can find. Terraform finds no resource by it, and stops. */
@@ -97,9 +97,9 @@ function idOf(resource: StackResource, all: readonly StackResource[]): string {
     return `one([for disk in ${disks} : disk.disk_id if disk.type == "data"])`;
   }
   const title = Object.entries(values).find(([argument]) => /name$|^(?:description|rr)$/.test(argument))?.[1];
-  const words = typeof title === 'string' && /^[\w .-]+$/.test(title) ? title : resource.name;
+  const label = typeof title === 'string' && /^[\w .-]+$/.test(title) ? title : resource.name;
   const hint = kind in FORMS ? `, as ${FORMS[kind]}` : '';
-  return `"${FILL_IN} the id of the ${kind.replaceAll('_', ' ')} ${words}${hint}"`;
+  return `"${FILL_IN} the id of the ${kind.replaceAll('_', ' ')} ${label}${hint}"`;
 }
 
 /**

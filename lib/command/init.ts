@@ -14,10 +14,16 @@ import { memoryNote, Place, programOf } from './starters';
 import { command, unknown, UsageError, withChoices } from './usage';
 
 const KINDS = Object.keys(STARTERS);
-const MORE = `Writes main.ts and cdktf.json into this folder, and keeps states out of Git. Overwrites nothing.
-Installs cdktf-cli and tsx unless they start already, with an override in package.json that needs no compiler.
+const MORE = `Writes main.ts and cdktf.json into this folder, and adds state files to .gitignore. It fails
+if either file exists.
 
-In --machines, a server that you reach by a name needs its address too: ops@mq-1=10.0.0.11.`;
+It installs cdktf-cli and tsx unless they already work, with an override in package.json so
+that no compiler is needed. If this folder has no package.json or is in a workspace, it
+changes the project above it, as npm does; run "npm init -y" first to keep the folder
+separate. If this package came from a git URL, it adds allow-git=root to .npmrc, which npm 12
+needs.
+
+In --machines, a server that you reach by name also needs its address: ops@mq-1=10.0.0.11.`;
 const LOGINS = 'ops@10.0.0.11,ops@10.0.0.12,ops@10.0.0.13';
 const HOSTS = 3;
 const ALLOW_GIT = 'allow-git=root';
@@ -31,7 +37,7 @@ interface Options extends Pick<Place, 'platform'> {
 }
 
 export function initCommand(): Command {
-  return command('init', 'Write a project that deploys as it is', MORE)
+  return command('init', 'Create a project that is ready to deploy', MORE)
     .argument('[PRODUCT]', KINDS.join(', '), KINDS[0])
     .addOption(
       withChoices(new Option('--platform <NAME>', 'where it runs'), ['docker', 'alicloud', 'ssh']).default(
@@ -40,7 +46,7 @@ export function initCommand(): Command {
     )
     .option('--machines <LOGINS>', `for ssh: your servers, e.g. ${LOGINS}`)
     .addOption(withChoices(new Option('--mirrors <WHERE>', 'download images from mirrors'), ['china']))
-    .option('--no-install', 'install no package, and print the commands instead')
+    .option('--no-install', 'print the npm commands instead of running them')
     .action((product: string, { platform, machines, mirrors, install }: Options) => {
       const kind = spelledAs(product, KINDS);
       const starter = Object.hasOwn(STARTERS, kind) ? STARTERS[kind] : undefined;
@@ -55,7 +61,7 @@ export function initCommand(): Command {
       };
       const present = Object.keys(files).find((name) => existsSync(name));
       if (present !== undefined)
-        throw new Error(`${present} is here already: run init in a folder without it`);
+        throw new Error(`${present} already exists. Run init in a folder without it.`);
       const project = new NpmProject();
       allowGit(project);
       // An install that fails leaves no file in the way of the next try.
@@ -69,14 +75,14 @@ export function initCommand(): Command {
         'npx cdktf deploy',
         `npx cdktf-brokers connect ${kind} --user app`,
       ];
-      const told = [
+      const summary = [
         `Wrote main.ts, which declares three hosts of ${kind}.`,
         ...memoryNote(starter, platform),
         ...(platform === 'alicloud'
           ? ['The machines cost money. The check below prints their monthly price.']
           : []),
       ];
-      console.log(`${told.join('\n')}\nNext:\n\n  ${steps.join('\n  ')}`);
+      console.log(`${summary.join('\n')}\nNext:\n\n  ${steps.join('\n  ')}`);
     });
 }
 
@@ -84,13 +90,13 @@ function serversIn(machines: string | undefined, platform: Place['platform']): S
   if (platform !== 'ssh') {
     if (machines === undefined) return [];
     throw new UsageError(
-      `--machines is for servers that you have, got --platform ${platform}: add --platform ssh`,
+      `--machines is for your own servers, but the platform is ${platform}. Add --platform ssh.`,
     );
   }
   const logins = machines?.match(/[^\s,]+/g) ?? [];
   if (logins.length < HOSTS)
     throw new UsageError(
-      `--platform ssh needs three servers, got ${logins.length}: add --machines ${LOGINS}`,
+      `--platform ssh needs three servers, got ${logins.length}. Add --machines ${LOGINS}`,
     );
   const servers = logins.map(serverOf);
   machinesOf('init', servers);
@@ -103,11 +109,11 @@ function serverOf(text: string): SshPlatformProps['machines'][number] {
   const host = parseLogin(login)?.host;
   if (host === undefined || isIPv4(host)) return login;
   throw new UsageError(
-    `--machines needs the IPv4 address at which the others reach ${login}: write e.g. ${login}=10.0.0.11`,
+    `--machines needs the IPv4 address at which the other servers reach ${login}, for example ${login}=10.0.0.11`,
   );
 }
 
-/** npm 12 refuses a git dependency in every later install too, unless the project allows it. */
+/** npm 12 rejects a git dependency in every later install too, unless the project allows it. */
 function allowGit(project: NpmProject): void {
   const path = join(project.root, '.npmrc');
   if (!project.isFromGit('cdktf-brokers') || /^\s*allow-git\s*=/m.test(textOf(path))) return;

@@ -1,13 +1,14 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { defined } from '../core/model/options';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command, known, wholeNumber } from './usage';
 
 const LINES = { last: 200, since: 100_000 };
 const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
-const MORE = `Prints the lines of all services of the host in the order of their times, also of a container that has ended.
-Times are in UTC. On Alibaba Cloud one answer has at most the last 100 kB of a service.`;
+const MORE = `Prints the logs of all services of the host, merged by time, including containers that have
+exited. Times are in UTC. On Alibaba Cloud, each request returns at most the last 100 kB per
+service.`;
 
 interface Options {
   readonly follow?: boolean;
@@ -19,21 +20,17 @@ interface Options {
 export function logsCommand(): Command {
   return command('logs', 'Print the logs of a host', MORE)
     .usage('[STACK] HOST [options]')
-    .argument('<words...>')
-    .option('-f, --follow', 'go on printing, until Ctrl-C')
-    .option(
-      '--since <TIME>',
-      'begin so long ago, e.g. 90s, 15m, 2h or 1d, or at a date and time',
-      secondsSince,
-    )
+    .argument('<arguments...>')
+    .option('-f, --follow', 'keep printing new lines until Ctrl-C')
+    .option('--since <TIME>', 'start this long ago (90s, 15m, 2h, 1d), or at a date and time', secondsSince)
     .option(
       '--tail <LINES>',
-      `print so many last lines of each service (default: ${LINES.last}, or all since TIME)`,
+      `number of lines per service (default: ${LINES.last}, or all since TIME)`,
       wholeNumber,
     )
     .option('--service <NAME>', 'print one service only')
-    .action(async (words: string[], { follow = false, since, tail, service }: Options) => {
-      const { agent, host = '' } = Project.forReading().choose(words, 'host');
+    .action(async (args: string[], { follow = false, since, tail, service }: Options) => {
+      const { agent, host = '' } = Project.forReading().choose(args, 'host');
       const services = agent.request.hosts.find(({ name }) => name === host)?.services ?? [];
       if (service !== undefined)
         known(
@@ -43,7 +40,7 @@ export function logsCommand(): Command {
         );
       const lines = tail ?? LINES[since === undefined ? 'last' : 'since'];
       const chosen = defined({ service, sinceSeconds: since });
-      process.exitCode = await tellAgent(agent, { command: 'logs', host, follow, lines, ...chosen });
+      process.exitCode = await runAgent(agent, { command: 'logs', host, follow, lines, ...chosen });
     });
 }
 
@@ -52,5 +49,7 @@ function secondsSince(text: string): number {
   const ago = /^\d{4}-\d\d-\d\d/.test(text) ? (Date.now() - Date.parse(text)) / 1000 : NaN;
   const seconds = count === undefined ? Math.ceil(ago) : Number(count) * (UNITS[unit] ?? 1);
   if (seconds > 0) return seconds;
-  throw new InvalidArgumentError('Write e.g. 15m, 2h, or a time that has passed such as 2026-12-24T03:00.');
+  throw new InvalidArgumentError(
+    'Expected a duration such as 15m or 2h, or a past time such as 2026-12-24T03:00.',
+  );
 }

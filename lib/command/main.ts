@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The program `cdktf-brokers`. Its first word chooses the command. */
+/** The program `cdktf-brokers`. Its first argument chooses the command. */
 import { Command, CommanderError } from 'commander';
 import { ValidationError } from '../core/model/errors';
 import { admitCommand } from './admit';
@@ -29,8 +29,8 @@ import { UsageError } from './usage';
 
 const WRONG_USAGE = 2;
 const MORE = `
-Run these in the folder of cdktf.json. On Alibaba Cloud they need the credentials of a deploy.
-Exit code: 0 done, 1 failed, 2 wrong usage, 3 status has found a difference.`;
+Run these in the folder of cdktf.json. On Alibaba Cloud they need the same credentials as a deploy.
+Exit code: 0 done, 1 failed, 2 wrong usage, 3 status found a difference.`;
 
 const program = new Command('cdktf-brokers')
   .usage('COMMAND [--help]')

@@ -19,7 +19,7 @@ export class NpmProject {
     this.root = resolve(this.up);
   }
 
-  /** Tells whether npm has installed the package `name` from a git URL. */
+  /** Whether npm has installed the package `name` from a git URL. */
   public isFromGit(name: string): boolean {
     const { packages = {} } = this.read('node_modules/.package-lock.json') as {
       readonly packages?: Readonly<Record<string, { readonly resolved?: string }>>;
@@ -34,7 +34,7 @@ export class NpmProject {
     return overrides[name];
   }
 
-  /** Returns the command that has npm install `spec` wherever a package asks for `name`. */
+  /** Returns the command that makes npm install `spec` wherever a package asks for `name`. */
   public overrideCommand(name: string, spec: string): string {
     return `npm pkg set overrides.${name}=${spec}${this.up === '' ? '' : ` --prefix=${this.up}`}`;
   }
@@ -54,7 +54,7 @@ export class NpmProject {
       npm_config_fund: 'false',
     };
     if (spawnSync(command, { shell: true, stdio: 'inherit', env }).status !== 0)
-      throw new Error(`${command} has failed: fix that, or add --no-install`);
+      throw new Error(`${command} failed. Fix the error above, or add --no-install.`);
   }
 
   private read(path: string): unknown {

@@ -13,15 +13,16 @@ import { requireAccountAgents } from './cloud-accounts';
 import { Project, Stack } from './project';
 import { command, known, UsageError } from './usage';
 
-const MORE = `Prints JSON for a custom policy in the RAM console. It allows the deploy, plan and destroy of this stack, and the
-commands of cdktf-brokers. Print it again after you add a kind of resource. Needs no credentials.
+const MORE = `Prints the JSON for a custom policy in the RAM console. The policy allows you to plan, deploy
+and destroy this stack, and to run the cdktf-brokers commands. Print it again after you add a
+new kind of resource. This command needs no credentials.
 
 Exit code: 0 done, 1 failed, 2 wrong usage.`;
 
 export function policyCommand(): Command {
   return command('policy', 'Print the RAM policy that a stack on Alibaba Cloud needs', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('--role <NAME>', "print what the machines' own ramRole needs instead")
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('--role <NAME>', "print the policy for the machines' ramRole instead")
     .action((name: string | undefined, { role }: { readonly role?: string }) => {
       const stack = Project.synthesise().stack(name);
       const policies = printedPolicies(role === undefined ? ofDeploy(stack) : ofRole(stack, role));
@@ -43,7 +44,8 @@ function ofDeploy(stack: Stack): readonly Statement[] {
 
 function ofRole({ name, directory }: Stack, role: string): readonly Statement[] {
   const path = join(directory, ROLE_POLICIES_FILE);
-  if (!existsSync(path)) throw new UsageError(`stack ${name} names no ramRole: set it to ${role} first`);
+  if (!existsSync(path))
+    throw new UsageError(`Stack ${name} has no ramRole. Set that option to ${role} first.`);
   const all = JSON.parse(readFileSync(path, 'utf8')) as RolePolicy[];
   known(
     'ramRole',

@@ -25,12 +25,12 @@ export interface Chosen {
 /** The stacks of the project in the working directory. */
 export class Project {
   /**
-   * Runs the app of `cdktf.json` as `cdktf synth` would. Its output goes with this process.
+   * Runs the app of `cdktf.json` as `cdktf synth` would. Its output is removed when this process exits.
    * @throws Error when the stacks cannot be synthesised
    */
   public static synthesise(): Project {
     const { app, context = {}, output: configured = OUTPUT } = settings();
-    if (app === undefined) throw new Error('cdktf.json names no app');
+    if (app === undefined) throw new Error('cdktf.json has no "app" command.');
     const output = temporaryFolder();
     const env = { CDKTF_CONTEXT_JSON: JSON.stringify(context), ...process.env, CDKTF_OUTDIR: output };
     const manifest = join(configured, 'manifest.json');
@@ -38,7 +38,7 @@ export class Project {
       existsSync(manifest) ? statSync(manifest).mtimeMs : undefined;
     const before = writtenAt();
     const { status, stderr } = spawnSync(app, { shell: true, encoding: 'utf8', env });
-    if (status !== 0) throw new Error(`the stacks cannot be synthesised:\n${stderr.trim()}`);
+    if (status !== 0) throw new Error(`Synth failed:\n${stderr.trim()}`);
     // An app with an `outdir` of its own ignores the variable. For cdktf, cdktf.json must name it.
     const hasOwn = !existsSync(join(output, 'stacks')) && writtenAt() !== before;
     return new Project(resolve(hasOwn ? configured : output, 'stacks'));
@@ -82,9 +82,9 @@ export class Project {
   /** Returns the stack `name`, or else the only one. @throws Error for another name, and among several */
   public stack(name: string | undefined): Stack {
     const [only, ...others] = this.names;
-    if (only === undefined) throw new Error('the app has no stack');
+    if (only === undefined) throw new Error('The app has no stack.');
     if (name === undefined && others.length > 0)
-      throw new UsageError(`there are several stacks: name one of ${this.names.join(', ')}`);
+      throw new UsageError(`There are several stacks. Name one of ${this.names.join(', ')}`);
     // Released scripts expect the exit code 1.
     if (name !== undefined && !this.names.includes(name))
       throw new Error(unknown('stack', name, this.names).message);
@@ -99,7 +99,7 @@ export class Project {
   /** Lists the groups of a stack. @throws Error when it has none */
   public groups({ name, directory }: Stack): readonly GroupAgent[] {
     const agents = groupAgents(directory);
-    if (agents.length === 0) throw new Error(`stack ${name} has no hosts that a deploy reaches`);
+    if (agents.length === 0) throw new Error(`Stack ${name} has no hosts that a deploy manages.`);
     return agents;
   }
 
@@ -107,17 +107,19 @@ export class Project {
   public pools({ name, directory }: Stack): readonly MachineAgent[] {
     const agents = machineAgents(directory);
     if (agents.length > 0) return agents;
-    throw new Error(`stack ${name} has no machines that groups share, such as those of an SshPlatform`);
+    throw new Error(`Stack ${name} has no shared machines, such as those of an SshPlatform.`);
   }
 
   /**
-   * Finds what the words `[STACK] NAME` mean. Looks in all stacks unless they name one.
+   * Resolves the arguments `[STACK] NAME`. Looks in all stacks unless they name one.
    * @throws UsageError for a name that no stack has, or several
    */
-  public choose(words: readonly string[], what: 'group' | 'host' | 'group or host'): Chosen {
-    const [name, stack, ...surplus] = [...words].reverse();
+  public choose(args: readonly string[], what: 'group' | 'host' | 'group or host'): Chosen {
+    const [name, stack, ...surplus] = [...args].reverse();
     if (name === undefined || surplus.length > 0)
-      throw new UsageError(`name one ${what}, after its stack if you like, got ${words.join(' ') || 'none'}`);
+      throw new UsageError(
+        `Expected one ${what}, optionally after its stack, got ${args.join(' ') || 'none'}`,
+      );
     const stacks = stack === undefined ? this.names : [known('stack', stack, this.names)];
     const all = stacks
       .flatMap((each) => groupAgents(join(this.folder, each)))
@@ -132,11 +134,11 @@ export class Project {
     if (first === undefined) throw unknown(what, name, [...new Set(all.map((each) => each.name))]);
     if (second === undefined) return first;
     const owners = found.map(({ agent }) => agent.request.stack).join(', ');
-    throw new UsageError(`${name} is in several stacks: put one of ${owners} before it`);
+    throw new UsageError(`${name} is in several stacks. Put one of ${owners} before it.`);
   }
 }
 
-/** Makes a folder that is removed when this process ends. */
+/** Creates a folder that is removed when this process ends. */
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokers-stacks-'));
   process.once('exit', () => {
@@ -148,6 +150,6 @@ function temporaryFolder(): string {
 /** Reads `cdktf.json`. @throws Error in a folder without one */
 function settings(): { readonly app?: string; readonly context?: object; readonly output?: string } {
   if (!existsSync('cdktf.json'))
-    throw new Error('there is no cdktf.json here: go to the folder of the stacks');
+    throw new Error('There is no cdktf.json here. Run this command in the project folder.');
   return JSON.parse(readFileSync('cdktf.json', 'utf8')) as ReturnType<typeof settings>;
 }

@@ -1,18 +1,20 @@
 import { Command } from 'commander';
 import { defined } from '../core/model/options';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command, known } from './usage';
 
-const MORE = `Reboots a machine only while every group on it can do without it, also those of other stacks. Lets leaders hand
-over first, and waits until all serve again. A group with one host is away meanwhile, like all else on the machine.
+const MORE = `Reboots a machine only when every group on it passes the safety checks, including groups of
+other stacks. Leaders hand over first, and the command waits until all hosts are healthy
+again. A group with one host is down during the reboot, like everything else on the machine.
 
-Exit code: 0 all serve again, 1 a machine must not stop or does not come back, 2 wrong usage.`;
+Exit code: 0 all hosts are healthy again, 1 a machine must not stop or did not come back, 2
+wrong usage.`;
 
 export function rebootCommand(): Command {
-  return command('reboot', 'Reboot the machines that groups share, in turn and without loss', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('--machine <ADDRESS>', 'reboot only this one')
+  return command('reboot', 'Reboot shared machines one at a time, with safety checks', MORE)
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('--machine <ADDRESS>', 'reboot only this machine')
     .action(async (name: string | undefined, { machine: address }: { readonly machine?: string }) => {
       const project = Project.synthesise();
       const pools = project.pools(project.stack(name));
@@ -25,7 +27,7 @@ export function rebootCommand(): Command {
       for (const agent of pools.filter(
         ({ addresses }) => address === undefined || addresses.includes(address),
       )) {
-        process.exitCode = await tellAgent(agent, { command: 'reboot', ...defined({ address }) });
+        process.exitCode = await runAgent(agent, { command: 'reboot', ...defined({ address }) });
         if (process.exitCode !== 0) return;
       }
     });

@@ -1,21 +1,26 @@
 import { Command } from 'commander';
 import { defined } from '../core/model/options';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command } from './usage';
 
-const MORE = `First starts the services that have ended, without any safety check. Then restarts those that run. Stops a host
-that serves only while the others serve and have its data, and lets a leader hand over first. Delivers nothing.
-A group with one host is away meanwhile.
+const MORE = `First starts stopped services, without safety checks. Then restarts the unhealthy ones, and
+finally the healthy ones, one host at a time. A healthy host is stopped only while the others
+are healthy and have its data, and a leader hands over first. If other hosts stay down, the
+last step is skipped and the command prints how to start them.
 
-Exit code: 0 the whole group serves, 1 a host must not stop or any service does not serve, 2 wrong usage.`;
+It applies no code changes. A group with one host is down during the restart. Run it again if
+it is interrupted.
+
+Exit code: 0 the whole group is healthy, 1 a host must not stop or a service is unhealthy, 2
+wrong usage.`;
 
 export function restartCommand(): Command {
-  return command('restart', 'Restart a host, or all hosts of a group in turn, without loss', MORE)
+  return command('restart', 'Restart a host, or a group one host at a time, with safety checks', MORE)
     .usage('[STACK] GROUP|HOST')
-    .argument('<words...>')
-    .action(async (words: string[]) => {
-      const { agent, host } = Project.synthesise().choose(words, 'group or host');
-      process.exitCode = await tellAgent(agent, { command: 'restart', ...defined({ host }) });
+    .argument('<arguments...>')
+    .action(async (args: string[]) => {
+      const { agent, host } = Project.synthesise().choose(args, 'group or host');
+      process.exitCode = await runAgent(agent, { command: 'restart', ...defined({ host }) });
     });
 }

@@ -6,7 +6,7 @@ import { defined } from '../core/model/options';
 import { BackupRecord, Counts, StoredBackup } from '../rollout/operator/backups';
 import { PreviewOperation } from '../rollout/operator/operation';
 import { Preview } from '../rollout/operator/restore';
-import { askAgent, GroupAgent, tellAgent } from '../rollout/status/stack-agents';
+import { askAgent, GroupAgent, runAgent } from '../rollout/status/stack-agents';
 import { Comparison, comparisonLines, shortfalls } from './backup-counts';
 import { At } from './backup-time';
 import { atOption, chosenBackup } from './chosen-backup';
@@ -16,11 +16,28 @@ import { takePasswords } from './saved-passwords';
 import { clusterOf, timeOf } from './stored-backups';
 import { command, UsageError } from './usage';
 
-const MORE = `Checks the backup, says what it will change, and asks. Saves the present state first, and reads it back.
-Compares the counts at the end. Without --at it takes the newest backup, unless another is as likely to be meant.
-Repeat it if it was interrupted. Stop the clients before: their writes meanwhile are in no backup.
+const MORE = `Stop the clients first, because what they write during a restore is in no backup. The command
+checks the backup, lists what will change, and asks for confirmation. It then takes a safety
+backup, restores, and compares the counts. Run it again if it is interrupted. Without --at it
+uses the newest backup, unless that choice is ambiguous.
 
-Exit code: 0 restored, 1 failed or a count is too low, 2 wrong usage or several backups fit.`;
+A count is also too low if the code now declares less than the backup contains. Valkey and
+ZooKeeper need all their hosts. Valkey rejects a dump whose server used more than twice
+maxmemory, or more than 105% of it if maxmemory-policy evicts keys. Kafka groups that have
+members keep their offsets.
+
+For --from, copy ZooKeeper's logs from dataLogDir into the data folder. RabbitMQ definitions
+must be those of a whole broker. On ECS the file goes through OSS, and needs three times its
+size in /run, which is in memory.
+
+Passwords after restoring another cluster's backup:
+  generated, of a declared user         restored by the next deploy
+  from a variable, a file or KMS        the value that you supply
+  derived from your own secret          new, unless you supply that secret again
+  of a user created by hand             kept by RabbitMQ and RocketMQ; lost in Kafka and Valkey
+  inter-node secret or Erlang cookie    new; no client needs it
+
+Exit code: 0 restored, 1 failed or a count is too low, 2 wrong usage or several backups match.`;
 
 interface Options {
   readonly at?: At;
@@ -44,40 +61,40 @@ interface Named extends Pick<PreviewOperation, 'source'> {
 }
 
 export function restoreCommand(): Command {
-  return command('restore', 'Bring a backup back into a cluster', MORE)
+  return command('restore', 'Restore a backup into a cluster', MORE)
     .usage('[STACK] GROUP [options]')
-    .argument('<words...>')
+    .argument('<arguments...>')
     .addOption(atOption())
-    .option('--of <NAME>', 'take a backup of the cluster with this name', groupName)
+    .option('--of <NAME>', 'restore a backup of the cluster with this name', groupName)
     .addOption(
       new Option(
         '--from <PATH>',
-        'take a dump.rdb, a data folder of ZooKeeper, or a file of definitions',
+        'restore a dump.rdb, a ZooKeeper data folder, or a RabbitMQ definitions file',
       ).conflicts(['at', 'of']),
     )
-    .option('--without-saving', 'give the present state up, where it cannot be saved')
-    .option('--new-passwords', "keep this cluster's passwords, and not those in another cluster's backup")
-    .option('--saved-offsets', 'set offsets as they were saved, though consumers may skip messages then')
+    .option('--without-saving', 'skip the safety backup, and lose the current data')
+    .option('--new-passwords', "keep this cluster's passwords, instead of those in another cluster's backup")
+    .option('--saved-offsets', 'restore offsets exactly, even if consumers then skip messages')
     .addOption(
-      new Option('--no-offsets', 'leave the offsets of consumer groups alone').conflicts('savedOffsets'),
+      new Option('--no-offsets', 'do not change the offsets of consumer groups').conflicts('savedOffsets'),
     )
-    .option('--without-logs', 'accept a folder of ZooKeeper that has a snapshot but no transaction logs')
-    .option('-y, --yes', 'do not ask first')
-    .action(async (words: string[], options: Options) => {
-      process.exitCode = await restore(Project.synthesise().choose(words, 'group').agent, options);
+    .option('--without-logs', 'accept a ZooKeeper snapshot without transaction logs; later writes are lost')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .action(async (args: string[], options: Options) => {
+      process.exitCode = await restore(Project.synthesise().choose(args, 'group').agent, options);
     });
 }
 
 /** Resolves to an exit code. */
 async function restore(agent: GroupAgent, options: Options): Promise<number> {
   const { name, stack, backup } = agent.request;
-  if (backup === undefined) throw new UsageError(`${name} is in no Backup: add it to one, and deploy`);
+  if (backup === undefined) throw new UsageError(`${name} is not backed up. Add it to a Backup, and deploy.`);
   const { source, title, chosen, record } = await sourceOf(agent, backup.product, options);
   const isUndo = chosen?.isOwn === true && chosen.reason === 'restore';
   const flags = flagsOf(options, isUndo);
-  console.log(`${name}: checks the backup`);
+  console.log(`${name}: checking the backup`);
   const preview = (await askAgent(agent, { command: 'restore-preview', source, flags })) as Preview;
-  for (const line of [...presentLines(preview.counts, record?.counts), ...preview.lines])
+  for (const line of [...currentLines(preview.counts, record?.counts), ...preview.lines])
     console.log(`  ${line}`);
 
   const savesFirst = options.withoutSaving !== true;
@@ -86,8 +103,8 @@ async function restore(agent: GroupAgent, options: Options): Promise<number> {
   const warning = [
     `This restores ${title} into ${name} in ${stack}. ${backup.overwrites}`,
     ...(takesPasswords ? ['Declared users get the generated passwords that they had then.'] : []),
-    ...(isUndo ? ['Declared users keep their present passwords.'] : []),
-    savesFirst ? 'The present state is saved first.' : 'The present state is NOT saved.',
+    ...(isUndo ? ['Declared users keep their current passwords.'] : []),
+    savesFirst ? 'A safety backup is taken first.' : 'NO safety backup is taken.',
   ].join(' ');
   if (options.yes === true) console.log(warning);
   else await confirmOrCancel(agent, warning);
@@ -98,7 +115,7 @@ async function restore(agent: GroupAgent, options: Options): Promise<number> {
     digest: preview.digest,
     ...defined({ continues: isOfOther ? clusterOf(chosen) : undefined }),
   };
-  const code = await tellAgent(agent, { command: 'restore', source, flags, ...more });
+  const code = await runAgent(agent, { command: 'restore', source, flags, ...more });
   if (code !== 0) return code;
   try {
     const after = (await askAgent(agent, { command: 'restore-count' })) as Counts;
@@ -118,7 +135,7 @@ function flagsOf({ savedOffsets, offsets, withoutLogs }: Options, isUndo: boolea
   return given.flatMap(([flag, isSet]) => (isSet === true ? [flag] : []));
 }
 
-function presentLines(present: Counts = {}, recorded: Counts = {}): readonly string[] {
+function currentLines(present: Counts = {}, recorded: Counts = {}): readonly string[] {
   return Object.entries(present).map(
     ([what, count]) => `${what}: ${count} now${what in recorded ? `, ${recorded[what]} in the backup` : ''}`,
   );
@@ -128,7 +145,7 @@ async function confirmOrCancel(agent: GroupAgent, warning: string): Promise<void
   try {
     await confirm(warning, agent.request.name, 'nothing was restored');
   } catch (error) {
-    await tellAgent(agent, { command: 'restore-cancel' });
+    await runAgent(agent, { command: 'restore-cancel' });
     throw error;
   }
 }
@@ -137,17 +154,17 @@ async function confirmOrCancel(agent: GroupAgent, warning: string): Promise<void
 function report(name: string, comparison: Comparison): number {
   for (const line of comparisonLines(comparison)) console.log(line);
   const missing = shortfalls(comparison);
-  if (missing.length === 0) console.log(`${name}: is restored`);
+  if (missing.length === 0) console.log(`${name}: restore complete`);
   else
     console.error(
-      `${name}: the restore has run, but the cluster has less than the backup: ${missing.join(', ')}`,
+      `${name}: the restore finished, but the cluster has less than the backup: ${missing.join(', ')}`,
     );
   return Math.min(missing.length, 1);
 }
 
 async function sourceOf(agent: GroupAgent, product: string, { at, from, of }: Options): Promise<Named> {
   if (from !== undefined) {
-    if (!existsSync(from)) throw new UsageError(`there is no file or folder ${from}`);
+    if (!existsSync(from)) throw new UsageError(`There is no file or folder ${from}.`);
     return { source: { path: resolve(from) }, title: from };
   }
   const group = of ?? agent.request.name;
@@ -158,5 +175,5 @@ async function sourceOf(agent: GroupAgent, product: string, { at, from, of }: Op
 
 function groupName(text: string): string {
   if (/^[a-z0-9][a-z0-9-]*$/i.test(text)) return text;
-  throw new InvalidArgumentError('Write the name of a cluster, of letters, digits and hyphens.');
+  throw new InvalidArgumentError('Expected a cluster name made of letters, digits and hyphens.');
 }

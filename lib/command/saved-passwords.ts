@@ -26,10 +26,10 @@ export async function takePasswords(
   );
   const known = [...values].filter(([resource]) => state.has(`terraform_data.${resource}`));
   if (known.length === 0)
-    throw new Error(`the state of ${stack} does not know ${name}: npx cdktf-brokers adopt ${stack}`);
+    throw new Error(`The state of ${stack} does not contain ${name}. Run: npx cdktf-brokers adopt ${stack}`);
   if (!known.map(([resource, value]) => state.setSecret(resource, value)).includes(true)) return;
   await state.push();
   console.log(
-    `${name}: the users get their former passwords with the next deploy: npx cdktf deploy ${stack}`,
+    `${name}: the users get their previous passwords with the next deploy: npx cdktf deploy ${stack}`,
   );
 }

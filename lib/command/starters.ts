@@ -32,15 +32,15 @@ export interface Place {
 /** Writes a whole program that runs the product `kind`. */
 export function programOf(kind: string, { lines, needsPair = false }: Starter, place: Place): string {
   const isCloud = place.platform === 'alicloud';
-  const wayIn = needsPair ? 'pair' : 'cluster';
+  const entry = needsPair ? 'pair' : 'cluster';
   const { before, after } = {
-    docker: { before: onDocker(place), after: [`platform.publish(${wayIn}, '127.0.0.1');`] },
-    alicloud: { before: onMachines(kind, needsPair, place), after: cloudWayIn(needsPair) },
+    docker: { before: onDocker(place), after: [`platform.publish(${entry}, '127.0.0.1');`] },
+    alicloud: { before: onMachines(kind, needsPair, place), after: loadBalancer(needsPair) },
     ssh: {
       before: onServers(place),
       after: [
         '// Name the network of your clients. A deploy prints the ports that a firewall must open for it.',
-        `${wayIn}.connections.allowDefaultPortFrom(${CLIENTS});`,
+        `${entry}.connections.allowDefaultPortFrom(${CLIENTS});`,
       ],
     },
   }[place.platform];
@@ -117,7 +117,7 @@ function onMachines(kind: string, needsPair: boolean, { isInChina }: Place): rea
   ];
 }
 
-function cloudWayIn(needsPair: boolean): readonly string[] {
+function loadBalancer(needsPair: boolean): readonly string[] {
   return [
     "const [address = ''] = Object.values(platform.reserveBalancerAddresses('balancer'));",
     "new alicloud.LoadBalancer(stack, 'balancer', {",

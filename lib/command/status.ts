@@ -9,14 +9,24 @@ import { Project, Stack } from './project';
 import { command } from './usage';
 
 const WATCH_SECONDS = 5;
-/** Each round on ECS takes commands from a quota for the day, which deploys and restores need too. */
+/** Each round on ECS uses part of a daily quota of commands, which deploys and restores need too. */
 const ON_ECS = { seconds: 60, rounds: 20 };
-const MORE = `Says whether each cluster is healthy, degraded, or out of service. Then says of each host whether it serves or
-why not, its memory, disk and role, and whether it must not stop now.
-Lists the users, rights, queues, topics and settings that differ from their declarations. Changes nothing.
+const MORE = `Shows whether each cluster is healthy, degraded or out of service. For each host, it shows its
+health, memory, disk and role, and whether it must not be stopped now. It lists the users,
+permissions, queues, topics and settings that differ from the code. It changes nothing.
 
-Exit code: 0 all serve as declared, 1 one does not serve or cannot be asked, 2 wrong usage,
-3 all serve, but something differs from the declarations, or a backup has failed or is overdue.`;
+Sidecars appear only when they fail. A Valkey server that is out of memory counts as
+unhealthy. Memory excludes the page cache; without cgroup accounting it is the sum of the
+processes.
+
+If the program has renamed or removed a cluster that is still running, status shows the last
+deploy from this folder instead, and exits with 3.
+
+Exit code:
+  0  all hosts are healthy and match the code
+  1  a host is unhealthy or unreachable, or a cluster is out of service
+  2  wrong usage
+  3  all hosts are healthy, but something differs from the code, or a backup is missing`;
 
 interface Options {
   readonly json?: boolean;
@@ -26,10 +36,10 @@ interface Options {
 
 export function statusCommand(): Command {
   return command('status', 'Show cluster and host health', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
+    .argument('[STACK]', 'optional if the app has only one stack')
     .option('--json', 'print one line of JSON')
     .option('--verbose', 'show each service and sidecar, with its release, start time and files')
-    .option('--watch', 'ask again every 5 s until Ctrl-C; on ECS, once a minute for 20 minutes')
+    .option('--watch', 'refresh every 5 s until Ctrl-C; on ECS, once a minute for 20 minutes')
     .action(async (name: string | undefined, options: Options) => {
       const project = Project.forReading();
       const declared = project.stack(name);
@@ -49,7 +59,7 @@ export function statusCommand(): Command {
         await pause(1000 * seconds);
       }
       console.error(
-        `Stopped after ${rounds} rounds, to save the daily quota of Cloud Assistant. Run it again to go on.`,
+        `Stopped after ${rounds} rounds, to save the daily quota of Cloud Assistant. Run it again to continue.`,
       );
     });
 }

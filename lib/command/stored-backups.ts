@@ -15,12 +15,12 @@ export async function backupsOf(agent: GroupAgent, group: string): Promise<reado
   return (await askAgent(agent, { command: 'backups', group })) as readonly StoredBackup[];
 }
 
-/** Writes a time as `--at` takes it. */
+/** Formats a time as `--at` accepts it. */
 export function timeOf({ time }: Pick<StoredBackup, 'time'>): string {
   return new Date(time * 1000).toISOString().replace('.000', '');
 }
 
-/** Tells the backups of one cluster from those of others. Hosts of an earlier release know only their own. */
+/** Distinguishes the backups of one cluster from those of others. Hosts of an earlier release know only their own. */
 export function clusterOf({ cluster, isOwn }: StoredBackup): string {
   return cluster ?? `deployment:${isOwn ? 'own' : 'other'}`;
 }

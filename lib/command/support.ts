@@ -6,19 +6,20 @@ import { askAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command } from './usage';
 
-const MORE = `Takes the status, the last 5,000 lines of each log, and the files as the code renders them. Blanks the secrets
-that the hosts have, generated ones, and passwords in URIs. Names of users, queues and hosts stay. Changes nothing.`;
+const MORE = `Collects the status, the last 5,000 lines of each log, and the configuration files as the code
+renders them. It redacts the hosts' secrets, generated secrets and passwords in URIs, but
+keeps the names of users, queues and hosts. It changes nothing.`;
 
 export function supportCommand(): Command {
-  return command('support', 'Write one archive of status, logs and files, without any secret', MORE)
-    .argument('[STACK]', 'may be left out where there is one')
-    .option('--output <FILE>', 'default: support-STACK-TIME.tar.gz')
+  return command('support', 'Archive status, logs and configuration, without secrets', MORE)
+    .argument('[STACK]', 'optional if the app has only one stack')
+    .option('--output <FILE>', 'the archive to write (default: support-STACK-TIME.tar.gz)')
     .action(async (name: string | undefined, { output }: { readonly output?: string }) => {
       const project = Project.forReading();
       const stack = project.stack(name);
       const gathered = await Promise.all(
         project.groups(stack).map((agent) =>
-          // A group that cannot be asked is what the archive is for.
+          // An unreachable group is exactly what the archive is for.
           askAgent(agent, { command: 'support' }).catch((error: unknown) => {
             console.error(`${agent.request.name}: ${(error as Error).message}`);
             return { [`${agent.request.name}/error.txt`]: (error as Error).message };

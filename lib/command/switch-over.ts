@@ -1,19 +1,25 @@
 import { Command } from 'commander';
-import { tellAgent } from '../rollout/status/stack-agents';
+import { runAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command } from './usage';
 
-const MORE = `Restarts the services that lead as restart does: Valkey's primary, ZooKeeper's leader, Kafka's active controller,
-RocketMQ's masters, the RabbitMQ node that leads most queues, or the proxy with the floating address.
+const MORE = `Restarts the leader with the safety checks of restart, and prints its successor. The leader
+is:
+  RabbitMQ      the node that leads the most queues
+  Kafka         the active controller; "restart HOST" moves a broker's partitions
+  RocketMQ      each master; a fixed master takes its role back, and the command fails
+  ZooKeeper     the leader
+  Valkey        the primary
+  HAProxy pair  the proxy that holds the virtual IP
 
-Exit code: 0 another host leads, 1 none does, 2 wrong usage.`;
+Exit code: 0 another host is the leader, 1 leadership did not move, 2 wrong usage.`;
 
 export function switchOverCommand(): Command {
-  return command('switch-over', 'Let another host lead, without loss', MORE)
+  return command('switch-over', 'Move leadership to another host, with safety checks', MORE)
     .usage('[STACK] GROUP')
-    .argument('<words...>')
-    .action(async (words: string[]) => {
-      const { agent } = Project.synthesise().choose(words, 'group');
-      process.exitCode = await tellAgent(agent, { command: 'switch-over' });
+    .argument('<arguments...>')
+    .action(async (args: string[]) => {
+      const { agent } = Project.synthesise().choose(args, 'group');
+      process.exitCode = await runAgent(agent, { command: 'switch-over' });
     });
 }

@@ -80,12 +80,12 @@ export class TerraformState {
     return true;
   }
 
-  /** Enters the resource `name` as made, with this id. */
+  /** Records the resource `name` as created, with this id. */
   public setId(name: string, id: string): void {
     this.set(name, { attributes: { id, triggers_replace: null } });
   }
 
-  /** Terraform refuses if somebody has changed the state since it was read. */
+  /** Terraform fails if somebody has changed the state since it was read. */
   public async push(): Promise<void> {
     const changed = { ...this.file, serial: this.file.serial + 1, resources: [...this.resources.values()] };
     await this.terraform.run(['state', 'push', '-'], JSON.stringify(changed));

@@ -41,20 +41,20 @@ export class Terraform {
     private readonly variables: Readonly<Record<string, string>> = {},
   ) {}
 
-  /** Resolves to its output. @throws Error with its complaint */
-  public async run(words: readonly string[], input = ''): Promise<string> {
+  /** Resolves to its output. @throws Error with its error output */
+  public async run(args: readonly string[], input = ''): Promise<string> {
     const program = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
     const env = { ...process.env, ...this.variables, TF_INPUT: '0', TF_CLI_ARGS: '-no-color' };
-    const child = spawn(program, words, { cwd: this.directory, env });
+    const child = spawn(program, args, { cwd: this.directory, env });
     child.stdin.on('error', () => undefined).end(input);
     const [stdout, stderr] = await Promise.all([
       text(child.stdout),
       text(child.stderr),
       once(child, 'close'),
     ]).catch(() => {
-      throw new Error(`${program} cannot be started: install Terraform`);
+      throw new Error(`Cannot start ${program}. Install Terraform.`);
     });
-    if (child.exitCode !== 0) throw new Error(`${program} ${words[0] ?? ''} has failed:\n${stderr.trim()}`);
+    if (child.exitCode !== 0) throw new Error(`${program} ${args[0] ?? ''} failed:\n${stderr.trim()}`);
     return stdout;
   }
 }

@@ -1,4 +1,4 @@
-/** Describes the throw-away cluster of `backup verify`. Only that command loads the constructs. */
+/** Describes the temporary cluster of `backup verify`. Only that command loads the constructs. */
 import { App, TerraformStack } from 'cdktf';
 import { join } from 'node:path';
 import { withKeepers } from '../backup/keepers';
@@ -8,15 +8,15 @@ import { DockerPlatform } from '../docker/docker-platform';
 import { verificationOf } from '../products/verification';
 import { TargetAccess } from '../rollout/operator/backups';
 
-/** Says what a throw-away cluster gets, and from where. */
-export interface Trial {
+/** Says what a temporary cluster gets, and from where. */
+export interface Verification {
   /** Names its stack, network and hosts. */
   readonly name: string;
   readonly backup: GroupBackup;
   readonly access: TargetAccess;
   /** Whether the saved cluster runs on a Docker engine too. */
   readonly isLocal: boolean;
-  /** The folders of the machine that its keepers see. */
+  /** The folders of the machine that its backup sidecars see. */
   readonly folders: Readonly<Record<string, string>>;
 }
 
@@ -24,15 +24,17 @@ export interface Trial {
  * Writes the stack below `outdir`. Returns its folder, and the variables that give Terraform its secrets.
  * @throws Error for a target that only the machines see
  */
-export function synthesiseTrial(
+export function synthesiseVerification(
   outdir: string,
-  { name, backup, access, isLocal, folders }: Trial,
+  { name, backup, access, isLocal, folders }: Verification,
 ): {
   readonly directory: string;
   readonly variables: Readonly<Record<string, string>>;
 } {
   if (!isLocal && !access.repositories.startsWith('s3:'))
-    throw new Error("this machine does not see the machines' folder: verify needs Backup.oss or Backup.s3");
+    throw new Error(
+      'This computer cannot read a backup folder on the machines. To verify, use Backup.oss or Backup.s3.',
+    );
   const app = new App({ outdir });
   const stack = new TerraformStack(app, name);
   stack.addOverride('terraform.backend.local.path', join(outdir, 'trial.tfstate'));

@@ -1,4 +1,6 @@
-/** Decides from a state whether a stack on ECS has never served, so that nothing can be lost with it. */
+/**
+ * Decides from a state whether a stack on ECS has never been healthy, so that destroying it loses no data.
+ */
 import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/agent/account/first-deploy-markers';
 import { StateResource } from '../core/terraform/state-file';
 import { GroupStatus } from '../rollout/agent/drift';
@@ -14,11 +16,8 @@ export interface Declared {
   readonly hasOtherGroups: boolean;
 }
 
-/** Says why the stack may have served. Returns nothing if it never has. */
-export function whyMayHaveServed(
-  resources: readonly StateResource[],
-  declared: Declared,
-): string | undefined {
+/** Says why the stack may hold data. Returns undefined if it has never been healthy. */
+export function whyMayHoldData(resources: readonly StateResource[], declared: Declared): string | undefined {
   const present = resources.filter(({ mode, instances }) => mode === 'managed' && instances.length > 0);
   const inputs = present
     .filter(({ type }) => type === 'terraform_data')

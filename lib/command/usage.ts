@@ -2,7 +2,7 @@ import { Argument, Command, InvalidArgumentError, Option } from 'commander';
 import { nearest } from '../core/model/nearest';
 import { spelledAs } from '../core/model/spelling';
 
-/** Words that name nothing, or do not go together. The program ends with 2. */
+/** Arguments that name nothing, or conflict with each other. The program exits with 2. */
 export class UsageError extends Error {}
 
 /** Begins a command whose help ends with `more`. */
@@ -13,8 +13,8 @@ export function command(name: string, summary: string, more: string): Command {
 /** Builds the error for a `name` that is none of `names`, with the nearest one. */
 export function unknown(what: string, name: string, names: readonly string[]): UsageError {
   const meant = nearest(name, names);
-  const way = meant === undefined ? `name one of ${names.join(', ')}` : `did you mean ${meant}?`;
-  return new UsageError(`there is no ${what} ${name}${names.length === 0 ? '' : `: ${way}`}`);
+  const hint = meant === undefined ? `Name one of ${names.join(', ')}.` : `Did you mean ${meant}?`;
+  return new UsageError(`There is no ${what} ${name}.${names.length === 0 ? '' : ` ${hint}`}`);
 }
 
 /** Returns `name`. @throws UsageError unless it is among `names` */
@@ -27,7 +27,7 @@ export function known<Name extends string>(what: string, name: string, names: re
 /** Reads a number of an option. */
 export function wholeNumber(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('Write a whole number from 1.');
+  throw new InvalidArgumentError('Expected a whole number of at least 1.');
 }
 
 /** Limits an option or an argument to `choices`, which may be written in any letter case. */

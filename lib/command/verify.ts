@@ -1,4 +1,4 @@
-/** Proves that a backup restores, in a cluster that lives for this command only. */
+/** Proves that a backup can be restored, in a cluster that exists only while this command runs. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { STACK_LABEL } from '../docker/agent/labels';
 import { DockerCommand } from '../rollout/agent/docker-command';
 import { Counts, TargetAccess } from '../rollout/operator/backups';
 import { Preview } from '../rollout/operator/restore';
-import { askAgent, GroupAgent, groupAgents, tellAgent } from '../rollout/status/stack-agents';
+import { askAgent, GroupAgent, groupAgents, runAgent } from '../rollout/status/stack-agents';
 import { comparisonLines, whyUnverified } from './backup-counts';
 import { At } from './backup-time';
 import { chosenBackup } from './chosen-backup';
@@ -18,12 +18,13 @@ import { Terraform } from './terraform';
 import { reachableRepositories } from './verify-endpoint';
 
 /**
- * Restores on this machine's engine what `restore` would take, and compares. Resolves to an exit code.
- * @throws Error when no backup or several fit, and when the throw-away cluster cannot be deployed
+ * Restores the backup that `restore` would use on the local Docker engine, and compares the counts. Resolves
+ * to an exit code.
+ * @throws Error when no backup or several match, and when the temporary cluster cannot be deployed
  */
 export async function verify(agent: GroupAgent, at: At | undefined): Promise<number> {
   const { name: group, stack, hosts, backup } = agent.request;
-  if (backup === undefined) throw new Error(`${group} is in no Backup: add it to one, and deploy`);
+  if (backup === undefined) throw new Error(`${group} is not backed up. Add it to a Backup, and deploy.`);
   const { chosen, record } = await chosenBackup(agent, { group, product: backup.product, at });
   const request = { source: { group, id: chosen.id }, flags: ['trial'] } as const;
   const ofMachines = (await askAgent(agent, { command: 'backup-access' })) as TargetAccess;
@@ -31,41 +32,42 @@ export async function verify(agent: GroupAgent, at: At | undefined): Promise<num
     ...ofMachines,
     repositories: await reachableRepositories(ofMachines.repositories, process.env),
   };
-  const keeper = hosts.flatMap(({ services }) => services).find(({ name }) => name === KEEPER);
+  const sidecar = hosts.flatMap(({ services }) => services).find(({ name }) => name === KEEPER);
   const name = `verify-${createHash('sha256').update(`${stack} ${group}`).digest('hex').slice(0, 8)}`;
-  const title = `${group}: the backup of ${timeOf(chosen)}`;
-  let missing: readonly string[] = ['its restore has failed'];
-  await asThrowAway(name, async (folder) => {
-    console.log(`${title} goes into the throw-away cluster ${name}`);
-    const { synthesiseTrial } = await import('./trial-stack.js');
+  const title = `${group}: the backup from ${timeOf(chosen)}`;
+  let missing: readonly string[] = ['its restore failed'];
+  await withTemporaryStack(name, async (folder) => {
+    console.log(`${title} is being restored into the temporary cluster ${name}`);
+    const { synthesiseVerification } = await import('./trial-stack.js');
     const isLocal = 'network' in agent.request;
-    const trial = synthesiseTrial(folder, {
+    const temporary = synthesiseVerification(folder, {
       name,
       backup,
       access,
       isLocal,
-      folders: keeper?.settings.volumes ?? {},
+      folders: sidecar?.settings.volumes ?? {},
     });
-    await (await Terraform.initialised(trial.directory, trial.variables)).run(['apply', '-auto-approve']);
-    for (const each of groupAgents(trial.directory)) {
+    await (
+      await Terraform.initialised(temporary.directory, temporary.variables)
+    ).run(['apply', '-auto-approve']);
+    for (const each of groupAgents(temporary.directory)) {
       const preview = askAgent(each, { command: 'restore-preview', ...request }) as Promise<Preview>;
       const { digest, counts: before } = await preview.catch((error: unknown) => {
         throw new Error(`${title} is NOT verified: ${(error as Error).message}`);
       });
-      if ((await tellAgent(each, { command: 'restore', ...request, digest, savesFirst: false })) !== 0)
-        return;
+      if ((await runAgent(each, { command: 'restore', ...request, digest, savesFirst: false })) !== 0) return;
       const after = (await askAgent(each, { command: 'restore-count' })) as Counts;
       for (const line of comparisonLines({ ...record, before, after })) console.log(line);
       missing = whyUnverified({ ...record, before, after });
     }
   });
-  if (missing.length === 0) console.log(`${title} restores`);
+  if (missing.length === 0) console.log(`${title} is verified`);
   else console.error(`${title} is NOT verified: ${missing.join(', ')}`);
   return Math.min(missing.length, 1);
 }
 
 /** Removes all of the stack `name` after `work`, and before it what a killed run has left. */
-async function asThrowAway(name: string, work: (folder: string) => Promise<void>): Promise<void> {
+async function withTemporaryStack(name: string, work: (folder: string) => Promise<void>): Promise<void> {
   await engineLock(new DockerCommand(), name).hold({ command: 'backup verify' }, async () => {
     await sweep(name);
     const folder = mkdtempSync(join(tmpdir(), 'brokers-verify-'));
@@ -90,6 +92,7 @@ async function sweep(stack: string): Promise<void> {
       .split('\n')
       .filter(Boolean);
     const forcing = kind === 'container' ? ['--force', '--volumes'] : [];
-    if (ids.length > 0) await engine.require([kind, 'rm', ...forcing, ...ids], `a ${kind} of ${stack} stays`);
+    if (ids.length > 0)
+      await engine.require([kind, 'rm', ...forcing, ...ids], `Cannot remove a ${kind} of ${stack}`);
   }
 }

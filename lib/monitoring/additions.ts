@@ -8,9 +8,11 @@ import { assertNoPlaceholder } from '../core/model/secret';
 import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
 
-/** Numbers of messages at which an alert fires, for names that the code does not declare. */
+/** Message counts at which an alert fires, selected by name. Also covers objects that clients create. */
 export interface ThresholdOptions {
-  /** Queues of RabbitMQ, topics of Kafka, or consumer groups of RocketMQ. `*` stands for any characters. */
+  /**
+   * Name pattern for RabbitMQ queues, Kafka topics or RocketMQ consumer groups. `*` matches any characters.
+   */
   readonly match: string;
   /** RabbitMQ only. @default all vhosts */
   readonly vhost?: string;
@@ -24,21 +26,25 @@ export interface ThresholdOptions {
   readonly deadLetters?: number;
 }
 
-/** An alert of your own. */
+/** A custom alert. */
 export interface AlertOptions {
   /** In PascalCase, e.g. `TooManyChannels`. */
   readonly name: string;
-  /** PromQL with one series for each thing that is wrong. `$cluster` stands for the name of the cluster. */
+  /**
+   * PromQL that returns one series for each problem. `$cluster` is replaced by the cluster's name. Synth
+   * checks brackets and quotes, and the deploy checks the rest. Only the metrics that the Query page finds
+   * are stored.
+   */
   readonly expression: string;
   /** One sentence. `{LABEL}` stands for a label of the series, and `{value}` for its value. */
   readonly summary: string;
-  /** How long it must last. @default 60 */
+  /** How long the condition must hold before the alert fires. @default 60 */
   readonly forSeconds?: number;
   /** @default 'warning' */
   readonly severity?: 'critical' | 'warning';
 }
 
-/** A chart of your own. */
+/** A custom dashboard panel. */
 export interface PanelOptions {
   readonly title: string;
   /** PromQL. `$cluster` stands for the name of the cluster. */
@@ -72,10 +78,10 @@ export function thresholdsOf(
     (name) => !allowed.includes(name),
   );
   if (given.length === 0 || foreign.length > 0) {
-    const fix = thresholdOptions.length === 0 ? 'use addAlert' : `set ${thresholdOptions.join(' or ')}`;
+    const fix = thresholdOptions.length === 0 ? 'Use addAlert' : `Set ${thresholdOptions.join(' or ')}`;
     throw new ValidationError(
       subject,
-      `a threshold must be one that ${cluster} has, got ${foreign.join(', ') || 'none'}: ${fix}`,
+      `Expected a threshold that ${cluster} supports, got ${foreign.join(', ') || 'none'}. ${fix}.`,
     );
   }
   const names = match.split('*').map(literalPattern).join('.*');
@@ -93,7 +99,7 @@ export function alertOf(subject: ErrorSubject, cluster: string, options: AlertOp
   if (!/^[A-Z][A-Za-z0-9]*$/.test(name)) {
     throw new ValidationError(
       subject,
-      `name of an alert must be letters and digits, a capital first, got ${JSON.stringify(name)}: write e.g. TooManyChannels`,
+      `An alert name must be letters and digits and start with a capital, got ${JSON.stringify(name)}. Use a name such as TooManyChannels.`,
     );
   }
   assertText(subject, 'summary', summary);
@@ -133,7 +139,7 @@ function promqlOf(
   if (/[()[\]{}"'`]/.test(rest) || rest.trim() === '' || expression.includes('%{')) {
     throw new ValidationError(
       subject,
-      `expression must be PromQL with balanced brackets and quotes, and without %{, got ${JSON.stringify(expression)}: correct it`,
+      `expression must be PromQL with balanced brackets and quotes, and without %{, got ${JSON.stringify(expression)}.`,
     );
   }
   return expression
@@ -147,6 +153,6 @@ function assertText(subject: ErrorSubject, option: string, text: string): void {
   if (text !== '' && !isUnresolved(text)) return;
   throw new ValidationError(
     subject,
-    `${option} must be a string that is known at synth, got ${text === '' ? 'an empty one' : 'a token'}: write it out`,
+    `${option} must be a string that is known at synth, got ${text === '' ? 'an empty one' : 'a token'}. Use a literal value.`,
   );
 }

@@ -11,12 +11,12 @@ import { wordingOf, WordingOptions } from './wording';
 
 /** Settings of an `ExternalMonitoring`. */
 export interface ExternalMonitoringProps extends WordingOptions {
-  /** Where your Prometheus asks from, e.g. `Peer.ipv4('10.0.9.5')`. Only it may reach the metrics. */
+  /** The address of your Prometheus, e.g. `Peer.ipv4('10.0.9.5')`. Only it may reach the metrics. */
   readonly scraper: Peer;
 }
 
 /**
- * Offers the metrics of clusters to a Prometheus that you run yourself. It has no host.
+ * Exposes the metrics of clusters to a Prometheus that you run yourself. It creates no host.
  * `cdktf-brokers export-monitoring` writes the scrape targets, rules and dashboards.
  *
  * @example
@@ -32,7 +32,7 @@ export class ExternalMonitoring extends Construct {
     if (!(props.scraper instanceof Peer)) {
       throw new ValidationError(
         this,
-        `scraper must be a Peer, got ${kindOf(props.scraper)}: write e.g. Peer.ipv4('10.0.9.5')`,
+        `scraper must be a Peer, got ${kindOf(props.scraper)}. Use a value such as Peer.ipv4('10.0.9.5').`,
       );
     }
     this.#watched = new WatchList(this, props.scraper);
@@ -40,8 +40,8 @@ export class ExternalMonitoring extends Construct {
   }
 
   /**
-   * Makes clusters and pairs offer their metrics. The next deploy rolls over their hosts once.
-   * @throws ValidationError for anything else, and for two of one name
+   * Adds exporters to clusters and HAProxy pairs. The next deploy rolls this out over their hosts once.
+   * @throws ValidationError for any other construct, and for two with the same name
    */
   public watch(...groups: readonly IWatchable[]): void {
     for (const group of groups) this.#watched.add(group);
@@ -56,8 +56,8 @@ export class ExternalMonitoring extends Construct {
   }
 
   /**
-   * Adds an alert of your own to a watched cluster or pair.
-   * @throws ValidationError for a bad option, and for a name that is taken
+   * Adds a custom alert to a watched cluster or HAProxy pair.
+   * @throws ValidationError for a bad option, and for a name that is already in use
    */
   public addAlert(cluster: IWatchable, options: AlertOptions): void {
     this.#watched.addAlert(cluster, options);

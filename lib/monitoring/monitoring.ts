@@ -33,19 +33,32 @@ const DASHBOARDS = '/vmui/#/dashboards?legend_group=dashboard&legend_hide_stats=
 /** Settings of a `Monitoring`. */
 export interface MonitoringProps
   extends Omit<ServerGroupProps<MonitoringVersion>, 'innerPassword' | 'tls'>, WordingOptions {
-  /** Who is told of alerts. @default nobody; the pages and `cdktf-brokers alerts` show them */
+  /** The receivers of alerts. @default none; the dashboards and `cdktf-brokers alerts` still show alerts */
   readonly notify?: readonly Notify[];
-  /** URL that is called once a minute while alerts can be sent. Its service tells you when that ends. */
+  /**
+   * A URL that gets a `GET` once a minute while alerts can be sent. The service behind it notifies you when
+   * the requests stop; give it a timeout of five minutes, which outlasts a restart.
+   * @default none
+   */
   readonly heartbeat?: ISecret;
-  /** Where people reach the dashboards, for the link in messages. @default the host's address */
+  /** The URL at which people reach the dashboards, for the link in messages. @default the host's address */
   readonly externalUrl?: string;
-  /** For how many days metrics are kept. @default 30, or less on a data disk under 39 GiB */
+  /**
+   * For how many days metrics are kept. Synth rejects a value that the data disk cannot hold, assuming 60,000
+   * series at 0.5 GiB a day, one extra month, and a fifth of the disk for merges. On Docker the disk size is
+   * unknown and not checked.
+   * @default 30, or less on a data disk under 39 GiB
+   */
   readonly retentionDays?: number;
 }
 
 /**
- * One host that collects the metrics of clusters, draws them, and tells people what hurts.
- * It runs VictoriaMetrics, vmalert and Alertmanager. Its pages ask for the administrator's login.
+ * One host that collects the metrics of clusters, shows dashboards and sends alerts.
+ * It runs VictoriaMetrics, vmalert and Alertmanager. Its web UI needs the administrator's credentials, and
+ * Grafana can use it as a Prometheus data source on port 8428.
+ *
+ * On shared servers it runs on the first machine, unless `addresses` names another. On ECS with a registry,
+ * push the images `monitoring` and `exporter` like the others.
  *
  * @example
  * const monitoring = new Monitoring(stack, 'monitoring', { platform, notify: [Notify.dingTalk({ url })] });
@@ -103,9 +116,12 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
   }
 
   /**
-   * Scrapes, checks and draws clusters and pairs. Opens the ports of their metrics to this host alone.
-   * The next deploy rolls over their hosts once.
-   * @throws ValidationError for anything else, and for two of one name
+   * Monitors clusters and HAProxy pairs. Opens their metrics ports to this host only; Docker networks have no
+   * firewall. The next deploy rolls this out over their hosts once, and replaces no machine or disk.
+   *
+   * They must be in this host's network, in one that a `NetworkPeering` connects, or in one of the platform's
+   * `connectedNetworks`. `rollOut: false` is not supported.
+   * @throws ValidationError for any other construct, and for two with the same name
    */
   public watch(...groups: readonly IWatchable[]): void {
     for (const group of groups) if (group !== this) this.#watched.add(group);
@@ -120,8 +136,8 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
   }
 
   /**
-   * Adds an alert of your own to a watched cluster or pair.
-   * @throws ValidationError for a bad option, and for a name that is taken
+   * Adds a custom alert to a watched cluster or HAProxy pair.
+   * @throws ValidationError for a bad option, and for a name that is already in use
    */
   public addAlert(cluster: IWatchable, options: AlertOptions): void {
     this.#watched.addAlert(cluster, options);
@@ -177,7 +193,7 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
         ({ title }) =>
           new ValidationError(
             this,
-            `watch takes only clusters that this host can reach, got ${title} in another network: peer the networks, or give that one a Monitoring of its own`,
+            `watch accepts only clusters that this host can reach, got ${title} in another network. Peer the networks, or give that network its own Monitoring.`,
           ).message,
       );
   }

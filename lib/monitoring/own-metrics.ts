@@ -28,7 +28,10 @@ export function ownMetrics(cluster: string, host: HostAlias, ports: AlertingPort
         measuredBy: measured(series('brokers_receiver_failing'), 'receiver'),
         forSeconds: 120,
         severity: 'warning',
-        summary: { en: 'The receiver {receiver} takes no messages', zh: '接收方 {receiver} 拒收消息' },
+        summary: {
+          en: 'The receiver {receiver} is not accepting messages',
+          zh: '接收方 {receiver} 拒收消息',
+        },
         next: 'alerts --test',
       },
     ],

@@ -19,7 +19,7 @@ export interface MonitoringService extends Partial<
   readonly command: Command;
   /** Programs that the image must have. */
   readonly programs: readonly string[];
-  /** Port and path of a page that answers while it serves, e.g. `9093/-/ready`. */
+  /** Port and path of a page that answers while it is ready, e.g. `9093/-/ready`. */
   readonly readyAt: string;
   /** Whether it keeps data in `DATA_FOLDER`. */
   readonly hasData: boolean;

@@ -29,7 +29,7 @@ export interface Store {
   readonly alertmanagerPort: number;
 }
 
-/** Describes VictoriaMetrics, which scrapes, stores and draws. */
+/** Describes VictoriaMetrics, which scrapes, stores and charts the metrics. */
 export function victoriaMetrics({ settings, administrator, views, retentionDays }: Store): ServiceSpec {
   const logins = new Map<string, ISecret>([[ADMINISTRATOR, administrator.password]]);
   for (const view of views)
@@ -77,7 +77,7 @@ export function victoriaMetrics({ settings, administrator, views, retentionDays 
   });
 }
 
-/** Describes vmalert, which asks VictoriaMetrics by the rules, and tells Alertmanager. */
+/** Describes vmalert, which evaluates the rules against VictoriaMetrics and notifies Alertmanager. */
 export function ruleEvaluator({
   settings,
   administrator,

@@ -38,7 +38,7 @@ export class WatchList {
   }
 
   /**
-   * Makes `watchable` offer its metrics to the scraper. Does nothing the second time.
+   * Makes `watchable` expose its metrics to the scraper. Does nothing the second time.
    * @returns the groups that are new
    * @throws ValidationError for anything but a cluster or a pair, and for a name that another one has
    */
@@ -47,7 +47,7 @@ export class WatchList {
     if (!has(watchable, 'exposeMetrics')) {
       throw new ValidationError(
         this.owner,
-        `watch takes clusters and pairs whose hosts this library runs, got ${titleOf(watchable)}: leave it out`,
+        `watch accepts only clusters and HAProxy pairs that this library runs, got ${titleOf(watchable)}. Remove it from the call.`,
       );
     }
     const groups = watchable.exposeMetrics(this.scraper);
@@ -56,7 +56,7 @@ export class WatchList {
     if (twin !== undefined) {
       throw new ValidationError(
         this.owner,
-        `watched clusters must differ in name, got ${twin.metrics().cluster} for ${twin.title} and ${titleOf(watchable)}: give one another name`,
+        `Watched clusters must have different names, got ${twin.metrics().cluster} for ${twin.title} and ${titleOf(watchable)}. Rename one of them.`,
       );
     }
     this.watched.set(watchable, groups);
@@ -76,7 +76,7 @@ export class WatchList {
     if ([...taken.map(({ name }) => name), ...RESERVED_ALERTS].includes(alert.name)) {
       throw new ValidationError(
         this.owner,
-        `alerts of ${cluster} must differ in name, got ${alert.name} twice: choose another name`,
+        `The alerts of ${cluster} must have different names, got ${alert.name} twice. Choose another name.`,
       );
     }
     this.additions.push({ cluster, alerts: [alert] });
@@ -87,14 +87,14 @@ export class WatchList {
     this.additions.push({ cluster, panels: [panelOf(this.owner, cluster, options)] });
   }
 
-  /** Leaves the clusters beside the synthesised stack, for the command `export-monitoring`. */
+  /** Writes the clusters beside the synthesised stack, for the command `export-monitoring`. */
   public export(wording: AlertWording, scraper: Scraper): void {
     listBesideStack(this.owner, MONITORING_FILE, () =>
       this.views().map((view) => exportedCluster(view, wording, scraper)),
     );
   }
 
-  /** Describes the clusters in the order of the calls. Ask it at synth. */
+  /** Describes the clusters in the order of the calls. Call it at synth. */
   public views(): readonly ClusterView[] {
     return clusterViews(
       this.groups.map(({ metrics }) => metrics()),
@@ -108,7 +108,7 @@ export class WatchList {
     if (group !== undefined) return group.metrics();
     throw new ValidationError(
       this.owner,
-      `thresholds, alerts and panels belong to a watched cluster or pair, got ${titleOf(watchable)}: call watch with it first`,
+      `Thresholds, alerts and panels need a watched cluster or HAProxy pair, got ${titleOf(watchable)}. Call watch with it first.`,
     );
   }
 }

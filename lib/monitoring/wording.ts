@@ -4,12 +4,12 @@ import { assertOneOf } from '../core/config/values';
 import { ValidationError } from '../core/model/errors';
 import { AlertWording, INSTALLED_MANUAL } from './config/rule-groups';
 
-/** Chooses the texts of alerts. */
+/** Options for the text of alerts. */
 export interface WordingOptions {
-  /** Language of the alerts: English or Chinese. @default 'en' */
+  /** Language of the alerts: English, or Chinese with times in UTC+8. @default 'en' */
   readonly language?: 'en' | 'zh';
   /**
-   * Address under which your team reads the manual's page `alerts.md`. Alerts link to its sections.
+   * The URL at which your team reads the manual's page `alerts.md`. Alerts link to its sections.
    * @default the path of that page in the installed package
    */
   readonly manualUrl?: string;
@@ -32,6 +32,6 @@ export function assertPublicUrl(
   if (url === undefined || /^https?:\/\/[^\s#@]+$/.test(url)) return;
   throw new ValidationError(
     scope,
-    `${option} must be an HTTP address without a login or a #: write e.g. ${example}`,
+    `${option} must be an HTTP URL without credentials or a #, such as ${example}`,
   );
 }

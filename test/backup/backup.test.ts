@@ -41,7 +41,7 @@ describe('a Backup', () => {
     [{ key: 'in plain text' }, 'key'],
     [{ evry: '1h' }, 'every'],
     [{ to: Backup.oss('acme-backups') }, 'Backup.oss needs the RAM role of an ECS machine'],
-  ])('refuses %j', (props, words) => {
+  ])('rejects %j', (props, words) => {
     const { stack, cache } = onDocker();
     expect(() => new Backup(stack, 'backup', { of: [cache], to: FOLDER, ...props } as BackupProps)).toThrow(
       words,
@@ -60,7 +60,7 @@ describe('a Backup', () => {
     expect(node.metadata.some(({ data }) => String(data).endsWith('remove http://'))).toBe(warns);
   });
 
-  it('refuses a cluster that another one saves, and the monitoring host', () => {
+  it('rejects a cluster that another Backup has, and the monitoring host', () => {
     const { stack, platform, cache } = onDocker();
     new Backup(stack, 'first', { of: [cache], to: FOLDER });
     expect(() => new Backup(stack, 'second', { of: [cache], to: FOLDER })).toThrow(
@@ -80,7 +80,7 @@ describe('a target', () => {
     secretAccessKey: secret,
   };
 
-  it('is named as restic wants it', () => {
+  it("is named in restic's syntax", () => {
     expect(Backup.s3({ ...s3, prefix: 'a/b' })).toMatchObject({
       repositories: 's3:minio.example.com:9000/acme/a/b',
       options: [],
@@ -98,7 +98,7 @@ describe('a target', () => {
     ['prefix must look like', () => Backup.oss('acme', { prefix: '*' })],
     ['got one with a login', () => Backup.s3({ ...s3, endpoint: 'https://me:secret@minio.example.com' })],
     ['secretAccessKey', () => Backup.s3({ ...s3, secretAccessKey: 'plain' as never })],
-  ])('is refused: %s', (words, make) => {
+  ])('is rejected: %s', (words, make) => {
     expect(make).toThrow(words);
   });
 });
@@ -155,7 +155,7 @@ describe('machines', () => {
   });
 
   it.each([{ hours: [] }, { hours: [24] }, { keepDays: 0 }, { days: 3 }])(
-    'refuse the snapshots %j',
+    'reject the snapshots %j',
     (snapshots) => {
       expect(() => machines(new TerraformStack(new App(), 'prod'), {}, snapshots)).toThrow('snapshots');
     },

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { broughtFile } from '../../lib/rollout/operator/brought-file';
+import { suppliedFile } from '../../lib/rollout/operator/brought-file';
 
 const TEXT = '{"queues":[{"name":"订单"}]}';
 const folder = mkdtempSync(join(tmpdir(), 'brought-'));
@@ -12,7 +12,7 @@ afterAll(() => {
 
 function bring(bytes: Buffer): Promise<Buffer> {
   writeFileSync(join(folder, 'file'), bytes);
-  return broughtFile(join(folder, 'file'));
+  return suppliedFile(join(folder, 'file'));
 }
 
 describe('a file for a restore', () => {
@@ -24,7 +24,7 @@ describe('a file for a restore', () => {
     expect(String(await bring(bytes))).toBe(TEXT);
   });
 
-  it('keeps bytes that are no text', async () => {
+  it('keeps binary data unchanged', async () => {
     const dump = Buffer.from('REDIS0011\xff\xfe\0', 'latin1');
     expect(await bring(dump)).toEqual(dump);
   });

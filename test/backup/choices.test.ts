@@ -28,7 +28,7 @@ function choose(backups: readonly StoredBackup[], at?: string): number {
 const COLLAPSED = [backup(1), backup(2, { collapsedFrom: idOf(1) }), backup(3, { collapsedFrom: idOf(1) })];
 const TWO = [backup(1), backup(61, OTHER), backup(62)];
 
-describe('the backup that restore and verify take', () => {
+describe('the backup that restore and verify use', () => {
   it.each<[string, StoredBackup[], string | undefined, number]>([
     ['the newest', [backup(1), backup(2)], undefined, 2],
     ['no safety backup', [backup(1), backup(2), backup(3, SAFETY)], undefined, 2],

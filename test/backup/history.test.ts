@@ -48,7 +48,7 @@ print(json.dumps([decide(case) for case in json.load(sys.stdin)]))`;
 const NEW = ['new', 'bootstrapped'];
 const UPGRADED = ['old', 'upgraded'];
 
-/** Makes the backups of one cluster with these numbers of keys. */
+/** Builds the backups of one cluster with these numbers of keys. */
 const taken =
   (tags: Snapshot['tags']) =>
   (...counts: readonly number[]): readonly Snapshot[] =>

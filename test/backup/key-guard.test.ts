@@ -39,7 +39,7 @@ describe('a generated key', () => {
   it.each([
     ['this release', () => configurationOf(saved())],
     ['the release before', unguarded],
-  ])('of %s stays until its copy is confirmed', async (_, first) => {
+  ])('of %s is kept until its copy is confirmed', async (_, first) => {
     const state = new GuardedState();
     expect(await state.apply(first())).toBe('');
     for (const [loss, program] of Object.entries(LOSSES))

@@ -36,7 +36,7 @@ describe('the value of --at', () => {
     ['469D3AA9', { id: '469d3aa9' }],
     ['469d3aa9'.repeat(8), { id: '469d3aa9' }],
     ['latest', 'latest'],
-  ])('%s is no time', (text, at) => {
+  ])('%s is not a time', (text, at) => {
     expect(parseAt(text)).toEqual(at);
   });
 

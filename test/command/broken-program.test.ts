@@ -15,7 +15,7 @@ const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.30.0
 new brokers.ValkeyReplication(stack, 'carts', { platform });
 app.synth();`;
 
-/** Runs with an engine that nobody listens for, so the agent is seen to start. */
+/** Uses a Docker socket that nothing listens on, which shows that the agent starts. */
 function run(...words: readonly string[]): { status: number | null; stdout: string; stderr: string } {
   const env = { ...process.env, DOCKER_HOST: `unix://${cwd}/no-engine` };
   return spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });

@@ -130,7 +130,7 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
     );
   });
 
-  it('names an image, a processor or a file that it lacks', async () => {
+  it('names a missing image, CPU architecture or file', async () => {
     await expect(store.save([imageOf('c:1')], 'amd64', archive)).rejects.toThrow('lacks image c:1');
     await expect(store.save([imageOf('a:1')], 'arm64', archive)).rejects.toThrow('--architecture arm64');
     rmSync(join(unpacked, '.offline/images/amd64/a'));
@@ -144,7 +144,7 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
     ['mq --output cdktf.json', {}, 2, 'ends with .tar.gz'],
     ['mq --output none/a.tgz', {}, 2, 'a folder that exists'],
     ['mq', { TERRAFORM_BINARY_NAME: 'docker' }, 1, 'only starts Terraform'],
-  ])('refuses %s %j', async (words, variables, code, message) => {
+  ])('rejects %s %j', async (words, variables, code, message) => {
     const result = await bundle(words, variables);
     expect(result.output).toContain(message);
     expect([result.code, unfinished()]).toEqual([code, []]);
@@ -169,7 +169,7 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
     expect([existsSync(join(cwd, 'half.tgz')), unfinished().length]).toEqual([false, folders]);
   });
 
-  it('replaces the files of an earlier one, and keeps the state', async () => {
+  it('replaces the files of an earlier bundle, and keeps the state', async () => {
     write(unpacked, { 'terraform.mq.tfstate': 'deployed' });
     rmSync(join(cwd, 'node_modules/former'), { recursive: true });
     expect(await bundleAndUnpack()).toContain('Left out archives: mq-bundle.tar.gz');

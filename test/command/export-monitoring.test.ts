@@ -134,7 +134,7 @@ describe('an exported dashboard', () => {
     expect(uids[0]?.uid).toBe('brokers-99cbf73a874a');
   });
 
-  it('draws each panel in a place of its own, from the data source that people choose', () => {
+  it('gives each panel its own position, and uses the selected data source', () => {
     const { panels, templating } = dashboardOf('prod', 'orders');
     expect(templating.list).toMatchObject([{ name: 'datasource', type: 'datasource', query: 'prometheus' }]);
     expect(new Set(panels.map(({ gridPos: { x, y } }) => `${x} ${y}`)).size).toBe(panels.length);

@@ -73,18 +73,18 @@ function images(words: string): { status: number | null; output: string; changes
 }
 
 describe('cdktf-brokers images', () => {
-  it('provides the images of a Docker platform, and pushes nothing unasked', () => {
+  it('provides the images of a Docker platform, and pushes nothing without --push', () => {
     expect(images('local')).toEqual({ status: 0, output: `${BUILT}\n`, changes: [] });
   });
 
-  it("pushes an image for the machines' processor under the name that they pull", () => {
+  it("pushes an image for the machines' CPU under the name that they pull", () => {
     const { status, output, changes } = images(`registry ${PUSH}`);
     const target = `public.example.com/brokers/${TAG}-arm64`;
     expect([status, changes]).toEqual([0, [`tag ${BUILT}-arm64 ${target}`, `push --quiet ${target}`]]);
     expect(output).toContain(`the stack runs it as vpc.example.com/brokers/${TAG}-arm64`);
   });
 
-  it('pushes a name of images only if the registry lacks it', () => {
+  it('pushes a tag from the images option only if the registry does not have it', () => {
     expect(images(`new ${PUSH}`).changes).toContain('push --quiet public.example.com/brokers/cache:new');
     expect(images(`mine ${PUSH}`)).toMatchObject({ status: 0, changes: [] });
   });

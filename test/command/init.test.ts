@@ -18,7 +18,7 @@ import { codeOf, ROOT, sectionsOf } from '../docs/repository';
 const PTY = '@cdktf/node-pty-prebuilt-multiarch';
 const REPLACEMENT = 'npm:@lydell/node-pty@1.1.0';
 const NPM = execFileSync('sh', ['-c', 'command -v npm'], { encoding: 'utf8' }).trim();
-/** Notes an install instead of running it. Passes other commands on. */
+/** Records an install instead of running it. Passes other commands on. */
 const FAKE_NPM = `#!/bin/sh
 [ "$1" = install ] || exec '${NPM}' "$@"
 echo "$*" >>"$HOME/installs"
@@ -70,7 +70,7 @@ class Folder {
 }
 
 describe('cdktf-brokers init', () => {
-  it('installs nothing where the CLI starts, says the memory, and refuses a second run', () => {
+  it('installs nothing if the CLI starts, prints the memory, and rejects a second run', () => {
     const folder = new Folder(tools(''));
     expect(folder.init('kafka').stdout).toBe(`Wrote main.ts, which declares three hosts of kafka.
 They take up to 4.5 GiB of the Docker engine's memory; the option memoryMiB changes that.

@@ -23,7 +23,7 @@ function call(words: string, env = process.env): SpawnSyncReturns<string> {
   });
 }
 
-/** Tells whether a pair fits, and comes from the authority of `folder`. */
+/** Whether a certificate matches its key, and was issued by the CA in `folder`. */
 function isWhole(folder: string, pair: string): boolean {
   const read = (path: string): Buffer => readFileSync(join(cwd, folder, path));
   const certificate = new X509Certificate(read(`${pair}/certificate.pem`));
@@ -77,7 +77,7 @@ describe('an app with an outdir of its own', () => {
 });
 
 describe('cdktf-brokers certificates', () => {
-  it('makes one authority for commands that run at once, and says where the keys lie', async () => {
+  it('creates one CA for concurrent commands, and prints where the keys are', async () => {
     const run = (...words: string[]): Promise<{ readonly stdout: string }> =>
       promisify(execFile)(process.execPath, [PROGRAM, 'certificates', ...words], { cwd });
     const all = await Promise.all([
@@ -91,7 +91,7 @@ describe('cdktf-brokers certificates', () => {
     expect(['servers/mq', 'clients/a'].map((pair) => isWhole('certificates', pair))).toEqual([true, true]);
   });
 
-  it('leaves no half pair when it is killed between a key and its certificate', () => {
+  it('leaves no key without its certificate when it is killed in between', () => {
     const openssl = execFileSync('sh', ['-c', 'command -v openssl'], { encoding: 'utf8' }).trim();
     const tools = mkdtempSync(join(cwd, 'tools-'));
     const killing = `#!/bin/sh\n[ "$1" != genpkey ] || exec ${openssl} "$@"\nkill -KILL $PPID\n`;

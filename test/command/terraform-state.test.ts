@@ -34,7 +34,7 @@ it('finds the keys of backups in a state, with or without their guard, and no ot
   });
 });
 
-it('tells which secrets of the hosts are derived from a generated one', () => {
+it('finds which secrets on the hosts are derived from a generated one', () => {
   const outdir = mkdtempSync(join(tmpdir(), 'brokers-derived-'));
   onTestFinished(() => {
     rmSync(outdir, { recursive: true });

@@ -1,4 +1,4 @@
-import { assertNoneUsable, whyMayHaveServed } from '../../lib/command/unserved-state';
+import { assertNoneUsable, whyMayHoldData } from '../../lib/command/unserved-state';
 import { StateResource } from '../../lib/core/terraform/state-file';
 
 function resource(type: string, value?: object): StateResource {
@@ -19,7 +19,7 @@ it.each<[string, readonly StateResource[], Partial<typeof ONE>, boolean]>([
   ['has a platform without a marker beside a new one', [found(0), DISK], { platforms: 2 }, true],
   ['has hosts on other platforms', [found(0)], { hasOtherGroups: true }, true],
 ])('a stack that %s', (_, resources, declared, mayHoldData) => {
-  expect(whyMayHaveServed(resources, { ...ONE, ...declared }) !== undefined).toBe(mayHoldData);
+  expect(whyMayHoldData(resources, { ...ONE, ...declared }) !== undefined).toBe(mayHoldData);
 });
 
 it('keeps a cluster of which a majority runs, although its first deploy has failed', () => {

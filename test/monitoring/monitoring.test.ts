@@ -77,7 +77,7 @@ describe('a Monitoring', () => {
     expect(expr).not.toMatch(/%\{|\{\{|a"%/);
   });
 
-  it('words an alert with its host, the next command and its section', () => {
+  it('renders an alert with its host, the next command and its section', () => {
     const { monitoring, orders, rules } = made({
       language: 'zh',
       manualUrl: 'https://wiki.example.com/%{X}',
@@ -98,11 +98,11 @@ describe('a Monitoring', () => {
     [{ language: 'de' as 'en' }, 'language must be one of en, zh, got "de"'],
     [{ manualUrl: 'https://me:word@example.com/' }, 'manualUrl must be an HTTP address without a login'],
     [{ notfiy: [] } as object, 'did you mean notify?'],
-  ])('refuses %j', (props, message) => {
+  ])('rejects %j', (props, message) => {
     expect(() => made(props)).toThrow(message);
   });
 
-  it('refuses what it cannot watch', () => {
+  it('rejects what it cannot watch', () => {
     const { scope, platform, monitoring, orders } = made();
     expect(() => {
       monitoring.watch(platform as unknown as IWatchable);
@@ -119,14 +119,14 @@ describe('a Monitoring', () => {
 });
 
 describe('an ExternalMonitoring', () => {
-  it('refuses a scraper that is no peer', () => {
+  it('rejects a scraper that is not a Peer', () => {
     expect(
       () => new ExternalMonitoring(stack(), 'prometheus', { scraper: '10.0.0.1' as unknown as Peer }),
     ).toThrow("write e.g. Peer.ipv4('10.0.9.5')");
   });
 });
 
-describe('what users add', () => {
+describe('custom thresholds, alerts and panels', () => {
   const ALERT = {
     name: 'Channels',
     expression: 'rabbitmq_channels{cluster="$cluster"} > 9',
@@ -138,7 +138,7 @@ describe('what users add', () => {
     return fixture;
   }
 
-  it('becomes rules and panels of its cluster', () => {
+  it('become rules and panels of their cluster', () => {
     const { monitoring, orders, rules, file } = watching();
     monitoring.addThreshold(orders, { match: 'jobs.*', backlog: 77 });
     monitoring.addAlert(orders, ALERT);
@@ -153,7 +153,7 @@ describe('what users add', () => {
     [{ name: 'HostDown' }, 'got HostDown twice'],
     [{ name: 'two words' }, 'must be letters and digits'],
     [{ expression: 'up) or (up' }, 'balanced brackets'],
-  ])('is refused as the alert %j', (wrong, message) => {
+  ])('are rejected for the alert %j', (wrong, message) => {
     const { monitoring, orders } = watching();
     expect(() => {
       monitoring.addAlert(orders, { ...ALERT, ...wrong });
@@ -176,7 +176,7 @@ describe('what users add', () => {
     expect(rules().find(({ alert }) => alert === 'Channels')?.labels).toMatchObject({ role: 'impact' });
   });
 
-  it('is refused for a threshold of another product, and before watch', () => {
+  it('are rejected for a threshold of another product, and before watch', () => {
     const { monitoring, orders } = made();
     const add = (): void => {
       monitoring.addThreshold(orders, { match: '*', consumerLag: 1 });

@@ -20,7 +20,7 @@ function receiversOf(...notify: readonly Notify[]): readonly object[] {
 
 describe('a receiver', () => {
   it.each(['dingTalk', 'feishu', 'weCom', 'slack', 'webhook'] as const)(
-    'of %s refuses a URL in plain text, and does not repeat it',
+    'of %s rejects a URL in plain text, and does not repeat it',
     (kind) => {
       for (const plain of [URL, { value: URL }]) {
         const refusal = refusalOf(() => Notify[kind]({ url: plain as never }));
@@ -30,7 +30,7 @@ describe('a receiver', () => {
     },
   );
 
-  it('refuses a key that its robot cannot know or take', () => {
+  it('rejects a generated or malformed signing key', () => {
     const secret = Secret.generate(stack, 'key');
     expect(() => Notify.feishu({ url, secret })).toThrow('secret must come from the receiver');
     expect(() => Notify.dingTalk({ url, secret: 'SEC1' as never })).toThrow('secret must be a Secret');
@@ -51,7 +51,7 @@ describe('a receiver', () => {
     [{ username: 'me' }, 'username needs a password'],
     [{ tls: 'none', password: { value: '${var.word}' } }, "need TLS, got tls 'none'"],
     [{ authority: '/etc/ssl/own.pem' }, 'authority must'],
-  ])('of mail refuses %j', (changes, message) => {
+  ])('of mail rejects %j', (changes, message) => {
     expect(() => Notify.email({ ...MAIL, ...changes })).toThrow(message);
   });
 
@@ -78,7 +78,7 @@ describe('a receiver', () => {
     ]);
   });
 
-  it('is fetched anew by a machine when another secret of KMS has its URL', () => {
+  it('is fetched again by a machine when its URL moves to another KMS secret', () => {
     const [one, other] = ['one', 'other'].map((name) =>
       receiversOf(Notify.slack({ url: Secret.fromKms(name) })),
     );
@@ -92,7 +92,7 @@ describe('a Monitoring', () => {
     [{ notify: [URL] }, 'notify[0] must be a receiver, got a text'],
     [{ notify: URL }, 'notify must be a list'],
     [{ heartbeat: URL }, 'heartbeat must be a Secret, since whoever has the URL can post, got plain text'],
-  ])('refuses %j', (props: Partial<MonitoringProps>, message) => {
+  ])('rejects %j', (props: Partial<MonitoringProps>, message) => {
     const platform = new DockerPlatform(stack, 'docker');
     const refusal = refusalOf(() => new Monitoring(stack, 'monitoring', { platform, ...props }));
     expect(refusal).toContain(`prod/monitoring: ${message}`);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pythonModule } from '../../lib/core/node/python-module';
 
-/** Has a clock that only `run` moves, and a DingTalk robot that gives `answer`. */
+/** Has a clock that only `run` moves, and a DingTalk bot that gives `answer`. */
 const PROGRAM = `
 import json, sys, tempfile, time
 from pathlib import Path
@@ -83,7 +83,7 @@ describe('a message', () => {
     ]);
   });
 
-  it('keeps a name text, on its line', () => {
+  it('treats a name as plain text on one line', () => {
     const message = String.raw`Message(EN, "firing", [alert("A", "@ALL <at>&[a](b) {0}\n\u202ex a@b")])`;
     expect(
       evaluated(`[chat_text(${message}, 2048, each).split("\\n")[2] for each in (for_robots, for_slack)]`),
@@ -102,7 +102,7 @@ describe('a message', () => {
   });
 });
 
-describe('the reason of a refusal', () => {
+describe('the error of a failed delivery', () => {
   it('has no part of the URL, encoded or not', () => {
     const receiver = `Receiver("a", "webhook", "https://me:p%40ss@id.example.com/hook/abcdefgh?key=12345678", "SEC1")`;
     const echo = 'p@ss id.example.com abcdefgh 12345678 SEC1 sign=x%3D invalid hook';
@@ -113,7 +113,7 @@ describe('the reason of a refusal', () => {
 });
 
 describe('a receiver', () => {
-  it('hears of an alert once, again after four hours, and of its end', () => {
+  it('is notified when an alert fires, after four hours, and when it resolves', () => {
     expect(evaluated('run(14_500, [alert("A")])', 'run(60, [])', 'sent')).toEqual([
       [0, 'WARNING A'],
       [14_400, 'WARNING A'],
@@ -121,7 +121,7 @@ describe('a receiver', () => {
     ]);
   });
 
-  it('hears nothing again after a restart of the relay, but of the end', () => {
+  it('gets no duplicate after a restart of the relay, but does get the resolution', () => {
     const lines = ['run(5, [alert("A")])', 'outbox = new_outbox()', 'run(5, [alert("A")])', 'run(20, [])'];
     expect(evaluated(...lines, 'sent')).toEqual([
       [0, 'WARNING A'],
@@ -136,7 +136,7 @@ describe('a receiver', () => {
     ).toEqual([15, 60]);
   });
 
-  it('that refuses with the status 200 is tried ever more rarely, until it takes the message', () => {
+  it('that reports an error with status 200 is retried with backoff until it accepts the message', () => {
     const lines = [
       REFUSAL,
       'run(140, [alert("A")])',
@@ -152,7 +152,7 @@ describe('a receiver', () => {
     expect(evaluated(REFUSAL, 'run(1, [alert("A")])', 'run(60, [alert("A")], {"A"})', 'len(sent)')).toBe(1);
   });
 
-  it('hears of a consequence only if that outlasts its cause by two minutes', () => {
+  it('is notified of a consequence only if it outlasts its cause by two minutes', () => {
     const [cause, consequence] = ['alert("A", role="cause")', 'alert("B", role="consequence")'];
     expect(evaluated(`run(10, [${cause}])`, `run(200, [${consequence}])`, 'sent')).toEqual([
       [0, 'WARNING mq is degraded'],
@@ -161,7 +161,7 @@ describe('a receiver', () => {
     ]);
   });
 
-  it('hears once that a cluster is degraded, is out of service, and has recovered', () => {
+  it('is notified once each that a cluster is degraded, is out of service, and has recovered', () => {
     const phases = [
       'DOWN',
       'DOWN, OTHER_DOWN',
@@ -177,7 +177,7 @@ describe('a receiver', () => {
     ]);
   });
 
-  it('hears that an outage is over while a host stays down', () => {
+  it('is notified that an outage is over while a host stays down', () => {
     expect(evaluated('run(10, [DOWN, OUTAGE])', 'run(200, [DOWN])', 'sent')).toEqual([
       [0, 'CRITICAL mq is out of service'],
       [100, 'RESOLVED mq is degraded'],
@@ -208,7 +208,7 @@ describe('a receiver', () => {
     expect(evaluated(...lines, `[${mentions} for body in sent]`)).toEqual([expected, null, null]);
   });
 
-  it('gets a mail once, although its server breaks the connection at the goodbye', () => {
+  it('gets a mail once, although its server drops the connection at QUIT', () => {
     const lines = [
       'import smtplib',
       'class Server(smtplib.SMTP):',

@@ -11,7 +11,7 @@ describe('the retention', () => {
     expect(retentionDays('monitoring', undefined, diskGiB)).toBe(days);
   });
 
-  it('is refused with the disk that would hold it', () => {
+  it('is rejected with the disk size that it would need', () => {
     expect(() => retentionDays('monitoring', 365, 100)).toThrow('use at most 129, or a disk of 248 GiB');
     expect(retentionDays('monitoring', 365, 248)).toBe(365);
   });

@@ -43,7 +43,7 @@ function setUp(other?: Partial<Holder>, releasesAfter = Infinity) {
 const hasWaited = (waited: boolean): Promise<boolean> => Promise.resolve(waited);
 
 describe('the lock', () => {
-  it('refuses a command, and names the holder on another computer', async () => {
+  it('fails a command, and names the holder on another computer', async () => {
     const { lock, store } = setUp({ command: 'drill', pid: 7 });
     await expect(lock.hold(RESTART, hasWaited)).rejects.toThrow(
       'locked by cdktf-brokers drill by ops@laptop (process 7), since 2026-12-30 03:04:05 UTC',
@@ -51,7 +51,7 @@ describe('the lock', () => {
     expect(store.entries.size).toBe(1);
   });
 
-  it('makes a deploy wait, which says once for whom', async () => {
+  it('makes a deploy wait, and prints the holder once', async () => {
     const { lock, printed } = setUp({}, 10);
     expect(await lock.hold({}, hasWaited)).toBe(true);
     expect(printed).toEqual([expect.stringContaining('held by a deploy by ops@laptop')]);

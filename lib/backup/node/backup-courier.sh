@@ -1,9 +1,9 @@
 #!/bin/bash
-# backup-courier FOLDER ACTION: connects a server to the keeper of its host, and holds it during a restore.
-# FOLDER lies on the server's data disk.
-#   start PROGRAM COMMAND...   serves the keeper in the background unless PROGRAM is -, and becomes COMMAND
-#   run PROGRAM...             does what the keeper orders
-#   ready COMMAND...           fails during a restore, and becomes COMMAND otherwise
+# backup-courier FOLDER ACTION: connects a server to its host's backup sidecar, and holds it in a restore.
+# FOLDER is on the server's data disk.
+#   start PROGRAM COMMAND...   answers the sidecar in the background unless PROGRAM is -, and execs COMMAND
+#   run PROGRAM...             runs the sidecar's requests
+#   ready COMMAND...           fails during a restore, and execs COMMAND otherwise
 #   store                      stages standard input for a restore, and prints its digest
 #   hold                       keeps the software from its next start
 #   is-held                    exits 0 while the software is kept from starting
@@ -14,10 +14,10 @@ folder=$1 action=$2
 shift 2
 # Names in capitals would overwrite variables that the software gets, such as its PORT.
 readonly keeper_port=${BROKERS_KEEPER_PORT:-9102} held=/run/brokers/held
-# Exists once a loop runs that tells the id of the cluster.
+# Exists once a loop runs that reports the id of the cluster.
 readonly current=/run/brokers/courier-2
 
-# Shows that this side knows the secret of the link, without telling it.
+# Proves that this side knows the shared secret, without revealing it.
 proof() {
   printf '%s %s %s' "$1" "$2" "$(</etc/brokers/secrets/backup-link)" | sha256sum | cut -c 1-64
 }
@@ -38,7 +38,7 @@ passwords() (
   (($? < 2))
 )
 
-# Takes one order on descriptor 3. Anybody on this machine might listen there.
+# Handles one request on descriptor 3. Any process on this machine might be listening there.
 obey() {
   local own theirs shown order words
   own=$(</proc/sys/kernel/random/uuid)
@@ -85,7 +85,7 @@ start() {
     trap 'exit 0' TERM
     /opt/brokers/bin/install-files >/dev/null
     touch "$held" /run/brokers/started
-    echo 'waits for the end of a restore'
+    echo 'waiting for a restore to finish'
     while [[ -e $folder/hold ]]; do sleep 0.2; done
     rm "$held"
   fi
@@ -99,7 +99,7 @@ case $action in
   ready)
     [[ -d $current ]] || { mkdir "$current" && replace_loop; } </dev/null >/dev/null 2>&1
     [[ -e $folder/hold ]] || exec "$@"
-    echo 'a restore has not ended: wait for it, or repeat cdktf-brokers restore' >&2
+    echo 'a restore has not finished: wait for it, or repeat cdktf-brokers restore' >&2
     exit 1
     ;;
   hold) install -d -m 711 "$folder" && touch "$folder/hold" && sync "$folder" ;;

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # backup-node ACTION
-# Keeps the backups of this host's cluster. A failure prints one sentence on standard error.
+# Manages the backups of this host's cluster. A failure prints one sentence on standard error.
 #   serve             takes a backup whenever one is due and no other host does
 #   yield             waits for the end of a backup, begins none of its own for two minutes, and removes
 #                     stale locks. Prints {"cluster": ID}, where earlier releases print nothing
@@ -15,7 +15,7 @@
 #   look [repaired]   reads the list of backups again
 #   access            prints the target with its key and credentials
 #   warnings          prints a sentence if the key does not open the target
-#   state, metrics    print how the backups stand, as far as this host has seen
+#   state, metrics    print the backup status, as far as this host has seen
 #   fetch             prints a new backup for restic
 import contextlib
 import json
@@ -46,7 +46,7 @@ def serve() -> None:
 def step_back() -> None:
     with alone():
         schedule.YIELDED.touch()
-        # The command that follows reports a target that is away.
+        # The command that follows reports an unreachable target.
         with contextlib.suppress(Trouble):
             Repository().unlock()
         print(json.dumps({"cluster": identity.latest().cluster}))
@@ -104,8 +104,8 @@ def warnings() -> None:
         repository = Repository()
         if repository.run("cat", "config", "--no-lock", seconds=10, allowed=WRONG_KEY).returncode != 0:
             print(
-                f"the key does not open {repository.shown}, so no backup is taken: "
-                "set key to the key that made it, or choose another prefix or folder"
+                f"the key does not open {repository.shown}, so no backup is taken. "
+                "Set key to the key that created the repository, or choose another prefix or folder."
             )
 
 

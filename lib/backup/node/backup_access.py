@@ -39,7 +39,7 @@ def metadata(path: str, header: str, value: str, method: str = "GET") -> str:
 
 
 def access() -> Access:
-    """Asks anew each time, since the keys of a role expire."""
+    """Fetches the credentials each time, since the keys of a role expire."""
     own = settings()
     if not own.by_role:
         return Access(

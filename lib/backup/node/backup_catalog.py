@@ -71,7 +71,7 @@ class Catalog:
         self.repository.forget([*backups, *records], may_postpone)
 
     def prune(self, keep: int) -> None:
-        """Leaves it for later while others are at work."""
+        """Postpones pruning while others use the repository."""
         own = {each.id for each in self.backups({}) if each.is_own}
         counts = {backup: self.counts_in(record) for backup, record in self.records.items() if backup in own}
         expired = history.expired(self.backups(counts), self.own, keep)

@@ -64,7 +64,7 @@ def backups_of(
 
 
 def has_collapsed(before: Backup, after: Backup) -> bool:
-    """Tells whether a count has fallen below half. Judges by the size where there are no counts."""
+    """Whether a count has fallen below half. Judges by the size where there are no counts."""
     if before.counts is None or after.counts is None or not any(before.counts.values()):
         return 2 * after.bytes < before.bytes
     return any(2 * after.counts.get(what, count) < count for what, count in before.counts.items())
@@ -90,7 +90,7 @@ def collapsed_from(backups: Sequence[Backup]) -> Iterator[tuple[str, str]]:
 
 
 def superseded(backups: Sequence[Backup], snapshots: Sequence[Snapshot]) -> set[str]:
-    """Finds the clusters that have taken no backup since their data went on in another cluster."""
+    """Finds the clusters that have taken no backup since their data was restored into another cluster."""
     found = set()
     for restore in (each for each in snapshots if "restored-from" in each.tags):
         source, heir = (regular_of(backups, restore.tags[name]) for name in ("restored-from", "cluster"))
@@ -112,7 +112,7 @@ def due_time(backups: Sequence[Backup], started: float, every: float) -> float:
 
 
 def expired(backups: Sequence[Backup], own: Identity, keep: int) -> list[Backup]:
-    """Spares both sides of a collapse: without the second, the next call would not see it."""
+    """Keeps both sides of a collapse: without the second, the next call would not see it."""
     # Hosts without a roll-out never get an id. Others are without one only until the next deploy.
     if not own.cluster and any(each.is_own and "cluster" in each.tags for each in backups):
         return []

@@ -18,7 +18,7 @@ def remembered() -> Identity:
 
 
 def asked() -> Identity:
-    """The caller must hold the lock `alone`. Raises `Trouble` while the server does not run."""
+    """The caller must hold the lock `alone`. Raises `Trouble` while the server is not running."""
     line, draft = link.cluster_id_line(), REMEMBERED.with_suffix(".new")
     draft.write_text(line)
     draft.replace(REMEMBERED)

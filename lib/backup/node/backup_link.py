@@ -1,4 +1,4 @@
-"""Gives orders to the courier in the server's container, which calls once a second."""
+"""Sends requests to the backup agent in the server's container, which connects once a second."""
 
 import contextlib
 import hashlib
@@ -23,7 +23,7 @@ SILENT_SECONDS = 900
 
 @contextlib.contextmanager
 def ordered(listener: socket.socket, order: str) -> Iterator[io.BufferedIOBase]:
-    """Waits for a caller that knows the secret of the link, and gives it an order."""
+    """Waits for a caller that knows the shared secret, and sends it a request."""
     deadline = time.monotonic() + CALL_SECONDS
     while (left := deadline - time.monotonic()) > 0:
         listener.settimeout(left)
@@ -33,14 +33,14 @@ def ordered(listener: socket.socket, order: str) -> Iterator[io.BufferedIOBase]:
             break
         with connection, connection.makefile("rwb") as stream:
             connection.settimeout(CALL_SECONDS)
-            if is_courier(stream, order):
+            if is_agent(stream, order):
                 connection.settimeout(SILENT_SECONDS)
                 yield stream
                 return
-    raise Trouble("its server does not run", NOT_YET)
+    raise Trouble("its server is not running", NOT_YET)
 
 
-def is_courier(stream: io.BufferedIOBase, order: str) -> bool:
+def is_agent(stream: io.BufferedIOBase, order: str) -> bool:
     own = secrets.token_hex(16)
     try:
         theirs = stream.readline(100).decode(errors="replace").strip()
@@ -52,12 +52,12 @@ def is_courier(stream: io.BufferedIOBase, order: str) -> bool:
 
 
 def result_of(listener: socket.socket) -> str:
-    """Returns the last line that the last order has printed."""
+    """Returns the last line that the last request has printed."""
     with ordered(listener, "result") as stream:
-        code, _, words = stream.readline().decode(errors="replace").strip().partition(" ")
+        code, _, text = stream.readline().decode(errors="replace").strip().partition(" ")
     if code != "0":
-        raise Trouble(words or "its server has ended", NOT_YET if code == str(NOT_YET) else 1)
-    return words
+        raise Trouble(text or "its server has exited", NOT_YET if code == str(NOT_YET) else 1)
+    return text
 
 
 def cluster_id_line() -> str:
@@ -67,17 +67,17 @@ def cluster_id_line() -> str:
             stream.readline()
             return stream.readline(100).decode(errors="replace").strip()
         except OSError:
-            raise Trouble("its server has ended", NOT_YET) from None
+            raise Trouble("its server has exited", NOT_YET) from None
 
 
 def fetch(order: str, output: IO[bytes]) -> None:
-    """Copies the server's answer to an order. Raises trouble unless it is whole."""
+    """Copies the server's answer to a request. Fails unless it is complete."""
     with socket.create_server(("127.0.0.1", PORT)) as listener:
         try:
             with ordered(listener, order) as stream:
                 shutil.copyfileobj(stream, output)
         except OSError as error:
-            raise Trouble(f"the backup breaks off: {error}") from None
+            raise Trouble(f"the backup was interrupted: {error}") from None
         result_of(listener)
 
 
@@ -88,13 +88,13 @@ def lines_of(order: str) -> list[str]:
 
 
 def deliver(source: IO[bytes]) -> None:
-    """Has the server stage a file for a restore. Raises trouble unless it has every byte."""
+    """Makes the server stage a file for a restore. Fails unless it received every byte."""
     digest = hashlib.sha256()
     with socket.create_server(("127.0.0.1", PORT)) as listener:
-        # The result says why a courier has hung up.
+        # The result says why the agent has hung up.
         with contextlib.suppress(OSError), ordered(listener, "store") as stream:
             while chunk := source.read(1 << 20):
                 digest.update(chunk)
                 stream.write(chunk)
         if result_of(listener) != digest.hexdigest():
-            raise Trouble("its server has got only a part of the backup")
+            raise Trouble("its server received only part of the backup")

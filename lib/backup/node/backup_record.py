@@ -1,4 +1,4 @@
-"""Makes the record beside a backup: what the server has counted, and the generated passwords of its users."""
+"""Builds the record of a backup: the server's counts, and the generated passwords of its users."""
 
 import json
 from urllib.parse import urlencode

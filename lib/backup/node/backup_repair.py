@@ -29,7 +29,7 @@ def check(repository: Repository, *options: str) -> Findings:
 
 
 def is_damaged(repository: Repository) -> bool:
-    """Reads all data, and notes the result."""
+    """Reads all data, and records the result."""
     has_errors = check(repository, "--read-data", WAITING).errors > 0
     note(replace(state(), damaged=time.time() if has_errors else 0))
     return has_errors

@@ -15,7 +15,7 @@ from node_command import Trouble
 
 # Exit codes of restic.
 NO_REPOSITORY, LOCKED, WRONG_KEY = 10, 11, 12
-# restic would try a target that is away for 15 minutes.
+# restic would try an unreachable target for 15 minutes.
 ASK_SECONDS = 45
 WAITING = "--retry-lock=2m"
 RECORD = "record.json"
@@ -91,7 +91,7 @@ class Repository:
             errors = process.stderr.read().decode(errors="replace")
         if process.returncode != 0:
             reason = self.reason(process.returncode, errors)
-            raise Trouble(f"backup {snapshot} cannot be read: {reason}. If it is damaged, see backup repair")
+            raise Trouble(f"backup {snapshot} cannot be read: {reason}. If it is damaged, run backup repair")
 
     def run(
         self,
@@ -107,7 +107,7 @@ class Repository:
             except subprocess.TimeoutExpired as late:
                 process.kill()
                 told = (
-                    self.last_words((late.stderr or b"").decode(errors="replace"))
+                    self.last_error((late.stderr or b"").decode(errors="replace"))
                     or f"no answer in {seconds} s"
                 )
                 raise Trouble(f"{self.shown} cannot be reached: {told}") from None
@@ -129,18 +129,18 @@ class Repository:
 
     def reason(self, code: int, errors: str) -> str:
         if code == WRONG_KEY:
-            return f"the key does not open {self.shown}: deploy the key that made it, or choose another place"
+            return f"the key does not open {self.shown}: deploy the key that created it, or use another target"
         if code == LOCKED:
             return f"{self.shown} is locked: try again later. A dead host's lock expires after 30 minutes"
-        return f"{self.shown}: {self.last_words(errors) or f'restic has ended with {code}'}"
+        return f"{self.shown}: {self.last_error(errors) or f'restic exited with {code}'}"
 
     def as_on_machine(self, text: str) -> str:
         """Names a folder as the user has, and not by its mount in this container."""
         return text.replace(self.access.repositories, settings().folder) if settings().folder else text
 
-    def last_words(self, errors: str) -> str:
-        """Returns restic's last complaint, without the credentials that a service may repeat in it."""
-        # A stack trace is indented, or has no blank.
+    def last_error(self, errors: str) -> str:
+        """Returns restic's last error, without the credentials that a service may repeat in it."""
+        # A stack trace is indented, or has no space.
         lines = [line for line in errors.splitlines() if " " in line and not line[0].isspace()]
         words = lines[-1] if lines else ""
         with contextlib.suppress(ValueError, KeyError, TypeError):

@@ -26,7 +26,7 @@ YIELDED, WITHOUT_ID = RUN / "backup-yielded", RUN / "backup-without-id"
 
 
 def awaits_id(own: Identity) -> bool:
-    """Counts from when the server first served without an id. It may have just been started empty."""
+    """Counts from when the server was first healthy without an id. It may have just been started empty."""
     if own.cluster:
         WITHOUT_ID.unlink(missing_ok=True)
         return False
@@ -70,6 +70,6 @@ def serve() -> None:
         except Trouble as trouble:
             if str(trouble) != told:
                 told = str(trouble)
-                print(f"takes no backup: {told}", flush=True)
+                print(f"cannot take a backup: {told}", flush=True)
             idle = 0 if trouble.exit_code == NOT_YET else min(own.every_seconds, RETRY_SECONDS)
         time.sleep(max(idle, 1))

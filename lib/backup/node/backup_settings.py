@@ -1,4 +1,4 @@
-"""Reads what a keeper is told by its deploy."""
+"""Reads the settings that a deploy gives the backup sidecar."""
 
 import hashlib
 import json
@@ -19,7 +19,7 @@ class Settings:
     rank: int
     hosts: int
     format: int
-    # Is 0 for a keeper that only reads.
+    # Is 0 for a sidecar that only reads.
     every_seconds: int
     keep: int
     repositories: str
@@ -49,5 +49,5 @@ def signature(role: str, text: str) -> str:
 
 
 def deployment() -> str:
-    """Tells the backups that this Terraform state has deployed from those of another."""
+    """Distinguishes the backups that this Terraform state has deployed from those of another."""
     return signature("deployment", settings().group)[:12]

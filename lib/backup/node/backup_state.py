@@ -1,4 +1,4 @@
-"""Remembers how the backups of this host's cluster stand, and keeps the processes of this host apart."""
+"""Stores the backup status of this host's cluster, and provides the lock for this host's processes."""
 
 import contextlib
 import fcntl

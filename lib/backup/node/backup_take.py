@@ -27,7 +27,7 @@ WITHOUT_UPKEEP = history.SAFETY, "repair"
 
 
 def look(catalog: Catalog) -> float:
-    """Notes what the repository has, and returns when the next backup is due."""
+    """Records what the repository has, and returns when the next backup is due."""
     backups, before, every, now = catalog.backups({}), state(), settings().every_seconds, time.time()
     # This host's clock may have been set back.
     started, failed = min(before.started, now), min(before.failed, now)
@@ -91,5 +91,5 @@ def take(reason: str, precedes: str = "") -> str:
             raise Trouble(repair.damage(repository))
         catalog.prune(given.keep)
     except Trouble as trouble:
-        raise Trouble(f"the backup is taken, but old ones cannot be deleted: {trouble}") from None
+        raise Trouble(f"the backup was taken, but old ones cannot be deleted: {trouble}") from None
     return backup

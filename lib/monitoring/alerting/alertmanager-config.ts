@@ -1,8 +1,8 @@
 import { INHIBIT_RULES } from './inhibit-rules';
 
 /**
- * The scrapes of one fault lie up to 10 s apart. So `HostDown` is known before the `ServiceDown` of its host
- * is sent, and hosts that die together share a message.
+ * The scrapes that detect one fault are up to 10 s apart. This wait lets `HostDown` fire before the host's
+ * `ServiceDown` is sent, and lets hosts that fail together share a message.
  */
 const CAUSE_TIMES = { group_wait: '12s', group_interval: '15s', repeat_interval: '15s' };
 const OUTAGE_TIMES = { group_wait: '1s', group_interval: '10s', repeat_interval: '10s' };
@@ -26,7 +26,7 @@ export function renderAlertmanagerConfig(relayPort: number): string {
       {
         matchers: ['alertname="Heartbeat"'],
         receiver: 'heartbeat',
-        // Every third look sends it.
+        // Every third interval sends it.
         ...{ group_wait: '0s', group_interval: '20s', repeat_interval: '45s' },
       },
       { matchers: ['severity="none"'], receiver: 'nobody' },

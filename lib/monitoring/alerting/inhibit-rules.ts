@@ -5,7 +5,7 @@ export interface InhibitRule {
   readonly equal?: readonly string[];
 }
 
-/** Say which alerts keep others from people. None inhibits an outage, or what affects clients. */
+/** Which alerts suppress others. None inhibits an outage, or an alert that affects clients. */
 export const INHIBIT_RULES: readonly InhibitRule[] = [
   {
     source_matchers: ['alertname="HostDown"'],

@@ -15,54 +15,54 @@ const SMTP_PORTS = { starttls: 587, implicit: 465, none: 25 } as const;
 /** Matches a phone number, or a user's id in a chat service. */
 const PERSON = /^[\w+.-]{1,64}$/;
 
-/** What every receiver takes. */
+/** Options that all receivers share. */
 export interface ReceiverOptions {
-  /** The least severity that it gets. @default 'warning', which is every alert */
+  /** The lowest severity that it receives. @default 'warning', which is every alert */
   readonly severity?: 'critical' | 'warning';
 }
 
 /** A receiver that needs only its URL. */
 export interface UrlReceiverOptions extends ReceiverOptions {
-  /** The whole URL. It is a secret, since whoever has it can post. */
+  /** The full URL. It must be a secret, since anyone who has it can post. */
   readonly url: ISecret;
 }
 
-/** A robot that posts to a group chat. */
+/** A bot that posts to a group chat. If the bot requires a keyword, use `cdktf-brokers`. */
 export interface RobotOptions extends UrlReceiverOptions {
   /**
-   * Who is mentioned in a message with a critical alert: user ids, or `all`.
-   * DingTalk and WeCom also take phone numbers.
+   * Who is mentioned in critical alerts and test messages: user ids, or `all`.
+   * DingTalk and WeCom also accept phone numbers.
    * @default nobody
    */
   readonly mention?: readonly string[];
 }
 
-/** A group robot that can ask for signatures. */
+/** A group chat bot that can require signed messages. */
 export interface SignedRobotOptions extends RobotOptions {
-  /** The robot's key for signatures. @default messages are not signed */
+  /** The bot's signing key. @default messages are not signed */
   readonly secret?: ISecret;
 }
 
-/** A program of your own. A login in its URL is sent as basic authentication. */
+/** Your own HTTP endpoint. Credentials in its URL are sent as basic authentication. */
 export interface WebhookOptions extends UrlReceiverOptions {
-  /** PEM certificates to verify the server with. @default the public authorities */
+  /** CA certificates in PEM format to verify the server with. @default the public CAs */
   readonly authority?: string;
   /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
 }
 
-/** Mailboxes, and the SMTP server that takes mail for them. */
+/** Email recipients, and the SMTP server to send through. */
 export interface EmailOptions extends ReceiverOptions {
   /** Name or IPv4 address of the server. */
   readonly host: string;
   /** @default 587, or 465 with `implicit`, or 25 with `none` */
   readonly port?: number;
   /**
-   * When TLS begins. A server without it gets no mail, except with `none`.
-   * @default 'implicit' at port 465, else 'starttls'
+   * How TLS is started. No mail is sent to a server without TLS, unless this is `none`.
+   * @default 'implicit' on port 465, otherwise 'starttls'
    */
   readonly tls?: 'starttls' | 'implicit' | 'none';
-  /** PEM certificates to verify the server with. @default the public authorities */
+  /** CA certificates in PEM format to verify the server with. @default the public CAs */
   readonly authority?: string;
   /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
@@ -70,9 +70,9 @@ export interface EmailOptions extends ReceiverOptions {
   readonly from: string;
   /** At least one address. */
   readonly to: readonly string[];
-  /** @default `from` */
+  /** The SMTP user name. @default `from` */
   readonly username?: string;
-  /** @default no login */
+  /** The SMTP password. It is never sent without TLS. @default no authentication */
   readonly password?: ISecret;
 }
 
@@ -82,7 +82,7 @@ export type ReceiverKind = 'dingtalk' | 'feishu' | 'wecom' | 'slack' | 'webhook'
 /** The checked options of a receiver, with their defaults. */
 export interface ReceiverSettings {
   readonly url?: ISecret;
-  /** A robot's key, or the password for SMTP. */
+  /** A bot's key, or the password for SMTP. */
   readonly secret?: ISecret;
   readonly authority?: string;
   readonly host?: string;
@@ -96,14 +96,14 @@ export interface ReceiverSettings {
 }
 
 /**
- * A receiver of alerts, for the option `notify` of a `Monitoring`.
+ * A receiver of alerts, for the `notify` option of `Monitoring`. Changing receivers restarts nothing.
  * Each method throws a `ValidationError` for a bad option, such as a URL in plain text.
  *
  * @example
  * Notify.weCom({ url: Secret.fromVariable(stack, 'robot_url') });
  */
 export class Notify {
-  /** Posts to a custom robot of a DingTalk group. */
+  /** Posts to a custom bot of a DingTalk group. */
   public static dingTalk(options: SignedRobotOptions): Notify {
     return new Notify('dingtalk', signed('Notify.dingTalk', options));
   }
@@ -113,19 +113,22 @@ export class Notify {
     return new Notify('feishu', signed('Notify.feishu', options));
   }
 
-  /** Posts to a robot of a WeCom group. */
+  /** Posts to a bot of a WeCom group. */
   public static weCom(options: RobotOptions): Notify {
     assertOptions('Notify.weCom', options, OPTIONS.RobotOptions);
-    return new Notify('wecom', robotOf('Notify.weCom', options));
+    return new Notify('wecom', botOf('Notify.weCom', options));
   }
 
   /** Posts to an incoming webhook of Slack. */
   public static slack(options: RobotOptions): Notify {
     assertOptions('Notify.slack', options, OPTIONS.RobotOptions);
-    return new Notify('slack', robotOf('Notify.slack', options));
+    return new Notify('slack', botOf('Notify.slack', options));
   }
 
-  /** Posts JSON in the format of Alertmanager's webhook. */
+  /**
+   * Posts JSON in the format of Alertmanager's webhook, with `stack` and the message as `text` added. A test
+   * message has no `alerts`.
+   */
   public static webhook(options: WebhookOptions): Notify {
     const subject = 'Notify.webhook';
     assertOptions(subject, options, OPTIONS.WebhookOptions);
@@ -156,14 +159,14 @@ function severityOf(subject: string, { severity }: ReceiverOptions): ReceiverSet
   return { severity };
 }
 
-function robotOf(subject: string, options: RobotOptions): ReceiverSettings {
+function botOf(subject: string, options: RobotOptions): ReceiverSettings {
   const { mention } = options;
   for (const person of (mention ?? []) as readonly unknown[]) {
     if (typeof person === 'string' && PERSON.test(person)) continue;
     const got = typeof person === 'string' ? JSON.stringify(person) : kindOf(person);
     throw new ValidationError(
       subject,
-      `mention must list user ids, phone numbers or all, got ${got}: write each as a string without an @`,
+      `mention must list user ids, phone numbers or all, got ${got}. Write each as a string without an @.`,
     );
   }
   return { ...urlOf(subject, options), ...defined({ mention: mention && [...mention] }) };
@@ -174,8 +177,8 @@ export function assertSecretUrl(subject: ErrorSubject, option: string, url: unkn
   if (typeof url === 'string' || url === undefined) {
     throw new ValidationError(
       subject,
-      `${option} must be a Secret, since whoever has the URL can post, got ${url === undefined ? 'nothing' : 'plain text'}: ` +
-        'use Secret.fromVariable(scope, id), Secret.fromFile(path) or Secret.of(token)',
+      `${option} must be a Secret, because anyone who has the URL can post, got ${url === undefined ? 'nothing' : 'plain text'}. ` +
+        'Use Secret.fromVariable(scope, id), Secret.fromFile(path) or Secret.of(token).',
     );
   }
   assertSecret(subject, option, url);
@@ -186,7 +189,7 @@ function assertGiven(subject: ErrorSubject, option: string, { generated }: ISecr
   if (generated !== true) return;
   throw new ValidationError(
     subject,
-    `${option} must come from the receiver, got a generated secret: use Secret.fromVariable(scope, id)`,
+    `${option} must come from the receiver, got a generated secret. Use Secret.fromVariable(scope, id).`,
   );
 }
 
@@ -197,7 +200,7 @@ function signed(subject: string, options: SignedRobotOptions): ReceiverSettings 
     assertSecret(subject, 'secret', secret);
     assertGiven(subject, 'secret', secret);
   }
-  return { ...robotOf(subject, options), ...defined({ secret }) };
+  return { ...botOf(subject, options), ...defined({ secret }) };
 }
 
 function authorityOf(subject: string, options: WebhookOptions | EmailOptions): ReceiverSettings {
@@ -205,7 +208,7 @@ function authorityOf(subject: string, options: WebhookOptions | EmailOptions): R
   if (authority === undefined) return {};
   // The relay reads JSON, which the line breaks in the value of a token would break.
   if (isUnresolved(authority))
-    throw new ValidationError(subject, 'authority must be known at synth: read it from a file');
+    throw new ValidationError(subject, 'authority must be known at synth. Read it from a file.');
   firstCertificateOf(subject, 'authority', authority);
   return { authority: certificatesIn(authority) };
 }
@@ -214,7 +217,7 @@ function mailSettings(subject: string, options: EmailOptions): ReceiverSettings 
   assertOptions(subject, options, OPTIONS.EmailOptions);
   const { host, from, to, password, username = from } = options;
   const { tls = options.port === SMTP_PORTS.implicit ? 'implicit' : 'starttls' } = options;
-  const refuse = (problem: string): never => {
+  const reject = (problem: string): never => {
     throw new ValidationError(subject, problem);
   };
   assertOneOf(subject, 'tls', tls, ['starttls', 'implicit', 'none']);
@@ -222,21 +225,21 @@ function mailSettings(subject: string, options: EmailOptions): ReceiverSettings 
   assertInteger(subject, 'port', port, 1, 65_535);
   // A URL in its place may hold a password.
   if (!HOST.test(host) && !isUnresolved(host))
-    refuse('host must be a name or an IPv4 address, without a scheme or a port: write e.g. smtp.example.com');
-  if (to.length === 0) refuse('to must name at least one address, got none');
+    reject('host must be a name or an IPv4 address, without a scheme or a port, such as smtp.example.com.');
+  if (to.length === 0) reject('to must name at least one address, got none');
   for (const [option, address] of [['from', from], ...to.map((each) => ['to', each])] as [
     string,
     unknown,
   ][]) {
     if (typeof address === 'string' && ADDRESS.test(address)) continue;
     const got = typeof address === 'string' ? JSON.stringify(address) : kindOf(address);
-    refuse(`${option} must have plain addresses, got ${got}: write e.g. ops@example.com`);
+    reject(`${option} must have plain addresses, got ${got}. Use an address such as ops@example.com.`);
   }
   assertNoPlaceholder(subject, username);
   if (password !== undefined) assertSecret(subject, 'password', password);
-  else if (options.username !== undefined) refuse('username needs a password: add it, or leave both out');
+  else if (options.username !== undefined) reject('username needs a password. Add one, or omit both.');
   if (tls === 'none' && (password ?? authorityIn(subject, options)) !== undefined)
-    refuse("password and authority need TLS, got tls 'none': use 'starttls' or 'implicit'");
+    reject("password and authority need TLS, got tls 'none'. Use 'starttls' or 'implicit'.");
   const login = password === undefined ? {} : { username, secret: password };
   return {
     host,

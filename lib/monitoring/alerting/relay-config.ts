@@ -10,12 +10,12 @@ import { assertSecretUrl, Notify, ReceiverSettings } from './notify';
 /** The relay drops the line break that ends a file. */
 const URL_FORM: SecretForm = {
   pattern: String.raw`https?://[!-~]+\s*`,
-  rule: 'must be a URL that begins with https:// or http://, in ASCII without blanks',
+  rule: 'must be a URL that begins with https:// or http://, in ASCII without whitespace',
 };
-const KEY_FORM: SecretForm = { pattern: String.raw`[!-~]+\s*`, rule: 'must be ASCII without blanks' };
+const KEY_FORM: SecretForm = { pattern: String.raw`[!-~]+\s*`, rule: 'must be ASCII without whitespace' };
 const SMTP_PASSWORD_FORM: SecretForm = { pattern: '[ -~]+', rule: 'must be one line of ASCII' };
 
-/** Says who is told of alerts, and how. */
+/** Who receives alerts, and how. */
 export interface Alerting {
   readonly notify: readonly Notify[];
   readonly language: 'en' | 'zh';
@@ -40,8 +40,8 @@ export function assertAlerting(subject: ErrorSubject, { notify, heartbeat, stack
     if (has(each, 'kind') && has(each, 'settings')) continue;
     throw new ValidationError(
       subject,
-      `notify[${index}] must be a receiver, got ${kindOf(each)}: ` +
-        'use Notify.dingTalk, Notify.feishu, Notify.weCom, Notify.slack, Notify.webhook or Notify.email',
+      `notify[${index}] must be a receiver, got ${kindOf(each)}. ` +
+        'Use Notify.dingTalk, Notify.feishu, Notify.weCom, Notify.slack, Notify.webhook or Notify.email.',
     );
   }
   if (heartbeat !== undefined) assertSecretUrl(subject, 'heartbeat', heartbeat);

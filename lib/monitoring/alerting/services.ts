@@ -1,4 +1,4 @@
-/** Describes the services that take a firing alert to people. */
+/** Describes the services that deliver alerts to the receivers. */
 import { shortDigest } from '../../core/model/digest';
 import { ErrorSubject } from '../../core/model/errors';
 import { privateFile, readableFile } from '../../core/model/server-service';
@@ -34,7 +34,7 @@ export function alertingServices(
 export function alertingTools(ports = USUAL_ALERTING_PORTS): Record<string, Command> {
   return {
     alerts: ['python3', '-B', `${SCRIPTS_DIRECTORY}/alerts`],
-    // A silence needs an author, and containers have no login name.
+    // A silence needs an author, and containers have no user name.
     amtool: [
       'env',
       'USER=cdktf-brokers',

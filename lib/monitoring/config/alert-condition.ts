@@ -1,5 +1,5 @@
 /**
- * Gives every alert a memory, in PromQL that vmalert and Prometheus both evaluate.
+ * Makes alerts tolerate flapping and missing data, in PromQL that vmalert and Prometheus both evaluate.
  * A recording rule stores when the condition of an alert has held. The alerting rule reads that series.
  */
 import { AlertRule, Series } from '../../core/model/metrics';

@@ -11,7 +11,7 @@ export interface PanelRow {
   readonly panels: readonly Panel[];
 }
 
-/** All that is scraped, checked and drawn of one cluster, as plain data. */
+/** Everything that is scraped, alerted on and charted for one cluster, as plain data. */
 export interface ClusterView {
   readonly cluster: string;
   readonly product: string;
@@ -71,7 +71,7 @@ function withCurrentRole(rule: AlertRule): AlertRule {
   return rule.role === 'clients' ? { ...rule, role: 'impact' } : rule;
 }
 
-/** Makes one rule of those that share a name. The first gives all but the expression. */
+/** Merges the rules that share a name. The first provides everything but the expression. */
 function joined(rules: readonly AlertRule[]): readonly AlertRule[] {
   const firsts = rules.filter((rule) => rules.find(({ name }) => name === rule.name) === rule);
   return firsts.map((first) => {

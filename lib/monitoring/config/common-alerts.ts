@@ -82,7 +82,7 @@ function availabilityAlerts(series: Series): readonly AlertRule[] {
       severity: 'warning',
       role: 'consequence',
       summary: {
-        en: 'A replica is missing, so the next failure of a host may cost data or service',
+        en: 'A replica is missing, so the next failure of a host may cause data loss or an outage',
         zh: '缺少副本，再有一台主机故障就可能丢失数据或中断服务',
       },
       next: 'status',
@@ -104,7 +104,7 @@ function resourceAlerts(series: Series): readonly AlertRule[] {
       forSeconds: 60,
       severity: 'warning',
       summary: {
-        en: '{service} on {host} uses {value} % of its limit of open files, which connections count against',
+        en: '{service} on {host} uses {value} % of its open file limit, which connections count against',
         zh: '{host} 上的 {service} 已使用文件描述符上限的 {value}%，每个连接都会占用一个',
       },
       next: 'status',
@@ -144,7 +144,7 @@ function resourceAlerts(series: Series): readonly AlertRule[] {
       forSeconds: 60,
       severity: 'warning',
       summary: {
-        en: 'The certificate of {option} ends in {value} days',
+        en: 'The certificate of {option} expires in {value} days',
         zh: '{option} 的证书将在 {value} 天后过期',
       },
       next: 'certificates --help',

@@ -9,19 +9,19 @@ export function commonPanels(series: Series): readonly Panel[] {
     `sum by (host) (rate(${series(`node_network_${direction}_bytes_total`)}[1m]))`;
   return [
     {
-      title: 'Services that run, and that may stop now',
+      title: 'Services running, and safe to stop',
       unit: 'count',
       queries: [
-        { expression: `sum(${series('brokers_service_running')})`, legend: 'run' },
+        { expression: `sum(${series('brokers_service_running')})`, legend: 'running' },
         {
           // A service that is not asked may stop at any time.
           expression: `sum(${series('brokers_may_stop')} or ${series('brokers_service_running')})`,
-          legend: 'may stop',
+          legend: 'safe to stop',
         },
       ],
     },
     {
-      title: 'Processor of the machine',
+      title: 'Machine CPU',
       unit: 'percent',
       queries: [
         {

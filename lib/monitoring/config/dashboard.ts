@@ -58,9 +58,9 @@ function statePanels(series: Series, prefix: string): readonly Panel[] {
     states: readonly (readonly [number, string])[],
     current = recorded(metric),
   ): PanelQuery[] =>
-    states.map(([value, words]) => ({
+    states.map(([value, text]) => ({
       expression: `max by (${label}) (${series(metric)}) and on (${label}) ${current} == ${value}`,
-      legend: `{${label}} ${words}`,
+      legend: `{${label}} ${text}`,
     }));
   // The recorded state follows an alert one evaluation later, when its message has already been sent.
   const outages = now(series('ALERTS', { alertstate: 'firing', role: 'outage' }));

@@ -43,7 +43,7 @@ export interface RuleGroup {
   readonly rules: readonly (RenderedRule | RecordingRule)[];
 }
 
-/** Fires always, so that its absence tells of a dead monitoring host. */
+/** Always fires, so that its absence reveals a dead monitoring host. */
 export const HEARTBEAT: RuleGroup = {
   name: 'heartbeat.always',
   interval: '10s',
@@ -87,9 +87,9 @@ function hostStateExpression(series: Series): string {
 function render({ cluster, product }: ClusterView, rule: AlertRule, wording: AlertWording): RenderedRule {
   const { name, forSeconds, severity, role, summary, next, isCustom = false } = rule;
   const { language, stack, manualUrl } = wording;
-  const [command = '', ...words] = next.split(' ');
-  const named = words[0]?.startsWith('--help') === true ? [] : [literal(shellWord(stack))];
-  const args = words.map((word) => {
+  const [command = '', ...rest] = next.split(' ');
+  const named = rest[0]?.startsWith('--help') === true ? [] : [literal(shellWord(stack))];
+  const args = rest.map((word) => {
     const [, label] = /^'\{(\w+)\}'$/.exec(word) ?? [];
     return label === undefined ? template(word, cluster) : quotedLabel(label);
   });

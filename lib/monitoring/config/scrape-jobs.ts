@@ -7,7 +7,7 @@ export type ScrapeJob = Readonly<Record<string, unknown>>;
 
 const TIMES = { scrape_interval: '10s', scrape_timeout: '8s' };
 
-/** Names the file with the password of an endpoint's login. */
+/** Names the file with the password of an endpoint. */
 export function passwordName({ cluster }: ClusterView, { name }: MetricsEndpoint): string {
   return `${cluster}-${name}`.toLowerCase().replace(/[^a-z0-9-]/g, '-');
 }
@@ -46,7 +46,7 @@ export function scrapeJobs(view: ClusterView, passwordFolder: string): readonly 
   return [{ job_name: `${cluster}/host`, ...TIMES, static_configs: nodes }, ...jobs];
 }
 
-/** Tells whether one job can ask both. */
+/** Whether one job can scrape both. */
 function isAlike(one: MetricsEndpoint, other: MetricsEndpoint): boolean {
   const requestOf = ({ name, path, query, hasTls, login, keep }: MetricsEndpoint): string =>
     JSON.stringify([name, path, query, hasTls, login?.name, keep]);

@@ -8,7 +8,7 @@ import { renderGrafanaDashboard, renderGrafanaOverview } from './grafana-dashboa
 
 /** The files for one stack, and what people must still do. */
 export interface MonitoringExport {
-  /** Texts by their relative paths. */
+  /** File contents, keyed by relative path. */
   readonly files: Readonly<Record<string, string>>;
   readonly notes: readonly string[];
 }
@@ -29,7 +29,7 @@ export function exportMonitoring(stack: string, directory: string): MonitoringEx
       groups: clusters.map(({ rules }) => rules),
     }),
     'alertmanager/inhibit-rules.yaml': yamlFile(
-      'Add these to alertmanager.yml, and route severity="none" to a receiver that tells nobody.',
+      'Add these to alertmanager.yml, and route severity="none" to an empty receiver.',
       { inhibit_rules: INHIBIT_RULES.map((rule) => limitedTo(names, rule)) },
     ),
     'grafana/all_clusters.json': renderGrafanaOverview(stack, names),
@@ -45,19 +45,21 @@ function clustersIn(stack: string, directory: string): readonly ExportedCluster[
   const path = join(directory, MONITORING_FILE);
   const all = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as ExportedCluster[]) : [];
   if (all.length === 0)
-    throw new Error(`stack ${stack} watches no cluster: add an ExternalMonitoring, and call its watch`);
+    throw new Error(
+      `Stack ${stack} watches no cluster. Add an ExternalMonitoring, and call its watch method.`,
+    );
   const external = all.filter(({ scraper }) => scraper === 'external');
   const byName = new Map<string, ExportedCluster>();
   for (const each of external.length > 0 ? external : all) {
     const first = byName.get(each.cluster) ?? each;
     if (!isDeepStrictEqual(first.jobs, each.jobs))
-      throw new Error(`stack ${stack} watches two clusters called ${each.cluster}: give one another name`);
+      throw new Error(`Stack ${stack} watches two clusters called ${each.cluster}. Rename one of them.`);
     byName.set(each.cluster, first);
   }
   return [...byName.values()];
 }
 
-/** Spares the other alerts of an Alertmanager, which may have the same names and lack our labels. */
+/** Limits a rule to our clusters, because other alerts may have the same names without our labels. */
 function limitedTo(clusters: readonly string[], rule: InhibitRule): InhibitRule {
   const own = `cluster=~"${clusters.join('|')}"`;
   return {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Lists the alerts that fire, or sends a trial to each receiver."""
+"""Lists the firing alerts, or sends a test message to each receiver."""
 
 import argparse
 import json
@@ -11,8 +11,8 @@ from alerts_api import HEARTBEAT, RELAY_PORT, FiringAlert, are_current, ask, fir
 from relay_message import one_line
 
 # A receiver may have to finish a message and wait for its rate limit first.
-TRIAL_SECONDS = 150
-NO_RECEIVER = "There is no receiver: add one to notify of Monitoring."
+TEST_SECONDS = 150
+NO_RECEIVER = "There is no receiver. Add one to the notify option of Monitoring."
 NO_ANSWER = (OSError, ValueError, HTTPException)
 
 
@@ -34,7 +34,7 @@ def alert_lines(alert: dict[str, Any]) -> list[str]:
     labels = alert["labels"]
     severity = labels.get("severity", "none")
     state = {
-        "firing": "tells nobody" if severity == "none" else severity,
+        "firing": "not sent" if severity == "none" else severity,
         "inhibited": f"inhibited by {', '.join(alert['inhibitedBy'])}",
         "silenced": f"silenced by {', '.join(alert['silencedBy'])}",
     }[alert["state"]]
@@ -49,9 +49,9 @@ def alert_lines(alert: dict[str, Any]) -> list[str]:
 def receiver_line(receiver: dict[str, Any]) -> str:
     name, problem = receiver["name"], receiver["problem"]
     if problem is not None:
-        waiting = f"; alerts that wait: {receiver['waiting']}" if receiver["waiting"] else ""
+        waiting = f"; alerts waiting: {receiver['waiting']}" if receiver["waiting"] else ""
         return f"{name}: FAILS: {problem}{waiting}"
-    return f"{name}: {'took its last message' if receiver['taken'] else 'was sent nothing yet'}"
+    return f"{name}: {'accepted its last message' if receiver['taken'] else 'nothing sent yet'}"
 
 
 def listing() -> tuple[dict[str, Any], list[str], bool]:
@@ -62,39 +62,39 @@ def listing() -> tuple[dict[str, Any], list[str], bool]:
         firing = firing_alerts()
         if not are_current(firing):
             problems.append(
-                "Alertmanager has just started, so alerts may be missing: ask again in a minute."
+                "Alertmanager has just started, so alerts may be missing. Try again in a minute."
                 if has_just_started()
-                else "No rules are evaluated, so alerts are missing: read the log of vmalert."
+                else "No rules are evaluated, so alerts are missing. Read the log of vmalert."
             )
     except NO_ANSWER:
-        problems.append("Alertmanager does not answer, so alerts are missing: read its log.")
+        problems.append("Alertmanager does not answer, so alerts are missing. Read its log.")
     names = {alert["fingerprint"]: alert["labels"].get("alertname", "") for alert in firing}
     alerts = [described(alert, names) for alert in firing if names[alert["fingerprint"]] != HEARTBEAT]
     alerts.sort(
         key=lambda it: (it["state"] != "firing", it["labels"].get("severity") != "critical", it["name"])
     )
     lines = [line for alert in alerts for line in alert_lines(alert)] or (
-        [] if problems else ["Nothing fires."]
+        [] if problems else ["No alerts are firing."]
     )
     try:
         receivers = ask(RELAY_PORT, "/receivers")
         lines += ["", *map(receiver_line, receivers)]
         lines += [] if any(each["name"] != "heartbeat" for each in receivers) else [NO_RECEIVER]
     except NO_ANSWER:
-        problems.append("The relay does not answer, so nobody is told: read its log.")
+        problems.append("The relay does not answer, so no alerts are sent. Read its log.")
     works = not problems and all(each["problem"] is None for each in receivers)
     return {"alerts": alerts, "receivers": receivers, "problems": problems}, [*problems, *lines], works
 
 
-def trial() -> tuple[dict[str, Any], list[str], bool]:
+def test_receivers() -> tuple[dict[str, Any], list[str], bool]:
     receivers, problems = [], []
     try:
-        receivers = ask(RELAY_PORT, "/trial", b"", TRIAL_SECONDS)
+        receivers = ask(RELAY_PORT, "/trial", b"", TEST_SECONDS)
         problems += [] if receivers else [NO_RECEIVER]
     except NO_ANSWER:
-        problems.append("The relay does not answer, so nobody is told: read its log.")
+        problems.append("The relay does not answer, so no alerts are sent. Read its log.")
     lines = [
-        f"{each['name']}: {'taken' if each['problem'] is None else 'NOT TAKEN: ' + each['problem']}"
+        f"{each['name']}: {'delivered' if each['problem'] is None else 'FAILED: ' + each['problem']}"
         for each in receivers
     ]
     works = not problems and all(each["problem"] is None for each in receivers)
@@ -102,11 +102,11 @@ def trial() -> tuple[dict[str, Any], list[str], bool]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="alerts", description="Lists the alerts that fire.")
-    parser.add_argument("--test", action="store_true", help="send a trial to each receiver instead")
+    parser = argparse.ArgumentParser(prog="alerts", description="Lists the firing alerts.")
+    parser.add_argument("--test", action="store_true", help="send a test message to each receiver instead")
     parser.add_argument("--json", action="store_true", help="print JSON")
     options = parser.parse_args()
-    facts, lines, works = trial() if options.test else listing()
+    facts, lines, works = test_receivers() if options.test else listing()
     print(json.dumps(facts, indent=2) if options.json else "\n".join(one_line(it, 2000) for it in lines))
     return 0 if works else 1
 

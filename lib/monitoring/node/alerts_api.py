@@ -46,11 +46,11 @@ def seconds_since(time: str) -> float:
 
 
 def has_just_started() -> bool:
-    """Tells whether Alertmanager may still lack alerts. It forgets all of them when it restarts."""
+    """Whether Alertmanager may still be missing alerts. It forgets all of them when it restarts."""
     return seconds_since(ask(ALERTMANAGER_PORT, "/api/v2/status")["uptime"]) < RESEND_SECONDS
 
 
 def are_current(alerts: list[FiringAlert]) -> bool:
-    """Tells whether vmalert is at work. Without it all alerts expire, though nothing is mended."""
+    """Whether vmalert is running. Without it all alerts expire, although nothing is fixed."""
     beats = (alert for alert in alerts if alert["labels"].get("alertname") == HEARTBEAT)
     return any(seconds_since(beat["updatedAt"]) < RESEND_SECONDS for beat in beats)

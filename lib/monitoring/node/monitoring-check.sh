@@ -1,7 +1,7 @@
 #!/bin/bash
-# Has a program read its changed file, and prints the program's reason if it refuses it.
+# Makes a program validate its changed file, and prints the program's reason if it rejects it.
 #   monitoring-check PROGRAM FLAG FILE FOLDER
 set -u
 said=$("$1" -dryRun "$2=$4$3" 2>&1) && exit 0
-echo "$1 refuses ${3##*/}: $(tail -n 3 <<<"$said" | tr '\n\t' '  ' | cut -c 1-600)" >&2
+echo "$1 rejects ${3##*/}: $(tail -n 3 <<<"$said" | tr '\n\t' '  ' | cut -c 1-600)" >&2
 exit 1

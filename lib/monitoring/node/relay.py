@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes alerts from Alertmanager to the receivers: relay CONFIGURATION FOLDER. Follows a changed file."""
+"""Delivers alerts from Alertmanager to the receivers: relay CONFIGURATION FOLDER. Reloads a changed file."""
 
 import json
 import signal

@@ -1,4 +1,4 @@
-"""Words alerts as plain text for people."""
+"""Formats alerts as plain text."""
 
 # ruff: noqa: RUF001
 import unicodedata
@@ -31,7 +31,7 @@ WORDS = {
         "dashboard": "Dashboard: {}",
         "more": "And {count} more: npx cdktf-brokers alerts {stack}",
         "more resolved": "And {count} more",
-        "trial": "trial message",
+        "trial": "test message",
         "trial text": "Alerts will arrive here. Nothing is wrong.",
     },
     "zh": {
@@ -67,7 +67,7 @@ LAST_LINE_BYTES = 200
 
 
 def one_line(text: str, most_bytes: int = LINE_BYTES) -> str:
-    """Blanks line breaks and invisible characters, with which a name could forge a line. Cuts a long text."""
+    """Replaces line breaks and invisible characters, with which a name could forge a line. Truncates."""
     hidden = ("Cc", "Cf", "Cs", "Zl", "Zp")
     encoded = "".join(" " if unicodedata.category(each) in hidden else each for each in text).encode()
     if len(encoded) <= most_bytes:
@@ -86,12 +86,12 @@ class Sender:
 
 @dataclass(frozen=True)
 class Message:
-    """Tells of alerts that all fire, or are all over. A trial has none."""
+    """A message about alerts that are all firing or all resolved. A test message has none."""
 
     sender: Sender
     status: Literal["firing", "resolved", "trial"]
     alerts: Sequence[Alert] = ()
-    # The alerts that the receiver has been told of, and that still fire.
+    # The alerts that the receiver has been notified of, and that are still firing.
     known: Sequence[Alert] = ()
     # When it is sent, in seconds since 1970.
     now: float = 0
@@ -101,7 +101,7 @@ class Message:
         return WORDS[self.sender.language]
 
     def is_urgent(self) -> bool:
-        """Tells whether people are mentioned. A trial shows that this works."""
+        """Whether people are mentioned. A test message shows that this works."""
         return self.status == "trial" or (self.status == "firing" and any(map(is_critical, self.alerts)))
 
     def clusters(self) -> list[str]:

@@ -1,4 +1,4 @@
-"""Keeps what one receiver has been told, and what it is still to be told."""
+"""Tracks what has been sent to one receiver, and what is still to be sent."""
 
 import json
 import threading
@@ -27,7 +27,7 @@ class Told(TypedDict):
 
 
 class Outbox:
-    """Joins all that waits into one message, and tries again until the receiver takes it."""
+    """Joins all waiting alerts into one message, and retries until the receiver accepts it."""
 
     def __init__(self, receiver: Receiver, folder: Path, log: Callable[[str, str], None]) -> None:
         self.receiver = receiver
@@ -68,7 +68,7 @@ class Outbox:
                     self.waiting[key] = alert
 
     def is_explained(self, alert: Alert) -> bool:
-        """Tells whether an alert follows from a cause that the receiver knows of, or that has just ended."""
+        """Whether an alert follows from a cause that the receiver knows of, or that has just ended."""
         labels = alert["labels"]
         recovers_until = self.recovers_until.get(labels.get("cluster"), 0)
         return labels.get("role") == "consequence" and time.monotonic() < recovers_until
@@ -89,7 +89,7 @@ class Outbox:
             self.absorb()
 
     def absorb(self) -> None:
-        """Takes the further alerts of a known outage as told. The message of the recovery lists them."""
+        """Treats further alerts of a known outage as sent. The recovery message lists them."""
         known = [told["alert"] for key, told in self.told.items() if key not in self.missing_since]
         new = {key: each for key, each in self.waiting.items() if key not in self.told}
         covered = [key for key, each in new.items() if is_covered(each, known)]
@@ -99,7 +99,7 @@ class Outbox:
             self.save()
 
     def known(self) -> list[Alert]:
-        """Lists the alerts that the receiver takes to be firing."""
+        """Lists the alerts that the receiver believes to be firing."""
         return [told["alert"] for told in self.told.values()]
 
     def keeps_failing(self) -> bool:
@@ -150,7 +150,7 @@ class Outbox:
         return {**self.told[key]["alert"], "status": "resolved", "endsAt": end.strftime("%Y-%m-%dT%H:%M:%SZ")}
 
     def attempt(self, message: Message) -> Refusal | None:
-        """Sends one message as soon as the rate limit allows, and notes how that went."""
+        """Sends one message as soon as the rate limit allows, and records the result."""
         with self.sending:
             time.sleep(max(0, self.free_at - time.monotonic()))
             receiver, refusal = self.receiver, None
@@ -160,9 +160,9 @@ class Outbox:
                 refusal = error
             problem = None if refusal is None else str(refusal)
             if problem is not None:
-                self.log("error", f"{receiver.name} did not take a message: {problem}")
+                self.log("error", f"{receiver.name} did not accept a message: {problem}")
             elif self.problem is not None or receiver.kind != "heartbeat":
-                self.log("info", f"{receiver.name} took a message")
+                self.log("info", f"{receiver.name} accepted a message")
             self.problem = problem
             self.counts["taken" if refusal is None else "refused"] += 1
             longer = min(max(FIRST_RETRY_SECONDS, self.pause * 2), LONGEST_RETRY_SECONDS)

@@ -30,7 +30,7 @@ class Receiver:
     name: str
     kind: str
     url: str = ""
-    # Signs for a robot, or is the password of a mailbox.
+    # A bot's signing key, or the SMTP password.
     secret: str = ""
     authority: str = ""
     host: str = ""
@@ -53,7 +53,7 @@ class Refusal(Exception):
 
 def context_of(receiver: Receiver) -> ssl.SSLContext:
     context = ssl.create_default_context(cadata=receiver.authority or None)
-    # Authorities that a company has made itself often lack extensions that the strict mode asks for.
+    # Private CAs often omit extensions that the strict mode requires.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context
 
@@ -90,13 +90,13 @@ def request(receiver: Receiver, body: object = None, query: Mapping[str, str] | 
 
 
 def require_success(answer: str, code: str, reason: str) -> None:
-    """Reads the answer of a robot, which refuses with the status 200."""
+    """Reads the answer of a chat bot, which reports errors with HTTP status 200."""
     try:
         parsed = json.loads(answer)
     except ValueError:
         parsed = None
     if not isinstance(parsed, dict) or code not in parsed:
-        raise Refusal(f"the answer is not that of this kind of robot: {answer}")
+        raise Refusal(f"unexpected answer for this kind of bot: {answer}")
     if str(parsed[code]) != "0":
         raise Refusal(f"{code} {parsed[code]}: {parsed.get(reason, '')}")
 
@@ -223,7 +223,7 @@ def to_email(receiver: Receiver, message: Message) -> None:
             server.quit()
     if refused:
         reasons = (f"{to}: {code} {why.decode(errors='replace')}" for to, (code, why) in refused.items())
-        raise Refusal(f"SMTP refuses {'; '.join(reasons)}", is_partial=len(refused) < len(receiver.to))
+        raise Refusal(f"SMTP rejected {'; '.join(reasons)}", is_partial=len(refused) < len(receiver.to))
 
 
 def to_heartbeat(receiver: Receiver, _message: Message) -> None:
@@ -250,7 +250,7 @@ KINDS = {
 
 
 def without_secrets(receiver: Receiver, text: str) -> str:
-    """Blanks the parts of the URL and the secret, since servers and libraries repeat them in errors."""
+    """Redacts the parts of the URL and the secret, since servers and libraries repeat them in errors."""
     url = receiver.url.strip()
     address, _, query = url.partition("://")[2].partition("?")
     server, _, path = address.partition("/")
@@ -266,7 +266,7 @@ def without_secrets(receiver: Receiver, text: str) -> str:
 
 
 def send(receiver: Receiver, message: Message) -> None:
-    """Tries once. Raises a refusal whose reason has no secret."""
+    """Tries once. Raises an error whose message has no secret."""
     is_partial = False
     try:
         KINDS[receiver.kind].send(receiver, message)
@@ -279,7 +279,7 @@ def send(receiver: Receiver, message: Message) -> None:
         reason = f"it cannot be reached: {error}"
     except (HTTPException, ValueError) as error:
         # These quote parts of a URL or a password in forms of their own.
-        reason = f"its address, its login or its answer is malformed ({type(error).__name__})"
+        reason = f"its address, credentials or answer is malformed ({type(error).__name__})"
     else:
         return
     raise Refusal(one_line(without_secrets(receiver, reason), REASON_BYTES).strip(), is_partial)

@@ -37,7 +37,7 @@ def state_of(cluster: str, alerts: Iterable[Alert]) -> State:
 
 
 def is_covered(alert: Alert, told: Iterable[Alert]) -> bool:
-    """Tells whether an alert only adds detail to an outage that the receiver knows of."""
+    """Whether an alert only adds detail to an outage that the receiver knows of."""
     return role_of(alert) is not None and state_of(cluster_of(alert), told) == "out of service"
 
 

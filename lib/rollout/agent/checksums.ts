@@ -6,7 +6,10 @@ import { Effect, PutChange } from '../rules/control';
 import { Copy } from './copies';
 import { RENDERED, STAGED } from './staged-check';
 
-/** Lists what `install-files` has put in place and the software has not read. Exists during a delivery. */
+/**
+ * Lists the files that `install-files` has installed but the software has not loaded. Exists during a
+ * delivery.
+ */
 export const UNAPPLIED = '/run/brokers/unapplied';
 
 /** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
@@ -18,18 +21,18 @@ export function comparison(): Command {
 export interface Difference {
   readonly paths: ReadonlySet<string>;
   readonly unapplied: boolean;
-  /** Whether the container has a pair for the other hosts. */
-  readonly hasNodePair: boolean;
+  /** Whether the container has an inter-node certificate and key. */
+  readonly hasInterNodeCertificate: boolean;
 }
 
-/** Reads a container's answer to the sums of `copies`. */
+/** Parses the output of `comparison` for the checksums of `copies`. */
 export function differenceIn(printed: string, copies: readonly Copy[]): Difference {
   const lines = printed.split('\n');
   const failed = copies.filter((_, index) => lines.at(-1)?.[index] === 'x');
   return {
     paths: new Set(failed.map(({ to }) => to)),
     unapplied: lines.includes('unapplied'),
-    hasNodePair: lines.includes('node-pair'),
+    hasInterNodeCertificate: lines.includes('node-pair'),
   };
 }
 

@@ -1,13 +1,13 @@
-/** Tells a roll-out what the Terraform state and the user's environment say about its cluster. */
+/** Passes to a roll-out what the Terraform state and the environment variables say about its cluster. */
 import { randomBytes } from 'node:crypto';
 import { shortDigest } from '../../core/model/digest';
 import { IGroupControl } from '../rules/control';
 import { ClusterDeploy, START_EMPTY_VARIABLE, withClusterId } from '../rules/identity-check';
 import { Run } from '../rules/targets';
-import { addNote, hasNote, removeNote } from './notes';
+import { addNote, hasMarkerFile, removeNote } from './notes';
 import { DeclaredGroup, variable } from './request';
 
-/** Has the id of the resource that records the cluster, the time of its plan, and the time of this plan. */
+/** Holds the id of the resource that records the cluster, the time of its plan, and the time of this plan. */
 export const CLUSTER_VARIABLE = 'BROKERS_CLUSTER';
 
 /** The action of every agent that calls `noteFirstDeploy`. */
@@ -16,7 +16,7 @@ export const FIRST_DEPLOY = 'first-deploy';
 type NamedGroup = Pick<DeclaredGroup, 'name' | 'stack'>;
 
 /** Names the marker file that makes the next plan start the roll-out of a group whose data is missing. */
-export function missingDataNote({ stack, name }: NamedGroup): string {
+export function missingDataMarker({ stack, name }: NamedGroup): string {
   return `due/data-${shortDigest(stack)}-${name}`;
 }
 
@@ -38,14 +38,14 @@ export function recoveryOf({
 }
 
 /**
- * Notes on this computer that a cluster is new, until its roll-out succeeds.
- * The state has the cluster even if its first deploy fails before any disk has an id.
+ * Records on this computer that a cluster is new, until its roll-out succeeds.
+ * The Terraform state has the cluster even if its first deploy fails before any disk has an id.
  */
 export function noteFirstDeploy(): void {
-  addNote(firstDeployNote(variable(process.env, CLUSTER_VARIABLE)));
+  addNote(firstDeployMarker(variable(process.env, CLUSTER_VARIABLE)));
 }
 
-/** Works as `withClusterId`, with what the variables of this process say. */
+/** Calls `withClusterId` with the settings from this process's environment. */
 export async function deployCluster(
   group: DeclaredGroup,
   run: Run,
@@ -54,17 +54,17 @@ export async function deployCluster(
 ): Promise<void> {
   const [resource = '', created = '', planned = ''] = (process.env[CLUSTER_VARIABLE] ?? '').split(' ');
   const deploy = {
-    isNewInState: created === planned || hasNote(firstDeployNote(resource)),
+    isNewInState: created === planned || hasMarkerFile(firstDeployMarker(resource)),
     startsEmpty: startsEmpty(group.name),
     sinceSeconds: Date.parse(created) / 1000 || 0,
     recovery: recoveryOf(group),
     newId: () => randomBytes(16).toString('hex'),
   };
   await withClusterId(run, { ...deploy, ...ofPlatform }, work);
-  removeNote(firstDeployNote(resource));
-  removeNote(missingDataNote(group));
+  removeNote(firstDeployMarker(resource));
+  removeNote(missingDataMarker(group));
 }
 
-function firstDeployNote(resource: string): string {
+function firstDeployMarker(resource: string): string {
   return `due/first-deploy-${resource}`;
 }

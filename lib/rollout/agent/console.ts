@@ -13,10 +13,10 @@ export const IO: RollOutIo = {
 
 /**
  * Prints why an agent has failed, and sets its exit code.
- * @param stack whose hosts may be left half-way; absent where no host was touched
+ * @param stack the stack that may be partly changed; omit it if no host was touched
  */
 export function fail(error: unknown, stack?: string): void {
   console.error(error instanceof RollOutError || error instanceof ValidationError ? error.message : error);
-  if (stack !== undefined) console.error(`How each host stands: npx cdktf-brokers status ${stack}`);
+  if (stack !== undefined) console.error(`To see the state of each host: npx cdktf-brokers status ${stack}`);
   process.exitCode = 1;
 }

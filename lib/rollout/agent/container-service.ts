@@ -15,9 +15,9 @@ import { usageCommand, usageIn } from './usage';
 
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
-/** Default time limit of a command that only asks. */
+/** Default timeout of a read-only command. */
 export const ASK_SECONDS = 180;
-/** Default time limit of a command that moves or imports data. */
+/** Default timeout of a command that moves or imports data. */
 export const WORK_SECONDS = 3600;
 /** Answers of `mayStop` by exit code. 124 comes from `timeout`, or from the engine's own limit. */
 const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
@@ -28,11 +28,13 @@ const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
 
 /** Exists once the entry point has put the first files in place. */
 const STARTED = '/run/brokers/started';
-/** How long one command waits for `STARTED`, before the agent looks whether the container still runs. */
+/**
+ * How long one command waits for `STARTED` before the agent checks whether the container is still running.
+ */
 const AWAIT_SECONDS = 2;
 
 /**
- * The container of one service on one host. Deliveries and questions are the same on every platform.
+ * The container of one service on one host. Delivering files and querying work the same on every platform.
  * Each platform's subclass creates, starts and stops the container.
  */
 export abstract class ContainerService implements IServiceControl {
@@ -86,10 +88,10 @@ export abstract class ContainerService implements IServiceControl {
       return await check();
     } catch (error) {
       if (!(error instanceof AgentError) || this.beforeFullStop === undefined) throw error;
-      // Asks the container first. The engine still calls it running for a moment after its end.
+      // Ask the container first, because the engine reports it as running for a moment after it exits.
       const answers = await this.isStarted();
       if ((await this.engine.startedAt(this.container)) === this.beforeFullStop && answers) throw error;
-      return `container ${this.container} has ended during a check, and is replaced without it`;
+      return `container ${this.container} exited during a check, so it is replaced without the check`;
     }
   }
 
@@ -99,12 +101,12 @@ export abstract class ContainerService implements IServiceControl {
       .filter(({ to }) => paths.has(to))
       .map(({ onChange, to }) => `${onChange === 'full-stop' ? 'restart' : onChange} ${to}\n`);
     await this.certificates('keep');
-    // Noted first, so that an interrupted delivery is repeated.
+    // Record the change first, so that an interrupted delivery is repeated.
     await this.note([...notes, ...(await this.replacements(paths))].join(''));
     const changed = this.copies.filter(({ to }) => paths.has(to));
     await copyInto(this.engine, this.container, changed);
     const changes = await this.install();
-    const cause = await this.noteRestartCause();
+    const cause = await this.recordRestartCause();
     const isNew = cause !== '' && !changes.some(({ path }) => path === cause);
     return isNew ? [...changes, { effect: 'restart', path: cause }] : changes;
   }
@@ -112,8 +114,7 @@ export abstract class ContainerService implements IServiceControl {
   /** Installs the delivered files, and returns all changes that the software has not applied. */
   private async install(): Promise<readonly PutChange[]> {
     const installed = await this.exec([`${SCRIPTS_DIRECTORY}/install-files`]);
-    if (installed.code !== 0)
-      throw new AgentError(`files cannot be put in place: ${lastLine(installed.stderr)}`);
+    if (installed.code !== 0) throw new AgentError(`cannot install the files: ${lastLine(installed.stderr)}`);
     return installed.stdout
       .split('\n')
       .filter((line) => line !== '')
@@ -121,7 +122,7 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   public async reload(): Promise<void> {
-    await this.orFormerPairs(() => this.reloadFiles());
+    await this.orPreviousCertificates(() => this.reloadFiles());
   }
 
   private async reloadFiles(): Promise<void> {
@@ -133,9 +134,9 @@ export abstract class ContainerService implements IServiceControl {
 
   public async verify(what: 'files' | 'listeners'): Promise<void> {
     if (this.declared.operations.certificates === undefined) return;
-    // `ready` tells why a container does not start.
+    // `ready` reports why a container does not start.
     if (what === 'files' && (await this.onceStarted()) === undefined) return;
-    await this.orFormerPairs(() => this.certificates(what));
+    await this.orPreviousCertificates(() => this.certificates(what));
   }
 
   private async certificates(action: string): Promise<string> {
@@ -144,8 +145,8 @@ export abstract class ContainerService implements IServiceControl {
     return this.requireAnswer([...certificates, action], this.limit('certificates'));
   }
 
-  /** Runs `step`. If that fails beside a new certificate, serves the former one again. */
-  private async orFormerPairs(step: () => Promise<unknown>): Promise<void> {
+  /** Runs `step`. If it fails while a new certificate is installed, restores the previous certificate. */
+  private async orPreviousCertificates(step: () => Promise<unknown>): Promise<void> {
     try {
       await step();
     } catch (error) {
@@ -161,16 +162,16 @@ export abstract class ContainerService implements IServiceControl {
         await this.certificates('listeners');
       } catch (other) {
         if (!(other instanceof AgentError)) throw other;
-        throw new AgentError(`${error.message}; and with the former certificate: ${other.message}`);
+        throw new AgentError(`${error.message}; the previous certificate also failed: ${other.message}`);
       }
-      throw new AgentError(`${error.message}; the former certificate is back`);
+      throw new AgentError(`${error.message}; the previous certificate was restored`);
     }
   }
 
   public async settled(): Promise<void> {
     await this.engine.require(
       ['exec', this.container, 'rm', '-f', UNAPPLIED],
-      'what was delivered cannot be noted',
+      'cannot mark the delivered files as applied',
     );
   }
 
@@ -185,7 +186,7 @@ export abstract class ContainerService implements IServiceControl {
     if (answer.code === 0) return undefined;
     const down = await this.downReason();
     if (down !== undefined) return down;
-    // A unit is active a moment before it has made its container.
+    // A unit is active a moment before it has created its container.
     if (answer.stderr.includes(`No such container: ${this.container}`)) return 'is starting';
     // The scripts may be in place before the files that they read.
     return (await this.isStarted()) ? lastLine(answer.stderr) : 'is starting';
@@ -258,7 +259,7 @@ export abstract class ContainerService implements IServiceControl {
   public async requireAnswer(command: readonly string[], limitSeconds: number): Promise<string> {
     const answer = await this.exec(command, { limitSeconds });
     if (answer.code === 0) return answer.stdout.trim();
-    const silent = `a command in its container was ended with code ${answer.code}: try again`;
+    const silent = `a command in its container exited with code ${answer.code} and no output. Try again.`;
     throw new AgentError(lastLine(answer.stderr) || lastLine(answer.stdout) || silent);
   }
 
@@ -285,11 +286,11 @@ export abstract class ContainerService implements IServiceControl {
     const found = await this.differingOnceStarted();
     if (found === undefined) return { presence: 'down', settings, current: false, fullStop: [] };
     const differing = await this.putQuietly(found);
-    const due = (await this.noteRestartCause()) !== '';
+    const due = (await this.recordRestartCause()) !== '';
     const fullStop = this.secrets
       .filter(({ onChange, to }) => onChange === 'full-stop' && differing.paths.has(to))
       .map(({ name }) => name);
-    if (found.hasNodePair !== this.declared.files.some(({ path }) => path === NODE_PAIR_PATH))
+    if (found.hasInterNodeCertificate !== this.declared.files.some(({ path }) => path === NODE_PAIR_PATH))
       fullStop.push('tls.betweenNodes');
     this.beforeFullStop = fullStop.length > 0 ? await this.engine.startedAt(this.container) : undefined;
     return {
@@ -300,8 +301,8 @@ export abstract class ContainerService implements IServiceControl {
     };
   }
 
-  /** Notes a restart that the software asks for, and returns its cause or an empty text. */
-  private async noteRestartCause(): Promise<string> {
+  /** Records a restart that the software requires, and returns its cause or an empty string. */
+  private async recordRestartCause(): Promise<string> {
     const { restartCause } = this.declared.operations;
     if (restartCause === undefined) return '';
     const { code, stdout } = await this.exec(restartCause, { limitSeconds: this.limit('describe') });
@@ -312,8 +313,8 @@ export abstract class ContainerService implements IServiceControl {
 
   /**
    * Runs `then` once the entry point has installed the files, and returns its output.
-   * Returns undefined for a container that keeps ending, or does not start in time.
-   * @throws AgentError when the container runs no command in time; it may still be serving
+   * Returns undefined for a container that keeps crashing, or does not start in time.
+   * @throws AgentError when the container runs no command in time; it may still be handling clients
    */
   private async onceStarted(then: readonly string[] = [], input?: string): Promise<string | undefined> {
     const deadline = Date.now() + START_TIMEOUT_SECONDS * 1000;
@@ -335,7 +336,7 @@ export abstract class ContainerService implements IServiceControl {
   protected async awaitStart(): Promise<void> {
     if ((await this.onceStarted()) !== undefined) return;
     const why = await this.downReason();
-    throw new AgentError(why ?? `its files are not in place after ${START_TIMEOUT_SECONDS} s`);
+    throw new AgentError(why ?? `its files are still not installed after ${START_TIMEOUT_SECONDS} s`);
   }
 
   /**
@@ -373,12 +374,12 @@ export abstract class ContainerService implements IServiceControl {
       input: lines,
     });
     if (noted.code !== 0)
-      throw new AgentError(`what is delivered cannot be noted: ${lastLine(noted.stderr)}`);
+      throw new AgentError(`cannot record the pending changes: ${lastLine(noted.stderr)}`);
   }
 
   private async differing(): Promise<Difference> {
     const answer = await this.exec(comparison(), { input: this.sums() });
-    if (answer.code !== 0) throw new AgentError(`its files cannot be compared: ${lastLine(answer.stderr)}`);
+    if (answer.code !== 0) throw new AgentError(`cannot compare its files: ${lastLine(answer.stderr)}`);
     return differenceIn(answer.stdout, this.copies);
   }
 

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 import { Engine } from './engine';
 
-/** A text and the path in the container that it is copied to. */
+/** File contents, and the path in the container that they are copied to. */
 export interface Copy {
   readonly to: string;
   readonly text: string;
@@ -11,13 +11,13 @@ export interface Copy {
 }
 
 /**
- * Copies texts into a running or stopped container.
- * Uses a pipe, so that no secret reaches this machine's disk, even if the agent is killed.
- * @throws AgentError when the engine does not take them
+ * Copies files into a running or stopped container.
+ * Uses a pipe, so that no secret reaches this computer's disk, even if the agent is killed.
+ * @throws AgentError when the Docker engine rejects them
  */
 export async function copyInto(engine: Engine, container: string, copies: readonly Copy[]): Promise<void> {
   if (copies.length === 0) return;
-  await engine.require(['cp', '-', `${container}:/`], 'files cannot be copied', {
+  await engine.require(['cp', '-', `${container}:/`], 'cannot copy the files', {
     input: await archiveOf(copies),
   });
 }

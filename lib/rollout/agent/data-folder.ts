@@ -22,23 +22,23 @@ export class DataFolder implements IDataControl {
   ) {}
 
   public async inspect(sinceSeconds: number): Promise<DataState> {
-    return dataStateIn(await this.run('its data folder cannot be read', 'inspect', String(sinceSeconds)));
+    return dataStateIn(await this.run('cannot read its data folder', 'inspect', String(sinceSeconds)));
   }
 
   public async createFolder(): Promise<void> {
-    await this.run('its data folder cannot be created', 'create-folder');
+    await this.run('cannot create its data folder', 'create-folder');
   }
 
   public async store(identity: ClusterIdentity): Promise<void> {
-    await this.run("the cluster's id cannot be written", 'store', textOf(identity));
+    await this.run('cannot write the cluster id', 'store', textOf(identity));
   }
 
   public async record(identity: ClusterIdentity, reason: string): Promise<void> {
-    await this.run("the cluster's id cannot be recorded", 'record', textOf(identity), reason);
+    await this.run('cannot record the cluster id', 'record', textOf(identity), reason);
   }
 
   public async forget(): Promise<void> {
-    await this.run("the record of the cluster's id cannot be removed", 'forget');
+    await this.run('cannot remove the record of the cluster id', 'forget');
   }
 
   private async run(failure: string, action: string, ...args: readonly string[]): Promise<string> {

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { clientVariables, withoutClientProxies } from './client-settings';
 import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from './engine';
 
-/** Names an engine to the `docker` command. With neither member, the command chooses. */
+/** Selects a Docker engine. With neither property, the `docker` command uses its default. */
 export interface EngineName {
   /** Address of the engine as in `DOCKER_HOST`. */
   readonly engine?: string;
@@ -12,7 +12,7 @@ export interface EngineName {
   readonly context?: string;
 }
 
-/** Returns the options that lead the `docker` command to an engine. */
+/** Returns the options that point the `docker` command at an engine. */
 export function engineOptions({ engine, context }: EngineName): readonly string[] {
   if (context !== undefined) return ['--context', context];
   return engine === undefined ? [] : ['--host', engine];
@@ -38,7 +38,7 @@ export class DockerCommand extends Engine {
     this.options = engineOptions(name);
   }
 
-  /** Inspects containers that are asked for together with one command, since each takes long to start. */
+  /** Batches concurrent inspections into one `docker` command, because each command is slow to start. */
   public override async inspect(container: string, format: string): Promise<string | undefined> {
     const batch = this.batches.get(format) ?? this.newBatch(format);
     const index = batch.containers.push(container) - 1;
@@ -47,8 +47,8 @@ export class DockerCommand extends Engine {
 
   public override async attach(container: string, command: readonly string[]): Promise<number> {
     const terminal = process.stdin.isTTY && process.stdout.isTTY ? ['--tty'] : [];
-    const words = [...this.options, 'exec', '--interactive', ...terminal, container, ...command];
-    const child = spawn('docker', words, { stdio: 'inherit', env: clientVariables('exec', process.env) });
+    const args = [...this.options, 'exec', '--interactive', ...terminal, container, ...command];
+    const child = spawn('docker', args, { stdio: 'inherit', env: clientVariables('exec', process.env) });
     const [code] = (await once(child, 'close')) as [number | null];
     return code ?? 1;
   }
@@ -74,16 +74,16 @@ export class DockerCommand extends Engine {
         clearTimeout(limit);
         reject(
           new AgentError(
-            'the docker command was not found: install the Docker CLI on the machine that applies',
+            'The docker command was not found. Install the Docker CLI on the computer that runs the deploy.',
           ),
         );
       });
       child.on('close', (code) => {
         clearTimeout(limit);
-        if (late) output.stderr += `\ndocker ${args[0] ?? ''} has not ended after ${limitSeconds} s`;
+        if (late) output.stderr += `\ndocker ${args[0] ?? ''} timed out after ${limitSeconds} s`;
         resolve({ code: late ? TIMED_OUT : (code ?? 1), ...output });
       });
-      // A container that ends early closes the pipe; its exit code tells.
+      // A container that exits early closes the pipe. Its exit code reports the failure.
       child.stdin.on('error', () => undefined);
       child.stdin.end(input);
     });

@@ -1,4 +1,6 @@
-/** Compares a running group with its declarations, and mends it. Needs no state, and delivers nothing. */
+/**
+ * Compares a running group with its declarations, and reverts drift. Needs no state, and delivers no files.
+ */
 import { defined } from '../../core/model/options';
 import { isSidecar } from '../../core/model/sidecar';
 import { RollOutError, RollOutIo } from '../rules/control';
@@ -8,7 +10,7 @@ import { ContainerHost } from './group-control';
 import { HostStatus } from './host-status';
 import { DeclaredGroup } from './request';
 
-/** A comparison reads every declared thing. */
+/** A comparison reads every declared object. */
 const DRIFT_SECONDS = 600;
 
 /** Names the published ports of an engine, which `status` lists like a group. */
@@ -29,17 +31,17 @@ export interface GroupStatus {
   readonly drift?: readonly string[];
   /** Why the servers could not be compared. @default they were */
   readonly uncompared?: string;
-  /** Says what to do about data that services wait for. @default none is missing */
+  /** Advice about the missing data that services are waiting for. @default no data is missing */
   readonly missingData?: string;
   /** @default the group has no backups */
   readonly backup?: BackupStatus;
 }
 
-/** Tells how the backups of a group stand. */
+/** The status of a group's backups. */
 export interface BackupStatus {
   /** Time of the newest, as ISO 8601. @default there is none */
   readonly newest?: string;
-  /** Tells of a failed or overdue backup, with the reason. @default all is well */
+  /** Describes a failed or overdue backup, with the reason. @default no problem */
   readonly problem?: string;
   /** The action of `cdktf-brokers backup` that helps with the problem. @default now */
   readonly action?: 'repair' | 'list';
@@ -51,14 +53,14 @@ export interface SeenHosts {
   readonly statuses: readonly HostStatus[];
 }
 
-/** A service that runs a command of its group. */
-interface Speaker {
+/** A service in which a group-wide command runs. */
+interface Coordinator {
   /** Precedes each of its lines. */
   readonly prefix: string;
   readonly service: ContainerService;
 }
 
-/** Adds the drift to the status of the hosts. Their own status tells why nobody can be asked. */
+/** Adds the drift to the status of the hosts. If no host can be queried, their own status says why. */
 export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promise<GroupStatus> {
   const status = { name: group.name, hosts: seen.statuses };
   try {
@@ -71,45 +73,49 @@ export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promis
 }
 
 /**
- * Makes the servers as they are declared, and prints each change.
- * @throws RollOutError while a host does not serve or awaits a deploy, and for what still differs afterwards
+ * Reverts the servers to their declarations, and prints each change.
+ * @throws RollOutError if a host is unreachable or needs a deploy, or if differences remain afterwards
  */
 export function repair(group: DeclaredGroup, seen: SeenHosts, io: RollOutIo): Promise<void> {
   return labelled(group.name, async () => {
     const command = group.repairCommand ?? group.joinedCommand;
     if (group.driftCommand === undefined || command === undefined) return;
     assertDeployed(seen.statuses.filter(({ service }) => !isSidecar(service)));
-    // Nothing can be compared while no host serves.
-    if (speakersOf(group, seen).length === 0) return;
+    // Nothing can be compared while no host is healthy.
+    if (coordinatorsOf(group, seen).length === 0) return;
     if ((await driftOf(group, seen)).length === 0) {
-      io.print(`${group.name}: is as declared`);
+      io.print(`${group.name}: matches the code`);
       return;
     }
-    const told = await linesOf(speakersOf(group, seen), command, group.limitSeconds?.joined ?? WORK_SECONDS);
-    for (const line of told) io.print(`${group.name}: ${line}`);
+    const output = await linesOf(
+      coordinatorsOf(group, seen),
+      command,
+      group.limitSeconds?.joined ?? WORK_SECONDS,
+    );
+    for (const line of output) io.print(`${group.name}: ${line}`);
     const left = await driftOf(group, seen);
     if (left.length > 0) throw new RollOutError(['still differs:', ...left].join('\n  '));
-    io.print(`${group.name}: is as declared again`);
+    io.print(`${group.name}: matches the code again`);
   });
 }
 
-/** Refuses hosts with other files, whose declarations may be older or newer than those of the code. */
+/** Rejects hosts with other files, whose declarations may be older or newer than those of the code. */
 function assertDeployed(statuses: readonly HostStatus[]): void {
   const away = statuses.find(({ configuration }) => configuration === undefined);
-  if (away !== undefined) throw new RollOutError(`${away.host} cannot be asked: deploy, or start it first`);
+  if (away !== undefined) throw new RollOutError(`${away.host} is unreachable. Start it or deploy first.`);
   const other = statuses.find(({ differing }) => differing.length > 0);
   if (other !== undefined)
-    throw new RollOutError(`${other.host} has other files than the code: deploy first`);
+    throw new RollOutError(`${other.host} has files that differ from the code. Deploy first.`);
 }
 
 function driftOf(group: DeclaredGroup, seen: SeenHosts): Promise<readonly string[]> {
   const { driftCommand } = group;
   if (driftCommand === undefined) return Promise.resolve([]);
-  return linesOf(speakersOf(group, seen), driftCommand, DRIFT_SECONDS);
+  return linesOf(coordinatorsOf(group, seen), driftCommand, DRIFT_SECONDS);
 }
 
-/** Chooses among the services that serve with the declared files and scripts. */
-function speakersOf(group: DeclaredGroup, { reached, statuses }: SeenHosts): readonly Speaker[] {
+/** Chooses among the healthy services that have the declared files and scripts. */
+function coordinatorsOf(group: DeclaredGroup, { reached, statuses }: SeenHosts): readonly Coordinator[] {
   const eachHost = group.joinsEachHost === true;
   const able = statuses
     .filter(({ service, problem }) => service === group.commandService && problem === undefined)
@@ -124,12 +130,12 @@ function speakersOf(group: DeclaredGroup, { reached, statuses }: SeenHosts): rea
 }
 
 async function linesOf(
-  speakers: readonly Speaker[],
+  coordinators: readonly Coordinator[],
   command: readonly string[],
   limitSeconds: number,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const { prefix, service } of speakers) {
+  for (const { prefix, service } of coordinators) {
     const answer = await service.requireAnswer(command, limitSeconds);
     lines.push(...answer.split('\n').flatMap((line) => (line === '' ? [] : prefix + line)));
   }

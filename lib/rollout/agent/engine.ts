@@ -2,13 +2,13 @@ import { RollOutError } from '../rules/control';
 import { failedStartIn, reasonIn } from './reason';
 import { FailurePattern } from '../../core/model/service';
 
-/** Most log lines to search. */
+/** Maximum number of log lines to search. */
 const MOST_LINES = 500;
 /** Explains the exit codes of SIGKILL and SIGTERM. */
 const SIGNALS: Readonly<Record<string, string>> = { 137: 'it was killed', 143: 'it was stopped' };
 /** How long the reason of a failure still counts after the container has restarted. */
 const RECENT_SECONDS = 60;
-/** Most lines of a failed command that make its reason. */
+/** Maximum number of lines of a failed command's output that are reported. */
 const MOST_REASON_LINES = 3;
 
 /** Result of a finished `docker` command. */
@@ -21,15 +21,15 @@ export interface CommandResult {
 /** A failure that is printed as one sentence, without a stack trace. */
 export class AgentError extends RollOutError {}
 
-/** Returns the sentence of an `AgentError`. @throws any other error */
+/** Returns the message of an `AgentError`. @throws any other error */
 export function problemOf(error: unknown): string {
   if (error instanceof AgentError) return error.message;
   throw error;
 }
 
-/** Default time limit of a command. An engine whose packets get lost never answers. */
+/** Default timeout of a command. An engine whose packets get lost never answers. */
 export const LIMIT_SECONDS = 120;
-/** Time limit of a tool that cannot be interrupted from the terminal. */
+/** Timeout of a tool that cannot be interrupted from the terminal. */
 const ATTACH_SECONDS = 600;
 /** Exit code of a command that ran out of time, as with `timeout`. */
 export const TIMED_OUT = 124;
@@ -44,7 +44,7 @@ const FED = ['sh', '-c', 'head -c "$0" | "$@"'];
 export interface LogQuery {
   /** @default since the log began */
   readonly sinceSeconds?: number;
-  /** Most lines, counted from the end. */
+  /** Maximum number of lines, counted from the end. */
   readonly lines: number;
 }
 
@@ -87,7 +87,7 @@ export abstract class Engine {
     return this.run(['exec', '--interactive', host, ...whole], input, limitSeconds);
   }
 
-  /** Runs `command` in a container like `exec`. Nobody on the way keeps its words or its output. */
+  /** Runs `command` like `exec`, but no transport records its arguments or output, which may be secret. */
   public confide(
     container: string,
     command: readonly string[],
@@ -104,7 +104,7 @@ export abstract class Engine {
     return code;
   }
 
-  /** Starts a container that was killed. @throws AgentError when the engine refuses */
+  /** Starts a container that was killed. @throws AgentError when the engine fails */
   public async revive(container: string): Promise<void> {
     await this.require(['start', container], `${container} cannot be started`);
   }
@@ -119,7 +119,7 @@ export abstract class Engine {
       ...since,
       container,
     ]);
-    if (code !== 0) throw new AgentError(`the log of ${container} cannot be read: ${engineReason(stderr)}`);
+    if (code !== 0) throw new AgentError(`cannot read the log of ${container}: ${engineReason(stderr)}`);
     return `${stdout}\n${stderr}`.split('\n').filter((line) => line !== '');
   }
 
@@ -133,10 +133,10 @@ export abstract class Engine {
     if (found.code === 0) return found.stdout.trimEnd();
     // The exit code is the same for a missing container and a silent engine. The list tells them apart.
     if (!(await this.has(container))) return undefined;
-    // The container may have been made between the two questions.
+    // The container may have been created between the two commands.
     const again = await this.run(inspection);
     if (again.code === 0) return again.stdout.trimEnd();
-    // It may also have been on its way out.
+    // It may also have been in the middle of being removed.
     if (!(await this.has(container))) return undefined;
     throw new AgentError(`the Docker engine does not answer: ${engineReason(again.stderr)}`);
   }
@@ -159,7 +159,7 @@ export abstract class Engine {
 
   /**
    * Explains from its log why container `host` is down or keeps restarting. Undefined while it runs.
-   * @throws AgentError when the engine does not tell
+   * @throws AgentError when the engine does not answer
    */
   public async whyDown(host: string, failures: readonly FailurePattern[] = []): Promise<string | undefined> {
     const format =
@@ -173,16 +173,16 @@ export abstract class Engine {
       if (restarts === '0') return undefined;
       // Skips the current run. It has not failed, but may log alerts about other hosts.
       const reason = failedStartIn(await this.logs(host, `${RECENT_SECONDS}s`, started), failures);
-      return reason === undefined ? undefined : `container ${host} ends again and again: ${reason}`;
+      return reason === undefined ? undefined : `container ${host} keeps crashing: ${reason}`;
     }
     const log = await this.logs(host, started);
     const signal = starved === 'true' && exitCode === '137' ? 'it ran out of memory' : SIGNALS[exitCode];
-    // The last words of software that was ended from outside would read as the cause.
-    const words =
+    // If the software was killed from outside, its last log lines would be mistaken for the cause.
+    const cause =
       signal === undefined
         ? (reasonIn(log, failures) ?? log.split('\n').slice(-3).join(' | '))
         : (failedStartIn(log, failures) ?? signal);
-    return `container ${host} is ${status} (exit code ${exitCode})${words === '' ? '' : `: ${words}`}`;
+    return `container ${host} is ${status} (exit code ${exitCode})${cause === '' ? '' : `: ${cause}`}`;
   }
 
   private async logs(host: string, since: string, until?: string): Promise<string> {
@@ -197,10 +197,10 @@ export function lastLine(text: string): string {
   return text.trim().split('\n').at(-1)?.trim() ?? '';
 }
 
-/** Lines of the `docker` command that explain nothing. Another wording is only shown as well. */
+/** Output lines of the `docker` command that explain nothing. If Docker rewords one, it is merely shown. */
 export const CLIENT_ASIDE = /^WARNING: |^(Error: )?failed to start containers: |^(Run|See) 'docker /;
 
-/** Returns why a `docker` command has failed, on one line. It is for people: no decision may rest on it. */
+/** Returns why a `docker` command failed, on one line. For display only: never base a decision on it. */
 export function engineReason(stderr: string): string {
   return stderr
     .split('\n')

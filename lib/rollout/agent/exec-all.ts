@@ -2,14 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { shellWord } from '../../core/node/container-options';
 import { CommandResult, Engine } from './engine';
 
-type Words = readonly string[];
+type Arguments = readonly string[];
 
 /**
  * Runs `commands` one after the other in a container, with a single `docker exec`.
  * Each call costs more CPU than most commands do, and on ECS it counts against a quota.
  * A command that has not ended gets the result of the whole call, such as the engine's error or a timeout.
  */
-export async function execAll<Commands extends readonly Words[]>(
+export async function execAll<Commands extends readonly Arguments[]>(
   engine: Engine,
   container: string,
   commands: readonly [...Commands],
@@ -17,7 +17,7 @@ export async function execAll<Commands extends readonly Words[]>(
 ): Promise<{ readonly [Index in keyof Commands]: CommandResult }> {
   const mark = randomUUID();
   const script = commands
-    .map((words) => `(${words.map(shellWord).join(' ')}); echo "${mark} $?"; echo ${mark} >&2`)
+    .map((args) => `(${args.map(shellWord).join(' ')}); echo "${mark} $?"; echo ${mark} >&2`)
     .join('\n');
   const whole = await engine.exec(container, ['sh', '-c', script], { limitSeconds });
   const outputs = whole.stdout.split(new RegExp(`${mark} (\\d+)\n`));

@@ -1,11 +1,11 @@
 /** One row of the check's table. */
 export interface Finding {
-  /** Login of the machine, or a zone or region of the cloud. */
+  /** SSH destination of the machine, or a cloud zone or region. */
   readonly machine: string;
   readonly topic: string;
   readonly verdict: 'ok' | 'warning' | 'FAILED';
   readonly text: string;
-  /** Is there unless all is well. Each line after the first is a command. */
+  /** The fix. Present unless the verdict is `ok`. Each line after the first is a command. */
   readonly cure?: string;
 }
 
@@ -20,7 +20,7 @@ export function hasFailed({ verdict }: Verdict): boolean {
   return verdict === 'FAILED';
 }
 
-/** Formats findings by topic, each with its cure below. One that all `machines` share takes one row. */
+/** Formats findings by topic, each with its fix below. A finding that all `machines` share takes one row. */
 export function tableOf(findings: readonly Finding[], machines: number, heading = 'MACHINE'): string {
   const topics = [...new Set(findings.map(({ topic }) => topic))];
   const keyOf = ({ topic, verdict, text, cure }: Finding): string => [topic, verdict, text, cure].join('\n');

@@ -15,17 +15,17 @@ export function groupControlOf(
   group: DeclaredGroup,
   hosts: readonly ContainerHost[],
 ): IGroupControl & { readonly hosts: readonly ContainerHost[] } {
-  const speakers = hosts
+  const coordinators = hosts
     .flatMap(({ services }) => services)
     .filter(({ name }) => name === group.commandService);
   const ask = (name: 'joined' | 'settle'): (() => Promise<string>) | undefined => {
     const command = group[`${name}Command`];
-    if (command === undefined || speakers.length === 0) return undefined;
-    const asked = name === 'joined' && group.joinsEachHost === true ? speakers : speakers.slice(0, 1);
+    if (command === undefined || coordinators.length === 0) return undefined;
+    const asked = name === 'joined' && group.joinsEachHost === true ? coordinators : coordinators.slice(0, 1);
     return async () => {
       const answers: string[] = [];
-      for (const speaker of asked)
-        answers.push(await speaker.requireAnswer(command, group.limitSeconds?.[name] ?? WORK_SECONDS));
+      for (const coordinator of asked)
+        answers.push(await coordinator.requireAnswer(command, group.limitSeconds?.[name] ?? WORK_SECONDS));
       return answers.join('\n');
     };
   };
@@ -38,12 +38,12 @@ export function groupControlOf(
   const warnings = async (): Promise<string> => {
     const command = [...(group.backup?.keeper ?? []), 'warnings'];
     const sidecars = hosts.flatMap(({ services }) => services).filter(({ name }) => name === KEEPER);
-    const told = await Promise.all(
+    const output = await Promise.all(
       (group.backup === undefined ? [] : sidecars).map((each) =>
         each.requireAnswer(command, ASK_SECONDS).catch(() => ''),
       ),
     );
-    return [...new Set(told)].flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
+    return [...new Set(output)].flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
   };
   return {
     warnings,

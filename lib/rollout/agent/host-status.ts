@@ -7,7 +7,7 @@ import { ContainerHost } from './group-control';
 export interface HostStatus extends ServiceStatus {
   readonly host: string;
   readonly service: string;
-  /** Is set when the service has ended, or keeps ending, on a host that takes commands. */
+  /** Set when the service has exited, or keeps crashing, on a reachable host. */
   readonly isStopped?: true;
 }
 

@@ -4,14 +4,14 @@ import { AgentError, Engine, engineReason, TIMED_OUT } from './engine';
 
 /** Exit codes of `docker run` for an entry point that cannot be executed, or is missing. */
 const NO_ENTRY_POINT = [126, 127];
-/** Exit codes that tell nothing about an image: the engine has refused, or not answered. */
+/** Exit codes that say nothing about an image, because the engine failed or did not answer. */
 const OF_ENGINE = [125, TIMED_OUT];
 
 /**
- * Runs an image, and looks for all that it needs.
- * Passes when the engine lacks the image or starts nothing, since the deploy may be the one that repairs it.
- * @param options of `docker run`, with which it must start in any case. By default it has no network
- * @throws AgentError naming all that the image lacks, or why it does not run
+ * Runs an image, and checks that it has everything it needs.
+ * Passes when the engine does not have the image or starts nothing, since this deploy may be the fix.
+ * @param options options of `docker run` with which it must start. By default it has no network
+ * @throws AgentError that lists what is missing from the image, or why it does not run
  */
 export async function assertUsable(
   engine: Engine,
@@ -29,10 +29,10 @@ export async function assertUsable(
   if (OF_ENGINE.includes(code) && options === undefined) return;
   if (code !== 0 && !NO_ENTRY_POINT.includes(code))
     throw new AgentError(`image ${name} does not run on this engine: ${engineReason(stderr)}`);
-  const lacking = code === 0 ? stdout.split('\n').filter((line) => line !== '') : ['/bin/sh'];
-  if (lacking.length === 0) return;
+  const missing = code === 0 ? stdout.split('\n').filter((line) => line !== '') : ['/bin/sh'];
+  if (missing.length === 0) return;
   throw new AgentError(
-    `image ${name} cannot be used for ${kind}: it lacks ${lacking.join(', ')}. Name another one in images, ` +
-      'such as a variant on Debian or Ubuntu, or one built from the folder images of this package',
+    `image ${name} cannot be used for ${kind}: it is missing ${missing.join(', ')}. Set images to another image, ` +
+      'such as a Debian or Ubuntu variant, or one built from the images folder of this package.',
   );
 }

@@ -15,17 +15,17 @@ export interface Member {
   readonly container: string;
   /** The engine that has the container. */
   readonly engine: Engine;
-  /** Whether its host takes no commands, e.g. a machine that never booted. @default false */
+  /** Whether its host is unreachable, e.g. a machine that never booted. @default false */
   readonly isUnreachable?: boolean;
 }
 
 /**
- * Takes `leaving` out of a group while they still run, last one first. Also prepares the group for losing
- * services of remaining hosts. An interrupted run leaves a note on each host that it touched. If such a host
- * is declared again, the next roll-out restarts it.
- * @param services those of hosts that stay, each as `HOST/SERVICE`
- * @param stops is told of each host that is about to lose services
- * @throws AgentError when something cannot go without loss
+ * Removes the `leaving` hosts from a group while they still run, the last one first. Also prepares the group
+ * for losing services of remaining hosts. An interrupted run leaves a marker file on each host that it
+ * touched. If such a host is declared again, the next roll-out restarts it.
+ * @param services the services to remove from remaining hosts, each as `HOST/SERVICE`
+ * @param stops is notified of each host that is about to lose services
+ * @throws AgentError when something cannot be removed without loss
  */
 export async function takeOut(
   group: DeclaredGroup,
@@ -35,7 +35,7 @@ export async function takeOut(
   stops?: IPlannedStops,
 ): Promise<void> {
   const { name, leaveCommand } = group;
-  if (services.length > 0) console.log(`${name}: ${services.join(', ')} end`);
+  if (services.length > 0) console.log(`${name}: removing ${services.join(', ')}`);
   const silence = (some: readonly Member[]): Promise<void> | undefined =>
     stops?.leaveStopped(
       some.map(({ host }) => host),
@@ -48,47 +48,47 @@ export async function takeOut(
     (service) => !isAdded(service) && !withMain.some((host) => service.startsWith(`${host}/`)),
   );
   if (leaveCommand === undefined || leaving.length + ending.length === 0) return silence(leaving);
-  const speaker = await speakerOf(group, members);
-  if (speaker === undefined) return silence(leaving);
+  const coordinator = await coordinatorOf(group, members);
+  if (coordinator === undefined) return silence(leaving);
   const ask = (...words: readonly string[]): Promise<CommandResult> =>
-    speaker.engine.exec(speaker.container, [...leaveCommand, ...words, ...ending], {
+    coordinator.engine.exec(coordinator.container, [...leaveCommand, ...words, ...ending], {
       limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS,
     });
   for (const member of [...leaving].reverse()) {
     const { host } = member;
     console.log(`${name}: ${host} leaves`);
     const others = leaving.map((other) => other.host).filter((other) => other !== host);
-    const takeBack = await noteRestart(group, member);
+    const cancelRestart = await recordRestart(group, member);
     await stops?.begin(host);
     const answer = await ask(host, ...others.reverse());
     await (answer.code === 0 ? silence([member]) : stops?.end(host));
-    if (answer.code === STAYS) await takeBack();
+    if (answer.code === STAYS) await cancelRestart();
     if (answer.code !== 0) throw new AgentError(`${host} cannot leave ${name}: ${lastLine(answer.stderr)}`);
     console.log(answer.stdout.trim());
   }
   if (leaving.length > 0) return;
   const { code, stdout, stderr } = await ask();
-  if (code !== 0) throw new AgentError(`${name} cannot do without ${ending.join(', ')}: ${lastLine(stderr)}`);
+  if (code !== 0) throw new AgentError(`${name} cannot remove ${ending.join(', ')}: ${lastLine(stderr)}`);
   if (stdout.trim() !== '') console.log(stdout.trim());
 }
 
 /**
- * Notes that a leaving member needs a restart. Skips a stopped container, which is replaced anyway.
- * @returns a function that removes the note
+ * Records that a leaving member needs a restart. Skips a stopped container, which is replaced anyway.
+ * @returns a function that removes that record
  */
-async function noteRestart(group: DeclaredGroup, member: Member): Promise<() => Promise<void>> {
+async function recordRestart(group: DeclaredGroup, member: Member): Promise<() => Promise<void>> {
   if (!(await takesCommands(group, member))) return () => Promise.resolve();
   const { host, container, engine } = member;
   const edit = async (script: string): Promise<void> => {
     const { code, stderr } = await engine.exec(container, ['sh', '-c', script]);
-    if (code !== 0) throw new AgentError(`${host}: its restart cannot be noted: ${lastLine(stderr)}`);
+    if (code !== 0) throw new AgentError(`${host}: cannot record its pending restart: ${lastLine(stderr)}`);
   };
   await edit(`mkdir -p /run/brokers && echo 'restart ${group.commandService}' >>${UNAPPLIED}`);
   return () => edit(`sed -i '$d' ${UNAPPLIED} && { test -s ${UNAPPLIED} || rm ${UNAPPLIED}; }`);
 }
 
 /** Picks the first remaining member that runs. If none runs, picks the first, whose error says why. */
-async function speakerOf(group: DeclaredGroup, members: readonly Member[]): Promise<Member | undefined> {
+async function coordinatorOf(group: DeclaredGroup, members: readonly Member[]): Promise<Member | undefined> {
   const staying = group.hosts
     .filter(({ services }) => services.some(({ name }) => name === group.commandService))
     .flatMap(({ name }) => members.filter(({ host }) => host === name));

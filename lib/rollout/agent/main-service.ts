@@ -1,7 +1,7 @@
-/** Words the refusal for a host whose data would lie elsewhere, since it gains or loses its main service. */
+/** Builds the error for a host whose data path would change because it gains or loses its main service. */
 export function otherMainService(wasMain: boolean): string {
   return (
-    `has had ${wasMain ? 'a' : 'no'} main service so far, and would not find its data: ` +
-    `keep its first service with isMain: ${wasMain}, or give the group another name, which makes it anew`
+    `was deployed ${wasMain ? 'with' : 'without'} a main service, and would not find its data after this change. ` +
+    `Keep isMain: ${wasMain} on its first service, or rename the group to create a new one.`
   );
 }

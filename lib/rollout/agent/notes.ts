@@ -16,12 +16,12 @@ export function addNote(name: string): void {
   }
 }
 
-export function hasNote(name: string): boolean {
+export function hasMarkerFile(name: string): boolean {
   return existsSync(pathOf(name));
 }
 
 export function removeNote(name: string): void {
-  if (hasNote(name)) rmSync(pathOf(name), { force: true });
+  if (hasMarkerFile(name)) rmSync(pathOf(name), { force: true });
 }
 
 function pathOf(name: string): string {

@@ -7,7 +7,7 @@ const LEASE_SECONDS = 90;
 const RENEW_SECONDS = 30;
 /** A host that is not back by then is an alert, even while a deploy waits for it. */
 const LONGEST_SECONDS = 600;
-/** Monitoring needs this long to see that a host serves again. */
+/** Monitoring needs this long to see that a host is healthy again. */
 const GRACE_SECONDS = 30;
 /** A removed host stays a target until the deploy reaches the monitoring host, which comes last. */
 const REMOVED_SECONDS = 3600;

@@ -1,7 +1,7 @@
 import { ReadyQuery } from '../rules/control';
 import { DeclaredService } from './request';
 
-/** Returns the command that asks a service whether it serves, with the options of `query`. */
+/** Returns the command that asks a service whether it is ready, with the options of `query`. */
 export function readyCommand({ operations }: DeclaredService, query: ReadyQuery): readonly string[] {
   const { without, waitSeconds, explain = false } = query;
   return [

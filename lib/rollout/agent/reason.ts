@@ -1,6 +1,6 @@
 import { FailurePattern } from '../../core/model/service';
 
-/** Most matches that make one reason. */
+/** Maximum number of matches that are joined into one reason. */
 const MOST_MATCHES = 6;
 
 /** Finds in a container's log why its software ended, as one line. Returns undefined without a match. */

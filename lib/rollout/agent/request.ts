@@ -1,6 +1,7 @@
 /**
- * The request: one JSON file a group, with all that an agent needs. Synth writes it beside the stack.
- * A value that only Terraform knows is a marker in the file, and comes in a variable of the agent's process.
+ * The request is one JSON file per group, with everything that an agent needs. Synth writes it beside the
+ * stack.
+ * A value that only Terraform knows is a marker in the file, and arrives in an environment variable.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { GroupSpec } from '../../core/model/host';
@@ -17,7 +18,7 @@ export const VALUE_VARIABLE = 'BROKERS_VALUE_';
 /** Stands for a marker's value where Terraform passes none: in `status`, and when it destroys a resource. */
 export const UNKNOWN = '(known after apply)';
 
-/** Stands for a value in the file. Its parts are literal texts and numbers of variables. */
+/** Stands for a value in the file. Its parts are literal strings and numbers of variables. */
 export type Marker = Readonly<Partial<Record<MarkerKind, readonly (string | number)[]>>>;
 export type MarkerKind = keyof typeof DECODERS;
 
@@ -64,7 +65,8 @@ export interface DeclaredGroup<Host extends DeclaredHost = DeclaredHost> extends
 /** @throws AgentError when there is no such variable */
 export function variable(variables: NodeJS.ProcessEnv, name: string): string {
   const value = variables[name];
-  if (value === undefined) throw new AgentError(`the agent is started by Terraform: ${name} is not set`);
+  if (value === undefined)
+    throw new AgentError(`${name} is not set. The agent must be started by Terraform.`);
   return value;
 }
 
@@ -77,7 +79,9 @@ export function variable(variables: NodeJS.ProcessEnv, name: string): string {
 export function readRequest(variables: NodeJS.ProcessEnv, delivers: boolean): DeclaredGroup {
   const path = variable(variables, REQUEST_VARIABLE);
   if (!existsSync(path))
-    throw new AgentError(`${path} is missing beside the stack: synthesise and plan again, then deploy`);
+    throw new AgentError(
+      `${path} is missing from the stack's folder. Synthesise and plan again, then deploy.`,
+    );
   const values = { ...variables };
   for (const name of Object.keys(values))
     if (name.startsWith(VALUE_VARIABLE)) Reflect.deleteProperty(variables, name);

@@ -7,7 +7,7 @@ export interface Usage {
 
 /** The status of a service, for people. */
 export interface ServiceStatus {
-  /** Why it does not serve; absent while it does. */
+  /** Why it is unhealthy. Absent while it is healthy. */
   readonly problem?: string;
   /** When its container was started, as ISO 8601; absent where there is none. */
   readonly since?: string;
@@ -16,9 +16,9 @@ export interface ServiceStatus {
   readonly memory?: Usage;
   /** The disk that holds its data. */
   readonly disk?: Usage;
-  /** Whether a stop would lose nothing now. Absent unless it serves with the declared files. */
+  /** Whether it can stop now without loss. Absent unless it is healthy and has the declared files. */
   readonly mayStop?: boolean;
-  /** Why it must not stop, such as a copy that is missing elsewhere. */
+  /** Why it must not stop, such as a replica that is missing elsewhere. */
   readonly neededFor?: string;
   /** Digest of the delivered files and scripts. Absent when they cannot be read. */
   readonly configuration?: string;

@@ -1,4 +1,4 @@
-/** Lets a running service check its new files, which lie beside the installed ones for that time. */
+/** Lets a running service validate its new files, which are staged beside the installed ones. */
 import { Command, ServiceOperations } from '../../core/model/service';
 import { shellWord } from '../../core/node/container-options';
 import { shProgram } from '../../core/node/program';
@@ -12,11 +12,11 @@ export const RENDERED = '/run/brokers/staged';
  * @param name `upgrade` for another image, whose files the running software cannot judge
  */
 export function stagedCheck(operations: ServiceOperations, name: 'check' | 'upgrade'): Command | undefined {
-  const { certificates, [name]: words } = operations;
-  if (certificates === undefined && words === undefined) return undefined;
+  const { certificates, [name]: args } = operations;
+  if (certificates === undefined && args === undefined) return undefined;
   const ofCertificates =
     certificates === undefined
       ? ''
       : `${STAGED}${[...certificates, 'check', RENDERED].map(shellWord).join(' ')}`;
-  return shProgram('rollout-check-staged', STAGED, RENDERED, ofCertificates, name, ...(words ?? []));
+  return shProgram('rollout-check-staged', STAGED, RENDERED, ofCertificates, name, ...(args ?? []));
 }

@@ -14,7 +14,7 @@ export class AgentProgram extends TerraformAsset {
 
   /**
    * Lists `action` in the manifest, for the commands of `cdktf-brokers`.
-   * @param environment is asked at synth, and must have no secret
+   * @param environment is called at synth, and must return no secret
    */
   public onCommand(
     kind: ManifestEntry['kind'],

@@ -2,7 +2,7 @@ import { Lazy, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { GroupSpec } from '../../core/model/host';
 import { TerraformData } from '../../core/terraform/terraform-data';
-import { CLUSTER_VARIABLE, FIRST_DEPLOY, missingDataNote, startsEmpty } from '../agent/cluster-deploy';
+import { CLUSTER_VARIABLE, FIRST_DEPLOY, missingDataMarker, startsEmpty } from '../agent/cluster-deploy';
 import { AgentProgram } from './agent-program';
 import { checkDataBeforeDeploy } from './data-check';
 import { triggerWhileNoted } from './note-trigger';
@@ -29,7 +29,7 @@ export class ClusterRecord {
     this.variables = { [CLUSTER_VARIABLE]: `\${${address}.id} \${${address}.output} \${plantimestamp()}` };
     const stack = TerraformStack.of(scope);
     checkDataBeforeDeploy(stack);
-    const note = missingDataNote({ stack: stack.node.id, name });
+    const note = missingDataMarker({ stack: stack.node.id, name });
     this.triggers = { data: triggerWhileNoted([note], startsEmpty(name)) };
   }
 

@@ -14,7 +14,9 @@ const LIMIT_SECONDS = 45;
 
 const checked = new WeakSet<TerraformStack>();
 
-/** Has the synth of `cdktf deploy` end with that check. Changes no file of the synth, and never fails it. */
+/**
+ * Runs that check after the synth of `cdktf deploy`. Changes no synthesised file, and never fails the synth.
+ */
 export function checkDataBeforeDeploy(stack: TerraformStack): void {
   if (checked.has(stack)) return;
   checked.add(stack);

@@ -1,8 +1,8 @@
 import { NOTES_FOLDER } from '../agent/notes';
 
 /**
- * Returns a trigger that is unknown in the plan if `isForced`, or while one of the `notes` exists.
- * It always resolves to the same text, so the next plan is empty.
+ * Returns a trigger that is unknown in the plan if `isForced`, or while one of the marker files exists.
+ * It always resolves to the same string, so the next plan is empty.
  */
 export function triggerWhileNoted(notes: readonly string[], isForced = false): string {
   const noted = notes.map((note) => `try(fileexists(pathexpand("~/${NOTES_FOLDER}/${note}")), false)`);

@@ -12,11 +12,11 @@ import { secretExpression } from './secrets';
 import { hasExpression } from '../../core/model/unresolved';
 
 const FOLDER = 'requests';
-/** Former requests stay for a day: a running deploy or a saved plan may still name one. */
+/** Previous requests are kept for a day: a running deploy or a saved plan may still name one. */
 const KEPT_MILLISECONDS = 24 * 3600 * 1000;
 /** Linux gives all variables of a process 2 MiB by default. A password of 64 characters takes 117 bytes. */
 const MOST_VALUES = 15_000;
-/** Captures a token of a text or of a number. */
+/** Captures a string token or a number token. */
 const TOKENS = new RegExp(String.raw`(${TOKEN.source}|-\d\.\d+e\+\d{3})`);
 
 type Variables = Record<string, string>;
@@ -36,7 +36,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
   private readonly secrets = new Map<string, ISecret>();
   private rendered: Rendered | undefined;
 
-  /** @param spec is asked at synth, so that late declarations count */
+  /** @param spec is called at synth, so that late declarations count */
   public constructor(
     scope: Construct,
     id: string,
@@ -54,7 +54,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     };
   }
 
-  /** Returns the text that stands for the value of `secret` in a declared group. */
+  /** Returns the string that stands for the value of `secret` in a declared group. */
   public secret(secret: ISecret): string {
     const placeholder = `@@secret ${secret.value}`;
     this.secrets.set(placeholder, secret);
@@ -71,7 +71,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     return this.variables(() => others);
   }
 
-  /** Returns the variables of an agent that a command starts. Ask it after the stack has been synthesised. */
+  /** Returns the variables of an agent that a command starts. Call it after the stack has been synthesised. */
   public forCommands(): Variables {
     return { [REQUEST_VARIABLE]: this.rendered?.path ?? '' };
   }
@@ -110,8 +110,8 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     if (expressions.size > MOST_VALUES) {
       throw new ValidationError(
         request.name,
-        `a group takes at most ${MOST_VALUES} different secrets and Terraform expressions, got ` +
-          `${expressions.size}: declare fewer users with a password of their own`,
+        `a group can have at most ${MOST_VALUES} different secrets and Terraform expressions, got ` +
+          `${expressions.size}. Declare fewer users with their own password.`,
       );
     }
     const digest = createHash('sha256').update(text).digest('hex').slice(0, 12);

@@ -41,8 +41,8 @@ export function secretsDigest(
 }
 
 /**
- * Makes Terraform refuse values that their software cannot take. Terraform checks a known value in the plan,
- * and any other value before it creates `checked`. An ECS machine checks the secrets that it fetches.
+ * Makes Terraform reject secret values that the software cannot use. Terraform checks a known value in the
+ * plan, and any other value before it creates `checked`. An ECS machine checks the secrets that it fetches.
  */
 export class SecretConditions extends TerraformElement {
   public constructor(
@@ -89,8 +89,8 @@ export class SecretConditions extends TerraformElement {
     const { length } = this.cdktfStack.node.findAll().filter((each) => each instanceof TerraformData);
     if (length <= MOST_QUICK_RESOURCES) return;
     Annotations.of(this).addWarning(
-      `each Secret.generate is a resource, and an apply takes time in the square of its resources, got ${length}: ` +
-        'generate one secret, and give each user secret.derive(name)',
+      `This stack has ${length} terraform_data resources. Each Secret.generate adds one, and apply time grows quadratically with their number. ` +
+        'Generate one secret, and give each user secret.derive(name).',
     );
   }
 }
@@ -117,7 +117,7 @@ export function unreachableSecrets(hosts: readonly HostSpec[]): string[] {
       fetchedSecrets(secrets).map(
         (secret) =>
           `secrets must have a value in a container, got ${describeReference(secret)} as ${secret.file} of ${host.name}, ` +
-          'which only a machine of EcsPlatform can fetch: use Secret.generate, Secret.fromVariable or Secret.of',
+          'which only an EcsPlatform machine can fetch. Use Secret.generate, Secret.fromVariable or Secret.of.',
       ),
     ),
   );

@@ -7,7 +7,7 @@ import { Effect, EFFECTS } from './effects';
 /** Has a space, so that no host has this name. */
 const ALL_HOSTS = 'all hosts';
 
-/** One value of a diff. Its texts are escaped for Terraform. */
+/** One value of a diff. Its strings are escaped for Terraform. */
 export interface Shown {
   readonly effect: Effect;
   /** Such as `files`. */
@@ -22,7 +22,7 @@ export interface ShownHost extends HostAlias {
   readonly values: readonly Shown[];
 }
 
-/** Makes a section of a diff from plain values. */
+/** Builds a section of a diff from plain values. */
 export function shown(effect: Effect, section: string, values: object): readonly Shown[] {
   return Object.entries(values).flatMap(([name, value]) =>
     value === undefined
@@ -79,7 +79,7 @@ function nested(values: readonly Shown[], only: Effect | undefined): object {
   return effects;
 }
 
-/** Applies `change` to all texts within `value`, keys included. */
+/** Applies `change` to all strings within `value`, keys included. */
 function mapTexts(value: unknown, change: (text: string) => string): unknown {
   if (typeof value === 'string') return change(value);
   if (Array.isArray(value)) return value.map((each) => mapTexts(each, change));

@@ -43,7 +43,7 @@ export function ownHolder(claim: Claim): Holder {
   };
 }
 
-/** Tells whether `own` must not run beside `other`. */
+/** Whether `own` must not run beside `other`. */
 export function excludes(own: Holder, other: Holder): boolean {
   if (own.id === other.id) return false;
   const isSameDeploy =
@@ -54,7 +54,7 @@ export function excludes(own: Holder, other: Holder): boolean {
   return own.scope === other.scope || own.isMachineWide === true || other.isMachineWide === true;
 }
 
-/** Tells whether `other` was a process of this computer that has ended. Its lock need not expire first. */
+/** Whether `other` was a process on this computer that has exited. Its lock need not expire first. */
 export function hasEnded(own: Holder, other: Holder): boolean {
   if (own.computer !== other.computer) return false;
   try {

@@ -1,7 +1,7 @@
 /**
- * Keeps deploys and commands apart, from whichever computer they run. The hosts store the lock.
- * A process writes its entry on all hosts that answer, and then reads those of the others.
- * Of two processes that share a host, at least one thus sees the other.
+ * Prevents deploys and commands from running at the same time, on any computer. The hosts store the lock.
+ * A process writes its entry on all hosts that answer, and then reads the other entries. Of two processes
+ * that share a host, at least one therefore sees the other.
  */
 import { randomInt } from 'node:crypto';
 import { AgentError } from '../agent/engine';
@@ -12,8 +12,8 @@ import { Claim, describeHolder, excludes, hasEnded, Holder, ownHolder } from './
 export const EXPIRY_SECONDS = 90;
 const RENEW_SECONDS = 30;
 /** How long to wait for another holder. */
-const PATIENCE_SECONDS = 3600;
-/** Two commands that begin together both give way. Each tries this often, after a random pause. */
+const TIMEOUT_SECONDS = 3600;
+/** Two commands that start together both back off. Each tries this many times, with a random pause. */
 const COMMAND_TRIES = 3;
 const PAUSE_MILLISECONDS = { first: 500, longest: 15_000 };
 
@@ -36,7 +36,7 @@ export class Lock {
 
   /**
    * Runs `work` under the lock. A deploy waits for it. A command waits only for other deployments.
-   * @param work is told whether another holder was at work first
+   * @param work receives whether it had to wait for another holder
    * @throws AgentError that names the holder
    */
   public async hold<Result>(
@@ -67,7 +67,7 @@ export class Lock {
   }
 
   private async acquire(claim: Claim): Promise<{ readonly own: Holder; readonly hasWaited: boolean }> {
-    const deadline = this.io.now() + PATIENCE_SECONDS * 1000;
+    const deadline = this.io.now() + TIMEOUT_SECONDS * 1000;
     const named = new Set<string>();
     for (let tries = 1; ; tries++) {
       const own = ownHolder(claim);
@@ -77,13 +77,13 @@ export class Lock {
       const waits = claim.command === undefined || rival.scope !== claim.scope;
       if (waits ? this.io.now() > deadline : tries === COMMAND_TRIES) {
         throw new AgentError(
-          `The cluster is locked by ${describeHolder(rival)}. Try again when that has ended. ` +
+          `The cluster is locked by ${describeHolder(rival)}. Try again when that has finished. ` +
             `If its process is dead, the lock expires within ${EXPIRY_SECONDS} s.`,
         );
       }
       const process = `${rival.computer} ${rival.pid}`;
       if (waits && !named.has(process))
-        this.io.print(`waits for the lock, which is held by ${describeHolder(rival)}`);
+        this.io.print(`waiting for the lock, which is held by ${describeHolder(rival)}`);
       named.add(process);
       const pause = Math.min(PAUSE_MILLISECONDS.first * tries, PAUSE_MILLISECONDS.longest);
       await this.io.pause(randomInt(pause / 2, pause));

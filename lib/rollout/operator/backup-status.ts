@@ -10,9 +10,9 @@ export interface KeeperState {
   readonly overdue: number;
   readonly failed: number;
   readonly failure: string;
-  /** Time of a backup that is dated in the future. Earlier releases do not tell it. */
+  /** Time of a backup that is dated in the future. Earlier releases do not report it. */
   readonly future?: number;
-  /** When a check has found the repository damaged. Earlier releases do not tell it. */
+  /** When a check has found the repository damaged. Earlier releases do not report it. */
   readonly damaged?: number;
 }
 
@@ -23,7 +23,7 @@ export function isFuture(time: number, now: number): boolean {
 
 /** Judges the backups of a group by all its sidecars. Ignores the failures before the newest backup. */
 export function backupStatusOf(states: readonly KeeperState[], now: number): BackupStatus {
-  if (states.length === 0) return { problem: 'no host tells of them' };
+  if (states.length === 0) return { problem: 'no host reports on them' };
   const iso = (time: number): string => new Date(time * 1000).toISOString();
   const trusted = states.filter((state) => !isFuture(state.newest, now));
   const newest = Math.max(0, ...trusted.map((state) => state.newest));
@@ -33,8 +33,8 @@ export function backupStatusOf(states: readonly KeeperState[], now: number): Bac
   const isOverdue = trusted.length > 0 && trusted.every(({ overdue }) => overdue < now);
   const latest = Math.max(...states.flatMap((state) => [state.newest, state.future ?? 0]));
   const isDamaged = states.some(({ damaged = 0 }) => damaged > 0);
-  const missing = failure?.failure ?? (isOverdue ? 'the next is overdue' : undefined);
-  const future = `one is dated in the future, ${iso(latest)}: correct the clocks, and remove it with backup delete`;
+  const missing = failure?.failure ?? (isOverdue ? 'the next backup is overdue' : undefined);
+  const future = `a backup is dated in the future, ${iso(latest)}: correct the clocks, and remove it with backup delete`;
   const problems = [
     ...(isDamaged ? ['the repository is damaged'] : missing === undefined ? [] : [missing]),
     ...(isFuture(latest, now) ? [future] : []),

@@ -1,4 +1,4 @@
-/** Asks the keepers of a group for its backups. */
+/** Talks to the backup sidecars of a group. */
 import { GroupBackup, KEEPER } from '../../core/model/backup';
 import { Command } from '../../core/model/service';
 import { BackupStatus } from '../agent/drift';
@@ -6,9 +6,9 @@ import { AgentError, CommandResult, lastLine } from '../agent/engine';
 import { backupStatusOf, KeeperState } from './backup-status';
 import { PlacedService, ReachedGroup } from './reached-group';
 
-/** Hundreds of GB may go over a slow line. */
+/** Hundreds of GB may go over a slow link. */
 const TRANSFER_SECONDS = 6 * 3600;
-/** Exit code of a keeper whose server leaves the backup to another host. */
+/** Exit code of a backup sidecar whose server leaves the backup to another host. */
 const ANOTHER = 75;
 
 /** One backup in a repository. */
@@ -25,7 +25,7 @@ export interface StoredBackup {
   readonly reason: string;
   /**
    * Id of the cluster, or `deployment:HASH` for one that had none.
-   * Hosts of an earlier release tell neither this nor what follows.
+   * Hosts of an earlier release report neither this nor the following properties.
    */
   readonly cluster?: string;
   readonly stack?: string;
@@ -34,7 +34,7 @@ export interface StoredBackup {
   readonly counts?: Counts;
   /** Id of an earlier backup of its cluster with more than twice one of its counts. */
   readonly collapsedFrom?: string;
-  /** Whether its cluster has taken no backup since another one restored its data and went on with it. */
+  /** Whether its cluster has taken no backup since another cluster restored its data and took over. */
   readonly isSuperseded?: boolean;
   /** What the restore after this safety backup took: `ID`, `GROUP/ID` or `file`. */
   readonly precedes?: string;
@@ -47,10 +47,10 @@ export interface TakenBackup {
   readonly id?: string;
 }
 
-/** Numbers by the plural of what is counted. */
+/** Counts, keyed by the plural name of what is counted. */
 export type Counts = Readonly<Record<string, number>>;
 
-/** Holds the counts and passwords that a keeper stores beside a backup. */
+/** Holds the counts and passwords that a backup sidecar stores beside a backup. */
 export interface BackupRecord {
   /** Is absent where the backup was interrupted at its end. */
   readonly counts?: Counts;
@@ -75,93 +75,96 @@ export class Backups {
   /** @throws AgentError for a group that no `Backup` saves */
   public constructor(private readonly group: ReachedGroup) {
     const { name, backup } = group.declared;
-    if (backup === undefined) throw new AgentError(`${name} is in no Backup: add it to one, and deploy`);
+    if (backup === undefined)
+      throw new AgentError(`${name} is not backed up. Add it to a Backup, and deploy.`);
     this.declared = backup;
   }
 
   /** Lists the backups of the cluster `name`, the oldest first. */
   public async list(name: string): Promise<readonly StoredBackup[]> {
-    return this.listedBy(await this.anyKeeper(), name);
+    return this.listedBy(await this.anySidecar(), name);
   }
 
-  /** Warns of hosts whose folder lacks the newest backup of `taker`. Asks nobody about a bucket. */
+  /** Warns about hosts whose folder is missing the newest backup of `taker`. Does nothing for a bucket. */
   public async folderWarning(taker: string): Promise<string | undefined> {
     const { name, hosts } = this.group.declared;
     const declared = hosts.flatMap(({ services }) => services).find((each) => each.name === KEEPER);
     if (Object.keys(declared?.settings.volumes ?? {}).length === 0) return undefined;
     const views = await Promise.all(
-      (await this.keepers()).map(async (keeper) => ({
-        host: keeper.host,
-        ids: (await this.listedBy(keeper, name).catch(() => [])).map(({ id }) => id),
+      (await this.sidecars()).map(async (sidecar) => ({
+        host: sidecar.host,
+        ids: (await this.listedBy(sidecar, name).catch(() => [])).map(({ id }) => id),
       })),
     );
     const newest = views.find(({ host }) => host === taker)?.ids.at(-1);
-    const lacking = views.filter(({ ids }) => newest !== undefined && !ids.includes(newest));
-    if (lacking.length === 0) return undefined;
+    const missing = views.filter(({ ids }) => newest !== undefined && !ids.includes(newest));
+    if (missing.length === 0) return undefined;
     return (
-      `a restore may fail, since this backup is missing on ${lacking.map(({ host }) => host).join(', ')}: ` +
-      'mount one share at the folder on all machines, or use Backup.s3'
+      `a restore may fail, because this backup is missing on ${missing.map(({ host }) => host).join(', ')}. ` +
+      'Mount the same share at the backup folder on all machines, or use Backup.s3.'
     );
   }
 
-  private async listedBy(keeper: PlacedService, name: string): Promise<readonly StoredBackup[]> {
-    const lines = (await answerOf(keeper, [...this.declared.keeper, 'list', name])).split('\n');
+  private async listedBy(sidecar: PlacedService, name: string): Promise<readonly StoredBackup[]> {
+    const lines = (await answerOf(sidecar, [...this.declared.keeper, 'list', name])).split('\n');
     // A platform may cut off the beginning of a long answer.
     return lines.filter((line) => line.startsWith('{"id"')).map((line) => JSON.parse(line) as StoredBackup);
   }
 
   /**
-   * Has the first host that can take a backup. Prefers hosts that know the id of the cluster.
+   * Takes a backup on the first host that can. Prefers hosts that know the cluster id.
    * @param precedes see `StoredBackup`
-   * @throws AgentError when the target refuses, and with the reason of each host when none can
+   * @throws AgentError when the target rejects it, and with each host's reason when none can
    */
   public async take(reason: 'command' | 'restore' | 'repair', precedes?: string): Promise<TakenBackup> {
-    const keepers = await this.yielded();
+    const sidecars = await this.yielded();
     const reasons: string[] = [];
-    for (const keeper of [...keepers].sort((one, other) => Number(!one.cluster) - Number(!other.cluster))) {
-      const source = precedes === undefined || keeper.cluster === undefined ? [] : [precedes];
-      const { code, stdout, stderr } = await run(keeper, [
+    for (const sidecar of [...sidecars].sort((one, other) => Number(!one.cluster) - Number(!other.cluster))) {
+      const source = precedes === undefined || sidecar.cluster === undefined ? [] : [precedes];
+      const { code, stdout, stderr } = await run(sidecar, [
         ...this.declared.keeper,
         'take',
         reason,
         ...source,
       ]);
-      if (code === 0) return { host: keeper.host, ...(stdout.trim() === '' ? {} : { id: stdout.trim() }) };
-      if (code !== ANOTHER) throw new AgentError(`${keeper.host}: ${lastLine(stderr)}`);
-      reasons.push(`  ${keeper.host}: ${lastLine(stderr)}`);
+      if (code === 0) return { host: sidecar.host, ...(stdout.trim() === '' ? {} : { id: stdout.trim() }) };
+      if (code !== ANOTHER) throw new AgentError(`${sidecar.host}: ${lastLine(stderr)}`);
+      reasons.push(`  ${sidecar.host}: ${lastLine(stderr)}`);
     }
     throw new AgentError(
       [`no host of ${this.group.declared.name} can take a backup:`, ...reasons].join('\n'),
     );
   }
 
-  /** Has one sidecar change the repository while the others wait. @throws AgentError with its reason */
-  public async change(...words: readonly string[]): Promise<void> {
-    const keeper = (await this.yielded()).find(({ cluster }) => cluster !== undefined);
+  /** Changes the repository from one sidecar while the others wait. @throws AgentError with its reason */
+  public async change(...args: readonly string[]): Promise<void> {
+    const sidecar = (await this.yielded()).find(({ cluster }) => cluster !== undefined);
     const { name, stack } = this.group.declared;
-    if (keeper === undefined)
-      throw new AgentError(`the hosts of ${name} run an earlier release: npx cdktf deploy ${stack}`);
-    await answerOf(keeper, [...this.declared.keeper, ...words]);
+    if (sidecar === undefined)
+      throw new AgentError(
+        `the hosts of ${name} run an earlier release. Deploy first: npx cdktf deploy ${stack}`,
+      );
+    await answerOf(sidecar, [...this.declared.keeper, ...args]);
   }
 
   /** Runs an action in all sidecars that run. One that misses it catches up by its schedule. */
-  public async tellAll(...words: readonly string[]): Promise<void> {
+  public async runInAll(...args: readonly string[]): Promise<void> {
     await Promise.all(
-      (await this.keepers()).map((keeper) => run(keeper, [...this.declared.keeper, ...words])),
+      (await this.sidecars()).map((sidecar) => run(sidecar, [...this.declared.keeper, ...args])),
     );
   }
 
   /** Pauses the schedule. `cluster` is empty where the id is unknown, and absent for an earlier release. */
   private async yielded(): Promise<readonly (PlacedService & { readonly cluster?: string })[]> {
     return Promise.all(
-      (await this.keepers()).map(async (keeper) => {
-        const answer = await answerOf(keeper, [...this.declared.keeper, 'yield']);
-        return { ...keeper, ...(JSON.parse(answer || '{}') as { readonly cluster?: string }) };
+      (await this.sidecars()).map(async (sidecar) => {
+        const answer = await answerOf(sidecar, [...this.declared.keeper, 'yield']);
+        return { ...sidecar, ...(JSON.parse(answer || '{}') as { readonly cluster?: string }) };
       }),
     );
   }
 
-  /** Has the keeper of `host` hand backup `id` of the cluster `name` to its server. */
+  /** Makes the backup sidecar of `host` pass backup `id` of the cluster `name` to its server. */
   public async stage(host: string, name: string, id: string): Promise<void> {
     const service = await this.group.running(KEEPER, (each) => each === host);
     await answerOf({ host, service }, [...this.declared.keeper, 'stage', name, id]);
@@ -169,7 +172,7 @@ export class Backups {
 
   public async access(): Promise<TargetAccess> {
     return JSON.parse(
-      await answerOf(await this.anyKeeper(), [...this.declared.keeper, 'access']),
+      await answerOf(await this.anySidecar(), [...this.declared.keeper, 'access']),
     ) as TargetAccess;
   }
 
@@ -179,24 +182,24 @@ export class Backups {
     readonly id: string;
     readonly names: readonly string[];
   }): Promise<BackupRecord> {
-    const words = [...this.declared.keeper, 'record', of.group, of.id, ...of.names];
-    return JSON.parse(await answerOf(await this.anyKeeper(), words)) as BackupRecord;
+    const args = [...this.declared.keeper, 'record', of.group, of.id, ...of.names];
+    return JSON.parse(await answerOf(await this.anySidecar(), args)) as BackupRecord;
   }
 
-  /** Has a server count what a backup would save. @param words see `ProductBackup.program` */
-  public async count(server: PlacedService, ...words: readonly string[]): Promise<Counts> {
-    const lines = await answerOf(server, [...this.declared.program, 'count', ...words]);
+  /** Counts on a server what a backup would save. @param args see `ProductBackup.program` */
+  public async count(server: PlacedService, ...args: readonly string[]): Promise<Counts> {
+    const lines = await answerOf(server, [...this.declared.program, 'count', ...args]);
     return Object.fromEntries(
       [...lines.matchAll(/^(\d+) (?!writes$)(.+)/gm)].map(([, count, what = '']) => [what, Number(count)]),
     );
   }
 
-  /** Merges what the keepers have seen. Asks no target. */
+  /** Merges the states of the backup sidecars. Does not contact the target. */
   public async status(): Promise<BackupStatus> {
     const asked = await Promise.allSettled(
       this.all().map(
-        async (keeper) =>
-          JSON.parse(await answerOf(keeper, [...this.declared.keeper, 'state'])) as KeeperState,
+        async (sidecar) =>
+          JSON.parse(await answerOf(sidecar, [...this.declared.keeper, 'state'])) as KeeperState,
       ),
     );
     const states = asked.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
@@ -207,18 +210,20 @@ export class Backups {
     return this.group.services.filter(({ service }) => service.name === KEEPER);
   }
 
-  /** Lists the keepers that run. @throws AgentError when none does */
-  private async keepers(): Promise<readonly [PlacedService, ...PlacedService[]]> {
+  /** Lists the running backup sidecars. @throws AgentError when there is none */
+  private async sidecars(): Promise<readonly [PlacedService, ...PlacedService[]]> {
     const all = this.all();
     const reasons = await Promise.all(all.map(({ service }) => service.whyDown()));
     const [first, ...others] = all.filter((_, index) => reasons[index] === undefined);
     if (first !== undefined) return [first, ...others];
     const { name, stack } = this.group.declared;
-    throw new AgentError(`no host of ${name} runs its service ${KEEPER}: npx cdktf deploy ${stack}`);
+    throw new AgentError(
+      `The ${KEEPER} service is not running on any host of ${name}. To start it: npx cdktf deploy ${stack}`,
+    );
   }
 
-  private async anyKeeper(): Promise<PlacedService> {
-    return (await this.keepers())[0];
+  private async anySidecar(): Promise<PlacedService> {
+    return (await this.sidecars())[0];
   }
 }
 

@@ -6,10 +6,10 @@ import { markedEncoding } from '../../core/model/byte-order-mark';
 import { AgentError } from '../agent/engine';
 
 /**
- * Reads a file that somebody brings for a restore. Packs a folder into a `tar` archive.
+ * Reads a file that the user supplies for a restore. Packs a folder into a `tar` archive.
  * @throws AgentError when it cannot be read, or is over 2 GiB
  */
-export async function broughtFile(path: string): Promise<Buffer> {
+export async function suppliedFile(path: string): Promise<Buffer> {
   try {
     if (!statSync(path).isDirectory()) return asUtf8(readFileSync(path));
     const archive = pack();
@@ -19,7 +19,7 @@ export async function broughtFile(path: string): Promise<Buffer> {
     archive.finalize();
     return await buffer(archive);
   } catch (error) {
-    throw new AgentError(`${path} cannot be read: ${(error as Error).message}`);
+    throw new AgentError(`Cannot read ${path}: ${(error as Error).message}`);
   }
 }
 

@@ -15,23 +15,23 @@ export function stateOf(statuses: readonly HostStatus[], outage: string | undefi
     : 'healthy';
 }
 
-/** Says why clients can neither publish nor write. Resolves to nothing if they can at any host. */
+/** Says why clients cannot publish or write. Resolves to undefined if they can on any host. */
 export async function outageOf(
   group: ReachedGroup,
   statuses: readonly HostStatus[],
 ): Promise<string | undefined> {
   const { operator, commandService } = group.declared;
   const servers = statuses.filter(({ service }) => !isSidecar(service));
-  const serving = servers.filter(({ problem }) => problem === undefined);
+  const healthy = servers.filter(({ problem }) => problem === undefined);
   const command = operator?.takesWrites;
-  if (command === undefined) return serving.length > 0 ? undefined : 'no host serves';
+  if (command === undefined) return healthy.length > 0 ? undefined : 'no host is healthy';
   // The command may need scripts that the hosts get only with the next deploy.
-  if (serving.length === servers.length && servers.some(({ differing }) => differing.length > 0))
+  if (healthy.length === servers.length && servers.some(({ differing }) => differing.length > 0))
     return undefined;
   const running = servers.filter(
     ({ service, configuration }) => service === commandService && configuration !== undefined,
   );
-  const speakers = group.services.filter(({ host, service }) =>
+  const coordinators = group.services.filter(({ host, service }) =>
     running.some((each) => each.host === host && each.service === service.name),
   );
   const ask = async ({ engine, container }: ContainerService): Promise<string | undefined> => {
@@ -43,8 +43,8 @@ export async function outageOf(
       throw error;
     }
   };
-  const [first, ...others] = speakers.map(({ service }) => service);
-  if (first === undefined) return 'no host serves';
+  const [first, ...others] = coordinators.map(({ service }) => service);
+  if (first === undefined) return 'no host is healthy';
   const reason = await ask(first);
   if (reason === undefined) return undefined;
   const reasons = await Promise.all(others.map(ask));

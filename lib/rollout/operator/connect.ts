@@ -15,21 +15,24 @@ const ENCODINGS: Readonly<Record<string, (text: string) => string>> = {
  * Reads a user's password from a host, and prints what its client needs.
  * @throws AgentError when no host has the password
  */
-export async function printLogin(group: ReachedGroup, operation: ConnectOperation): Promise<void> {
+export async function printCredentials(group: ReachedGroup, operation: ConnectOperation): Promise<void> {
   const { operator, stack } = group.declared;
   const user = operator?.users.find(({ name }) => name === operation.user);
   if (operator === undefined || user === undefined)
-    throw new AgentError(`there is no user ${operation.user}`);
+    throw new AgentError(`There is no user ${operation.user}.`);
   const { engine, container } = await group.running(user.service);
   const { code, stdout } = await engine.confide(container, ['cat', `${SECRETS_DIRECTORY}/${user.secret}`]);
-  if (code !== 0) throw new AgentError(`the hosts do not know ${user.name} yet: npx cdktf deploy ${stack}`);
+  if (code !== 0)
+    throw new AgentError(`The user ${user.name} is not deployed yet. Run: npx cdktf deploy ${stack}`);
   const { hasUnknownFront } = operator.formatEndpoints?.[operation.format] ?? operator;
   if (hasUnknownFront && operation.at === undefined)
-    console.error("Only Terraform knows the front end's address, so these are the hosts: name it with --at");
+    console.error(
+      "Only Terraform knows the front end's address, so the hosts' addresses are printed. To use the front end, pass its address with --at.",
+    );
   console.log(loginText(operator, operation, stdout));
 }
 
-/** Writes a login in the format of `operation`. Each format escapes the values by its own rules. */
+/** Formats the credentials in the format of `operation`. Each format escapes the values by its own rules. */
 export function loginText(
   operator: OperatorSpec,
   { user, format, at }: ConnectOperation,

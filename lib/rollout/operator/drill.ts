@@ -4,7 +4,7 @@ import { shProgram } from '../../core/node/program';
 import { ContainerService } from '../agent/container-service';
 import { AgentError, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
-import { awaitServing } from '../rules/readiness';
+import { awaitHealthy } from '../rules/readiness';
 import { targetsOf } from '../rules/targets';
 import { drillReport } from './drill-report';
 import { ReachedGroup } from './reached-group';
@@ -12,35 +12,35 @@ import { withStopAnswers } from './status';
 
 /** Messages flow for this long before the kill, and after the return. */
 const CALM_MILLISECONDS = 2000;
-/** The killed service stays away for this long, unless its platform starts it sooner. */
+/** The killed service stays down for this long, unless its platform starts it sooner. */
 const AWAY_MILLISECONDS = 15_000;
-/** Is more than the sender takes at most. */
+/** Longer than the sender's own timeout. */
 const LIMIT_SECONDS = 1100;
 
 /**
- * Kills the leader of a scratch queue under traffic, starts it again, and prints what that has cost.
- * @throws AgentError while a copy is missing, and when a confirmed message is lost
+ * Kills the leader of a temporary queue under traffic, starts it again, and prints the result.
+ * @throws AgentError while a replica is missing, and when a confirmed message is lost
  */
 export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
   const { name, operator, commandService } = group.declared;
   const { drill: program, drillSender } = operator ?? {};
   if (program === undefined || drillSender === undefined) throw new AgentError(`${name} holds no messages`);
-  await assertSpareCopies(group);
+  await assertSpareReplicas(group);
   const first = await group.running(commandService);
   try {
     const [host, service, ...kinds] = lastLine(await answerOf(first, [...program, 'prepare'])).split(' ');
     const leader = group.services.find((each) => each.host === host && each.service.name === service);
-    if (leader === undefined) throw new AgentError(`no host of ${name} leads the scratch messages`);
+    if (leader === undefined) throw new AgentError(`No host of ${name} is the leader for the test messages.`);
     const sender = await group.running(commandService, (other) => other !== host);
     const id = `d${randomBytes(4).toString('hex')}`;
     const sent = await whileSending(sender, id, [...drillSender, id, ...program, 'send'], async () => {
       await io.pause(CALM_MILLISECONDS);
-      io.print(`${leader.host}: leads the scratch messages, and its ${leader.service.name} is killed`);
+      io.print(`${leader.host}: is the leader for the test messages; killing its ${leader.service.name}`);
       const { control } = group;
       await control.plannedStops?.begin(leader.host);
       try {
         await killAndRevive(leader.service, io);
-        await awaitServing({ group: control, io }, targetsOf(control), true);
+        await awaitHealthy({ group: control, io }, targetsOf(control), true);
       } finally {
         await control.plannedStops?.end(leader.host);
       }
@@ -55,22 +55,24 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
     for (const line of `${name}: ${text}`.split('\n')) io.print(line);
   } finally {
     await answerOf(first, [...program, 'remove']).catch((error: unknown) => {
-      io.print(`${name}: cdktf-brokers-drill stays: ${(error as Error).message}`);
+      io.print(`${name}: could not remove cdktf-brokers-drill: ${(error as Error).message}`);
     });
   }
 }
 
-async function assertSpareCopies(group: ReachedGroup): Promise<void> {
+async function assertSpareReplicas(group: ReachedGroup): Promise<void> {
   const { name, hosts } = group.declared;
-  if (hosts.length < 2) throw new AgentError(`${name} has one host, so it has no copy to spare`);
-  const troubles = (await withStopAnswers(group, await group.statuses())).flatMap((status) =>
+  if (hosts.length < 2) throw new AgentError(`${name} has only one host, so it cannot fail over.`);
+  const problems = (await withStopAnswers(group, await group.statuses())).flatMap((status) =>
     status.mayStop === true
       ? []
-      : `  ${status.host}: ${status.problem ?? status.neededFor ?? 'has other files than the code: deploy first'}`,
+      : `  ${status.host}: ${status.problem ?? status.neededFor ?? 'has files that differ from the code. Deploy first.'}`,
   );
-  if (troubles.length > 0)
+  if (problems.length > 0)
     throw new AgentError(
-      [`no drill, since ${name} may have no copy to spare:`, ...new Set(troubles)].join('\n'),
+      [`The drill was not started, because ${name} may have no spare replica:`, ...new Set(problems)].join(
+        '\n',
+      ),
     );
 }
 
@@ -87,7 +89,7 @@ async function whileSending(
   try {
     const awaitStart = shProgram('rollout-once-started', `${marks}.started`, '60');
     const { code } = await sender.engine.exec(sender.container, awaitStart);
-    if (code !== 0) throw new AgentError('no message is confirmed within a minute, so nothing was killed');
+    if (code !== 0) throw new AgentError('No message was confirmed within a minute, so nothing was killed.');
     await fault();
   } finally {
     await sender.engine.exec(sender.container, ['touch', `${marks}.stop`]);
@@ -96,24 +98,24 @@ async function whileSending(
   return sending;
 }
 
-/** Brings the service back also after Ctrl-C. */
+/** Restarts the service even after Ctrl-C. */
 async function killAndRevive({ engine, container }: ContainerService, io: RollOutIo): Promise<void> {
-  const patience = (): void => {
-    io.print(`${container} is started again first`);
+  const deferExit = (): void => {
+    io.print(`Starting ${container} again before exiting.`);
   };
-  process.on('SIGINT', patience).on('SIGTERM', patience);
+  process.on('SIGINT', deferExit).on('SIGTERM', deferExit);
   try {
-    await engine.require(['kill', container], `${container} cannot be killed`);
+    await engine.require(['kill', container], `Cannot kill ${container}`);
     await io.pause(AWAY_MILLISECONDS);
     await engine.revive(container);
   } finally {
-    process.off('SIGINT', patience).off('SIGTERM', patience);
+    process.off('SIGINT', deferExit).off('SIGTERM', deferExit);
   }
 }
 
 async function answerOf({ engine, container }: ContainerService, command: Command): Promise<string> {
   const { code, stdout, stderr } = await engine.confide(container, command, LIMIT_SECONDS);
   if (code !== 0)
-    throw new AgentError(`the drill fails in ${container}: ${lastLine(stderr) || `exit code ${code}`}`);
+    throw new AgentError(`The drill failed in ${container}: ${lastLine(stderr) || `exit code ${code}`}`);
   return stdout;
 }

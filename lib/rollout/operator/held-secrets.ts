@@ -3,7 +3,7 @@ import { AgentError } from '../agent/engine';
 import { ReachedGroup } from './reached-group';
 
 /**
- * Reads generated secrets from a running `service`. Leaves out those that it lacks.
+ * Reads generated secrets from a running `service`. Omits those that it does not have.
  * @throws AgentError when no host runs the service
  */
 export async function heldSecrets(
@@ -15,7 +15,7 @@ export async function heldSecrets(
   const paths = names.map((name) => `${SECRETS_DIRECTORY}/${name}`);
   const { code, stdout } = await engine.confide(container, ['grep', '-sHxE', '[0-9a-f]{64}', ...paths]);
   // grep ends with 1 for no match, and with 2 for a missing file.
-  if (code > 2) throw new AgentError(`${container} does not tell its secrets`);
+  if (code > 2) throw new AgentError(`Cannot read the secrets of ${container}.`);
   return Object.fromEntries(
     [...stdout.matchAll(/([^/\n]+):([0-9a-f]{64})$/gm)].map(([, name = '', value = '']) => [name, value]),
   );

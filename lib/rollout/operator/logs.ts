@@ -3,7 +3,7 @@ import { LogsOperation } from './operation';
 import { ReachedGroup } from './reached-group';
 
 const POLL_MILLISECONDS = 1000;
-/** Seconds that each look for new lines reaches back beyond the last look. */
+/** How many seconds each poll for new lines overlaps the previous one. */
 const OVERLAP_SECONDS = 5;
 const MOST_NEW_LINES = 10_000;
 

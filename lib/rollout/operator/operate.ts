@@ -7,7 +7,7 @@ import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
 import { deleteBackups, repairBackups } from './backup-upkeep';
 import { Backups } from './backups';
-import { printLogin } from './connect';
+import { printCredentials } from './connect';
 import { drill } from './drill';
 import { heldSecrets } from './held-secrets';
 import { printLogs } from './logs';
@@ -23,8 +23,8 @@ import { supportFiles } from './support';
 const STARTING: readonly Operation['command'][] = ['repair', 'restart', 'restore-preview'];
 
 /**
- * Does for `declared` what a command of `cdktf-brokers` asks in the variables of this process.
- * @throws RollOutError with what people need to know
+ * Runs the operation that a `cdktf-brokers` command has passed in this process's environment.
+ * @throws RollOutError with a message for the user
  */
 export async function operate(
   declared: DeclaredGroup,
@@ -33,7 +33,7 @@ export async function operate(
 ): Promise<void> {
   const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as Operation;
   const group = new ReachedGroup(declared, hosts);
-  // The steps of a restore are one command to people.
+  // Users see the steps of a restore as one command.
   const command = operation.command.replace(/^restore-.*/, 'restore');
   const alone = (work: () => Promise<void>): Promise<void> => lock.hold({ command }, work);
   if (STARTING.includes(operation.command))
@@ -50,7 +50,7 @@ export async function operate(
     case 'cli':
       return runTool(group, operation);
     case 'connect':
-      return printLogin(group, operation);
+      return printCredentials(group, operation);
     case 'repair':
       return alone(() => repairGroup(group, IO));
     case 'restart':
@@ -100,7 +100,7 @@ async function answer(value: Promise<unknown>): Promise<void> {
 async function runTool(group: ReachedGroup, { tool, words, host }: CliOperation): Promise<void> {
   const { operator, commandService } = group.declared;
   const command = operator?.tools?.[tool];
-  if (command === undefined) throw new AgentError(`there is no tool ${tool}`);
+  if (command === undefined) throw new AgentError(`There is no tool ${tool}.`);
   const { engine, container } = await group.running(commandService, (each) => each === (host ?? each));
   process.exitCode = await engine.attach(container, [...command, ...words]);
 }

@@ -51,7 +51,7 @@ export interface CliOperation {
   readonly command: 'cli';
   readonly tool: string;
   readonly words: readonly string[];
-  /** @default the first that serves */
+  /** @default the first healthy host */
   readonly host?: string;
 }
 

@@ -7,7 +7,7 @@ import { IGroupControl } from '../rules/control';
 
 /** The hosts of a group as a platform finds them, without Terraform's state. */
 export interface FoundHosts {
-  /** Those that take commands. */
+  /** The reachable hosts. */
   readonly reached: readonly ContainerHost[];
   /** The services of the others, each with the reason. */
   readonly gone: readonly HostStatus[];
@@ -22,7 +22,7 @@ export interface PlacedService {
 /** A group that a command works on. */
 export class ReachedGroup {
   public readonly services: readonly PlacedService[];
-  /** Presents the hosts that take commands to the rules of the roll-out. */
+  /** Presents the reachable hosts to the rules of the roll-out. */
   public readonly control: IGroupControl;
 
   public constructor(
@@ -35,9 +35,9 @@ export class ReachedGroup {
     this.control = groupControlOf(declared, hosts.reached);
   }
 
-  /** Presents all hosts to the rules, also those that take no commands. */
+  /** Presents all hosts to the rules, including the unreachable ones. */
   public get wholeControl(): IGroupControl {
-    const away = new Map(this.hosts.gone.map(({ host, problem }) => [host, problem ?? 'takes no commands']));
+    const away = new Map(this.hosts.gone.map(({ host, problem }) => [host, problem ?? 'is unreachable']));
     const hosts = [...away].map(([name, problem]) => ({
       name,
       services: [],
@@ -53,14 +53,14 @@ export class ReachedGroup {
     return this.declared.hosts.flatMap(({ name }) => all.filter(({ host }) => host === name));
   }
 
-  /** @throws AgentError with the reason when `host`, or without it any host, takes no commands */
+  /** @throws AgentError with the reason when `host`, or without it any host, is unreachable */
   public assertReached(host?: string): void {
     const away = this.hosts.gone.find((each) => each.host === (host ?? each.host));
-    if (away !== undefined) throw new AgentError(`${away.host}: ${away.problem ?? 'takes no commands'}`);
+    if (away !== undefined) throw new AgentError(`${away.host}: ${away.problem ?? 'is unreachable'}`);
   }
 
   /**
-   * Finds a running container of the service `name`. Prefers one that serves.
+   * Finds a running container of the service `name`. Prefers a healthy one.
    * @throws AgentError with the reasons when none of the `allowed` hosts runs it
    */
   public async running(name: string, allowed = (_host: string) => true): Promise<ContainerService> {

@@ -8,8 +8,8 @@ import { ReachedGroup } from './reached-group';
 const HEALTHY_SECONDS = 15;
 
 /**
- * Starts the services that have ended, and reverts the drift. Restarts nothing that runs.
- * @throws RollOutError for what still differs, and when any service does not serve in the end
+ * Starts the services that have exited, and reverts drift. Restarts nothing that is running.
+ * @throws RollOutError if differences remain, or any service is unhealthy in the end
  */
 export async function repairGroup(group: ReachedGroup, io: RollOutIo): Promise<void> {
   const { declared, hosts, wholeControl: control } = group;

@@ -4,8 +4,8 @@ import { restart, restartHosts } from '../rules/restart';
 import { PlacedService, ReachedGroup } from './reached-group';
 
 /**
- * Restarts one host, or all one after the other, and then spreads the work over them again.
- * @throws RollOutError when a host must not stop, or any service of the group does not serve in the end
+ * Restarts one host, or all of them one at a time, and then rebalances the work.
+ * @throws RollOutError when a host must not stop, or any service of the group is unhealthy in the end
  */
 export async function restartGroup(
   group: ReachedGroup,
@@ -13,19 +13,19 @@ export async function restartGroup(
   io: RollOutIo,
 ): Promise<void> {
   await restartHosts({ group: group.wholeControl, io }, group.declared.stack, only);
-  io.print(`${only ?? group.declared.name}: is restarted, and serves`);
+  io.print(`${only ?? group.declared.name}: restarted and healthy`);
 }
 
 /**
- * Has the services that lead hand over, by a restart through the gates.
- * @throws RollOutError when none leads or none could follow, and as `restart`
+ * Moves leadership by restarting the leaders, with the safety checks.
+ * @throws RollOutError when there is no leader or no successor, and as `restart` does
  */
 export async function switchOver(group: ReachedGroup, io: RollOutIo): Promise<void> {
   group.assertReached();
   const { name, hosts, stack } = group.declared;
-  if (hosts.length < 2) throw new AgentError(`${name} has one host, so none could take over`);
+  if (hosts.length < 2) throw new AgentError(`${name} has only one host, so no other host can take over.`);
   const before = await leadersOf(group);
-  if (before.length === 0) throw new AgentError(`no host of ${name} leads anything now: see its status`);
+  if (before.length === 0) throw new AgentError(`${name} has no leader. Check its status.`);
   io.print(`${name}: is led by ${namesOf(before)}`);
   await restart(
     { group: group.control, io },
@@ -38,7 +38,7 @@ export async function switchOver(group: ReachedGroup, io: RollOutIo): Promise<vo
   const after = await leadersOf(group);
   if (namesOf(after) === namesOf(before))
     throw new AgentError(
-      `${name}: is led by ${namesOf(after)} again, which takes the lead whenever it serves`,
+      `${name}: is led by ${namesOf(after)} again, which becomes the leader whenever it is healthy`,
     );
   io.print(`${name}: is now led by ${namesOf(after)}`);
 }

@@ -1,24 +1,24 @@
-/** Brings a backup back into a running group. Every step may be repeated. */
+/** Restores a backup into a running group. Every step can be repeated. */
 import { createHash } from 'node:crypto';
 import { RestoreFlag } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { isAdded } from '../../core/model/sidecar';
 import { AgentError, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
-import { awaitServing } from '../rules/readiness';
+import { awaitHealthy } from '../rules/readiness';
 import { targetsOf } from '../rules/targets';
 import { answerOf, Backups, Counts } from './backups';
-import { broughtFile } from './brought-file';
+import { suppliedFile } from './brought-file';
 import { PreviewOperation, RestoreOperation } from './operation';
 import { PlacedService, ReachedGroup } from './reached-group';
 
 const UPLOAD_SECONDS = 3600;
-/** Servers that start with restored data report elections and empty disks. That is news only if it lasts. */
+/** Servers that start with restored data report elections and empty disks. Print that only if it lasts. */
 const QUIET_MILLISECONDS = 60_000;
 /** An earlier release would ignore these flags. */
 const NEW_FLAGS: readonly RestoreFlag[] = ['no-offsets'];
 
-/** Tells what a restore would do. */
+/** Describes what a restore would do. */
 export interface Preview {
   /** Of the staged file. */
   readonly digest: string;
@@ -52,12 +52,12 @@ export class Restore {
     const { program, staged } = this.backups.declared;
     return this.beforeOverwriting(async () => {
       await this.stage(receivers, { source, flags });
-      const told = (await this.isCurrent(first))
+      const output = (await this.isCurrent(first))
         ? await answerOf(first, [...program, 'preview', staged, ...flags])
-        : `The hosts run an earlier release, and cannot list the changes: ${this.deploy()}`;
+        : `The hosts run an earlier release, and cannot list the changes. To update them: ${this.deploy()}`;
       const counts = await this.backups.count(await this.counter()).catch(() => undefined);
       const digest = await this.stagedDigest(first);
-      return { digest, lines: told.split('\n').filter(Boolean), ...defined({ counts }) };
+      return { digest, lines: output.split('\n').filter(Boolean), ...defined({ counts }) };
     });
   }
 
@@ -73,7 +73,7 @@ export class Restore {
   }
 
   /**
-   * Saves the present state, reads that backup back, and only then overwrites the data with the staged file.
+   * Saves the current data, reads that backup back, and only then overwrites the data with the staged file.
    * @throws RollOutError with the step that failed
    */
   public async run(operation: RestoreOperation): Promise<void> {
@@ -81,7 +81,7 @@ export class Restore {
     const { restoresOn, program, staged } = this.backups.declared;
     const receivers = await this.receivers();
     await this.beforeOverwriting(async () => {
-      if (savesFirst) await this.savePresent(source);
+      if (savesFirst) await this.takeSafetyBackup(source);
       // Another command may have staged its file since the preview, and another host may serve by now.
       const digests = await Promise.all(receivers.map((each) => this.stagedDigest(each)));
       const stale = receivers.filter((_, index) => digests[index] !== digest);
@@ -90,15 +90,15 @@ export class Restore {
     const restore = [...program, 'restore', staged, String(Math.floor(Date.now() / 60_000)), ...flags];
     if (restoresOn === 'live') {
       for (const receiver of receivers) {
-        const told = await answerOf(receiver, restore).finally(() => this.tell(receiver, 'release'));
-        for (const line of told.split('\n')) this.io.print(`${this.name}: ${line}`);
+        const output = await answerOf(receiver, restore).finally(() => this.tell(receiver, 'release'));
+        for (const line of output.split('\n')) this.io.print(`${this.name}: ${line}`);
       }
     } else {
       await this.stopAll();
       await Promise.all(this.servers.map((server) => answerOf(server, restore)));
       await Promise.all(this.servers.map((server) => this.tell(server, 'release')));
-      this.io.print(`${this.name}: starts with the restored data`);
-      await this.awaitServing();
+      this.io.print(`${this.name}: starting with the restored data`);
+      await this.awaitHealthy();
     }
     if (continues !== undefined) {
       await this.backups.change('restored', continues).catch((error: unknown) => {
@@ -113,16 +113,16 @@ export class Restore {
     } catch (error) {
       if (!(error instanceof AgentError)) throw error;
       await this.unstage();
-      throw new AgentError(`${error.message}\nNothing is overwritten.`);
+      throw new AgentError(`${error.message}\nNothing was overwritten.`);
     }
   }
 
-  private awaitServing(): Promise<void> {
+  private awaitHealthy(): Promise<void> {
     const [{ control }, started] = [this.group, this.io.now()];
     const print = (line: string): void => {
       if (this.io.now() - started > QUIET_MILLISECONDS) this.io.print(line);
     };
-    return awaitServing({ group: control, io: { ...this.io, print } }, targetsOf(control), false);
+    return awaitHealthy({ group: control, io: { ...this.io, print } }, targetsOf(control), false);
   }
 
   private async counter(): Promise<PlacedService> {
@@ -159,13 +159,15 @@ export class Restore {
     const { program, staged } = this.backups.declared;
     const give =
       'path' in source
-        ? await broughtFile(source.path).then((bytes) => (each: PlacedService) => this.upload(each, bytes))
+        ? await suppliedFile(source.path).then((bytes) => (each: PlacedService) => this.upload(each, bytes))
         : ({ host }: PlacedService) => this.backups.stage(host, source.group, source.id);
     for (const receiver of receivers) {
       const isCurrent = await this.isCurrent(receiver);
       const unknown = flags.find((flag) => !isCurrent && NEW_FLAGS.includes(flag));
       if (unknown !== undefined)
-        throw new AgentError(`${receiver.host} runs a release without --${unknown}: ${this.deploy()}`);
+        throw new AgentError(
+          `${receiver.host} runs a release without --${unknown}. Deploy first: ${this.deploy()}`,
+        );
       await give(receiver);
       await answerOf(receiver, [...program, 'check', staged, ...(isCurrent ? flags : [])]);
     }
@@ -183,10 +185,12 @@ export class Restore {
       limitSeconds: UPLOAD_SECONDS,
     });
     if (stdout.trim() !== createHash('sha256').update(input).digest('hex'))
-      throw new AgentError(`${host} does not take the file: ${lastLine(stderr) || 'it has got only a part'}`);
+      throw new AgentError(
+        `Cannot upload the file to ${host}: ${lastLine(stderr) || 'the upload was incomplete'}`,
+      );
   }
 
-  private async savePresent(source: RestoreOperation['source']): Promise<void> {
+  private async takeSafetyBackup(source: RestoreOperation['source']): Promise<void> {
     // An interrupted restore has saved before it stopped the servers.
     const isResumed = (await Promise.all(this.servers.map((server) => this.isHeld(server)))).includes(true);
     const precedes =
@@ -195,16 +199,14 @@ export class Restore {
       const taken = await this.backups.take('restore', precedes);
       const id = taken.id ?? (await this.readBackNewest(taken.host));
       const undo = `npx cdktf-brokers restore ${this.group.declared.stack} ${this.name} --at ${id}`;
-      this.io.print(
-        `${taken.host}: has saved the present state, and read it back. To undo the restore: ${undo}`,
-      );
+      this.io.print(`${taken.host}: took a safety backup and read it back. To undo the restore: ${undo}`);
     } catch (error) {
       if (!(error instanceof AgentError)) throw error;
       if (!isResumed)
         throw new AgentError(
-          `${error.message}\nThe present state is not saved. To give it up, add --without-saving.`,
+          `${error.message}\nThe safety backup failed. To restore without one and lose the current data, add --without-saving.`,
         );
-      this.io.print(`${this.name}: goes on with a restore that was interrupted`);
+      this.io.print(`${this.name}: resuming an interrupted restore`);
     }
   }
 
@@ -219,10 +221,10 @@ export class Restore {
     return id;
   }
 
-  /** Restarts every service into a wait. No software runs then until all disks are ready. */
+  /** Restarts every service into a waiting state, so that no software runs until all disks are ready. */
   private async stopAll(): Promise<void> {
     await Promise.all(this.servers.map((server) => this.tell(server, 'hold')));
-    this.io.print(`${this.name}: stops`);
+    this.io.print(`${this.name}: stopping`);
     await Promise.all(
       this.servers.map(async (server) => {
         if (!(await this.isHeld(server))) await server.service.restart();
@@ -239,7 +241,7 @@ export class Restore {
     return this.affirms(server, 'is-held');
   }
 
-  /** Tells whether a deploy has brought this release's programs, which know `preview` and all flags. */
+  /** Whether this release's programs are deployed, which support `preview` and all flags. */
   private isCurrent(server: PlacedService): Promise<boolean> {
     return this.affirms(server, 'version');
   }

@@ -1,5 +1,5 @@
 import { defined } from '../../core/model/options';
-import { missingDataNote, recoveryOf } from '../agent/cluster-deploy';
+import { missingDataMarker, recoveryOf } from '../agent/cluster-deploy';
 import { IO } from '../agent/console';
 import { GroupStatus, groupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
@@ -10,7 +10,7 @@ import { outageOf, stateOf } from './cluster-state';
 import { ReachedGroup } from './reached-group';
 import { stopAnswerOf } from './stop-answer';
 
-/** Asks for all that `status` tells of a group. */
+/** Collects everything that `status` reports about a group. */
 export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   const statuses = await group.statuses();
   const [status, hosts, backup, outage] = await Promise.all([
@@ -27,7 +27,7 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
 /** Says what to do about missing data, and puts the roll-out into the next plan. */
 export async function missingDataOf({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
   const advice = await dataAdvice({ group: wholeControl, io: IO }, recoveryOf(declared));
-  if (advice !== undefined) addNote(missingDataNote(declared));
+  if (advice !== undefined) addNote(missingDataMarker(declared));
   return advice;
 }
 

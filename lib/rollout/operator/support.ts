@@ -4,7 +4,7 @@ import { PlacedService, ReachedGroup } from './reached-group';
 import { wholeStatus } from './status';
 
 const LOG_LINES = 5000;
-/** Shorter lines of a secret, such as the end of a key, would blank ordinary words. */
+/** Shorter lines of a secret, such as the end of a key, would redact ordinary words. */
 const LEAST_SECRET_LENGTH = 4;
 /** Matches generated secrets, also of hosts that cannot be asked, and the password in a URI. */
 const LIKE_A_SECRET = /\b[0-9a-f]{64}\b|(?<=:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/g;
@@ -24,17 +24,17 @@ export async function supportFiles(group: ReachedGroup): Promise<Readonly<Record
       service.files.map(({ path, text }) => [`${name}/${host.name}/${service.name}${path}`, text] as const),
     ),
   );
-  const told = [
+  const reports = [
     [`${name}/status.json`, JSON.stringify(status, null, 2)] as const,
     ...logs.map(([path, text]) => [`${name}/${path}`, text] as const),
   ];
   return Object.fromEntries([
-    ...told.map(([path, text]) => [path, withoutSecrets(text, known)] as const),
+    ...reports.map(([path, text]) => [path, withoutSecrets(text, known)] as const),
     ...files,
   ]);
 }
 
-/** Blanks each line of `secrets`, also as a part of a URI or of JSON, and all that looks like a secret. */
+/** Redacts each line of `secrets`, also as a part of a URI or of JSON, and all that looks like a secret. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
   const forms = secrets
     .filter((secret) => secret.length >= LEAST_SECRET_LENGTH)

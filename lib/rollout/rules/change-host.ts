@@ -1,5 +1,5 @@
 import { Effect, PutChange } from './control';
-import { awaitGates, handOver } from './gates';
+import { awaitSafetyChecks, handOver } from './gates';
 import { Found } from './making';
 import { Run, Target, ask, isServer } from './targets';
 
@@ -15,7 +15,7 @@ interface Step {
 
 /** A change that has been made and awaits confirmation. */
 export interface Change {
-  /** Services that must serve before it is done. */
+  /** Services that must be healthy before it is complete. */
   readonly services: readonly Found[];
   /** Services that then record the change as applied. */
   readonly noting: readonly Found[];
@@ -24,11 +24,12 @@ export interface Change {
 }
 
 /**
- * Brings one host's services to the declared state by the mildest action. Does not wait until they serve.
+ * Brings one host's services to the declared state with the least disruptive action. Does not wait until they
+ * are healthy.
  * @param all every service of the group
  * @param own the host's services that differ
- * @param counted false for a service that did not serve when the run began, and is still to be changed
- * @throws RollOutError when a service refuses its change, or must not stop
+ * @param counted false for a service that was unhealthy when the run began, and is still to be changed
+ * @throws RollOutError when a service rejects its change, or must not stop
  */
 export async function changeHost(
   run: Run,
@@ -46,7 +47,7 @@ export async function changeHost(
   const settings = targets.flatMap(({ state }) => state.settings);
   const along = beside.filter(({ state }) => state.settings.some((name) => settings.includes(name)));
   const others = all.filter((target) => target.host !== host && counted(target));
-  await awaitGates(run, others, host, [...targets, ...along], counted);
+  await awaitSafetyChecks(run, others, host, [...targets, ...along], counted);
   if (stops.length > 0) await run.group.plannedStops?.begin(host);
   for (const target of targets) await handOver(run, target, counted(target));
   for (const step of steps) await act(run, step);

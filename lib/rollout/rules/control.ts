@@ -14,8 +14,8 @@ export class RollOutError extends Error {}
 export interface ServiceState {
   /**
    * - `absent`: there is no container.
-   * - `down`: the container has ended, or keeps restarting.
-   * - `running`: the container takes commands, whether the software serves or not.
+   * - `down`: the container has exited, or keeps restarting.
+   * - `running`: the container accepts commands, whether or not the software is healthy.
    */
   readonly presence: 'absent' | 'down' | 'running';
   /** Container settings that differ, e.g. `image` or `memoryMiB`. Any of them needs a new container. */
@@ -41,11 +41,11 @@ export interface PutChange {
   readonly effect: Effect;
 }
 
-/** How a service is asked whether it serves. */
+/** Options of a readiness check. */
 export interface ReadyQuery {
-  /** Other hosts whose absence or trouble is ignored, e.g. an alarm that they raise for all. */
+  /** Other hosts whose absence or errors are ignored, e.g. an alarm that they raise for all. */
   readonly without: readonly string[];
-  /** How long to wait for the service to serve. Without it, the answer is immediate. */
+  /** How long to wait for the service to become ready. Without it, the answer is immediate. */
   readonly waitSeconds?: number;
   /** Whether to give all reasons, which takes some seconds. */
   readonly explain?: boolean;
@@ -56,7 +56,7 @@ export type MayStop =
   | { readonly answer: 'yes' }
   | { readonly answer: 'not-yet' | 'unknown' | 'no'; readonly reason: string };
 
-/** Tells the data of one cluster from that of any other. */
+/** Distinguishes the data of one cluster from that of any other. */
 export interface ClusterIdentity {
   /** 32 hexadecimal digits. */
   readonly id: string;
@@ -76,7 +76,7 @@ export interface DataState {
   readonly folder: 'present' | 'missing' | 'unmounted' | 'unknown';
   /** The identity in the folder. @default it has none */
   readonly stored?: ClusterIdentity;
-  /** The identity that the host has recorded outside the folder. @default the service has never served */
+  /** The identity that the host has recorded outside the folder. @default the service has never been healthy */
   readonly record?: ClusterIdentity;
   /** Whether a folder without an identity has files from before the time that `inspect` was given. */
   readonly hasOlderFiles: boolean;
@@ -117,8 +117,8 @@ export interface IServiceControl {
   /**
    * Throws when the software would not start with the new files. Changes nothing.
    * Called for each running service that differs, even one that will be replaced.
-   * Passes when the running software cannot tell, e.g. because the image changes.
-   * @returns lines on how a new image behaves differently, or an empty text
+   * Passes when the running software cannot check them, e.g. because the image changes.
+   * @returns lines on how a new image behaves differently, or an empty string
    */
   check(): Promise<string>;
 
@@ -128,18 +128,18 @@ export interface IServiceControl {
    */
   put(): Promise<readonly PutChange[]>;
 
-  /** Lets the software read its files again, while it serves. */
+  /** Makes the software reload its files without stopping. */
   reload(): Promise<void>;
 
   /**
    * Stops the software gracefully, if it runs, and starts it with the installed files.
-   * Does not wait until it serves.
+   * Does not wait until it is healthy.
    */
   restart(): Promise<void>;
 
   /**
    * Creates or replaces the container with the declared settings, files and secrets. The service is then
-   * current. Stops the old container gracefully and keeps its data. Does not wait until it serves.
+   * current. Stops the old container gracefully and keeps its data. Does not wait until it is ready.
    */
   replace(): Promise<void>;
 
@@ -150,29 +150,30 @@ export interface IServiceControl {
   settled(): Promise<void>;
 
   /**
-   * Returns undefined when the service serves, otherwise one sentence, even if the container is down.
-   * Only declared members count, even if the container still has an earlier deploy's files.
-   * A group grows and shrinks while it is asked.
+   * Returns undefined when the service is ready, otherwise one sentence, even if the container is down.
+   * Only declared members count, even if the container still has an earlier deploy's files, because this is
+   * also called while a group grows or shrinks.
    */
   ready(query: ReadyQuery): Promise<string | undefined>;
 
   /**
    * Whether the service may stop. `not-yet` and `unknown` are retried, `no` fails, and no method means yes.
-   * Software that is not up must answer yes: stopping it costs nothing, and lets a deploy heal it. `unknown`
-   * means that the software does not answer. If it does not serve either, it is stopped after the timeout.
+   * Software that is down must answer yes: stopping it costs nothing, and lets a deploy fix it. `unknown`
+   * means that the software does not answer. If it is also unhealthy, it is stopped after the timeout.
    */
   mayStop?(): Promise<MayStop>;
 
   /**
-   * Drains the service or hands over its lead, right before it stops. First notes that a restart is due.
-   * If the run then ends, the next `inspect` reports not current.
-   * The next `put` asks for a restart, which undoes the hand-over.
+   * Drains the service or transfers its leadership, right before it stops. First records that a restart is
+   * due.
+   * If the run then ends, the next `inspect` reports not current. The next `put` asks for a restart, which
+   * undoes the drain.
    */
   beforeStop?(): Promise<void>;
 
   /**
-   * Throws when the service has a new certificate that clients would refuse. Puts the former one back then.
-   * Looks at the `files` of a service that may still be starting, or at the `listeners` of one that serves.
+   * Throws when the service has a new certificate that clients would reject, and restores the previous one.
+   * Checks the `files` of a service that may still be starting, or the `listeners` of a healthy one.
    */
   verify?(what: 'files' | 'listeners'): Promise<void>;
 
@@ -188,7 +189,9 @@ export interface IServiceControl {
 
 /** A data disk that people can roll back to a snapshot. Its host starts no service then, until `accept`. */
 export interface IDiskControl {
-  /** Returns the moment of its data in seconds since 1970, 0 if unknown, or undefined for a present disk. */
+  /**
+   * Returns the time of its data in seconds since 1970, 0 if unknown, or undefined if it was not rolled back.
+   */
   rolledBackTo(): Promise<number | undefined>;
   /** Lets the services start on the disk as it is. Does not wait for them. */
   accept(): Promise<void>;
@@ -198,7 +201,7 @@ export interface IDiskControl {
 export interface IHostControl {
   readonly name: string;
   readonly services: readonly IServiceControl[];
-  /** Why the host takes no commands, e.g. a failed boot. Names the host. @default it is reachable */
+  /** Why the host is unreachable, e.g. a failed boot. Names the host. @default it is reachable */
   readonly unreachable?: string;
   /** @default nothing rolls its data back */
   readonly disk?: IDiskControl;
@@ -219,7 +222,7 @@ export interface IGroupControl {
   readonly name: string;
   /** In declared order. */
   readonly hosts: readonly IHostControl[];
-  /** How long hosts may take to serve. */
+  /** How long hosts may take to become healthy. */
   readonly readyTimeoutSeconds: number;
   /**
    * How long `mayStop` may say `not-yet`.
@@ -234,16 +237,16 @@ export interface IGroupControl {
    */
   readonly waves?: readonly (readonly string[])[];
 
-  /** @default monitoring is not told */
+  /** @default monitoring is not notified */
   readonly plannedStops?: IPlannedStops;
 
   /** Name of the service in which the group's commands run. @default any service */
   readonly commandService?: string;
 
-  /** Throws when the group cannot take its changes. Asks in `host`, and returns lines to print. */
+  /** Throws when the group cannot accept its changes. Runs in `host`, and returns lines to print. */
   check?(host: string): Promise<string>;
 
-  /** Tells the group that all hosts serve. Returns a line for each change that this made. */
+  /** Notifies the group that all hosts are healthy. Returns a line for each resulting change. */
   joined?(): Promise<string>;
 
   /** Rebalances work, e.g. leaders, after hosts have stopped or joined. Returns lines to print. */

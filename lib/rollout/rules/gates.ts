@@ -2,64 +2,66 @@ import { MayStop, RollOutError } from './control';
 import { lines, stillOpen } from './readiness';
 import { Run, Target, ask, hostsOf, isServer, targetsOf } from './targets';
 
-/** Least time for which `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
+/** Minimum time for which `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
 const MAY_STOP_SECONDS = 300;
 /** Pause before a service is asked again whether it may stop. */
 const POLL_MILLISECONDS = 1000;
 
-/** Waits as `awaitGates` does. Then makes `stops` hand over their work. */
+/** Waits for the safety checks, then makes `stops` hand over their work. */
 export async function passGates(
   run: Run,
   others: readonly Target[],
   host: string,
   stops: readonly Target[],
-  serves: (target: Target) => boolean,
+  isHealthy: (target: Target) => boolean,
 ): Promise<void> {
-  await awaitGates(run, others, host, stops, serves);
-  for (const target of stops) await handOver(run, target, serves(target));
+  await awaitSafetyChecks(run, others, host, stops, isHealthy);
+  for (const target of stops) await handOver(run, target, isHealthy(target));
 }
 
 /**
- * Waits until `stops`, services of one host, may stop. Sidecars neither wait nor are waited for.
- * @param others services of the other hosts that must serve meanwhile. The absence of the rest is ignored
- * @param serves whether a service serves now. A broken service does not wait for others, so that a bad
- *   setting can be reverted.
+ * Runs the safety checks: waits until `stops`, services of one host, may stop. Sidecars are exempt.
+ * @param others services of the other hosts that must be healthy meanwhile. The rest are ignored
+ * @param isHealthy whether a service is healthy now. A broken service does not wait for others, so that a bad
+ * setting can be reverted.
  * @throws RollOutError when a service must not stop, or still objects after the timeout
  */
-export async function awaitGates(
+export async function awaitSafetyChecks(
   run: Run,
   others: readonly Target[],
   host: string,
   stops: readonly Target[],
-  serves: (target: Target) => boolean,
+  isHealthy: (target: Target) => boolean,
 ): Promise<void> {
   const waits = announcer(run, host);
-  if (stops.filter(isServer).some(serves)) {
+  if (stops.filter(isServer).some(isHealthy)) {
     const servers = others.filter(isServer);
     const ignored = targetsOf(run.group).filter(
       (target) => isServer(target) && !servers.some(({ label }) => label === target.label),
     );
     const absent = (run.absent ?? []).filter((other) => other !== host);
     if (servers.length === 0 && absent.length > 0)
-      throw new RollOutError(`${host}: not stopped, since it serves alone without ${absent.join(', ')}`);
+      throw new RollOutError(
+        `${host}: not stopped, because it is the only healthy host without ${absent.join(', ')}`,
+      );
     const open = await stillOpen(run, servers, hostsOf(ignored), ({ sentence }) => {
       waits(sentence);
     });
     if (open.length > 0) {
       const seconds = run.group.readyTimeoutSeconds;
       throw new RollOutError(
-        lines(`${host}: not stopped, since others do not serve after ${seconds} s:`, open),
+        lines(`${host}: not stopped, because other hosts are not healthy after ${seconds} s:`, open),
       );
     }
   }
-  await awaitLeave(run, stops, serves);
+  await awaitMayStop(run, stops, isHealthy);
 }
 
 /** Asks all of `stops` again until none of them objects any more. */
-async function awaitLeave(
+async function awaitMayStop(
   run: Run,
   stops: readonly Target[],
-  serves: (target: Target) => boolean,
+  isHealthy: (target: Target) => boolean,
 ): Promise<void> {
   const limit = run.group.mayStopTimeoutSeconds ?? Math.max(MAY_STOP_SECONDS, run.group.readyTimeoutSeconds);
   const deadline = run.io.now() + limit * 1000;
@@ -68,16 +70,16 @@ async function awaitLeave(
     const last = run.io.now() >= deadline;
     let open = false;
     for (const target of stops) {
-      const said = await askLeave(target, serves(target));
+      const said = await askMayStop(target, isHealthy(target));
       if (said.answer === 'yes') continue;
       if (said.answer === 'no') throw new RollOutError(`${target.label}: must not stop: ${said.reason}`);
       if (!last) {
         waits.get(target)?.(said.reason);
         open = true;
-      } else if (said.answer === 'not-yet' || serves(target)) {
+      } else if (said.answer === 'not-yet' || isHealthy(target)) {
         throw new RollOutError(`${target.label}: must not stop after ${limit} s: ${said.reason}`);
       } else {
-        run.io.print(`${target.label}: ${said.reason} (it does not serve and is stopped all the same)`);
+        run.io.print(`${target.label}: ${said.reason} (it is unhealthy, so it is stopped anyway)`);
       }
     }
     if (!open) return;
@@ -86,26 +88,26 @@ async function awaitLeave(
 }
 
 /**
- * Asks whether `target` may stop. A broken service may be unable to answer.
- * It then gets its time but does not fail the run, so that the cause can be reverted.
+ * Asks whether `target` may stop. A broken service may be unable to answer. It is then waited for until the
+ * timeout but does not fail the run, so that the cause can be reverted.
  */
-async function askLeave(target: Target, serves: boolean): Promise<MayStop> {
+async function askMayStop(target: Target, isHealthy: boolean): Promise<MayStop> {
   try {
     return (await target.service.mayStop?.()) ?? { answer: 'yes' };
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
-    if (serves) throw new RollOutError(`${target.label}: ${error.message}`);
+    if (isHealthy) throw new RollOutError(`${target.label}: ${error.message}`);
     return { answer: 'unknown', reason: error.message };
   }
 }
 
 /** Has `target` hand over its work. @throws RollOutError when it fails to, unless it is broken */
-export async function handOver(run: Run, target: Target, serves: boolean): Promise<void> {
+export async function handOver(run: Run, target: Target, isHealthy: boolean): Promise<void> {
   try {
     await ask(target, async (service) => service.beforeStop?.());
   } catch (error) {
-    if (serves || !(error instanceof RollOutError)) throw error;
-    run.io.print(`${error.message} (it does not serve and is stopped all the same)`);
+    if (isHealthy || !(error instanceof RollOutError)) throw error;
+    run.io.print(`${error.message} (it is unhealthy, so it is stopped anyway)`);
   }
 }
 
@@ -113,7 +115,7 @@ export async function handOver(run: Run, target: Target, serves: boolean): Promi
 function announcer(run: Run, label: string): (reason: string) => void {
   const shown = new Set<string>();
   return (reason) => {
-    if (!shown.has(reason)) run.io.print(`${label}: waits: ${reason}`);
+    if (!shown.has(reason)) run.io.print(`${label}: waiting: ${reason}`);
     shown.add(reason);
   };
 }

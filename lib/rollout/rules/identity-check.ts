@@ -19,7 +19,7 @@ export interface ClusterDeploy extends Omit<IdentityContext, 'unreachable'> {
   readonly stopUnrecorded?: () => Promise<void>;
 }
 
-type Refused = Extract<IdentityDecision, { kind: 'lost' | 'mixed' }>;
+type Rejected = Extract<IdentityDecision, { kind: 'lost' | 'mixed' }>;
 
 interface Store extends DataFacts {
   readonly label: string;
@@ -61,7 +61,7 @@ export async function assertDataKept(run: Run, recovery: readonly string[]): Pro
 /** Says what to do about data that services wait for, or returns undefined if none does. Changes nothing. */
 export async function dataAdvice(run: Run, recovery: readonly string[]): Promise<string | undefined> {
   const { stores, decision } = await examine(run);
-  if (decision.kind === 'lost' || decision.kind === 'mixed') return refusalOf(run, decision, recovery);
+  if (decision.kind === 'lost' || decision.kind === 'mixed') return rejectionOf(run, decision, recovery);
   const waiting = stores.filter(({ problem }) => problem !== undefined);
   const first = waiting.find(({ folder }) => folder === 'unmounted') ?? waiting[0];
   return first && `${first.host}: ${first.problem}`;
@@ -99,7 +99,7 @@ async function identify(
     );
     throw new RollOutError(
       lines(
-        `${group.name} is not started empty, since ${decision.hosts.join(', ')} may have its data.`,
+        `${group.name} was not started empty, because ${decision.hosts.join(', ')} may have its data.`,
         reasons,
       ),
     );
@@ -130,19 +130,19 @@ function startedEmpty(decision: IdentityDecision): string {
   if (decision.kind === 'unnamed' && decision.origin === 'bootstrapped') return 'starts empty, with a new id';
   if (decision.kind === 'known' && decision.restarted.length > 0)
     return `${decision.restarted.join(', ')} starts empty`;
-  return `${START_EMPTY_VARIABLE} deletes nothing, and the data that the hosts have stays`;
+  return `${START_EMPTY_VARIABLE} deletes nothing, and the data on the hosts is kept`;
 }
 
 function assertStartable(
   run: Run,
   decision: IdentityDecision,
   recovery: readonly string[],
-): asserts decision is Exclude<IdentityDecision, Refused> {
+): asserts decision is Exclude<IdentityDecision, Rejected> {
   if (decision.kind === 'lost' || decision.kind === 'mixed')
-    throw new RollOutError(refusalOf(run, decision, recovery));
+    throw new RollOutError(rejectionOf(run, decision, recovery));
 }
 
-function refusalOf({ group: { name } }: Run, decision: Refused, recovery: readonly string[]): string {
+function rejectionOf({ group: { name } }: Run, decision: Rejected, recovery: readonly string[]): string {
   if (decision.kind === 'mixed') {
     const found = [...decision.hostsById].map(([id, hosts]) => `cluster ${id}: ${hosts.join(', ')}`);
     return (
@@ -152,7 +152,7 @@ function refusalOf({ group: { name } }: Run, decision: Refused, recovery: readon
   }
   const what = decision.isWhole ? 'this cluster' : decision.replicaSets.join(', ');
   return (
-    `${name}: all data of ${what} is gone. It has run before, so it is not started empty.\n` +
+    `${name}: all data of ${what} is gone. It has run before, so it will not start empty.\n` +
     'If a disk or volume still has the data, attach or mount it, and deploy again.\n' +
     lines('Otherwise start it empty, and restore its backup if it has one:', recovery)
   );
@@ -164,7 +164,7 @@ async function createFolders({ io }: Run, stores: readonly Store[]): Promise<voi
   await sideBySide(missing, async ({ label, data }) => {
     await labelled(label, () => data.createFolder());
     io.print(
-      `${label}: its data folder was missing, so it gets an empty one and copies the other hosts' data`,
+      `${label}: its data folder was missing, so it starts with an empty one and copies the data from the other hosts`,
     );
   });
 }

@@ -18,7 +18,7 @@ export interface IdentityContext {
   readonly isNewInState: boolean;
   /** Whether the user has asked to start without the data that is gone. */
   readonly startsEmpty: boolean;
-  /** Names the hosts that take no commands. */
+  /** Names the hosts that are unreachable. */
   readonly unreachable: readonly string[];
 }
 

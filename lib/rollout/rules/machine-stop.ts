@@ -1,7 +1,7 @@
 import { IGroupControl, RollOutIo } from './control';
-import { awaitGates, handOver } from './gates';
+import { awaitSafetyChecks, handOver } from './check';
 import { brokenOf } from './order';
-import { awaitServing } from './readiness';
+import { awaitHealthy } from './readiness';
 import { settle } from './roll-out';
 import { ask, sideBySide, Target, targetsOf } from './targets';
 
@@ -12,8 +12,8 @@ export interface Resident {
 }
 
 /**
- * Runs `outage`, which stops and starts a machine, once each of its groups can do without it.
- * No host hands over its work before all groups agree. Resolves when all serve again.
+ * Runs `outage`, which stops and starts a machine, once each of its groups passes the safety checks.
+ * No host hands over its work before all groups pass. Resolves when all are healthy again.
  * @throws RollOutError when a host must not stop, or does not come back
  */
 export async function withoutMachine(
@@ -25,7 +25,7 @@ export async function withoutMachine(
     await makeWay(residents, io);
     await outage();
     await sideBySide(residents, async ({ group }) => {
-      await awaitServing({ group, io }, targetsOf(group), true);
+      await awaitHealthy({ group, io }, targetsOf(group), true);
       await settle({ group, io });
     });
   } finally {
@@ -34,7 +34,7 @@ export async function withoutMachine(
 }
 
 /**
- * Waits until all groups of a machine can do without it, and has its hosts hand over their work.
+ * Waits until all groups of a machine pass the safety checks, and makes its hosts hand over their work.
  * @throws RollOutError when a host must not stop
  */
 export async function makeWay(residents: readonly Resident[], io: RollOutIo): Promise<void> {
@@ -42,24 +42,24 @@ export async function makeWay(residents: readonly Resident[], io: RollOutIo): Pr
     const [run, all] = [{ group, io }, targetsOf(group)];
     const own = all.filter((target) => target.host === host);
     const broken = await brokenOf(run, own);
-    const serves = (target: Target): boolean => !broken.includes(target);
+    const isHealthy = (target: Target): boolean => !broken.includes(target);
     const others = all.filter((target) => target.host !== host);
-    return { run, own, serves, gates: () => awaitGates(run, others, host, own, serves) };
+    return { run, own, isHealthy, check: () => awaitSafetyChecks(run, others, host, own, isHealthy) };
   });
-  await sideBySide(parts, ({ gates }) => gates());
+  await sideBySide(parts, ({ check }) => check());
   // One group may have waited long, and the answers of the others may be stale.
-  if (parts.length > 1) await sideBySide(parts, ({ gates }) => gates());
+  if (parts.length > 1) await sideBySide(parts, ({ check }) => check());
   await sideBySide(residents, async ({ group, host }) => group.plannedStops?.begin(host));
   const drained: Target[] = [];
   try {
-    await sideBySide(parts, async ({ run, own, serves }) => {
+    await sideBySide(parts, async ({ run, own, isHealthy }) => {
       for (const target of own) {
-        await handOver(run, target, serves(target));
+        await handOver(run, target, isHealthy(target));
         drained.push(target);
       }
     });
   } catch (error) {
-    // Only a restart takes a hand-over back.
+    // Only a restart undoes a hand-over.
     await Promise.allSettled(drained.map((target) => ask(target, (service) => service.restart())));
     throw error;
   }

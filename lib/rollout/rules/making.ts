@@ -6,7 +6,7 @@ export interface Found extends Target {
   readonly state: ServiceState;
 }
 
-/** The missing services that were made, and the reasons why others could not be made. */
+/** The missing services that were created, and the reasons why others could not be. */
 export interface Made {
   readonly made: readonly Found[];
   readonly failures: ReadonlyMap<Found, string>;
@@ -23,16 +23,16 @@ function mustStop(state: ServiceState): boolean {
 }
 
 /**
- * Makes all services that do not run, side by side, since this stops nothing.
+ * Creates all services that are not running, in parallel, since this stops nothing.
  * First stops all services with a changed `full-stop` secret together. Nothing else takes a group down.
- * @returns the services made, and the failures with their reasons
+ * @returns the created services, and the failures with their reasons
  */
-export async function makeMissing(run: Run, all: readonly Found[]): Promise<Made> {
+export async function createMissing(run: Run, all: readonly Found[]): Promise<Made> {
   const stops = all.filter(({ state }) => state.presence === 'running' && mustStop(state));
   if (stops.length > 0) {
     const secrets = [...new Set(stops.flatMap(({ state }) => state.fullStop))].join(', ');
     run.io.print(
-      `${run.group.name}: ${secrets} changes, and members with the old and the new one cannot be together: ` +
+      `${run.group.name}: ${secrets} changes, and hosts with the old and the new value cannot work together: ` +
         `${hostsOf(stops).join(', ')} stop now, all at the same time`,
     );
     await sideBySide(stops, (target) => ask(target, (service) => service.stop()));
@@ -47,13 +47,13 @@ export async function makeMissing(run: Run, all: readonly Found[]): Promise<Made
       failures.set(target, error.message);
       return;
     }
-    run.io.print(`${target.label}: ${madeHow(target.state)}`);
+    run.io.print(`${target.label}: ${createdHow(target.state)}`);
   });
   return { made: missing.filter((found) => !failures.has(found)), failures };
 }
 
-function madeHow(state: ServiceState): string {
-  if (state.presence === 'absent') return 'made';
+function createdHow(state: ServiceState): string {
+  if (state.presence === 'absent') return 'created';
   const reasons = [
     ...(state.presence === 'down' ? ['it was down'] : []),
     ...state.fullStop,

@@ -1,6 +1,6 @@
 /**
  * Starts the hosts whose data disks were rolled back.
- * Older disks that start together are a majority, which overwrites what only the younger ones have.
+ * Older disks that start together form a majority, which overwrites the data that only newer disks have.
  */
 import { IDiskControl, RollOutError } from './control';
 import { complaintsOf, lines } from './readiness';
@@ -25,16 +25,19 @@ export async function admitOneOlderDisk(run: Run, stack: string): Promise<void> 
   const { name } = run.group;
   throw new RollOutError(
     [
-      lines(`${name}: these hosts wait, since their data disks were rolled back:`, older.map(describe)),
-      'Together they would lose confirmed messages. Those that only their disks had since then are gone.',
-      `To keep all that the youngest disk has, start them in order: npx cdktf-brokers admit ${stack} ${name}`,
+      lines(
+        `${name}: these hosts are waiting because their data disks were rolled back:`,
+        older.map(describe),
+      ),
+      'Starting them together would lose confirmed messages. Messages that only these disks had since their snapshots are already lost.',
+      `To keep everything on the newest disk, start them in order: npx cdktf-brokers admit ${stack} ${name}`,
     ].join('\n'),
   );
 }
 
 /**
- * Starts all older disks in the order that keeps most.
- * @throws RollOutError when hosts do not serve in time
+ * Starts all older disks in the order that keeps the most data.
+ * @throws RollOutError when hosts are not healthy in time
  */
 export async function admitOlderDisks(run: Run): Promise<void> {
   const older = await olderHosts(run);
@@ -42,7 +45,7 @@ export async function admitOlderDisks(run: Run): Promise<void> {
   await admit(run, older);
 }
 
-/** Lists the youngest first. */
+/** Lists the newest disk first. */
 async function olderHosts({ group }: Run): Promise<readonly OlderHost[]> {
   const asked = await sideBySide(group.hosts, async ({ name, disk, unreachable }) => {
     if (disk === undefined || unreachable !== undefined) return [];
@@ -53,15 +56,15 @@ async function olderHosts({ group }: Run): Promise<readonly OlderHost[]> {
 }
 
 /**
- * Starts just enough hosts for a majority, which then needs the vote of the youngest disk.
- * Starts each further host only while those before it serve.
+ * Starts just enough hosts for a majority, which then needs the vote of the newest disk.
+ * Starts each further host only while the previous ones are healthy.
  */
 async function admit(run: Run, older: readonly OlderHost[]): Promise<void> {
   const { group, io } = run;
   if (older.length === 0) return;
   const away = group.hosts.flatMap(({ unreachable }) => unreachable ?? []);
   if (away.length > 0)
-    throw new RollOutError(lines('a disk was rolled back, and these hosts may have younger data:', away));
+    throw new RollOutError(lines('a disk was rolled back, and these hosts may have newer data:', away));
   for (const [index, host] of older.entries()) {
     const waiting = older.slice(index).map(({ name }) => name);
     if (group.hosts.length - waiting.length > group.hosts.length / 2) await awaitOthers(run, waiting);
@@ -74,12 +77,13 @@ async function admit(run: Run, older: readonly OlderHost[]): Promise<void> {
 async function awaitOthers(run: Run, waiting: readonly string[]): Promise<void> {
   const others = targetsOf(run.group).filter(({ host }) => !waiting.includes(host));
   const complaints = await complaintsOf(run, others, waiting);
-  const consequence = waiting.length === 0 ? '' : `, so the older disks of ${waiting.join(', ')} wait`;
+  const consequence =
+    waiting.length === 0 ? '' : `, so the older disks of ${waiting.join(', ')} were not started`;
   if (complaints.length > 0)
-    throw new RollOutError(lines(`${run.group.name} does not serve${consequence}:`, complaints));
+    throw new RollOutError(lines(`${run.group.name} is not healthy${consequence}:`, complaints));
 }
 
 function describe({ name, time }: OlderHost): string {
   const moment = time === 0 ? 'an unknown time' : new Date(time * 1000).toISOString().replace('.000', '');
-  return `${name}: has the data of ${moment}`;
+  return `${name}: has the data from ${moment}`;
 }

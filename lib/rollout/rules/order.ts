@@ -1,26 +1,28 @@
 import { IGroupControl, RollOutError } from './control';
 import { Run, Target, ask, sideBySide } from './targets';
 
-/** How long a service that reported trouble may take to recover. */
-const PATIENCE_MILLISECONDS = 5000;
+/** How long a service that reported an error may take to recover. */
+const RECOVERY_MILLISECONDS = 5000;
 const POLL_MILLISECONDS = 500;
 
-/** Finds the `targets` with trouble of their own. Ignores trouble from other hosts, such as their alarms. */
+/**
+ * Finds the `targets` that are unhealthy themselves. Ignores errors from other hosts, such as their alarms.
+ */
 export async function brokenOf(run: Run, targets: readonly Target[]): Promise<readonly Target[]> {
   const answers = await sideBySide(targets, async (target) => {
-    const reason = await troubleOf(run, target);
-    if (reason !== undefined) run.io.print(`${target.label}: does not serve: ${reason}`);
+    const reason = await problemOf(run, target);
+    if (reason !== undefined) run.io.print(`${target.label}: unhealthy: ${reason}`);
     return reason === undefined ? [] : [target];
   });
   return answers.flat();
 }
 
-async function troubleOf(run: Run, target: Target): Promise<string | undefined> {
+async function problemOf(run: Run, target: Target): Promise<string | undefined> {
   const without = run.group.hosts.map(({ name }) => name).filter((name) => name !== target.host);
   const ready = (): Promise<string | undefined> => ask(target, (service) => service.ready({ without }));
   let reason = await ready();
   // Counts from the first answer, which may be stale after waiting for an unreachable host.
-  const deadline = run.io.now() + PATIENCE_MILLISECONDS;
+  const deadline = run.io.now() + RECOVERY_MILLISECONDS;
   while (reason !== undefined && run.io.now() < deadline) {
     await run.io.pause(POLL_MILLISECONDS);
     reason = await ready();
@@ -32,19 +34,19 @@ async function troubleOf(run: Run, target: Target): Promise<string | undefined> 
  * Picks the next host to change: a broken host, or else a host of the earliest wave.
  * Among equals, picks the first that does not lead. Asks each time, since the lead moves when its host stops.
  * @param hosts names of the hosts that are still to be changed, at least one
- * @param troubleOf 2 if all of a host's changing services are broken, 1 for any other broken host, else 0
+ * @param severityOf 2 if all of a host's changing services are broken, 1 for any other broken host, else 0
  */
 export async function nextHost(
   run: Run,
   targets: readonly Target[],
   hosts: readonly string[],
-  troubleOf: (host: string) => number,
+  severityOf: (host: string) => number,
 ): Promise<string> {
   const rank = (host: string): number => {
-    const trouble = troubleOf(host);
-    return trouble > 0 ? -trouble : waveOf(run.group, host);
+    const severity = severityOf(host);
+    return severity > 0 ? -severity : waveOf(run.group, host);
   };
-  const broken = hosts.filter((host) => troubleOf(host) > 0);
+  const broken = hosts.filter((host) => severityOf(host) > 0);
   const willing = broken.length > 1 ? await withoutObjections(targets, broken) : [];
   const open = willing.length > 0 ? willing : hosts;
   const lowest = Math.min(...open.map(rank));
@@ -64,8 +66,8 @@ export async function nextHost(
 }
 
 /**
- * Keeps the `hosts` on which no service objects to a stop. The last working member does not serve either
- * while the others hang, and must not be the first to be stopped.
+ * Returns the `hosts` on which no service objects to a stop. The last working member is also unhealthy while
+ * the others hang, and must not be stopped first.
  */
 async function withoutObjections(
   targets: readonly Target[],
@@ -97,7 +99,7 @@ async function leads(run: Run, targets: readonly Target[]): Promise<boolean> {
       if ((await target.service.leads?.()) === true) return true;
     } catch (error) {
       if (!(error instanceof RollOutError)) throw error;
-      run.io.print(`${target.label}: does not tell whether it leads: ${error.message}`);
+      run.io.print(`${target.label}: cannot determine whether it is the leader: ${error.message}`);
     }
   }
   return false;

@@ -4,39 +4,39 @@ import { Run, Target, ask, hostsOf, sideBySide } from './targets';
 /** Pause before a service is asked again. It grows each time, since some states last long. */
 const POLL_MILLISECONDS = { first: 200, longest: 1000 };
 /**
- * How long one question waits. Asking costs a booting machine more than waiting.
- * The first wait is short, to give news soon.
+ * How long one readiness check waits on the host. Polling costs a booting machine more than waiting.
+ * The first wait is short, so that progress is printed soon.
  */
 const WAIT_SECONDS = { first: 3, later: 10 };
 
-/** Why a service does not serve, and the same reason as a sentence that names the host or container. */
+/** Why a service is unhealthy, and the same reason as a sentence that names the host or container. */
 interface Complaint {
   readonly reason: string;
   readonly sentence: string;
 }
 
 /**
- * Waits until all of `targets` serve.
- * @param announced whether all hosts were already reported as serving
- * @throws RollOutError after the group's timeout, with one line for each host that does not serve
+ * Waits until all `targets` are healthy.
+ * @param announced whether all hosts were already reported as healthy
+ * @throws RollOutError after the group's timeout, with one line for each unhealthy host
  */
-export async function awaitServing(run: Run, targets: readonly Target[], announced: boolean): Promise<void> {
+export async function awaitHealthy(run: Run, targets: readonly Target[], announced: boolean): Promise<void> {
   const complaints = await complaintsOf(run, targets, [], announced);
-  if (complaints.length > 0) throw notServing(run, complaints);
+  if (complaints.length > 0) throw notHealthyError(run, complaints);
 }
 
-/** Builds the error for a group that does not serve in time. */
-export function notServing({ group }: Run, complaints: readonly string[]): RollOutError {
+/** Builds the error for a group that is not healthy in time. */
+export function notHealthyError({ group }: Run, complaints: readonly string[]): RollOutError {
   return new RollOutError(
-    lines(`${group.name} does not serve after ${group.readyTimeoutSeconds} s:`, complaints),
+    lines(`${group.name} is not healthy after ${group.readyTimeoutSeconds} s:`, complaints),
   );
 }
 
 /**
- * Waits until all of `targets` serve or the group's time is over. Reports each host when it serves.
- * @param without hosts whose absence or trouble is ignored
+ * Waits until all `targets` are healthy or the group's timeout expires. Reports each host that is healthy.
+ * @param without hosts whose absence or errors are ignored
  * @param announced whether the hosts were already reported, so that only delays are printed
- * @returns one sentence for each host that does not serve
+ * @returns one sentence for each unhealthy host
  */
 export async function complaintsOf(
   run: Run,
@@ -49,7 +49,7 @@ export async function complaintsOf(
   const seconds = (): string => ((io.now() - started) / 1000).toFixed(1);
   // Hosts that start together give the same reasons.
   const shown = new Set<string>();
-  const told = ({ reason, sentence }: Complaint): void => {
+  const report = ({ reason, sentence }: Complaint): void => {
     // A number that changes during the wait does not make a new reason.
     const kind = reason.replace(/(?<= )\d+(?= )/g, '#');
     if (!shown.has(kind)) io.print(`${seconds()} s ${sentence}`);
@@ -57,23 +57,23 @@ export async function complaintsOf(
   };
   const answers = await sideBySide(hostsOf(targets), async (host) => {
     const own = targets.filter((target) => target.host === host);
-    const open = await stillOpen(run, own, without, told);
-    if (open.length === 0 && !announced) io.print(`${host}: serves after ${seconds()} s`);
+    const open = await stillOpen(run, own, without, report);
+    if (open.length === 0 && !announced) io.print(`${host}: healthy after ${seconds()} s`);
     return open;
   });
   return answers.flatMap((open) => (open.length === 0 ? [] : [open.join('; ')]));
 }
 
 /**
- * Waits until all of `targets` serve or the group's time is over.
- * @param told is called for each answer of a service that does not serve yet
- * @returns one sentence a service that does not serve
+ * Waits until all `targets` are healthy or the group's timeout expires.
+ * @param report is called for each answer of a service that is not healthy yet
+ * @returns one sentence for each unhealthy service
  */
 export async function stillOpen(
   run: Run,
   targets: readonly Target[],
   without: readonly string[],
-  told: (complaint: Complaint) => void,
+  report: (complaint: Complaint) => void,
 ): Promise<readonly string[]> {
   const deadline = run.io.now() + run.group.readyTimeoutSeconds * 1000;
   const answers = await sideBySide(targets, async (target) => {
@@ -87,7 +87,7 @@ export async function stillOpen(
       if (reason === undefined) return undefined;
       const complaint = await complaintOf(target, reason);
       if (last) return complaint.sentence;
-      told(complaint);
+      report(complaint);
       await run.io.pause(Math.min(asked * POLL_MILLISECONDS.first, POLL_MILLISECONDS.longest));
     }
   });
@@ -99,8 +99,8 @@ async function complaintOf(target: Target, reason: string): Promise<Complaint> {
   const down = await ask(target, (service) => service.whyDown());
   if (down !== undefined) {
     // Some containers are named after their host. Others have the same name on every host.
-    const tells = down.split(/[^\w.-]+/).includes(target.host);
-    return { reason: down, sentence: tells ? down : `${target.label}: ${down}` };
+    const namesHost = down.split(/[^\w.-]+/).includes(target.host);
+    return { reason: down, sentence: namesHost ? down : `${target.label}: ${down}` };
   }
   // Some reasons already name their host.
   const named = reason.startsWith(`${target.label} `);

@@ -19,8 +19,8 @@ export interface RestartRequest {
 }
 
 /**
- * Restarts one host, or all of them, rebalances the group, and waits until all of it serves.
- * @throws RollOutError as `restart`, and when any service of the group does not serve in the end
+ * Restarts one host, or all of them, rebalances the group, and waits until it is healthy.
+ * @throws RollOutError as `restart` does, and when any service of the group is unhealthy in the end
  */
 export async function restartHosts(run: Run, stack: string, only?: string): Promise<void> {
   await restart(run, { chosen: ({ host }) => host === (only ?? host), reason: 'by command', stack });
@@ -29,9 +29,9 @@ export async function restartHosts(run: Run, stack: string, only?: string): Prom
 }
 
 /**
- * Restarts the chosen services. Delivers nothing. Starts those that have ended first, without a safety check.
- * Then restarts those that run but do not serve, and last those that serve, each host by host.
- * @throws RollOutError at the first host that must not stop, or does not serve again in time
+ * Restarts the chosen services, and delivers no files. First starts the stopped ones, without a safety check.
+ * Then restarts the unhealthy ones, and finally the healthy ones, host by host.
+ * @throws RollOutError at the first host that must not stop, or is not healthy again in time
  */
 export async function restart(given: Run, { chosen, reason, stack }: RestartRequest): Promise<void> {
   const print = (line: string): void => {
@@ -53,17 +53,17 @@ export async function restart(given: Run, { chosen, reason, stack }: RestartRequ
   const rolled = all.filter(({ label }) => running.has(label));
   const broken = await brokenOf(run, all);
   const failing = rolled.filter((found) => broken.includes(found));
-  const serving = rolled.filter((found) => !broken.includes(found));
+  const healthy = rolled.filter((found) => !broken.includes(found));
   await new RollOver(run, all, failing, broken).roll([]);
   if (down.length > 0) {
-    const kept = hostsOf(serving.filter(isServer)).join(', ');
+    const kept = hostsOf(healthy.filter(isServer)).join(', ');
     const heading =
       started.length + failing.length > 0 || kept === ''
         ? `${run.group.name} is not healthy:`
-        : `${kept}: not stopped, since others do not serve:`;
+        : `${kept}: not stopped, because other hosts are not healthy:`;
     throw new RollOutError(`${lines(heading, down)}\n${adviceOf(run, stack, down)}`);
   }
-  await new RollOver(run, all, serving, []).roll([]);
+  await new RollOver(run, all, healthy, []).roll([]);
 }
 
 function labelsOf(targets: readonly Target[]): ReadonlySet<string> {

@@ -1,14 +1,14 @@
 import { IGroupControl, RollOutError, RollOutIo } from './control';
-import { Found, Made, hasWork, makeMissing } from './making';
+import { Found, Made, hasWork, createMissing } from './making';
 import { brokenOf } from './order';
-import { awaitServing } from './readiness';
+import { awaitHealthy } from './readiness';
 import { RollOver } from './roll-over';
 import { Run, Target, ask, hostsOf, labelled, sideBySide, targetsOf, verify } from './targets';
 
 /**
- * Brings all services of `group` to the declared state. Makes missing services at once.
- * Changes running services host by host, each only while the others serve. Continues an interrupted run.
- * Running hosts get their changed files even if another host is unreachable or cannot be made.
+ * Brings all services of `group` to the declared state. Creates missing services at once.
+ * Changes running services host by host, each only while the others are healthy. Resumes an interrupted run.
+ * Running hosts get their changed files even if another host is unreachable or cannot be created.
  * @throws RollOutError with host, service and reason at the first failure; later hosts are unchanged
  */
 export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void> {
@@ -18,17 +18,17 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
   const all = await sideBySide(reached, async (target): Promise<Found> => {
     return { ...target, state: await ask(target, (service) => service.inspect()) };
   });
-  // An unreachable host may run on with the former secret.
+  // An unreachable host may still be running with the previous secret.
   if (unreachable.size > 0 && all.some(({ state }) => state.fullStop.length > 0))
     throw new RollOutError([...unreachable.values()].join('\n'));
   const changed = all.filter(hasWork);
   // Checks first, so that a bad file costs nothing.
-  const told = await sideBySide(changed, (target) => ask(target, (service) => service.check()));
-  for (const text of new Set(told)) printLines(run, text);
+  const output = await sideBySide(changed, (target) => ask(target, (service) => service.check()));
+  for (const text of new Set(output)) printLines(run, text);
   const rolled = changed.filter(({ state }) => state.fullStop.length === 0);
   const broken = rolled.length > 0 ? await brokenOf(run, all.filter(isKept)) : [];
   if (changed.length > 0) await checkGroup(run, all, broken);
-  const { made, failures } = await makeMissing(run, all);
+  const { made, failures } = await createMissing(run, all);
   if (failures.size + unreachable.size > 0) await changeOthers(run, all, { rolled, broken, made, failures });
   const stopped = rolled.length > 0 && (await new RollOver(run, all, rolled, broken).roll(made));
   await joinUp(run, all, rolled.length > 0);
@@ -38,7 +38,7 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
 }
 
 /**
- * Delivers changed files to the running services, without waiting for services that cannot be made.
+ * Delivers changed files to the running services, without waiting for services that cannot be created.
  * Replaces no container, since the same cause could keep the new container down.
  * @throws RollOutError with the reasons, in any case
  */
@@ -69,16 +69,16 @@ async function changeOthers(
   throw new RollOutError(reasons.join('\n'));
 }
 
-/** Asks the group as a whole, in a running service. Prefers one that serves. */
+/** Runs the group-wide check in a running service, preferably a healthy one. */
 async function checkGroup(run: Run, all: readonly Found[], broken: readonly Target[]): Promise<void> {
   const { group } = run;
-  const speakers = all.filter(
+  const coordinators = all.filter(
     ({ service, state }) =>
       state.presence === 'running' && service.name === (group.commandService ?? service.name),
   );
-  const speaker = speakers.find((found) => !broken.includes(found)) ?? speakers[0];
-  if (speaker === undefined) return;
-  printLines(run, await labelled(group.name, async () => (await group.check?.(speaker.host)) ?? ''));
+  const coordinator = coordinators.find((found) => !broken.includes(found)) ?? coordinators[0];
+  if (coordinator === undefined) return;
+  printLines(run, await labelled(group.name, async () => (await group.check?.(coordinator.host)) ?? ''));
 }
 
 /** Lists the reasons of the unreachable hosts, by host. */
@@ -88,24 +88,24 @@ function unreachableOf({ hosts }: IGroupControl): ReadonlyMap<string, string> {
   );
 }
 
-/** Whether a service runs, and stays up while the missing services are made. */
+/** Whether a service runs, and stays up while the missing services are created. */
 function isKept({ state }: Found): boolean {
   return state.presence === 'running' && state.fullStop.length === 0;
 }
 
-/** Waits until the group serves, and calls `joined`. Waits again if `joined` reports a change. */
+/** Waits until the group is healthy, and calls `joined`. Waits again if `joined` reports a change. */
 async function joinUp(run: Run, all: readonly Found[], announced: boolean): Promise<void> {
   // Hosts with a bad certificate may never find each other.
   await verify(all, 'files');
-  await awaitServing(run, all, announced);
+  await awaitHealthy(run, all, announced);
   await verify(all, 'listeners');
   const { group } = run;
-  const told = await labelled(group.name, async () => (await group.joined?.()) ?? '');
-  printLines(run, told);
-  if (told.trim() !== '') await awaitServing(run, all, true);
+  const output = await labelled(group.name, async () => (await group.joined?.()) ?? '');
+  printLines(run, output);
+  if (output.trim() !== '') await awaitHealthy(run, all, true);
 }
 
-/** Spreads the work over the hosts again. */
+/** Rebalances the work over the hosts. */
 export async function settle(run: Run): Promise<void> {
   const { group } = run;
   printLines(run, await labelled(group.name, async () => (await group.settle?.()) ?? ''));

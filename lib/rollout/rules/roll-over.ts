@@ -2,26 +2,26 @@ import { Change, changeHost } from './change-host';
 import { RollOutError } from './control';
 import { Found } from './making';
 import { nextHost } from './order';
-import { complaintsOf, notServing } from './readiness';
+import { complaintsOf, notHealthyError } from './readiness';
 import { Run, Target, ask, hostsOf, isServer, verify } from './targets';
 
 /** Changes the running hosts of a group, one after the other. */
 export class RollOver {
   /** Hosts that are still to be changed. */
   private readonly open: Set<string>;
-  /** Names of the services that did not serve when the run began, without sidecars. */
+  /** Names of the services that were unhealthy when the run began, without sidecars. */
   private readonly broken: ReadonlySet<string>;
-  /** Hosts that are not counted on: broken, or changed and not seen serving since. */
-  private readonly troubled: Set<string>;
+  /** Hosts that are not relied on: broken, or changed and not seen healthy since. */
+  private readonly unreliable: Set<string>;
   /** Changes that are waited for again when no broken host is left to be changed. */
   private late: Change[] = [];
-  /** Services that did not serve when the run began, while those of their name had no majority. */
+  /** Services that were unhealthy when the run began, while those of their name had no majority. */
   private readonly stranded: ReadonlySet<string>;
 
   /**
    * @param all every service of the group
    * @param rolled the services that run and differ
-   * @param broken services that have trouble of their own
+   * @param broken services that are unhealthy themselves
    */
   public constructor(
     private readonly run: Run,
@@ -31,21 +31,21 @@ export class RollOver {
   ) {
     this.open = new Set(hostsOf(rolled));
     this.broken = new Set(broken.filter(isServer).map(({ label }) => label));
-    this.troubled = new Set(hostsOf(broken.filter(isServer)));
+    this.unreliable = new Set(hostsOf(broken.filter(isServer)));
     this.stranded = strandedAmong(all, this.broken);
   }
 
   /**
-   * Waits for the services just `made`, then changes all hosts.
+   * Waits for the services that were just created (`made`), then changes all hosts.
    * @returns whether something was stopped
-   * @throws RollOutError at the first host that refuses its change, must not stop, or doesn't serve again in
-   *   time
+   * @throws RollOutError at the first host that rejects its change, must not stop, or does not recover in
+   * time
    */
   public async roll(made: readonly Found[]): Promise<boolean> {
     let stopped = false;
     await this.proceed({ services: made, noting: [], stopped: false });
     while (this.open.size > 0) {
-      const host = await nextHost(this.run, this.all, [...this.open], (each) => this.troubleOf(each));
+      const host = await nextHost(this.run, this.all, [...this.open], (each) => this.severityOf(each));
       try {
         const change = await this.change(host);
         this.open.delete(host);
@@ -62,11 +62,11 @@ export class RollOver {
   /** @throws RollOutError that also names the late hosts, which may be the cause */
   private async change(host: string): Promise<Change> {
     const own = this.rolled.filter((found) => found.host === host);
-    // A service that serves still waits for all of its name, since they are its copies.
-    const serving = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
+    // A healthy service still waits for all services of the same name, since they are its replicas.
+    const healthy = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
     const waiting = this.late.flatMap(({ services }) => services);
     const counted = (target: Target): boolean =>
-      serving.includes(target.service.name) ||
+      healthy.includes(target.service.name) ||
       (!this.isBroken(target) &&
         !waiting.some(({ label }) => label === target.label && this.stranded.has(label)));
     try {
@@ -75,15 +75,15 @@ export class RollOver {
       if (!(error instanceof RollOutError)) throw error;
       const complaints = await this.lateComplaints();
       if (complaints.length === 0) throw error;
-      throw new RollOutError(`${notServing(this.run, complaints).message}\n${error.message}`);
+      throw new RollOutError(`${notHealthyError(this.run, complaints).message}\n${error.message}`);
     }
   }
 
-  /** Asks once why the changed services do not serve that have not been seen serving. */
+  /** Asks once why the changed services that have not been seen healthy are unhealthy. */
   private lateComplaints(): Promise<readonly string[]> {
     const services = this.late.flatMap((change) => change.services);
     const atOnce = { ...this.run, group: { ...this.run.group, readyTimeoutSeconds: 0 } };
-    return complaintsOf(atOnce, services, [...this.troubled], true);
+    return complaintsOf(atOnce, services, [...this.unreliable], true);
   }
 
   /** Concludes a change, but leaves its stranded services for later while broken hosts await their change. */
@@ -99,24 +99,28 @@ export class RollOver {
     await this.conclude(now);
     if (later.services.length === 0) return;
     this.late.push(later);
-    for (const host of hostsOf(later.services)) this.troubled.add(host);
+    for (const host of hostsOf(later.services)) this.unreliable.add(host);
     if (!this.hasBroken()) return;
     for (const { label } of later.services)
-      this.run.io.print(`${label}: is awaited after the other broken hosts, since no majority serves`);
+      this.run.io.print(
+        `${label}: will be checked after the other unhealthy hosts, because no majority is healthy`,
+      );
   }
 
   /**
-   * Waits until the changed services serve. A timeout is no failure while broken hosts await their change.
+   * Waits until the changed services are healthy. A timeout is not a failure while broken hosts await their
+   * change.
    * The services may need those hosts, e.g. for a majority, and broken hosts have nothing to lose.
    */
   private async conclude({ services, noting, stopped }: Change): Promise<void> {
     const hosts = hostsOf(services);
-    for (const host of hosts) this.troubled.delete(host);
-    const complaints = await complaintsOf(this.run, services, [...this.troubled]);
+    for (const host of hosts) this.unreliable.delete(host);
+    const complaints = await complaintsOf(this.run, services, [...this.unreliable]);
     if (complaints.length > 0) {
-      if (!this.hasBroken()) throw notServing(this.run, [...(await this.lateComplaints()), ...complaints]);
+      if (!this.hasBroken())
+        throw notHealthyError(this.run, [...(await this.lateComplaints()), ...complaints]);
       this.late.push({ services, noting, stopped });
-      for (const host of hosts) this.troubled.add(host);
+      for (const host of hosts) this.unreliable.add(host);
       return;
     }
     await verify(services, 'listeners');
@@ -138,13 +142,13 @@ export class RollOver {
     return this.all.some((target) => this.isBroken(target));
   }
 
-  /** Whether `target` did not serve when the run began, and its host is still to be changed. */
+  /** Whether `target` was unhealthy when the run began, and its host is still to be changed. */
   private isBroken({ host, label }: Target): boolean {
     return this.open.has(host) && this.broken.has(label);
   }
 
-  /** Rates a host's trouble for `nextHost`. */
-  private troubleOf(host: string): number {
+  /** Rates how broken a host is, for `nextHost`. */
+  private severityOf(host: string): number {
     const own = this.all.filter((target) => target.host === host);
     if (!own.some((target) => this.isBroken(target))) return 0;
     const changed = this.rolled.filter((target) => target.host === host && isServer(target));
@@ -152,12 +156,14 @@ export class RollOver {
   }
 }
 
-/** Labels the services that do not serve, where at most half of the services of their name do. */
+/**
+ * Returns the labels of the unhealthy services, where at most half of the services of that name are healthy.
+ */
 function strandedAmong(all: readonly Found[], broken: ReadonlySet<string>): ReadonlySet<string> {
-  const serves = ({ label, state }: Found): boolean => state.presence === 'running' && !broken.has(label);
+  const isHealthy = ({ label, state }: Found): boolean => state.presence === 'running' && !broken.has(label);
   const stranded = all.filter((found) => {
     const peers = all.filter(({ service }) => service.name === found.service.name);
-    return !serves(found) && 2 * peers.filter(serves).length <= peers.length;
+    return !isHealthy(found) && 2 * peers.filter(isHealthy).length <= peers.length;
   });
   return new Set(stranded.map(({ label }) => label));
 }

@@ -1,9 +1,9 @@
-/** Starts services that have ended. That stops nothing, so it needs no safety check. */
+/** Starts services that have exited. That stops nothing, so it needs no safety check. */
 import { RollOutError } from './control';
 import { complaintsOf, lines } from './readiness';
 import { Run, Target, ask, isServer, sideBySide, targetsOf } from './targets';
 
-/** How long to wait for services while other hosts stay down, without which they may never serve. */
+/** How long to wait for services while other hosts stay down, without which they may never recover. */
 const DEGRADED_SECONDS = 30;
 
 /** What `startStopped` has done, and what it leaves. */
@@ -16,8 +16,8 @@ export interface Started {
 }
 
 /**
- * Starts those of the `chosen` services that have ended, all at once, since each may need the others.
- * Gives them time to serve, and does not fail if they do not.
+ * Starts those of the `chosen` services that have exited, all at once, since each may need the others.
+ * Gives them time to become healthy, and does not fail if they do not.
  * @param all every service of the group
  * @throws RollOutError when one cannot be started, after all have been tried
  */
@@ -45,8 +45,8 @@ export async function startStopped(
 }
 
 /**
- * Ends a command: waits until every service of the group serves, but not for one that is down.
- * @throws RollOutError with the services that do not serve, and the command that helps
+ * Ends a command by waiting until every service of the group is healthy. Does not wait if one is down.
+ * @throws RollOutError with the unhealthy services, and the command that fixes them
  */
 export async function assertHealthy(run: Run, stack: string): Promise<void> {
   const all = targetsOf(run.group);
@@ -71,13 +71,13 @@ export function adviceOf({ group }: Run, stack: string, down: readonly string[])
     : `For details: npx cdktf-brokers status ${stack}`;
 }
 
-/** Finds the services that have ended or keep ending, with the reasons. */
+/** Finds the services that have exited or keep crashing, with the reasons. */
 async function stoppedOf(run: Run, targets: readonly Target[]): Promise<ReadonlyMap<Target, string>> {
   const found = await sideBySide(targets, (target) =>
     ask(target, async (service): Promise<[Target, string][]> => {
       const reason = await service.whyDown();
       if (reason === undefined) return [];
-      // A service is reported as ending again and again for a while after it has recovered.
+      // A service is reported as crashing for a while after it has recovered.
       const without = run.group.hosts.map(({ name }) => name).filter((name) => name !== target.host);
       return (await service.ready({ without })) === undefined ? [] : [[target, reason]];
     }),

@@ -5,7 +5,7 @@ import { IGroupControl, IServiceControl, RollOutError, RollOutIo } from './contr
 export interface Run {
   readonly group: IGroupControl;
   readonly io: RollOutIo;
-  /** Hosts that are unreachable, or whose services could not be made: nobody waits for them. @default none */
+  /** Hosts that are not waited for: unreachable, or their services could not be created. @default none */
   readonly absent?: readonly string[];
 }
 
@@ -79,7 +79,7 @@ export async function sideBySide<T, R>(
   return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
 
-/** Has each service verify its certificates, also when another fails. */
+/** Makes each service verify its certificates, even if another fails. */
 export async function verify(targets: readonly Target[], what: 'files' | 'listeners'): Promise<void> {
   await sideBySide(targets, (target) => ask(target, async (service) => service.verify?.(what)));
 }

@@ -43,7 +43,7 @@ export function wrapped(text: string, indent = ''): readonly string[] {
   });
 }
 
-/** Lists why services do not serve, the servers first. A reason that all of them share occurs once. */
+/** Lists why services are unhealthy, the servers first. A reason that all of them share appears once. */
 function reasonsOf(services: readonly HostStatus[]): readonly string[] {
   const failing = services.filter(({ problem }) => problem !== undefined);
   const problems = [...new Set(failing.map(({ problem = '' }) => problem))];
@@ -62,13 +62,13 @@ function reasonsOf(services: readonly HostStatus[]): readonly string[] {
 
 function cells(services: readonly HostStatus[], reasons: readonly string[]): readonly string[] {
   const servers = services.filter(({ service }) => !isSidecar(service));
-  if (servers.some(({ problem }) => problem !== undefined)) return [`does not serve: ${reasons.join('; ')}`];
-  if (reasons.length > 0) return [`serves, but a sidecar fails: ${reasons.join('; ')}`];
+  if (servers.some(({ problem }) => problem !== undefined)) return [`unhealthy: ${reasons.join('; ')}`];
+  if (reasons.length > 0) return [`healthy, but a sidecar is failing: ${reasons.join('; ')}`];
   const notes = [
     ...(servers.some(({ mayStop }) => mayStop === false) ? ['must not stop'] : []),
     ...(services.some(({ differing }) => differing.length > 0) ? ['files differ'] : []),
   ];
-  return [['serves', ...notes].join(', '), resources(servers), roles(servers)];
+  return [['healthy', ...notes].join(', '), resources(servers), roles(servers)];
 }
 
 /** Adds up the memory of the servers, and takes the fullest disk. */

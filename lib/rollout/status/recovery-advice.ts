@@ -2,12 +2,12 @@ import { isSidecar } from '../../core/model/sidecar';
 import { GroupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
 
-/** Matches a reason that names a command of its own, as that of an interrupted restore does. */
+/** Matches a reason that names its own command, as that of an interrupted restore does. */
 const NAMES_COMMAND = /\bcdktf-brokers [a-z]/;
 /** Matches a reason that only a deploy fixes, since it has the secrets and the images. */
 const NEEDS_DEPLOY = /^there is no container |(?::|cdktf) deploy\b/;
 
-/** Names the commands that help the services that do not serve. Causes hide their consequences. */
+/** Names the commands that fix the unhealthy services. Advice for a cause hides advice for its effects. */
 export function recoveryAdvice(groups: readonly GroupStatus[], stack: string): readonly string[] {
   const missingData = groups.flatMap((group) => group.missingData ?? []);
   if (missingData.length > 0) return missingData;
@@ -40,7 +40,7 @@ export function recoveryAdvice(groups: readonly GroupStatus[], stack: string): r
     const [host, ...more] = namesOf(failing.filter(({ group }) => group === name));
     if (host === undefined) return [];
     const restart = `npx cdktf-brokers restart ${stack} ${more.length === 0 ? host : name}`;
-    return `${host} runs but does not serve: read npx cdktf-brokers logs ${stack} ${host}. If it hangs: ${restart}`;
+    return `${host} is running but unhealthy. Read npx cdktf-brokers logs ${stack} ${host}. If it hangs: ${restart}`;
   });
 }
 

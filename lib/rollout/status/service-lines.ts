@@ -4,19 +4,19 @@ import { Usage } from '../agent/service-status';
 /** A longer text, such as a reason, widens no column. */
 const MOST_WIDTH = 48;
 
-/** Formats one line for each service: whether it serves, since when, its software, resources and files. */
+/** Formats one line for each service: its health, start time, its software, resources and files. */
 export function serviceLines(services: readonly HostStatus[]): readonly string[] {
   return table(services.map(cells));
 }
 
-/** Words the use of memory and disk, and whether the service may stop. */
+/** Formats the use of memory and disk, and whether the service may stop. */
 function vitals({ memory, disk, mayStop, neededFor }: HostStatus): string {
-  const words = [
+  const parts = [
     ...(memory === undefined ? [] : [`memory ${share(memory)}`]),
     ...(disk === undefined ? [] : [`disk ${share(disk)}`]),
     ...(mayStop === undefined ? [] : [mayStop ? 'may stop' : `must not stop: ${neededFor ?? ''}`]),
   ];
-  return words.join(', ');
+  return parts.join(', ');
 }
 
 /** Formats the used part, and the limit if there is one. */
@@ -33,10 +33,10 @@ function cells(status: HostStatus, _: number, all: readonly HostStatus[]): reado
   const files = configuration === undefined ? '' : `files ${configuration}`;
   return [
     several ? `${host}, ${service}` : host,
-    problem === undefined ? `serves${started}` : `does not serve: ${problem}`,
+    problem === undefined ? `healthy${started}` : `unhealthy: ${problem}`,
     description,
     vitals(status),
-    differing.length === 0 ? files : `${files}, not as declared: ${differing.join(', ')}`,
+    differing.length === 0 ? files : `${files}, differing from the code: ${differing.join(', ')}`,
   ];
 }
 

@@ -54,7 +54,7 @@ function requestOf({ directory, environment }: AgentCall): unknown {
 }
 
 /** Runs an agent at this terminal, and resolves to its exit code. */
-export async function tellAgent(
+export async function runAgent(
   agent: AgentCall,
   operation: Operation | MachineOperation | AccountOperation,
 ): Promise<number> {

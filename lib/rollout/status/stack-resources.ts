@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export interface StackResource {
   readonly type: string;
   readonly name: string;
-  /** Its arguments. Texts are templates of Terraform. */
+  /** Its arguments. Strings are Terraform templates. */
   readonly values: Readonly<Record<string, unknown>>;
 }
 

@@ -25,7 +25,7 @@ export function statusText(
     ...fitted(
       [
         ...drift.map((line) => `differs: ${line}`),
-        ...(uncompared === undefined ? [] : [`cannot be compared with its declarations: ${uncompared}`]),
+        ...(uncompared === undefined ? [] : [`cannot be compared with the code: ${uncompared}`]),
         ...(backup === undefined ? [] : [backupLine(backup)]),
       ],
       '  ',
@@ -59,13 +59,13 @@ function headline(name: string, services: readonly HostStatus[]): string {
   const sidecars = failing.filter(({ host }) => !servers.some((server) => server.host === host)).length;
   const needed = count(services.filter(({ mayStop }) => mayStop === false));
   return [
-    `${name}: ${count(services) - count(servers)} of ${count(services)} serve`,
+    `${name}: ${count(services) - count(servers)} of ${count(services)} healthy`,
     ...(needed === 0 ? [] : [`${needed} must not stop`]),
-    ...(sidecars === 0 ? [] : [sidecars === 1 ? '1 sidecar fails' : `${sidecars} sidecars fail`]),
+    ...(sidecars === 0 ? [] : [sidecars === 1 ? '1 sidecar failing' : `${sidecars} sidecars failing`]),
   ].join(', ');
 }
 
 function backupLine({ newest, problem }: BackupStatus): string {
-  const last = newest === undefined ? 'none yet' : `the newest is of ${newest.slice(0, 19)}Z`;
+  const last = newest === undefined ? 'none yet' : `the newest is from ${newest.slice(0, 19)}Z`;
   return `backups: ${last}${problem === undefined ? '' : `; FAILING: ${problem}`}`;
 }

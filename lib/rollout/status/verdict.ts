@@ -1,7 +1,7 @@
 import { GroupStatus } from '../agent/drift';
 import { recoveryAdvice } from './recovery-advice';
 
-/** Exit code for a stack that serves, but not as declared. */
+/** Exit code for a stack that is healthy but differs from the code. */
 const DIFFERS = 3;
 const BACKUP_PROBLEMS = {
   now: 'A backup is missing',
@@ -20,9 +20,9 @@ export function verdictOf(
 ): { readonly code: number; readonly advice: readonly string[] } {
   const hosts = groups.flatMap((group) => group.hosts);
   const advice = hosts.some(({ differing }) => differing.length > 0)
-    ? [`Hosts have other files than the code: npx cdktf deploy ${stack}`]
+    ? [`The hosts' files differ from the code. To deploy it: npx cdktf deploy ${stack}`]
     : groups.some(({ drift }) => drift !== undefined)
-      ? [`Servers differ from their declarations: npx cdktf-brokers repair ${stack}`]
+      ? [`The servers have drifted from the code. To revert that: npx cdktf-brokers repair ${stack}`]
       : [];
   const actions = groups.flatMap(({ backup }) =>
     backup?.problem === undefined ? [] : (backup.action ?? 'now'),
@@ -31,7 +31,7 @@ export function verdictOf(
     advice.push(`${BACKUP_PROBLEMS[action]}: npx cdktf-brokers backup ${action} ${stack}`);
   const recovery = recoveryAdvice(groups, stack);
   const outages = groups.filter(({ state }) => state === 'out of service');
-  // A setting that was changed by hand can stop all writes while every service serves.
+  // A setting that was changed by hand can stop all writes while every service is healthy.
   const restarts = outages.map(
     ({ name }) => `To revert settings that were changed by hand: npx cdktf-brokers restart ${stack} ${name}`,
   );

@@ -86,12 +86,12 @@ describe('a restore of ZooKeeper', () => {
       'its transaction logs have a gap after zxid 0x6',
       { 'snapshot.5': [], 'log.4': [4, 5, 6], 'log.9': [9] },
     ],
-  ])('refuses a folder unless told: %s', (reason, files) => {
+  ])('rejects a folder without --without-logs: %s', (reason, files) => {
     expect(restored(files)).toMatch(new RegExp(`^${reason}, .*dataLogDir.*--without-logs$`));
     expect(restored(files, { withoutLogs: true })).toEqual(closing());
   });
 
-  it('takes its own backup of a member that had no log', () => {
+  it('accepts its own backup of a member that had no log', () => {
     expect(restored({ 'snapshot.5': [] }, { time: 0 })).toEqual(closing());
   });
 
@@ -100,7 +100,7 @@ describe('a restore of ZooKeeper', () => {
     ['no whole snapshot', { 'snapshot.5': '5a4b534e' }],
     ['no readable snapshot', { 'snapshot.5.gz': '1f8b08' }],
     ['no readable snapshot', { 'snapshot.5.snappy': SNAPPY.slice(0, 60) }],
-  ])('refuses %s, also without logs', (reason, files) => {
+  ])('rejects %s, also without logs', (reason, files) => {
     expect(restored(files, { withoutLogs: true })).toContain(reason);
   });
 });

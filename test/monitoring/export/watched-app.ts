@@ -12,7 +12,7 @@ import {
 /** Has all that a template, a variable of Grafana or YAML could read something into. */
 const ODD_QUEUE = 'a "$datasource" {{ b }} #: c';
 
-/** Adds the stack `name`, with a pair and a cluster whose metrics need a login. */
+/** Adds the stack `name`, with a pair and a cluster whose metrics need credentials. */
 export function watchedStack(app: App, name: string, scrapers: readonly ('own' | 'external')[]): void {
   const stack = new TerraformStack(app, name);
   const platform = new DockerPlatform(stack, 'docker', { subnet: `172.30.${app.node.children.length}.0/24` });

@@ -46,7 +46,7 @@ export const CASES: RuleCases = {
     },
     WritesStopped: [
       { healthy: { [FULL]: 0 }, faulty: { [FULL]: 1 } },
-      // A former master stays read-only.
+      // A previous master stays read-only.
       { healthy: { [IN_SYNC]: 2, [permission(1)]: 6, [permission(2)]: 4 }, faulty: { [permission(1)]: 4 } },
     ],
     ConsumerLag: [

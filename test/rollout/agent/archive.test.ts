@@ -11,18 +11,18 @@ const COPIES = [
   { to: LONG, text: 'deep', mode: 0o600 },
 ];
 
-/** Answer of the `tar` of this machine about `archive`. */
+/** Returns the output of the local `tar` for `archive`. */
 function tar(archive: Buffer, ...args: readonly string[]): string {
   return execFileSync('tar', [...args, '--file=-'], { input: archive, stdio: 'pipe' }).toString();
 }
 
-describe('an archive of copies', () => {
+describe('an archive of files', () => {
   let archive: Buffer;
   beforeAll(async () => {
     archive = await archiveOf(COPIES);
   });
 
-  it('has each with its mode, owned by root, after the folders that it lies in', () => {
+  it('has each file with its mode, owned by root, after its parent folders', () => {
     const listed = tar(archive, '--list', '--verbose', '--numeric-owner', '--full-time').trim().split('\n');
     const entries = listed.map((line) => {
       const [mode = '', owner = '', , , , path = ''] = line.split(/\s+/);

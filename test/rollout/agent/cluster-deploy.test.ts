@@ -69,7 +69,7 @@ afterEach(() => {
   rmSync(root, { recursive: true });
 });
 
-it('gives all hosts one id, keeps it, and forbids a bootstrap only once the cluster has served', async () => {
+it('gives all hosts one id, keeps it, and forbids a bootstrap only once the cluster has been healthy', async () => {
   await deploy(FIRST, () => {
     expect(existsSync(pathOf('mq-1', 'etc/no-bootstrap'))).toBe(false);
     return Promise.resolve();
@@ -152,14 +152,14 @@ it('leaves out a host whose disk is not mounted', async () => {
   expect(existsSync(pathOf('mq-2', 'data/cluster-id'))).toBe(false);
 });
 
-it('refuses the disk of another cluster', async () => {
+it('rejects the disk of another cluster', async () => {
   await deploy(FIRST);
   writeFileSync(pathOf('mq-3', 'data/cluster-id'), `${'f'.repeat(32)} bootstrapped\nbroker\n`);
   expect(script('mq-3', 'inspect', '0').stdout).toContain('has the data of another cluster');
   await expect(deploy(LATER)).rejects.toThrow(/: mq-1, mq-2\n {2}cluster f{32}: mq-3\nAttach/);
 });
 
-it('only warns when a full disk takes no id', async () => {
+it('only warns when the id cannot be written to a full disk', async () => {
   mkdirSync(pathOf('mq-2', 'data/cluster-id/in the way'), { recursive: true });
   await deploy(FIRST);
   expect(printed.join()).toContain("mq-2: WARNING: the cluster's id cannot be recorded");

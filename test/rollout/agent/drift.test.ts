@@ -35,7 +35,7 @@ async function repaired(seen: SeenHosts): Promise<readonly string[]> {
 }
 
 describe('the drift of a group', () => {
-  it('comes from the first host that serves with the files of the code', async () => {
+  it('comes from the first healthy host with the declared files', async () => {
     const { seen, asked } = hosts([{ problem: 'is stopped' }, { differing: ['/a'] }, {}, {}], 'one\ntwo');
     expect((await groupStatus(GROUP, seen)).drift).toEqual(['one', 'two']);
     expect(asked).toEqual(['mq-3 drift']);
@@ -71,18 +71,18 @@ describe('a repair', () => {
     expect([await repaired(seen), asked]).toEqual([['mq: is as declared'], ['mq-1 drift']]);
   });
 
-  it('tells each change, and compares again', async () => {
+  it('prints each change, and compares again', async () => {
     const { seen, asked } = hosts([{}], 'queue a is missing', 'made queue a', '');
     expect(await repaired(seen)).toEqual(['mq: made queue a', 'mq: is as declared again']);
     expect(asked).toEqual(['mq-1 drift', 'mq-1 declare', 'mq-1 drift']);
   });
 
-  it('fails with what it could not mend', async () => {
+  it('fails with what it could not fix', async () => {
     const { seen } = hosts([{}], 'queue a is classic', '', 'queue a is classic');
     await expect(repaired(seen)).rejects.toThrow('mq: still differs:\n  queue a is classic');
   });
 
-  it('does not call a group that serves nowhere as declared', async () => {
+  it('does not report a group without a healthy host as matching the code', async () => {
     expect(await repaired(hosts([{ problem: 'has no majority' }]).seen)).toEqual([]);
   });
 

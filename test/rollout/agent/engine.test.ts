@@ -3,12 +3,13 @@ import { text } from 'node:stream/consumers';
 import { CommandResult, Engine } from '../../../lib/rollout/agent/engine';
 import { execAll } from '../../../lib/rollout/agent/exec-all';
 
-/** Runs here what it is to run in a container, and never says that the input has ended. */
+/** Runs container commands locally, and never signals the end of the input. */
 class ForgetfulEngine extends Engine {
   public override async run(args: readonly string[], input?: string): Promise<CommandResult> {
     const [program = '', ...others] = args.slice(args.indexOf('app') + 1);
     const child = spawn(program, others, { stdio: 'pipe' });
-    // One that has ended on a busy machine before it is written to closes the pipe; its exit code tells.
+    // On a busy machine a command may exit before it is written to and close the pipe. Its exit code reports
+    // that.
     child.stdin.on('error', () => undefined);
     child.stdin.write(input ?? '');
     const ended = new Promise<number>((resolve) => {
@@ -25,13 +26,13 @@ describe('a command that reads its input to the end', () => {
   const engine = new ForgetfulEngine();
 
   it.each(['', 'größer\n', 'x'.repeat(300_000)])(
-    'ends where the engine does not tell of that (%#)',
+    'finishes even if the engine does not signal the end (%#)',
     async (input) => {
       expect((await engine.exec('app', ['cat'], { input })).stdout).toBe(input);
     },
   );
 
-  it('has the exit code of its own, and its words as they are', async () => {
+  it('keeps its own exit code and its arguments', async () => {
     const command = ['sh', '-c', 'cat; echo "$0 $1"; exit 7', 'two words', '"$HOME"'];
     expect(await engine.exec('app', command, { input: 'in ' })).toEqual({
       ...{ code: 7, stderr: '' },
@@ -44,7 +45,7 @@ describe('several commands in one call', () => {
   const engine = new ForgetfulEngine();
   const sh = (script: string): string[] => ['sh', '-c', script];
 
-  it('each have their own exit code and output, and their words as they are', async () => {
+  it('each keep their own exit code, output and arguments', async () => {
     const commands = [['printf', '%s', `it's "$HOME"`], sh('echo out; printf why >&2; exit 7'), ['true']];
     expect(await execAll(engine, 'app', commands, 10)).toEqual([
       { code: 0, stdout: `it's "$HOME"`, stderr: '' },
@@ -53,7 +54,7 @@ describe('several commands in one call', () => {
     ]);
   });
 
-  it('fail from the one on during which the call ends', async () => {
+  it('fail from the command during which the call exits', async () => {
     const commands = [['true'], sh('echo ended >&2; kill $PPID'), ['true']];
     const [before, during, after] = await execAll(engine, 'app', commands, 10);
     expect([before?.code, during, after]).toEqual([0, { code: 1, stdout: '', stderr: 'ended\n' }, during]);

@@ -19,7 +19,7 @@ describe('a command of a group', () => {
     ]);
   });
 
-  it('asks the backup sidecars for warnings, and passes over one that fails', async () => {
+  it('asks the backup sidecars for warnings, and skips one that fails', async () => {
     const hosts = ['app-1', 'app-2', 'app-3'].flatMap((name) =>
       AGENT_GROUP.hosts.slice(0, 1).map((host) => ({
         ...host,

@@ -4,7 +4,7 @@ import { AgentError } from '../../../lib/rollout/agent/engine';
 import { ContainerHost } from '../../../lib/rollout/agent/group-control';
 import { hostStatuses } from '../../../lib/rollout/agent/host-status';
 
-/** A host with one service, which tells of itself or throws. */
+/** A host with one service, which reports its status or throws. */
 function host(name: string, whyDown: () => string | undefined, status: ServiceStatus): ContainerHost {
   const service = {
     name: 'broker',
@@ -15,7 +15,7 @@ function host(name: string, whyDown: () => string | undefined, status: ServiceSt
 }
 
 describe('the status of hosts', () => {
-  it('is told of each, also while one does not answer, whom the others are not asked about', async () => {
+  it('is reported for each host, and the others ignore one that does not answer', async () => {
     const serves: ServiceStatus = { differing: [] };
     const hosts = [
       host('one', () => undefined, serves),
@@ -33,7 +33,7 @@ describe('the status of hosts', () => {
     ]);
   });
 
-  it('is none where something else fails', async () => {
+  it('passes on an unexpected error', async () => {
     const broken = host(
       'one',
       () => {

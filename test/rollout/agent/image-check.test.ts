@@ -13,7 +13,7 @@ const checked = (answer: (line: string) => Partial<CommandResult>): Promise<void
   assertUsable(new FakeEngine(answer), IMAGE);
 
 describe('the check of an image', () => {
-  it('names all that the image lacks, as it is written', async () => {
+  it('lists everything that is missing from the image', async () => {
     const here = (line: string): Partial<CommandResult> => ({
       stdout: spawnSync('sh', ['-c', line.slice(line.indexOf(' -c ') + 4)], { encoding: 'utf8' }).stdout,
     });
@@ -22,13 +22,13 @@ describe('the check of an image', () => {
     );
   });
 
-  it('refuses an image whose programs do not run, such as one for another processor', async () => {
+  it('rejects an image whose programs do not run, such as one for another CPU', async () => {
     await expect(checked(() => ({ code: 255, stderr: 'exec /bin/sh: exec format error\n' }))).rejects.toThrow(
       'image app:1 does not run on this engine: exec /bin/sh: exec format error',
     );
   });
 
-  it.each([124, 125])('keeps no deploy from repairing an engine that answers with %i', async (code) => {
+  it.each([124, 125])('does not block a deploy when the engine answers with %i', async (code) => {
     await expect(checked(() => ({ code }))).resolves.toBeUndefined();
   });
 });

@@ -24,7 +24,7 @@ afterEach(() => {
 });
 
 describe('a planned stop', () => {
-  it('is recorded on the other hosts, and ends 30 s after its host serves', async () => {
+  it('is recorded on the other hosts, and ends 30 s after its host is healthy', async () => {
     await stops.begin('mq-1');
     await stops.end('mq-1');
     await vi.advanceTimersByTimeAsync(600_000);

@@ -26,7 +26,7 @@ const CRASH = [
 const log = (...lines: readonly string[]): string => lines.join('\n');
 
 describe('the reason why a broker does not start', () => {
-  it('is what it called an error before it gave up, whatever came between on the console', () => {
+  it('is the error logged before the failure, ignoring console output in between', () => {
     const said = log(
       '2026-11-30 13:12:01.8+00:00 [info] <0.153.0> Starting',
       ...errors("You've tried to set log.consle.level, but there is no setting with that name."),
@@ -48,13 +48,13 @@ describe('the reason why a broker does not start', () => {
     expect(bootFailure(log(...boot('first'), ...boot('second')))).toBe('second');
   });
 
-  it('is what follows when nothing was said before', () => {
+  it('is the text after the failure if no error came before', () => {
     const startup = 'Error during startup: {error,failed_to_prepare_configuration}';
     expect(bootFailure(log(...END))).toBe(startup);
     expect(bootFailure(log(...CONSOLE))).toBe('Error during startup: {error,failed}');
   });
 
-  it('is none where a broker runs, or never gave up', () => {
+  it('is absent for a broker that runs, or never failed', () => {
     expect(bootFailure(log(...errors('connection lost')))).toBeUndefined();
     const up = '2026-11-30 13:12:09.8+00:00 [info] <0.9.0> Server startup complete; 4 plugins started.';
     expect(bootFailure(log(...errors('wrong'), ...END, up))).toBeUndefined();
@@ -76,7 +76,7 @@ describe('the reason why a server of RocketMQ does not start', () => {
     '\tat Broker.main(Broker.java:3)',
   ];
 
-  it('is the root cause of its last exception, and not the stack of calls', () => {
+  it('is the root cause of its last exception, and not the stack trace', () => {
     const first = ['java.lang.IllegalStateException: earlier', ...calls];
     const last = [
       'java.io.UncheckedIOException: Could not create Prometheus HTTP server',
@@ -93,7 +93,7 @@ describe('the reason why a server of RocketMQ does not start', () => {
     );
   });
 
-  it('proves no failed start of a server that runs again', () => {
+  it('does not count as a failed start once the server runs again', () => {
     expect(failedStartIn(log('java.io.IOException: reset', ...calls), [ROOT_CAUSE])).toBeUndefined();
   });
 
@@ -122,7 +122,7 @@ describe('the reason why a server of RocketMQ does not start', () => {
     });
   });
 
-  it('is none where the log has no exception, or its begin is cut off', () => {
+  it('is absent if the log has no exception, or its beginning is cut off', () => {
     expect(exceptionIn(log('starts', 'serves'))).toBeUndefined();
     expect(exceptionIn(log(...calls))).toBeUndefined();
   });

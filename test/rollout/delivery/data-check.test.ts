@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { missingDataNote } from '../../../lib/rollout/agent/cluster-deploy';
+import { missingDataMarker } from '../../../lib/rollout/agent/cluster-deploy';
 import { NOTES_FOLDER } from '../../../lib/rollout/agent/notes';
 import { ROOT } from '../../docs/repository';
 
@@ -56,6 +56,6 @@ it.each([
   const words = ['cdktf', ...command.split(' ')];
   const { status, stderr } = spawnSync(process.execPath, words, { cwd: folder, env, encoding: 'utf8' });
   expect([status, stderr]).toEqual([0, '']);
-  const marker = join(home, NOTES_FOLDER, missingDataNote({ stack: 'prod', name: 'cache' }));
+  const marker = join(home, NOTES_FOLDER, missingDataMarker({ stack: 'prod', name: 'cache' }));
   expect(existsSync(marker)).toBe(plansRollOut);
 });

@@ -107,7 +107,7 @@ describe('the request of a group', () => {
     expect(other.values['BROKERS_VALUE_1']).toMatch(/^\$\{data\.terraform_remote_state\./);
   });
 
-  it('stays for a running deploy when another synth changes the group, and goes after a day', () => {
+  it('is kept for a running deploy when another synth changes the group, and removed after a day', () => {
     const first = synthesise(() => ({ environment: { A: 'first' } }));
     const change = () => synthesise(() => ({ environment: { A: 'second' } }), first.outdir);
     change();

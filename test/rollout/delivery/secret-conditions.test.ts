@@ -37,7 +37,7 @@ function synthesised(secretsIn: (stack: TerraformStack) => readonly NamedSecret[
   return JSON.parse(Testing.synth(stack, true)) as Synthesised;
 }
 
-/** Names of those of `values` that a plan refuses. Each name is one of a variable. */
+/** Returns the variable names of those `values` that a plan rejects. */
 function refused(form: SecretForm | undefined, values: Readonly<Record<string, string>>): string {
   const configuration = synthesised((stack) =>
     Object.keys(values).map((name) => ({
@@ -61,7 +61,7 @@ function namesIn(message: string): readonly string[] {
   return [...message.matchAll(/Secret (\S+) must/g)].map(([, name = '']) => name).sort();
 }
 
-/** Secrets that the last step of each group of a stack looks at, with what is said of them. */
+/** Returns the secrets that the last step of each group checks, with their error messages. */
 function checkedIn(build: (stack: TerraformStack) => void): readonly string[] {
   return Object.entries(resourcesOf(build)).flatMap(([id, { lifecycle }]) =>
     ((lifecycle as Lifecycle | undefined)?.precondition ?? []).flatMap(({ error_message: message }) =>
@@ -71,7 +71,7 @@ function checkedIn(build: (stack: TerraformStack) => void): readonly string[] {
 }
 
 describe('the secrets of a stack', () => {
-  it('are looked at before their group is changed, by the rules of its software', () => {
+  it('are checked before their group is changed, by the rules of its software', () => {
     const checked = checkedIn((stack) => {
       const images = Images.onEngine({ rabbitmq: 'a', proxy: 'b', rocketmq: 'c' });
       const platform = new DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24', images });
@@ -100,7 +100,7 @@ describe('the secrets of a stack', () => {
     ]);
   });
 
-  it.each([true, false])('are looked at on Alibaba Cloud too, with a roll-out: %s', (rollOut) => {
+  it.each([true, false])('are checked on Alibaba Cloud too, with a roll-out: %s', (rollOut) => {
     const checked = checkedIn((stack) => {
       const platform = platformIn(stack, { rollOut });
       const erlangCookie = Secret.fromVariable(stack, 'cookie');
@@ -139,14 +139,14 @@ describe('values of secrets in a plan', () => {
       { key: '-----BEGIN PRIVATE KEY-----\nMIGH\n-----END PRIVATE KEY-----\n' },
       { certificate: '-----BEGIN CERTIFICATE-----\n', encrypted: '-----BEGIN ENCRYPTED PRIVATE KEY-----\n' },
     ],
-  ])('of %s are refused where their software cannot take them, and not printed', (_, form, good, bad) => {
+  ])('of %s are rejected if their software cannot use them, and not printed', (_, form, good, bad) => {
     const message = refused(form, { ...good, ...bad });
     expect(namesIn(message)).toEqual(Object.keys(bad).sort());
     expect(message).toContain(`${(form ?? PASSWORD_FORM).rule}: give it another value.`);
     expect(message).not.toContain('hunter2');
   });
 
-  it('are not printed either where their source does not call them sensitive', () => {
+  it('are not printed even if their source is not marked sensitive', () => {
     const folder = new TerraformFolder();
     try {
       const configuration = synthesised((stack) => {
@@ -164,7 +164,7 @@ describe('values of secrets in a plan', () => {
     }
   });
 
-  it('need no look where they were generated, or where a node fetches them', () => {
+  it('need no check if they were generated, or if a machine fetches them', () => {
     const { locals, resource } = synthesised((stack) => [
       { name: 'generated', secret: Secret.generate(stack, 'generated') },
       { name: 'fetched', secret: Secret.fromKms('fetched') },

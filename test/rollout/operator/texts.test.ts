@@ -14,7 +14,7 @@ function login(texts: ClientTexts, format: ClientFormat): string {
   return loginText(operator, { command: 'connect', user: 'app', format }, PASSWORD);
 }
 
-describe('a login keeps its password as text', () => {
+describe('credentials escape the password', () => {
   it('in a URI', () => {
     const { password, host, pathname } = new URL(login(amqpTexts(false, 60), 'uri'));
     expect([decodeURIComponent(password), host, pathname]).toEqual([PASSWORD, 'a:1', '/%2F']);
@@ -25,7 +25,7 @@ describe('a login keeps its password as text', () => {
     expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(`a:1,b:1 ${PASSWORD}`);
   });
 
-  it("within a login line within Java's properties", () => {
+  it('in a JAAS line within Java properties', () => {
     expect(login(clientTexts('SASL_SSL'), 'java')).toContain(
       `password="p@ss \\\\"w\\\\\\\\\\u00f6' $(id) {user}";`,
     );
@@ -57,7 +57,7 @@ describe('a drill', () => {
     });
   });
 
-  it('fails for a message that nobody should have got', () => {
+  it('fails for a message that should not have been delivered', () => {
     expect(report(1, [], 'd1-1').hasFailed).toBe(false);
     expect(report(1, [], 'd1-1 d1-1:aborted')).toMatchObject({
       text: expect.stringContaining('aborted: 1 delivered') as string,
@@ -66,7 +66,7 @@ describe('a drill', () => {
   });
 });
 
-it('an archive for support has no secret in any form', () => {
+it('a support archive has no secret in any form', () => {
   const forms = [
     PASSWORD,
     encodeURIComponent(PASSWORD),

@@ -27,7 +27,7 @@ export type Command =
 export interface Ending {
   readonly exit: 0 | 1 | 'killed';
   readonly error: string;
-  /** The servers that it has stopped while they held the only working copy. */
+  /** The servers that it has stopped while they held the only working replica. */
   readonly violations: readonly string[];
 }
 

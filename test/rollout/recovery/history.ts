@@ -67,7 +67,7 @@ export class History {
     this.model.advance();
   }
 
-  /** Returns the command's error, or an empty text. */
+  /** Returns the command's error, or an empty string. */
   private async run(command: Command, killAt?: number): Promise<string> {
     const { model } = this;
     const bootstraps = model.bootstraps;

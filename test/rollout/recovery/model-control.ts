@@ -17,7 +17,7 @@ export const STAGED_DIGEST = 'digest';
 
 /** One process of a deploy or a command. */
 export class Process {
-  /** The servers that it has stopped while they held the only working copy. */
+  /** The servers that it has stopped while they held the only working replica. */
   public readonly violations: string[] = [];
   private changes = 0;
 
@@ -124,7 +124,7 @@ export class ModelControl implements IServiceControl {
     return ask();
   }
 
-  /** Objects only where the rules cannot know: they must protect a server that says it serves by themselves. */
+  /** Objects only where the rules cannot know: they must protect a healthy server by themselves. */
   public mayStop(): Promise<MayStop> {
     return this.process.ask(() =>
       this.isOnlyCopy && !this.model.shape.servesAlone

@@ -12,7 +12,7 @@ export interface Shape {
   /** The first one is the server. */
   readonly services: readonly string[];
   readonly hasData: boolean;
-  /** Whether a server without a majority says that it serves when the other hosts are ignored. */
+  /** Whether a server without a majority reports ready when the other hosts are ignored. */
   readonly servesAlone: boolean;
 }
 
@@ -114,7 +114,7 @@ export class Model {
     return this.named('server');
   }
 
-  /** Lets happen what needs no command: starts, copies between servers, and a bootstrap. */
+  /** Runs what needs no command: starts, replication between servers, and a bootstrap. */
   public advance(): void {
     for (const service of this.services) {
       if (this.hostsDown.has(service.host)) service.startedAt = undefined;
@@ -151,7 +151,7 @@ export class Model {
     return this.named(service.name).filter((other) => other !== service && this.isUp(other));
   }
 
-  /** Says why `service` does not serve, when the absence of the hosts `without` does not count. */
+  /** Says why `service` is unhealthy, when the absence of the hosts `without` does not count. */
   public troubleOf(service: ModelService, without: readonly string[]): string | undefined {
     if (service.startedAt === undefined) return service.diskProblem ?? 'is exited';
     if (service.folder?.hold === true) return 'a restore has not ended: repeat cdktf-brokers restore';

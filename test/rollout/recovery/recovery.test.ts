@@ -58,7 +58,7 @@ const examples: [readonly Step[]][] = [
 ];
 
 describe.each(Object.entries(SHAPES))('a group like %s', (_, shape) => {
-  it('keeps its only copy, exits 0 only when healthy, and recovers from any three faults', async () => {
+  it('keeps its only replica, exits 0 only when healthy, and recovers from any three faults', async () => {
     const holds = (steps: readonly Step[]): Promise<void> => new History(shape).play(steps);
     await expect(
       fc.assert(fc.asyncProperty(historiesOf(shape), holds), {

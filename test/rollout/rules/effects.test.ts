@@ -2,7 +2,7 @@ import { FakeGroup } from './fake-group';
 
 const START = { settings: { image: '1' }, files: { '/x.conf': '1', '/x.json': '1', '/x.txt': '1' } };
 
-/** A group that serves with `START`. */
+/** A healthy group with `START`. */
 const serving = (hosts = ['a', 'b', 'c'], exporters = false): Promise<FakeGroup> =>
   new FakeGroup(hosts, { exporters }).declare(START).deployed();
 
@@ -51,7 +51,7 @@ describe('effect of a change', () => {
   it.each([
     ['a setting', {}],
     ['a setting and a file', { '/x.conf': '2' }],
-  ])('is a container made anew for %s, which brings the files', async (_, files) => {
+  ])('is a new container for %s, which includes the files', async (_, files) => {
     const group = await serving(['a']);
     await group.declare({ settings: { image: '2' }, files }).run();
     expect(group.actions).toEqual(['a beforeStop', 'a replace', 'group joined', 'group settle']);
@@ -77,7 +77,7 @@ describe('effect of a change', () => {
     ]);
   });
 
-  it('balances the group when something was stopped or came, and not for a reload', async () => {
+  it('rebalances the group after a stop or a new host, but not after a reload', async () => {
     const group = await serving();
     await group.declare({ files: { '/x.json': '2' } }).run();
     expect(group.calls).not.toContain('group settle');
@@ -120,7 +120,7 @@ describe('effect of a change', () => {
     ]);
   });
 
-  it('tells the group once that it is whole, and waits again when that changed something', async () => {
+  it('calls joined once, and waits again if that changed something', async () => {
     const group = await serving(['a']);
     group.news = 'flags enabled\n';
     await group.run();
@@ -128,7 +128,7 @@ describe('effect of a change', () => {
     expect(group.printed).toEqual(['a: serves after 0.0 s', 'group: flags enabled']);
   });
 
-  it('tells of each host once that it serves', async () => {
+  it('reports each host as healthy once', async () => {
     const group = await serving(['a', 'b', 'c']);
     group.forget();
     await group.declare({ files: { '/x.conf': '2' } }).run();

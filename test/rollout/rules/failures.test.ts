@@ -15,7 +15,7 @@ describe('failure of a roll-out', () => {
     expect(group.actions).toEqual([]);
   });
 
-  it('is told of before it comes: what another image does in another way, once for all hosts', async () => {
+  it('is preceded by one warning about how another image behaves differently', async () => {
     const group = await serving(['a', 'b', 'c']);
     group.forget();
     await group.declare({ settings: { image: 'other' } }).run();
@@ -24,7 +24,7 @@ describe('failure of a roll-out', () => {
     ]);
   });
 
-  it('finds a bad file before new hosts are made and before a container is made anew', async () => {
+  it('finds a bad file before hosts are created or containers replaced', async () => {
     const group = await serving(['a', 'b', 'c']);
     group.grow(['d']).declare({ settings: { image: '2' }, files: { '/x.conf': 'refused' } });
     expect(await group.failure()).toContain('a: /x.conf has a bad line');
@@ -32,7 +32,7 @@ describe('failure of a roll-out', () => {
   });
 
   it.each(HOSTS.flatMap((hosts) => ['alarm', 'hang', 'crash'].map((word) => [word, hosts] as const)))(
-    'ends at the first host that does not serve (%s on %s), and the setting taken back heals it',
+    'stops at the first unhealthy host (%s on %s), and reverting the setting fixes it',
     async (word, hosts) => {
       const group = await serving(hosts);
       const failure = await group.declare({ files: { '/x.conf': word } }).failure();
@@ -53,7 +53,7 @@ describe('failure of a roll-out', () => {
     },
   );
 
-  it('tells a reason once, also when an amount in it changes while one waits', async () => {
+  it('prints a reason once, even if a number in it changes during the wait', async () => {
     const group = new FakeGroup(['a']).declare(GOOD);
     let free = 100;
     group.service('a').instead['ready'] = () => {
@@ -65,7 +65,7 @@ describe('failure of a roll-out', () => {
   });
 
   it.each(['alarm', 'hang', 'crash'])(
-    'heals all hosts of a first deploy with a bad setting (%s)',
+    'fixes all hosts of a first deploy with a bad setting (%s)',
     async (word) => {
       const group = new FakeGroup(['a', 'b', 'c']).declare({ files: { '/x.conf': word } });
       const failure = await group.failure();
@@ -79,7 +79,7 @@ describe('failure of a roll-out', () => {
     },
   );
 
-  it('ends when broken hosts do not serve with the change, before those that serve', async () => {
+  it('stops when the change does not fix the broken hosts, before it reaches healthy ones', async () => {
     const group = await new FakeGroup(['a', 'b', 'c', 'd', 'e'])
       .declare({ files: { '/c/x.conf': 'hang', '/d/x.conf': 'alarm' } })
       .deployed();
@@ -94,7 +94,7 @@ describe('failure of a roll-out', () => {
     expect(group.stopped).toEqual(['c', 'd']);
   });
 
-  it('counts on none that is broken while the others are healed', async () => {
+  it('does not rely on a broken host while the others are fixed', async () => {
     const group = await new FakeGroup(['a', 'b', 'c', 'd', 'e'])
       .declare({ files: { '/a/x.conf': 'hang', '/b/x.conf': 'alarm' } })
       .deployed();
@@ -104,7 +104,7 @@ describe('failure of a roll-out', () => {
     expect(group.stopped).toEqual(['a', 'b']);
   });
 
-  it('tells of a broken host that does not serve when the next one must not stop', async () => {
+  it('reports a host that is still broken when the next one must not stop', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'])
       .declare({ files: { '/a/x.conf': 'hang', '/b/x.conf': 'alarm' } })
       .deployed();
@@ -117,7 +117,7 @@ describe('failure of a roll-out', () => {
     expect(group.stopped).toEqual(['a']);
   });
 
-  it('gives each host the time of the group, and no more', async () => {
+  it("gives each host the group's timeout, and no more", async () => {
     const group = await serving(['a', 'b', 'c']);
     const started = group.clock.now();
     await group.declare({ files: { '/x.conf': 'hang' } }).failure();
@@ -126,7 +126,7 @@ describe('failure of a roll-out', () => {
     expect(seconds).toBeLessThan(65);
   });
 
-  it('heals two broken hosts, one after the other, and then changes the others', async () => {
+  it('fixes two broken hosts, one after the other, and then changes the others', async () => {
     const group = await new FakeGroup(['a', 'b', 'c', 'd', 'e'])
       .declare({ files: { '/b/x.conf': 'alarm', '/d/x.conf': 'crash' } })
       .deployed();
@@ -138,7 +138,7 @@ describe('failure of a roll-out', () => {
     expect(group.remains).toEqual([]);
   });
 
-  it('heals a host that hangs where the one that is down needs it for a majority', async () => {
+  it('fixes a hanging host that a stopped one needs for a majority', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'])
       .declare({ files: { '/a/x.conf': 'crash', '/b/x.conf': 'hang', '/c/x.conf': 'hang' } })
       .deployed();
@@ -153,20 +153,20 @@ describe('failure of a roll-out', () => {
     ['crash', 'hang', false],
     ['hang', 'hang', true],
   ])(
-    'heals a group without a majority in one boot time (%s, %s, exporters: %s)',
+    'fixes a group without a majority in one boot time (%s, %s, exporters: %s)',
     async (a, others, exporters) => {
       const files = { '/member/x.conf': others, '/a/y.conf': a };
       const group = await new FakeGroup(['a', 'b', 'c'], { exporters }).declare({ files }).deployed();
       const started = group.clock.now();
       await group.declare({ files: { '/member/x.conf': '', '/a/y.conf': '', '/x.conf': '2' } }).run();
       expect(group.remains).toEqual([]);
-      // Finding out who is broken takes 5 s. An exporter that served is awaited on each host.
+      // Finding the broken hosts takes 5 s. An exporter that was healthy is awaited on each host.
       expect((group.clock.now() - started) / 1000).toBeLessThan(exporters ? 25 : 12);
       expect(group.printed.join('\n')).toContain('is awaited after the other broken hosts');
     },
   );
 
-  it('of the group check stops nothing, also for another image, and comes from a host that serves', async () => {
+  it('of the group check stops nothing, even for another image, and comes from a healthy host', async () => {
     const group = await new FakeGroup(['a', 'b', 'c']).declare({ files: { '/a/x.conf': 'hang' } }).deployed();
     group.instead['check'] = () => {
       throw new RollOutError('topic t would lose messages');
@@ -177,7 +177,7 @@ describe('failure of a roll-out', () => {
     expect(group.actions).toEqual([]);
   });
 
-  it('names every host when a change does not heal a group without a majority', async () => {
+  it('names every host when a change does not fix a group without a majority', async () => {
     const group = await new FakeGroup(['a', 'b', 'c']).declare({ files: { '/x.conf': 'hang' } }).deployed();
     const started = group.clock.now();
     const failure = await group.declare({ files: { '/x.conf': 'hang on' } }).failure();
@@ -187,7 +187,7 @@ describe('failure of a roll-out', () => {
     expect((group.clock.now() - started) / 1000).toBeLessThan(70);
   });
 
-  it('is told with the host where containers have the same name on each', async () => {
+  it('names the host if containers have the same name on each', async () => {
     const group = await serving(['a', 'b', 'c']);
     group.service('a').instead['ready'] = () => 'is not up';
     group.service('a').instead['whyDown'] = () => 'app.service does not run';
@@ -196,7 +196,7 @@ describe('failure of a roll-out', () => {
     );
   });
 
-  it('is told with host and service where a host has several', async () => {
+  it('names the host and service if a host has several', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'], { exporters: true }).deployed();
     group.declare({ files: { '/exporter/x.conf': 'hang' } });
     expect(await group.failure()).toBe(
@@ -205,7 +205,7 @@ describe('failure of a roll-out', () => {
   });
 
   it.each(['inspect', 'put', 'reload', 'restart', 'replace', 'settled', 'ready', 'whyDown'])(
-    'of %s is told with the host, and what comes after is untouched',
+    'of %s names the host, and leaves later hosts untouched',
     async (call) => {
       const group = await serving(['a', 'b', 'c']);
       group.declare({
@@ -221,7 +221,7 @@ describe('failure of a roll-out', () => {
     },
   );
 
-  it.each(['joined', 'settle'])('of %s is told with the group', async (call) => {
+  it.each(['joined', 'settle'])('of %s names the group', async (call) => {
     const group = await serving(['a']);
     group.instead[call] = () => {
       throw new RollOutError('no answer');

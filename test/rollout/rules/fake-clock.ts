@@ -1,4 +1,4 @@
-/** A clock that jumps to the next moment somebody waits for, once nothing else is left to do. */
+/** A clock that jumps to the next pending timer once nothing else is left to do. */
 export class FakeClock {
   private time = 0;
   private readonly sleepers: { readonly at: number; readonly wake: () => void }[] = [];

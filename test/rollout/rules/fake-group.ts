@@ -20,14 +20,14 @@ export interface FakeOptions {
   readonly sidecars?: boolean;
 }
 
-/** A group of hosts in memory that needs a majority to serve, and a clock that costs no time. */
+/** An in-memory group of hosts that needs a majority to be healthy, with a simulated clock. */
 export class FakeGroup {
   public readonly clock = new FakeClock();
   public readonly calls: string[] = [];
   public readonly printed: string[] = [];
-  /** Stops that cost somebody something. */
+  /** Stops that would have caused an outage or a loss. */
   public readonly violations: string[] = [];
-  /** Hosts that take no commands. */
+  /** Unreachable hosts. */
   public unreachable: readonly string[] = [];
   public leader: string | undefined;
   /** Whether the last run did not come to its end. */
@@ -72,7 +72,7 @@ export class FakeGroup {
     return this;
   }
 
-  /** Deploys what is declared now, serving or not, and forgets how. */
+  /** Deploys what is declared now, healthy or not, and clears the recorded calls. */
   public async deployed(): Promise<this> {
     for (const service of this.services) await service.replace();
     await this.clock.pause(BOOT_MILLISECONDS);
@@ -148,7 +148,7 @@ export class FakeGroup {
     return this.calls.filter((call) => !QUESTIONS.test(call));
   }
 
-  /** Hosts whose member was stopped by a restart or made anew, in their order. */
+  /** Hosts whose member was stopped by a restart or replaced, in their order. */
   public get stopped(): readonly string[] {
     return this.calls.flatMap((call) => /^(\w+) (?:restart|replace)$/.exec(call)?.[1] ?? []);
   }
@@ -159,7 +159,7 @@ export class FakeGroup {
     return found;
   }
 
-  /** All that is not as declared, does not serve, or is not balanced. */
+  /** Everything that differs from the declarations, is unhealthy, or is not balanced. */
   public get remains(): readonly string[] {
     const uneven = this.uneven ? ['the group is not balanced'] : [];
     return [...uneven, ...this.services.flatMap((service) => this.remainsOf(service))];
@@ -187,7 +187,7 @@ export class FakeGroup {
     return { ...this.declared, cookie, files: Object.fromEntries(own) };
   }
 
-  /** Why `service` does not serve, when trouble of hosts in `without` does not count. */
+  /** Why `service` is unhealthy, ignoring errors of the hosts in `without`. */
   public troubleOf(service: FakeService, without: readonly string[]): string | undefined {
     if (service.container?.running !== true) return 'its container is down';
     if (!service.isUp()) return 'it is not up';
@@ -209,7 +209,7 @@ export class FakeGroup {
     return 2 * together > this.members.length && 2 * (together - 1) <= this.members.length;
   }
 
-  /** Notes that `service` stops, and whether somebody needed it. */
+  /** Records that `service` stops, and whether it was needed. */
   public stops(service: FakeService): void {
     if (service.member) this.uneven = true;
     if (this.needs(service)) this.violations.push(`${service.host} stops, and the majority is lost`);

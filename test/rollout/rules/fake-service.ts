@@ -9,15 +9,15 @@ import {
 } from '../../../lib/rollout/rules/control';
 import type { FakeGroup } from './fake-group';
 
-/** What is declared for a service. Text of a file that says something to the fake is in `FakeService`. */
+/** What is declared for a service. See `FakeService` for the file contents that control the fake. */
 export interface Declared {
   readonly settings: Readonly<Record<string, string>>;
   readonly files: Readonly<Record<string, string>>;
-  /** The one secret that a group can't have two of. */
+  /** The one secret that must be equal across a group. */
   readonly cookie: string;
 }
 
-/** How long a service takes from its start until it serves, in milliseconds. */
+/** How long a service takes from its start until it is healthy, in milliseconds. */
 export const BOOT_MILLISECONDS = 5000;
 
 /** A container, and the software in it. */
@@ -41,9 +41,9 @@ function effectOf(path: string): Effect {
 }
 
 /**
- * A service in memory. The text of a file that it has read decides how it does: with `alarm` it raises an alarm for the whole
- * group, with `hang` it runs and never serves, with `crash` it ends at its start. `refused` in a file to come fails its check.
- * Every step of a call is a point where a run can be killed.
+ * An in-memory service. The contents of the files that it has loaded decide how it behaves: with `alarm` it
+ * raises an alarm for the whole group, with `hang` it never becomes healthy, and with `crash` it exits at
+ * startup. `refused` in a new file fails its check. A run can be killed at every step of a call.
  */
 export class FakeService implements IServiceControl {
   public container: Container | undefined;

@@ -1,14 +1,14 @@
 import { RollOutError } from '../../../lib/rollout/rules/control';
 import { FakeGroup } from './fake-group';
 
-/** Three hosts that serve, and a change that restarts the first. */
+/** Three healthy hosts, and a change that restarts the first. */
 async function changed(): Promise<FakeGroup> {
   const group = await new FakeGroup(['a', 'b', 'c']).deployed();
   return group.declare({ files: { '/a/x.conf': '2' } });
 }
 
-describe('gate before a stop', () => {
-  it('is not left open by one late answer', async () => {
+describe('the safety check before a stop', () => {
+  it('does not pass because of one late answer', async () => {
     const group = await changed();
     const answers = ['the engine does not answer', 'the engine does not answer'];
     group.service('a').instead['ready'] = () => answers.pop();
@@ -17,7 +17,7 @@ describe('gate before a stop', () => {
     expect(group.stopped).toEqual([]);
   });
 
-  it('is not left open by a complaint that took long', async () => {
+  it('does not pass because an error took long to arrive', async () => {
     const group = await changed();
     const answers = ['it has waited for another host'];
     group.service('a').instead['ready'] = async () => {
@@ -29,7 +29,7 @@ describe('gate before a stop', () => {
     expect(group.stopped).toEqual([]);
   });
 
-  it('is one for a service that serves, whatever another one of its host does', async () => {
+  it('applies to a healthy service, whatever another service on its host does', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'], { exporters: true })
       .declare({ files: { '/exporter/x.conf': 'hang' } })
       .deployed();
@@ -39,7 +39,7 @@ describe('gate before a stop', () => {
     expect(group.stopped).toEqual([]);
   });
 
-  it('waits until the others serve', async () => {
+  it('waits until the others are healthy', async () => {
     const group = await changed();
     const late = group.service('c');
     await late.restart();
@@ -54,7 +54,7 @@ describe('gate before a stop', () => {
     expect(group.remains).toEqual([]);
   });
 
-  it('stays shut when another has trouble that this roll-out cannot cure', async () => {
+  it('fails when another host has an error that this roll-out cannot fix', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'])
       .declare({ files: { '/c/x.conf': 'alarm' } })
       .deployed();
@@ -69,7 +69,7 @@ describe('gate before a stop', () => {
     expect(group.actions).toEqual(['a put']);
   });
 
-  it('asks the others for their own trouble only', async () => {
+  it('asks the others only about their own errors', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'])
       .declare({ files: { '/a/x.conf': 'alarm' } })
       .deployed();
@@ -110,7 +110,7 @@ describe('gate before a stop', () => {
     expect(group.actions).toEqual(['a put']);
   });
 
-  it.each(['mayStop', 'beforeStop'])('fails when %s fails on a host that serves', async (call) => {
+  it.each(['mayStop', 'beforeStop'])('fails when %s fails on a healthy host', async (call) => {
     const group = await changed();
     group.service('a').instead[call] = () => {
       throw new RollOutError('no answer');
@@ -119,14 +119,14 @@ describe('gate before a stop', () => {
     expect(group.stopped).toEqual([]);
   });
 
-  it('fails after a time when nobody can tell, on a host that serves', async () => {
+  it('times out when a healthy host cannot answer', async () => {
     const group = await changed();
     group.service('a').instead['mayStop'] = () => ({ answer: 'unknown', reason: 'the broker hangs' });
     expect(await group.failure()).toBe('a: must not stop after 300 s: the broker hangs');
     expect(group.stopped).toEqual([]);
   });
 
-  it('lets a later run go on with what was put in place', async () => {
+  it('lets a later run continue with the installed files', async () => {
     const group = await changed();
     group.service('a').instead['mayStop'] = () => ({ answer: 'no', reason: 'for now' });
     await group.failure();
@@ -162,7 +162,7 @@ describe('gate before a stop', () => {
     const withSidecars = (files: Record<string, string>): Promise<FakeGroup> =>
       new FakeGroup(['a', 'b', 'c'], { exporters: true, sidecars: true }).declare({ files }).deployed();
 
-    it('lets all exporters change while no majority serves, and the deploy still fails', async () => {
+    it('lets all exporters change while no majority is healthy, and the deploy still fails', async () => {
       const group = await withSidecars({ '/b/x.conf': 'hang', '/c/x.conf': 'hang' });
       for (const host of ['b', 'c'])
         for (const name of ['exporter', 'node-exporter'])
@@ -183,7 +183,7 @@ describe('gate before a stop', () => {
       expect([group.stopped, group.violations]).toEqual([['a', 'b', 'c'], []]);
     });
 
-    it('lets broken members change together with other services of their hosts that serve', async () => {
+    it('lets broken members change together with healthy services of their hosts', async () => {
       const group = await withSidecars({ '/member/x.conf': 'hang' });
       await group
         .declare({ files: { '/member/x.conf': '', '/exporter/x.conf': '2', '/node-exporter/x.conf': '2' } })
@@ -200,8 +200,8 @@ describe('gate before a stop', () => {
     });
   });
 
-  describe('of a host that does not serve', () => {
-    /** The first of three hosts hangs; what made it hang is taken back. */
+  describe('of an unhealthy host', () => {
+    /** The first of three hosts hangs, and the cause is reverted. */
     async function hanging(): Promise<FakeGroup> {
       const group = await new FakeGroup(['a', 'b', 'c'])
         .declare({ files: { '/a/x.conf': 'hang' } })
@@ -209,7 +209,7 @@ describe('gate before a stop', () => {
       return group.declare({ files: { '/a/x.conf': '' } });
     }
 
-    it('is not shut by the others', async () => {
+    it('is not blocked by the others', async () => {
       const group = await new FakeGroup(['a', 'b', 'c'])
         .declare({ files: { '/a/x.conf': 'hang', '/c/x.conf': 'hang' } })
         .deployed();
@@ -226,7 +226,7 @@ describe('gate before a stop', () => {
       expect(group.stopped).toEqual([]);
     });
 
-    it('opens after a time when the software does not answer', async () => {
+    it('passes after the timeout when the software does not answer', async () => {
       const group = await hanging();
       group.service('a').instead['mayStop'] = () => ({ answer: 'unknown', reason: 'the broker hangs' });
       await group.run();
@@ -234,7 +234,7 @@ describe('gate before a stop', () => {
       expect(group.remains).toEqual([]);
     });
 
-    it('gives it time when it cannot tell, and does not insist that it hands over', async () => {
+    it('waits when it cannot answer, and does not require a hand-over', async () => {
       const group = await hanging();
       for (const call of ['mayStop', 'beforeStop'])
         group.service('a').instead[call] = () => {

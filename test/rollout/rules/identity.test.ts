@@ -77,7 +77,7 @@ it('counts only the services that hold messages', () => {
   expect(decide([...factsOf(kept, 'broker'), ...factsOf(emptied, undefined)])).toEqual(KNOWN);
 });
 
-it('never refuses a group of controllers, which has no messages', () => {
+it('never rejects a group of controllers, which has no messages', () => {
   expect(decide(factsOf(['kept', 'kept', 'new'], undefined))).toEqual(KNOWN);
   expect(decide(factsOf(['emptied', 'emptied'], undefined))).toEqual(KNOWN);
   expect(decide(factsOf(['emptied', 'emptied'], undefined), { startsEmpty: true })).toEqual(NEW);
@@ -85,7 +85,7 @@ it('never refuses a group of controllers, which has no messages', () => {
   expect(decide(factsOf(['older', 'older'], undefined))).toEqual(UPGRADED);
 });
 
-it('tells a replica set that is lost from one that is added', () => {
+it('distinguishes a lost replica set from a new one', () => {
   const facts = [...factsOf(['kept', 'kept'], 'other'), ...factsOf(['new', 'new'], 'broker')];
   expect(decide(facts)).toEqual({ ...LOST, isWhole: false });
   expect(decide(facts, { unreachable: ['mq-3'] })).toEqual(KNOWN);

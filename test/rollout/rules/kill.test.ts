@@ -8,7 +8,7 @@ interface Scenario {
   readonly grow?: readonly string[];
   readonly before?: Partial<Declared>;
   readonly change: Partial<Declared>;
-  /** Takes `change` back, or another one. */
+  /** Reverts `change`, or applies another one. */
   readonly instead: Partial<Declared>;
   /** Hosts that are down when the roll-out begins. */
   readonly down?: readonly string[];
@@ -103,14 +103,14 @@ async function killedAtEachPoint(
   }
 }
 
-describe('run after one that was killed', () => {
+describe('a run after a killed one', () => {
   it.each(SCENARIOS)('completes $title', async (scenario) => {
     const { points, wrong } = await killedAtEachPoint(scenario, () => Promise.resolve());
     expect(wrong).toEqual([]);
     expect(points).toBeGreaterThan(10);
   });
 
-  it.each(SCENARIOS)('takes $title back', async (scenario) => {
+  it.each(SCENARIOS)('reverts $title', async (scenario) => {
     const { points, wrong } = await killedAtEachPoint(scenario, (group) => {
       group.declare(scenario.instead);
       return Promise.resolve();

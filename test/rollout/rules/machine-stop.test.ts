@@ -51,7 +51,7 @@ describe('a machine that groups share', () => {
     ]);
   });
 
-  it('takes the hand-over of one group back when that of another fails', async () => {
+  it('undoes the hand-over of one group when that of another fails', async () => {
     const beforeStop = () => Promise.reject(new RollOutError('nobody follows'));
     expect(await stopped({ 'cache-1': { beforeStop } })).toEqual([
       'orders-1 hands over',

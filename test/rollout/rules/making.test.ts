@@ -5,7 +5,7 @@ const three = (): FakeGroup =>
   new FakeGroup(['a', 'b', 'c']).declare({ cookie: 'old', files: { '/x.conf': '1' } });
 
 describe('containers that are missing', () => {
-  it('are made all at the same time in a first deploy', async () => {
+  it('are all created at once in a first deploy', async () => {
     const group = three();
     await group.run();
     expect(group.actions).toEqual(['a replace', 'b replace', 'c replace', 'group joined']);
@@ -22,7 +22,7 @@ describe('containers that are missing', () => {
     expect(group.remains).toEqual([]);
   });
 
-  it('are made before the others change, when a group grows', async () => {
+  it('are created before the others change, when a group grows', async () => {
     const group = await three().deployed();
     await group
       .grow(['d', 'e'])
@@ -34,14 +34,14 @@ describe('containers that are missing', () => {
     expect(group.calls.at(-1)).toBe('group settle');
   });
 
-  it('end the roll-out when they do not serve, before the others change', async () => {
+  it('end the roll-out when they are unhealthy, before the others change', async () => {
     const group = await three().deployed();
     group.grow(['d']).declare({ files: { '/x.conf': '2', '/d/y.conf': 'hang' } });
     expect(await group.failure()).toBe('group does not serve after 60 s:\n  d: it is not up, explained');
     expect(group.stopped).toEqual(['d']);
   });
 
-  it('keep no change from those that run when one of them cannot be made', async () => {
+  it('do not block changes to running ones when one cannot be created', async () => {
     const hosts = ['a', 'b', 'c', 'd', 'e'];
     const group = await new FakeGroup(hosts).declare({ files: { '/x.conf': '1' } }).deployed();
     group.grow(['f']).declare({ files: { '/x.conf': '2' } });
@@ -56,7 +56,7 @@ describe('containers that are missing', () => {
     expect(group.remains).toEqual([]);
   });
 
-  it('are made anew at the same time when they are down, without a question', async () => {
+  it('are replaced together when they are down, without a safety check', async () => {
     const group = await three().deployed();
     for (const host of ['b', 'c']) await group.service(host).stop();
     await group.forget().run();
@@ -65,7 +65,7 @@ describe('containers that are missing', () => {
     expect(group.remains).toEqual([]);
   });
 
-  it('are made where another service of their host runs on', async () => {
+  it('are created while another service of their host keeps running', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'], { exporters: true }).deployed();
     await group.service('b', 'exporter').stop();
     await group
@@ -77,7 +77,7 @@ describe('containers that are missing', () => {
     expect(group.remains).toEqual([]);
   });
 
-  it('are made on a host whose other service is broken', async () => {
+  it('are created on a host whose other service is broken', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'], { exporters: true })
       .declare({ files: { '/member/x.conf': 'hang' } })
       .deployed();
@@ -93,7 +93,7 @@ describe('containers that are missing', () => {
 });
 
 describe('an unreachable host', () => {
-  it('keeps no change from the others, and gets it from the next run', async () => {
+  it('does not block changes to the others, and gets them in the next run', async () => {
     const group = await three().deployed();
     group.declare({ files: { '/x.conf': '2' } }).unreachable = ['a'];
     expect(await group.failure()).toBe('a does not boot');
@@ -129,7 +129,7 @@ describe('an unreachable host', () => {
 });
 
 describe('full stop', () => {
-  it('is told before it is done, and is one of all hosts together', async () => {
+  it('is announced first, and stops all hosts together', async () => {
     const group = await three().deployed();
     let told: readonly string[] = [];
     group.service('a').instead['stop'] = () => {
@@ -165,7 +165,7 @@ describe('full stop', () => {
     expect(group.actions).toEqual([]);
   });
 
-  it('spares what has been made with the new secret by a run that was killed', async () => {
+  it('skips what a killed run already created with the new secret', async () => {
     const group = await three().deployed();
     group.declare({ cookie: 'new' });
     for (const host of ['a', 'b', 'c']) await group.service(host).stop();

@@ -5,13 +5,16 @@ import { FakeClock } from './fake-clock';
 
 const BOOT_MILLISECONDS = 5000;
 
-/** Hosts that serve in a majority. `times` has the moment of each older disk, and `present` for the others. */
+/**
+ * Hosts that are healthy with a majority. `times` has the time of each older disk, and `present` for the
+ * others.
+ */
 function groupWith(times: readonly (number | 'present' | 'broken' | 'away')[]) {
   const clock = new FakeClock();
   const upSince: number[] = times.map((time) => (time === 'present' ? 0 : Infinity));
   const isUp = (since = Infinity): boolean => since <= clock.now();
   const hasMajority = (): boolean => 2 * upSince.filter(isUp).length > times.length;
-  /** Has the number of each admitted host, and whether a majority served before it. */
+  /** Has the number of each admitted host, and whether a majority was healthy before it. */
   const admitted: [number, boolean][] = [];
   const hosts = times.map((time, index) => ({
     name: `mq-${index + 1}`,
@@ -64,7 +67,7 @@ describe('admit', () => {
     [[400, 'present', 100, 300, 200], '1 4 | 5 3'],
     [[100], '1 | '],
   ] as const)(
-    'makes a majority of the youngest of %j, and adds the others once it serves',
+    'starts a majority from the newest of %j, and adds the others once it is healthy',
     async (times, order) => {
       const { run, admitted } = groupWith(times);
       await admitOlderDisks(run);

@@ -3,7 +3,7 @@ import { FakeGroup, FakeOptions } from './fake-group';
 
 const HOSTS = ['a', 'b', 'c', 'd', 'e'];
 
-/** A group that serves, and a change that restarts all of it. */
+/** A healthy group, and a change that restarts all of it. */
 async function changed(options: FakeOptions = {}): Promise<FakeGroup> {
   const group = await new FakeGroup(HOSTS, options).declare({ files: { '/x.conf': '1' } }).deployed();
   return group.declare({ files: { '/x.conf': '2' } });
@@ -26,14 +26,14 @@ describe('order of a roll-out', () => {
     expect(group.calls.filter((call) => /^[ace] (?!inspect|ready)/.test(call))).toEqual([]);
   });
 
-  it('has the one that leads last', async () => {
+  it('has the leader last', async () => {
     const group = await changed();
     group.leader = 'b';
     await group.run();
     expect(group.stopped).toEqual(['a', 'c', 'd', 'e', 'b']);
   });
 
-  it('asks again who leads, since a lead moves', async () => {
+  it('asks for the leader again, since leadership moves', async () => {
     const group = await changed();
     group.leader = 'b';
     group.service('c').instead['settled'] = () => {
@@ -44,14 +44,14 @@ describe('order of a roll-out', () => {
     expect(group.stopped).toEqual(['a', 'c', 'b', 'e', 'd']);
   });
 
-  it('goes on when all say that they lead', async () => {
+  it('continues when all hosts claim to be the leader', async () => {
     const group = await changed();
     for (const host of HOSTS) group.service(host).instead['leads'] = () => true;
     await group.run();
     expect(group.stopped).toEqual(HOSTS);
   });
 
-  it('goes on when one cannot tell whether it leads', async () => {
+  it('continues when a host cannot say whether it is the leader', async () => {
     const group = await changed();
     group.leader = 'a';
     group.service('b').instead['leads'] = () => {
@@ -62,7 +62,7 @@ describe('order of a roll-out', () => {
     expect(group.printed).toContain('b: does not tell whether it leads: no answer');
   });
 
-  it('is that of the waves, then of those in none; one that leads is last in its wave', async () => {
+  it('follows the waves, then the unlisted hosts, with a leader last in its wave', async () => {
     const group = await changed({ waves: [['d', 'b'], ['e']] });
     group.leader = 'b';
     await group.run();
@@ -70,7 +70,7 @@ describe('order of a roll-out', () => {
     expect(group.stopped).toEqual(['d', 'b', 'e', 'c', 'a']);
   });
 
-  it('begins with those that do not serve, whatever their wave', async () => {
+  it('begins with the unhealthy hosts, whatever their wave', async () => {
     const group = await new FakeGroup(HOSTS, { waves: [['b']] })
       .declare({ files: { '/c/x.conf': 'hang', '/e/x.conf': 'alarm' } })
       .deployed();
@@ -85,7 +85,7 @@ describe('order of a roll-out', () => {
     expect(group.remains).toEqual([]);
   });
 
-  it('has the last working member after those that hang, although it does not serve either', async () => {
+  it('has the last working member after those that hang, although it is unhealthy too', async () => {
     const group = await new FakeGroup(['a', 'b', 'c'])
       .declare({ files: { '/b/x.conf': 'hang', '/c/x.conf': 'hang' } })
       .deployed();
@@ -95,7 +95,7 @@ describe('order of a roll-out', () => {
     expect([group.stopped[0], group.remains]).toEqual(['b', []]);
   });
 
-  it('asks nobody whether it leads when one host is to be changed', async () => {
+  it('does not ask for the leader when only one host changes', async () => {
     const group = await new FakeGroup(HOSTS).deployed();
     await group.declare({ files: { '/b/x.conf': '2' } }).run();
     expect(group.calls.filter((call) => call.endsWith('leads'))).toEqual([]);

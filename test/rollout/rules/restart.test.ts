@@ -3,7 +3,7 @@ import { FakeGroup } from './fake-group';
 const HOSTS = ['a', 'b', 'c'];
 
 describe('a restart by command', () => {
-  it('takes the hosts in turn with the leader last, and delivers nothing', async () => {
+  it('restarts one host at a time with the leader last, and delivers nothing', async () => {
     const group = await new FakeGroup(HOSTS).declare({ files: { '/x.conf': '1' } }).deployed();
     group.declare({ files: { '/x.conf': '2' } }).leader = 'a';
     await group.restart();
@@ -12,7 +12,7 @@ describe('a restart by command', () => {
     expect(group.calls.filter((call) => call.endsWith(' put'))).toEqual([]);
   });
 
-  it('refuses a host that serves while another is down, and restarts the one that is down', async () => {
+  it('does not stop a healthy host while another is down, and restarts the one that is down', async () => {
     const group = await new FakeGroup(HOSTS).deployed();
     await group.service('c').stop();
     await expect(group.forget().restart('a')).rejects.toThrow('a: not stopped, since others do not serve');
@@ -29,7 +29,7 @@ describe('a restart while several hosts are down and their other services run', 
     return group.forget();
   }
 
-  it.each([['b', 'c'], HOSTS])('of the group first starts all that have ended: %s %s', async (...dead) => {
+  it.each([['b', 'c'], HOSTS])('of the group first starts all that have exited: %s %s', async (...dead) => {
     const group = await without(...dead);
     await group.restart();
     expect(group.actions.slice(0, dead.length)).toEqual(dead.map((host) => `${host} restart`));
@@ -50,7 +50,7 @@ describe('a restart while several hosts are down and their other services run', 
     expect(group.remains).toEqual([]);
   });
 
-  it('starts a service although the machine of another host is away', async () => {
+  it('starts a service although the machine of another host is unreachable', async () => {
     const group = await without('b');
     group.unreachable = ['c'];
     await expect(group.restart()).rejects.toThrow('c does not boot\nBring the missing machines back');

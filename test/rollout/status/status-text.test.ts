@@ -11,7 +11,7 @@ const BROKER: HostStatus = {
 };
 
 describe('the verbose text of a status', () => {
-  it('has one line a host, in columns', () => {
+  it('has one line per host, in columns', () => {
     const other = { ...BROKER, host: 'rabbitmq-10', configuration: '77aa0011' };
     expect(
       statusText([{ name: 'rabbitmq', hosts: [BROKER, other] }], { isVerbose: true }).split('\n'),
@@ -22,7 +22,7 @@ describe('the verbose text of a status', () => {
     ]);
   });
 
-  it('says why one does not serve, and which files are not as declared', () => {
+  it('says why a host is unhealthy, and which files differ from the code', () => {
     const down = {
       host: 'rabbitmq-2',
       service: 'rabbitmq',
