@@ -20,7 +20,7 @@ export function timeOf({ time }: Pick<StoredBackup, 'time'>): string {
   return new Date(time * 1000).toISOString().replace('.000', '');
 }
 
-/** Distinguishes the backups of one cluster from those of others. Hosts of an earlier release know only their own. */
+/** Identifies the cluster of a backup. Hosts of an earlier release know only whether it is their own. */
 export function clusterOf({ cluster, isOwn }: StoredBackup): string {
   return cluster ?? `deployment:${isOwn ? 'own' : 'other'}`;
 }

@@ -33,10 +33,10 @@ function machines(
 describe('a Backup', () => {
   it.each<[Partial<Record<keyof BackupProps | 'evry', unknown>>, string]>([
     [{ keep: 0 }, 'keep must be'],
-    [{ every: '90s' }, 'write e.g. 30m, 6h or 1d'],
-    [{ every: '0h' }, 'write e.g. 30m, 6h or 1d'],
-    [{ of: [] }, 'of must name a cluster'],
-    [{ of: ['cache'] }, 'of takes clusters'],
+    [{ every: '90s' }, 'Use a value such as 30m, 6h or 1d'],
+    [{ every: '0h' }, 'Use a value such as 30m, 6h or 1d'],
+    [{ of: [] }, 'of must list at least one cluster'],
+    [{ of: ['cache'] }, 'of accepts only clusters'],
     [{ to: {} }, 'to must be Backup.oss'],
     [{ key: 'in plain text' }, 'key'],
     [{ evry: '1h' }, 'every'],
@@ -57,7 +57,7 @@ describe('a Backup', () => {
     const key = Secret.generate(stack, 'key');
     const to = Backup.s3({ endpoint, bucket: 'acme', accessKeyId: key, secretAccessKey: key });
     const { node } = new Backup(stack, 'backup', { of: [cache], to });
-    expect(node.metadata.some(({ data }) => String(data).endsWith('remove http://'))).toBe(warns);
+    expect(node.metadata.some(({ data }) => String(data).endsWith('Remove http:// from it.'))).toBe(warns);
   });
 
   it('rejects a cluster that another Backup has, and the monitoring host', () => {
@@ -96,7 +96,10 @@ describe('a target', () => {
     ['path must be absolute', () => Backup.folder('/mnt/../etc')],
     ['bucket must look like', () => Backup.oss('Acme Backups')],
     ['prefix must look like', () => Backup.oss('acme', { prefix: '*' })],
-    ['got one with a login', () => Backup.s3({ ...s3, endpoint: 'https://me:secret@minio.example.com' })],
+    [
+      'got a value with credentials',
+      () => Backup.s3({ ...s3, endpoint: 'https://me:secret@minio.example.com' }),
+    ],
     ['secretAccessKey', () => Backup.s3({ ...s3, secretAccessKey: 'plain' as never })],
   ])('is rejected: %s', (words, make) => {
     expect(make).toThrow(words);

@@ -66,12 +66,12 @@ describe('the backup that restore and verify use', () => {
   });
 
   it.each<[string, StoredBackup[], string | undefined, RegExp]>([
-    ['without any', [], undefined, /there is no backup of cache/],
+    ['without any', [], undefined, /There is no backup of cache/],
     [
       'of a newer format',
       [backup(1, { format: '2' })],
       undefined,
-      /has format 2, and this release reads up to 1/,
+      /has format 2, but this release reads only up to 1/,
     ],
     ['of another product', [backup(1, { product: 'kafka' })], undefined, /is of kafka, not of valkey/],
     [
@@ -89,18 +89,23 @@ describe('the backup that restore and verify use', () => {
       'when a restore is repeated without its --at',
       [backup(1), backup(2), backup(3, { ...SAFETY, precedes: idOf(1) })],
       undefined,
-      /last restore of cache had --at 00000001.*\n.*00000001 .*\n.*00000002 /,
+      /last restore of cache used --at 00000001.*\n.*00000001 .*\n.*00000002 /,
     ],
     [
       'when a restore is repeated without its --of',
       [backup(2), backup(3, { ...SAFETY, precedes: `old/${idOf(1)}` })],
       undefined,
-      /had --of old --at 00000001/,
+      /used --of old --at 00000001/,
     ],
-    ['without its --from', [backup(2), backup(3, { ...SAFETY, precedes: 'file' })], undefined, /had --from/],
-    ['among safety backups', [backup(1, SAFETY)], undefined, /no backup of cache fits.*\n.*before a restore/],
-    ['before the oldest', [backup(60)], '1970-01-01T00:00Z', /no backup of cache fits/],
-    ['as the latest of a cluster without one', [backup(1, OTHER)], 'latest', /no backup of cache fits/],
+    ['without its --from', [backup(2), backup(3, { ...SAFETY, precedes: 'file' })], undefined, /used --from/],
+    [
+      'among safety backups',
+      [backup(1, SAFETY)],
+      undefined,
+      /No backup of cache matches.*\n.*before a restore/,
+    ],
+    ['before the oldest', [backup(60)], '1970-01-01T00:00Z', /No backup of cache matches/],
+    ['as the latest of a cluster without one', [backup(1, OTHER)], 'latest', /No backup of cache matches/],
     ['by an unknown id', [backup(1)], 'abcdef12', /no backup with the id abcdef12/],
   ])('is not guessed %s', (_, backups, at, message) => {
     expect(() => choose(backups, at)).toThrow(message);

@@ -1,7 +1,7 @@
 import { Comparison, comparisonLines, shortfalls, whyUnverified } from '../../lib/command/backup-counts';
 
 const KEYS = { keys: 1000 };
-const NOTHING = 'it has no more than an empty cluster, so there is nothing to compare';
+const NOTHING = 'it contains no more than an empty cluster, so there is nothing to compare';
 
 describe('the counts after a restore', () => {
   it.each<[Comparison, string[]]>([
@@ -30,7 +30,7 @@ describe('the counts after a restore', () => {
   it.each<[Comparison, string[]]>([
     [{ counts: KEYS, before: { keys: 0 }, after: KEYS }, []],
     [{ counts: KEYS, before: { keys: 0 }, after: { keys: 0 } }, ['1000 of 1000 keys are missing']],
-    [{ after: KEYS }, ['nothing was recorded with it']],
+    [{ after: KEYS }, ['no counts were recorded with it']],
     [{ counts: {}, after: {} }, [NOTHING]],
     [{ counts: { keys: 0 }, before: { keys: 0 }, after: { keys: 0 } }, [NOTHING]],
     [{ counts: { znodes: 5 }, before: { znodes: 5 }, after: { znodes: 5 } }, [NOTHING]],

@@ -84,7 +84,7 @@ describe('a generated key', () => {
   it('is named in an output, unless the summary of the deploy names it', () => {
     const noticesOf = (program: Program): string[] =>
       Object.entries((configurationOf(program) as { output?: object }).output ?? {})
-        .filter(([, output]) => JSON.stringify(output).includes('No backup opens without its key'))
+        .filter(([, output]) => JSON.stringify(output).includes('Backups cannot be read without their key'))
         .map(([name]) => name.replace(/_[0-9A-F]{8}$/, ''));
     expect(noticesOf(saved())).toEqual(['backup_notice']);
     expect(noticesOf((stack) => [saved()(stack), new DeploySummary(stack, 'end')])).toEqual(['end_notices']);

@@ -8,11 +8,16 @@ const AHEAD = 60 * 86_400;
 
 describe('the status of backups', () => {
   it.each<[string, KeeperState[], RegExp, string | undefined]>([
-    ['has a time with its zone', [WELL], /newest is of 1970-01-01T00:01:40Z$/, undefined],
+    ['has a time with its zone', [WELL], /newest is from 1970-01-01T00:01:40Z$/, undefined],
     ['has a failure', [WELL, FAILING], /FAILING: no room$/, 'now'],
     ['has no failure from before a backup', [{ ...WELL, newest: 160 }, FAILING], /02:40Z$/, undefined],
     ['is not overdue while a host says otherwise', [WELL, { ...WELL, overdue: 1 }], /40Z$/, undefined],
-    ['is overdue once all say so', [{ ...WELL, overdue: 199 }], /FAILING: the next is overdue$/, 'now'],
+    [
+      'is overdue once all say so',
+      [{ ...WELL, overdue: 199 }],
+      /FAILING: the next backup is overdue$/,
+      'now',
+    ],
     ['has damage, also after a backup', [{ ...WELL, damaged: 50 }, WELL], /repository is damaged$/, 'repair'],
     [
       'has a date in the future',
@@ -23,7 +28,7 @@ describe('the status of backups', () => {
     [
       'has a failure beside a host with a wrong clock',
       [{ ...FAILING, newest: AHEAD, overdue: AHEAD }],
-      /none yet; FAILING: no room; one is dated in the future/,
+      /none yet; FAILING: no room; a backup is dated in the future/,
       'now',
     ],
     [
@@ -32,7 +37,7 @@ describe('the status of backups', () => {
         { ...WELL, overdue: 199 },
         { ...WELL, newest: AHEAD, overdue: AHEAD },
       ],
-      /the next is overdue; one is dated/,
+      /the next backup is overdue; a backup is\s+dated/,
       'now',
     ],
   ])('%s', (_, states, line, action) => {

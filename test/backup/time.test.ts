@@ -48,6 +48,6 @@ describe('the value of --at', () => {
   );
 
   it.each(['yesterday', '', 'Z', '+0800', '2026-12', '2026-12-29 18', '18:00 CST'])('is not %j', (text) => {
-    expect(() => parseAt(text)).toThrow('Write an id from backup list');
+    expect(() => parseAt(text)).toThrow('Expected an id from "backup list"');
   });
 });

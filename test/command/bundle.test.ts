@@ -139,11 +139,11 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
 
   it.each([
     ['local', {}, 1, 'needs the provider docker'],
-    ['mq --architecture x86', {}, 2, 'Write amd64, arm64'],
+    ['mq --architecture x86', {}, 2, 'Expected amd64, arm64'],
     ['mq --architecture arm64', {}, 1, 'image a:1 is for amd64'],
     ['mq --output cdktf.json', {}, 2, 'ends with .tar.gz'],
-    ['mq --output none/a.tgz', {}, 2, 'a folder that exists'],
-    ['mq', { TERRAFORM_BINARY_NAME: 'docker' }, 1, 'only starts Terraform'],
+    ['mq --output none/a.tgz', {}, 2, 'an existing folder'],
+    ['mq', { TERRAFORM_BINARY_NAME: 'docker' }, 1, 'only a wrapper for Terraform'],
   ])('rejects %s %j', async (words, variables, code, message) => {
     const result = await bundle(words, variables);
     expect(result.output).toContain(message);

@@ -75,7 +75,7 @@ describe('cdktf-brokers export-monitoring', () => {
   it('fails for a stack that watches nothing', () => {
     expect(run('blind')).toMatchObject({
       status: 1,
-      stderr: 'stack blind watches no cluster: add an ExternalMonitoring, and call its watch\n',
+      stderr: 'Stack blind watches no cluster. Add an ExternalMonitoring, and call its watch method.\n',
     });
   });
 });

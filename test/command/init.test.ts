@@ -83,7 +83,7 @@ Next:
     expect(['installs', '.npmrc', 'package.json'].map((path) => folder.read(path))).toEqual(['', '', '{}']);
     expect(folder.init()).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining('is here already') as string,
+      stderr: expect.stringContaining('already exists') as string,
     });
   });
 

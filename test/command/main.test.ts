@@ -37,21 +37,21 @@ describe('cdktf-brokers', () => {
   it.each([
     ['--help', 0, 'switch-over'],
     ['status --help', 0, 'Usage: cdktf-brokers status [options] [STACK]'],
-    ['certificates --help', 0, 'Repeat a call to renew'],
+    ['certificates --help', 0, 'To renew a certificate'],
     ['', 2, 'Usage: cdktf-brokers COMMAND'],
     ['certificate', 2, 'Did you mean certificates?'],
     ['connect orders', 2, "required option '--user <NAME>' not specified"],
-    ['logs orders-1 --since yesterday', 2, 'Write e.g. 15m'],
-    ['init --platform ssh', 2, 'needs three servers, got 0: add --machines ops@'],
-    ['init --machines a,b,c', 2, 'add --platform ssh'],
-    ['init --platform ssh --machines a,b,c', 2, 'write e.g. a=10.0.0.11'],
+    ['logs orders-1 --since yesterday', 2, 'such as 15m'],
+    ['init --platform ssh', 2, 'needs three servers, got 0. Add --machines ops@'],
+    ['init --machines a,b,c', 2, 'Add --platform ssh'],
+    ['init --platform ssh --machines a,b,c', 2, 'for example a=10.0.0.11'],
     ['init --platform ssh --machines a=10.0.0.1,10.0.0.1,10.0.0.2', 2, 'got 10.0.0.1 twice'],
     ["init --platform ssh --machines o'@10.0.0.1,10.0.0.2,10.0.0.3", 2, 'must be [USER@]HOST[:PORT]'],
-    ['init kafak', 2, 'there is no product kafak: did you mean kafka?'],
-    ['status prod', 1, 'there is no cdktf.json here'],
-    ['certificates', 2, 'the first word must be server or client, got none'],
-    ['certificates client', 2, 'a client needs a name'],
-    ['certificates client a b', 2, 'a client has one name, got 2'],
+    ['init kafak', 2, 'There is no product kafak. Did you mean kafka?'],
+    ['status prod', 1, 'There is no cdktf.json here'],
+    ['certificates', 2, 'The first argument must be server or client, got none'],
+    ['certificates client', 2, 'A client certificate needs a name'],
+    ['certificates client a b', 2, 'A client certificate has one name, got 2'],
     ['certificates client a --dais 3', 2, "unknown option '--dais'"],
     ['certificates client a --days 1y', 2, 'days must be a whole number, got "1y"'],
     ['certificates server mq.example.com', 2, 'a server needs at least one host'],
@@ -72,7 +72,7 @@ describe('an app with an outdir of its own', () => {
     });
     writeFileSync(join(cwd, 'main.cjs'), program);
     writeFileSync(join(cwd, 'cdktf.json'), JSON.stringify({ app: 'node main.cjs', output: 'build' }));
-    expect(call('status').stderr).toContain('stack mine has no hosts');
+    expect(call('status').stderr).toContain('Stack mine has no hosts');
   });
 });
 
@@ -85,7 +85,9 @@ describe('cdktf-brokers certificates', () => {
       run('server', 'mq', 'mq-1'),
       run('client', 'a'),
     ]);
-    expect(all.filter(({ stdout }) => stdout.includes('Made a new authority'))).toHaveLength(1);
+    expect(all.filter(({ stdout }) => stdout.includes('Created a new certificate authority'))).toHaveLength(
+      1,
+    );
     expect(all[0].stdout).toContain(join(cwd, 'certificates/servers/mq/key.pem'));
     expect(all[0].stdout).toContain(join(cwd, 'certificates/authority/key.pem'));
     expect(['servers/mq', 'clients/a'].map((pair) => isWhole('certificates', pair))).toEqual([true, true]);

@@ -96,7 +96,7 @@ describe('a Monitoring', () => {
   it.each<[Partial<MonitoringProps>, string]>([
     [{ retentionDays: 0 }, 'retentionDays must be a whole number from 1'],
     [{ language: 'de' as 'en' }, 'language must be one of en, zh, got "de"'],
-    [{ manualUrl: 'https://me:word@example.com/' }, 'manualUrl must be an HTTP address without a login'],
+    [{ manualUrl: 'https://me:word@example.com/' }, 'manualUrl must be an HTTP URL without credentials'],
     [{ notfiy: [] } as object, 'did you mean notify?'],
   ])('rejects %j', (props, message) => {
     expect(() => made(props)).toThrow(message);
@@ -106,15 +106,15 @@ describe('a Monitoring', () => {
     const { scope, platform, monitoring, orders } = made();
     expect(() => {
       monitoring.watch(platform as unknown as IWatchable);
-    }).toThrow('watch takes clusters and pairs whose hosts this library runs, got stack/docker');
+    }).toThrow('watch accepts only clusters and HAProxy pairs that this library runs, got stack/docker');
     const other = new DockerPlatform(scope, 'other', { subnet: '172.29.1.0/24' });
     monitoring.watch(orders, new ValkeyReplication(scope, 'cache', { platform: other }));
     expect(() => resourcesOf(scope)).toThrow(
-      'watch takes only clusters that this host can reach, got stack/cache in another network',
+      'watch accepts only clusters that this host can reach, got stack/cache in another network',
     );
     expect(() => {
       monitoring.watch(new ValkeyReplication(scope, 'twin', { platform: other, name: 'orders' }));
-    }).toThrow('watched clusters must differ in name, got orders for stack/orders and stack/twin');
+    }).toThrow('Watched clusters must have different names, got orders for stack/orders and stack/twin');
   });
 });
 
@@ -122,7 +122,7 @@ describe('an ExternalMonitoring', () => {
   it('rejects a scraper that is not a Peer', () => {
     expect(
       () => new ExternalMonitoring(stack(), 'prometheus', { scraper: '10.0.0.1' as unknown as Peer }),
-    ).toThrow("write e.g. Peer.ipv4('10.0.9.5')");
+    ).toThrow("such as Peer.ipv4('10.0.9.5')");
   });
 });
 
@@ -181,8 +181,8 @@ describe('custom thresholds, alerts and panels', () => {
     const add = (): void => {
       monitoring.addThreshold(orders, { match: '*', consumerLag: 1 });
     };
-    expect(add).toThrow('call watch with it first');
+    expect(add).toThrow('Call watch with it first');
     monitoring.watch(orders);
-    expect(add).toThrow('got consumerLag: set backlog or withoutConsumer');
+    expect(add).toThrow('got consumerLag. Set backlog or withoutConsumer');
   });
 });

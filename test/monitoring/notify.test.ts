@@ -88,10 +88,13 @@ describe('a receiver', () => {
 
 describe('a Monitoring', () => {
   it.each<[object, string]>([
-    [{ notify: [{ dingTalk: URL }] }, 'notify[0] must be a receiver, got an object: use Notify.dingTalk'],
+    [{ notify: [{ dingTalk: URL }] }, 'notify[0] must be a receiver, got an object. Use Notify.dingTalk'],
     [{ notify: [URL] }, 'notify[0] must be a receiver, got a text'],
     [{ notify: URL }, 'notify must be a list'],
-    [{ heartbeat: URL }, 'heartbeat must be a Secret, since whoever has the URL can post, got plain text'],
+    [
+      { heartbeat: URL },
+      'heartbeat must be a Secret, because anyone who has the URL can post, got plain text',
+    ],
   ])('rejects %j', (props: Partial<MonitoringProps>, message) => {
     const platform = new DockerPlatform(stack, 'docker');
     const refusal = refusalOf(() => new Monitoring(stack, 'monitoring', { platform, ...props }));

@@ -129,7 +129,7 @@ class Repository:
 
     def reason(self, code: int, errors: str) -> str:
         if code == WRONG_KEY:
-            return f"the key does not open {self.shown}: deploy the key that created it, or use another target"
+            return f"the key does not open {self.shown}: deploy the key that created it, or use a new target"
         if code == LOCKED:
             return f"{self.shown} is locked: try again later. A dead host's lock expires after 30 minutes"
         return f"{self.shown}: {self.last_error(errors) or f'restic exited with {code}'}"

@@ -71,7 +71,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     return this.variables(() => others);
   }
 
-  /** Returns the variables of an agent that a command starts. Call it after the stack has been synthesised. */
+  /** Returns the variables of an agent that a command starts. Call it after the stack is synthesised. */
   public forCommands(): Variables {
     return { [REQUEST_VARIABLE]: this.rendered?.path ?? '' };
   }

@@ -82,7 +82,7 @@ export class Restore {
     const receivers = await this.receivers();
     await this.beforeOverwriting(async () => {
       if (savesFirst) await this.takeSafetyBackup(source);
-      // Another command may have staged its file since the preview, and another host may serve by now.
+      // Another command may have staged its file since the preview, and another host may be chosen by now.
       const digests = await Promise.all(receivers.map((each) => this.stagedDigest(each)));
       const stale = receivers.filter((_, index) => digests[index] !== digest);
       if (stale.length > 0) await this.stage(stale, operation);

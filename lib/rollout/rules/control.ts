@@ -76,7 +76,7 @@ export interface DataState {
   readonly folder: 'present' | 'missing' | 'unmounted' | 'unknown';
   /** The identity in the folder. @default it has none */
   readonly stored?: ClusterIdentity;
-  /** The identity that the host has recorded outside the folder. @default the service has never been healthy */
+  /** The identity that the host has recorded outside the folder. @default the service was never healthy */
   readonly record?: ClusterIdentity;
   /** Whether a folder without an identity has files from before the time that `inspect` was given. */
   readonly hasOlderFiles: boolean;

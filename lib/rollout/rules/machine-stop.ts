@@ -1,5 +1,5 @@
 import { IGroupControl, RollOutIo } from './control';
-import { awaitSafetyChecks, handOver } from './check';
+import { awaitSafetyChecks, handOver } from './gates';
 import { brokenOf } from './order';
 import { awaitHealthy } from './readiness';
 import { settle } from './roll-out';

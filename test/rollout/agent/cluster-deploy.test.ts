@@ -162,6 +162,6 @@ it('rejects the disk of another cluster', async () => {
 it('only warns when the id cannot be written to a full disk', async () => {
   mkdirSync(pathOf('mq-2', 'data/cluster-id/in the way'), { recursive: true });
   await deploy(FIRST);
-  expect(printed.join()).toContain("mq-2: WARNING: the cluster's id cannot be recorded");
+  expect(printed.join()).toContain('mq-2: WARNING: cannot record the cluster id');
   expect(existsSync(pathOf('mq-2', 'etc/cluster-id'))).toBe(false);
 });

@@ -68,12 +68,12 @@ describe('the drift of a group', () => {
 describe('a repair', () => {
   it('changes nothing where nothing differs', async () => {
     const { seen, asked } = hosts([{}], '');
-    expect([await repaired(seen), asked]).toEqual([['mq: is as declared'], ['mq-1 drift']]);
+    expect([await repaired(seen), asked]).toEqual([['mq: matches the code'], ['mq-1 drift']]);
   });
 
   it('prints each change, and compares again', async () => {
     const { seen, asked } = hosts([{}], 'queue a is missing', 'made queue a', '');
-    expect(await repaired(seen)).toEqual(['mq: made queue a', 'mq: is as declared again']);
+    expect(await repaired(seen)).toEqual(['mq: made queue a', 'mq: matches the code again']);
     expect(asked).toEqual(['mq-1 drift', 'mq-1 declare', 'mq-1 drift']);
   });
 
@@ -88,7 +88,7 @@ describe('a repair', () => {
 
   it('asks nothing while a host has other declarations than the code', async () => {
     const { seen, asked } = hosts([{}, { differing: ['/a'] }], 'queue a is missing');
-    await expect(repaired(seen)).rejects.toThrow('mq-2 has other files than the code: deploy first');
+    await expect(repaired(seen)).rejects.toThrow('mq-2 has files that differ from the code. Deploy first');
     expect(asked).toEqual([]);
   });
 });

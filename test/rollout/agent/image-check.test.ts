@@ -18,7 +18,7 @@ describe('the check of an image', () => {
       stdout: spawnSync('sh', ['-c', line.slice(line.indexOf(' -c ') + 4)], { encoding: 'utf8' }).stdout,
     });
     await expect(checked(here)).rejects.toThrow(
-      "image app:1 cannot be used for app: it lacks no-such, a user's $HOME. ",
+      "image app:1 cannot be used for app: it is missing no-such, a user's $HOME. ",
     );
   });
 

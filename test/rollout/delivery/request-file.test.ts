@@ -90,11 +90,11 @@ describe('the request of a group', () => {
   });
 
   it.each([
-    [{}, 'the agent is started by Terraform: BROKERS_REQUEST is not set'],
-    [request, 'the agent is started by Terraform: BROKERS_VALUE_0 is not set'],
+    [{}, 'BROKERS_REQUEST is not set. The agent must be started by Terraform.'],
+    [request, 'BROKERS_VALUE_0 is not set'],
     [
       { BROKERS_REQUEST: 'requests/gone.json' },
-      'requests/gone.json is missing beside the stack: synthesise and plan again',
+      "requests/gone.json is missing from the stack's folder. Synthesise and plan again",
     ],
   ])('is not delivered when something is missing, case %#', (variables, message) => {
     expect(() => readRequest({ ...variables }, true)).toThrow(message);

@@ -154,7 +154,7 @@ export class Model {
   /** Says why `service` is unhealthy, when the absence of the hosts `without` does not count. */
   public troubleOf(service: ModelService, without: readonly string[]): string | undefined {
     if (service.startedAt === undefined) return service.diskProblem ?? 'is exited';
-    if (service.folder?.hold === true) return 'a restore has not ended: repeat cdktf-brokers restore';
+    if (service.folder?.hold === true) return 'a restore has not finished: repeat cdktf-brokers restore';
     if (!this.works(service, BOOT_MILLISECONDS)) return 'does not answer';
     if (!this.isUp(service)) {
       const areAllEmpty = this.servers.every(

@@ -20,9 +20,9 @@ describe('effect of a change', () => {
       'group joined',
     ]);
     expect(group.printed).toEqual([
-      'a: serves after 0.0 s',
-      'b: serves after 0.0 s',
-      'c: serves after 0.0 s',
+      'a: healthy after 0.0 s',
+      'b: healthy after 0.0 s',
+      'c: healthy after 0.0 s',
     ]);
   });
 
@@ -125,14 +125,14 @@ describe('effect of a change', () => {
     group.news = 'flags enabled\n';
     await group.run();
     expect(group.calls).toEqual(['a inspect', 'a ready', 'group joined', 'a ready']);
-    expect(group.printed).toEqual(['a: serves after 0.0 s', 'group: flags enabled']);
+    expect(group.printed).toEqual(['a: healthy after 0.0 s', 'group: flags enabled']);
   });
 
   it('reports each host as healthy once', async () => {
     const group = await serving(['a', 'b', 'c']);
     group.forget();
     await group.declare({ files: { '/x.conf': '2' } }).run();
-    const told = group.printed.filter((line) => line.includes('serves after'));
+    const told = group.printed.filter((line) => line.includes('healthy after'));
     expect(told.map((line) => line.split(':')[0])).toEqual(['a', 'b', 'c']);
   });
 });

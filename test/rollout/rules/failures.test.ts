@@ -38,9 +38,9 @@ describe('failure of a roll-out', () => {
       const failure = await group.declare({ files: { '/x.conf': word } }).failure();
       expect(failure).toBe(
         {
-          alarm: 'group does not serve after 60 s:\n  a has an alarm, explained',
-          hang: 'group does not serve after 60 s:\n  a: it is not up, explained',
-          crash: 'group does not serve after 60 s:\n  container a is exited',
+          alarm: 'group is not healthy after 60 s:\n  a has an alarm, explained',
+          hang: 'group is not healthy after 60 s:\n  a: it is not up, explained',
+          crash: 'group is not healthy after 60 s:\n  container a is exited',
         }[word],
       );
       expect(group.stopped).toEqual(['a']);
@@ -87,7 +87,7 @@ describe('failure of a roll-out', () => {
       .declare({ files: { '/c/x.conf': '', '/d/x.conf': '', '/x.conf': 'hang' } })
       .failure();
     expect(failure.split('\n')).toEqual([
-      'group does not serve after 60 s:',
+      'group is not healthy after 60 s:',
       '  c: it is not up, explained',
       '  d: it is not up, explained',
     ]);
@@ -99,8 +99,8 @@ describe('failure of a roll-out', () => {
       .declare({ files: { '/a/x.conf': 'hang', '/b/x.conf': 'alarm' } })
       .deployed();
     const failure = await group.declare({ files: { '/a/x.conf': 'hang on', '/b/x.conf': '' } }).failure();
-    expect(failure).toBe('group does not serve after 60 s:\n  a: it is not up, explained');
-    expect(group.printed).toContainEqual(expect.stringMatching(/^b: serves after [56]\.\d s$/));
+    expect(failure).toBe('group is not healthy after 60 s:\n  a: it is not up, explained');
+    expect(group.printed).toContainEqual(expect.stringMatching(/^b: healthy after [56]\.\d s$/));
     expect(group.stopped).toEqual(['a', 'b']);
   });
 
@@ -110,7 +110,7 @@ describe('failure of a roll-out', () => {
       .deployed();
     const failure = await group.declare({ files: { '/a/x.conf': 'hang on', '/b/x.conf': '' } }).failure();
     expect(failure.split('\n')).toEqual([
-      'group does not serve after 60 s:',
+      'group is not healthy after 60 s:',
       '  a: it is not up, explained',
       'b: must not stop after 300 s: the majority needs it',
     ]);
@@ -162,7 +162,7 @@ describe('failure of a roll-out', () => {
       expect(group.remains).toEqual([]);
       // Finding the broken hosts takes 5 s. An exporter that was healthy is awaited on each host.
       expect((group.clock.now() - started) / 1000).toBeLessThan(exporters ? 25 : 12);
-      expect(group.printed.join('\n')).toContain('is awaited after the other broken hosts');
+      expect(group.printed.join('\n')).toContain('will be checked after the other unhealthy hosts');
     },
   );
 
@@ -192,7 +192,7 @@ describe('failure of a roll-out', () => {
     group.service('a').instead['ready'] = () => 'is not up';
     group.service('a').instead['whyDown'] = () => 'app.service does not run';
     expect(await group.declare({ files: { '/x.conf': '2' } }).failure()).toBe(
-      'group does not serve after 60 s:\n  a: app.service does not run',
+      'group is not healthy after 60 s:\n  a: app.service does not run',
     );
   });
 
@@ -200,7 +200,7 @@ describe('failure of a roll-out', () => {
     const group = await new FakeGroup(['a', 'b', 'c'], { exporters: true }).deployed();
     group.declare({ files: { '/exporter/x.conf': 'hang' } });
     expect(await group.failure()).toBe(
-      'group does not serve after 60 s:\n  a, exporter: it is not up, explained',
+      'group is not healthy after 60 s:\n  a, exporter: it is not up, explained',
     );
   });
 

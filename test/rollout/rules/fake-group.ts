@@ -221,7 +221,7 @@ export class FakeGroup {
       ) === undefined;
     const down = others.find((other) => this.troubleOf(other, [service.host]) !== undefined);
     if (service.member && served && down !== undefined)
-      this.violations.push(`${service.host} stops while ${down.host} does not serve`);
+      this.violations.push(`${service.host} stops while ${down.host} is unhealthy`);
     if (this.leader === service.host) this.leader = others.find((other) => other.isUp())?.host;
   }
 

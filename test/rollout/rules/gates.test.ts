@@ -13,7 +13,9 @@ describe('the safety check before a stop', () => {
     const answers = ['the engine does not answer', 'the engine does not answer'];
     group.service('a').instead['ready'] = () => answers.pop();
     group.service('b').instead['ready'] = () => (group.calls.includes('a put') ? 'b hangs' : undefined);
-    expect(await group.failure()).toContain('a: not stopped, since others do not serve after 60 s:');
+    expect(await group.failure()).toContain(
+      'a: not stopped, because other hosts are not healthy after 60 s:',
+    );
     expect(group.stopped).toEqual([]);
   });
 
@@ -25,7 +27,9 @@ describe('the safety check before a stop', () => {
       return answers.pop();
     };
     group.service('b').instead['ready'] = () => (group.calls.includes('a put') ? 'b hangs' : undefined);
-    expect(await group.failure()).toContain('a: not stopped, since others do not serve after 60 s:');
+    expect(await group.failure()).toContain(
+      'a: not stopped, because other hosts are not healthy after 60 s:',
+    );
     expect(group.stopped).toEqual([]);
   });
 
@@ -46,9 +50,9 @@ describe('the safety check before a stop', () => {
     if (late.container !== undefined) late.container.startedAt += 10_000;
     group.forget();
     await group.run();
-    expect(group.printed.filter((line) => line.startsWith('a: waits'))).toEqual([
-      'a: waits: b: it does not see c',
-      'a: waits: c: it is not up',
+    expect(group.printed.filter((line) => line.startsWith('a: waiting'))).toEqual([
+      'a: waiting: b: it does not see c',
+      'a: waiting: c: it is not up',
     ]);
     expect(group.violations).toEqual([]);
     expect(group.remains).toEqual([]);
@@ -61,7 +65,7 @@ describe('the safety check before a stop', () => {
     group.declare({ files: { '/a/x.conf': '2' } });
     expect(await group.failure()).toBe(
       [
-        'a: not stopped, since others do not serve after 60 s:',
+        'a: not stopped, because other hosts are not healthy after 60 s:',
         '  b: c has an alarm, explained',
         '  c has an alarm, explained',
       ].join('\n'),
@@ -92,8 +96,8 @@ describe('the safety check before a stop', () => {
     await group.run();
     expect(asked).toBe(4);
     expect(group.printed.filter((line) => line.includes('catches up'))).toEqual([
-      'a: waits: q1 catches up',
-      'a: waits: q2 catches up',
+      'a: waiting: q1 catches up',
+      'a: waiting: q2 catches up',
     ]);
     expect(group.stopped).toEqual(['a']);
   });
@@ -145,7 +149,7 @@ describe('the safety check before a stop', () => {
       return answers.length < 3 ? { answer: 'not-yet', reason: 'a scrape runs' } : { answer: 'yes' };
     };
     await group.run();
-    expect(group.printed).toContain('a, exporter: waits: a scrape runs');
+    expect(group.printed).toContain('a, exporter: waiting: a scrape runs');
     expect(group.calls.filter((call) => call === 'a mayStop')).toHaveLength(3);
     const { actions } = group;
     expect(actions).toEqual([
@@ -168,7 +172,7 @@ describe('the safety check before a stop', () => {
         for (const name of ['exporter', 'node-exporter'])
           group.service(host, name).instead['ready'] = () => undefined;
       expect(await group.declare({ files: { '/node-exporter/x.conf': '2' } }).failure()).toContain(
-        'group does not serve',
+        'group is not healthy',
       );
       expect(group.actions.filter((call) => call.endsWith(' restart'))).toEqual(
         ['a', 'b', 'c'].map((host) => `${host}/node-exporter restart`),
@@ -230,7 +234,7 @@ describe('the safety check before a stop', () => {
       const group = await hanging();
       group.service('a').instead['mayStop'] = () => ({ answer: 'unknown', reason: 'the broker hangs' });
       await group.run();
-      expect(group.printed).toContain('a: the broker hangs (it does not serve and is stopped all the same)');
+      expect(group.printed).toContain('a: the broker hangs (it is unhealthy, so it is stopped anyway)');
       expect(group.remains).toEqual([]);
     });
 
@@ -245,9 +249,9 @@ describe('the safety check before a stop', () => {
       expect((group.clock.now() - started) / 1000).toBeGreaterThanOrEqual(300);
       expect(group.printed).toEqual(
         expect.arrayContaining([
-          'a: waits: mayStop has no answer',
-          'a: mayStop has no answer (it does not serve and is stopped all the same)',
-          'a: beforeStop has no answer (it does not serve and is stopped all the same)',
+          'a: waiting: mayStop has no answer',
+          'a: mayStop has no answer (it is unhealthy, so it is stopped anyway)',
+          'a: beforeStop has no answer (it is unhealthy, so it is stopped anyway)',
         ]),
       );
       expect(group.remains).toEqual([]);

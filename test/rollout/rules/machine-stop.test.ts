@@ -35,7 +35,7 @@ describe('a machine that groups share', () => {
     const mayStop = () => Promise.resolve({ answer: 'no', reason: 'has the only copy' } as const);
     expect(await stopped({ 'cache-1': { mayStop } })).toEqual(['cache-1: must not stop: has the only copy']);
     expect(await stopped({ 'cache-3': { ready: () => Promise.resolve('is down') } })).toEqual([
-      'cache-1: not stopped, since others do not serve after 10 s:\n  cache-3: is down',
+      'cache-1: not stopped, because other hosts are not healthy after 10 s:\n  cache-3: is down',
     ]);
   });
 

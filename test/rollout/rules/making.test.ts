@@ -11,12 +11,12 @@ describe('containers that are missing', () => {
     expect(group.actions).toEqual(['a replace', 'b replace', 'c replace', 'group joined']);
     expect(group.calls.filter((call) => /check|mayStop|leads/.test(call))).toEqual([]);
     expect(group.printed).toEqual([
-      'a: made',
-      'b: made',
-      'c: made',
+      'a: created',
+      'b: created',
+      'c: created',
       expect.stringMatching(/^3\.0 s a: it is not up$/),
       ...['a', 'b', 'c'].map(
-        (host) => expect.stringMatching(`^${host}: serves after \\d\\.\\d s$`) as string,
+        (host) => expect.stringMatching(`^${host}: healthy after \\d\\.\\d s$`) as string,
       ),
     ]);
     expect(group.remains).toEqual([]);
@@ -37,7 +37,7 @@ describe('containers that are missing', () => {
   it('end the roll-out when they are unhealthy, before the others change', async () => {
     const group = await three().deployed();
     group.grow(['d']).declare({ files: { '/x.conf': '2', '/d/y.conf': 'hang' } });
-    expect(await group.failure()).toBe('group does not serve after 60 s:\n  d: it is not up, explained');
+    expect(await group.failure()).toBe('group is not healthy after 60 s:\n  d: it is not up, explained');
     expect(group.stopped).toEqual(['d']);
   });
 
@@ -116,7 +116,9 @@ describe('an unreachable host', () => {
   it('leaves the other host of a pair running', async () => {
     const group = await new FakeGroup(['a', 'b']).deployed();
     group.declare({ files: { '/x.conf': '2' } }).unreachable = ['a'];
-    expect(await group.failure()).toBe('a does not boot\nb: not stopped, since it serves alone without a');
+    expect(await group.failure()).toBe(
+      'a does not boot\nb: not stopped, because it is the only healthy host without a',
+    );
     expect(group.stopped).toEqual([]);
   });
 
@@ -138,7 +140,7 @@ describe('full stop', () => {
     };
     await group.declare({ cookie: 'new' }).run();
     expect(told).toEqual([
-      'group: cookie changes, and members with the old and the new one cannot be together: a, b, c stop now, all at the same time',
+      'group: cookie changes, and hosts with the old and the new value cannot work together: a, b, c stop now, all at the same time',
     ]);
     expect(group.actions).toEqual([
       ...['a', 'b', 'c'].map((host) => `${host} stop`),

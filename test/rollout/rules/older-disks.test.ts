@@ -50,9 +50,12 @@ describe('a deploy', () => {
   });
 
   it.each([
-    [[100, 0, 'present'], /mq-1: has the data of 1970-01-01T00:01:40Z\n.*mq-2: .* unknown[^]*admit prod mq/],
-    [[100, 'broken', 'present'], /does not serve, so the older disks of mq-1 wait/],
-    [[100, 'away', 'present'], /may have younger data:\n {2}mq-2 does not boot/],
+    [
+      [100, 0, 'present'],
+      /mq-1: has the data from 1970-01-01T00:01:40Z\n.*mq-2: .* unknown[^]*admit prod mq/,
+    ],
+    [[100, 'broken', 'present'], /is not healthy, so the older disks of mq-1 were not started/],
+    [[100, 'away', 'present'], /may have newer data:\n {2}mq-2 does not boot/],
   ] as const)('starts none of the disks %j', async (times, message) => {
     const { run, admitted } = groupWith(times);
     await expect(admitOneOlderDisk(run, 'prod')).rejects.toThrow(message);

@@ -59,7 +59,7 @@ describe('order of a roll-out', () => {
     };
     await group.run();
     expect(group.stopped).toEqual(['b', 'c', 'd', 'e', 'a']);
-    expect(group.printed).toContain('b: does not tell whether it leads: no answer');
+    expect(group.printed).toContain('b: cannot determine whether it is the leader: no answer');
   });
 
   it('follows the waves, then the unlisted hosts, with a leader last in its wave', async () => {
@@ -77,10 +77,7 @@ describe('order of a roll-out', () => {
     group.declare({ files: { '/c/x.conf': '', '/e/x.conf': '', '/x.conf': '2' } });
     await group.run();
     expect(group.stopped).toEqual(['c', 'e', 'b', 'a', 'd']);
-    expect(group.printed.slice(0, 2)).toEqual([
-      'c: does not serve: it is not up',
-      'e: does not serve: e has an alarm',
-    ]);
+    expect(group.printed.slice(0, 2)).toEqual(['c: unhealthy: it is not up', 'e: unhealthy: e has an alarm']);
     expect(group.violations).toEqual([]);
     expect(group.remains).toEqual([]);
   });

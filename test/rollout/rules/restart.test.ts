@@ -15,7 +15,9 @@ describe('a restart by command', () => {
   it('does not stop a healthy host while another is down, and restarts the one that is down', async () => {
     const group = await new FakeGroup(HOSTS).deployed();
     await group.service('c').stop();
-    await expect(group.forget().restart('a')).rejects.toThrow('a: not stopped, since others do not serve');
+    await expect(group.forget().restart('a')).rejects.toThrow(
+      'a: not stopped, because other hosts are not healthy',
+    );
     expect(group.stopped).toEqual([]);
     await group.restart('c');
     expect(group.stopped).toEqual(['c']);

@@ -16,9 +16,9 @@ describe('the verbose text of a status', () => {
     expect(
       statusText([{ name: 'rabbitmq', hosts: [BROKER, other] }], { isVerbose: true }).split('\n'),
     ).toEqual([
-      'rabbitmq: 2 of 2 serve',
-      '  rabbitmq-1   serves since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 3f2a91bc',
-      '  rabbitmq-10  serves since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 77aa0011',
+      'rabbitmq: 2 of 2 healthy',
+      '  rabbitmq-1   healthy since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 3f2a91bc',
+      '  rabbitmq-10  healthy since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 77aa0011',
     ]);
   });
 
@@ -31,7 +31,7 @@ describe('the verbose text of a status', () => {
     };
     const changed = { ...BROKER, differing: ['/etc/brokers/delivered/0'] };
     expect(statusText([{ name: 'rabbitmq', hosts: [down, changed] }], { isVerbose: true })).toMatch(
-      /rabbitmq-2 {2}does not serve: its machine is stopped: deploy\n.* files 3f2a91bc, not as declared: \/etc\/brokers\/delivered\/0$/,
+      /rabbitmq-2 {2}unhealthy: its machine is stopped: deploy\n.* files 3f2a91bc, differing from the code: \/etc\/brokers\/delivered\/0$/,
     );
   });
 
@@ -42,14 +42,14 @@ describe('the verbose text of a status', () => {
     const [headline, first] = statusText([{ name: 'rabbitmq', hosts: [needed, down] }], {
       isVerbose: true,
     }).split('\n');
-    expect(headline).toBe('rabbitmq: 1 of 2 serve, 1 must not stop');
+    expect(headline).toBe('rabbitmq: 1 of 2 healthy, 1 must not stop');
     expect(first).toContain('memory 130 of 1024 MiB, disk 20 of 100 GiB, must not stop: a member is not up');
   });
 
   it('counts a host by its servers, and sidecars apart', () => {
     const hosts = [BROKER, { ...BROKER, service: 'node-exporter', problem: 'is exited' }];
     expect(statusText([{ name: 'rabbitmq', hosts }], { isVerbose: true })).toMatch(
-      /^rabbitmq: 1 of 1 serve, 1 sidecar fails\n/,
+      /^rabbitmq: 1 of 1 healthy, 1 sidecar failing\n/,
     );
   });
 
@@ -88,8 +88,8 @@ describe('the text of a status', () => {
 
   it('has one line for a host, and none for its sidecars', () => {
     expect(lines.filter((line) => /rabbitmq-[12]|node-exporter/.test(line))).toEqual([
-      expect.stringMatching(/^ {2}rabbitmq-1 +serves/),
-      '  rabbitmq-2  does not serve: all containers: exited (exit code 137)',
+      expect.stringMatching(/^ {2}rabbitmq-1 +healthy/),
+      '  rabbitmq-2  unhealthy: all containers: exited (exit code 137)',
     ]);
   });
 
