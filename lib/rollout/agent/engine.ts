@@ -173,7 +173,7 @@ export abstract class Engine {
       if (restarts === '0') return undefined;
       // Skips the current run. It has not failed, but may log alerts about other hosts.
       const reason = failedStartIn(await this.logs(host, `${RECENT_SECONDS}s`, started), failures);
-      return reason === undefined ? undefined : `container ${host} keeps crashing: ${reason}`;
+      return reason === undefined ? undefined : `container ${host} keeps restarting: ${reason}`;
     }
     const log = await this.logs(host, started);
     const signal = starved === 'true' && exitCode === '137' ? 'it ran out of memory' : SIGNALS[exitCode];
