@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../environment.schema.json
 # Holds the values of stacks/prod.ts: `npx cdktf deploy prod`. docs/environments.md explains the settings.
-# A variable replaces one for a run, e.g. BROKERS_PROD_HOSTS=5. Another environment is another file in this folder.
+# A variable overrides one for a run, e.g. BROKERS_PROD_HOSTS=5. Another environment is another file in this folder.
 #
 # This buys three machines, 420 GiB of ESSD and a load balancer: roughly ¥1,900 a month.
 # `npx cdktf-brokers check prod` checks the account, and prints today's price.
-# The cheapest trial, at roughly ¥340 a month: hosts: 1, instanceType: ecs.e-c1m2.large, systemDiskGiB: 20,
+# The cheapest test, at roughly ¥340 a month: hosts: 1, instanceType: ecs.e-c1m2.large, systemDiskGiB: 20,
 # dataDiskGiB: 20, deploymentSet: false, deletionProtection: false.
 region: cn-hangzhou
 # Add zones at the end: the n-th zone has the n-th subnet.
@@ -16,10 +16,10 @@ instanceType: ecs.g8i.large
 image: ubuntu_24_04_x64_20G_alibase_20260828.vhd
 os: ubuntu-24.04
 
-# The deploy builds the images on this machine's Docker, and hands them over through an OSS bucket.
+# The deploy builds the images on this machine's Docker, and transfers them through an OSS bucket.
 # Machines pull them instead if you name a registry, filled by `npx cdktf-brokers images prod --push REGISTRY`.
 # registry: acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers
-# If OSS refuses your account with PublicEndpointForbidden, create a bucket outside the Chinese mainland:
+# If OSS returns PublicEndpointForbidden, create a bucket outside the Chinese mainland:
 # imageBucket: { name: acme-images, region: cn-hongkong }
 # natGateway: true
 

@@ -5,28 +5,28 @@ import { join } from 'node:path';
 import { ROOT } from './paths.mjs';
 import { SetupError, say } from './report.mjs';
 
-/** @import { ImageOrder } from '../../lib/images/order.js' */
-/** @import { ImageWorkshop } from '../../lib/images/workshop.js' */
+/** @import { BuildSpec } from '../../lib/images/build-spec.js' */
+/** @import { ImageBuilder } from '../../lib/images/image-builder.js' */
 
 /** @param {string} path */
 const compiled = (path) => createRequire(import.meta.url)(join(ROOT, 'dist/lib', path));
 
-/** @type {ImageWorkshop | undefined} */
+/** @type {ImageBuilder | undefined} */
 let builder;
 
 /**
  * Describes the package's image of a release series. Its name is the one that a deploy gives it.
  * @param {string} kind
  * @param {string} series
- * @returns {ImageOrder}
+ * @returns {BuildSpec}
  */
 export function specOf(kind, series) {
-  return compiled('images/recipes.js').orderFor('images', { kind, version: series });
+  return compiled('images/recipes.js').buildSpecFor('images', { kind, version: series });
 }
 
 /**
  * Pulls or builds an image, unless the engine has it. Resolves to its name.
- * @param {ImageOrder} spec
+ * @param {BuildSpec} spec
  */
 export const provideImage = (spec) => withBuilder((each) => each.provide(spec));
 
@@ -36,14 +36,14 @@ export const provideImage = (spec) => withBuilder((each) => each.provide(spec));
  */
 export const provideBase = (suite) => withBuilder((each) => each.provideDebian(suite));
 
-/** @param {(builder: ImageWorkshop) => Promise<string>} work */
+/** @param {(builder: ImageBuilder) => Promise<string>} work */
 async function withBuilder(work) {
-  const { ImageWorkshop } = compiled('images/workshop.js');
+  const { ImageBuilder } = compiled('images/image-builder.js');
   const { DockerCommand } = compiled('rollout/agent/docker-command.js');
   const print = (/** @type {string} */ line) => say(`images: ${line}`);
   try {
-    builder ??= new ImageWorkshop(new DockerCommand(), { recipes: join(ROOT, 'images'), mirrors: {}, print });
-    return await work(/** @type {ImageWorkshop} */ (builder));
+    builder ??= new ImageBuilder(new DockerCommand(), { recipes: join(ROOT, 'images'), mirrors: {}, print });
+    return await work(/** @type {ImageBuilder} */ (builder));
   } catch (error) {
     const expected = [
       compiled('rollout/agent/engine.js').AgentError,

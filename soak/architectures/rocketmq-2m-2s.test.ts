@@ -199,7 +199,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     expect(refused.code).not.toBe(0);
     // Messages whose acknowledgement was lost in an earlier fault may wait for a retry besides.
     expect(refused.output.replace(/[\s│]+/g, ' ')).toMatch(
-      /cannot do without .*: broker-b takes no more messages, and has (?:[^:]*, )?\d+ of topic orders for consumer group orders: consume them/,
+      /cannot remove .*: broker-b takes no more messages, and has (?:[^:]*, )?\d+ of topic orders for consumer group orders: consume them/,
     );
     await traffic.goesOn();
     consume();

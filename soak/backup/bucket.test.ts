@@ -74,10 +74,10 @@ afterAll(async () => {
 describe('the backups of Valkey', () => {
   it('start automatically, and the deploy mentions the key once', async () => {
     await eventually('a backup by schedule', 150, async () =>
-      /backups: the newest is of \d{4}-/.exec(await saved.type('status', '--verbose'))?.at(0),
+      /backups: the newest is from \d{4}-/.exec(await saved.type('status', '--verbose'))?.at(0),
     );
     expect(await saved.backups()).toMatchObject([{ reason: 'schedule', format: '1', product: 'valkey' }]);
-    expect(saved.transcript).toContain('No backup opens without its key');
+    expect(saved.transcript).toContain('Backups cannot be read without their key');
     expect((await saved.plan()).output).toContain('No changes');
   });
 
@@ -95,10 +95,10 @@ describe('the backups of Valkey', () => {
     const words = [join(ROOT, 'dist/lib/command/main.js'), 'restore', saved.group, '--yes'];
     const killed = spawn(process.execPath, words, { cwd: saved.directory });
     killed.stdout.on('data', (text: Buffer) => {
-      if (text.includes(': stops')) setTimeout(() => killTree(killed.pid ?? Number.NaN), 1500);
+      if (text.includes(': stopping')) setTimeout(() => killTree(killed.pid ?? Number.NaN), 1500);
     });
     expect(await once(killed, 'close')).toEqual([null, 'SIGKILL']);
-    expect(await saved.refusal('status', '--verbose')).toContain('a restore has not ended');
+    expect(await saved.refusal('status', '--verbose')).toContain('a restore has not finished');
     await saved.type('restore GROUP --yes');
     await expectSavedKeys();
   });
@@ -113,7 +113,7 @@ describe('the backups of Valkey', () => {
     const [file, starts] = [join(saved.directory, 'dump.rdb'), await saved.starts()];
     writeFileSync(file, 'no dump');
     expect(await saved.refusal('restore GROUP --yes --from', file)).toMatch(
-      /no RDB file[^]*Nothing is overwritten/,
+      /not an RDB file[^]*Nothing was overwritten/,
     );
     expect(await saved.starts()).toBe(starts);
     const server = `${saved.group}-1-server`;
@@ -149,7 +149,7 @@ describe('the backups of Valkey', () => {
       );
     const told = await saved.refusal('restore GROUP --yes');
     for (const [path, bytes] of packs) writeFileSync(path, bytes);
-    expect(told).toMatch(/cannot be read[^]*Nothing is overwritten/);
+    expect(told).toMatch(/cannot be read[^]*Nothing was overwritten/);
     expect(await saved.starts()).toBe(starts);
     await expectSavedKeys();
   });
@@ -173,7 +173,7 @@ describe('the backups of Valkey', () => {
 describe('a lost state', () => {
   it('gets its secrets back from the hosts, and no host restarts', async () => {
     const [starts, before] = [await saved.starts(), await saved.access()];
-    expect(await saved.refusal('adopt')).toContain('has its clusters already');
+    expect(await saved.refusal('adopt')).toContain('already has its clusters');
     loseState(saved);
     expect((await saved.applyBesideLeftovers()).output).toContain('npx cdktf-brokers adopt');
     await saved.type('adopt');
@@ -189,7 +189,7 @@ describe('a new cluster of another name and size', () => {
   it('gets the keys and the passwords with the key alone', async () => {
     const former = saved.group;
     saved = await saved.successor({ hosts: 4 });
-    expect(await saved.type('restore GROUP --yes --of', former)).toContain('former passwords');
+    expect(await saved.type('restore GROUP --yes --of', former)).toContain('previous passwords');
     await expectSavedKeys((await saved.access()).password);
     await saved.mustApply();
     await expectSavedKeys();

@@ -96,8 +96,8 @@ afterAll(async () => {
 
 describe('the page of the bad day', () => {
   it('prints the key, and takes a backup that restores', async () => {
-    project.environment = { TF_VAR_key: (await type('Backups and the bad day')).trim() };
-    const told = await type('Taking');
+    project.environment = { TF_VAR_key: (await type('Backup and restore')).trim() };
+    const told = await type('Take and verify backups');
     expect(told).toContain('lasting keys: 1 restored, 1 recorded');
     const [, time = '', id = ''] =
       /(\S+Z) +(\w+) .* by command, of this cluster \w{8} in stack e2e-page-stack +1 lasting/.exec(told) ??
@@ -150,11 +150,11 @@ describe('the page of the bad day', () => {
     const added = (await withRestic(packs)).split('\n').filter((pack) => !before.includes(pack));
     await withRestic(`truncate --size=100 ${added.join(' ')}`);
     expect(await failing(1, 'restore', FIRST, '--yes', '--at', own['469d3aa9'] ?? '')).toMatch(
-      /cannot be read back[^]*Nothing is overwritten/,
+      /cannot be read back[^]*Nothing was overwritten/,
     );
     expect(await failing(3, 'status', '--verbose')).toMatch(/repository is damaged[^]*backup repair/);
     expect(await type('Damaged backups')).toMatch(
-      /has deleted the unreadable backup[^]*backups are readable/,
+      /deleted the unreadable backup[^]*backups are readable/,
     );
     await valkey('set', 'greeting', 'saved');
     await succeeding(project.brokers('backup', 'now'));
@@ -165,7 +165,7 @@ describe('the page of the bad day', () => {
     await must('docker', 'volume', 'rm', ...(await docker('volume', 'ls')));
     expect(await type('All hosts')).toMatch(/of another cluster[^]*2 restored, 2 recorded, 0 before/);
     await succeeding(project.brokers('backup', 'now'));
-    expect(await failing(2, 'restore', FIRST)).toMatch(/takes this backup:\n.*of this cluster[^]*Add --yes/);
+    expect(await failing(2, 'restore', FIRST)).toMatch(/using this backup:\n.*of this cluster[^]*Add --yes/);
   });
 
   it('shows the backups in the status', async () => {

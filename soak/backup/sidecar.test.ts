@@ -101,7 +101,7 @@ describe('the backup sidecar', () => {
       const before = (await sidecar.backups()).map(({ id }) => id);
       await sidecar.shell(harm);
       await sidecar.fill(601);
-      expect((await sidecar.node('take', 'command')).output).toMatch(/is taken, but.*is damaged/);
+      expect((await sidecar.node('take', 'command')).output).toMatch(/was taken, but.*is damaged/);
       expect((await sidecar.state()).damaged).toBeGreaterThan(0);
       await repair();
       const after = (await sidecar.backups()).map(({ id }) => id);

@@ -88,7 +88,7 @@ describe('a deploy that cannot work fails with a sentence', () => {
     await must('docker', 'create', '--name', name, '--label', label, proxy);
     try {
       expect(await failingDeploy({}, prepared)).toContain(
-        `host name ${name} is taken: stack messaging has a container of that name on this engine; choose another name`,
+        `host name ${name} is taken: a container of that name on this engine belongs to stack messaging; choose another name`,
       );
       expect(await prepared.leftovers()).toEqual([name]);
     } finally {
@@ -104,7 +104,7 @@ describe('a deploy that cannot work fails with a sentence', () => {
   it('when a broker does not start, quoting its reason', async () => {
     const settings = { nodes: 1, readyTimeoutSeconds: stretched(20), userLines: ['log.consle.level = info'] };
     expect(await failingDeploy(settings)).toMatch(
-      /rabbitmq does not serve after \d+ s: container e2e-f-rabbitmq-1 .*: You've tried to set log\.consle\.level, but there is no setting with that name/,
+      /rabbitmq is not healthy after \d+ s: container e2e-f-rabbitmq-1 .*: You've tried to set log\.consle\.level, but there is no setting with that name/,
     );
   });
 
@@ -124,7 +124,7 @@ describe('a deploy that cannot work fails with a sentence', () => {
     const refused = await single.apply();
     expect(refused.code).not.toBe(0);
     expect(refused.output.replace(/[\s│]+/g, ' ')).toMatch(
-      /rabbitmq-1: RabbitMQ 4\.0\.\d+ cannot become 4\.3: go to 4\.2 first, enable all stable feature flags there, then to 4\.3/,
+      /rabbitmq-1: RabbitMQ 4\.0\.\d+ cannot be upgraded to 4\.3: go to 4\.2 first, enable all stable feature flags there, then to 4\.3/,
     );
     expect(await started()).toBe(before);
   });
@@ -133,7 +133,7 @@ describe('a deploy that cannot work fails with a sentence', () => {
     const readyTimeoutSeconds = stretched(45);
     const prepared = prepare({ strangerHost: `${PREFIX}-rabbitmq-3`, readyTimeoutSeconds });
     const output = await failingDeploy({}, prepared);
-    expect(output).toContain(`${PREFIX}-rabbitmq does not serve after ${readyTimeoutSeconds} s`);
-    expect(output).toContain(`${PREFIX}-rabbitmq-3 refuses this node: its Erlang cookie differs`);
+    expect(output).toContain(`${PREFIX}-rabbitmq is not healthy after ${readyTimeoutSeconds} s`);
+    expect(output).toContain(`${PREFIX}-rabbitmq-3 rejects this node: its Erlang cookie differs`);
   });
 });

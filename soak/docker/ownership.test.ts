@@ -65,7 +65,7 @@ describe('a stack that runs from another checkout', () => {
     const { code, output } = await second.apply();
     expect(code).not.toBe(0);
     expect(output.replace(/[\s│]+/g, ' ')).toContain(
-      `1 container, 1 network, 1 volume of ${PREFIX}-brokers are on this engine, and no deploy from this state has made them`,
+      `1 container, 1 network, 1 volume of ${PREFIX}-brokers already exist on this Docker engine, and were not created from this Terraform state`,
     );
     const destroyed = await second.applyDestroy();
     expect(destroyed.code, destroyed.output).toBe(0);

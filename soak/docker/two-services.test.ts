@@ -101,7 +101,7 @@ describe('a host with two services on an engine', () => {
     deployment.environment = { ...deployment.environment, BROKERS_NEW: `${PREFIX}-renamed` };
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
-    expect(output).toContain(`${PREFIX}-two: is not declared any more, its containers are removed`);
+    expect(output).toContain(`${PREFIX}-two: removing its containers, because it is no longer declared`);
     expect((await deployment.leftovers()).filter((name) => name.includes('-two'))).toEqual([]);
     const outputs = await deployment.outputs<{ addresses: readonly string[] }>();
     expect(outputs.addresses).toEqual(addresses);

@@ -32,7 +32,7 @@ describe('a machine whose first boot has failed', () => {
     const failed = await prod.environments.deploy('prod');
     expect(failed.code).not.toBe(0);
     const said = failed.output.replace(/[\s│]+/g, ' ');
-    expect(said).toContain('its first boot did not end well: the roll-out goes on from there');
+    expect(said).toContain('the first boot did not complete; the roll-out will finish the setup');
     expect(said).toMatch(/prod-rabbitmq-1: the service cannot be started: .*(manifest|not found)/);
 
     await publishRelease(prod, RELEASE);

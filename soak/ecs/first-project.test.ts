@@ -50,7 +50,7 @@ describe.each(toolsOf('').filter(([group]) => group === 'rabbitmq'))(
 
     it('is deployed as init writes it, and has an empty second diff', async () => {
       await project.init(simulated, '--platform', 'alicloud');
-      expect(await succeeding(project.cdktf('deploy', '--auto-approve'))).toContain('is uploaded');
+      expect(await succeeding(project.cdktf('deploy', '--auto-approve'))).toContain('upload complete');
       expect(await succeeding(project.cdktf('diff'))).toContain('No changes.');
     });
 

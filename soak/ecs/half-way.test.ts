@@ -44,7 +44,7 @@ describe('a machine that never boots', () => {
     expectHealed(async () => {
       await prod.instances.lose(LAST, 'kept');
       const said = await deployWithoutBoot(1, { queues: ['orders', 'returns'] });
-      expect(said).toContain(`${LAST}: its agent of Cloud Assistant does not answer after 5 s`);
+      expect(said).toContain(`${LAST}: the Cloud Assistant agent did not respond within 5 s`);
       expect(await prod.membersOf('returns')).toEqual(expect.arrayContaining([FIRST, SECOND]));
       const { code, output } = await prod.replace(LAST);
       expect(code, output).toBe(0);
@@ -54,7 +54,7 @@ describe('a machine that never boots', () => {
   it('keeps no queue from a group that grows, and goes when the growth is taken back', () =>
     expectHealed(async () => {
       const said = await deployWithoutBoot(2, { nodes: 5, queues: ['orders', 'invoices'] });
-      expect(said).toContain('prod-rabbitmq-5: its agent of Cloud Assistant does not answer');
+      expect(said).toContain('prod-rabbitmq-5: the Cloud Assistant agent did not respond');
       expect(await prod.membersOf('invoices')).toEqual(BROKERS);
       await prod.deploy({ nodes: 3 });
       expect(prod.provider.resources('alicloud_instance')).toHaveLength(3);
@@ -82,7 +82,7 @@ it('of two machines that Terraform is told to replace at once, the second keeps 
     const before = ids();
     const { code, output } = await prod.replace(SECOND, LAST);
     expect(code).not.toBe(0);
-    expect(output.replace(/[\s│]+/g, ' ')).toContain('keeps its machine: deploy until all hosts serve');
+    expect(output.replace(/[\s│]+/g, ' ')).toContain('keeps its machine: deploy until all hosts are healthy');
     await prod.deploy();
     expect(ids().filter((id) => before.includes(id))).toHaveLength(2);
   }));

@@ -92,7 +92,7 @@ describe('machines without a registry', () => {
   });
 
   it('get a changed image in a roll-out', async () => {
-    expect(await deploy('V9_1')).toMatch(/valkey:9\.1-\w+-a\w+64: is uploaded/);
+    expect(await deploy('V9_1')).toMatch(/valkey:9\.1-\w+-a\w+64: upload complete/);
     for (const host of HOSTS) {
       const images = await cloud.instances.machine(host).must('docker ps --format {{.Image}}');
       expect(images).toMatch(/^(cdktf-brokers\/valkey:9\.1-\S+\n?){2}$/);

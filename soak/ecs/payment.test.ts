@@ -45,10 +45,10 @@ test('spot instances are made under protection, and get another type by a replac
 
   const larger = kafka({ instance: SPOT, instanceType: 'ecs.g8i.xlarge' });
   expect(await cloud.failingDeploy(larger)).toContain(
-    'kafka-1 is a spot instance, which keeps its type ecs.g8i.large, got ecs.g8i.xlarge',
+    'kafka-1 is a spot instance, so its type cannot change from ecs.g8i.large to ecs.g8i.xlarge',
   );
   expect(cloud.matching(HARM)).toEqual([]);
-  expect(await cloud.deploy(larger, 'kafka-2')).toContain('kafka-3 is a spot instance, which keeps its type');
+  expect(await cloud.deploy(larger, 'kafka-2')).toContain('kafka-3 is a spot instance, so its type cannot change');
   expect(cloud.matching(/power off/)).toEqual([]);
   expect(machines('instance_type')).toEqual(['ecs.g8i.large', 'ecs.g8i.xlarge', 'ecs.g8i.large']);
 });
@@ -104,7 +104,7 @@ test('no machine stops for a type that it cannot get', async () => {
     ['ecs.g8j.xlarge', 'the cloud offers no change from ecs.g8i.large to it'],
   ] as const) {
     expect(await cloud.failingDeploy(kafka({ instanceType }))).toContain(
-      `kafka-1 cannot become an ${instanceType} in its zone, since ${reason}`,
+      `kafka-1 cannot change to ${instanceType} in its zone, because ${reason}`,
     );
     expect(cloud.matching(HARM)).toEqual([]);
   }

@@ -69,7 +69,7 @@ afterAll(async () => {
 describe('an environment with several clusters', () => {
   it('is healthy after one deploy, and has an empty second plan', async () => {
     await succeeding(project.deploy('prod'));
-    expect((await succeeding(project.status('prod'))).match(/1 of 1 serve/g)).toHaveLength(2);
+    expect((await succeeding(project.status('prod'))).match(/1 of 1 healthy/g)).toHaveLength(2);
     expect(await succeeding(project.plan('prod'))).toContain('No changes.');
   });
 

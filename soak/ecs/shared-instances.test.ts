@@ -77,7 +77,7 @@ describe('shared machines with images from a bucket', () => {
       );
     const before = ids();
     await onEach('touch');
-    await expect(replace(...MACHINES.slice(1))).rejects.toThrow(/is\s+not\s+replaced/);
+    await expect(replace(...MACHINES.slice(1))).rejects.toThrow(/was\s+not\s+replaced/);
     await deployment.mustApply();
     expect(ids().filter((id) => before.includes(id))).toHaveLength(2);
     await onEach('test -f');

@@ -85,7 +85,7 @@ describe('three products on three shared machines', () => {
     expect(first).toMatch(/cache-1\s+locks-1\s+orders-1/);
     expect((await deployment.plan()).output).toContain('No changes.');
     expect(await type('status')).toContain('locks-3');
-    expect(await type('check')).toMatch(/shared-3: answers on .*, for orders-3, locks-3, cache-3/);
+    expect(await type('check')).toMatch(/shared-3: reachable at .*, for orders-3, locks-3, cache-3/);
     expect(deployment.transcript).not.toContain((await deployment.outputs<SharedMachinesOutputs>()).password);
   });
 

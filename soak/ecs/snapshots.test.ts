@@ -71,7 +71,7 @@ describe('data disks that were rolled back', () => {
     await rollBack('mq-1', 'mq-2');
     const refusal = await deployment.refusalOf({});
     expect(refusal).toMatch(
-      /mq-[12]: has the data of 2\S+ mq-[12]: has the data of .*lose confirmed messages/,
+      /mq-[12]: has the data from 2\S+ mq-[12]: has the data from .*lose confirmed messages/,
     );
     expect(refusal).toContain('npx cdktf-brokers admit local mq');
     await eventually('the reason in status', 30, async () =>
@@ -91,7 +91,7 @@ describe('data disks that were rolled back', () => {
 
   it('catch up in a deploy where they are alone', async () => {
     await rollBack('mq-3');
-    expect(await deployment.toldOf({})).toMatch(/mq-3: has the data of \S+, and starts now/);
+    expect(await deployment.toldOf({})).toMatch(/mq-3: has the data from \S+, and starts now/);
     await publishAndCount();
     expect((await deployment.plan()).output).toContain('No changes');
   });
@@ -99,6 +99,6 @@ describe('data disks that were rolled back', () => {
   it('are not suspected after a power cut', async () => {
     await cloud.instances.cutPower('mq-1');
     const status = async (): Promise<string> => (await deployment.brokers('status', '--verbose')).output;
-    await expect.poll(status, { timeout: 300_000 }).toContain('3 of 3 serve');
+    await expect.poll(status, { timeout: 300_000 }).toContain('3 of 3 healthy');
   });
 });

@@ -73,7 +73,7 @@ it('gives up only what no other broker has, and names that first', async ({ onTe
   await changeDisk(IMAGE, broker(1), 'rm -r ../*');
 
   await must('docker', 'start', broker(1), broker(2));
-  await complaintOf(broker(1), /broker 3 on \S+ may have the newest copy of its partitions/);
+  await complaintOf(broker(1), /broker 3 on \S+ may have the newest replica of its partitions/);
   await must('docker', 'start', broker(3));
   await complaintOf(broker(1), new RegExp(`would lose all messages of single-${own}: .* accept-loss$`));
   expect(await formatCommand(broker(1), 'accept-loss')).toBe(

@@ -205,6 +205,6 @@ describe('a single host that grows to three', () => {
     await send('administrator', 'slow', 15);
     await must('docker', 'exec', '--workdir=/opt/brokers/bin', BROKER, 'python3', '-c', SLOW_MOVE);
     const { output } = await run('docker', ['exec', BROKER, '/opt/brokers/bin/kafka-replicas', 'place']);
-    expect(output).toMatch(/^slow-0 must end an earlier move, with \d+ MiB to copy/);
+    expect(output).toMatch(/^slow-0 must finish an earlier move, with \d+ MiB to copy/);
   });
 });

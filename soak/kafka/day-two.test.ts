@@ -59,7 +59,7 @@ describe('a Kafka cluster under traffic', () => {
     const before = await containers(SERVERS);
     const brokerProperties = { ...FEW_PARTITIONS, 'log.retention.hours': 'three' };
     expect(await cluster.refused({ settings: brokerProperties })).toContain(
-      'Kafka refuses the properties: Invalid value three for configuration log.retention.hours',
+      'Kafka rejects the properties: Invalid value three for configuration log.retention.hours',
     );
     cluster.change({ settings: FEW_PARTITIONS });
     expect(await containers(SERVERS)).toEqual(before);
@@ -88,7 +88,7 @@ describe('a Kafka cluster under traffic', () => {
 
   it('rejects shrinking to one host, and moves nothing', async () => {
     expect(await cluster.refused({ hosts: 1 })).toContain(
-      '1 of 3 controllers would be left, which is no majority',
+      '1 of 3 controllers would be left, which is not a majority',
     );
     await cluster.deployed({ hosts: 3 });
     await expect(eventually('a whole cluster', 120, () => admin.whole())).resolves.toBe(true);

@@ -51,7 +51,7 @@ it('rejects swapping the ports of brokers, before any of them stops', async () =
   const before = await containers(BROKERS);
   deployment.change({ published: [...FORMER].reverse() });
   const { code, output } = await deployment.apply();
-  expect(output).toContain('deploy ports that are free first');
+  expect(output).toContain('deploy with unused ports first');
   expect(code).toBe(1);
   expect(await containers(BROKERS)).toEqual(before);
 });

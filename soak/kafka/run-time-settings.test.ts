@@ -36,7 +36,7 @@ it('takes run-time settings, and takes them back, without a restart', async () =
   });
   expect(await cluster.command('status')).toMatchObject({ code: 0 });
   expect(await cluster.refusalOf({ settings: {} })).toContain(
-    'dropping log.retention.ms=2000000000 would delete data',
+    'removing log.retention.ms=2000000000 would delete data',
   );
   await cluster.toldOf({ settings: { ...STARTED_WITH, 'log.retention.ms': 600_000_000 } });
   expect(await configs()).toEqual({ 'log.retention.ms': '600000000' });

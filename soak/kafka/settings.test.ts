@@ -180,7 +180,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
     expect(code).toBe(1);
     expect(output).toContain("add { 'log.retention.hours': 240 } to settings");
     expect(output).toContain("topic fresh: declare it with config: { 'retention.ms': -1 }");
-    expect(output).toContain('topic orders has 3 partitions, which cannot go, got 2');
+    expect(output).toContain('topic orders has 3 partitions, which cannot be reduced, got 2');
     expect(output).toMatch(/Invalid value soon for configuration segment\.ms.*change topic history/);
     expect(output).toMatch(/message\.timestamp\.difference\.max\.ms: change topic dated/);
     expect(await containers(SERVERS)).toEqual(before);
@@ -192,7 +192,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
     const topics = { ...ADOPTED, fresh: { config: { 'retention.ms': 60_000 } } };
     const { code, output } = await deploy({ settings: PROPERTIES, topics });
     expect(code).toBe(1);
-    expect(output).toContain('taking back log.retention.ms=-1, which was set by hand, would delete data');
+    expect(output).toContain('reverting log.retention.ms=-1, which was set by hand, would delete data');
   });
 
   it('lose their messages when the code says so, which also beats configs that were set by hand', async () => {
@@ -202,8 +202,8 @@ assert producer.flush(120) == 0`).then(() => undefined),
     );
     const shorter = { config: { 'retention.ms': 60_000 } };
     const { code, output } = await deploy({ topics: { ...ADOPTED, fresh: shorter, ledger: shorter } });
-    expect(output).toContain('took back message.max.bytes of all brokers');
-    expect(output).toContain('took back message.max.bytes of broker 1');
+    expect(output).toContain('reverted message.max.bytes of all brokers');
+    expect(output).toContain('reverted message.max.bytes of broker 1');
     expect(code).toBe(0);
     expect(await old.kcat(loginOf(LEGACY), '-P -m 60 -t orders', `${'x'.repeat(5000)}\n`)).toMatchObject({
       code: 0,

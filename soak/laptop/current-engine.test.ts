@@ -48,7 +48,7 @@ describe("the README's stack on a current Docker, which a context names", () => 
   it('is deployed there whole, and nothing on the engine of this machine', async () => {
     const { code, output } = await deployment.deploy();
     expect(code, output).toBe(0);
-    expect(output).not.toContain('may stay down');
+    expect(output).not.toContain('may not start again');
     expect(await runningOn(engine)).toEqual(expect.arrayContaining([BROKER.name, 'front-2']));
     for (const kind of ['network', 'volume']) {
       const own = [kind, 'ls', '--quiet', '--filter=label=cdktf-brokers.network=local-docker'];

@@ -92,7 +92,7 @@ describe('an image that cannot work', () => {
     declare({ [kind]: image }, text);
     const { code, output } = await deployment.apply();
     expect(output).toContain(
-      `image ${image} cannot be used for ${kind}: it lacks ${lacking}. Name another one`,
+      `image ${image} cannot be used for ${kind}: it is missing ${lacking}. Set images to another image`,
     );
     expect(code).toBe(1);
     expect(await deployment.leftovers()).toEqual([]);
@@ -104,7 +104,7 @@ it('an image without Perl publishes a port, and the deploy warns that nothing ke
     { proxy: NO_PERL },
     `platform.publish(${proxies('floatingAddress: false,')}, { web: '127.0.0.1:${PORT}' })`,
   );
-  expect((await deployment.apply()).output).toContain('stays closed after its container is killed');
+  expect((await deployment.apply()).output).toContain('the port watchdog cannot run');
   expect((await fetch(`http://127.0.0.1:${PORT}/alive`)).status).toBe(200);
   expect((await deployment.plan()).output).toContain('No changes.');
   expect((await deployment.applyDestroy()).code).toBe(0);

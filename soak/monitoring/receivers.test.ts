@@ -35,7 +35,7 @@ it('warns that nobody is notified without receivers', async () => {
   stack.environment = { TF_VAR_key: 'none yet' };
   await stack.mustApply();
   const { code, output } = await alerts('--test');
-  expect(output).toBe('There is no receiver: add one to notify of Monitoring.\n');
+  expect(output).toBe('There is no receiver. Add one to the notify option of Monitoring.\n');
   expect(code).toBe(1);
 });
 
@@ -57,7 +57,7 @@ it('takes new receivers and a new key without a restart', async () => {
 
   stack.environment = { ...urls, TF_VAR_key: robots.secret };
   await stack.mustApply();
-  expect(await alerts('--test')).toMatchObject({ code: 0, output: 'dingtalk: taken\nfeishu: taken\n' });
+  expect(await alerts('--test')).toMatchObject({ code: 0, output: 'dingtalk: delivered\nfeishu: delivered\n' });
   expect(robots.taken('feishu').map(({ text }) => text)).toEqual([
     expect.stringContaining('堆栈 local：测试消息'),
   ]);
@@ -69,7 +69,7 @@ it("lists the alerts of vmalert and the receivers' state, and shows no secret", 
     const result = await alerts();
     return result.code === 0 ? result : undefined;
   });
-  expect(output).toContain('dingtalk: took its last message');
+  expect(output).toContain('dingtalk: accepted its last message');
   await monitoring.expectNoSecrets(output);
 });
 
@@ -84,6 +84,6 @@ it('has a clear error for a stack without Monitoring', async () => {
   stack.use(join(ROOT, 'dist/test/e2e/app.js'), 'monitored-hosts');
   stack.change({ isWatched: false });
   const { code, output } = await alerts();
-  expect(output).toContain('stack local has no Monitoring: add one');
+  expect(output).toContain('Stack local has no Monitoring. Add one');
   expect(code).toBe(2);
 });

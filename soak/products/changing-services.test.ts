@@ -66,7 +66,7 @@ describe.each([
 
   it('rejects a changed number of services without that option, and names the option', async () => {
     const refusal = await deployment.refusalOf({ store: isMain ? { withPage: true } : ALONE });
-    expect(refusal).toContain(`keep its first service with isMain: ${isMain}`);
+    expect(refusal).toContain(`Keep isMain: ${isMain} on its first service`);
     expect(await store('get kept')).toBe('yes');
   });
 

@@ -116,7 +116,7 @@ describe('proxies and TLS', () => {
       deploy(authority.issue('old', `DNS:${PROXY_NAME}`, [2020, 2021])),
       listen(),
     ]);
-    expect(output).toContain('tls of listener ended is refused: certificate has expired');
+    expect(output).toContain('tls of listener ended is rejected: certificate has expired');
     expect(code).toBe(1);
     await mustDeploy(first);
   });
@@ -148,7 +148,7 @@ describe('proxies and TLS', () => {
   it('reject a key that does not match before it is installed', async () => {
     const { code, output } = await deploy({ cert: first.cert, key: second.key });
     expect(output).toContain(
-      'tls of listener ended is refused: the key does not belong to the first certificate',
+      'tls of listener ended is rejected: the key does not belong to the first certificate',
     );
     expect(code).toBe(1);
     expect(await must('docker', 'exec', HOST, 'cat', '/etc/haproxy/tls/ended.pem')).toContain(second.cert);

@@ -23,7 +23,7 @@ describe('the stack shop', () => {
   it('serves after one deploy, and has an empty second plan', async () => {
     project.use(join(ROOT, 'dist/test/e2e/shop-app.js'));
     await succeeding(project.deploy(STACK));
-    expect((await succeeding(project.status(STACK))).match(/(\d) of \1 serve/g)).toHaveLength(4);
+    expect((await succeeding(project.status(STACK))).match(/(\d) of \1 healthy/g)).toHaveLength(4);
     expect(await succeeding(project.plan(STACK))).toContain('No changes.');
   });
 

@@ -123,9 +123,9 @@ afterAll(async () => {
 
 it('a later series replaces one node at a time, while the others stay healthy', async () => {
   const said = await rolledOut();
-  expect(said).not.toContain('does not serve');
-  const steps = said.match(/^\S+: (replaced|serves)/gm);
-  expect(steps).toEqual(NODES.flatMap((host) => [`${host}: replaced`, `${host}: serves`]));
+  expect(said).not.toContain('unhealthy');
+  const steps = said.match(/^\S+: (replaced|healthy)/gm);
+  expect(steps).toEqual(NODES.flatMap((host) => [`${host}: replaced`, `${host}: healthy`]));
 });
 
 it('a node in maintenance may stop while the others have a majority, and only then', async () => {

@@ -71,9 +71,9 @@ describe('one broker', () => {
 
   it('fails its first deploy for a rejected queue, and status says so until a deploy fixes it', async () => {
     const { code, output } = await broker.applyWith({ queues: { orders: REFUSED } });
-    expect.soft(output).toMatch(/the definitions are refused: .*x-max-in-memory-length/);
+    expect.soft(output).toMatch(/the definitions were rejected: .*x-max-in-memory-length/);
     expect.soft(code).toBe(1);
-    expect.soft(await broker.state()).toMatch(/^has not taken all definitions: .* declare$/);
+    expect.soft(await broker.state()).toMatch(/^has not applied all definitions: .* declare$/);
     broker.change({ queues: { orders: {} }, policies: { bounded: BOUNDED } });
     await broker.mustApply();
     expect(await broker.state()).toBe('serves');
@@ -175,7 +175,7 @@ describe('one broker', () => {
       options: limited,
       queues: { orders: {}, eighth: {} },
     });
-    expect(output).toContain('the broker has not made queue eighth in vhost /');
+    expect(output).toContain('the broker has not created queue eighth in vhost /');
     expect(code).toBe(1);
   });
 });
@@ -188,8 +188,8 @@ describe('three brokers', () => {
     await cluster.mustApply();
     const options = { extraLines: ['frame_max = 65536'] };
     const { output } = await cluster.applyWith({ options, queues: { orders: REFUSED } });
-    expect(output).toMatch(/the definitions are refused: .*x-max-in-memory-length/);
-    expect(await cluster.state(3)).toMatch(/^has not taken all definitions/);
+    expect(output).toMatch(/the definitions were rejected: .*x-max-in-memory-length/);
+    expect(await cluster.state(3)).toMatch(/^has not applied all definitions/);
   });
 });
 
@@ -199,7 +199,7 @@ describe.each(['independent', 'moving'] as const)('a warren with the store %s', 
 
   it('fails its first deploy for a rejected queue, and has the queue after the next', async () => {
     const { code, output } = await pair.applyWith({ queues: { orders: REFUSED } });
-    expect.soft(output).toMatch(/the definitions are refused: .*x-max-in-memory-length/);
+    expect.soft(output).toMatch(/the definitions were rejected: .*x-max-in-memory-length/);
     expect.soft(code).toBe(1);
     pair.change({ queues: { orders: {} } });
     await pair.mustApply();

@@ -85,7 +85,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
        rabbit_exchange:declare(Name, fanout, true, false, false, [], <<"night">>), ok.`,
     );
     const status = await broker.brokers('status', '--verbose');
-    expect(status.output).toContain('differs: right of user app in vhost doomed is not declared');
+    expect(status.output).toContain('differs: permission of user app in vhost doomed is not declared');
     expect(status.output).toContain('differs: user app differs in password');
     const { code, output } = await broker.command('repair');
     expect(output).toMatch(/still differs:\n {2}exchange doomed in vhost \/ has type "fanout".*\n$/);
@@ -106,7 +106,7 @@ describe('three brokers', () => {
     await cluster.deployUntil(/-1: reloaded/);
     expect(await exported(first, 'users')).not.toContain('leaver');
     expect(await exported(first, 'queues')).toContain('doomed');
-    expect(await cluster.fails('repair')).toContain('deploy first');
+    expect(await cluster.fails('repair')).toContain('Deploy first');
 
     await must('docker', 'restart', third);
     await eventually('the host serves', 120, () =>

@@ -169,7 +169,7 @@ describe('a new certificate', () => {
       (issued) => copyFile(issueClientCertificate({ folder, name: 'other' }).key, issued.key),
       'tls.key must belong to the first certificate',
     ],
-    ['that has expired', expire, 'tls is refused: certificate has expired'],
+    ['that has expired', expire, 'tls is rejected: certificate has expired'],
   ])('%s is rejected, and the node keeps its own', async (_, spoil, message) => {
     const before = await shown();
     await spoil(renew());

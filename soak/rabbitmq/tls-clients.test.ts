@@ -71,6 +71,6 @@ it('accepts a new client CA immediately, while a client is connected', async () 
 
 it('proves a pair also on a port that wants the PROXY protocol', async () => {
   const refusal = await deployment.refusalOf({ shown: servers.issue('odd', ODD_CURVE) });
-  expect(refusal).toMatch(new RegExp(`${NEAR}: tls is refused: port 5671 makes no handshake`));
+  expect(refusal).toMatch(new RegExp(`${NEAR}: tls is rejected: port 5671 fails the TLS handshake`));
   expect(await deployment.toldOf({ shown: servers.issue('renewed') })).toContain(`${NEAR}: changed`);
 });

@@ -93,7 +93,7 @@ describe('a cluster that runs', () => {
 
   it('rejects a secret certificate that does not cover every node', async () => {
     issue('clients', ADDRESSES.slice(0, 2));
-    expect(await refusal({})).toContain(`tls is refused: its certificate does not name ${ADDRESSES[2]}`);
+    expect(await refusal({})).toContain(`tls is rejected: its certificate does not name ${ADDRESSES[2]}`);
     issue('clients', ADDRESSES);
   });
 
@@ -107,7 +107,7 @@ describe('a cluster that runs', () => {
 
   it('rejects an abrupt change of the inter-node CA, and applies a renewal without a restart', async () => {
     issue('other', BROKERS);
-    expect(await refusal({ betweenNodes: 'other' })).toContain('hosts would not trust each other meanwhile');
+    expect(await refusal({ betweenNodes: 'other' })).toContain('hosts would not trust each other during the roll-out');
     const before = await containers(BROKERS);
     issue('nodes', BROKERS);
     expect(await change({ betweenNodes: 'nodes' })).toMatch(/: changed .*\/node\.pem/);

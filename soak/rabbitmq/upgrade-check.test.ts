@@ -37,7 +37,7 @@ function ask(...conditions: readonly UpgradeCondition[]): Promise<Outcome> {
 /** Sentence on what is in the way of an upgrade before which `conditions` must hold; undefined when nothing is. */
 async function inTheWay(...conditions: readonly UpgradeCondition[]): Promise<string | undefined> {
   const { code, stderr } = await ask(...conditions);
-  return code === 0 ? undefined : stderr.replace(/^RabbitMQ \S+ cannot become 9\.9: /, '').trim();
+  return code === 0 ? undefined : stderr.replace(/^RabbitMQ \S+ cannot be upgraded to 9\.9: /, '').trim();
 }
 
 afterEach(() => broker.remove());
@@ -68,7 +68,7 @@ describe('the check of an upgrade', () => {
       'delete the policies that mirror queues first: copies',
     );
     expect(await inTheWay('no_transients')).toBe(
-      'delete the queues first that are neither durable nor exclusive: brief',
+      'first delete the queues that are neither durable nor exclusive: brief',
     );
 
     const deadLetters = { 'x-dead-letter-exchange': 'amq.fanout' };
@@ -89,11 +89,11 @@ describe('the check of an upgrade', () => {
     expect(await inTheWay('no_drops')).toBeUndefined();
     expect((await ask('no_drops', 'message_size')).stdout).toBe(
       'RabbitMQ 9.9 drops a message at its 21st return where a queue has neither a delivery limit nor a dead letter exchange: orders\n' +
-        'RabbitMQ 9.9 refuses messages above 16 MiB unless extraLines sets another limit: max_message_size\n',
+        'RabbitMQ 9.9 rejects messages above 16 MiB unless extraLines sets another limit: max_message_size\n',
     );
     await giveBack(1);
     expect(await inTheWay('no_drops')).toMatch(
-      /^messages that came back 20 times would be dropped .*: orders$/,
+      /^messages that were redelivered 20 times would be dropped .*: orders$/,
     );
     expect((await broker.exec(...LIMIT)).code).toBe(0);
     expect((await ask('no_drops')).stdout).toBe('');
@@ -106,7 +106,7 @@ describe('the check of an upgrade', () => {
     expect(await inTheWay('no_small_frames')).toMatch(/^clients whose frame_max is below 8192 .*: guest$/);
     expect(await inTheWay('no_mirrors', 'no_khepri', 'feature_flags')).toBeUndefined();
     expect(await inTheWay('feature_flags', 'khepri')).toBe(
-      'enable the feature flag first that moves the metadata to Khepri, with no way back: khepri_db',
+      'first enable the feature flag that migrates the metadata to Khepri, which cannot be undone: khepri_db',
     );
     broker.copy({ '/etc/brokers/cluster': 'khepri\nrabbit@broker-1\n' });
     expect(await broker.exec(`${BIN}/rabbitmq-node`, 'joined')).toMatchObject({

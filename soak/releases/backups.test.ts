@@ -100,7 +100,7 @@ describe('a backup of the previous release', () => {
     expect(await swap('later')).toBe('saved');
     await saved.type('backup now');
     expect(await saved.refusal('restore GROUP')).toMatch(
-      /takes this backup:\n.*of this cluster[^]*Add --yes/,
+      /using this backup:\n.*of this cluster[^]*Add --yes/,
     );
   });
 });

@@ -81,7 +81,7 @@ it('rejects controllers before any stop', async () => {
     props: { hosts: 3, groups: 2, replication: 'controllers' },
   });
   expect(output).toContain("keep replication 'sync' or 'async'");
-  expect(output).not.toMatch(/restarting|: made/);
+  expect(output).not.toMatch(/restarting|: created/);
   expect(code).toBe(1);
 });
 

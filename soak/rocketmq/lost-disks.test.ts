@@ -55,7 +55,7 @@ it.for([
   const [master, slave] = await dieInTurn();
   await cluster.onDisk(master, damage);
   await must('docker', 'start', master);
-  await cluster.reason(master, `waits for its copies on ${slave.replace('-broker-a', '')}`);
+  await cluster.reason(master, `waits for its replicas on ${slave.replace('-broker-a', '')}`);
   expect(await cluster.recover()).toEqual(['lead']);
   await cluster.expectKept(count);
 });

@@ -143,7 +143,7 @@ describe('a new certificate', () => {
     const end = Date.parse(new X509Certificate(readFileSync(pathOf('expired.crt'))).validTo);
     await eventually('it has expired', 10, () => Promise.resolve(Date.now() > end ? true : undefined));
     usePair('expired', 'second');
-    await expectRefusal('tls is refused: certificate has expired');
+    await expectRefusal('tls is rejected: certificate has expired');
   });
 });
 

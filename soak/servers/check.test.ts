@@ -65,7 +65,7 @@ it('names a wrong key, a changed host key and a sudo that wants a password', asy
   );
   deployment.place({ sshConfig: config });
   const error = await refusal();
-  expect(error).toMatch(/\.11 FAILED it takes none of your keys .*? -> load the key/);
+  expect(error).toMatch(/\.11 FAILED it accepts none of your keys .*? -> load the key/);
   expect(error).toContain('.12 FAILED its host key has changed -> find out why');
   expect(error).toContain(
     '.13 FAILED its user cannot become root (sudo: a password is required) -> log in as root',
@@ -87,10 +87,10 @@ it('has a full disk, a taken port, closed ways and too little memory in one tabl
   deployment.change({ pair: { floatingAddress: servers.network.addressAt(100), memoryMiB: 1_000_000 } });
   const { code, output } = await deployment.brokers('check');
   for (const table of [output.replace(/\s+/g, ' '), await refusal()]) {
-    expect(table).toContain('.11 FAILED /srv/data has 0 MiB free, and needs 2048 -> make room');
+    expect(table).toContain('.11 FAILED /srv/data has 0 MiB free, and needs 2048 -> free some space');
     expect(table).toContain('.12 FAILED cache-2 needs 6379, which the program systemd-socket-');
-    expect(table).toContain('.11 FAILED does not reach VRRP of 172.25.3.12');
-    expect(table).toContain('.12 FAILED does not reach 26379 of 172.25.3.13');
+    expect(table).toContain('.11 FAILED cannot reach VRRP on 172.25.3.12');
+    expect(table).toContain('.12 FAILED cannot reach 26379 on 172.25.3.13');
     expect(table).toMatch(/\.11 FAILED its hosts get 100\d{4} of/);
   }
   expect(code).toBe(1);
@@ -102,13 +102,13 @@ it('finds a machine that has two names, also behind a jump host', async () => {
   deployment.place({ machines: [first, second, { login: 'twin', address: '172.25.3.13' }] });
   const error = await refusal();
   expect(error).toContain('twin FAILED is the same machine as ops@172.25.3.11');
-  expect(error).toContain('twin FAILED has not 172.25.3.13');
+  expect(error).toContain('twin FAILED no interface has 172.25.3.13');
 });
 
 it('rejects a virtual IP that is taken, or that the network drops', async () => {
   await breaks(1, 'iptables -A INPUT -s 172.25.3.100 -j DROP', 'iptables -F INPUT');
   expect(await refusal()).toMatch(
-    /the network does not lead 172.25.3.100 here -> .* leave out floatingAddress/,
+    /the network does not route 172.25.3.100 to this machine -> .* leave out floatingAddress/,
   );
   const { address } = await servers.add();
   untouched = await deployment.onEach(TRACES);

@@ -63,11 +63,11 @@ it('starts nothing after a power cut without the disks, and goes on when they ar
     });
     return true;
   });
-  expect((await brokers('check')).output).toContain(`FAILED ${FOLDER} has no data of cache-1`);
+  expect((await brokers('check')).output).toContain(`FAILED ${FOLDER} has no data for cache-1`);
   expect(await deployment.refusalOf({})).toContain(reason);
   deployment.environment['BROKERS_START_EMPTY'] = 'cache';
   expect(await deployment.refusalOf({})).toContain(
-    'is not started empty, since cache-1, cache-2, cache-3 may',
+    'was not started empty, because cache-1, cache-2, cache-3 may',
   );
   delete deployment.environment['BROKERS_START_EMPTY'];
   expect(await deployment.onEach('ls /data; docker ps --quiet')).toEqual(['', '', '']);
@@ -113,6 +113,6 @@ it('reboots no server for systemUpdates while the mount of one would not come ba
   await deployment.machine(3).must("sed -i '\\|^/disk |d' /etc/fstab && systemctl daemon-reload");
   deployment.place({ systemUpdates: '2026-12' });
   const refusal = await deployment.refusalOf({});
-  expect(refusal).toContain(`is not rebooted: ${FOLDER} is on the mount /data, which will not come back`);
-  expect(refusal).not.toContain('downloads its updates');
+  expect(refusal).toContain(`was not rebooted: ${FOLDER} is on the mount /data, which will not come back`);
+  expect(refusal).not.toContain('downloading updates');
 });

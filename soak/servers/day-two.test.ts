@@ -59,7 +59,7 @@ it('grows to five machines and shrinks to three, and loses nothing', () =>
     use(1, 2, 3, 4, 5);
     const grown = await deployment.toldOf({ brokers: 5, caches: 5 });
     expect(grown.match(/^\S+(?=: gets )/gm)?.sort()).toEqual(servers.logins.slice(3));
-    expect(grown).toContain('orders-5: serves');
+    expect(grown).toContain('orders-5: healthy');
     use(1, 2, 3);
     expect(await deployment.toldOf({ brokers: 3, caches: 3 })).toContain('orders: orders-5 leaves');
     expect(await deployment.machine(5).must(`${CONTAINERS}; docker images --quiet; ls /opt`)).toBe('');
@@ -73,14 +73,14 @@ it('replaces a dead machine by a new address, and loses nothing', () =>
     await deployment.machine(1).powerOff();
     await goesOn();
     expect((await deployment.brokers('reboot')).output).toContain(
-      'No machine is rebooted while another is away',
+      'Machines cannot be rebooted while one of them is unreachable',
     );
     use(4, 2, 3);
-    expect(await deployment.toldOf({})).toContain('ops@172.25.2.11: is given up');
+    expect(await deployment.toldOf({})).toContain('ops@172.25.2.11: unreachable, and no longer managed');
     expect((await deployment.succeeds('status')).match(/^\w+: .*/gm)).toEqual([
-      'cache: 3 of 3 serve',
-      'front: 2 of 2 serve',
-      'orders: 3 of 3 serve',
+      'cache: 3 of 3 healthy',
+      'front: 2 of 2 healthy',
+      'orders: 3 of 3 healthy',
     ]);
     // The new machine is a part of each majority now.
     await deployment.machine(2).powerOff();
@@ -91,7 +91,7 @@ it('replaces a dead machine by a new address, and loses nothing', () =>
 
 it('rejects another state, and adopts its clusters without a restart', async () => {
   rmSync(deployment.stateFile);
-  expect(await deployment.refusalOf({})).toContain('another state has deployed local here');
+  expect(await deployment.refusalOf({})).toContain('local was deployed here from another Terraform state');
   await deployment.succeeds('adopt', '--yes');
   const before = await deployment.onEach(CONTAINERS);
   await deployment.mustApply();

@@ -28,7 +28,7 @@ it('ends a deploy whose connections are cut while images flow, and again while h
   };
   const cuts = cutAt('docker load').then(() => cutAt('docker exec local.orders-1'));
   const [told] = await Promise.all([deployment.toldOf({}), cuts]);
-  expect(told.match(/\.11: the connection has ended, and is made again/g)?.length).toBeGreaterThanOrEqual(2);
+  expect(told.match(/\.11: the connection was lost; reconnecting/g)?.length).toBeGreaterThanOrEqual(2);
   expect((await deployment.plan()).output).toContain('No changes.');
 });
 
@@ -62,7 +62,7 @@ it('answers the commands of the night', async () => {
     `a 'b' $c\n`,
   );
   expect(await deployment.succeeds('switch-over', 'cache')).toContain('is now led by');
-  expect(await deployment.succeeds('restart', 'front')).toContain('front: is restarted, and serves');
+  expect(await deployment.succeeds('restart', 'front')).toContain('front: restarted and healthy');
   expect(await deployment.succeeds('drill', 'orders', '--yes')).toContain(' 0 lost');
   expect(await deployment.succeeds('support')).toContain('.tar.gz');
   expect(await deployment.succeeds('check')).toMatch(/ports +all +ok/);

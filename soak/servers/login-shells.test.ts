@@ -146,7 +146,7 @@ describe('a tool', () => {
 describe('an SSH user that cannot work gets an explanation', () => {
   it('for a shell that runs nothing', async () => {
     await expect(machineAt(await addUser('locked', 'nologin')).exec('true')).rejects.toThrow(
-      /^its login shell runs no command .*: check the user's shell/,
+      /^its login shell does not run commands .*: check the user's shell/,
     );
   });
 

@@ -40,25 +40,25 @@ afterAll(async () => {
 });
 
 it('leaves the firewalls alone unless configured otherwise, and installs Docker where it is missing', async () => {
-  expect(await cache.refusalOf({})).toContain('.13 FAILED does not reach 6379, 26379 of 172.25.4.12');
+  expect(await cache.refusalOf({})).toContain('.13 FAILED cannot reach 6379, 26379 on 172.25.4.12');
   expect(await cache.onEach(`${RULES}; ${SETTINGS}`)).toEqual(before);
   cache.place({ openPorts: true });
-  expect(await cache.toldOf({})).toContain('ops@172.25.4.13: installs docker.io, docker-cli');
+  expect(await cache.toldOf({})).toContain('ops@172.25.4.13: installing docker.io, docker-cli');
 });
 
 it('recognises the services of another stack, also stopped ones', async () => {
   await cache.machine(3).must("systemctl stop 'local.*'");
   expect(await front.refusalOf({ caches: 3 })).toContain(
-    'cache-3 needs 6379, 26379, which cache-3 of local has',
+    'cache-3 needs 6379, 26379, which cache-3 of local uses',
   );
   await cache.succeeds('restart', 'cache-3');
 });
 
 it('resumes a killed deploy on a computer that has no marker file for it', async () => {
   front.change({ caches: 0, clients: '10.9.0.0/16' });
-  await front.deployUntil(/proxy: made/);
+  await front.deployUntil(/proxy: created/);
   rmSync(join(front.directory, '.cache'), { recursive: true });
-  expect(await front.toldOf({})).toContain('front-2: serves');
+  expect(await front.toldOf({})).toContain('front-2: healthy');
   expect((await front.plan()).output).toContain('No changes.');
 });
 
@@ -72,10 +72,10 @@ it('closes a port that was removed from the code', async () => {
 it('makes a removed unit again once status has seen that, over one connection a machine', async () => {
   const logins = async () => (await front.onEach('journalctl | grep -c "Accepted publickey"')).map(Number);
   await front.machine(2).must("systemctl stop 'second.*' && rm /etc/systemd/system/second.*");
-  expect((await front.brokers('status', '--verbose')).output).toContain('is not on ops@172.25.4.12: deploy');
+  expect((await front.brokers('status', '--verbose')).output).toContain('is not installed on ops@172.25.4.12: deploy');
   await front.hangUp();
   const counted = await logins();
-  expect(await front.toldOf({})).toContain('front-2, proxy: made');
+  expect(await front.toldOf({})).toContain('front-2, proxy: created');
   expect(await logins()).toEqual(counted.map((count) => count + 1));
 });
 
@@ -93,7 +93,7 @@ it("updates and reboots a machine only when the other stack's group can do witho
   await setTimeout(10_000);
   expect(await front.onEach(BOOT)).toEqual(boots);
   await front.machine(3).must('systemctl start local.cache-3.server');
-  expect(await updated).toMatch(/cache-1: waits: [^]*\.11: reboots, with front-1, cache-1/);
+  expect(await updated).toMatch(/cache-1: waiting: [^]*\.11: rebooting, with front-1, cache-1/);
   expect(new Set([...boots, ...(await front.onEach(BOOT))]).size).toBe(6);
   expect(await front.machine(1).must('apt-get --simulate upgrade')).toMatch(/^0 upgraded/m);
   expect((await front.plan()).output).toContain('No changes.');
@@ -101,7 +101,7 @@ it("updates and reboots a machine only when the other stack's group can do witho
 
 it('removes only its own in a destroy', async () => {
   expect(await front.applyDestroy()).toMatchObject({ code: 0 });
-  expect(await cache.succeeds('status', '--verbose')).toContain('cache: 3 of 3 serve');
+  expect(await cache.succeeds('status', '--verbose')).toContain('cache: 3 of 3 healthy');
   expect(await cache.applyDestroy()).toMatchObject({ code: 0 });
   expect(await cache.onEach(`${RULES}; ${SETTINGS}`)).toEqual(before);
   expect(

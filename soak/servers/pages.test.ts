@@ -54,10 +54,10 @@ it(
           ? project.cdktf(command, '--auto-approve')
           : project.brokers(command, ...words, ...(command === 'drill' ? ['--yes'] : [])),
       );
-    expect(told['check']).toMatch(/floating +.*ok/);
+    expect(told['check']).toMatch(/VIP +.*ok/);
     expect(told['cli']).toMatch(/Running Nodes\s+(rabbit@orders-\d\s+){3}/);
     expect(told['drill']).toContain(' 0 lost');
-    expect(told['reboot']?.match(/: reboots/g)).toHaveLength(3);
+    expect(told['reboot']?.match(/: rebooting/g)).toHaveLength(3);
     const login = loginIn(told['connect'] ?? '');
     expect(login.endpoint).toBe(`${NETWORK}100:6672`);
     expect(await (await ROWS.rabbitmq()).ROW.refusalOf(login)).toBeUndefined();

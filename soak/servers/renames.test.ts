@@ -56,7 +56,7 @@ afterAll(async () => {
 });
 
 it('ends the first deploy with the notice about the key, and warns of nothing', () => {
-  expect(deployment.transcript).toMatch(/Apply complete[^]*No backup opens without its key/);
+  expect(deployment.transcript).toMatch(/Apply complete[^]*Backups cannot be read without their key/);
   expect(deployment.transcript).not.toContain('(local-exec): Warning');
 });
 
@@ -98,11 +98,11 @@ it('warns when the key of a renamed Backup does not open the target', async () =
 it('says that the destroy of another state removes nothing, and which of its secrets do not fit', async () => {
   const state = readFileSync(deployment.stateFile);
   loseState(deployment);
-  expect(await deployment.refusalOf({})).toContain('another state has deployed local here');
-  expect((await deployment.applyDestroy()).output).toContain('Warning: nothing is removed');
+  expect(await deployment.refusalOf({})).toContain('local was deployed here from another Terraform state');
+  expect((await deployment.applyDestroy()).output).toContain('Warning: nothing was removed');
   await deployment.refusalOf({});
   expect((await deployment.brokers('adopt', '--yes')).output).toMatch(
-    /gives the hosts others: cache_user-passwords/,
+    /generates new ones: cache_user-passwords/,
   );
   writeFileSync(deployment.stateFile, state);
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord } from '../../lib/core/node/container-options';
-import { withWords } from '../../lib/machine/agent/commands';
+import { withArguments } from '../../lib/machine/agent/commands';
 import { ROOT } from '../../scripts/load';
 import { Machine } from '../../simulator/lib';
 
@@ -15,7 +15,7 @@ const PEER_ADDRESS = '192.0.2.2';
  */
 export async function makeUntidy(server: Machine, loginShell: 'fish' | 'tcsh'): Promise<void> {
   const script = readFileSync(join(ROOT, 'soak/servers/untidy-server.sh'), 'utf8');
-  await server.must(withWords(script, loginShell, PUBLIC_ADDRESS, PEER_ADDRESS));
+  await server.must(withArguments(script, loginShell, PUBLIC_ADDRESS, PEER_ADDRESS));
 }
 
 /** Whether a TCP port of an untidy server accepts connections on its second interface. */

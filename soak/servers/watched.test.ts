@@ -105,7 +105,7 @@ describe('groups that share three servers', () => {
     expect(told).toMatch(/cache: WARNING: .* missing on cache-\d, cache-\d/);
     expect(told).not.toContain('orders: WARNING');
     expect((await watched.brokers('backup', 'verify', '--only=orders')).output).toContain(
-      'verify needs Backup.oss or Backup.s3',
+      'To verify, use Backup.oss or Backup.s3',
     );
   });
 

@@ -25,7 +25,7 @@ export function nightCommands({ project, group, tool: [kind, tool, told], endpoi
     expect(login.endpoint).toMatch(endpoint);
     const traffic = await Traffic.start((await ROWS[kind]()).ROW.client(login));
     expect(await brokers('switch-over', group)).toContain('is now led by');
-    expect(await brokers('restart', `${group}-2`)).toContain('is restarted, and serves');
+    expect(await brokers('restart', `${group}-2`)).toContain('restarted and healthy');
     expect(await traffic.stop()).toMatchObject({ lost: [] });
   });
 
@@ -36,7 +36,7 @@ export function nightCommands({ project, group, tool: [kind, tool, told], endpoi
   it('loses nothing in a drill, and is as declared afterwards', async () => {
     expect(await brokers('drill', group, '--yes')).toMatch(/ [1-9]\d+ confirmed, 0 lost/);
     expect(await brokers('status', '--verbose')).toMatch(
-      /3 of 3 serve\n.*memory \d+.*, disk \d+.*, may stop/,
+      /3 of 3 healthy\n.*memory \d+.*, disk \d+.*, may stop/,
     );
   });
 
@@ -44,7 +44,7 @@ export function nightCommands({ project, group, tool: [kind, tool, told], endpoi
     await stop(last);
     expect(await project.brokers('drill', group, '--yes')).toMatchObject({
       code: 1,
-      output: expect.stringContaining('no copy to spare') as string,
+      output: expect.stringContaining('no spare replica') as string,
     });
     expect(await brokers('logs', last, '--since', '1h')).toMatch(/^\d{4}-.*Z /);
     const packed = await project.supportText();
@@ -52,6 +52,6 @@ export function nightCommands({ project, group, tool: [kind, tool, told], endpoi
   });
 
   it('starts that host again with restart', async () => {
-    expect(await brokers('restart', last)).toContain('is restarted, and serves');
+    expect(await brokers('restart', last)).toContain('restarted and healthy');
   });
 }

@@ -87,9 +87,9 @@ it('has a configuration that amtool accepts', async () => {
 
 it('sends a test notification that every receiver accepts', async () => {
   const { code, output } = await host.tool('alerts', '--test');
-  expect(output).toBe([...KINDS, 'email', 'email-2'].map((name) => `${name}: taken\n`).join(''));
+  expect(output).toBe([...KINDS, 'email', 'email-2'].map((name) => `${name}: delivered\n`).join(''));
   expect(code).toBe(0);
-  expect(told('feishu', 'Stack prod: trial message')).toHaveLength(1);
+  expect(told('feishu', 'Stack prod: test message')).toHaveLength(1);
   expect(implicit.mails.map(({ to }) => to)).toEqual([['a@example.com', 'b@example.com']]);
 });
 
@@ -112,14 +112,14 @@ it('follows changed receivers without a restart, and gives the reason of each re
   robots.refusing.clear();
   await host.change(alerting);
   expect(output.trim().split('\n')).toEqual([
-    'dingtalk: NOT TAKEN: errcode 310000: sign not match',
-    'feishu: NOT TAKEN: code 19021: sign not match',
-    expect.stringMatching(/^wecom: NOT TAKEN: the answer is not that of this kind of robot/),
-    'slack: NOT TAKEN: HTTP 404 no robot at ***',
-    expect.stringMatching(/^webhook: NOT TAKEN: it cannot be reached: .*Connection refused/),
-    'email: NOT TAKEN: SMTP 535 authentication failed',
-    expect.stringMatching(/^email-2: NOT TAKEN: .*certificate verify failed/),
-    'email-3: NOT TAKEN: SMTP refuses c@example.com: 550 no such user',
+    'dingtalk: FAILED: errcode 310000: sign not match',
+    'feishu: FAILED: code 19021: sign not match',
+    expect.stringMatching(/^wecom: FAILED: unexpected answer for this kind of bot/),
+    'slack: FAILED: HTTP 404 no robot at ***',
+    expect.stringMatching(/^webhook: FAILED: it cannot be reached: .*Connection refused/),
+    'email: FAILED: SMTP 535 authentication failed',
+    expect.stringMatching(/^email-2: FAILED: .*certificate verify failed/),
+    'email-3: FAILED: SMTP rejected c@example.com: 550 no such user',
   ]);
   expect(code).toBe(1);
 });
@@ -259,7 +259,7 @@ it('has put no secret into a log, a metric, a listing or a process list', async 
       await must('docker', 'top', name, '-wweo', 'pid,args'),
     );
   const all = texts.join('\n');
-  expect(all).toContain('heartbeat did not take a message: HTTP 404 no robot at ***');
+  expect(all).toContain('heartbeat did not accept a message: HTTP 404 no robot at ***');
   expect(all).not.toContain('Traceback');
   expect([robots.token, robots.secret, LOGIN.password].filter((secret) => all.includes(secret))).toEqual([]);
 });

@@ -67,7 +67,7 @@ it('a new Erlang cookie is announced as a full stop, after which all nodes are h
   expect(code, output).toBe(0);
   const announced = output.indexOf('erlang-cookie changes');
   expect(announced, output).toBeGreaterThan(-1);
-  expect(output.slice(0, announced)).not.toMatch(/: (replaced|made|stopp)/);
+  expect(output.slice(0, announced)).not.toMatch(/: (replaced|created|stopp)/);
   const are = await prod.uptimes();
   expect(startedAnew(were, are, 'container')).toEqual(BROKERS);
   expect(startedAnew(were, are, 'machine')).toEqual([]);

@@ -166,7 +166,7 @@ describe('another Erlang cookie', () => {
     expect(code, output).toBe(0);
     const announced = output.indexOf('erlang-cookie changes');
     expect(announced).toBeGreaterThan(-1);
-    expect(output.slice(0, announced)).not.toMatch(/: (replaced|made|stopp)/);
+    expect(output.slice(0, announced)).not.toMatch(/: (replaced|created|stopp)/);
     const again = connect(await deployment.outputs<RollOutOutputs>());
     const seen = await drain(again, 'orders', confirmed.length);
     await again.close();

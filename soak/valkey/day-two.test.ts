@@ -67,7 +67,7 @@ describe('a ValkeyReplication under traffic, with no write lost', () => {
 
   it('rejects a misspelt setting and an unknown command before anything stops', async () => {
     const before = await servers();
-    expect(await valkey.refused({ settings: { maxclient: 500 } })).toContain("refuses 'maxclient 500' Bad");
+    expect(await valkey.refused({ settings: { maxclient: 500 } })).toContain("rejects 'maxclient 500' Bad");
     const misspelt = { settings: SETTINGS, guest: { commands: ['+gett'] } };
     const told = await valkey.refused(misspelt);
     expect(told).toContain("'+gett': Unknown command");

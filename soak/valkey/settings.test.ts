@@ -64,6 +64,6 @@ describe('a ValkeyReplication that was changed by hand', () => {
   it('reports that it is full', async () => {
     await administer('CONFIG', 'SET', 'maxmemory', '20mb');
     const { primary } = await valkey.whole();
-    expect(await valkey.tell(primary, 'server', 'describe')).toMatch(/used of 20\.00M, FULL: it refuses/);
+    expect(await valkey.tell(primary, 'server', 'describe')).toMatch(/used of 20\.00M, FULL: it rejects/);
   });
 });

@@ -136,7 +136,7 @@ describe('a ZooKeeper ensemble on day two', () => {
 
   it('finishes a growth that was killed, although all members restarted since', async () => {
     ensemble.change({ hosts: 5, addresses: FIVE });
-    await ensemble.deployUntil(/zookeeper-[45]: serves/);
+    await ensemble.deployUntil(/zookeeper-[45]: healthy/);
     await must('docker', 'restart', ...ensemble.names(1, 2, 3, 4, 5));
     await ensemble.deployed();
     expect(await votersSeenBy(1, 2, 3, 4, 5)).toEqual(['5', '5', '5', '5', '5']);
@@ -156,7 +156,7 @@ describe('a ZooKeeper ensemble on day two', () => {
   it('waits after the loss of two disks, until somebody accepts the loss', async () => {
     await ensemble.loseDisks(2, 3);
     await must('docker', 'start', ...ensemble.names(2, 3));
-    for (const id of [2, 3]) await ensemble.reasonOf(id, `waits for ${PREFIX}-zookeeper-1 to serve`);
+    for (const id of [2, 3]) await ensemble.reasonOf(id, `waits for ${PREFIX}-zookeeper-1 to be ready`);
     expect(await ensemble.ask(2, 'accept-loss')).toBe('');
     await ensemble.leaderOf(1, 2, 3);
     expect(await firstNode(3)).toContain('from-the-start');

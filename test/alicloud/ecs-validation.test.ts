@@ -50,7 +50,7 @@ describe('a platform rejects', () => {
     [
       'a password that Terraform does not know',
       () => ({ password: Secret.fromKms('root') }),
-      'KMS secret "root": an ECS node fetches the value with its RAM role',
+      'KMS secret "root": only the ECS machines can fetch this secret',
     ],
     [
       'a type of machine that is invalid',

@@ -29,7 +29,7 @@ describe('a network from its vSwitches', () => {
     [{}, 'vswitches must be a list, got nothing'],
     [{ vswitches: [] }, 'at least one vSwitch is required in vswitches, got none'],
     [{ vswitches: ['vsw-a'] }, 'vswitches[0] must have an id, a zone and a range, got vsw-a'],
-    [{ vswitches: [{ ...FIRST, cidr: undefined }] }, 'vswitches[0].cidr must be a text, got nothing'],
+    [{ vswitches: [{ ...FIRST, cidr: undefined }] }, 'vswitches[0].cidr must be a string, got nothing'],
     [{ vswitches: [FIRST], vpcID: 'vpc-1' }, 'there is no such option, got "vpcID": did you mean vpcId?'],
     [{ vswitches: [{ ...FIRST, vswitchId: 'my "switch"' }] }, 'vswitches[0].vswitchId must be an id'],
     [{ vswitches: [FIRST], vpcId: 'vsw-a' }, 'vpcId must be an id, got "vsw-a"'],
@@ -76,7 +76,7 @@ describe('own security groups of machines', () => {
   it('are rejected as ids', () => {
     const options = { securityGroups: ['sg-office'] } as unknown as MachineOptions;
     expect(() => stackOf((stack) => platformIn(stack, broker(options)))).toThrow(
-      'machines.rabbitmq.securityGroups must be security groups, got a text: use SecurityGroup.fromSecurityGroupId for an id',
+      'machines.rabbitmq.securityGroups must be security groups, got a string: use SecurityGroup.fromSecurityGroupId for an id',
     );
   });
 });

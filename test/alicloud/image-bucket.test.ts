@@ -130,7 +130,7 @@ describe('a platform without images', () => {
       'registry and imageBucket exclude each other',
     ],
     [{ registry: 'brokers' }, 'registry must be a host and a namespace, got "brokers"'],
-    [{ registry: 'me:secret@a.example.com' }, 'got one with a login'],
+    [{ registry: 'me:secret@a.example.com' }, 'got one with credentials'],
     [{ imageBucket: { name: 'Acme' } }, 'imageBucket.name must be 3 to 63'],
     [{ imageBucket: { name: 'acme', endpoint: 'oss://acme/images' } }, 'imageBucket.endpoint must be a host'],
     [{ imageBucket: { region: 'cn-hongkong' } }, 'set imageBucket.name'],

@@ -114,7 +114,7 @@ describe('a cluster on another platform', () => {
       watch(stack, platformOn(stack, 'own', own), platformOn(stack, 'other', other));
     };
     expect(() => synthesise(build)).toThrow(
-      'watch takes only clusters that this host can reach, got stack/zk in another network',
+      'watch accepts only clusters that this host can reach, got stack/zk in another network',
     );
   });
 

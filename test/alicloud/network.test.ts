@@ -97,7 +97,7 @@ describe('a network', () => {
     [
       'multicast',
       { cidr: '232.0.0.0/8' },
-      'cidr overlaps 224.0.0.0/3, which is reserved for multicast and later use',
+      'cidr overlaps 224.0.0.0/3, which is reserved for multicast and future use',
     ],
     [
       'no network at all',

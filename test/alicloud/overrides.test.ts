@@ -262,7 +262,7 @@ describe('an override is rejected', () => {
     [{ alicloud_security_group_rule: {} }, 'declare rules with connections.allowFrom'],
     [
       { alicloud_instance: 'PrePaid' },
-      'overrides.alicloud_instance must be an object, e.g. { name: value }, got a text',
+      'overrides.alicloud_instance must be an object, e.g. { name: value }, got a string',
     ],
     [{ alicloud_ecs_disk: { delete_with_instance: true } }, 'a data disk must outlive its machine'],
   ])('as %j', (overrides, message) => {
@@ -289,7 +289,7 @@ describe('an override is rejected', () => {
     [{ lifecycle: { prevent_destroy: false } }, 'lifecycle cannot be overridden: leave it out'],
     [{ role_name: 'other' }, 'role_name is deprecated'],
     [{ public_ip: '192.0.2.1' }, 'public_ip is set by the cloud'],
-    [{ period: '12' }, 'period must be a whole number, got a text'],
+    [{ period: '12' }, 'period must be a whole number, got a string'],
     [{ description: null }, 'description must be a text, got null'],
     [{ volume_tags: { a: 1 } }, 'volume_tags.a must be a text, got 1'],
     [{ cpu_options: [{ core_count: 1 }] }, 'cpu_options must be an object, e.g. { name: value }, got a list'],

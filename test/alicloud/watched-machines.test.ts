@@ -120,7 +120,7 @@ describe('watching machines', () => {
   it('asks for the image of the exporters where the user names the images', () => {
     const images = Images.fromRegistry({ rabbitmq: 'example.com/mq:4', proxy: 'example.com/proxy:3' });
     expect(() => stackOf((stack) => watched(stack, { images }))).toThrow(
-      /no image for exporter .*: name it in images/,
+      /no image for exporter .*: add it to images/,
     );
   });
 

@@ -64,10 +64,10 @@ describe('a Backup', () => {
     const { stack, platform, cache } = onDocker();
     new Backup(stack, 'first', { of: [cache], to: FOLDER });
     expect(() => new Backup(stack, 'second', { of: [cache], to: FOLDER })).toThrow(
-      'a cluster has one Backup',
+      'a cluster can have only one Backup',
     );
     const monitoring = new brokers.Monitoring(stack, 'monitoring', { platform });
-    expect(() => new Backup(stack, 'third', { of: [monitoring], to: FOLDER })).toThrow('has no backups');
+    expect(() => new Backup(stack, 'third', { of: [monitoring], to: FOLDER })).toThrow('does not support backups');
   });
 });
 

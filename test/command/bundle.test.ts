@@ -131,7 +131,7 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
   });
 
   it('names a missing image, CPU architecture or file', async () => {
-    await expect(store.save([imageOf('c:1')], 'amd64', archive)).rejects.toThrow('lacks image c:1');
+    await expect(store.save([imageOf('c:1')], 'amd64', archive)).rejects.toThrow('has no image c:1');
     await expect(store.save([imageOf('a:1')], 'arm64', archive)).rejects.toThrow('--architecture arm64');
     rmSync(join(unpacked, '.offline/images/amd64/a'));
     await expect(store.save([imageOf('a:1')], 'amd64', archive)).rejects.toThrow('unpack it again');

@@ -113,7 +113,7 @@ describe('cdktf-brokers certificates', () => {
     const { status, stderr } = call('certificates client a --folder none', { PATH: cwd });
     expect({ status, stderr }).toEqual({
       status: 1,
-      stderr: 'there is no openssl on the PATH: install it\n',
+      stderr: 'openssl was not found on the PATH: install it\n',
     });
   });
 });

@@ -63,7 +63,7 @@ describe('the option tls', () => {
   });
 
   it.each([
-    ['kafka', { plain: true }, 'a port of Kafka speaks either TLS or none'],
+    ['kafka', { plain: true }, 'a Kafka port cannot accept both TLS and plain connections'],
     ['rocketmq', { betweenNodes: { certificate, key, authority } }, 'replicates only over plain TCP'],
     ['valkey', { plain: false }, 'tls.plain false needs tls.betweenNodes'],
   ] as const)('explains what %s does not support', (kind, more, reason) => {

@@ -235,8 +235,8 @@ describe('DockerPlatform', () => {
 
   it('rejects secrets that only a machine of EcsPlatform can fetch, also those that come later', () => {
     const problem =
-      'secrets must have a value in a container, got KMS secret "prod/cookie" as cookie of app-1, which only a machine ' +
-      'of EcsPlatform can fetch: use Secret.generate, Secret.fromVariable or Secret.of';
+      'secrets must have a value in a container, got KMS secret "prod/cookie" as cookie of app-1, which only an EcsPlatform ' +
+      'machine can fetch. Use Secret.generate, Secret.fromVariable or Secret.of.';
     const fetched = [{ name: 'cookie', secret: Secret.fromKms('prod/cookie') }];
     expect(() => platformIn(stack()).place(() => group(host('app-1', { secrets: fetched })))).toThrow(
       new ValidationError('stack/docker/app', problem),

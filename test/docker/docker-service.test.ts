@@ -125,14 +125,14 @@ describe('a host', () => {
   it('cannot gain a second service, because its data would move', async () => {
     const engine = inspecting('app-1', `4f true 2026-12-18T10:00:00Z 172.29.0.11 \n${settings}`);
     await expect(serviceOn(engine, several).inspect()).rejects.toThrow(
-      'has had a main service so far, and would not find its data: keep its first service with isMain: true',
+      'was deployed with a main service, and would not find its data after this change. Keep isMain: true on its first service',
     );
   });
 
   it('cannot go from several services to one', async () => {
     const engine = inspecting('app-1', 'running\nnet 2026-12-18T10:00:00Z 172.29.0.11 \napp\n');
     await expect(serviceOn(engine).inspect()).rejects.toThrow(
-      'has had no main service so far, and would not find its data: keep its first service with isMain: false',
+      'was deployed without a main service, and would not find its data after this change. Keep isMain: false on its first service',
     );
   });
 });

@@ -96,7 +96,7 @@ describe('services that are removed from a host', () => {
   it("are kept if the remaining service's data would move", async () => {
     const engine = engineAnswering({});
     await expect(leave(engine, GROUP, ['app-1', 'app-2'])).rejects.toThrow(
-      'app-1: has had no main service so far',
+      'app-1: was deployed without a main service',
     );
     expect([engine.with('exec'), engine.with('rm')]).toEqual([[], []]);
   });
@@ -113,7 +113,7 @@ describe('services that are removed from a host', () => {
   it('are only reported if the group has no leave command', async () => {
     const engine = engineAnswering({});
     await leave(engine, { ...AGENT_GROUP, hosts: [several, two] }, ['app-1', 'app-2', 'app-3']);
-    expect(console.log).toHaveBeenCalledWith('app: app-1/c, app-1/d end');
+    expect(console.log).toHaveBeenCalledWith('app: removing app-1/c, app-1/d');
     expect(engine.with('exec')).toEqual([]);
     expect(engine.with('rm')).toContain('rm --force --volumes app-1-c');
   });
@@ -121,7 +121,7 @@ describe('services that are removed from a host', () => {
   it('are kept while the group needs them', async () => {
     const engine = engineAnswering({ code: 3, stderr: 'c holds messages\n' });
     await expect(leave(engine, group, ['app-1', 'app-2'])).rejects.toThrow(
-      'app cannot do without app-1/c, app-1/d: c holds messages',
+      'app cannot remove app-1/c, app-1/d: c holds messages',
     );
     expect(engine.with('rm')).toEqual([]);
   });

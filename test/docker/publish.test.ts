@@ -282,7 +282,7 @@ describe("RocketMQ's proxies advertise to remoting clients", () => {
 
   it.each([
     [8080, "on all addresses of the machine: publish it as 'ADDRESS:8080', or set the address"],
-    ['10.0.0.5:18080', 'a proxy tells remoting clients its own port, got 18080'],
+    ['10.0.0.5:18080', 'a proxy can advertise only its own port to remoting clients, got 18080'],
   ])('no address that clients could not use: %s', (old, message) => {
     expect(() =>
       told((platform, _, front) => {

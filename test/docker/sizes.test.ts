@@ -36,7 +36,7 @@ describe('the size of a stack on Docker', () => {
     );
     platformOf(scope).place(() => group(host('app-1', { operations: { ready: tokens } })));
     expect(refusalOf(() => resourcesOf(scope))).toBe(
-      'ValidationError: app: a group takes at most 15000 different secrets and Terraform expressions, got 15001: declare fewer users with a password of their own',
+      'ValidationError: app: a group can have at most 15000 different secrets and Terraform expressions, got 15001. Declare fewer users with their own password.',
     );
   });
 
@@ -64,6 +64,6 @@ describe('the size of a stack on Docker', () => {
       brokers((cluster) => {
         for (let queue = 0; queue < 400_000; queue += 1) cluster.addQueue(`q${queue}`);
       });
-    expect(refusalOf(declare)).toContain('a stack declares at most 50000 of a kind');
+    expect(refusalOf(declare)).toContain('a stack can declare at most 50000 objects of one kind');
   });
 });

@@ -25,7 +25,7 @@ const BEFORE: Readonly<Record<Exclude<UpgradeCondition, 'feature_flags' | 'messa
   no_khepri: 'no Khepri',
   no_mirrors: 'no policy with `ha-` keys',
   no_transients: 'no queue that is neither durable nor exclusive',
-  no_drops: 'no message that came back 20 times',
+  no_drops: 'no message redelivered 20 times',
   no_small_frames: 'no client with `frame_max` below 8192',
 };
 
@@ -60,7 +60,7 @@ describe('the page of versions', () => {
     for (const [series = '', store = '', image, suite] of rows) {
       expect([series, image]).toEqual([
         series,
-        images[series] === undefined ? 'yours' : `\`${images[series]}\``,
+        images[series] === undefined ? `\`rabbitmq:${series}\`` : `\`${images[series]}\``,
       ]);
       expect([series, suite !== '']).toEqual([
         series,
@@ -68,7 +68,7 @@ describe('the page of versions', () => {
       ]);
       const { metadataStores, defaultMetadataStore } = RabbitMqVersion.of(series);
       expect(store.toLowerCase().split(',')[0]).toBe(defaultMetadataStore);
-      expect([series, store.includes('when asked')]).toEqual([
+      expect([series, store.includes('optionally')]).toEqual([
         series,
         metadataStores.length > 1 && defaultMetadataStore === 'mnesia',
       ]);

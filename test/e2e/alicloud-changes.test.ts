@@ -90,7 +90,7 @@ async function planned(changes: object): Promise<Outcome> {
     text: all.some(({ change }) => textsOf(change.before) !== textsOf(change.after)),
     warned: [
       ...new Set(
-        [...output.replace(/\s+/g, ' ').matchAll(/machine (\S+) is yet to/g)].map(([, name = '']) => name),
+        [...output.replace(/\s+/g, ' ').matchAll(/machine (\S+) still has to/g)].map(([, name = '']) => name),
       ),
     ],
   };
@@ -153,7 +153,7 @@ function rolled(...names: readonly (keyof typeof ROLLED_SETTINGS)[]): object {
 /** Each row of the table with settings that are changed so, and what the plan then does. */
 const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome])[] = [
   [
-    '`hosts` up, `zones` more at the end',
+    '`hosts` raised, `zones` appended',
     { hosts: 5, zones: [...ZONES, 'cn-hangzhou-k'] },
     {
       ...TEXT,
@@ -197,8 +197,8 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
 
 /** Rows that tests of their own show, here and in alicloud-protection.test.ts. */
 const OTHERS = [
-  '`cidr`, `zoneSpread`, `zones` in another order, a group of machines above another',
-  '`hosts` down',
+  '`cidr`, `zoneSpread`, reordered `zones` or groups',
+  '`hosts` lowered',
   '`frontEnd`',
 ];
 
@@ -216,27 +216,27 @@ describe('the table of changes', () => {
     [
       'another network',
       { cidr: '10.1.0.0/16' },
-      /machine prod-rabbitmq-1 keeps address 10\.0\.0\.11 and cannot have 10\.1\.0\.11/,
+      /machine prod-rabbitmq-1 keeps address 10\.0\.0\.11 and cannot change to 10\.1\.0\.11/,
     ],
     [
       'another spread over zones',
       { zoneSpread: 2 },
-      /machine prod-rabbitmq-3 stays in zone cn-hangzhou-j and cannot be in cn-hangzhou-h/,
+      /machine prod-rabbitmq-3 is in zone cn-hangzhou-j and cannot move to cn-hangzhou-h/,
     ],
     [
       'another order of zones',
       { zones: [...ZONES].reverse() },
-      /machine prod-rabbitmq-1 stays in zone cn-hangzhou-h and cannot be in cn-hangzhou-j/,
+      /machine prod-rabbitmq-1 is in zone cn-hangzhou-h and cannot move to cn-hangzhou-j/,
     ],
     [
       'a smaller system disk',
       { systemDiskGiB: 20 },
-      /the system disk of prod-rabbitmq-1 has 40 GiB and cannot become smaller, got 20: take that back/,
+      /the system disk of prod-rabbitmq-1 has 40 GiB and cannot become smaller, got 20: revert that change/,
     ],
     [
       'a smaller data disk',
       { dataDiskGiB: 50 },
-      /the data disk of prod-rabbitmq-1 has 100 GiB and cannot become smaller, got 50: take that back/,
+      /the data disk of prod-rabbitmq-1 has 100 GiB and cannot become smaller, got 50: revert that change/,
     ],
   ])('is true of %s, which the plan rejects', async (_, changes, message) => {
     write({ ...changes, deletionProtection: false });

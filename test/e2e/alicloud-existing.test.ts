@@ -184,7 +184,7 @@ describe('brokers in a network that exists, step by step', () => {
   const PUBLIC = { internet_max_bandwidth_out: 10, description: TEXT, volume_tags: { 'a.${b}': TEXT } };
   const SPOT = { ...PUBLIC, spot_strategy: 'SpotWithPriceLimit', spot_price_limit: 0.35 };
   const PENDING =
-    /alicloud_instance\.ecs_mq_(mq-\d)_\w+ keeps spot_strategy "NoSpot", since "SpotWithPriceLimit" reaches new resources only/g;
+    /alicloud_instance\.ecs_mq_(mq-\d)_\w+ keeps spot_strategy "NoSpot", because "SpotWithPriceLimit" applies only to new resources/g;
   const pending = (said: string): string[] => [
     ...new Set([...said.matchAll(PENDING)].map(([, host = '']) => host)),
   ];
@@ -193,7 +193,7 @@ describe('brokers in a network that exists, step by step', () => {
     const said = await apply({});
     expect(said).toContain('cidr = "10.7.0.0/16"');
     expect(said).toMatch(/urls = "amqps:\/\/10\.7\.0\.\d+:5671 https:\/\/10\.7\.0\.\d+:15671"/);
-    expect(said).not.toContain('reaches new resources only');
+    expect(said).not.toContain('applies only to new resources');
     expect(machines()).toMatchObject(
       vswitches.map(({ vswitchId }, index) => ({
         vswitch_id: vswitchId,
@@ -228,8 +228,8 @@ describe('brokers in a network that exists, step by step', () => {
       expect.arrayContaining([office()]),
     );
     expect(pending(said)).toEqual(['mq-1', 'mq-2', 'mq-3']);
-    expect(said).toContain('keeps cpu_options.threads_per_core null, since 1 reaches');
-    expect(said).toContain('keeps address_type "intranet", since "internet" reaches');
+    expect(said).toContain('keeps cpu_options.threads_per_core null, because 1 applies');
+    expect(said).toContain('keeps address_type "intranet", because "internet" applies');
   });
 
   test('become spot instances one by one', async () => {

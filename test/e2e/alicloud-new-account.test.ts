@@ -52,7 +52,7 @@ const REFUSALS: Readonly<Record<string, Refusal>> = {
   'a HaVip, and also the question for its quota': {
     faults: [NO_HAVIP, { kind: 'denied', action: 'quotas:GetProductQuota' }],
     settings: { ...PAIR, ...REGISTRY },
-    says: /warning not checked: GetProductQuota is refused.*vpc_privilege_allow_buy_havip_instance.*QuotaExceeded/,
+    says: /warning not checked: GetProductQuota failed.*vpc_privilege_allow_buy_havip_instance.*QuotaExceeded/,
   },
   'the public endpoint of OSS': {
     faults: [{ kind: 'no-public-oss' }],
@@ -89,7 +89,7 @@ describe('a new account', () => {
     const output = await succeeding(account.brokers('check'));
     expect(output).toMatch(/^instance type +all +ok +ecs.g8i.large is on sale$/m);
     expect(output).toMatch(/^ +3 +data disk of 100 GiB cloud_essd PL1 +438 CNY$/m);
-    expect(output).toMatch(/in all, about +1,818 CNY$/m);
+    expect(output).toMatch(/total, about +1,818 CNY$/m);
     expect(account.cloud.provider.size()).toBe(0);
   });
 
@@ -97,8 +97,8 @@ describe('a new account', () => {
     for (const action of ['ram:GetPolicy', 'ecs:DescribeAvailableResource', 'ecs:DescribePrice'])
       account.cloud.provider.faults.add({ kind: 'denied', action });
     const output = await succeeding(account.brokers('check'));
-    expect(output).toMatch(/^permissions .* warning +not checked: GetPolicy is refused/m);
-    expect(output).toContain('A price is not known, since DescribePrice is refused');
+    expect(output).toMatch(/^permissions .* warning +not checked: GetPolicy failed/m);
+    expect(output).toContain('A price is not known, since DescribePrice failed');
   });
 
   it.each(Object.entries(REFUSALS))('buys nothing with %s, and prints the fix', async (_, refusal) => {

@@ -139,7 +139,7 @@ describe('deletion protection', () => {
     expect(provider.resources('alicloud_instance')).toHaveLength(1);
     expect(provider.resources('alicloud_ecs_disk')).toHaveLength(3);
     const moved = await refusal(prod({ nodes: 1, deletionProtection: false, cidr: '10.1.0.0/16' }));
-    expect(moved).toContain('machine prod-rabbitmq-1 keeps address 10.0.0.11 and cannot have 10.1.0.11');
+    expect(moved).toContain('machine prod-rabbitmq-1 keeps address 10.0.0.11 and cannot change to 10.1.0.11');
     await apply(prod({ nodes: 1 }));
     expect(await refusal(prod({ nodes: 1 }), '-destroy')).toContain('has lifecycle.prevent_destroy set');
   });
@@ -199,7 +199,7 @@ test('a group above another does not renumber the machines below: it is rejected
   await apply(built({ old: undefined }));
   const refused = await refusal(built({ new: undefined, old: undefined }));
   expect(refused).toContain(
-    'machine old-1 keeps address 10.0.0.11 and cannot have 10.0.0.21: take back what gives it another one',
+    'machine old-1 keeps address 10.0.0.11 and cannot change to 10.0.0.21: revert the change that moves it',
   );
   await apply(built({ new: ['10.0.0.21'], old: ['10.0.0.11'] }));
   expect(provider.journal.filter(({ operation }) => operation !== 'create')).toEqual([]);

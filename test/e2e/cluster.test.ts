@@ -194,7 +194,7 @@ describe('a configuration that brokers do not take', () => {
     const { code, output } = await deployment.apply();
     expect(code).not.toBe(0);
     expect(output.replace(/[\s│]+/g, ' ')).toContain(
-      `${PREFIX}-rabbitmq-1: rabbitmq refuses its configuration: You've tried to set log.consle.level, but there is no ` +
+      `${PREFIX}-rabbitmq-1: rabbitmq rejects its configuration: You've tried to set log.consle.level, but there is no ` +
         'setting with that name.',
     );
     expect(await containers(BROKERS)).toEqual(before);

@@ -267,7 +267,7 @@ describe('a broker that something else runs', () => {
     [
       'an unknown authority',
       { urls: [`https://${ADDRESS}:15671`] },
-      /certificate.*check the URL, and for https the authority/,
+      /certificate.*check the URL, and for https the CA certificate/,
     ],
     ['a wrong path', { urls: [`http://${ADDRESS}:15672/mq`] }, /could not log in.*HTTP 404.*check the URL/],
     [

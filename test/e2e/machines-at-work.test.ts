@@ -83,7 +83,7 @@ it.each([
 it('a machine whose disk stays in use is not released', async () => {
   await machine.must(`systemd-run --quiet --property=Type=exec --working-directory=${DATA} sleep 600`);
   await expect(stopMachine(reached, { forGood: false })).rejects.toThrow(
-    /kafka-4 keeps its machine, which does not end its work: umount: .*busy/,
+    /cannot release kafka-4, because its services did not stop or its data disk is still in use: umount: .*busy/,
   );
   expect(await state()).toBe('inactive enabled mounted');
 });

@@ -17,7 +17,7 @@ describe('a stack on Alibaba Cloud', () => {
     };
 
   it.each([
-    [{}, 'prod: there are no credentials of Alibaba Cloud: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY'],
+    [{}, 'prod: no Alibaba Cloud credentials were found: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY'],
     [{ ALICLOUD_ACCESS_KEY: 'a', ALICLOUD_SECRET_KEY: '' }, 'got one: set ALICLOUD_SECRET_KEY'],
     [{ ALIBABA_CLOUD_ACCESS_KEY_SECRET: 'b' }, 'got one: set ALICLOUD_ACCESS_KEY'],
   ])('says what is missing from %j', (variables, message) => {
@@ -68,6 +68,6 @@ describe('an app without credentials', () => {
   ])('ends cdktf %s with %d', (command, code) => {
     const options = { cwd: folder, env: { CDKTF_CONTEXT_JSON: '{}' }, encoding: 'utf8' } as const;
     const { status, stderr } = spawnSync(process.execPath, ['cdktf', ...command.split(' ')], options);
-    expect([status, stderr.startsWith('prod: there are no credentials')]).toEqual([code, code === 1]);
+    expect([status, stderr.startsWith('prod: no Alibaba Cloud credentials')]).toEqual([code, code === 1]);
   });
 });

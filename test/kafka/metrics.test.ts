@@ -58,7 +58,7 @@ describe('a watched Kafka cluster', () => {
   });
 
   it.each([
-    [{ consumerLag: 0 }, 'alarm.consumerLag must be a whole number from 1, got 0'],
+    [{ consumerLag: 0 }, 'alarm.consumerLag must be a whole number of at least 1, got 0'],
     [{ consumerlag: 5 }, 'consumerLag'],
   ])('rejects the alarm %j', (alarm, message) => {
     expect(() => made().cluster.addTopic('orders', { alarm: alarm as KafkaTopicAlarm })).toThrow(message);

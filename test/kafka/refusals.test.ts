@@ -55,7 +55,7 @@ describe('a KafkaCluster rejects', () => {
       'min.insync.replicas of topic a must be a whole number from 1 to 3, got 4',
       ({ cluster }) => cluster.addTopic('a', { config: { 'min.insync.replicas': 4 } }),
     ],
-    ["one of the servers' own", ({ cluster }) => cluster.addUser('inner')],
+    ['is reserved for the servers', ({ cluster }) => cluster.addUser('inner')],
     ['user "administrator" is declared twice', ({ cluster }) => cluster.addUser('administrator')],
     [
       'got "shpo": did you mean shop?',

@@ -89,7 +89,7 @@ describe('a receiver', () => {
 describe('a Monitoring', () => {
   it.each<[object, string]>([
     [{ notify: [{ dingTalk: URL }] }, 'notify[0] must be a receiver, got an object. Use Notify.dingTalk'],
-    [{ notify: [URL] }, 'notify[0] must be a receiver, got a text'],
+    [{ notify: [URL] }, 'notify[0] must be a receiver, got a string'],
     [{ notify: URL }, 'notify must be a list'],
     [
       { heartbeat: URL },

@@ -183,7 +183,7 @@ describe('an application in another project', () => {
       execute(process.execPath, [join(stack, agent ?? ''), 'roll-out'], { cwd: alone, env: {} }),
     ).rejects.toMatchObject({
       code: 1,
-      stderr: 'the agent is started by Terraform: BROKERS_REQUEST is not set\n',
+      stderr: 'BROKERS_REQUEST is not set. The agent must be started by Terraform.\n',
     });
   });
 });

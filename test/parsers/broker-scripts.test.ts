@@ -96,11 +96,11 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
   });
 
   it.each<[string, (text: string) => string, RegExp]>([
-    ['no JSON', (text) => text.slice(1), /^the definitions are refused: not_json\n$/],
+    ['no JSON', (text) => text.slice(1), /^the definitions were rejected: not_json\n$/],
     [
       'an argument that RabbitMQ refuses',
       (text) => text.replace('"x-own"', '"x-max-length"'),
-      /^the definitions are refused: .*invalid arg 'x-max-length' for queue 'wrong'/,
+      /^the definitions were rejected: .*invalid arg 'x-max-length' for queue 'wrong'/,
     ],
   ])('says why it rejects %s', async (_, spoil, reason) => {
     const text = definitions((builder) => {
@@ -148,7 +148,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     try {
       expect(await mayStop()).toMatchObject({
         code: 69,
-        stderr: 'the broker does not tell: Error: erl_call has no answer after 5 s\n',
+        stderr: 'the broker does not answer: Error: erl_call has no answer after 5 s\n',
       });
     } finally {
       await broker.exec('pkill', '-CONT', 'beam.smp');
@@ -163,7 +163,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     const text = definitions(() => undefined).replace(/"parameters": *\[[^\]]*\]/, '"parameters": []');
     const answer = await reload(JSON.stringify({ ...(JSON.parse(text) as object), parameters: [link] }));
     expect(answer.code).toBe(1);
-    expect(answer.stderr).toContain('the definitions are refused: ');
+    expect(answer.stderr).toContain('the definitions were rejected: ');
     expect(answer.stderr).not.toContain('geheim');
   });
 });

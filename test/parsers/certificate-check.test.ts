@@ -124,18 +124,18 @@ describe('a new pair', () => {
     ['RSA 1024', textsOf(pairs.issue('weak', RSA_1024)), /key too weak: give an RSA key of 2,048 bits/],
     ['SHA-1', textsOf(pairs.issue('sha1', { digest: 'sha1' })), /SHA-1/],
     ['Ed25519, for Java', { ...textsOf(pairs.issue('ed', { key: ['ed25519'] })), traits: ['java'] }, /Java/],
-    ['its chain as the authority', { ...leaf, authority: chain + authority }, /lacks the issuers/],
+    ['its chain as the authority', { ...leaf, authority: chain + authority }, /is missing issuers/],
     ['an end in the past', ofYears([2020, 2021]), /has expired: it is valid from Jan {2}1 .* 2020/],
     ['a start in the future', ofYears([2120, 2121]), /is not yet valid/],
   ])('is rejected with %s', async (_, given, reason) => {
     const told = await checked(given);
-    expect(told).toMatch(/^tls is refused: .* \(fails\)$/);
+    expect(told).toMatch(/^tls is rejected: .* \(fails\)$/);
     expect(told).toMatch(reason);
   });
 
   it('passes with a warning about an address that it does not cover', async () => {
     expect(await checked({ ...good, wantedNames: ['10.0.0.2'] })).toMatch(
-      /not name 10\.0\.0\.2: .* refuse it$/,
+      /not name 10\.0\.0\.2: .* reject it$/,
     );
   });
 
@@ -178,7 +178,7 @@ describe('a pair in service', () => {
     const both = pairs.authority + foreign.authority;
     await serve({ ...other, ...good, authority: pairs.authority });
     expect(await checked({ ...other, authority: both })).toContain(
-      'hosts would not trust each other meanwhile',
+      'hosts would not trust each other during the roll-out',
     );
     await serve({ ...other, ...good, authority: both });
     expect(await checked({ ...other, authority: both })).toBe('');

@@ -57,7 +57,7 @@ describe('community plugins on a node', () => {
 
   it('checks the settings of a plugin that is not installed yet, and leaves nothing behind', async () => {
     const { code, output } = await check(built({ releases: `["${version.line}.0"]` }), 'tiny.size = large');
-    expect(output).toMatch(/^rabbitmq refuses its configuration: .*tiny\.size.*integer/);
+    expect(output).toMatch(/^rabbitmq rejects its configuration: .*tiny\.size.*integer/);
     expect(code).toBe(1);
     expect(await unpacked()).toBe('tiny*');
     expect((await shell('ls /opt/rabbitmq')).output).not.toContain('trial');
@@ -69,8 +69,8 @@ describe('community plugins on a node', () => {
       { releases: `["${version.line}.999"]` },
       `is for RabbitMQ ${version.line}.999 and later patches, the image has`,
     ],
-    [{ needs: '[rabbit, elsewhere]' }, 'needs elsewhere, which the image lacks'],
-    [{ needs: '[kernel]' }, 'is no plugin of RabbitMQ'],
+    [{ needs: '[rabbit, elsewhere]' }, 'needs elsewhere, which is not in the image'],
+    [{ needs: '[kernel]' }, 'is not a RabbitMQ plugin'],
     [{ code: Buffer.from('FOR1') }, "has code that the image's Erlang"],
   ])('rejects a plugin in one sentence (%#)', async (build, reason) => {
     const { code, output } = await check(build ? built(build) : CommunityPlugin.inImage('tiny_exchange'));

@@ -117,7 +117,7 @@ describe.each([
     ],
   ])('rejects %s, and says why in one line', async (_, changed, reason) => {
     const said = await check(changed);
-    const line = `rabbitmq refuses its configuration: ${reason}`;
+    const line = `rabbitmq rejects its configuration: ${reason}`;
     expect(said).toEqual({ code: 1, output: expect.stringContaining(line) as string });
     expect(said).toEqual({ code: 1, output: expect.stringMatching(/^[^\n]+\n$/) as string });
   });

@@ -138,7 +138,7 @@ describe('a node without data', () => {
     const files = { '/var/lib/rabbitmq/mnesia/rabbit@n-1/rabbit_serial': '' };
     await start('rabbitmq-entrypoint', 'waits for n-2 n-3, which may have the messages', { cluster, files });
     expect((await node('ready', '--explain')).output).toMatch(/^has no data, and waits for n-2 n-3/);
-    expect((await node('begin')).output).toContain('gives up all messages on the nodes that do not answer');
+    expect((await node('begin')).output).toContain('loses all messages on the nodes that do not answer');
     expect(await logs()).not.toContain('serves');
     await node('begin', '--without-their-data');
     await until('it starts', 15, async () => (await logs()).includes('serves'));
@@ -166,7 +166,7 @@ describe('data of an earlier series', () => {
     await must('docker', 'wait', NAME);
     expect(await inspect('{{.State.ExitCode}}')).toBe('1');
     expect(await logs()).toContain(
-      '[ALERT] the data of this node lack feature flag rabbitmq_4.2.0, without which RabbitMQ 4.3 would spoil them',
+      '[ALERT] the data of this node is missing feature flag rabbitmq_4.2.0, without which RabbitMQ 4.3 would damage it',
     );
     expect(await logs()).not.toContain('serves');
   });

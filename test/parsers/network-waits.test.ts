@@ -78,5 +78,5 @@ describe('on the way to a machine whose packets get lost', () => {
 it('a command of the engine has a limit', async () => {
   const late = await new DockerCommand().exec(NAME, ['sleep', '60'], { limitSeconds: 1 });
   expect(late.code).toBe(124);
-  expect(late.stderr).toContain('docker exec has not ended after 1 s');
+  expect(late.stderr).toContain('docker exec timed out after 1 s');
 });

@@ -54,7 +54,7 @@ it('starts before the names of its servers resolve, and follows a name to anothe
   containers.push(proxy);
   await expect
     .poll(async () => (await proxy.exec('/opt/brokers/bin/proxy-ready')).stderr, WAIT)
-    .toMatch(/^listener web has no living server: mq-a/);
+    .toMatch(/^listener web has no healthy server: mq-a/);
 
   const first = await serve('172.27.41.11');
   await expect.poll(answer, WAIT).toBe('172.27.41.11');

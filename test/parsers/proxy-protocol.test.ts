@@ -131,7 +131,7 @@ describe('a pair in front of a broker that expects the PROXY protocol', () => {
     // An answer without a status, as the first one was once, has the number 0.
     await expect
       .poll(said, { timeout: stretched(30_000) })
-      .toBe('listener unknown has no living server: broker-1 L7STS 401\n');
+      .toBe('listener unknown has no healthy server: broker-1 L7STS 401\n');
   });
 
   it.each(Object.entries(PORTS))('lets the broker see its clients through listener %s', async (_, port) => {

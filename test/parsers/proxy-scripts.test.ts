@@ -196,13 +196,13 @@ describe('a proxy container', () => {
       expect(await reload()).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(
-          /^haproxy refuses its configuration: .*unknown keyword 'bogus'/,
+          /^haproxy rejects its configuration: .*unknown keyword 'bogus'/,
         ) as string,
       });
       await deliver({ [HAPROXY]: SERVING, [KEEPALIVED]: 'vrrp_instance x {\n  bogus\n}\n' });
       expect(await reload()).toMatchObject({
         code: 1,
-        stderr: expect.stringMatching(/^keepalived refuses its configuration: .*'bogus'/) as string,
+        stderr: expect.stringMatching(/^keepalived rejects its configuration: .*'bogus'/) as string,
       });
       expect(await worker()).toBe(before);
       expect(await isReady()).toBe(true);
@@ -218,7 +218,7 @@ describe('a proxy container', () => {
       expect(await check(`${SERVING}  bogus\n`)).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(
-          /^haproxy refuses its configuration: .*\[\/etc\/haproxy\/haproxy\.cfg:\d+\] : unknown keyword 'bogus'/,
+          /^haproxy rejects its configuration: .*\[\/etc\/haproxy\/haproxy\.cfg:\d+\] : unknown keyword 'bogus'/,
         ) as string,
       });
       expect(await worker()).toBe(before);
@@ -250,7 +250,7 @@ describe('a proxy container', () => {
       expect((await proxy.exec('/opt/brokers/bin/proxy-leads')).code).toBe(1);
       expect(await ready()).toMatchObject({
         code: 1,
-        stderr: 'listener amqp has no living server: self L4CON\n',
+        stderr: 'listener amqp has no healthy server: self L4CON\n',
       });
       expect((await proxy.exec('/opt/brokers/bin/proxy-check', '8405')).code).not.toBe(0);
       await deliver({ [HAPROXY]: SERVING });

@@ -93,7 +93,7 @@ describe('leave', () => {
       /^n-3 still holds 1 .* \u8ba2 in/,
     ],
     ['n-3 n-2', [queues(queue('classic', `messages => 1, node => ${node(2)}`))], 3, /^n-2 still holds 1 /],
-    ['n-3', [queues(queue('classic', "messages => ''"))], 3, /^n-3 does not tell what its classic queue q/],
+    ['n-3', [queues(queue('classic', "messages => ''"))], 3, /^n-3 does not report the length of its classic queue q/],
     ['n-3', ['(list, []) -> error(timeout)'], 69, /^Error: timeout$/],
     ['n-3', [offsets(5, 4, 5), ...WHOLE], 3, /^n-3 stays a member: stream q .* yet: incomplete$/],
   ])('of %s touches nothing at %j', async (hosts, answers, code, output) => {
@@ -117,7 +117,7 @@ describe('leave', () => {
 
   it.each([
     ['{ok, 1, 0}', 'it got 1 messages of classic queue q in vhost / meanwhile'],
-    ['exit(timeout)', 'it does not tell what its queues hold: timeout'],
+    ['exit(timeout)', 'its queue lengths are unknown: timeout'],
   ])('gives a node everything back when its classic queue answers %s', async (count, why) => {
     const all = queues(quorum(1, 2), STREAM, queue('classic', 'messages => 0'));
     const { code, output, calls } = await act('leave n-3', [all, `(call, _) -> ${count}`, ...WHOLE]);
@@ -147,7 +147,7 @@ it('joined forgets a member that is not declared, and only warns about a stream 
   expect(told).toMatchObject({
     code: 0,
     output:
-      'n-4 was still a member without being declared: forgotten\nstream q in vhost / lacks a replica yet: busy',
+      'n-4 was still a member without being declared: removed\nstream q in vhost / is still missing a replica: busy',
   });
   expect(told.calls).toMatch(
     /shrink_all \['rabbit@n-4'.*forget_cluster_node rabbit@n-4.*add_replica \S*n-3/s,
@@ -179,8 +179,8 @@ describe('ready', () => {
   it.each<[Situation, string]>([
     [{ accepts: 'false' }, 'does not answer on port 4369'],
     [{}, 'runs, but not in the cluster of this node'],
-    [{ tool: 'echo Erlang distribution failed; false' }, 'refuses this node: its Erlang cookie differs'],
-    [{ transport: ANOTHER_COOKIE }, 'refuses this node: its Erlang cookie differs'],
+    [{ tool: 'echo Erlang distribution failed; false' }, 'rejects this node: its Erlang cookie differs'],
+    [{ transport: ANOTHER_COOKIE }, 'rejects this node: its Erlang cookie differs'],
     [{ tool: 'false' }, 'does not answer: its broker is not running'],
   ])('explains missing nodes at %j', async (situation, why) => {
     const { output } = await act('ready --explain', [status(nodes(3))], situation);
@@ -263,14 +263,14 @@ describe('may-stop', () => {
       [CRASH, queues(queue('quorum', `members => ${ALL}, online => ${nodes(1, 3)}`))],
       /^75 /,
     ],
-    ['the broker fails', ['(list, []) -> error(no)'], /^69 the broker does not tell: Error: no$/],
+    ['the broker fails', ['(list, []) -> error(no)'], /^69 the broker does not answer: Error: no$/],
   ])('when %s', async (_, answers, told) => {
     const { code, output } = await act('may-stop', answers);
     expect(`${code} ${output}`).toMatch(told);
   });
 
   it.each([
-    ['Error: no answer after 60 s', 69, 'the broker does not tell: Error: no answer after 60 s'],
+    ['Error: no answer after 60 s', 69, 'the broker does not answer: Error: no answer after 60 s'],
     ["epmd reports: node 'rabbit' not running at all", 0, ''],
     ['unable to connect to epmd (port 4369) on n-1: address (cannot connect to host/port)', 0, ''],
   ])('when the tool says "%s"', async (said, code, output) => {

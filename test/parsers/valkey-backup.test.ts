@@ -56,7 +56,7 @@ describe('the backup of a Valkey server', () => {
     [70, 'allkeys-lru', 1, 'allkeys-lru would evict keys: deploy more memoryMiB'],
     [70, '"Volatile-TTL"', 1, 'volatile-ttl would evict keys'],
     [40, 'noeviction', 1, 'deploy more memoryMiB'],
-    [70, 'noeviction', 0, 'writes may be refused'],
+    [70, 'noeviction', 0, 'writes may be rejected'],
     [98, 'allkeys-lru', 0, 'allkeys-lru may evict up to 5%'],
     [100, 'allkeys-lru', 0, /^keys in the backup that have expired since: 1 of 102\s*$/],
     [0, 'allkeys-lru', 0, /^keys in the backup that have expired since: 1 of 102\s*$/],

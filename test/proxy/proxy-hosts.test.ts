@@ -103,6 +103,6 @@ describe('proxies on Alibaba Cloud', () => {
   it('share a VIP as one or two', () => {
     expect(count(resources({ hosts: 1 }, 1)['alicloud_havip_attachment'])).toBe(1);
     expect(count(resources({}, 1)['alicloud_havip_attachment'])).toBe(2);
-    expect(() => resources({ hosts: 3 }, 1)).toThrow('a floating address has at most 2 hosts');
+    expect(() => resources({ hosts: 3 }, 1)).toThrow('a HaVip can have at most 2 hosts');
   });
 });

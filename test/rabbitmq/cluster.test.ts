@@ -258,12 +258,12 @@ describe('RabbitMqCluster', () => {
     [
       'two sizes',
       formerly({ hosts: 3, nodes: 5 }),
-      'nodes is the former name of hosts, got both with different values',
+      'nodes is the deprecated name of hosts, got both with different values',
     ],
     [
       'two lists of extra lines',
       formerly({ extraLines: [], extraConfiguration: ['channel_max = 9'] }),
-      'extraConfiguration is the former name of extraLines, got both with different values',
+      'extraConfiguration is the deprecated name of extraLines, got both with different values',
     ],
     ['no nodes', { hosts: 0 }, 'hosts must be 1, 3, 5 or 7, got 0: use 1'],
     ['too many nodes', { hosts: 9 }, 'hosts must be 1, 3, 5 or 7, got 9: use 7'],
@@ -287,7 +287,7 @@ describe('RabbitMqCluster', () => {
     [
       'two nodes on one address',
       { addresses: ['172.29.0.5', '172.29.0.5', '172.29.0.6'] },
-      'asked for twice',
+      'is used by both',
     ],
     [
       'an address outside',
@@ -330,7 +330,7 @@ describe('RabbitMqCluster', () => {
       '4.4.1',
       [
         expect.stringContaining(
-          'version 4.4.1 is newer than the newest that this library was made for, 4.3,',
+          'version 4.4.1 is newer than the newest that this library supports, 4.3,',
         ),
       ],
     ],

@@ -77,7 +77,7 @@ describe('the alarm of a queue', () => {
   });
 
   it.each([
-    [{ alarm: { backlog: 0 } }, 'alarm.backlog must be a whole number from 1, got 0'],
+    [{ alarm: { backlog: 0 } }, 'alarm.backlog must be a whole number of at least 1, got 0'],
     [{ alarm: { backlogs: 1 } }, 'backlogs'],
     [{ alarm: 5 }, 'alarm must be an object'],
     [{ type: 'stream', alarm: { backlog: 1 } }, 'alarm is for classic and quorum queues, got a stream'],

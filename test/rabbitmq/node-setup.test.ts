@@ -16,7 +16,7 @@ it('extra lines may be those of a file, whichever editor has saved it', () => {
   expect(platform.file(0, '/etc/rabbitmq/conf.d/zz-90-user.conf')).toBe(
     '# limits\nchannel_max = 128\nframe_max = 8192\n',
   );
-  expect(placing({ extraLines: [128] })).toThrow('an extra line must be a text, got 128');
+  expect(placing({ extraLines: [128] })).toThrow('an extra line must be a string, got 128');
 });
 
 describe('settings', () => {
@@ -211,10 +211,10 @@ describe('addFile', () => {
     ['/etc/taken/below', { text }, 'got /etc/taken and /etc/taken/below'],
     ['/etc/x', {}, 'must have text or secret, got neither'],
     ['/etc/x', { text, secret: SECRET }, 'must have text or secret, got both'],
-    ['/etc/x', { text: Buffer.from(text) }, 'text must be a text, got an object'],
+    ['/etc/x', { text: Buffer.from(text) }, 'text must be a string, got an object'],
     ['/etc/x', { text: '-----BEGIN PRIVATE KEY-----' }, 'use { secret: Secret.fromFile(…) }'],
     ['/etc/x', { secret: 'hunter2' }, 'secret must be a Secret, got plain text'],
-    ['/etc/x', { text, mode: 0o644 }, 'mode must be a text, got 420'],
+    ['/etc/x', { text, mode: 0o644 }, 'mode must be a string, got 420'],
     ['/etc/x', { text, mode: 'rw-' }, 'must have an octal mode'],
     ['/etc/x', { text, owner: 'nobody' }, 'owner must be one of root, rabbitmq'],
   ])('rejects %s with %j', (path, options, message) => {

@@ -36,7 +36,7 @@ describe('an existing rabbitmq.conf', () => {
     const refusal = refusalOf(() => filesOf(oneNode({ hosts: 3, extraLines, tls, ...others })));
     const keys = [...extraLines.map((line) => line.split(' ')[0] ?? ''), 'net_ticktime', 'advanced.osiris'];
     expect(keys.filter((key) => !refusal.includes(key))).toEqual([]);
-    expect(refusal).toContain('13 refusals');
+    expect(refusal).toContain('13 problems');
     expect(refusal).not.toContain('hunter2');
   });
 
@@ -44,7 +44,7 @@ describe('an existing rabbitmq.conf', () => {
     const scope = stack();
     const extraLines = ['proxy_protocol = true', 'auth_backends.1 = ldap', 'heartbeat = 30'];
     expect(() => new Warren(scope, 'mail', { platform: platformIn(scope), extraLines })).toThrow(
-      '3 refusals',
+      '3 problems',
     );
   });
 

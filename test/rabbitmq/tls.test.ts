@@ -159,7 +159,7 @@ describe('the option tls', () => {
     ],
     [
       { ...tls, certificate: tls.certificate.replace(/\n.*\n/, '\n') },
-      'tls.certificate must be whole, got a damaged certificate 1',
+      'tls.certificate must contain valid certificates, but certificate 1 is damaged',
     ],
     [
       { ...tls, certificate: `${tls.certificate}-----BEGIN PRIVATE KEY-----` },
@@ -184,7 +184,7 @@ describe('the option tls', () => {
     [{ ...tls, betweenNodes: true }, 'tls.betweenNodes must be an object'],
     [
       { ...tls, betweenNodes: { ...betweenNodes, authority: undefined } },
-      'tls.betweenNodes.authority must be a text',
+      'tls.betweenNodes.authority must be a string',
     ],
     [
       { ...tls, betweenNodes: certificateFor('mq-1') },

@@ -37,7 +37,7 @@ describe('RabbitMqVersion', () => {
       const later = RabbitMqVersion.of(version);
       expect([later.isKnown, V4_3.isKnown]).toEqual([false, true]);
       expect(later.newerSeriesWarning).toContain(
-        `version ${version} is newer than the newest that this library was made for, 4.3`,
+        `version ${version} is newer than the newest that this library supports, 4.3`,
       );
       expect(capabilities(later)).toEqual(capabilities(V4_3));
     },

@@ -41,7 +41,7 @@ describe('a real broker.conf', () => {
       'no property',
     ];
     const props = { extraLines: [...OLD_FILE, ...bad], proxyProperties: { grpcServerPort: 1 } };
-    for (const part of ['7 refusals', 'grpcServerPort=1', ...bad])
+    for (const part of ['7 problems', 'grpcServerPort=1', ...bad])
       expect(() => clusterOf(props)).toThrow(part);
   });
 });

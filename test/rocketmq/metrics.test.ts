@@ -51,7 +51,7 @@ describe('a watched RocketMQ cluster', () => {
 
   it('rejects a threshold of 0, and another exporter', () => {
     expect(() => clusterOf().addConsumerGroup('billing', { alarm: { deadLetters: 0 } })).toThrow(
-      'alarm.deadLetters must be a whole number from 1, got 0',
+      'alarm.deadLetters must be a whole number of at least 1, got 0',
     );
     expect(() => watch(clusterOf({ settings: { metricsExporterType: 'LOG' } }))).toThrow(
       /metricsExporterType=LOG.*: leave it out, metrics and watch set it/,

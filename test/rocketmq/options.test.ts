@@ -74,7 +74,7 @@ describe('the options that all products have', () => {
 
   it('are rejected beside a previous name with another value', () => {
     expect(() => cluster(() => ({ extraLines: lines, extraBrokerLines: [] }))).toThrow(
-      'extraBrokerLines is the former name of extraLines',
+      'extraBrokerLines is the deprecated name of extraLines',
     );
   });
 });

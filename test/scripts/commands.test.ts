@@ -168,7 +168,7 @@ describe('images', () => {
     [
       [],
       { BROKERS_DEBIAN_MIRROR: 'debian' },
-      /^a variable of the environment: mirrors\.debian must look like/,
+      /^a BROKERS_\*_MIRROR variable: mirrors\.debian must look like/,
     ],
   ])('stop it with a sentence for %j and %j', (options, variables, sentence) => {
     docker(NO_REGISTRY);

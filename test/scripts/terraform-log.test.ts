@@ -15,14 +15,14 @@ describe("Terraform's log", () => {
         'local  \u001b[0m\u001b[1mdocker_network.docker_network_B2A94FAC: Creating...\u001b[0m',
         '       \u001b[0m\u001b[1mdocker_network.docker_network_B2A94FAC: Creation complete after 2s [id=03e1]\u001b[0m',
         'local  \u001b[1mterraform_data.members_6E8A3437 (local-exec):\u001b[0m Executing: ["/bin/sh"]',
-        'local  \u001b[1mterraform_data.members_6E8A3437 (local-exec):\u001b[0m rabbitmq-1: serves after 13.0 s',
+        'local  \u001b[1mterraform_data.members_6E8A3437 (local-exec):\u001b[0m rabbitmq-1: healthy after 13.0 s',
         'local  terraform_data.machines_one_6DC518A8[0]: Creation complete after 0s',
         'local  administrator_password = <sensitive>',
         '       Apply complete! Resources: 1 added, 0 changed, 0 destroyed.',
       ),
     ).toEqual([
       'docker_network.docker_network: Creation complete after 2s',
-      'terraform_data.members: rabbitmq-1: serves after 13.0 s',
+      'terraform_data.members: rabbitmq-1: healthy after 13.0 s',
       'terraform_data.machines_one: Creation complete after 0s',
       'Apply complete! Resources: 1 added, 0 changed, 0 destroyed.',
     ]);

@@ -172,8 +172,8 @@ describe('architectures', () => {
     const volumes = Object.values(local('warren-moving-store').resource['docker_volume'] ?? {});
     expect(volumes.map(({ name }) => name)).toContain('rabbitmq-store');
     expect(() => prod({ architecture: 'warren-moving-store' })).toThrow(
-      'prod/ecs: a disk belongs to one machine, got volume prod-rabbitmq-store of prod-rabbitmq-1, which its group shares: ' +
-        "let each host keep its own data (a Warren with store 'independent'), or copy it (a RabbitMqCluster with hosts 3)",
+      'prod/ecs: ECS machines cannot share a disk, got shared volume prod-rabbitmq-store of prod-rabbitmq-1: ' +
+        "let each host keep its own data (a Warren with store 'independent'), or replicate it (a RabbitMqCluster with hosts 3)",
     );
   });
 
@@ -186,7 +186,7 @@ describe('architectures', () => {
   it('need an image of their series', () => {
     const images = Images.onEngine({ ...IMAGES, rabbitmq: { '4.3': 'rabbitmq:4.3' } });
     expect(() => local('mirrored', { images })).toThrow(
-      "no image for rabbitmq 3.10: name it in images, e.g. { rabbitmq: { '3.10': 'name:tag' } }",
+      "no image for rabbitmq 3.10: add it to images, e.g. { rabbitmq: { '3.10': 'name:tag' } }",
     );
   });
 

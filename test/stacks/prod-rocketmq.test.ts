@@ -96,7 +96,7 @@ it.each([{}, { groups: 6 }, { secrets: 'kms', ramRole: 'brokers' }])(
 
 it('is rejected where the machine has less memory than its servers are given', () => {
   expect(() => prod({ memoryMiB: 8000, groups: 3 })).toThrow(
-    /mq-rocketmq-1 gives its services 16768 MiB of memory, and ecs\.g8i\.large has 8192: use less memoryMiB/,
+    /mq-rocketmq-1 gives its services 16768 MiB of memory, but ecs\.g8i\.large has 8192: lower memoryMiB/,
   );
 });
 

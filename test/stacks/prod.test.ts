@@ -159,13 +159,13 @@ describe('prod', () => {
     [
       'a heartbeat above the idle limit',
       { heartbeatSeconds: 900 },
-      'heartbeatSeconds must be from 1 to below the idle limit of 900 s, got 900',
+      'heartbeatSeconds must be at least 1 and less than the idle timeout of 900 s, got 900',
     ],
     ['no clients', { clients: [] }, /clients: must name at least one network/],
     [
       'more zones asked for than there are',
       { zones: ['cn-hangzhou-h'] },
-      'hosts of prod-rabbitmq are spread over 3 zones, the network has 1',
+      'hosts of prod-rabbitmq are spread over 3 zones, but the network has 1',
     ],
     [
       'a VPC without room for its zones',

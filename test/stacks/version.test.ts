@@ -21,7 +21,7 @@ describe('the series of RabbitMQ that an environment runs', () => {
   it('is the one that it names, with the image of that, and brokers of another become it', () => {
     const text = prod({ version: '4.0' });
     expect(text).toContain('/rabbitmq:4.0.');
-    expect(text).not.toContain('nobody has chosen that');
+    expect(text).not.toContain('no version is set');
   });
 
   it("has the package's own image without a registry", () => {
@@ -31,8 +31,8 @@ describe('the series of RabbitMQ that an environment runs', () => {
   it('is 4.3 where it names none, and a deploy over another one is rejected with the line to add', () => {
     const text = prod({});
     expect(text).toContain('/rabbitmq:4.3.');
-    expect(text).toContain("4.0=nobody has chosen that: add the line version: '4.0' to its settings");
-    expect(text).toContain("4.2=nobody has chosen that: add the line version: '4.2' to its settings");
+    expect(text).toContain("4.0=no version is set: add the line version: '4.0' to keep the running version");
+    expect(text).toContain("4.2=no version is set: add the line version: '4.2' to keep the running version");
   });
 
   it.each([

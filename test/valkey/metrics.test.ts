@@ -19,7 +19,7 @@ describe('a watched replication', () => {
     expect(acl).toMatch(/^user cdktf-brokers-metrics on >@@secret:\S+@@ \+info \+slowlog\|len$/m);
     expect(made().file('server', 'users.acl')).not.toContain('metrics');
     expect(() => made().valkey.addUser('cdktf-brokers-metrics')).toThrow(
-      "must not be one of the servers' own",
+      'is reserved for the servers',
     );
   });
 

@@ -12,7 +12,7 @@ describe('a ValkeyReplication rejects', () => {
     [{ memoryMiB: 32 }, 'memoryMiB must be a whole number from 64'],
     [{ downAfterMilliseconds: 3 }, 'downAfterMilliseconds must be a whole number from 500'],
     [{ administrator: { password: 'hunter2' } }, 'administrator.password must be a Secret, got plain text'],
-    [{ administrator: { name: 'inner' } }, "user must not be one of the servers' own"],
+    [{ administrator: { name: 'inner' } }, "is reserved for the servers"],
     [{ probePassword: 'hunter2' }, 'probePassword must be a Secret'],
     [{ tls: { certificate: 'server.pem', key: 'hunter2' } }, 'tls.key must be a Secret'],
     [{ extraLines: ['requirepass hunter2'] }, 'must not set requirepass: use addUser('],
@@ -38,7 +38,7 @@ describe('a ValkeyReplication rejects', () => {
 
   it.each<[string, object, string]>([
     ['my app', {}, 'user must be at most 128 letters'],
-    ['probe', {}, "one of the servers' own"],
+    ['probe', {}, 'is reserved for the servers'],
     ['administrator', {}, 'user "administrator" is declared twice'],
     ['a', { password: 'hunter2' }, 'password of user a must be a Secret'],
     ['a', { key: ['x'] }, 'did you mean keys?'],

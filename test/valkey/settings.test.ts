@@ -37,7 +37,7 @@ describe('the directives of a ValkeyReplication', () => {
     ];
     const told = refusalOf(() => made({ extraLines, settings: { hz: 20, 'min-replicas-to-write': 2 } }));
     expect(told.split('\n')).toEqual(
-      ['6 refusals', 'hz=…', 'bind', 'appendonly', 'requirepass', 'hz must have one', 'to spare'].map(
+      ['6 problems', 'hz=…', 'bind', 'appendonly', 'requirepass', 'hz must have one', 'to spare'].map(
         (text): unknown => expect.stringContaining(text),
       ),
     );

@@ -20,7 +20,7 @@ describe('the properties of a ZooKeeperEnsemble', () => {
     ];
     const told = refusalOf(() => made({ extraLines, settings: { '4lw.commands.whitelist': 'ruok' } }));
     expect(told.split('\n')).toEqual(
-      ['6 refusals', 'no property', 'dataDir', 'server.1', 'tickTime', 'add srvr', 'reconfigEnabled'].map(
+      ['6 problems', 'no property', 'dataDir', 'server.1', 'tickTime', 'add srvr', 'reconfigEnabled'].map(
         (text): unknown => expect.stringContaining(text),
       ),
     );

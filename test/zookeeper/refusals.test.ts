@@ -45,8 +45,8 @@ describe('a ZooKeeperEnsemble rejects', () => {
 
   it.each<[string, (site: Made) => unknown]>([
     ['got "app@example.com"', ({ ensemble }) => ensemble.addUser('app@example.com')],
-    ['the servers\' own, got "super"', ({ ensemble }) => ensemble.addUser('super')],
-    ['the servers\' own, got "inner"', ({ ensemble }) => ensemble.addUser('inner')],
+    ['"super" is reserved for the servers', ({ ensemble }) => ensemble.addUser('super')],
+    ['"inner" is reserved for the servers', ({ ensemble }) => ensemble.addUser('inner')],
     ['user "administrator" is declared twice', ({ ensemble }) => ensemble.addUser('administrator')],
     [
       'password of user a must be a Secret',

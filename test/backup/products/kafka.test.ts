@@ -134,7 +134,7 @@ const CASES: readonly (readonly [string, Case, readonly string[], object?])[] = 
       'topics to change: 1',
       '  prices: max.message.bytes=unset',
       'topic settings to leave as they are: 1',
-      '  prices: 12 partitions, 3 in the backup: Kafka removes no partition',
+      '  prices: 12 partitions, 3 in the backup: Kafka cannot remove partitions',
     ],
   ],
   [

@@ -96,8 +96,8 @@ describe('a restore of ZooKeeper', () => {
   });
 
   it.each<[string, Files]>([
-    ['no whole snapshot', { 'log.1': [1] }],
-    ['no whole snapshot', { 'snapshot.5': '5a4b534e' }],
+    ['no complete snapshot', { 'log.1': [1] }],
+    ['no complete snapshot', { 'snapshot.5': '5a4b534e' }],
     ['no readable snapshot', { 'snapshot.5.gz': '1f8b08' }],
     ['no readable snapshot', { 'snapshot.5.snappy': SNAPPY.slice(0, 60) }],
   ])('rejects %s, also without logs', (reason, files) => {

@@ -122,7 +122,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const { cluster } = life;
     const { pairs, tls } = cluster;
     const [shown, weak] = [await cluster.shown(), { ...tls, shown: pairs.issue('weak', RSA_1024) }];
-    expect(await cluster.refusalOf({ tls: weak })).toMatch(/tls is refused: .*key too weak/);
+    expect(await cluster.refusalOf({ tls: weak })).toMatch(/tls is rejected: .*key too weak/);
     expect(await cluster.shown()).toEqual(shown);
     await cluster.toldOf({ tls });
   });
@@ -134,7 +134,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const before = await seen();
     await cluster.underTraffic('a revert', async () => {
       const refusal = await cluster.refusalOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
-      expect(refusal).toContain('the former certificate is back');
+      expect(refusal).toContain('the previous certificate was restored');
       expect(await seen()).toEqual(before);
       await cluster.toldOf({ tls });
     });
@@ -156,7 +156,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     for (const line of cluster.row.drifted) expect(status.output).toMatch(line);
     expect(status.code, status.output).toBe(3);
     // The command compares again before it says this.
-    expect(await commandLines.during(cluster.succeeds('repair'))).toContain('is as declared again');
+    expect(await commandLines.during(cluster.succeeds('repair'))).toContain('matches the code again');
     expect((await cluster.plan()).output).toContain('No changes.');
   });
 }

@@ -48,7 +48,7 @@ export const ROW: Row = {
       '--operation=All',
       '--topic=*',
     ),
-  drifted: [/right All of user app on topic \* is not declared/],
+  drifted: [/permission All of user app on topic \* is not declared/],
   tlsPorts: [9092],
   client: (login) => kafkaClient(loginOf(login), 'orders'),
   refusalOf: async (login) => (await roundTrip(loginOf(login), 'orders')).error,

@@ -43,7 +43,7 @@ export const ROW: Row = {
   drift: async ({ servers: [server] }) => server?.exec(EVALUATE, BY_HAND),
   drifted: [
     /queue orders in vhost \/ is missing/,
-    /right of user app in vhost \/ differs in configure, read/,
+    /permission of user app in vhost \/ differs in configure, read/,
   ],
   tlsPorts: [5671, 15_671],
   client: (login, consumeAfter) =>

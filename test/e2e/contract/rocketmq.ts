@@ -59,7 +59,7 @@ export const ROW: Row = {
       await request(server, DELETE_GROUP, { groupName: 'orders' });
     }
   },
-  drifted: [/right of user app on Topic:\* is not declared/, /consumer group orders is missing/],
+  drifted: [/permission of user app on Topic:\* is not declared/, /consumer group orders is missing/],
   tlsPorts: [8080, 8081],
   client: (login, recovered) => rocketMqClient(login, 'orders', recovered),
   refusalOf: (login) => reasonOf(logIn(login)),

@@ -48,7 +48,7 @@ export const ROW: Row = {
     await ask(loginOf(administrator), 'ACL', 'SETUSER', 'app', 'allkeys');
     await ask(loginOf(administrator), 'CONFIG', 'SET', 'appendfsync', 'no');
   },
-  drifted: [/user app has other rights/, /appendfsync is no, declared is always/],
+  drifted: [/user app has different permissions/, /appendfsync is no, but the code declares always/],
   tlsPorts: [TLS_PORT, 26_380],
   client: (login, recovered) => valkeyClient(loginOf(login), recovered ? 'replica' : 'primary'),
   refusalOf: (login) => reasonOf(ask(loginOf(login), 'PING')),

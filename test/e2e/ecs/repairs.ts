@@ -30,12 +30,12 @@ export function describeRepairs(prod: () => EcsProd): void {
       // A stream chooses another leader first.
       const status = await eventually(`${FIRST} serves without ${LAST}`, 60, async () => {
         const told = await prod().environments.status('prod');
-        if (!new RegExp(`${FIRST} +serves since .* RabbitMQ 4`).test(told.output))
+        if (!new RegExp(`${FIRST} +healthy since .* RabbitMQ 4`).test(told.output))
           throw new Error(told.output);
         return told;
       });
       expect(status.code, status.output).toBe(1);
-      expect(status.output).toMatch(new RegExp(`${LAST} +does not serve: has no machine: deploy`));
+      expect(status.output).toMatch(new RegExp(`${LAST} +unhealthy: has no machine: deploy`));
 
       const [rule] = provider
         .resources('alicloud_security_group_rule')
@@ -80,11 +80,11 @@ export function describeRepairs(prod: () => EcsProd): void {
       // More than the kernel of a machine allows.
       const output = await prod().failingDeploy({ openFiles: 1_000_000_000, readyTimeoutSeconds: 30 });
       expect(output).toMatch(
-        /does not serve after 30 s: prod-rabbitmq-1: rabbitmq\.service [^:]*: docker: Error .*rlimit/,
+        /is not healthy after 30 s: prod-rabbitmq-1: rabbitmq\.service [^:]*: docker: Error .*rlimit/,
       );
       expect(output).toContain('npx cdktf-brokers status prod');
       const status = await prod().environments.status('prod');
-      expect(status.output).toMatch(new RegExp(`${FIRST} +does not serve: .*rlimit`));
+      expect(status.output).toMatch(new RegExp(`${FIRST} +unhealthy: .*rlimit`));
       const traffic = prod().traffic();
       await traffic.goesOn();
       // Deleted in the console, as a disk for nothing.

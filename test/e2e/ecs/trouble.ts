@@ -30,7 +30,7 @@ export function describeTrouble(prod: () => EcsProd): void {
       await onMachine(FIRST, size('50%'));
       await onMachine(SECOND, `iptables -w -D ${unreached}`);
       expect(said).toMatch(new RegExp(`${FIRST}: (?:(?!${SECOND}).)*no space left on device`, 'i'));
-      expect(said).toMatch(new RegExp(`${SECOND}: an image cannot be had: .*(refused|no route|unreachable)`));
+      expect(said).toMatch(new RegExp(`${SECOND}: cannot fetch an image: .*(refused|no route|unreachable)`));
       expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual([]);
     });
 
@@ -39,7 +39,7 @@ export function describeTrouble(prod: () => EcsProd): void {
       await publishRelease(prod(), release, 'RUN rm /usr/bin/setpriv');
       const before = await prod().uptimes();
       const said = await prod().failingDeploy({ images: { ...named().images, rabbitmq: release } });
-      expect(said).toContain(`${release} cannot be used for rabbitmq: it lacks setpriv of util-linux.`);
+      expect(said).toContain(`${release} cannot be used for rabbitmq: it is missing setpriv of util-linux.`);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual([]);
     });
 
@@ -56,7 +56,7 @@ export function describeTrouble(prod: () => EcsProd): void {
       });
       expect(said).toMatch(
         new RegExp(
-          `${FIRST}: not stopped, since others do not serve after 30 s: .*${LAST} does not answer on port`,
+          `${FIRST}: not stopped, because other hosts are not healthy after 30 s: .*${LAST} does not answer on port`,
         ),
       );
       expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual([]);
@@ -65,7 +65,7 @@ export function describeTrouble(prod: () => EcsProd): void {
       await prod().instances.stop(id);
       prod().provider.change('alicloud_instance', id, { status: 'Stopped' });
       const { output } = await prod().environments.status('prod');
-      expect(output).toMatch(new RegExp(`${LAST} +does not serve: its machine is stopped: deploy`));
+      expect(output).toMatch(new RegExp(`${LAST} +unhealthy: its machine is stopped: deploy`));
       // The rules that drop packets are gone with the next boot.
       await prod().deploy({ heartbeatSeconds: 60, readyTimeoutSeconds: 600 });
       await prod().expectNoChanges();

@@ -143,7 +143,7 @@ function metadataBackupSteps(): void {
       expect(await offset()).toBe('6');
     },
     restoreIntoEmptyCluster: async (restore) => {
-      expect(await restore.run()).toContain('make the users night again');
+      expect(await restore.run()).toContain('create the users night again');
       const topics = await tool('TopicCommand', '--describe');
       expect(topics).toMatch(/Topic: own\s.*retention.ms=123456789/);
       expect(topics).toMatch(/Topic: orders\s.*PartitionCount: 5.*max.message.bytes=3000000/);

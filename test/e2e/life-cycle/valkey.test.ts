@@ -156,7 +156,7 @@ function settingsStep(): void {
     ];
     const propsWith = (more: object) => ({ settings: { 'tcp-backlog': Number(backlog), ...more } });
     expect(await cluster.refusalOf({ props: propsWith({ maxclient: 5 }) })).toContain(
-      "refuses 'maxclient 5' Bad",
+      "rejects 'maxclient 5' Bad",
     );
     const settings = { maxclients: '400', save: '900 1', 'maxmemory-policy': 'allkeys-lru' };
     await cluster.toldOf({ props: { ...propsWith(settings), downAfterMilliseconds: 6000 } });
@@ -197,7 +197,7 @@ function alertSteps(): void {
       await rewriteWith('u+w');
       await hold(apart(life.cluster.names(primary), life.cluster.names(second, third)));
       const { annotations } = await monitoring.fires('TwoPrimaries');
-      expect(annotations['summary']).toBe('2 servers call themselves the primary');
+      expect(annotations['summary']).toBe('2 servers claim to be the primary');
     },
   );
 

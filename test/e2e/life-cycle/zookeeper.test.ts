@@ -123,7 +123,7 @@ function znodeBackupSteps(): void {
       /no transaction logs.*--without-logs/,
     );
     const other = inFolder('cdktf.out/stacks/local/requests');
-    expect(await cluster.fails(...restoreFrom(other))).toContain('no whole snapshot');
+    expect(await cluster.fails(...restoreFrom(other))).toContain('no complete snapshot');
     await cluster.succeeds(...restoreFrom(inFolder('data')));
     expect(await version()).toBe('51');
   });
@@ -135,7 +135,7 @@ function znodeBackupSteps(): void {
       'no space left on device',
     );
     expect(await backupsOf(cluster)).toEqual(expect.arrayContaining([...before]));
-    expect(await cluster.fails('status', '--verbose')).toMatch(/3 of 3 serve[^]*FAILING.*no space left/);
+    expect(await cluster.fails('status', '--verbose')).toMatch(/3 of 3 healthy[^]*FAILING.*no space left/);
     await cluster.succeeds('backup', 'now');
   });
 }

@@ -121,9 +121,9 @@ export class Environments {
       join(this.directory, 'cdktf.sh'),
       `case $1 in\n${options.join('\n')}\nesac\nexec node ${CDKTF} "$@"\n`,
     );
-    const scripts = { cdktf: 'sh cdktf.sh', status: `node ${COMMAND} status` };
-    writeFileSync(join(this.directory, 'package.json'), JSON.stringify({ scripts }));
-    return this.run('sh', '-euc', script);
+    const brokers = `node ${COMMAND} "$@"`;
+    const npx = `npx() { case $1 in cdktf) shift; sh cdktf.sh "$@" ;; *) shift; ${brokers} ;; esac; }`;
+    return this.run('sh', '-euc', `${npx}\n${script}`);
   }
 
   /** Takes away what was deployed. */

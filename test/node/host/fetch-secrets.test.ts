@@ -227,7 +227,7 @@ describe('fetch-secrets, when it is run again', () => {
     ['hunter2ü', 'must have 1 to 255 characters, all of them ASCII', COOKIE_FORM],
     [
       'hunter2"',
-      'must be ASCII text without double quotes and backslashes, and not blank',
+      'must be ASCII text without double quotes and backslashes, and not only whitespace',
       INNER_PASSWORD_FORM,
     ],
   ])('replaces nothing by %j, which its software could not take', async (value, rule, form) => {

@@ -68,7 +68,7 @@ describe('CommunityPlugin', () => {
 
   it.each<[() => unknown, string]>([
     [() => CommunityPlugin.fromFile(folder), `there is no file ${folder}`],
-    [() => CommunityPlugin.fromFile(undefined as never), 'path must be a text, got nothing'],
+    [() => CommunityPlugin.fromFile(undefined as never), 'path must be a string, got nothing'],
     [() => CommunityPlugin.fromFile(new TerraformVariable(stack(), 'a', {}).stringValue), 'known at synth'],
     [() => CommunityPlugin.inImage('later-1.0.0.ez'), 'name must have letters, digits and underscores'],
     [() => CommunityPlugin.inImage('a', { exchangeType: [] } as never), 'did you mean exchangeTypes?'],

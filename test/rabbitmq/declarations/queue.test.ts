@@ -171,7 +171,7 @@ describe('queues', () => {
       { overflow: 'drop' as never },
       'overflow must be one of drop-head, reject-publish, reject-publish-dlx, got "drop"',
     ],
-    [{ singleActiveConsumer: 'yes' as never }, 'singleActiveConsumer must be true or false, got a text'],
+    [{ singleActiveConsumer: 'yes' as never }, 'singleActiveConsumer must be true or false, got a string'],
     [{ leaderLocator: 'random' as never }, 'leaderLocator must be one of client-local, balanced'],
   ])('reject values out of range: %j', (options, problem) => {
     expect(queue(options)).toThrow(problem);

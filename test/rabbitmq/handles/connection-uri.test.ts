@@ -102,7 +102,7 @@ describe('connectionUri', () => {
   });
 
   it.each([
-    ['mq', {}, 'the front end must be a pair of proxies, a load balancer or host:port'],
+    ['mq', {}, 'the front end must be a HaproxyPair, a load balancer or "host:port"'],
     [{ endpoint: 'mq:1' }, {}, 'the front end must be'],
     [undefined, { listener: 'amqp' }, 'listener needs a front end'],
     [FRONT, { heartbeatSeconds: -1 }, 'heartbeatSeconds must be'],

@@ -73,7 +73,7 @@ describe('handles', () => {
 
   const keeps = { strategy: 'at-least-once' } as const;
   it.each<[string, (cluster: RabbitMqCluster) => unknown]>([
-    ['the source must be what addExchange returns, got a text', (c) => c.addQueue('q').bindTo('x' as never)],
+    ['the source must be what addExchange returns, got a string', (c) => c.addQueue('q').bindTo('x' as never)],
     [
       'the user must be what addUser returns, got queue "r"',
       (c) => c.addQueue('q').grantConsume(c.vhost().addQueue('r') as never),
@@ -107,7 +107,7 @@ describe('handles', () => {
     ['must not name another vhost', (c) => c.addVhost('v').addQueue('q', { vhost: '/' } as never)],
     ['user "u": is already declared', (c) => [c.addUser('u'), c.addUser('u')]],
     ['vhost "/": is already declared', (c) => [c.addVhost('/'), c.addVhost('/')]],
-    ['tags must be a list, got a text', (c) => c.addUser('u', { tags: 'administrator' as never })],
+    ['tags must be a list, got a string', (c) => c.addUser('u', { tags: 'administrator' as never })],
     ['has no password', (c) => c.addUser('u', { passwordless: true }).password],
     ['got both', (c) => c.addUser('u', { passwordless: true, password: Secret.generate(c, 'p') })],
     ['must name an exchange once', (c) => c.addUser('u', { topicPermissions: [{}, { read: 'a' }] })],

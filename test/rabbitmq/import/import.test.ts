@@ -223,7 +223,7 @@ describe('addDefinitions', () => {
         'pattern must be a regular expression',
         'needs the plugin rabbitmq_random_exchange',
         'type must be one that comes with RabbitMQ, got "tpoic"',
-        'exchange: name must be a text, got nothing',
+        'exchange: name must be a string, got nothing',
         'messageTtlMilliseconds must be',
         'reserved marker',
         'vhost "none" is not declared',
@@ -312,7 +312,7 @@ describe('without', () => {
     );
     expect(() => imported(content, { without: { queues: 'q' as never } })).toThrow('must be a list');
     expect(() => imported(content, { without: { queues: [7 as never] } })).toThrow(
-      'without.queues.name must be a text',
+      'without.queues.name must be a string',
     );
   });
 });

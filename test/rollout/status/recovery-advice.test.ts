@@ -24,7 +24,7 @@ describe('the last line of status', () => {
     [
       'two stopped hosts, and proxies that miss them',
       [
-        { host: 'front-1', problem: 'has no living server', ...RUNS },
+        { host: 'front-1', problem: 'has no healthy server', ...RUNS },
         { host: 'mq-2', ...STOPPED },
         { host: 'mq-3', ...STOPPED },
       ],
