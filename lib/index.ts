@@ -244,7 +244,7 @@ export {
   type ServedPair,
   /** @deprecated Import `withCertificates` from `cdktf-brokers/extend`. */
   withPairs,
-} from './core/tls/served-pair';
+} from './core/tls/served-certificate';
 export {
   /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ListenerTarget,

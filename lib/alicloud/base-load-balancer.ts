@@ -1,5 +1,5 @@
 import { Annotations, ITerraformDependable } from 'cdktf';
-import { noteFrontEnd } from '../core/front-ends';
+import { recordFrontEnd } from '../core/front-ends';
 import { Construct, IConstruct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { isListener, Listener } from '../core/listener';
@@ -190,7 +190,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
     for (const listener of listeners) listener.advertise(this.host);
     for (const { target, targetPort, port } of listeners) {
       for (const { address } of target.nodes)
-        noteFrontEnd(this, { address, port: targetPort }, { address: this.host, port });
+        recordFrontEnd(this, { address, port: targetPort }, { address: this.host, port });
     }
     let last = balancer;
     const groups = listeners.map((listener) => {

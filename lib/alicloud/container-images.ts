@@ -7,7 +7,7 @@ import { assertSecret } from '../core/model/secret';
 import { SoftwareSpec } from '../core/model/service';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
-import { orderFor } from '../images/recipes';
+import { buildSpecFor } from '../images/recipes';
 import { assertRegistry, IMAGES_FILE, WantedImage } from '../images/wanted-image';
 import { EcsSettings, RegistryLogin } from './ecs-platform-props';
 import { assertExistingBucket, ImageBucket, ImageBucketProps } from './image-bucket';
@@ -82,7 +82,7 @@ export class ContainerImages {
   }
 
   private own(software: SoftwareSpec, architecture: string): string {
-    const name = `${orderFor(this.platform, software).name}-${architecture}`;
+    const name = `${buildSpecFor(this.platform, software).name}-${architecture}`;
     const { registry } = this.props;
     return registry === undefined ? name : registry + name.slice(name.indexOf('/'));
   }

@@ -2,7 +2,7 @@ import { EcsDeploymentSet } from '@cdktf/provider-alicloud/lib/ecs-deployment-se
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
 import { IResolveContext, ITerraformDependable, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
-import { FormerName } from '../compatibility/former-group-name';
+import { PreviousName } from '../compatibility/previous-group-name';
 import { describedByImage } from '../compatibility/single-container';
 import { Connections } from '../core/connections/connections';
 import { Port } from '../core/connections/port';
@@ -89,7 +89,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const { name, formerName, hosts } = props.spec();
     const { network, deletionProtection = true, overrides } = props.platform;
     this.deletionProtection = deletionProtection;
-    if (formerName !== undefined) new FormerName(this, formerName);
+    if (formerName !== undefined) new PreviousName(this, formerName);
     if (name.includes('--')) {
       throw new ValidationError(
         this,

@@ -8,7 +8,7 @@ import { isUnresolved } from '../core/model/unresolved';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { Mirrors } from '../images/mirrors';
-import { orderFor, RECIPES_FOLDER } from '../images/recipes';
+import { buildSpecFor, RECIPES_FOLDER } from '../images/recipes';
 import { WantedImage } from '../images/wanted-image';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { BOOT_SCRIPTS_FILE, BootScripts, scriptsDigest } from './agent/boot-scripts';
@@ -158,7 +158,7 @@ export class ImageBucket extends Construct {
       mirrors,
       images: images().map(({ name, kind, series: version, architecture }) => ({
         name,
-        order: orderFor(this, { kind, version }),
+        order: buildSpecFor(this, { kind, version }),
         architecture,
       })),
       ...scripts(),

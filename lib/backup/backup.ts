@@ -9,7 +9,7 @@ import { describeValue } from '../core/model/unresolved';
 import { ISavable, Keeping } from '../core/savable';
 import { generatorOf, Secret } from '../core/secret';
 import { KeyGuard } from '../core/terraform/key-guard';
-import { SidecarSettings, withKeepers } from './keepers';
+import { SidecarSettings, withKeepers } from './sidecars';
 import { KeyNotice } from './key-notice';
 import { OPTIONS } from './options.generated';
 import { BackupTarget, folderTarget, OssOptions, ossTarget, S3Options, s3Target } from './target';

@@ -2,14 +2,14 @@ import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeCertificateAndKey } from './openssl';
-import { createCertificateFolder, PairFiles, pairIn } from './pair-folder';
+import { createCertificateFolder, CertificateFiles, certificateFilesIn } from './certificate-folder';
 
 /** Ten years with their leap days. */
 const CA_DAYS = 3653;
 const DAY_MILLISECONDS = 86_400_000;
 
 /** The certificate authority (CA) of a certificate folder. */
-export interface Authority extends PairFiles {
+export interface Authority extends CertificateFiles {
   /** Whether this call created it. */
   readonly isNew: boolean;
 }
@@ -18,9 +18,9 @@ export interface Authority extends PairFiles {
  * Returns the CA in `folder`, creating it if there is none. Never changes an existing CA.
  * @throws Error if the CA cannot sign a certificate that is valid for `days`
  */
-export function authorityIn(folder: string, days: number): Authority {
+export function caIn(folder: string, days: number): Authority {
   const home = join(folder, 'authority');
-  const files = pairIn(home);
+  const files = certificateFilesIn(home);
   const isNew = !existsSync(files.certificate) && createCertificateFolder(home, writeCa);
   assertSigns(files, days);
   return { ...files, isNew };
@@ -39,7 +39,7 @@ function writeCa(draft: string): void {
   });
 }
 
-function assertSigns(files: PairFiles, days: number): void {
+function assertSigns(files: CertificateFiles, days: number): void {
   const certificate = read(files.certificate, 'PEM certificate', (pem) => new X509Certificate(pem));
   const key = read(files.key, 'PEM key without a passphrase', createPrivateKey);
   if (!certificate.ca) throw unusable(`${files.certificate} is not a CA certificate`);

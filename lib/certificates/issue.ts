@@ -4,9 +4,9 @@ import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
 import { ValidationError } from '../core/model/errors';
 import { isDnsName } from '../core/model/names';
-import { Authority, authorityIn } from './authority';
+import { Authority, caIn } from './authority';
 import { writeCertificateAndKey } from './openssl';
-import { PairFiles, pairIn, replaceCertificateFolder } from './pair-folder';
+import { CertificateFiles, certificateFilesIn, replaceCertificateFolder } from './certificate-folder';
 
 export const DEFAULT_DAYS = 365;
 /** A new CA is valid for a few days longer than this. */
@@ -31,7 +31,7 @@ export interface ServerCertificateRequest extends CertificateRequest {
 }
 
 /** The absolute paths of an issued certificate, its key and its CA. */
-export interface IssuedCertificate extends PairFiles {
+export interface IssuedCertificate extends CertificateFiles {
   readonly authority: Authority;
   readonly validUntil: Date;
 }
@@ -66,7 +66,7 @@ export function issueClientCertificate(request: CertificateRequest): IssuedCerti
 function issue(kind: string, request: CertificateRequest, extensions: readonly string[]): IssuedCertificate {
   const { name, days = DEFAULT_DAYS } = request;
   assertRequest(request.folder, name, days);
-  const authority = authorityIn(resolve(request.folder), days);
+  const authority = caIn(resolve(request.folder), days);
   const folder = join(resolve(request.folder), kind, folderName(name));
   let validTo = '';
   replaceCertificateFolder(folder, (draft) => {
@@ -82,9 +82,9 @@ function issue(kind: string, request: CertificateRequest, extensions: readonly s
         ...extensions,
       ],
     });
-    ({ validTo } = new X509Certificate(readFileSync(pairIn(draft).certificate)));
+    ({ validTo } = new X509Certificate(readFileSync(certificateFilesIn(draft).certificate)));
   });
-  return { ...pairIn(folder), authority, validUntil: new Date(validTo) };
+  return { ...certificateFilesIn(folder), authority, validUntil: new Date(validTo) };
 }
 
 function assertRequest(folder: string, name: string, days: number): void {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PairFiles, pairIn } from './pair-folder';
+import { CertificateFiles, certificateFilesIn } from './certificate-folder';
 
 /** Describes a certificate, and names its signer. */
 export interface CertificateContent {
@@ -13,7 +13,7 @@ export interface CertificateContent {
   /** Lines of an extension section, see `x509v3_config(5)`. */
   readonly extensions: readonly string[];
   /** @default its own key signs it */
-  readonly issuer?: PairFiles;
+  readonly issuer?: CertificateFiles;
 }
 
 /**
@@ -22,7 +22,7 @@ export interface CertificateContent {
  */
 export function writeCertificateAndKey(folder: string, content: CertificateContent): void {
   const { commonName, days, bits, extensions, issuer } = content;
-  const { certificate, key } = pairIn(folder);
+  const { certificate, key } = certificateFilesIn(folder);
   // Some versions of openssl would let others read a key file that they create.
   const privateKey = openssl(['genpkey', '-algorithm', 'RSA', '-pkeyopt', `rsa_keygen_bits:${bits}`]);
   writeFileSync(key, privateKey, { mode: 0o600, flush: true });

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, resolve } from 'node:path';
-import { shellWord } from '../core/node/container-options';
+import { shellQuote } from '../core/node/container-options';
 import { sourceOf } from '../core/node/script';
 
 /** Runs a command with the programs and images of the bundle. */
@@ -16,7 +16,7 @@ const USUAL_LIBRARY =
 
 /** Writes the launcher of the bundle whose list of files is called `id`. */
 export function launcherOf(id: string): string {
-  const values = `id=${shellWord(id)} architecture=${process.arch}`;
+  const values = `id=${shellQuote(id)} architecture=${process.arch}`;
   return sourceOf('bundle-launcher.sh').replace("id='' architecture=''", () => values);
 }
 

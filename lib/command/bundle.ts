@@ -8,7 +8,7 @@ import { nodeScript } from '../core/node/script';
 import { storeEntries } from '../images/bundle-store';
 import { EngineStore } from '../images/engine-store';
 import { RECIPES_FOLDER } from '../images/recipes';
-import { carriedImages } from '../images/supply';
+import { transferredImages } from '../images/supply';
 import { fileEntry, TarEntry, writeTar } from '../images/tar-file';
 import { DockerCommand } from '../rollout/agent/docker-command';
 import { ProjectFiles } from './bundle-files';
@@ -159,7 +159,7 @@ function workFolder(parent: string): string {
 }
 
 async function* imageEntries(stack: Stack, architecture: string, work: string): AsyncGenerator<TarEntry> {
-  const images = carriedImages(stack.directory);
+  const images = transferredImages(stack.directory);
   if (images.length === 0) return;
   console.log(`Packing ${images.map(({ name }) => name).join(', ')} for ${architecture} ...`);
   const path = join(work, 'images.tar');

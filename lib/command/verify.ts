@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { KEEPER } from '../core/model/backup';
+import { BACKUP_SIDECAR } from '../core/model/backup';
 import { engineLock } from '../docker/agent/engine-lock';
 import { STACK_LABEL } from '../docker/agent/labels';
 import { DockerCommand } from '../rollout/agent/docker-command';
@@ -32,13 +32,13 @@ export async function verify(agent: GroupAgent, at: At | undefined): Promise<num
     ...ofMachines,
     repositories: await reachableRepositories(ofMachines.repositories, process.env),
   };
-  const sidecar = hosts.flatMap(({ services }) => services).find(({ name }) => name === KEEPER);
+  const sidecar = hosts.flatMap(({ services }) => services).find(({ name }) => name === BACKUP_SIDECAR);
   const name = `verify-${createHash('sha256').update(`${stack} ${group}`).digest('hex').slice(0, 8)}`;
   const title = `${group}: the backup from ${timeOf(chosen)}`;
   let missing: readonly string[] = ['its restore failed'];
   await withTemporaryStack(name, async (folder) => {
     console.log(`${title} is being restored into the temporary cluster ${name}`);
-    const { synthesiseVerification } = await import('./trial-stack.js');
+    const { synthesiseVerification } = await import('./verification-stack.js');
     const isLocal = 'network' in agent.request;
     const temporary = synthesiseVerification(folder, {
       name,

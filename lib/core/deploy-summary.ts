@@ -1,6 +1,6 @@
 import { AnnotationMetadataEntryType, Lazy, TerraformOutput, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { shellWord } from './node/container-options';
+import { shellQuote } from './node/container-options';
 import { SummaryClients, summaryEntriesIn } from './summary-entries';
 import { terraformText, TOKEN } from './terraform/text';
 
@@ -44,7 +44,7 @@ function next(stack: TerraformStack): readonly string[] {
   const isOnly = stack.node.root.node.findAll().filter((each) => TerraformStack.isStack(each)).length === 1;
   const command = `npx cdktf-brokers connect${isOnly ? '' : ` ${stack.node.id}`}`;
   return clientsIn(stack).flatMap(({ group, user }) =>
-    user === undefined ? [] : `${command} ${group} --user ${shellWord(user)}`,
+    user === undefined ? [] : `${command} ${group} --user ${shellQuote(user)}`,
   );
 }
 

@@ -8,7 +8,7 @@ const ofStacks = new WeakMap<TerraformStack, Map<string, Endpoint>>();
 /**
  * Records for `connect` that `front` forwards connections from `outer` to `server`. The first record wins.
  */
-export function noteFrontEnd(front: Construct, server: Endpoint, outer: Endpoint): void {
+export function recordFrontEnd(front: Construct, server: Endpoint, outer: Endpoint): void {
   const stack = TerraformStack.of(front);
   const notes = ofStacks.get(stack) ?? new Map<string, Endpoint>();
   ofStacks.set(stack, notes);

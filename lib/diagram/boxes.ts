@@ -1,7 +1,7 @@
 import { PortSpec } from '../core/model/service';
 import { TopologyFrontEnd, TopologyHost, TopologyService } from '../core/model/topology';
 import { Outside, DiagramNode } from './ends';
-import { Junction, portText } from './picture';
+import { Junction, portText } from './diagram';
 
 /** Chooses the colours of a box by its subject. */
 export type BoxLook = 'broker' | 'proxy' | 'front-end' | 'outside' | 'messages';

@@ -1,6 +1,6 @@
 import { boxOf } from './boxes';
 import { headingOf } from './dot';
-import { EdgeKind, Junction, Diagram, DiagramEdge } from './picture';
+import { EdgeKind, Junction, Diagram, DiagramEdge } from './diagram';
 import { grouped } from './groups';
 
 /** Verbs that describe a line without a junction. */

@@ -1,7 +1,7 @@
 import { TopologyArea } from '../core/model/topology';
 import { Box, boxOf } from './boxes';
 import { boxHeight, DISK_WIDTH, HEADING_SIZE, PADDING, SPARE_WIDTH, TEXT_SIZE } from './measures';
-import { Diagram, DiagramEdge } from './picture';
+import { Diagram, DiagramEdge } from './diagram';
 
 /** The layout engine knows the widths of this font, and few fonts are wider. */
 const FONT = 'DejaVu Sans';

@@ -5,7 +5,7 @@ import { isTopologySource, mergeTopology, Topology } from '../core/model/topolog
 import { describe } from './description';
 import { renderDot } from './dot';
 import { layOut } from './layout';
-import { pictureOf } from './picture';
+import { diagramOf } from './diagram';
 import { paint } from './svg';
 
 /** Collects the topology of `scope`, e.g. a stack, from its constructs. */
@@ -31,6 +31,6 @@ export async function drawStack(scope: IConstruct): Promise<string> {
       'there is nothing to draw, because the stack has no hosts: add e.g. a RabbitMqCluster',
     );
   }
-  const diagram = pictureOf(scope.node.id, topology);
+  const diagram = diagramOf(scope.node.id, topology);
   return paint(diagram, await layOut(renderDot(diagram), diagram), describe(diagram));
 }

@@ -1,7 +1,7 @@
 import type { Viz } from '@viz-js/viz' with { 'resolution-mode': 'import' };
 import { ValidationError } from '../core/model/errors';
 import { areaId, boxId, edgeId, POINTS_PER_INCH } from './dot';
-import { Diagram } from './picture';
+import { Diagram } from './diagram';
 
 /** A rectangle; all lengths are in points, and y counts downwards. */
 export interface Rectangle {

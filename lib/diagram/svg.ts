@@ -11,7 +11,7 @@ import {
   TEXT_SIZE,
   TITLE_SIZE,
 } from './measures';
-import { EdgeKind, Diagram } from './picture';
+import { EdgeKind, Diagram } from './diagram';
 import { styleSheet } from './style';
 
 const MARGIN = 12;

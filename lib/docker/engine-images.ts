@@ -6,15 +6,15 @@ import { ImageNeeds, NeededImage } from '../core/model/image-needs';
 import { SoftwareSpec } from '../core/model/service';
 import { withRole } from '../compatibility/single-container';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { ImageOrder } from '../images/order';
-import { orderFor, RECIPES_FOLDER } from '../images/recipes';
+import { BuildSpec } from '../images/build-spec';
+import { buildSpecFor, RECIPES_FOLDER } from '../images/recipes';
 import { Preflight } from './agent/preflight';
 
 /** A platform's images, each a resource, with the requirements of the services that run it. */
 export class EngineImages {
   private readonly byName = new Map<string, { readonly id: string; needed: NeededImage }>();
 
-  private readonly ordered = new Map<string, ImageOrder>();
+  private readonly ordered = new Map<string, BuildSpec>();
   private recipes: TerraformAsset | undefined;
 
   /**
@@ -57,7 +57,7 @@ export class EngineImages {
   }
 
   private order(software: SoftwareSpec): string {
-    const order = orderFor(this.platform, software);
+    const order = buildSpecFor(this.platform, software);
     this.ordered.set(order.name, order);
     this.recipes ??= new TerraformAsset(this.platform, 'imageRecipes', {
       path: RECIPES_FOLDER,

@@ -1,4 +1,4 @@
-import { KEEPER_SOFTWARE } from '../backup/keepers';
+import { BACKUP_SOFTWARE } from '../backup/sidecars';
 import { IImageSource, ImageName, Images } from '../core/images';
 import { EXPORTER } from '../core/watching/exporters';
 import { MONITORING } from '../monitoring/product';
@@ -26,7 +26,7 @@ export function environmentImages(settings: EnvironmentSettings): { readonly ima
       `${registry}/${settings.images.monitoring ?? `monitoring:${MONITORING.defaultVersion.line}`}`;
   }
   if (settings.backup !== undefined)
-    names['backup'] = `${registry}/${settings.images.backup ?? `backup:${KEEPER_SOFTWARE.version}`}`;
+    names['backup'] = `${registry}/${settings.images.backup ?? `backup:${BACKUP_SOFTWARE.version}`}`;
   for (const cluster of clusters) {
     const product = productOf(cluster.architecture);
     const { kind } = product;

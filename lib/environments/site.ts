@@ -16,7 +16,7 @@ import { ServerGroupProps } from '../core/server-group';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { HaproxyPairProps } from '../proxy/haproxy-pair-props';
 import { FrontEnds } from './front-ends';
-import { IOutputs } from './logins';
+import { IOutputs } from './user-outputs';
 import { fetchedSecret } from './secrets';
 import { hostsOf } from './host-count';
 import { EnvironmentSettings } from './settings-schema';

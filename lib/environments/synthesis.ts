@@ -5,7 +5,7 @@ import { assertCredentials } from '../alicloud/missing-credentials';
 import { ValidationError } from '../core/model/errors';
 import { isAskedFor, plannedCommand } from '../core/terraform/cdktf-command';
 import { LOCK_FILE, prepareLockFile } from '../core/terraform/provider-lock';
-import { removeFormerRequests } from '../rollout/delivery/request-file';
+import { removeOldRequests } from '../rollout/delivery/request-file';
 import { restoreCutOffStates } from './cut-off-state';
 
 const FOLDER = 'CDKTF_OUTDIR';
@@ -72,7 +72,7 @@ export function synthesise(variables: Record<string, string | undefined>, create
     }
     for (const path of locks) prepareLockFile(join(folder, dirname(path)));
     for (const path of files.filter((file) => basename(file) === 'cdk.tf.json'))
-      removeFormerRequests(join(folder, dirname(path)));
+      removeOldRequests(join(folder, dirname(path)));
   } finally {
     variables[FOLDER] = folder;
     rmSync(own, { recursive: true });

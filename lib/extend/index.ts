@@ -79,7 +79,7 @@ export {
   nodePair as interNodeCertificate,
   type ServedPair as ServedCertificate,
   withPairs as withCertificates,
-} from '../core/tls/served-pair';
+} from '../core/tls/served-certificate';
 export type { ListenerTarget } from '../core/listener';
 export { userNameCheck } from '../core/model/login';
 export type { ClientPort, Product, ProductTls, Reach } from '../core/model/product';

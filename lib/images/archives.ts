@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DockerCommand } from '../rollout/agent/docker-command';
 import { Engine } from '../rollout/agent/engine';
-import { Turns } from '../rollout/agent/turns';
+import { SerialQueue } from '../rollout/agent/serial-queue';
 import { BUNDLE_VARIABLE, BundleStore } from './bundle-store';
 import { EngineStore } from './engine-store';
-import { CarriedImage, IImageStore, ImageArchive } from './wanted-image';
+import { TransferredImage, IImageStore, ImageArchive } from './wanted-image';
 
 /** Settings of `ImageArchives`. */
 export interface ImageArchivesProps {
@@ -20,7 +20,7 @@ export interface ImageArchivesProps {
 /** Writes temporary archives of images for machines that reach no registry, from the engine or a bundle. */
 export class ImageArchives {
   /** A pull for another architecture would take the name from the image that is being saved. */
-  private readonly turns = new Turns();
+  private readonly turns = new SerialQueue();
   private readonly archives = new Map<string, Promise<ImageArchive>>();
   private readonly store: IImageStore;
   private folder: string | undefined;
@@ -35,7 +35,7 @@ export class ImageArchives {
    * @param architecture the machine's CPU architecture as Docker names it, e.g. `arm64`
    * @throws AgentError if an image is not available for that architecture
    */
-  public of(images: readonly CarriedImage[], architecture: string): Promise<ImageArchive> {
+  public of(images: readonly TransferredImage[], architecture: string): Promise<ImageArchive> {
     const key = [architecture, ...images.map(({ name }) => name).sort()].join(' ');
     this.folder ??= mkdtempSync(join(tmpdir(), 'brokers-archives-'));
     const path = join(this.folder, `${this.archives.size}.tar`);

@@ -6,7 +6,7 @@ import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { Mirrors } from './mirrors';
-import { filesOf, ImageOrder } from './order';
+import { filesOf, BuildSpec } from './build-spec';
 
 const APT_CA_FILE = 'mirror-authorities.crt';
 const APT_SETTING = '99mirror-authorities';
@@ -21,7 +21,7 @@ export interface BuildSources {
 }
 
 /** Fills the empty `folder` with the build context of an image. */
-export function writeContext(folder: string, order: ImageOrder, sources: BuildSources): void {
+export function writeContext(folder: string, order: BuildSpec, sources: BuildSources): void {
   const { recipes, mirrors, authorities } = sources;
   const read = (path: string): string => readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
   const write = (name: string, text: string): void => {
@@ -45,10 +45,10 @@ export function writeContext(folder: string, order: ImageOrder, sources: BuildSo
 }
 
 /** Finds the message of `check-series.sh` in the log of a failed build. */
-export function seriesMismatch(order: ImageOrder, log: string): string | undefined {
+export function seriesMismatch(order: BuildSpec, log: string): string | undefined {
   return new RegExp(`expected ${order.kind} [\\d.]+, got version [\\w.+~-]*`).exec(log)?.[0];
 }
 
-function seriesOf({ name }: ImageOrder): string {
+function seriesOf({ name }: BuildSpec): string {
   return name.slice(name.lastIndexOf(':') + 1, name.lastIndexOf('-'));
 }

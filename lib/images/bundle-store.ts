@@ -5,7 +5,7 @@ import { extract } from 'tar-stream';
 import { AgentError } from '../rollout/agent/engine';
 import { imageProblem, MANIFEST, SavedImage } from './saved-images';
 import { fileEntry, TarEntry, writeTar } from './tar-file';
-import { CarriedImage, IImageStore, ImageArchive } from './wanted-image';
+import { TransferredImage, IImageStore, ImageArchive } from './wanted-image';
 
 /** The variable that names an unpacked bundle's image folder, which has a subfolder per architecture. */
 export const BUNDLE_VARIABLE = 'BROKERS_BUNDLE';
@@ -32,7 +32,7 @@ export class BundleStore implements IImageStore {
   public constructor(private readonly folder: string) {}
 
   public async save(
-    images: readonly CarriedImage[],
+    images: readonly TransferredImage[],
     architecture: string,
     path: string,
   ): Promise<Record<string, string>> {

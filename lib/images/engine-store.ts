@@ -1,8 +1,8 @@
 import { AgentError, Engine, engineReason } from '../rollout/agent/engine';
 import { defaultArchitecture, engineArchitecture, hasImage, Pulls } from './architectures';
 import { saveImages } from './saved-images';
-import { CarriedImage, IImageStore } from './wanted-image';
-import { ImageWorkshop, ImageBuilderProps } from './workshop';
+import { TransferredImage, IImageStore } from './wanted-image';
+import { ImageBuilder, ImageBuilderProps } from './image-builder';
 
 /** Takes images from the local Docker engine, which pulls or builds the missing ones. */
 export class EngineStore implements IImageStore {
@@ -12,7 +12,7 @@ export class EngineStore implements IImageStore {
   ) {}
 
   public async save(
-    images: readonly CarriedImage[],
+    images: readonly TransferredImage[],
     architecture: string,
     path: string,
   ): Promise<Record<string, string>> {
@@ -34,17 +34,17 @@ export class EngineStore implements IImageStore {
     return names;
   }
 
-  private async provide(image: CarriedImage, pulls: Pulls): Promise<string> {
+  private async provide(image: TransferredImage, pulls: Pulls): Promise<string> {
     const { name, order, mirrors } = image;
     const { architecture } = pulls;
     if (order !== undefined)
-      return new ImageWorkshop(this.engine, { ...this.props, mirrors }).provide(order, architecture);
+      return new ImageBuilder(this.engine, { ...this.props, mirrors }).provide(order, architecture);
     if (!(await hasImage(this.engine, name, architecture))) await this.pull(image, pulls);
     // A bare name would save every tag.
     return /:[^/]+$/.test(name) ? name : `${name}:latest`;
   }
 
-  private async pull({ name, pulls: mayPull }: CarriedImage, pulls: Pulls): Promise<void> {
+  private async pull({ name, pulls: mayPull }: TransferredImage, pulls: Pulls): Promise<void> {
     const { architecture } = pulls;
     if (!mayPull) {
       const found = await defaultArchitecture(this.engine, name);

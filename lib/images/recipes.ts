@@ -4,29 +4,29 @@ import { basename, dirname, join } from 'node:path';
 import { LIBRARY_FOLDER } from '../core/folder';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { SoftwareSpec } from '../core/model/service';
-import { filesOf, ImageOrder, Recipe } from './order';
+import { filesOf, BuildSpec, Recipe } from './build-spec';
 
 const ABOVE = dirname(LIBRARY_FOLDER);
 /** The folder `images` of the package, with one folder for each kind of software. */
 export const RECIPES_FOLDER = join(basename(ABOVE) === 'dist' ? dirname(ABOVE) : ABOVE, 'images');
 
-const orders = new Map<string, ImageOrder>();
+const orders = new Map<string, BuildSpec>();
 
 /**
  * Describes the package's own image for `software`.
  * @throws ValidationError for software or a series without a recipe
  */
-export function orderFor(
+export function buildSpecFor(
   subject: ErrorSubject,
   { kind, version }: Pick<SoftwareSpec, 'kind' | 'version'>,
-): ImageOrder {
+): BuildSpec {
   const key = `${kind}:${version}`;
   const order = orders.get(key) ?? readBuildSpec(subject, kind, version);
   orders.set(key, order);
   return order;
 }
 
-function readBuildSpec(subject: ErrorSubject, kind: string, series: string): ImageOrder {
+function readBuildSpec(subject: ErrorSubject, kind: string, series: string): BuildSpec {
   const read = (file: string): string =>
     readFileSync(join(RECIPES_FOLDER, kind, file), 'utf8').replaceAll('\r\n', '\n');
   const known = existsSync(join(RECIPES_FOLDER, kind, 'series.json'));

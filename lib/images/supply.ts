@@ -7,10 +7,10 @@ import { AgentError, Engine } from '../rollout/agent/engine';
 import { agentVariablesOf, resourcesIn } from '../rollout/status/stack-resources';
 import { defaultArchitecture, TRANSFER_SECONDS } from './architectures';
 import { Mirrors } from './mirrors';
-import { ImageOrder } from './order';
-import { orderFor, RECIPES_FOLDER } from './recipes';
-import { CARRIED_FILE, CarriedImage, IMAGES_FILE, WantedImage } from './wanted-image';
-import { ImageWorkshop } from './workshop';
+import { BuildSpec } from './build-spec';
+import { buildSpecFor, RECIPES_FOLDER } from './recipes';
+import { TRANSFERRED_FILE, TransferredImage, IMAGES_FILE, WantedImage } from './wanted-image';
+import { ImageBuilder } from './image-builder';
 
 type Print = (line: string) => void;
 
@@ -18,7 +18,7 @@ type Print = (line: string) => void;
 interface Job {
   /** The name that the stack's hosts use for it. */
   readonly name: string;
-  readonly order: ImageOrder;
+  readonly order: BuildSpec;
   /** @default the engine's */
   readonly architecture?: string;
   readonly mirrors: Mirrors;
@@ -27,7 +27,7 @@ interface Job {
 
 /** The images that the preflight of a Docker platform provides, and their engine. */
 interface EngineBuildSpecs extends EngineName {
-  readonly orders?: readonly ImageOrder[];
+  readonly orders?: readonly BuildSpec[];
   readonly mirrors?: Mirrors;
 }
 
@@ -54,13 +54,13 @@ export async function supplyImages(
 }
 
 /** Lists the images that a deploy of the stack in `directory` transfers to its machines. */
-export function carriedImages(directory: string): readonly CarriedImage[] {
-  const file = join(directory, CARRIED_FILE);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly CarriedImage[]) : [];
+export function transferredImages(directory: string): readonly TransferredImage[] {
+  const file = join(directory, TRANSFERRED_FILE);
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly TransferredImage[]) : [];
 }
 
 function ofServers(directory: string): readonly Job[] {
-  return carriedImages(directory).flatMap(({ name, order, mirrors }) =>
+  return transferredImages(directory).flatMap(({ name, order, mirrors }) =>
     order === undefined ? [] : { name, order, mirrors, engine: new DockerCommand() },
   );
 }
@@ -78,7 +78,7 @@ function ofMachines(directory: string, print: Print): readonly Job[] {
   const wanted = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly WantedImage[]) : [];
   return wanted.flatMap(({ kind, series: version, ...image }) => {
     try {
-      return { ...image, order: orderFor(image.name, { kind, version }), engine: new DockerCommand() };
+      return { ...image, order: buildSpecFor(image.name, { kind, version }), engine: new DockerCommand() };
     } catch (error) {
       if (!(error instanceof ValidationError)) throw error;
       print(`${image.name}: skipped, because this package builds no image for ${kind} ${version}`);
@@ -99,7 +99,7 @@ function assertOneArchitecture(jobs: readonly Job[]): void {
 }
 
 function provide({ engine, order, architecture, mirrors }: Job, print: Print): Promise<string> {
-  return new ImageWorkshop(engine, { recipes: RECIPES_FOLDER, mirrors, print }).provide(order, architecture);
+  return new ImageBuilder(engine, { recipes: RECIPES_FOLDER, mirrors, print }).provide(order, architecture);
 }
 
 async function push(job: Job, target: string, print: Print): Promise<void> {

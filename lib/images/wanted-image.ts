@@ -1,11 +1,11 @@
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { Mirrors } from './mirrors';
-import { ImageOrder } from './order';
+import { BuildSpec } from './build-spec';
 
 /** Lists the `WantedImage`s of a stack, in its synthesised folder. */
 export const IMAGES_FILE = 'images.json';
-/** Lists the `CarriedImage`s of a stack, in its synthesised folder. */
-export const CARRIED_FILE = 'machine-images.json';
+/** Lists the `TransferredImage`s of a stack, in its synthesised folder. */
+export const TRANSFERRED_FILE = 'machine-images.json';
 
 /** A host with a dot or a port, and a path below it. */
 const REGISTRY = /^(?:localhost|[\w-]+(?=[.:]))(?:\.[\w-]+)*(?::\d+)?(?:\/[a-z0-9]+(?:[._-]+[a-z0-9]+)*)*$/;
@@ -22,11 +22,11 @@ export interface WantedImage {
 }
 
 /** An image that a deploy transfers to machines, so that they need no registry. */
-export interface CarriedImage {
+export interface TransferredImage {
   /** The name that the machines use for it. */
   readonly name: string;
   /** Undefined for an image that the user has named. */
-  readonly order?: ImageOrder;
+  readonly order?: BuildSpec;
   /** Whether the local engine pulls a named image if it is missing. */
   readonly pulls: boolean;
   readonly mirrors: Mirrors;
@@ -42,7 +42,11 @@ export interface ImageArchive {
 /** The local source of the images that a deploy transfers. */
 export interface IImageStore {
   /** Writes an archive for `docker load` to `path`. Resolves to each image's name in the archive. */
-  save(images: readonly CarriedImage[], architecture: string, path: string): Promise<Record<string, string>>;
+  save(
+    images: readonly TransferredImage[],
+    architecture: string,
+    path: string,
+  ): Promise<Record<string, string>>;
 }
 
 /**

@@ -8,7 +8,7 @@ import { ProductMetrics } from '../core/model/metrics';
 import { defined, nameOf } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { problemsIn } from '../core/model/problems';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { isUnresolved } from '../core/model/unresolved';
@@ -104,7 +104,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   public constructor(scope: Construct, id: string, props: KafkaClusterProps<number | KafkaMemory>) {
     super(scope, id, props, KAFKA, new.target === KafkaCluster ? KAFKA_CLUSTER_PROPS : undefined);
     this.#props = props;
-    const { servers, declared, dedicated } = Refusals.gather(this, (refusals) => this.#planServers(refusals));
+    const { servers, declared, dedicated } = Problems.gather(this, (problems) => this.#planServers(problems));
     const { settings } = servers;
     this.#servers = servers;
     this.#dedicated = dedicated;
@@ -326,14 +326,14 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   /** Reserves the hosts, and collects the invalid properties of all servers. */
-  #planServers(refusals: Refusals): Plan {
-    const settings = settingsOf(refusals, this.#props, this.commonSettings);
+  #planServers(problems: Problems): Plan {
+    const settings = settingsOf(problems, this.#props, this.commonSettings);
     const declared = new KafkaDeclarations(this, settings, this.#props.defaultQuota);
     const hosts = this.reserveHosts({ count: settings.brokers, kinds: [KAFKA.kind] });
     const brokers = brokersOn(hosts);
     const dedicated = this.#createControllers({ cluster: this.hostGroupName, settings, brokers, declared });
     const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
-    checkProperties(refusals, settings, controllers, this.#placesOf(brokers));
+    checkProperties(problems, settings, controllers, this.#placesOf(brokers));
     return { servers: { settings, controllers, brokers }, declared, dedicated };
   }
 

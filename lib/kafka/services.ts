@@ -7,7 +7,7 @@ import { PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service'
 import { javaFailures } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
-import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
+import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
 import { certificateNames } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
 import { renderLog4j2Properties } from './config/log4j2-properties';

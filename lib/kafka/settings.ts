@@ -3,7 +3,7 @@ import { assertInteger, assertOneOf } from '../core/config/values';
 import { MOST_HOSTS } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions, OptionNames, withDefaults } from '../core/model/options';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { compareSeries } from '../core/model/series';
 import { CommonSettings, versionKindOf } from '../core/server-group';
 import { memoryByServer } from '../core/config/memory';
@@ -48,11 +48,11 @@ export interface KafkaSettings extends CommonSettings<KafkaVersion> {
  * @throws ValidationError for an option that is out of range, or that contradicts another
  */
 export function settingsOf(
-  refusals: Refusals,
+  problems: Problems,
   props: GivenKafkaProps,
   common: CommonSettings<KafkaVersion>,
 ): KafkaSettings {
-  const { subject } = refusals;
+  const { subject } = problems;
   const {
     metadataVersion,
     hosts: brokers = REPLICAS,
@@ -78,14 +78,14 @@ export function settingsOf(
     tls,
     memoryMiB: memoryOf(subject, props),
     timeouts: brokers > 1 || controllers > 1 ? timeouts : undefined,
-    properties: routed(refusals, {
+    properties: routed(problems, {
       broker: givenProperties(
-        refusals,
+        problems,
         // eslint-disable-next-line @typescript-eslint/no-deprecated -- still works
         { settings: props.settings, brokerProperties: props.brokerProperties },
         props.extraLines,
       ),
-      controller: givenProperties(refusals, { controllerProperties: props.controllerProperties }),
+      controller: givenProperties(problems, { controllerProperties: props.controllerProperties }),
     }),
   };
 }

@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import { ofKind, readableAsSingleContainers } from '../compatibility/single-container';
 import { assertLimits } from '../core/config/limits';
 import { assertInteger, assertOneOf } from '../core/config/values';
-import { noteFrontEnd } from '../core/front-ends';
+import { recordFrontEnd } from '../core/front-ends';
 import { HostGroup } from '../core/host-group';
 import { isListener, Listener } from '../core/listener';
 import { wildcardFor } from '../core/model/certificate';
@@ -129,7 +129,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const address = this.#clientAddresses[0] ?? '';
     // A listener that terminates or originates TLS needs different client settings from its servers.
     for (const { port, servers } of listeners.filter(({ tls, serverTls }) => !tls && !serverTls))
-      for (const server of servers) noteFrontEnd(this, server, { address, port });
+      for (const server of servers) recordFrontEnd(this, server, { address, port });
     for (const warning of dateWarnings(listeners)) Annotations.of(this).addWarning(warning);
     for (const { servers } of props.listeners) {
       for (const port of servers?.ports ?? []) servers?.connections.allowFrom(this, port, 'proxies');

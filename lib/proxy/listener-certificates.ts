@@ -6,7 +6,7 @@ import {
 } from '../core/model/certificate';
 import { readableFile } from '../core/model/server-service';
 import { FileSpec } from '../core/model/service';
-import { ServedPair } from '../core/tls/served-pair';
+import { ServedPair } from '../core/tls/served-certificate';
 import { HaproxyListenerConfig } from './config/haproxy-config';
 import { tlsPaths } from './config/haproxy-tls';
 

@@ -11,7 +11,7 @@ import {
 import { programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { DEFAULT_HAPROXY_VERSION, PREVIOUS_HAPROXY_VERSION } from './haproxy-version';
-import { withPairs } from '../core/tls/served-pair';
+import { withPairs } from '../core/tls/served-certificate';
 import { caFiles, endsTls, listenerCertificates } from './listener-certificates';
 import { proxyScripts } from './proxy-scripts';
 

@@ -15,7 +15,7 @@ import { ISecret } from '../core/model/secret';
 import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { ClientAccess } from '../core/operator-spec';
-import { withPairs } from '../core/tls/served-pair';
+import { withPairs } from '../core/tls/served-certificate';
 import { WatchedGroup } from '../core/watching/watchable';
 import { NodeFileOptions } from './added-file';
 import { brokerService } from './broker-service';
@@ -327,8 +327,8 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
         nodeType,
         staticShovels: additions.staticShovels,
         administrator: this.administratorName,
-        check: (refusals, before) => {
-          this.#setup.check(refusals, before, withRequired(this.plugins));
+        check: (problems, before) => {
+          this.#setup.check(problems, before, withRequired(this.plugins));
         },
       }),
       ...additions.files,

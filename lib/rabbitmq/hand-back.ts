@@ -1,5 +1,5 @@
 import { settingsOf } from './config/extra-conf';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { ServedTls } from '../core/model/tls';
 import { AMQP } from './protocols';
 
@@ -18,7 +18,7 @@ const CACHE = ['cache', 'rabbit_auth_backend_cache'];
  * Rejects lines that disable internal users, password authentication or plain AMQP connections.
  */
 export function assertHandBack(
-  refusals: Refusals,
+  problems: Problems,
   lines: readonly string[],
   { amqpPort, tls }: { readonly amqpPort: number; readonly tls: ServedTls | undefined },
 ): void {
@@ -26,7 +26,7 @@ export function assertHandBack(
   const values = (key: RegExp): string[] =>
     [...settings].filter(([name]) => key.test(name)).map(([, value]) => value);
   const reject = (got: string, way: string): void => {
-    refusals.add(
+    problems.add(
       `a standby must be able to log in to the active broker to hand messages back, got "${got}": ${way}, or use store 'moving'`,
     );
   };

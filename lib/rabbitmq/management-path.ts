@@ -1,5 +1,5 @@
 import { settingsOf } from './config/extra-conf';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 
 /** Finds the path of the management UI, with a slash at both ends. Proxies and checks follow it. */
 export function managementPathOf(lines: readonly string[]): string {
@@ -10,10 +10,10 @@ export function managementPathOf(lines: readonly string[]): string {
 }
 
 /** Rejects a path that is not valid in a URL. */
-export function assertManagementPath(refusals: Refusals, lines: readonly string[]): void {
+export function assertManagementPath(problems: Problems, lines: readonly string[]): void {
   const prefix = prefixOf(lines);
   if (/^[\w.~/-]*$/.test(prefix)) return;
-  refusals.add(
+  problems.add(
     `management.path_prefix must be letters, digits, and / . _ ~ -, got "${prefix}": write e.g. /rabbitmq`,
   );
 }

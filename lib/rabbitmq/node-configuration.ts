@@ -1,5 +1,5 @@
 import { ErrorSubject } from '../core/model/errors';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { NamedSecret } from '../core/model/secret';
 import { readableFile } from '../core/model/server-service';
 import { FileSpec } from '../core/model/service';
@@ -36,7 +36,7 @@ export interface NodeConfiguration extends RabbitMqConf, PeerDiscovery {
    * Adds further problems to the combined error. Receives the contents of the configuration files.
    * @default none
    */
-  readonly check?: (refusals: Refusals, files: readonly string[]) => void;
+  readonly check?: (problems: Problems, files: readonly string[]) => void;
 }
 
 /**
@@ -63,13 +63,13 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
     peers,
     ...(node.administrator === undefined ? [] : [`default_user = ${node.administrator}`]),
   ];
-  const extra = Refusals.gather(subject, (refusals) => {
-    const text = renderExtraConf(refusals, computed, extraLines);
-    assertAdvancedEntries(refusals, advancedEntries, {
+  const extra = Problems.gather(subject, (problems) => {
+    const text = renderExtraConf(problems, computed, extraLines);
+    assertAdvancedEntries(problems, advancedEntries, {
       tls: node.tls !== undefined,
       staticShovels: staticShovels.length > 0,
     });
-    node.check?.(refusals, [own, peers, text]);
+    node.check?.(problems, [own, peers, text]);
     return text;
   });
   const advanced = renderAdvancedConfig(staticShovels, advancedEntries, [...settingsOf(lines).keys()]);

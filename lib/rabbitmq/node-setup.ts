@@ -2,12 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostAlias } from '../core/model/host';
 import { assertKind, defined } from '../core/model/options';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { renamedOption } from '../core/model/renamed-option';
 import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { wildcardFor } from '../core/model/certificate';
-import { pathsOf as pathsOfPair, ServedPair } from '../core/tls/served-pair';
+import { pathsOf as pathsOfPair, ServedPair } from '../core/tls/served-certificate';
 import { addedFile, assertDistinctPaths, NodeFileOptions, NodeFiles } from './added-file';
 import { RabbitMqBrokersOptions } from './brokers-props';
 import { AdvancedEntry, parseAdvancedTerms } from './config/advanced-terms';
@@ -122,15 +122,15 @@ export class NodeSetup {
    * Adds the problems with the lines that their renderer does not check.
    * @param before contents of the configuration files that the broker reads before the settings
    */
-  public check(refusals: Refusals, before: readonly string[], plugins: readonly RabbitMqPlugin[]): void {
+  public check(problems: Problems, before: readonly string[], plugins: readonly RabbitMqPlugin[]): void {
     if (this.tlsConf?.clientCertificates === 'none' && settingsOf(this.lines).has(AUTHORITY_KEY))
-      refusals.add(
+      problems.add(
         `${AUTHORITY_KEY} is set by tls, but got a line for it: use tls.clientAuthority, or leave it out`,
       );
-    assertManagementPath(refusals, this.lines);
-    assertOwnAddresses(refusals, this.nodes, (node) => this.linesOf(node));
-    refusals.each(this.nodes, (node) => {
-      this.settings.render(node, before, refusals);
+    assertManagementPath(problems, this.lines);
+    assertOwnAddresses(problems, this.nodes, (node) => this.linesOf(node));
+    problems.each(this.nodes, (node) => {
+      this.settings.render(node, before, problems);
       assertListeners(this.subject, plugins, this.linesOf(node), this.tlsConf);
     });
   }

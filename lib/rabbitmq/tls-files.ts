@@ -1,7 +1,7 @@
 import { HostAlias } from '../core/model/host';
 import { readableFile } from '../core/model/server-service';
 import { FileSpec, PortSpec } from '../core/model/service';
-import { clientPair, nodePair, ServedPair } from '../core/tls/served-pair';
+import { clientPair, nodePair, ServedPair } from '../core/tls/served-certificate';
 import { RabbitMqSetting } from './config/extra-conf';
 import { renderDistributionEnvironment, renderDistributionOptions, TLS_PATHS } from './config/tls-conf';
 import { RabbitMqPlugin } from './plugins';

@@ -5,7 +5,7 @@ import { Command, PortSpec, Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../co
 import { assertOptions, OptionNames } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { ITopologySource, Topology } from '../core/model/topology';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { renamedOption } from '../core/model/renamed-option';
 import { nodeScript } from '../core/node/script';
 import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from './brokers';
@@ -96,8 +96,8 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     this.independentStores = store === 'independent';
     this.reclaims = this.independentStores && props.handBack !== 'as-connections-end';
     this.backup = [this.pair[1].name];
-    Refusals.gather(this, (refusals) => {
-      if (this.independentStores) assertHandBack(refusals, this.configuredLines, this);
+    Problems.gather(this, (problems) => {
+      if (this.independentStores) assertHandBack(problems, this.configuredLines, this);
       this.place();
     });
   }

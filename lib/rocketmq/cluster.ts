@@ -15,7 +15,7 @@ import { ProductMetrics } from '../core/model/metrics';
 import { has } from '../core/model/option-kinds';
 import { defined, nameOf, withDefaults } from '../core/model/options';
 import { ClientPort } from '../core/model/product';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { renamedOption } from '../core/model/renamed-option';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
@@ -117,8 +117,8 @@ export class RocketMqCluster
     }
     const memoryMiB = this.memory();
     const layout = { replication, copies, directMiB: directMiB(memoryMiB.broker) };
-    const { settings, hosts } = Refusals.gather(this, (refusals) => {
-      const combined = serverSettings(refusals, props, layout);
+    const { settings, hosts } = Problems.gather(this, (problems) => {
+      const combined = serverSettings(problems, props, layout);
       const all = new ClusterHosts(this, {
         name,
         version: this.version,
@@ -135,7 +135,7 @@ export class RocketMqCluster
         innerPassword,
         ...defined({ openFiles, logFormat, tls: props.tls }),
       });
-      all.checkProperties(refusals);
+      all.checkProperties(problems);
       return { settings: combined, hosts: all };
     });
     this.hosts = hosts;

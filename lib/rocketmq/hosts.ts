@@ -5,7 +5,7 @@ import { HostSpec } from '../core/model/host';
 import { LogFormat } from '../core/model/log-format';
 import { defined } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { ISecret } from '../core/model/secret';
 import { privateFile } from '../core/model/server-service';
 import { ChangeEffect, FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
@@ -97,14 +97,14 @@ export class ClusterHosts {
   }
 
   /** Collects an error for each given property that contradicts a server's own settings. */
-  public checkProperties(refusals: Refusals): void {
+  public checkProperties(problems: Problems): void {
     const { groups, settings } = this.props;
     for (const [place, group] of groups.entries())
-      this.brokerConf(refusals, this.host(group.hosts[0]), group, place);
+      this.brokerConf(problems, this.host(group.hosts[0]), group, place);
     // The advertised address is known only at synth.
     const advertised = valueOf(settings.proxyProperties, 'remotingAccessAddr') ?? this.host().address;
-    this.proxyJson(refusals, this.host(), advertised);
-    this.checkOwnPorts(refusals);
+    this.proxyJson(problems, this.host(), advertised);
+    this.checkOwnPorts(problems);
   }
 
   /**
@@ -131,7 +131,7 @@ export class ClusterHosts {
   }
 
   /** Rejects a port that a host's brokers would share, so that only one could start. */
-  private checkOwnPorts(refusals: Refusals): void {
+  private checkOwnPorts(problems: Problems): void {
     const { hosts, groups, settings } = this.props;
     // No broker reads fastListenPort, although many files have it. The two others are ours.
     const port = settings.brokerProperties.find(({ name }) =>
@@ -139,7 +139,7 @@ export class ClusterHosts {
     );
     const shared = hosts.find((_, index) => groups.filter((group) => group.hosts.includes(index)).length > 1);
     if (port === undefined || shared === undefined) return;
-    refusals.add(
+    problems.add(
       `${port.source} must not set a port, since several brokers are on ${shared.name}, got ${quoted(port)}: ` +
         (port.name.startsWith('metrics') ? 'use metrics' : 'leave it out, or use fewer groups'),
     );
@@ -265,7 +265,7 @@ export class ClusterHosts {
   }
 
   private brokerConf(
-    within: ErrorSubject | Refusals,
+    within: ErrorSubject | Problems,
     host: RocketMqHost,
     group: BrokerGroup,
     place: number,
@@ -286,7 +286,7 @@ export class ClusterHosts {
     });
   }
 
-  private proxyJson(within: ErrorSubject | Refusals, host: RocketMqHost, remotingAddress: string): string {
+  private proxyJson(within: ErrorSubject | Problems, host: RocketMqHost, remotingAddress: string): string {
     const { name, metrics, settings } = this.props;
     return renderProxyJson(within, {
       cluster: name,

@@ -3,7 +3,7 @@ import { has } from '../core/model/option-kinds';
 import { ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
-import { clientPair, withPairs } from '../core/tls/served-pair';
+import { clientPair, withPairs } from '../core/tls/served-certificate';
 import { GivenRocketMqProps, RocketMqTls } from './cluster-props';
 
 /** Removes a private key from the certificate string, which programs for earlier releases may include. */

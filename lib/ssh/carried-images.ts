@@ -6,14 +6,14 @@ import { SoftwareSpec } from '../core/model/service';
 import { describeValue } from '../core/model/unresolved';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
-import { orderFor, RECIPES_FOLDER } from '../images/recipes';
-import { CARRIED_FILE, CarriedImage } from '../images/wanted-image';
+import { buildSpecFor, RECIPES_FOLDER } from '../images/recipes';
+import { TRANSFERRED_FILE, TransferredImage } from '../images/wanted-image';
 import { SshPreparation } from './agent/request';
 import { SshPlatformProps } from './ssh-platform-props';
 
 /** The images that a deploy sends to the machines of a platform. */
 export class CarriedImages {
-  private readonly byName = new Map<string, CarriedImage>();
+  private readonly byName = new Map<string, TransferredImage>();
   private readonly mirrors: Mirrors;
   private readonly recipes: TerraformAsset;
 
@@ -26,7 +26,7 @@ export class CarriedImages {
       path: RECIPES_FOLDER,
       type: AssetType.DIRECTORY,
     });
-    listBesideStack(platform, CARRIED_FILE, () => this.described.images);
+    listBesideStack(platform, TRANSFERRED_FILE, () => this.described.images);
   }
 
   public get described(): Pick<SshPreparation, 'images' | 'recipes'> {
@@ -40,10 +40,10 @@ export class CarriedImages {
     return image.name;
   }
 
-  private imageFor(software: SoftwareSpec): Omit<CarriedImage, 'mirrors'> {
+  private imageFor(software: SoftwareSpec): Omit<TransferredImage, 'mirrors'> {
     const { images } = this.props;
     if (images === undefined) {
-      const order = orderFor(this.platform, software);
+      const order = buildSpecFor(this.platform, software);
       return { name: order.name, order, pulls: true };
     }
     const name = images.nameFor(this.platform, withRole(software));

@@ -1,5 +1,5 @@
 import { ErrorSubject } from '../core/model/errors';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { ISecret } from '../core/model/secret';
 import { HaproxyCheck } from '../proxy/config/haproxy-config';
 import { Directive, numberIn } from './config/directives';
@@ -40,10 +40,10 @@ export function primaryCheck(password: ISecret): HaproxyCheck {
  * @throws ValidationError for directives with which a previous primary passes the probe beside the new one
  */
 export function assertProbeHolds(subject: ErrorSubject, directives: readonly Directive[]): void {
-  Refusals.gather(subject, (refusals) => {
+  Problems.gather(subject, (problems) => {
     for (const name of ['min-replicas-to-write', 'min-replicas-max-lag']) {
       if (numberIn(directives, name) !== 0) continue;
-      refusals.add(
+      problems.add(
         `${name} must be above 0 with primaryListener, or the proxies also send writes to a previous primary, got 0: leave it out`,
       );
     }

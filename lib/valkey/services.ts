@@ -5,7 +5,7 @@ import { SecretForm } from '../core/model/secret-form';
 import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
-import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
+import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
 import { INNER_PASSWORD } from './config/common-lines';
 import { renderLimits } from './config/limits';
 import { renderUsersAcl } from './config/users-acl';

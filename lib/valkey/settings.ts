@@ -2,7 +2,7 @@ import { assertLimits } from '../core/config/limits';
 import { assertInteger } from '../core/config/values';
 import { MOST_HOSTS } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { compareSeries } from '../core/model/series';
 import { CommonSettings } from '../core/server-group';
 import { Directive, givenDirectives, numberIn, valueIn } from './config/directives';
@@ -31,20 +31,20 @@ export function settingsOf(
   assertLimits(subject, { memoryMiB });
   assertHosts(subject, hosts);
   assertInteger(subject, 'downAfterMilliseconds', downAfterMilliseconds, 500, 600_000);
-  const directives = Refusals.gather(subject, (refusals) => directivesOf(refusals, props, hosts));
+  const directives = Problems.gather(subject, (problems) => directivesOf(problems, props, hosts));
   if (common.logFormat === 'json') assertJsonLog(subject, common.version, directives);
   return { ...common, hosts, tls, memoryMiB, downAfterMilliseconds, directives };
 }
 
 function directivesOf(
-  refusals: Refusals,
+  problems: Problems,
   props: ValkeyReplicationProps,
   hosts: number,
 ): readonly Directive[] {
-  const directives = givenDirectives(refusals, props);
+  const directives = givenDirectives(problems, props);
   const needed = numberIn(directives, 'min-replicas-to-write') ?? 1;
   if (needed > hosts - 2) {
-    refusals.add(
+    problems.add(
       `min-replicas-to-write must leave one of ${hosts - 1} replicas to spare, or any restart stops all writes, got ${needed}: lower it, or add hosts`,
     );
   }

@@ -4,7 +4,7 @@ import { GroupSpec, HostAlias } from '../core/model/host';
 import { ProductMetrics } from '../core/model/metrics';
 import { defined } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
@@ -54,9 +54,9 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
       ZOOKEEPER,
       new.target === ZooKeeperEnsemble ? OPTIONS.ZooKeeperEnsembleProps : undefined,
     );
-    const { settings, zooCfg } = Refusals.gather(this, (refusals) => {
-      const read = settingsOf(refusals, props, this.commonSettings);
-      return { settings: read, zooCfg: renderZooCfg(refusals, read) };
+    const { settings, zooCfg } = Problems.gather(this, (problems) => {
+      const read = settingsOf(problems, props, this.commonSettings);
+      return { settings: read, zooCfg: renderZooCfg(problems, read) };
     });
     this.#settings = settings;
     const buffer = /^jute\.maxbuffer=(.*)/m.exec(zooCfg)?.[1];

@@ -7,7 +7,7 @@ import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { javaFailures } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
-import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
+import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
 import { heapMiBOf } from './config/heap';
 import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
 import { renderLogbackXml } from './config/logback-xml';

@@ -1,7 +1,7 @@
 import { givenProperties, GivenProperty } from '../core/config/given-properties';
 import { assertInteger } from '../core/config/values';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { Refusals } from '../core/model/refusals';
+import { Problems } from '../core/model/problem-collector';
 import { renamedOption } from '../core/model/renamed-option';
 import { describeValue } from '../core/model/unresolved';
 import { CommonSettings } from '../core/server-group';
@@ -29,20 +29,20 @@ export interface ZooKeeperSettings extends CommonSettings<ZooKeeperVersion> {
  * @throws ValidationError for an option that is out of range
  */
 export function settingsOf(
-  refusals: Refusals,
+  problems: Problems,
   props: ZooKeeperEnsembleProps,
   common: CommonSettings<ZooKeeperVersion>,
 ): ZooKeeperSettings {
   const { hosts = 3, anonymousClients = false, memoryMiB = DEFAULT_MEMORY_MIB } = props;
   const tls = props.tls && {
     ...props.tls,
-    plain: renamedOption(refusals.subject, props.tls, 'plain', 'allowPlaintext') ?? false,
+    plain: renamedOption(problems.subject, props.tls, 'plain', 'allowPlaintext') ?? false,
   };
-  assertHosts(refusals.subject, hosts);
-  assertInteger(refusals.subject, 'memoryMiB', memoryMiB, LEAST_MEMORY_MIB, 1024 * 1024);
+  assertHosts(problems.subject, hosts);
+  assertInteger(problems.subject, 'memoryMiB', memoryMiB, LEAST_MEMORY_MIB, 1024 * 1024);
   // eslint-disable-next-line @typescript-eslint/no-deprecated -- still works
   const records = { settings: props.settings, properties: props.properties };
-  const properties = givenProperties(refusals, records, props.extraLines);
+  const properties = givenProperties(problems, records, props.extraLines);
   return { ...common, hosts, anonymousClients, tls, memoryMiB, properties };
 }
 

@@ -2,8 +2,8 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { KEEPER_SOFTWARE } from '../../lib/backup/keepers';
-import { orderFor } from '../../lib/images/recipes';
+import { BACKUP_SOFTWARE } from '../../lib/backup/sidecars';
+import { buildSpecFor } from '../../lib/images/recipes';
 import { must } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
 import { EmptyProject } from '../../test/package/empty-project';
@@ -76,7 +76,16 @@ async function failing(code: number, ...words: readonly string[]): Promise<strin
 function withRestic(script: string): Promise<string> {
   const options = ['--rm', '--network=none', `--volume=${join(target, FIRST)}:/var/backups/brokers/cache`];
   const key = `--env=RESTIC_PASSWORD=${project.environment['TF_VAR_key'] ?? ''}`;
-  return must('docker', 'run', ...options, key, orderFor('page', KEEPER_SOFTWARE).name, 'sh', '-ec', script);
+  return must(
+    'docker',
+    'run',
+    ...options,
+    key,
+    buildSpecFor('page', BACKUP_SOFTWARE).name,
+    'sh',
+    '-ec',
+    script,
+  );
 }
 
 const removeHosts = (): Promise<void> => new Deployment({ prefix: 'e2e-page' } as never).remove();
@@ -153,9 +162,7 @@ describe('the page of the bad day', () => {
       /cannot be read back[^]*Nothing was overwritten/,
     );
     expect(await failing(3, 'status', '--verbose')).toMatch(/repository is damaged[^]*backup repair/);
-    expect(await type('Damaged backups')).toMatch(
-      /deleted the unreadable backup[^]*backups are readable/,
-    );
+    expect(await type('Damaged backups')).toMatch(/deleted the unreadable backup[^]*backups are readable/);
     await valkey('set', 'greeting', 'saved');
     await succeeding(project.brokers('backup', 'now'));
   });

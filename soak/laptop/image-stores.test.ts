@@ -8,13 +8,13 @@ import { fillBucket } from '../../lib/alicloud/agent/image-upload';
 import { ObjectFile, OssApi } from '../../lib/alicloud/agent/oss-api';
 import { BundleStore, storeEntries } from '../../lib/images/bundle-store';
 import { EngineStore } from '../../lib/images/engine-store';
-import { ImageOrder } from '../../lib/images/order';
-import { orderFor, RECIPES_FOLDER } from '../../lib/images/recipes';
+import { BuildSpec } from '../../lib/images/build-spec';
+import { buildSpecFor, RECIPES_FOLDER } from '../../lib/images/recipes';
 import { archiveProblem } from '../../lib/images/saved-images';
 import { supplyImages } from '../../lib/images/supply';
 import { writeTar } from '../../lib/images/tar-file';
-import { CarriedImage, IMAGES_FILE } from '../../lib/images/wanted-image';
-import { ImageWorkshop } from '../../lib/images/workshop';
+import { TransferredImage, IMAGES_FILE } from '../../lib/images/wanted-image';
+import { ImageBuilder } from '../../lib/images/image-builder';
 import { IO } from '../../lib/rollout/agent/console';
 import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { must } from '../../scripts/command';
@@ -37,13 +37,13 @@ const [recipes, archive] = [join(folder, 'recipes'), join(folder, 'images.tar')]
 const mirrors = { registry: REGISTRY };
 const print = (): void => undefined;
 const docker = new DockerCommand();
-const workshop = (more = {}): ImageWorkshop =>
-  new ImageWorkshop(docker, { recipes, mirrors: { ...mirrors, ...more }, print });
+const workshop = (more = {}): ImageBuilder =>
+  new ImageBuilder(docker, { recipes, mirrors: { ...mirrors, ...more }, print });
 let network: MachineNetwork;
 let laptop: LaptopEngine;
 
 /** Declares an image that is built on `base` by the Dockerfile `lines`. */
-function recipe(kind: string, series: string, base: string, lines: string): ImageOrder {
+function recipe(kind: string, series: string, base: string, lines: string): BuildSpec {
   mkdirSync(join(recipes, kind), { recursive: true });
   copyFileSync(join(RECIPES_FOLDER, 'check-series.sh'), join(recipes, 'check-series.sh'));
   writeFileSync(join(recipes, kind, 'Dockerfile'), `ARG BASE\nFROM $BASE\nARG DEBIAN_MIRROR=\n${lines}\n`);
@@ -52,7 +52,7 @@ function recipe(kind: string, series: string, base: string, lines: string): Imag
 
 const OFFICIAL = { name: `${PREFIX}/official:1.0-0123`, kind: 'official', official: 'rabbitmq:4.3.5' };
 const BUILT = recipe('built', '1.0', 'base:1', 'RUN echo "$http_proxy" >/build-proxy');
-const CARRIED: readonly CarriedImage[] = [
+const CARRIED: readonly TransferredImage[] = [
   ...[OFFICIAL, BUILT].map((order) => ({ name: order.name, order, pulls: true, mirrors })),
   { name: NAMED, pulls: true, mirrors },
 ];
@@ -86,7 +86,7 @@ class Bucket extends OssApi {
   }
 }
 
-async function upload(order: ImageOrder): Promise<string> {
+async function upload(order: BuildSpec): Promise<string> {
   const [name, address] = [`${order.name}-${OTHER}`, { bucket: 'acme', region: 'cn-hangzhou' }];
   const request = { ...address, recipes, mirrors, images: [{ name, order, architecture: OTHER }] };
   await fillBucket(new Bucket(address, () => Promise.resolve({}), {}), docker, request, { ...IO, print });
@@ -151,7 +151,7 @@ describe.each(['containerd', 'classic'] as const)('a laptop with the %s image st
     it('uploads the other architecture to OSS, and pushes it to a registry', async () => {
       for (const order of [OFFICIAL, BUILT]) expect(await loaded([await upload(order)])).toEqual([OTHER]);
 
-      const name = `${REGISTRY}/pushed/${orderFor('test', { kind: 'rabbitmq', version: '4.3' }).name.split('/').at(-1)}-${OTHER}`;
+      const name = `${REGISTRY}/pushed/${buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' }).name.split('/').at(-1)}-${OTHER}`;
       const wanted = { name, kind: 'rabbitmq', series: '4.3', architecture: OTHER, mirrors };
       writeFileSync(join(folder, IMAGES_FILE), JSON.stringify([wanted]));
       writeFileSync(join(folder, 'cdk.tf.json'), '{}');

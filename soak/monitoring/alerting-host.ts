@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { ISecret } from '../../lib/core/model/secret';
 import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceSpec } from '../../lib/core/model/service';
 import { deliveredFiles } from '../../lib/core/node/bundle';
-import { orderFor, RECIPES_FOLDER } from '../../lib/images/recipes';
-import { ImageWorkshop } from '../../lib/images/workshop';
+import { buildSpecFor, RECIPES_FOLDER } from '../../lib/images/recipes';
+import { ImageBuilder } from '../../lib/images/image-builder';
 import { Alerting } from '../../lib/monitoring/alerting/relay-config';
 import { alertingServices, alertingTools } from '../../lib/monitoring/alerting/services';
 import { MONITORING } from '../../lib/monitoring/product';
@@ -54,13 +54,13 @@ export class AlertingHost {
   }
 
   public async start(alerting: Alerting): Promise<void> {
-    const workshop = new ImageWorkshop(new DockerCommand(), {
+    const workshop = new ImageBuilder(new DockerCommand(), {
       recipes: RECIPES_FOLDER,
       mirrors: {},
       print: console.log,
     });
     const image = await workshop.provide(
-      orderFor('test', { kind: 'monitoring', version: SETTINGS.version.line }),
+      buildSpecFor('test', { kind: 'monitoring', version: SETTINGS.version.line }),
     );
     // Containers of a host share the network of an idle one.
     await must(

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord } from '../../lib/core/node/container-options';
+import { shellQuote } from '../../lib/core/node/container-options';
 import { withArguments } from '../../lib/machine/agent/commands';
 import { ROOT } from '../../scripts/load';
 import { Machine } from '../../simulator/lib';
@@ -20,6 +20,6 @@ export async function makeUntidy(server: Machine, loginShell: 'fish' | 'tcsh'): 
 
 /** Whether a TCP port of an untidy server accepts connections on its second interface. */
 export async function isPublic(server: Machine, port: number): Promise<boolean> {
-  const connect = shellWord(`: <>/dev/tcp/${PUBLIC_ADDRESS}/${port}`);
+  const connect = shellQuote(`: <>/dev/tcp/${PUBLIC_ADDRESS}/${port}`);
   return (await server.exec(`ip netns exec outside timeout 5 bash -c ${connect}`)).code === 0;
 }

@@ -7,7 +7,7 @@ import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
-import { agentService, madeContainer } from '../docker/agent-view';
+import { agentService, createdContainer } from '../docker/agent-view';
 import * as docker from '../docker/fixture';
 import { broker, platformIn } from './ecs-fixture';
 import { stackOf } from './synthesis';
@@ -57,7 +57,7 @@ describe('the same topology', () => {
   });
 
   it.each(HOSTS)('has the same bytes in the files of %s on an engine and on ECS', async (host) => {
-    const { files: copied } = await madeContainer(containers, host);
+    const { files: copied } = await createdContainer(containers, host);
     const { files } = userDataOf(cloud, host);
     for (const path of SHARED) {
       const text = files[path]?.text ?? '';

@@ -2,7 +2,7 @@ import { TerraformStack } from 'cdktf';
 import { EcsPlatform } from '../../lib/alicloud/ecs-platform';
 import { EcsPlatformProps } from '../../lib/alicloud/ecs-platform-props';
 import { boxOf } from '../../lib/diagram/boxes';
-import { pictureOf } from '../../lib/diagram/picture';
+import { diagramOf } from '../../lib/diagram/diagram';
 import { topologyOf } from '../../lib/diagram';
 import { Images } from '../../lib/core/images';
 import { GroupSpec } from '../../lib/core/model/host';
@@ -187,7 +187,7 @@ describe('the diff and diagram of a host with two services', () => {
   });
 
   it('has each service and its disk in the box of the host', () => {
-    const { nodes } = pictureOf('two', topologyOf(stackOf(build)));
+    const { nodes } = diagramOf('two', topologyOf(stackOf(build)));
     const node = nodes.find((each) => each.kind === 'host' && each.host.name === 'two-1');
     if (node === undefined) throw new Error('two-1 is not in the picture');
     const [, ...parts] = boxOf(node).parts.map(({ lines }) => lines.map(({ text }) => text).join('; '));

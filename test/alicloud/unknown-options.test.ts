@@ -13,7 +13,7 @@ import {
   PrivateDns,
   SecurityGroup,
 } from '../../lib/alicloud';
-import { Extra, Misspelt, refusesMisspelt } from '../core/model/misspelt';
+import { Extra, Misspelt, rejectsMisspelt } from '../core/model/misspelt';
 import { brokers } from '../proxy/fake-platform';
 import { frontOf, networkOf } from './brokers';
 import { broker, platformIn } from './ecs-fixture';
@@ -174,5 +174,5 @@ const CASES: readonly Misspelt[] = [
 ];
 
 describe('an unknown Alibaba Cloud option', () => {
-  refusesMisspelt(CASES);
+  rejectsMisspelt(CASES);
 });

@@ -1,4 +1,4 @@
-import { backupStatusOf, KeeperState } from '../../lib/rollout/operator/backup-status';
+import { backupStatusOf, SidecarState } from '../../lib/rollout/operator/backup-status';
 import { statusText } from '../../lib/rollout/status/status-text';
 import { verdictOf } from '../../lib/rollout/status/verdict';
 
@@ -7,7 +7,7 @@ const FAILING = { ...WELL, failed: 150, failure: 'no room' };
 const AHEAD = 60 * 86_400;
 
 describe('the status of backups', () => {
-  it.each<[string, KeeperState[], RegExp, string | undefined]>([
+  it.each<[string, SidecarState[], RegExp, string | undefined]>([
     ['has a time with its zone', [WELL], /newest is from 1970-01-01T00:01:40Z$/, undefined],
     ['has a failure', [WELL, FAILING], /FAILING: no room$/, 'now'],
     ['has no failure from before a backup', [{ ...WELL, newest: 160 }, FAILING], /02:40Z$/, undefined],

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PairFiles } from '../../lib/certificates/pair-folder';
+import { CertificateFiles } from '../../lib/certificates/certificate-folder';
 
 /** A certificate and its key as PEM, named as Node's options name them. */
 export interface Pair {
@@ -33,7 +33,7 @@ export class Authority {
   /**
    * @param source the name of a new CA, or the files of an existing one
    */
-  public constructor(source: string | PairFiles) {
+  public constructor(source: string | CertificateFiles) {
     writeFileSync(join(this.folder, 'ca.cnf'), SETTINGS);
     writeFileSync(join(this.folder, 'index'), '');
     if (typeof source === 'string') {
@@ -64,7 +64,7 @@ export class Authority {
   }
 
   /** Signs the certificate of `files` again, for other `years`. */
-  public reissue({ certificate, key }: PairFiles, years: readonly [number, number]): string {
+  public reissue({ certificate, key }: CertificateFiles, years: readonly [number, number]): string {
     const copy = ['-copy_extensions', 'copy'];
     this.openssl('x509', '-x509toreq', '-in', certificate, '-key', key, ...copy, '-out', 'request');
     return this.signRequest(years);

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { PairFiles } from '../../lib/certificates/pair-folder';
+import { CertificateFiles } from '../../lib/certificates/certificate-folder';
 
 /** How a certificate differs from a valid one. */
 export interface Flaws {
@@ -14,7 +14,7 @@ export interface Flaws {
   /** @default 'sha256' */
   readonly digest?: string;
   /** @default the root */
-  readonly issuer?: PairFiles;
+  readonly issuer?: CertificateFiles;
   /** @default those of a server and client that has all names */
   readonly extensions?: string;
 }
@@ -57,7 +57,7 @@ export class Pairs {
     return new Pairs([...addresses, ...hosts.map((host) => `DNS:${host}`)]);
   }
 
-  public issue(name: string, flaws: Flaws = {}): PairFiles {
+  public issue(name: string, flaws: Flaws = {}): CertificateFiles {
     const { key = curve('P-256'), digest = 'sha256', issuer = this.root } = flaws;
     const { extensions = `extendedKeyUsage=serverAuth,clientAuth\nsubjectAltName=${this.names.join()}` } =
       flaws;
@@ -84,7 +84,7 @@ export class Pairs {
   }
 
   /** Puts a certificate and its key into one file, as HAProxy's users have them. */
-  public joined({ certificate, key }: PairFiles): PairFiles {
+  public joined({ certificate, key }: CertificateFiles): CertificateFiles {
     const both = `${certificate}.both`;
     writeFileSync(both, readFileSync(certificate, 'utf8') + readFileSync(key, 'utf8'));
     return { certificate: both, key: both };
@@ -112,7 +112,7 @@ export class Pairs {
     rmSync(this.folder, { recursive: true });
   }
 
-  private filesOf(name: string): PairFiles {
+  private filesOf(name: string): CertificateFiles {
     return { certificate: join(this.folder, `${name}.crt`), key: join(this.folder, `${name}.key`) };
   }
 }

@@ -16,7 +16,7 @@ import { dirname, join } from 'node:path';
 import { Secret } from '../../lib/core/secret';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { BundleStore } from '../../lib/images/bundle-store';
-import { CARRIED_FILE, CarriedImage } from '../../lib/images/wanted-image';
+import { TRANSFERRED_FILE, TransferredImage } from '../../lib/images/wanted-image';
 import { CommandResult, eventually, must, run } from '../../scripts/command';
 import { ROOT } from '../docs/repository';
 
@@ -38,7 +38,7 @@ const SECRETS = {
   'password.txt': '',
   'other password.txt': '',
 };
-const imageOf = (name: string): CarriedImage => ({ name, pulls: false, mirrors: {} });
+const imageOf = (name: string): TransferredImage => ({ name, pulls: false, mirrors: {} });
 
 function write(folder: string, files: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(files)) {
@@ -90,7 +90,7 @@ beforeAll(async () => {
   });
   symlinkSync('a', join(root, 'saved/b'));
   write(root, {
-    [`made/stacks/mq/${CARRIED_FILE}`]: JSON.stringify(['a:1', 'docker.io/library/b:1'].map(imageOf)),
+    [`made/stacks/mq/${TRANSFERRED_FILE}`]: JSON.stringify(['a:1', 'docker.io/library/b:1'].map(imageOf)),
     'tools/docker': `#!/bin/sh\n[ "$1" != save ] || tar -cf "\${2#*=}" -C '${root}/saved' .\necho amd64`,
     'tools/terraform': 'terraform_remote_state',
   });

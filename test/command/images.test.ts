@@ -12,11 +12,11 @@ import {
 } from '../../lib/alicloud';
 import { Images } from '../../lib/core/images';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { orderFor } from '../../lib/images/recipes';
+import { buildSpecFor } from '../../lib/images/recipes';
 import { ValkeyReplication, ValkeyVersion } from '../../lib/valkey';
 import { ROOT } from '../docs/repository';
 
-const BUILT = orderFor('test', { kind: 'valkey', version: '9.1' }).name;
+const BUILT = buildSpecFor('test', { kind: 'valkey', version: '9.1' }).name;
 const TAG = BUILT.replace('cdktf-brokers/', '');
 const PUSH = '--push public.example.com/brokers';
 /** An engine for amd64 that has every image, and whose registry has the tag `mine`. */

@@ -2,7 +2,7 @@ import { App, TerraformStack } from 'cdktf';
 import { drawStack, topologyOf } from '../../lib/diagram';
 import { renderDot } from '../../lib/diagram/dot';
 import { layOut, Rectangle } from '../../lib/diagram/layout';
-import { Diagram, pictureOf } from '../../lib/diagram/picture';
+import { Diagram, diagramOf } from '../../lib/diagram/diagram';
 import { paint } from '../../lib/diagram/svg';
 import { Topology, TopologyService } from '../../lib/core/model/topology';
 import { createApp } from '../../stacks/app';
@@ -19,7 +19,7 @@ const NOTHING: Topology = {
 };
 
 function stackOf(name: string): Diagram {
-  return pictureOf(name, topologyOf(createApp({}).node.findChild(name)));
+  return diagramOf(name, topologyOf(createApp({}).node.findChild(name)));
 }
 
 function inside(inner: Rectangle, outer: Rectangle): boolean {
@@ -56,7 +56,7 @@ const diagrams = [
   ['local', stackOf('local')],
   ['prod', stackOf('prod')],
   ['warren', stackOf('warren')],
-  ['thirty hosts', pictureOf('thirty', topologyOf(thirtyHosts()))],
+  ['thirty hosts', diagramOf('thirty', topologyOf(thirtyHosts()))],
 ] as const;
 
 describe.each(diagrams)('the layout of %s', (_, diagram) => {
@@ -118,7 +118,7 @@ describe('a drawing', () => {
 
   it('accepts names with characters that are special in Graphviz or XML', async () => {
     const name = 'a "b" <c> & \\N d';
-    const diagram = pictureOf(name, {
+    const diagram = diagramOf(name, {
       ...NOTHING,
       areas: [{ id: 'area', kind: 'network', name, details: [name] }],
       hosts: ['cluster0', name].map((host, index) => ({
@@ -161,7 +161,7 @@ const BROKER: TopologyService = {
 describe('the input of the layout engine', () => {
   it('has a subgraph for each frame, room for the text of each box, and each line', () => {
     const dot = renderDot(
-      pictureOf('two', {
+      diagramOf('two', {
         ...NOTHING,
         areas: [
           { id: 'n', kind: 'network', name: 'net', details: ['VPC 10.0.0.0/16'] },

@@ -1,7 +1,7 @@
 import { text } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
 import { requestOf } from '../../bench/synthesised-stack';
-import { Turns } from '../../lib/rollout/agent/turns';
+import { SerialQueue } from '../../lib/rollout/agent/serial-queue';
 import { DockerService } from '../../lib/docker/agent/docker-service';
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 import { AgentGroup } from '../../lib/docker/agent/request';
@@ -73,7 +73,7 @@ export function agentService(resources: Resources, host: string, name?: string):
 /**
  * The container of a service of `host`, created by the real agent on an engine that only records commands.
  */
-export async function madeContainer(
+export async function createdContainer(
   resources: Resources,
   host: string,
   name?: string,
@@ -82,7 +82,7 @@ export async function madeContainer(
   const request = agentRequests(resources).find((group) => group.hosts.some(({ name }) => name === host));
   if (request === undefined) throw new Error(`no group has ${host}`);
   const engine = new NotingEngine();
-  await new DockerService(engine, request, placed, service, new Turns()).replace();
+  await new DockerService(engine, request, placed, service, new SerialQueue()).replace();
   return { arguments: engine.created, holder: engine.started, files: engine.files };
 }
 

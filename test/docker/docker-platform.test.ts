@@ -5,7 +5,7 @@ import { ValidationError } from '../../lib/core/model/errors';
 import { NamedSecret } from '../../lib/core/model/secret';
 import { Secret } from '../../lib/core/secret';
 import { nodeScript } from '../../lib/core/node/script';
-import { agentRequests, agentService, agentServices, madeContainer, provisionersOf } from './agent-view';
+import { agentRequests, agentService, agentServices, createdContainer, provisionersOf } from './agent-view';
 import {
   addressOf,
   group,
@@ -31,7 +31,7 @@ describe('DockerPlatform', () => {
     );
     const resources = resourcesOf(s);
     const [image = ''] = Object.keys(resources['docker_image'] ?? {});
-    const made = await madeContainer(resources, 'app-1');
+    const made = await createdContainer(resources, 'app-1');
     expect(made.arguments.filter((argument) => !argument.startsWith('--label='))).toEqual([
       '--name=app-1',
       '--hostname=app-1',
@@ -147,7 +147,7 @@ describe('DockerPlatform', () => {
       files: { '/etc/app.conf': 'motd = $${x} %%{y}\n' },
     });
     expect(agentService(resources, 'app-1').settings.environment).toEqual({ MOTD: '${x}' });
-    const { files } = await madeContainer(resources, 'app-1');
+    const { files } = await createdContainer(resources, 'app-1');
     expect(files['/opt/brokers/bundle']?.text).toBe(
       [
         '@@file /opt/brokers/bin/start\n#!/bin/sh\n',
@@ -170,7 +170,7 @@ describe('DockerPlatform', () => {
     } as const;
     platformIn(s).place(() => group(host('app-1', { files: [file] })));
     const resources = resourcesOf(s);
-    const { files } = await madeContainer(resources, 'app-1');
+    const { files } = await createdContainer(resources, 'app-1');
     expect(files['/opt/brokers/bundle']?.text).toMatch(/no end\n$/);
     expect(shown(resources)).toMatchObject({ files: { '/etc/open.conf': 'no end\n' } });
   });
@@ -200,7 +200,7 @@ describe('DockerPlatform', () => {
       ['docker_network', [...labels, state]],
       ['docker_volume', labels],
     ]);
-    const made = await madeContainer(resources, 'app-1');
+    const made = await createdContainer(resources, 'app-1');
     const ofContainer = made.arguments.filter((argument) => argument.startsWith('--label='));
     expect(ofContainer.slice(0, -1)).toEqual([
       ...labels.map(({ label, value }) => `--label=${label}=${value}`),
@@ -254,7 +254,7 @@ describe('DockerPlatform', () => {
     platformIn(s).place(() => group(host('app-1', { secrets: [{ name: 'cookie', secret }] })));
     const resources = resourcesOf(s);
     const value = 'sensitive(terraform_data.cookie.triggers_replace)';
-    const made = await madeContainer(resources, 'app-1');
+    const made = await createdContainer(resources, 'app-1');
     expect(made.files['/etc/brokers/secrets/cookie']).toEqual({ text: value, mode: '400' });
     expect(JSON.stringify(made.arguments)).not.toContain('terraform_data.cookie');
     const having = Object.values(resources)

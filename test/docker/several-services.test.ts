@@ -1,6 +1,6 @@
 import { HostSpec } from '../../lib/core/model/host';
 import { Secret } from '../../lib/core/secret';
-import { agentService, madeContainer } from './agent-view';
+import { agentService, createdContainer } from './agent-view';
 import { group, host, one, platformIn, Resources, resourcesOf, service, stack } from './fixture';
 
 /** A host with two services, whose files, scripts and secrets differ. */
@@ -41,7 +41,7 @@ function placed(): Resources {
 describe('several services of a host', () => {
   it('are containers of their own in the network of one that holds the address', async () => {
     const resources = placed();
-    const broker = await madeContainer(resources, 'app-1', 'broker');
+    const broker = await createdContainer(resources, 'app-1', 'broker');
     expect(broker.arguments).toEqual(
       expect.arrayContaining(['--name=app-1-broker', '--network=container:app-1']),
     );
@@ -68,7 +68,7 @@ describe('several services of a host', () => {
       { start: 'exporter\n' },
     ]);
     const secretsOf = async (name: string): Promise<string[]> =>
-      Object.keys((await madeContainer(resources, 'app-1', name)).files).filter((path) =>
+      Object.keys((await createdContainer(resources, 'app-1', name)).files).filter((path) =>
         path.includes('/secrets/'),
       );
     expect(await secretsOf('broker')).toEqual([]);

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { ImageArchives } from '../../lib/images/archives';
-import { orderFor, RECIPES_FOLDER } from '../../lib/images/recipes';
-import { CarriedImage } from '../../lib/images/wanted-image';
+import { buildSpecFor, RECIPES_FOLDER } from '../../lib/images/recipes';
+import { TransferredImage } from '../../lib/images/wanted-image';
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 import { writeSaved } from './saved-archive';
 
@@ -37,7 +37,7 @@ class SavingEngine extends Engine {
   }
 }
 
-const named = (name: string, pulls = false): CarriedImage => ({ name, pulls, mirrors: {} });
+const named = (name: string, pulls = false): TransferredImage => ({ name, pulls, mirrors: {} });
 
 function archivesOn(engine: Engine): ImageArchives {
   const archives = new ImageArchives({ recipes: RECIPES_FOLDER, print: () => undefined, engine });
@@ -64,7 +64,7 @@ describe('archives of images', () => {
   });
 
   it("have the images for the machine's CPU, each under a tag", async () => {
-    const order = orderFor('test', { kind: 'rabbitmq', version: '4.3' });
+    const order = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
     const engine = new SavingEngine({ 'a:1': 'amd64', b: 'arm64', 'b:latest': 'arm64' });
     const images = [{ ...named(order.name), order }, named('a:1', true), named('b', true)];
     const { names } = await archivesOn(engine).of(images, 'arm64');

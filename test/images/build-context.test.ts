@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { seriesMismatch, writeContext } from '../../lib/images/build-context';
-import { ImageOrder } from '../../lib/images/order';
-import { orderFor, RECIPES_FOLDER } from '../../lib/images/recipes';
+import { BuildSpec } from '../../lib/images/build-spec';
+import { buildSpecFor, RECIPES_FOLDER } from '../../lib/images/recipes';
 import { run } from '../../scripts/command';
 
 const root = mkdtempSync(join(tmpdir(), 'context-'));
@@ -17,7 +17,7 @@ const ALL = readdirSync(RECIPES_FOLDER)
     ),
   );
 
-function contextOf(order: ImageOrder, debian: string): (file: string) => string {
+function contextOf(order: BuildSpec, debian: string): (file: string) => string {
   const [folder, authorities] = [mkdtempSync(join(root, 'build-')), join(root, 'company.crt')];
   writeFileSync(authorities, 'company CA');
   writeContext(folder, order, { recipes: RECIPES_FOLDER, mirrors: { debian }, authorities });
@@ -29,7 +29,7 @@ afterAll(() => {
 });
 
 describe.each(ALL)('the build of %s %s', (kind, version) => {
-  const order = orderFor('test', { kind, version });
+  const order = buildSpecFor('test', { kind, version });
 
   it('ends with the check of its series', () => {
     const dockerfile = contextOf(order, 'http://example.com/debian')('Dockerfile');
@@ -63,7 +63,7 @@ describe('the check of the series', () => {
     });
     // A build's log also has the text of the script.
     const log = `${readFileSync(CHECK, 'utf8')}#9 0.2 ${output}`;
-    const order = orderFor('test', { kind: 'valkey', version: '9.1' });
+    const order = buildSpecFor('test', { kind: 'valkey', version: '9.1' });
     expect([code, seriesMismatch(order, log)]).toEqual([mismatch === undefined ? 0 : 1, mismatch]);
   });
 });

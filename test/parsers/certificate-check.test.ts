@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { PairFiles } from '../../lib/certificates/pair-folder';
+import { CertificateFiles } from '../../lib/certificates/certificate-folder';
 import { ServiceSpec } from '../../lib/core/model/service';
 import { deliveredFiles } from '../../lib/core/node/bundle';
 import { nodeScript } from '../../lib/core/node/script';
 import { Secret } from '../../lib/core/secret';
-import { ServedPair, withPairs } from '../../lib/core/tls/served-pair';
+import { ServedPair, withPairs } from '../../lib/core/tls/served-certificate';
 import { archiveOf } from '../../lib/rollout/agent/copies';
 import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { must, run } from '../../scripts/command';
@@ -28,7 +28,10 @@ interface Given extends Partial<
 }
 
 const read = (path: string): string => readFileSync(path, 'utf8');
-const textsOf = ({ certificate, key }: PairFiles): Given => ({ cert: read(certificate), key: read(key) });
+const textsOf = ({ certificate, key }: CertificateFiles): Given => ({
+  cert: read(certificate),
+  key: read(key),
+});
 const good = textsOf(pairs.issue('good'));
 
 function ofYears(years: readonly [number, number]): Given {

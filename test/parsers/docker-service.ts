@@ -1,4 +1,4 @@
-import { Turns } from '../../lib/rollout/agent/turns';
+import { SerialQueue } from '../../lib/rollout/agent/serial-queue';
 import { createMissing } from '../../lib/docker/agent/docker-hosts';
 import { DockerService } from '../../lib/docker/agent/docker-service';
 import { CommandResult } from '../../lib/rollout/agent/engine';
@@ -64,7 +64,7 @@ export function declared(what: Declared = {}, name = 'app'): DockerService {
   const [host] = request.hosts;
   const service = host?.services.find((each) => each.name === name);
   if (host === undefined || service === undefined) throw new Error(`there is no service ${name}`);
-  return new DockerService(new DockerCommand(), request, host, service, new Turns());
+  return new DockerService(new DockerCommand(), request, host, service, new SerialQueue());
 }
 
 /** Makes what is declared, and waits until its files are in place. */

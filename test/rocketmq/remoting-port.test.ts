@@ -1,7 +1,7 @@
 import { TerraformStack } from 'cdktf';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
-import { loginText } from '../../lib/rollout/operator/connect';
+import { credentialsText } from '../../lib/rollout/operator/connect';
 import { agentRequests } from '../docker/agent-view';
 import { platformOf, resourcesOf } from '../docker/fixture';
 import { clusterOf, proxySettings } from './cluster-fixture';
@@ -41,7 +41,7 @@ describe("connect for Spring's starter", () => {
     const requests = agentRequests(resourcesOf(TerraformStack.of(cluster)));
     const operator = requests.find(({ name }) => name === 'mq')?.operator;
     assert(operator);
-    return loginText(operator, { command: 'connect', user: 'shop', format }, 'p\\ö').split('\n');
+    return credentialsText(operator, { command: 'connect', user: 'shop', format }, 'p\\ö').split('\n');
   }
 
   it('prints the remoting port of the proxies, and the keys of producers and listeners', () => {

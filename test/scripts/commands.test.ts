@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pushedImages, registryImages } from '../../lib/environments';
-import { orderFor } from '../../lib/images/recipes';
+import { buildSpecFor } from '../../lib/images/recipes';
 import { ROOT } from '../../scripts/load';
 
 let checkout: string;
@@ -95,7 +95,7 @@ describe('images', () => {
 
   const calls = (): string => readFileSync(join(checkout, 'calls'), 'utf8');
   const result = (): unknown => JSON.parse(readFileSync(join(checkout, '.setup/images.json'), 'utf8'));
-  const nameOf = (kind: string, version: string): string => orderFor('test', { kind, version }).name;
+  const nameOf = (kind: string, version: string): string => buildSpecFor('test', { kind, version }).name;
   const [BROKER, PROXY] = [nameOf('rabbitmq', '4.3'), nameOf('proxy', '3.2')];
   const official = registryImages().rabbitmq['4.3'] ?? '';
   const NO_REGISTRY = 'echo "lookup registry.example.com: no such host" >&2; exit 1';
@@ -130,7 +130,9 @@ describe('images', () => {
 
   it('have the base of the proxies that a build by hand has', () => {
     const dockerfile = readFileSync(join(ROOT, 'images/proxy/Dockerfile'), 'utf8');
-    expect(dockerfile).toContain(`ARG BASE=${orderFor('test', { kind: 'proxy', version: '3.2' }).base}\n`);
+    expect(dockerfile).toContain(
+      `ARG BASE=${buildSpecFor('test', { kind: 'proxy', version: '3.2' }).base}\n`,
+    );
   });
 
   it('are built although a registry answers when that was asked for, and stay so', () => {

@@ -8,7 +8,7 @@ import { ServiceSpec } from '../../lib/core/model/service';
 import { topologyOf } from '../../lib/diagram';
 import { renderDot } from '../../lib/diagram/dot';
 import { layOut } from '../../lib/diagram/layout';
-import { pictureOf } from '../../lib/diagram/picture';
+import { diagramOf } from '../../lib/diagram/diagram';
 import { lastingFolders, PoolRequest } from '../../lib/machine/agent/pool/request';
 import { synthWithRequests } from '../rollout/requests';
 
@@ -77,7 +77,7 @@ describe('all products with a pair, monitoring and backups', () => {
   });
 
   it('are drawn with the proxy of a machine before its brokers', async () => {
-    const picture = pictureOf('local', topologyOf(everything({}, site(false)).stack));
+    const picture = diagramOf('local', topologyOf(everything({}, site(false)).stack));
     const { boxes } = await layOut(renderDot(picture), picture);
     const [proxy, broker] = ['front-1', 'orders-1'].map(
       (name) => boxes[picture.nodes.findIndex(({ id }) => id === name)],
@@ -93,7 +93,7 @@ describe('all products with a pair, monitoring and backups', () => {
       from: 2181,
       to: 2181,
     }));
-    const { edges } = pictureOf('local', {
+    const { edges } = diagramOf('local', {
       ...topology,
       firewalls: [{ id: 'all', members: topology.hosts, rules }],
     });
@@ -105,7 +105,7 @@ describe('all products with a pair, monitoring and backups', () => {
   });
 
   it('are drawn in the frames of their machines, with one box for all clients', () => {
-    const { nodes } = pictureOf('local', topologyOf(everything({}, site(false)).stack));
+    const { nodes } = diagramOf('local', topologyOf(everything({}, site(false)).stack));
     expect(nodes.filter(({ kind }) => kind === 'outside').map(({ id }) => id)).toEqual([
       'clients',
       'operators',

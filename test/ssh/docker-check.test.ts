@@ -11,7 +11,7 @@ function dockerOf(facts: string, offered = ''): Finding | undefined {
 /** Lists the lines of the fix for a system that has no Docker. */
 function fixFor(family: string, release: string, more = ''): readonly string[] {
   const facts = WITHOUT.replace('family debian', `family ${family}\nrelease ${release}\n${more}`);
-  return dockerOf(facts)?.cure?.split('\n') ?? [];
+  return dockerOf(facts)?.fix?.split('\n') ?? [];
 }
 
 describe('the Docker that a deploy would install', () => {
@@ -83,12 +83,12 @@ describe('the commands that install Docker', () => {
 it('names userns-remap, and how to get rid of it', () => {
   const found = dockerOf(`${FACTS}\nuserns-remap`);
   expect(found?.verdict).toBe('FAILED');
-  expect(found?.cure).toContain('remove userns-remap from /etc/docker/daemon.json');
+  expect(found?.fix).toContain('remove userns-remap from /etc/docker/daemon.json');
 });
 
 it('names the containers whose log has no limit yet, and their restart', () => {
   const server = serverWith(`${FACTS}\nunlimited shop.cache-1.server\nunlimited shop.cache-1.sentinel`);
   const found = findingsOf(server).find(({ topic }) => topic === 'logs');
   expect(found?.text).toContain('shop.cache-1.sentinel, shop.cache-1.server only after a restart');
-  expect(found?.cure).toMatch(/: npx cdktf-brokers restart cache-1$/);
+  expect(found?.fix).toMatch(/: npx cdktf-brokers restart cache-1$/);
 });

@@ -61,7 +61,7 @@ describe('the check of a machine', () => {
       topic: 'disk',
       verdict: 'FAILED',
       text: 'full',
-      cure: 'make room:\nrm x',
+      fix: 'make room:\nrm x',
     } as const;
     expect(tableOf([...findings, full], 2).split('\n')).toEqual([
       'CHECK  MACHINE  RESULT  FINDING',

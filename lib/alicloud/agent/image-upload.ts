@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { Mirrors } from '../../images/mirrors';
-import { ImageOrder } from '../../images/order';
+import { BuildSpec } from '../../images/build-spec';
 import { archiveProblem, saveImages } from '../../images/saved-images';
-import { ImageWorkshop } from '../../images/workshop';
+import { ImageBuilder } from '../../images/image-builder';
 import { DockerCommand } from '../../rollout/agent/docker-command';
 import { Engine } from '../../rollout/agent/engine';
 import { variable } from '../../rollout/agent/request';
@@ -30,7 +30,7 @@ export interface ImageUpload extends BucketAddress {
   readonly images: readonly {
     /** The name that the machines know it by. */
     readonly name: string;
-    readonly order: ImageOrder;
+    readonly order: BuildSpec;
     readonly architecture: string;
   }[];
 }
@@ -62,7 +62,7 @@ export async function fillBucket(
   const print = (line: string): void => {
     io.print(line);
   };
-  const workshop = new ImageWorkshop(engine, { recipes, mirrors, print });
+  const workshop = new ImageBuilder(engine, { recipes, mirrors, print });
   for (const { name, order, architecture } of images) {
     const key = archiveKey(name);
     const stored = await oss.find(key);

@@ -3,7 +3,7 @@
  * It needs Node.js and the provider's Alibaba Cloud credentials.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
-import { deployCluster, FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
+import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
@@ -14,7 +14,7 @@ import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { RollOutError } from '../../rollout/rules/control';
 import { admitOneOlderDisk } from '../../rollout/rules/older-disks';
 import { rollOut } from '../../rollout/rules/roll-out';
-import { labelled, sideBySide } from '../../rollout/rules/targets';
+import { labelled, inParallel } from '../../rollout/rules/targets';
 import { actOnAccount } from './account/actions';
 import { CloudAssistant } from './cloud-assistant';
 import { assertAllDeletable } from './deletion';
@@ -41,7 +41,7 @@ const DELIVERING = ['roll-out', 'resume', 'set-up', 'renew'];
 
 async function main(action: string | undefined): Promise<void> {
   if (action === FIRST_DEPLOY) {
-    noteFirstDeploy();
+    recordFirstDeploy();
     return;
   }
   if (action === 'account') return actOnAccount(process.env, IO);
@@ -119,7 +119,7 @@ async function rollOutMachines(
   const hosts = await withPossibleChanges(api, group.hosts, IO);
   const instances = hosts.map(({ instanceId }) => instanceId);
   await taggedUntilDone(api, instances, async (resumed) => {
-    const controls = await sideBySide(hosts, async (host) => {
+    const controls = await inParallel(hosts, async (host) => {
       const machine = new Machine(assistant, host.name, host.instanceId);
       const placed = placedHost(api, group, host, machine);
       try {
@@ -141,11 +141,11 @@ async function rollOutMachines(
       await admitOneOlderDisk(run, group.stack);
       await rollOut(control, IO);
       // Comes last, since a roll-out may bring services or a new system disk.
-      await sideBySide(reached, ({ name, disk }) => labelled(name, () => disk.install(diskAge)));
+      await inParallel(reached, ({ name, disk }) => labelled(name, () => disk.install(diskAge)));
     };
     // New machines start their services at first boot, before they are given the cluster id.
     const stopUnrecorded = async (): Promise<void> => {
-      await sideBySide(hosts, ({ name, instanceId }) =>
+      await inParallel(hosts, ({ name, instanceId }) =>
         stopMachine(new Machine(assistant, name, instanceId), { forGood: true }),
       );
     };

@@ -1,7 +1,7 @@
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutError } from '../../rollout/rules/control';
-import { passGates } from '../../rollout/rules/gates';
+import { passSafetyChecks } from '../../rollout/rules/safety-checks';
 import { brokenOf } from '../../rollout/rules/order';
 import { targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
@@ -93,7 +93,7 @@ async function drainAndStop(
   const broken = await brokenOf(run, own);
   const others = all.filter((target) => !own.includes(target));
   try {
-    await passGates(run, others, machine.name, own, (target) => !broken.includes(target));
+    await passSafetyChecks(run, others, machine.name, own, (target) => !broken.includes(target));
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
     throw new AgentError(

@@ -1,5 +1,5 @@
 import { ErrorSubject, ValidationError } from '../model/errors';
-import { Refusals } from '../model/refusals';
+import { Problems } from '../model/problem-collector';
 import { assertNoPlaceholder } from '../model/secret';
 
 /**
@@ -12,7 +12,7 @@ export function assertExtraLines(
   lines: readonly string[] | undefined,
   isOpening: (line: string) => string | undefined,
 ): void {
-  Refusals.gather(subject, (collector) =>
+  Problems.gather(subject, (collector) =>
     collector.each(lines ?? [], (line) => {
       assertOneLine(subject, line);
       const reason = isOpening(line);
@@ -52,7 +52,7 @@ export function assertNoContradiction(
 ): void {
   if (extra === undefined || extra.length === 0) return;
   const computed = new Map(own.map((line) => [keyOf(line), line] as const));
-  Refusals.gather(subject, (collector) => {
+  Problems.gather(subject, (collector) => {
     for (const line of extra) {
       const key = keyOf(line);
       const other = key === undefined ? undefined : computed.get(key);

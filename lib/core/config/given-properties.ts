@@ -1,6 +1,6 @@
 import { ErrorSubject, ValidationError } from '../model/errors';
 import { kindOf } from '../model/option-kinds';
-import { Refusals } from '../model/refusals';
+import { Problems } from '../model/problem-collector';
 import { assertNoPlaceholder } from '../model/secret';
 import { describeValue } from '../model/unresolved';
 import { assertExtraLines } from './extra-lines';
@@ -30,12 +30,12 @@ const NO_PROPERTY = /^(?:$|[#!])/;
  * @throws ValidationError listing every invalid line or entry, and every property with two values
  */
 export function givenProperties(
-  within: ErrorSubject | Refusals,
+  within: ErrorSubject | Problems,
   records: Readonly<Record<string, ServerProperties | undefined>>,
   lines: readonly string[] = [],
   written: (text: string) => string = escaped,
 ): readonly GivenProperty[] {
-  return Refusals.gather(within, (collector) => {
+  return Problems.gather(within, (collector) => {
     const { subject } = collector;
     const all = [
       ...collector.each(lines, (line) => ofLine(subject, line)),

@@ -1,22 +1,22 @@
 import { ErrorSubject } from '../model/errors';
-import { Refusals } from '../model/refusals';
+import { Problems } from '../model/problem-collector';
 import { GivenProperty, quoted } from './given-properties';
 
 /** Lines `key=value`, as Java reads them. */
 export type Properties = Readonly<Record<string, string | number | boolean>>;
 
 /** What to use instead of setting a property, by its name. Other generated properties cannot be changed. */
-export type Ways = Readonly<Record<string, string>>;
+export type Alternatives = Readonly<Record<string, string>>;
 
 /**
  * Renders a properties file, with the user's properties after ours.
  * @throws ValidationError as `additionsTo`
  */
 export function renderProperties(
-  within: ErrorSubject | Refusals,
+  within: ErrorSubject | Problems,
   properties: Properties,
   given: readonly GivenProperty[] = [],
-  alternatives: Ways = {},
+  alternatives: Alternatives = {},
 ): string {
   const added = additionsTo(within, properties, given, alternatives).map(({ name, value }) => [name, value]);
   return [...Object.entries(properties), ...added].map(([name, value]) => `${name}=${value}\n`).join('');
@@ -27,12 +27,12 @@ export function renderProperties(
  * @throws ValidationError listing every property that contradicts a generated one
  */
 export function additionsTo(
-  within: ErrorSubject | Refusals,
+  within: ErrorSubject | Problems,
   properties: Properties,
   given: readonly GivenProperty[],
-  alternatives: Ways,
+  alternatives: Alternatives,
 ): readonly GivenProperty[] {
-  return Refusals.gather(within, (collector) =>
+  return Problems.gather(within, (collector) =>
     given.filter((property) => {
       const { name, value, source } = property;
       if (!Object.hasOwn(properties, name)) return true;

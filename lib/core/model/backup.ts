@@ -1,7 +1,7 @@
 import { Command, ScriptSpec } from './service';
 
 /** Name of the backup sidecar, and of its image. */
-export const KEEPER = 'backup';
+export const BACKUP_SIDECAR = 'backup';
 /** Version of the backup format that this release writes. It can read all earlier versions too. */
 export const BACKUP_FORMAT = 1;
 /** Name of the secret from which user passwords are derived, on the hosts of a group with backups. */

@@ -286,4 +286,4 @@ export const SECRETS_DIRECTORY = '/etc/brokers/secrets';
 /** Where scripts live. */
 export const SCRIPTS_DIRECTORY = '/opt/brokers/bin';
 /** Path of the inter-node certificate and key. Adding or removing this file stops all hosts at once. */
-export const NODE_PAIR_PATH = '/etc/ssl/brokers/node.pem';
+export const NODE_CERTIFICATE_PATH = '/etc/ssl/brokers/node.pem';

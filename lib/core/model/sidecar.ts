@@ -1,4 +1,4 @@
-import { KEEPER } from './backup';
+import { BACKUP_SIDECAR } from './backup';
 import { isExporter } from './metrics';
 import { ServiceSpec } from './service';
 
@@ -44,7 +44,7 @@ export function sidecarService({ ready, ...given }: Sidecar): ServiceSpec {
 
 /** Returns whether a service is one that `watch` or a `Backup` has added. No cluster needs it. */
 export function isAdded(service: string): boolean {
-  return isExporter(service) || service.split('/').at(-1) === KEEPER;
+  return isExporter(service) || service.split('/').at(-1) === BACKUP_SIDECAR;
 }
 
 /** Returns whether a service is a sidecar: it has no clients or data, so it does not affect host health. */

@@ -44,7 +44,7 @@ export function containerOptions(settings: ContainerSettings): readonly Containe
     env: Object.entries(settings.environment).map((pair) => pair.join('=')),
     volume: Object.entries(settings.volumes).map((pair) => pair.join(':')),
     // The engine hands this command to a shell.
-    'health-cmd': [healthCheck.command.map(shellWord).join(' ')],
+    'health-cmd': [healthCheck.command.map(shellQuote).join(' ')],
     'health-interval': [`${healthCheck.intervalSeconds}s`],
     'health-timeout': [`${healthCheck.timeoutSeconds}s`],
     'health-start-period': [`${healthCheck.startPeriodSeconds}s`],
@@ -78,6 +78,6 @@ function parse(label: string): Readonly<Record<string, unknown>> | undefined {
 }
 
 /** Quotes `text` as a single shell argument. */
-export function shellWord(text: string): string {
+export function shellQuote(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

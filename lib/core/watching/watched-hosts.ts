@@ -3,7 +3,7 @@ import { programs } from '../model/image-needs';
 import { isExporter } from '../model/metrics';
 import { Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
 import { portVariables, SidecarPorts } from '../model/sidecar-ports';
-import { shellWord } from '../node/container-options';
+import { shellQuote } from '../node/container-options';
 import { nodeScript } from '../node/script';
 import { nodeExporter } from './exporters';
 
@@ -38,7 +38,7 @@ function reporting(service: ServiceSpec, ports: SidecarPorts): ServiceSpec {
     { command: [REPORTER, 'open-files'], everySeconds: 30 },
   ];
   const lines = all.map(({ everySeconds, command: args }) =>
-    [everySeconds, ...args.map(shellWord)].join(' '),
+    [everySeconds, ...args.map(shellQuote)].join(' '),
   );
   const folder = volumes.find(({ mountPath }) => mountPath.startsWith('/var/'))?.mountPath ?? '/';
   return {

@@ -1,6 +1,6 @@
 import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { ContainerHost, groupControlOf } from '../../rollout/agent/group-control';
-import { Turns } from '../../rollout/agent/turns';
+import { SerialQueue } from '../../rollout/agent/serial-queue';
 import { removeContainer } from './container';
 import { containerName, holderBesideMain, holderName } from './container-name';
 import { DockerService } from './docker-service';
@@ -17,7 +17,7 @@ const END_SECONDS = 20;
 /** Adapts `group` and its containers to the interface that the roll-out uses. */
 export function groupControl(engine: Engine, group: AgentGroup): ReturnType<typeof groupControlOf> {
   const hosts = group.hosts.map((host) => {
-    const turns = new Turns();
+    const turns = new SerialQueue();
     return {
       name: host.name,
       services: host.services.map((service) => new DockerService(engine, group, host, service, turns)),

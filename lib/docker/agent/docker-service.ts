@@ -4,7 +4,7 @@ import { Copy } from '../../rollout/agent/copies';
 import { DataFolder } from '../../rollout/agent/data-folder';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { otherMainService } from '../../rollout/agent/main-service';
-import { Turns } from '../../rollout/agent/turns';
+import { SerialQueue } from '../../rollout/agent/serial-queue';
 import { ServiceState } from '../../rollout/rules/control';
 import { createContainer, removeContainer, stopContainer, valueOf } from './container';
 import { GROUP_LABEL } from './labels';
@@ -26,7 +26,7 @@ export class DockerService extends ContainerService {
     private readonly host: DeclaredHost,
     service: DeclaredService,
     /** A host's services are created one at a time, because they share the holder of its address. */
-    private readonly turns: Turns,
+    private readonly turns: SerialQueue,
   ) {
     super(engine, containerName(host, service), service, [
       { to: UNPACK_PATH, text: group.unpack, mode: 0o755 },

@@ -5,7 +5,7 @@
  */
 import { rollOut } from '../../rollout/rules/roll-out';
 import { beforeMoves, groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
-import { deployCluster, FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
+import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { PUBLISHED_PORTS } from '../../rollout/agent/drift';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
@@ -35,7 +35,7 @@ async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise
 
 async function main(action: string | undefined): Promise<void> {
   if (action === FIRST_DEPLOY) {
-    noteFirstDeploy();
+    recordFirstDeploy();
     return;
   }
   if (action === 'begin') {

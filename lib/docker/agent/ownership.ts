@@ -1,4 +1,4 @@
-import { KEEPER } from '../../core/model/backup';
+import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { confirmedIn, KEY_COPIED_VARIABLE } from '../../core/terraform/confirmation';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { labelFilters, labelled, removeContainers } from './docker-hosts';
@@ -41,7 +41,7 @@ export async function begin(
         `new passwords and a new backup key, deploy with BROKERS_TAKE_OVER=${network} in the environment`,
     );
   }
-  const holder = containers.find(({ name, host }) => name === `${host}-${KEEPER}`);
+  const holder = containers.find(({ name, host }) => name === `${host}-${BACKUP_SIDECAR}`);
   if (holder !== undefined && confirmedIn(KEY_COPIED_VARIABLE).length === 0) {
     throw new AgentError(
       `${holder.name} may have the last copy of the backup key, and backups cannot be read without it. ` +

@@ -1,11 +1,11 @@
 import { BlockList } from 'node:net';
 import { NeededImage } from '../../core/model/image-needs';
 import { Mirrors } from '../../images/mirrors';
-import { ImageOrder } from '../../images/order';
-import { ImageWorkshop } from '../../images/workshop';
+import { BuildSpec } from '../../images/build-spec';
+import { ImageBuilder } from '../../images/image-builder';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { assertUsable } from '../../rollout/agent/image-check';
-import { sideBySide } from '../../rollout/rules/targets';
+import { inParallel } from '../../rollout/rules/targets';
 import { assertMemory, HostMemory } from './engine-memory';
 import { STACK_LABEL } from './labels';
 import { AgentPlatform } from './request';
@@ -21,7 +21,7 @@ export interface Preflight extends AgentPlatform {
   /** Whether a missing image is pulled. */
   readonly pulls: boolean;
   /** The images among them that this package provides. @default none */
-  readonly orders?: readonly ImageOrder[];
+  readonly orders?: readonly BuildSpec[];
   /** The folder with the build files of the package's images. */
   readonly recipes?: string;
   readonly mirrors?: Mirrors;
@@ -48,9 +48,9 @@ export async function preflight(engine: Engine, request: Preflight): Promise<voi
   await assertRoom(engine, request);
   const { labels, memory = {}, orders = [], recipes = '', mirrors = {} } = request;
   await assertMemory(engine, labels[STACK_LABEL] ?? '', memory);
-  const builder = new ImageWorkshop(engine, { recipes, mirrors, print: console.log });
+  const builder = new ImageBuilder(engine, { recipes, mirrors, print: console.log });
   for (const order of orders) await builder.provide(order);
-  await sideBySide(request.images, async (image) => {
+  await inParallel(request.images, async (image) => {
     const found = await engine.run(['image', 'inspect', '--format', '{{.Id}}', image.name]);
     if (found.code !== 0) await pull(engine, image.name, request.pulls);
     await assertUsable(engine, image);

@@ -1,5 +1,5 @@
 import { GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { OF_BROKERS, OF_CONTROLLERS } from './known-properties';
 
 /** Lists defaults of new topics. Brokers still read them, but the controllers' values count. */
@@ -18,15 +18,15 @@ export interface RoleProperties {
  * what controllers decide, since Kafka's tools show a broker's value. Rejects a property that would reach one
  * role with two values.
  */
-export function routed(refusals: Refusals, { broker, controller }: RoleProperties): RoleProperties {
+export function routed(problems: Problems, { broker, controller }: RoleProperties): RoleProperties {
   const among = (given: readonly GivenProperty[], names: readonly string[]) =>
     given.filter(({ name }) => names.includes(name));
   const without = (given: readonly GivenProperty[], names: readonly string[]) =>
     given.filter(({ name }) => !names.includes(name));
   return {
-    broker: joined(refusals, without(broker, OF_NEW_TOPICS), among(controller, OF_BROKERS)),
+    broker: joined(problems, without(broker, OF_NEW_TOPICS), among(controller, OF_BROKERS)),
     controller: joined(
-      refusals,
+      problems,
       without(controller, OF_BROKERS),
       among(broker, [...OF_CONTROLLERS, ...OF_NEW_TOPICS, REMOTE_STORAGE]),
     ),
@@ -40,14 +40,14 @@ export function numberOf(given: readonly GivenProperty[], name: string): number 
 }
 
 function joined(
-  refusals: Refusals,
+  problems: Problems,
   own: readonly GivenProperty[],
   handed: readonly GivenProperty[],
 ): readonly GivenProperty[] {
   const added = handed.filter((property) => {
     const first = own.find(({ name }) => name === property.name);
     if (first !== undefined && first.value.trim() !== property.value.trim()) {
-      refusals.add(
+      problems.add(
         `a property must have one value for the cluster, got ${quoted(first)} in ${first.source} ` +
           `and ${quoted(property)} in ${property.source}: keep one`,
       );

@@ -1,9 +1,9 @@
 import { GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
-import { additionsTo, Properties, renderProperties, Ways } from '../../core/config/properties';
+import { additionsTo, Properties, renderProperties, Alternatives } from '../../core/config/properties';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { secretPlaceholder } from '../../core/model/secret';
-import { NODE_AUTHORITY_PATH } from '../../core/tls/served-pair';
+import { NODE_CA_PATH } from '../../core/tls/served-certificate';
 import { DEFAULT_PARTITIONS } from '../declarations/topic';
 import { INNER_USER, passwordNameOf } from '../declarations/user';
 import { KAFKA_PORTS, KafkaMember } from '../members';
@@ -32,7 +32,7 @@ const LOGINS = 'leave it out, and give the users who need PLAIN the option saslP
 const FOLLOWS_HOSTS = 'leave it out, it follows hosts';
 const ZOOKEEPER = 'leave it out, controllers have replaced ZooKeeper';
 /** The fixes to suggest for properties that the library controls, whether or not a file has them. */
-const FIXES: Ways = {
+const FIXES: Alternatives = {
   'advertised.listeners': LISTENERS,
   'auto.create.topics.enable': 'use topics',
   'broker.id': PLACEMENT,
@@ -104,7 +104,7 @@ export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConf
 
 /** Rejects each given property that holds a secret, or that contradicts ours on any server. */
 export function checkProperties(
-  refusals: Refusals,
+  problems: Problems,
   settings: KafkaSettings,
   controllers: readonly KafkaMember[],
   brokers: readonly BrokerPlace[],
@@ -116,11 +116,11 @@ export function checkProperties(
   };
   for (const role of ['broker', 'controller'] as const) {
     const decided = files[role].map((fixed) => ({ ...impliedBy(fixed), ...fixed }));
-    refusals.each(settings.properties[role], (property) => {
-      assertAllowed(refusals.subject, decided, property);
+    problems.each(settings.properties[role], (property) => {
+      assertAllowed(problems.subject, decided, property);
     });
   }
-  checkTimeouts(refusals, settings);
+  checkTimeouts(problems, settings);
 }
 
 /** @throws ValidationError if the library controls `property`, unless it has the same value in all `files` */
@@ -272,7 +272,7 @@ function nodeTlsOf({ tls }: KafkaSettings, listener: 'inner' | 'controller'): Pr
     'keystore.type': 'PEM',
     'keystore.location': '/run/kafka/node.pem',
     'truststore.type': 'PEM',
-    'truststore.location': NODE_AUTHORITY_PATH,
+    'truststore.location': NODE_CA_PATH,
     'client.auth': 'required',
     'endpoint.identification.algorithm': '',
   };

@@ -1,6 +1,6 @@
 import { GivenProperty, quoted } from '../../core/config/given-properties';
 import { Properties } from '../../core/config/properties';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { KafkaTimeouts } from '../cluster-props';
 import { numberOf, RoleProperties } from './roles';
 
@@ -91,12 +91,12 @@ export function timeoutsOf(settings: TimeoutSettings, role: Role): Properties {
 }
 
 /** Rejects given timeouts with which a healthy broker would be fenced, or would never end a fetch. */
-export function checkTimeouts(refusals: Refusals, settings: TimeoutSettings): void {
+export function checkTimeouts(problems: Problems, settings: TimeoutSettings): void {
   const { broker } = settings.properties;
   const session = effective(settings, 'controller', SESSION);
   const heartbeat = exceeding(broker, HEARTBEAT, session / 2);
   if (heartbeat !== undefined) {
-    refusals.add(
+    problems.add(
       `${heartbeat.source} must send two heartbeats in a session of ${session} ms, ` +
         `got ${quoted(heartbeat)}, which fences a healthy broker: ` +
         `use ${Math.floor(session / 2)} or less, or raise ${SESSION}`,
@@ -105,7 +105,7 @@ export function checkTimeouts(refusals: Refusals, settings: TimeoutSettings): vo
   const request = numberOf(broker, REQUEST) ?? Infinity;
   const wait = exceeding(broker, FETCH_WAIT, request - 1);
   if (wait !== undefined) {
-    refusals.add(
+    problems.add(
       `${wait.source} must end a follower's fetch within ${REQUEST}=${request}, ` +
         `got ${quoted(wait)}: lower it`,
     );

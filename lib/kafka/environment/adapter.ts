@@ -6,7 +6,7 @@ import { ProductAdapter } from '../../environments/product-adapter';
 import { taggedImageProblems, topicUserProblems } from '../../environments/product-checks';
 import { ClusterPlace, Site } from '../../environments/site';
 import { declareTopics } from './topics';
-import { outputLogins } from '../../environments/logins';
+import { outputCredentials } from '../../environments/user-outputs';
 import { KAFKA_SETTINGS, KafkaClusterSettings } from './schema';
 
 /** Runs Kafka from the settings of an environment. */
@@ -32,7 +32,7 @@ function serveKafka(scope: Construct, site: Site): void {
   const password = site.createAppPassword();
   declareTopics(cluster, settings.topics, password, settings.topicOptions);
   site.output('bootstrap_servers', openToClients(site, cluster).join(','));
-  outputLogins(site, cluster, password);
+  outputCredentials(site, cluster, password);
 }
 
 /** Creates the configured front end, and returns the bootstrap servers. */

@@ -2,7 +2,7 @@ import { ValidationError } from '../../core/model/errors';
 import { defined } from '../../core/model/options';
 import { ISecret } from '../../core/model/secret';
 import { KafkaCluster, KafkaTopicOptions } from '../index';
-import { APP_NAME } from '../../environments/logins';
+import { APP_NAME } from '../../environments/user-outputs';
 
 type Options = { readonly [Name in keyof KafkaTopicOptions]?: KafkaTopicOptions[Name] | undefined };
 

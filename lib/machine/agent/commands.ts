@@ -1,6 +1,6 @@
 import { archiveOf, Copy } from '../../rollout/agent/copies';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { nodeScript } from '../../core/node/script';
 import { IMachine, MachineCommandOptions } from './machine';
 
@@ -22,7 +22,7 @@ export async function must(
 
 /** Quotes a program and its arguments for a POSIX shell. */
 export function commandLine(...args: readonly string[]): string {
-  return args.map(shellWord).join(' ');
+  return args.map(shellQuote).join(' ');
 }
 
 /** Turns the text of a shell script into a command that runs it with the given arguments. */

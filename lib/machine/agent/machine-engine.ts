@@ -4,7 +4,7 @@ import { commandLine, scriptCommand } from './commands';
 import { IMachine } from './machine';
 import { defined } from '../../core/model/options';
 import { FailurePattern } from '../../core/model/service';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 
 /** Output of the unit's clean-up commands when they find nothing. It is left out of error messages. */
 const UNIT_ASIDE = /^tail: |No such container/;
@@ -32,7 +32,7 @@ export class MachineEngine extends Engine {
     });
   }
 
-  public override confide(
+  public override execSecret(
     container: string,
     command: readonly string[],
     limitSeconds?: number,
@@ -56,7 +56,7 @@ export class MachineEngine extends Engine {
 
   /** Does nothing to a unit that systemd has started again by itself. */
   public override async revive(container: string): Promise<void> {
-    const { code, stderr } = await this.machine.exec(`systemctl start ${shellWord(`${container}.service`)}`);
+    const { code, stderr } = await this.machine.exec(`systemctl start ${shellQuote(`${container}.service`)}`);
     if (code !== 0) throw new AgentError(`${container} cannot be started: ${stderr.trim()}`);
   }
 

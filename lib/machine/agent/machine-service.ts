@@ -2,7 +2,7 @@ import { ContainerService } from '../../rollout/agent/container-service';
 import { CLUSTER_ID_SCRIPT, DataFolder, dataFoldersOf } from '../../rollout/agent/data-folder';
 import { ServiceStatus } from '../../rollout/agent/service-status';
 import { ServiceState } from '../../rollout/rules/control';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { serviceFolder } from '../../core/node/machine-folders';
 import { DELIVERY_SECONDS, scriptCommand } from './commands';
 import { MachineEngine } from './machine-engine';
@@ -23,7 +23,7 @@ export class MachineService extends ContainerService {
     private readonly service: MachineAgentService,
   ) {
     super(new MachineEngine(host.machine), service.container ?? service.name, service);
-    this.unit = shellWord(`${this.container}.service`);
+    this.unit = shellQuote(`${this.container}.service`);
     const folders = dataFoldersOf(service);
     this.data =
       folders &&

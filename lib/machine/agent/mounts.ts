@@ -1,5 +1,5 @@
 /** Finds data and backup folders that would not be there after a boot. */
-import { KEEPER } from '../../core/model/backup';
+import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { DeclaredService } from '../../rollout/agent/request';
 import { AgentError } from '../../rollout/agent/engine';
 import { must, scriptCommand } from './commands';
@@ -18,7 +18,7 @@ export interface MountProblem {
 /** Lists the folders of the machine in which `services` write backups. */
 export function backupFoldersOf(services: readonly DeclaredService[]): readonly string[] {
   return services
-    .filter(({ name }) => name === KEEPER)
+    .filter(({ name }) => name === BACKUP_SIDECAR)
     .flatMap(({ settings }) => Object.keys(settings.volumes))
     .filter((folder) => !OWN_FOLDER.test(folder));
 }

@@ -1,9 +1,9 @@
 import { NeededImage } from '../../core/model/image-needs';
 import { defined } from '../../core/model/options';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { sumOf } from '../../rollout/agent/checksums';
 import { Copy } from '../../rollout/agent/copies';
-import { Turns } from '../../rollout/agent/turns';
+import { SerialQueue } from '../../rollout/agent/serial-queue';
 import { DELIVERY_SECONDS, must } from './commands';
 import { IMachine } from './machine';
 
@@ -20,7 +20,7 @@ export interface MachineDifference {
 export abstract class UnitHost {
   private difference: Promise<MachineDifference> | undefined;
   /** Services are replaced one at a time, because they share the machine. */
-  private readonly turns = new Turns();
+  private readonly turns = new SerialQueue();
 
   protected constructor(public readonly machine: IMachine) {}
 
@@ -49,7 +49,7 @@ export abstract class UnitHost {
         await this.renewStopped(container, copies);
       } catch (error) {
         await this.machine
-          .exec(`systemctl start ${shellWord(`${container}.service`)}`)
+          .exec(`systemctl start ${shellQuote(`${container}.service`)}`)
           .catch(() => undefined);
         throw error;
       }
@@ -66,7 +66,7 @@ export abstract class UnitHost {
 
   /** Stops `containers` together. Skips one that has no unit yet. */
   protected async stop(containers: readonly string[], failure: string): Promise<void> {
-    const units = containers.map((name) => shellWord(`${name}.service`)).join(' ');
+    const units = containers.map((name) => shellQuote(`${name}.service`)).join(' ');
     await this.require(
       `cd ${UNITS} && ls ${units} 2>/dev/null | xargs -r systemctl stop`,
       failure,
@@ -87,6 +87,6 @@ export abstract class UnitHost {
 
   /** Reads the unit at `path`. A missing one is empty. */
   protected textOf(path: string): Promise<string> {
-    return this.require(`cat ${shellWord(path)} 2>/dev/null || :`, 'the unit cannot be read');
+    return this.require(`cat ${shellQuote(path)} 2>/dev/null || :`, 'the unit cannot be read');
   }
 }

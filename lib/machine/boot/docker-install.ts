@@ -1,5 +1,5 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { nodeScript } from '../../core/node/script';
 
 /** Systems that a node can run. `alinux-3` is Alibaba Cloud Linux 3. */
@@ -46,7 +46,7 @@ interface Installation {
 export function renderDockerInstall(subject: ErrorSubject, os: MachineOs, source: DockerSource): string {
   const { scripts, call } = installationOf(subject, os, source);
   const bodyOf = (name: string): string => nodeScript(name).text.replace(/^#!.*\n+/, '');
-  const args = ['set --', ...call.map(shellWord)].join(' ');
+  const args = ['set --', ...call.map(shellQuote)].join(' ');
   return ['#!/bin/sh', ...scripts.map(bodyOf), args, bodyOf('docker-start')].join('\n');
 }
 

@@ -1,7 +1,7 @@
 import { AlertRule, Series, Texts } from '../../core/model/metrics';
 import { defined } from '../../core/model/options';
 import { matching, seriesOf } from '../../core/model/promql';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { plannedStops } from '../../core/watching/planned-stops';
 import { CONDITION, HOST_STATE, OBSERVED, STATE } from '../../core/watching/recorded-series';
 import { alertExpression, INTERVAL_SECONDS, observedExpression, recordedExpression } from './alert-condition';
@@ -88,7 +88,7 @@ function render({ cluster, product }: ClusterView, rule: AlertRule, wording: Ale
   const { name, forSeconds, severity, role, summary, next, isCustom = false } = rule;
   const { language, stack, manualUrl } = wording;
   const [command = '', ...rest] = next.split(' ');
-  const named = rest[0]?.startsWith('--help') === true ? [] : [literal(shellWord(stack))];
+  const named = rest[0]?.startsWith('--help') === true ? [] : [literal(shellQuote(stack))];
   const args = rest.map((word) => {
     const [, label] = /^'\{(\w+)\}'$/.exec(word) ?? [];
     return label === undefined ? template(word, cluster) : quotedLabel(label);

@@ -1,4 +1,4 @@
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { AdvancedEntry } from './advanced-terms';
 import { isOnVolume } from './extra-conf';
 import { renderStaticShovels, StaticShovelConfig } from './static-shovels';
@@ -61,7 +61,7 @@ export function renderAdvancedConfig(
  * Each error names the option to use instead.
  */
 export function assertAdvancedEntries(
-  refusals: Refusals,
+  problems: Problems,
   given: readonly AdvancedEntry[],
   uses: { readonly tls: boolean; readonly staticShovels: boolean },
 ): void {
@@ -78,11 +78,11 @@ export function assertAdvancedEntries(
     const way = computed.find(([names]) => names.test(nameOf(entry)))?.[1];
     const got = `got ${entry.key}`;
     if (way !== undefined)
-      refusals.add(
+      problems.add(
         `advanced.${entry.application} must not override what the cluster computes, ${got}: ${way}`,
       );
     if (DATA_FOLDERS.test(nameOf(entry)) && !isOnVolume(/"([^"]*)"/.exec(entry.text)?.[1] ?? ''))
-      refusals.add(
+      problems.add(
         `advanced.${entry.application} must keep data below /var/lib/rabbitmq, ${got}: leave it out`,
       );
   }

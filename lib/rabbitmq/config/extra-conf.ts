@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertExtraLines } from '../../core/config/extra-lines';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { isUnresolved } from '../../core/model/unresolved';
 import { isSameValue } from './same-value';
 
@@ -116,7 +116,7 @@ export function parseSetting(line: string): RabbitMqSetting | undefined {
  *   another, takes the port of a computed listener, or would lose the data
  */
 export function renderExtraConf(
-  within: ErrorSubject | Refusals,
+  within: ErrorSubject | Problems,
   own: readonly string[],
   extra: readonly string[],
   what: LineKind = 'extra line',
@@ -141,8 +141,8 @@ export function renderExtraConf(
       `extra lines must not contradict each other, got "${setting.key} = ${before}" and "${line.trim()}": remove one`,
     );
   };
-  return Refusals.gather(within, (refusals) =>
-    refusals.each(extra, (line) => rendered(refusals.subject, line)).join(''),
+  return Problems.gather(within, (problems) =>
+    problems.each(extra, (line) => rendered(problems.subject, line)).join(''),
   );
 }
 

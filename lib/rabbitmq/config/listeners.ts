@@ -1,6 +1,6 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { HostAlias } from '../../core/model/host';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { ClientCertificates } from '../../core/model/tls';
 import { RabbitMqPlugin } from '../plugins';
 import { AMQP, Listener, Protocol, protocolsOf } from '../protocols';
@@ -116,7 +116,7 @@ export function assertListeners(
  * address once for each key: the broker would not start.
  */
 export function assertOwnAddresses(
-  refusals: Refusals,
+  problems: Problems,
   nodes: readonly HostAlias[],
   linesOf: (node: HostAlias) => readonly string[],
 ): void {
@@ -127,7 +127,7 @@ export function assertOwnAddresses(
       if (host === undefined || !ADDRESS_KEY.test(key) || rejected.has(key)) continue;
       if (host === node.address || LOOPBACK.test(host) || EVERYWHERE.test(host)) continue;
       rejected.add(key);
-      refusals.add(
+      problems.add(
         `${key} must work on all ${nodes.length} brokers, got ${host}, which is not an address of ${node.name}: it would not start; ` +
           `write settings: { '${key}': (node) => \`\${node.address}${port}\` }, use 127.0.0.1, or leave the line out`,
       );

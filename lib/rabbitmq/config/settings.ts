@@ -1,7 +1,7 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { HostAlias } from '../../core/model/host';
 import { has, kindOf } from '../../core/model/option-kinds';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { assertSecret, ISecret, NamedSecret, secretPlaceholder } from '../../core/model/secret';
 import { SecretForm } from '../../core/model/secret-form';
 import { secretNameOf } from '../../core/model/secret-name';
@@ -47,12 +47,12 @@ export class SettingLines {
       .flatMap(([key, value]) => (value === undefined ? [] : [[key, value] as const]))
       .sort(([one], [other]) => (one < other ? -1 : 1));
     const extra = settingsOf(extraLines);
-    Refusals.gather(subject, (refusals) => {
+    Problems.gather(subject, (problems) => {
       for (const [key] of this.entries) {
         if (!KEY.test(key))
-          refusals.add(`a key of settings must be words with dots between them, got ${JSON.stringify(key)}`);
+          problems.add(`a key of settings must be words with dots between them, got ${JSON.stringify(key)}`);
         if (extra.has(key))
-          refusals.add(`${key} must be set once, got it in settings and extraLines: remove one`);
+          problems.add(`${key} must be set once, got it in settings and extraLines: remove one`);
       }
     });
     const form = version.quotedSettings ? QUOTED_FORM : UNQUOTED_FORM;
@@ -68,8 +68,8 @@ export class SettingLines {
    * @throws ValidationError for a value that the format cannot hold
    */
   public linesOf(node: HostAlias): readonly string[] {
-    return Refusals.gather(this.subject, (refusals) =>
-      refusals.each(this.entries, ([key, value]) => {
+    return Problems.gather(this.subject, (problems) =>
+      problems.each(this.entries, ([key, value]) => {
         if (isSecret(value)) return `${key} = ${HIDDEN}`;
         return `${key} = ${this.written(key, typeof value === 'function' ? value(node) : value)}`;
       }),
@@ -84,7 +84,7 @@ export class SettingLines {
   public render(
     node: HostAlias,
     before: readonly string[],
-    within: ErrorSubject | Refusals = this.subject,
+    within: ErrorSubject | Problems = this.subject,
   ): string {
     const quote = this.version.quotedSettings ? "'" : '';
     const secretKeys = this.entries.flatMap(([key, value]) => (isSecret(value) ? [key] : []));

@@ -1,9 +1,9 @@
 import { ErrorSubject } from '../../core/model/errors';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { secretPlaceholder } from '../../core/model/secret';
 import { SecretForm } from '../../core/model/secret-form';
 import { GivenProperty, valueOf } from '../../core/config/given-properties';
-import { Properties, renderProperties, Ways } from '../../core/config/properties';
+import { Properties, renderProperties, Alternatives } from '../../core/config/properties';
 
 /** Placeholder for the servers' inter-node user. The entry point derives the name from the password. */
 export const INNER_USER = '@inner@';
@@ -58,18 +58,18 @@ export interface BrokerConfig {
 }
 
 /** The fixes to suggest for metrics properties of a broker or a proxy. */
-export const METRICS_FIXES: Ways = Object.fromEntries(
+export const METRICS_FIXES: Alternatives = Object.fromEntries(
   Object.keys(metricsProperties('', 0)).map((name) => [name, 'leave it out, metrics and watch set it']),
 );
 
 /** The fixes to suggest for authentication properties of a broker or a proxy. */
-export const AUTHENTICATION_FIXES: Ways = {
+export const AUTHENTICATION_FIXES: Alternatives = {
   authenticationEnabled: 'use authentication',
   authorizationEnabled: 'use authentication',
   innerClientAuthenticationCredentials: 'use innerPassword',
 };
 
-const FIXES: Ways = {
+const FIXES: Alternatives = {
   ...AUTHENTICATION_FIXES,
   ...METRICS_FIXES,
   initAuthenticationUser: 'use administrator',
@@ -110,7 +110,7 @@ export function metricsProperties(address: string, port: number | undefined): Pr
  * Renders a broker's configuration. Equal input gives equal bytes.
  * @throws ValidationError for a given property that contradicts ours
  */
-export function renderBrokerConf(within: ErrorSubject | Refusals, config: BrokerConfig): string {
+export function renderBrokerConf(within: ErrorSubject | Problems, config: BrokerConfig): string {
   const { cluster, group, address, port, metricsPort, nameServers, directory, retentionHours } = config;
   const { given = [], clientsMakeTopics = false, clientsMakeGroups = false } = config;
   const properties: Properties = {

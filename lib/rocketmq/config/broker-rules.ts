@@ -1,5 +1,5 @@
 import { GivenProperty, quoted } from '../../core/config/given-properties';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { RocketMqReplication } from '../cluster-props';
 import { FAILOVER } from './broker-conf';
 import { numberOf } from './value-kinds';
@@ -53,19 +53,19 @@ const DROPPING: readonly (readonly [name: string, value: RegExp, messages: strin
 
 /** Rejects each broker property that would break the cluster, its health checks or its guarantees. */
 export function checkBrokerRules(
-  refusals: Refusals,
+  problems: Problems,
   given: readonly GivenProperty[],
   facts: BrokerFacts,
 ): void {
   for (const { name, value, rule, fix = 'leave it out', holds = true } of rules(given, facts)) {
     const found = given.find((each) => each.name === name && value.test(each.value));
     if (holds && found !== undefined)
-      refusals.add(`${found.source} must not ${rule}, got ${quoted(found)}: ${fix}`);
+      problems.add(`${found.source} must not ${rule}, got ${quoted(found)}: ${fix}`);
   }
   for (const [beat, limit] of heartbeats(facts)) {
     const [every, within] = [numberOf(given, ...beat), numberOf(given, ...limit)];
     if (every < within) continue;
-    refusals.add(
+    problems.add(
       `${beat[0]} must be below ${limit[0]}, or a healthy broker would be treated as failed, ` +
         `got ${every} and ${within}: make the first at most half of the second`,
     );

@@ -1,5 +1,5 @@
 import { ErrorSubject } from '../../core/model/errors';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { secretPlaceholder } from '../../core/model/secret';
 import {
   AUTHENTICATION_FIXES,
@@ -9,7 +9,7 @@ import {
   metricsProperties,
 } from './broker-conf';
 import { GivenProperty } from '../../core/config/given-properties';
-import { additionsTo, Properties, Ways } from '../../core/config/properties';
+import { additionsTo, Properties, Alternatives } from '../../core/config/properties';
 
 /** Settings of a proxy, which clients of gRPC and of the remoting protocol connect to. */
 export interface RocketMqProxyConfig {
@@ -32,7 +32,7 @@ export interface RocketMqProxyConfig {
   readonly given?: readonly GivenProperty[];
 }
 
-const FIXES: Ways = {
+const FIXES: Alternatives = {
   ...AUTHENTICATION_FIXES,
   ...METRICS_FIXES,
   enableTopicMessageTypeCheck: "use topics: 'declared'",
@@ -55,7 +55,7 @@ const CACHE_LIMITS = {
  * Renders a proxy's configuration. Equal input gives equal bytes.
  * @throws ValidationError for a given property that contradicts ours
  */
-export function renderProxyJson(within: ErrorSubject | Refusals, config: RocketMqProxyConfig): string {
+export function renderProxyJson(within: ErrorSubject | Problems, config: RocketMqProxyConfig): string {
   const { cluster, address, remotingAddress = address, nameServers, grpcPort, remotingPort } = config;
   const { authentication = true, clientsMakeTopics = false, given = [] } = config;
   const provider = (kind: string): string => `org.apache.rocketmq.proxy.auth.Proxy${kind}MetadataProvider`;

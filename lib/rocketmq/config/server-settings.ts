@@ -1,6 +1,6 @@
 import { givenProperties, GivenProperty, valueOf } from '../../core/config/given-properties';
 import { assertInteger, assertOneOf } from '../../core/config/values';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { renamedOption } from '../../core/model/renamed-option';
 import { RocketMqClusterProps } from '../cluster-props';
 import { brokerPort } from '../ports';
@@ -48,32 +48,32 @@ const USUAL_PORTS = [`listenPort=${brokerPort(0)}`, `haListenPort=${brokerPort(0
 
 /**
  * Combines the options of a cluster with its properties. A property stands in for an unset option.
- * @param refusals collects each bad value, and each property that the cluster cannot follow
+ * @param problems collects each bad value, and each property that the cluster cannot follow
  */
 export function serverSettings(
-  refusals: Refusals,
+  problems: Problems,
   props: Omit<RocketMqClusterProps, 'tls' | 'memoryMiB'>,
   layout: Pick<BrokerFacts, 'replication' | 'copies' | 'directMiB'>,
 ): ServerSettings {
-  const { subject } = refusals;
+  const { subject } = problems;
   const lines = renamedOption(subject, props, 'extraLines', 'extraBrokerLines');
   const broker = givenProperties(
-    refusals,
+    problems,
     // eslint-disable-next-line @typescript-eslint/no-deprecated -- still works
     { settings: props.settings, brokerProperties: props.brokerProperties },
     lines,
   );
   const proxy = givenProperties(
-    refusals,
+    problems,
     { proxyProperties: props.proxyProperties },
     props.extraProxyLines,
     String,
   );
   const { authentication = true, topics } = props;
   if (topics !== undefined) assertOneOf(subject, 'topics', topics, ['declared', 'made-by-clients']);
-  const hours = refusals.attempt(() => retentionOf(refusals, props.retentionHours, broker));
+  const hours = problems.attempt(() => retentionOf(problems, props.retentionHours, broker));
   const facts = { ...layout, authentication, retentionHours: hours ?? RETENTION_HOURS };
-  checkBrokerRules(refusals, broker, facts);
+  checkBrokerRules(problems, broker, facts);
   const own = [...OF_ONE_BROKER, ...(layout.replication === 'controllers' ? OF_ONE_ELECTED : [])];
   const leftOut = [
     ...broker.filter(({ name }) => own.includes(name)),
@@ -83,10 +83,10 @@ export function serverSettings(
     (each) => !leftOut.includes(each) && !USUAL_PORTS.includes(`${each.name}=${each.value.trim()}`),
   );
   const proxyProperties = proxy.filter((each) => !leftOut.includes(each));
-  BROKER.checkValues(refusals, brokerProperties);
+  BROKER.checkValues(problems, brokerProperties);
   // A proxy reads JSON, where 0 and 1 are flags too.
   PROXY.checkValues(
-    refusals,
+    problems,
     proxyProperties.filter(({ value }) => value !== '0' && value !== '1'),
   );
   const makes = (name: string): boolean | undefined =>
@@ -117,7 +117,7 @@ function flagOf(given: readonly GivenProperty[], name: string): boolean | undefi
 
 /** Returns the retention that the code sets. */
 function retentionOf(
-  { subject }: Refusals,
+  { subject }: Problems,
   option: number | undefined,
   given: readonly GivenProperty[],
 ): number | undefined {

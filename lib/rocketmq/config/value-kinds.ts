@@ -1,6 +1,6 @@
 import { GivenProperty, quoted } from '../../core/config/given-properties';
 import { nearest } from '../../core/model/nearest';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 
 const KINDS = ['int', 'long', 'decimal', 'flag', 'text'] as const;
 type Kind = (typeof KINDS)[number];
@@ -34,11 +34,11 @@ export class KnownProperties {
   }
 
   /** Rejects each value that the server cannot parse. Trailing text only gets a warning. */
-  public checkValues(refusals: Refusals, given: readonly GivenProperty[]): void {
+  public checkValues(problems: Problems, given: readonly GivenProperty[]): void {
     for (const property of given) {
       const [rule, reads] = FORMS[this.kinds.get(property.name) ?? 'text'];
       if (reads(property.value) || WITH_TRAILER.test(property.value)) continue;
-      refusals.add(`${property.name} must be ${rule}, got ${quoted(property)}: correct it, or leave it out`);
+      problems.add(`${property.name} must be ${rule}, got ${quoted(property)}: correct it, or leave it out`);
     }
   }
 

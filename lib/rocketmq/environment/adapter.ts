@@ -5,7 +5,7 @@ import { RocketMqClusterProps } from '../cluster-props';
 import { ONE_ADDRESS, ProductAdapter } from '../../environments/product-adapter';
 import { topicUserProblems } from '../../environments/product-checks';
 import { ClusterPlace, Site } from '../../environments/site';
-import { outputLogins } from '../../environments/logins';
+import { outputCredentials } from '../../environments/user-outputs';
 import { declareTopics } from './topics';
 import { ROCKETMQ_SETTINGS, RocketMqClusterSettings } from './schema';
 
@@ -28,7 +28,7 @@ function serveRocketMq(scope: Construct, site: Site): void {
   const password = site.createAppPassword();
   declareTopics(cluster, settings.topics, password);
   openToClients(site, cluster);
-  outputLogins(site, cluster, password);
+  outputCredentials(site, cluster, password);
 }
 
 /** Runs one of several clusters with RocketMQ. */

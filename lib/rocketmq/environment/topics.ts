@@ -1,6 +1,6 @@
 import { ISecret } from '../../core/model/secret';
 import { RocketMqCluster } from '../cluster';
-import { APP_NAME } from '../../environments/logins';
+import { APP_NAME } from '../../environments/user-outputs';
 
 /** Declares topics with a consumer group each, and a user who may use all topics and groups. */
 export function declareTopics(cluster: RocketMqCluster, topics: readonly string[], password: ISecret): void {

@@ -1,6 +1,6 @@
 /** Compares the files of a container with the declared ones, by their checksums. */
 import { createHash } from 'node:crypto';
-import { Command, NODE_PAIR_PATH } from '../../core/model/service';
+import { Command, NODE_CERTIFICATE_PATH } from '../../core/model/service';
 import { shProgram } from '../../core/node/program';
 import { Effect, PutChange } from '../rules/control';
 import { Copy } from './copies';
@@ -14,7 +14,7 @@ export const UNAPPLIED = '/run/brokers/unapplied';
 
 /** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
 export function comparison(): Command {
-  return shProgram('rollout-compare', UNAPPLIED, NODE_PAIR_PATH, STAGED, RENDERED);
+  return shProgram('rollout-compare', UNAPPLIED, NODE_CERTIFICATE_PATH, STAGED, RENDERED);
 }
 
 /** The differing paths in a container, and whether an earlier delivery is still unapplied. */

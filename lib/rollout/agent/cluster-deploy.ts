@@ -4,13 +4,13 @@ import { shortDigest } from '../../core/model/digest';
 import { IGroupControl } from '../rules/control';
 import { ClusterDeploy, START_EMPTY_VARIABLE, withClusterId } from '../rules/identity-check';
 import { Run } from '../rules/targets';
-import { addNote, hasMarkerFile, removeNote } from './notes';
+import { addMarkerFile, hasMarkerFile, removeMarkerFile } from './marker-files';
 import { DeclaredGroup, variable } from './request';
 
 /** Holds the id of the resource that records the cluster, the time of its plan, and the time of this plan. */
 export const CLUSTER_VARIABLE = 'BROKERS_CLUSTER';
 
-/** The action of every agent that calls `noteFirstDeploy`. */
+/** The action of every agent that calls `recordFirstDeploy`. */
 export const FIRST_DEPLOY = 'first-deploy';
 
 type NamedGroup = Pick<DeclaredGroup, 'name' | 'stack'>;
@@ -41,8 +41,8 @@ export function recoveryOf({
  * Records on this computer that a cluster is new, until its roll-out succeeds.
  * The Terraform state has the cluster even if its first deploy fails before any disk has an id.
  */
-export function noteFirstDeploy(): void {
-  addNote(firstDeployMarker(variable(process.env, CLUSTER_VARIABLE)));
+export function recordFirstDeploy(): void {
+  addMarkerFile(firstDeployMarker(variable(process.env, CLUSTER_VARIABLE)));
 }
 
 /** Calls `withClusterId` with the settings from this process's environment. */
@@ -61,8 +61,8 @@ export async function deployCluster(
     newId: () => randomBytes(16).toString('hex'),
   };
   await withClusterId(run, { ...deploy, ...ofPlatform }, work);
-  removeNote(firstDeployMarker(resource));
-  removeNote(missingDataMarker(group));
+  removeMarkerFile(firstDeployMarker(resource));
+  removeMarkerFile(missingDataMarker(group));
 }
 
 function firstDeployMarker(resource: string): string {

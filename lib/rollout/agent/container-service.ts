@@ -1,5 +1,5 @@
 import { defined } from '../../core/model/options';
-import { NODE_PAIR_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
+import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { shProgram } from '../../core/node/program';
 import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { changeIn, comparison, Difference, differenceIn, digestOfText, sumOf, UNAPPLIED } from './checksums';
@@ -290,7 +290,9 @@ export abstract class ContainerService implements IServiceControl {
     const fullStop = this.secrets
       .filter(({ onChange, to }) => onChange === 'full-stop' && differing.paths.has(to))
       .map(({ name }) => name);
-    if (found.hasInterNodeCertificate !== this.declared.files.some(({ path }) => path === NODE_PAIR_PATH))
+    if (
+      found.hasInterNodeCertificate !== this.declared.files.some(({ path }) => path === NODE_CERTIFICATE_PATH)
+    )
       fullStop.push('tls.betweenNodes');
     this.beforeFullStop = fullStop.length > 0 ? await this.engine.startedAt(this.container) : undefined;
     return {

@@ -88,7 +88,7 @@ export abstract class Engine {
   }
 
   /** Runs `command` like `exec`, but no transport records its arguments or output, which may be secret. */
-  public confide(
+  public execSecret(
     container: string,
     command: readonly string[],
     limitSeconds?: number,
@@ -98,7 +98,7 @@ export abstract class Engine {
 
   /** Runs `command` in a container for the person at this terminal, and returns its exit code. */
   public async attach(container: string, command: readonly string[]): Promise<number> {
-    const { code, stdout, stderr } = await this.confide(container, command, ATTACH_SECONDS);
+    const { code, stdout, stderr } = await this.execSecret(container, command, ATTACH_SECONDS);
     process.stdout.write(stdout);
     process.stderr.write(stderr);
     return code;

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { CommandResult, Engine } from './engine';
 
 type Arguments = readonly string[];
@@ -17,7 +17,7 @@ export async function execAll<Commands extends readonly Arguments[]>(
 ): Promise<{ readonly [Index in keyof Commands]: CommandResult }> {
   const mark = randomUUID();
   const script = commands
-    .map((args) => `(${args.map(shellWord).join(' ')}); echo "${mark} $?"; echo ${mark} >&2`)
+    .map((args) => `(${args.map(shellQuote).join(' ')}); echo "${mark} $?"; echo ${mark} >&2`)
     .join('\n');
   const whole = await engine.exec(container, ['sh', '-c', script], { limitSeconds });
   const outputs = whole.stdout.split(new RegExp(`${mark} (\\d+)\n`));

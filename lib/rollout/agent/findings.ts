@@ -6,15 +6,15 @@ export interface Finding {
   readonly verdict: 'ok' | 'warning' | 'FAILED';
   readonly text: string;
   /** The fix. Present unless the verdict is `ok`. Each line after the first is a command. */
-  readonly cure?: string;
+  readonly fix?: string;
 }
 
 /** A finding before it has a machine and a topic. */
-export type Verdict = Pick<Finding, 'verdict' | 'text' | 'cure'>;
+export type Verdict = Pick<Finding, 'verdict' | 'text' | 'fix'>;
 
 export const ok = (text: string): Verdict => ({ verdict: 'ok', text });
-export const warning = (text: string, cure: string): Verdict => ({ verdict: 'warning', text, cure });
-export const failure = (text: string, cure: string): Verdict => ({ verdict: 'FAILED', text, cure });
+export const warning = (text: string, fix: string): Verdict => ({ verdict: 'warning', text, fix });
+export const failure = (text: string, fix: string): Verdict => ({ verdict: 'FAILED', text, fix });
 
 export function hasFailed({ verdict }: Verdict): boolean {
   return verdict === 'FAILED';
@@ -23,7 +23,7 @@ export function hasFailed({ verdict }: Verdict): boolean {
 /** Formats findings by topic, each with its fix below. A finding that all `machines` share takes one row. */
 export function tableOf(findings: readonly Finding[], machines: number, heading = 'MACHINE'): string {
   const topics = [...new Set(findings.map(({ topic }) => topic))];
-  const keyOf = ({ topic, verdict, text, cure }: Finding): string => [topic, verdict, text, cure].join('\n');
+  const keyOf = ({ topic, verdict, text, fix }: Finding): string => [topic, verdict, text, fix].join('\n');
   const rows = topics
     .flatMap((topic) => findings.filter((finding) => finding.topic === topic))
     .flatMap((finding) => {
@@ -31,9 +31,9 @@ export function tableOf(findings: readonly Finding[], machines: number, heading 
       if (machines < 2 || new Set(alike.map(({ machine }) => machine)).size < machines) return [finding];
       return alike[0] === finding ? [{ ...finding, machine: 'all' }] : [];
     })
-    .flatMap(({ topic, machine, verdict, text, cure }) => [
+    .flatMap(({ topic, machine, verdict, text, fix }) => [
       [topic, machine, verdict, text],
-      ...(cure?.split('\n') ?? []).map((line, index) => ['', '', '', `${index === 0 ? '->' : '  '} ${line}`]),
+      ...(fix?.split('\n') ?? []).map((line, index) => ['', '', '', `${index === 0 ? '->' : '  '} ${line}`]),
     ]);
   const table = [['CHECK', heading, 'RESULT', 'FINDING'], ...rows];
   const widths = [0, 1, 2].map((column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));

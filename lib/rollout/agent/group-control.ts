@@ -1,4 +1,4 @@
-import { KEEPER } from '../../core/model/backup';
+import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { IGroupControl, IHostControl } from '../rules/control';
 import { ASK_SECONDS, ContainerService, WORK_SECONDS } from './container-service';
@@ -37,7 +37,7 @@ export function groupControlOf(
   };
   const warnings = async (): Promise<string> => {
     const command = [...(group.backup?.keeper ?? []), 'warnings'];
-    const sidecars = hosts.flatMap(({ services }) => services).filter(({ name }) => name === KEEPER);
+    const sidecars = hosts.flatMap(({ services }) => services).filter(({ name }) => name === BACKUP_SIDECAR);
     const output = await Promise.all(
       (group.backup === undefined ? [] : sidecars).map((each) =>
         each.requireAnswer(command, ASK_SECONDS).catch(() => ''),

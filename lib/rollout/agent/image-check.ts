@@ -1,5 +1,5 @@
 import { NeededImage } from '../../core/model/image-needs';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { AgentError, Engine, engineReason, TIMED_OUT } from './engine';
 
 /** Exit codes of `docker run` for an entry point that cannot be executed, or is missing. */
@@ -19,7 +19,7 @@ export async function assertUsable(
   options?: readonly string[],
 ): Promise<void> {
   const script = Object.entries(needs)
-    .map(([need, test]) => `(${test}) >/dev/null 2>&1 || echo ${shellWord(need)}`)
+    .map(([need, test]) => `(${test}) >/dev/null 2>&1 || echo ${shellQuote(need)}`)
     .join('\n');
   const { code, stdout, stderr } = await engine.run([
     'run',

@@ -1,6 +1,6 @@
 /** Lets a running service validate its new files, which are staged beside the installed ones. */
 import { Command, ServiceOperations } from '../../core/model/service';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { shProgram } from '../../core/node/program';
 
 /** Container folders for files that await their check: as delivered, and rendered with secrets. */
@@ -17,6 +17,6 @@ export function stagedCheck(operations: ServiceOperations, name: 'check' | 'upgr
   const ofCertificates =
     certificates === undefined
       ? ''
-      : `${STAGED}${[...certificates, 'check', RENDERED].map(shellWord).join(' ')}`;
+      : `${STAGED}${[...certificates, 'check', RENDERED].map(shellQuote).join(' ')}`;
   return shProgram('rollout-check-staged', STAGED, RENDERED, ofCertificates, name, ...(args ?? []));
 }

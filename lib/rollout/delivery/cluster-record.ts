@@ -5,7 +5,7 @@ import { TerraformData } from '../../core/terraform/terraform-data';
 import { CLUSTER_VARIABLE, FIRST_DEPLOY, missingDataMarker, startsEmpty } from '../agent/cluster-deploy';
 import { AgentProgram } from './agent-program';
 import { checkDataBeforeDeploy } from './data-check';
-import { triggerWhileNoted } from './note-trigger';
+import { triggerWhileMarked } from './marker-trigger';
 
 /**
  * Records in the state that a cluster has been deployed, and when. A later roll-out that finds no data on any
@@ -30,7 +30,7 @@ export class ClusterRecord {
     const stack = TerraformStack.of(scope);
     checkDataBeforeDeploy(stack);
     const note = missingDataMarker({ stack: stack.node.id, name });
-    this.triggers = { data: triggerWhileNoted([note], startsEmpty(name)) };
+    this.triggers = { data: triggerWhileMarked([note], startsEmpty(name)) };
   }
 
   /** Copies the dependencies of `rollOut`, so that a first deploy that fails earlier leaves no record. */

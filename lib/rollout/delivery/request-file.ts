@@ -84,7 +84,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     // A running agent must not read half a file.
     writeFileSync(`${path}.${process.pid}`, this.rendered.text);
     renameSync(`${path}.${process.pid}`, path);
-    removeFormerRequests(directory);
+    removeOldRequests(directory);
   }
 
   private variables(others: (rendered: Rendered) => Variables): Variables {
@@ -128,7 +128,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
 }
 
 /** Removes the requests that no synth has written for a day from the folder of a synthesised stack. */
-export function removeFormerRequests(directory: string): void {
+export function removeOldRequests(directory: string): void {
   const folder = join(directory, FOLDER);
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const written = statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? Infinity;

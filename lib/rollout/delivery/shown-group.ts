@@ -3,7 +3,7 @@ import { IResolveContext } from 'cdktf';
 import { shortDigest } from '../../core/model/digest';
 import { HostSpec } from '../../core/model/host';
 import { describeReference } from '../../core/model/secret-reference';
-import { NODE_PAIR_PATH, ScriptSpec, ServiceSpec } from '../../core/model/service';
+import { NODE_CERTIFICATE_PATH, ScriptSpec, ServiceSpec } from '../../core/model/service';
 import { deliveredFiles, MANIFEST_PATH } from '../../core/node/bundle';
 import { ContainerSettings } from '../../core/node/container-options';
 import { effectiveUnitWithoutSettings } from '../../core/node/effective-unit';
@@ -88,7 +88,7 @@ function shownFiles(host: HostSpec, service: ServiceSpec): readonly Shown[] {
       ? []
       : shown(effectOfFile(service, file), 'file_permissions', { [file.path]: value });
   });
-  const hasNodeTls = service.files.some(({ path }) => path === NODE_PAIR_PATH);
+  const hasNodeTls = service.files.some(({ path }) => path === NODE_CERTIFICATE_PATH);
   return [
     ...texts,
     ...permissions,

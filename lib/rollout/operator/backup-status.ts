@@ -5,7 +5,7 @@ import { BackupStatus } from '../agent/drift';
 const SKEW_SECONDS = 300;
 
 /** Holds one backup sidecar's view of the backups. Times are in seconds since 1970, and 0 for never. */
-export interface KeeperState {
+export interface SidecarState {
   readonly newest: number;
   readonly overdue: number;
   readonly failed: number;
@@ -22,7 +22,7 @@ export function isFuture(time: number, now: number): boolean {
 }
 
 /** Judges the backups of a group by all its sidecars. Ignores the failures before the newest backup. */
-export function backupStatusOf(states: readonly KeeperState[], now: number): BackupStatus {
+export function backupStatusOf(states: readonly SidecarState[], now: number): BackupStatus {
   if (states.length === 0) return { problem: 'no host reports on them' };
   const iso = (time: number): string => new Date(time * 1000).toISOString();
   const trusted = states.filter((state) => !isFuture(state.newest, now));

@@ -1,9 +1,9 @@
 /** Talks to the backup sidecars of a group. */
-import { GroupBackup, KEEPER } from '../../core/model/backup';
+import { GroupBackup, BACKUP_SIDECAR } from '../../core/model/backup';
 import { Command } from '../../core/model/service';
 import { BackupStatus } from '../agent/drift';
 import { AgentError, CommandResult, lastLine } from '../agent/engine';
-import { backupStatusOf, KeeperState } from './backup-status';
+import { backupStatusOf, SidecarState } from './backup-status';
 import { PlacedService, ReachedGroup } from './reached-group';
 
 /** Hundreds of GB may go over a slow link. */
@@ -88,7 +88,7 @@ export class Backups {
   /** Warns about hosts whose folder is missing the newest backup of `taker`. Does nothing for a bucket. */
   public async folderWarning(taker: string): Promise<string | undefined> {
     const { name, hosts } = this.group.declared;
-    const declared = hosts.flatMap(({ services }) => services).find((each) => each.name === KEEPER);
+    const declared = hosts.flatMap(({ services }) => services).find((each) => each.name === BACKUP_SIDECAR);
     if (Object.keys(declared?.settings.volumes ?? {}).length === 0) return undefined;
     const views = await Promise.all(
       (await this.sidecars()).map(async (sidecar) => ({
@@ -166,7 +166,7 @@ export class Backups {
 
   /** Makes the backup sidecar of `host` pass backup `id` of the cluster `name` to its server. */
   public async stage(host: string, name: string, id: string): Promise<void> {
-    const service = await this.group.running(KEEPER, (each) => each === host);
+    const service = await this.group.running(BACKUP_SIDECAR, (each) => each === host);
     await answerOf({ host, service }, [...this.declared.keeper, 'stage', name, id]);
   }
 
@@ -199,7 +199,7 @@ export class Backups {
     const asked = await Promise.allSettled(
       this.all().map(
         async (sidecar) =>
-          JSON.parse(await answerOf(sidecar, [...this.declared.keeper, 'state'])) as KeeperState,
+          JSON.parse(await answerOf(sidecar, [...this.declared.keeper, 'state'])) as SidecarState,
       ),
     );
     const states = asked.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
@@ -207,7 +207,7 @@ export class Backups {
   }
 
   private all(): readonly PlacedService[] {
-    return this.group.services.filter(({ service }) => service.name === KEEPER);
+    return this.group.services.filter(({ service }) => service.name === BACKUP_SIDECAR);
   }
 
   /** Lists the running backup sidecars. @throws AgentError when there is none */
@@ -218,7 +218,7 @@ export class Backups {
     if (first !== undefined) return [first, ...others];
     const { name, stack } = this.group.declared;
     throw new AgentError(
-      `The ${KEEPER} service is not running on any host of ${name}. To start it: npx cdktf deploy ${stack}`,
+      `The ${BACKUP_SIDECAR} service is not running on any host of ${name}. To start it: npx cdktf deploy ${stack}`,
     );
   }
 
@@ -228,7 +228,7 @@ export class Backups {
 }
 
 function run({ service: { engine, container } }: PlacedService, command: Command): Promise<CommandResult> {
-  return engine.confide(container, command, TRANSFER_SECONDS);
+  return engine.execSecret(container, command, TRANSFER_SECONDS);
 }
 
 /** Runs a command that may move much data, and returns its output. @throws AgentError with its last line */

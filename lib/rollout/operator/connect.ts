@@ -1,6 +1,6 @@
 import { OperatorSpec } from '../../core/model/operator';
 import { SECRETS_DIRECTORY } from '../../core/model/service';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { AgentError } from '../agent/engine';
 import { ConnectOperation } from './operation';
 import { ReachedGroup } from './reached-group';
@@ -21,7 +21,7 @@ export async function printCredentials(group: ReachedGroup, operation: ConnectOp
   if (operator === undefined || user === undefined)
     throw new AgentError(`There is no user ${operation.user}.`);
   const { engine, container } = await group.running(user.service);
-  const { code, stdout } = await engine.confide(container, ['cat', `${SECRETS_DIRECTORY}/${user.secret}`]);
+  const { code, stdout } = await engine.execSecret(container, ['cat', `${SECRETS_DIRECTORY}/${user.secret}`]);
   if (code !== 0)
     throw new AgentError(`The user ${user.name} is not deployed yet. Run: npx cdktf deploy ${stack}`);
   const { hasUnknownFront } = operator.formatEndpoints?.[operation.format] ?? operator;
@@ -29,11 +29,11 @@ export async function printCredentials(group: ReachedGroup, operation: ConnectOp
     console.error(
       "Only Terraform knows the front end's address, so the hosts' addresses are printed. To use the front end, pass its address with --at.",
     );
-  console.log(loginText(operator, operation, stdout));
+  console.log(credentialsText(operator, operation, stdout));
 }
 
 /** Formats the credentials in the format of `operation`. Each format escapes the values by its own rules. */
-export function loginText(
+export function credentialsText(
   operator: OperatorSpec,
   { user, format, at }: ConnectOperation,
   password: string,
@@ -49,7 +49,7 @@ export function loginText(
     );
   const text = operator.texts[format] ?? '';
   if (typeof text === 'string') return filled(text);
-  const escaped = format === 'env' ? shellWord : format === 'librdkafka' ? String : propertyValue;
+  const escaped = format === 'env' ? shellQuote : format === 'librdkafka' ? String : propertyValue;
   return Object.entries(text)
     .map(([name, value]) => `${name}=${escaped(filled(value))}`)
     .join('\n');

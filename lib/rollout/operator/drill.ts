@@ -114,7 +114,7 @@ async function killAndRevive({ engine, container }: ContainerService, io: RollOu
 }
 
 async function answerOf({ engine, container }: ContainerService, command: Command): Promise<string> {
-  const { code, stdout, stderr } = await engine.confide(container, command, LIMIT_SECONDS);
+  const { code, stdout, stderr } = await engine.execSecret(container, command, LIMIT_SECONDS);
   if (code !== 0)
     throw new AgentError(`The drill failed in ${container}: ${lastLine(stderr) || `exit code ${code}`}`);
   return stdout;

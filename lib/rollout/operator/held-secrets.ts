@@ -13,7 +13,7 @@ export async function heldSecrets(
 ): Promise<Readonly<Record<string, string>>> {
   const { engine, container } = await group.running(service);
   const paths = names.map((name) => `${SECRETS_DIRECTORY}/${name}`);
-  const { code, stdout } = await engine.confide(container, ['grep', '-sHxE', '[0-9a-f]{64}', ...paths]);
+  const { code, stdout } = await engine.execSecret(container, ['grep', '-sHxE', '[0-9a-f]{64}', ...paths]);
   // grep ends with 1 for no match, and with 2 for a missing file.
   if (code > 2) throw new AgentError(`Cannot read the secrets of ${container}.`);
   return Object.fromEntries(

@@ -50,7 +50,7 @@ async function leadersOf({ declared, services }: ReachedGroup): Promise<readonly
     services.map(async ({ service }) =>
       command === undefined
         ? service.leads()
-        : (await service.engine.confide(service.container, command)).code === 0,
+        : (await service.engine.execSecret(service.container, command)).code === 0,
     ),
   );
   return services.filter((_, index) => answers[index]);

@@ -8,7 +8,7 @@ import { RollOutIo } from '../rules/control';
 import { awaitHealthy } from '../rules/readiness';
 import { targetsOf } from '../rules/targets';
 import { answerOf, Backups, Counts } from './backups';
-import { suppliedFile } from './brought-file';
+import { suppliedFile } from './supplied-file';
 import { PreviewOperation, RestoreOperation } from './operation';
 import { PlacedService, ReachedGroup } from './reached-group';
 

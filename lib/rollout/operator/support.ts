@@ -46,7 +46,7 @@ export function withoutSecrets(text: string, secrets: readonly string[]): string
 }
 
 async function secretsOf({ service: { engine, container } }: PlacedService): Promise<readonly string[]> {
-  const { stdout } = await engine.confide(container, ['sh', '-c', `awk 1 ${SECRETS_DIRECTORY}/*`]);
+  const { stdout } = await engine.execSecret(container, ['sh', '-c', `awk 1 ${SECRETS_DIRECTORY}/*`]);
   return stdout.split(/\r?\n/);
 }
 

@@ -1,6 +1,6 @@
 import { Effect, PutChange } from './control';
-import { awaitSafetyChecks, handOver } from './gates';
-import { Found } from './making';
+import { awaitSafetyChecks, handOver } from './safety-checks';
+import { Found } from './missing-services';
 import { Run, Target, ask, isServer } from './targets';
 
 /** From the weakest to the strongest. */

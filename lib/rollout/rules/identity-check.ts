@@ -2,7 +2,7 @@
 import { ClusterIdentity, DataState, IDataControl, IGroupControl, RollOutError } from './control';
 import { DataFacts, decideIdentity, IdentityContext, IdentityDecision, replicaSetsOf } from './identity';
 import { lines } from './readiness';
-import { labelled, Run, sideBySide, targetsOf } from './targets';
+import { labelled, Run, inParallel, targetsOf } from './targets';
 
 /** Lists the clusters that may start without their data, separated by commas. */
 export const START_EMPTY_VARIABLE = 'BROKERS_START_EMPTY';
@@ -121,7 +121,7 @@ async function identify(
   const outdated = mounted.filter(
     ({ record }) => record && (deploy.startsEmpty || record.id !== identity.id),
   );
-  await sideBySide(outdated, ({ label, data }) => labelled(label, () => data.forget()));
+  await inParallel(outdated, ({ label, data }) => labelled(label, () => data.forget()));
   if (deploy.startsEmpty) io.print(`${group.name}: ${startedEmpty(decision)}`);
   return identity;
 }
@@ -161,7 +161,7 @@ function rejectionOf({ group: { name } }: Run, decision: Rejected, recovery: rea
 /** A mounted disk without the data folder is a new one. Its host copies the data of the others. */
 async function createFolders({ io }: Run, stores: readonly Store[]): Promise<void> {
   const missing = stores.filter(({ folder, record }) => folder === 'missing' && record !== undefined);
-  await sideBySide(missing, async ({ label, data }) => {
+  await inParallel(missing, async ({ label, data }) => {
     await labelled(label, () => data.createFolder());
     io.print(
       `${label}: its data folder was missing, so it starts with an empty one and copies the data from the other hosts`,
@@ -175,7 +175,7 @@ async function writeAll(
   stores: readonly Store[],
   write: (data: IDataControl) => Promise<void>,
 ): Promise<void> {
-  await sideBySide(stores, async ({ label, data }) => {
+  await inParallel(stores, async ({ label, data }) => {
     try {
       await write(data);
     } catch (error) {
@@ -193,7 +193,7 @@ function storesOf(
   const targets = targetsOf(group).flatMap(({ host, label, service: { data } }) =>
     data === undefined || away.includes(host) ? [] : { host, label, data, replicaSet: data.replicaSet },
   );
-  return sideBySide(targets, async (target) => ({
+  return inParallel(targets, async (target) => ({
     ...target,
     ...(await labelled(target.label, () => inspect(target.data))),
   }));

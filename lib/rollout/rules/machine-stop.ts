@@ -1,9 +1,9 @@
 import { IGroupControl, RollOutIo } from './control';
-import { awaitSafetyChecks, handOver } from './gates';
+import { awaitSafetyChecks, handOver } from './safety-checks';
 import { brokenOf } from './order';
 import { awaitHealthy } from './readiness';
 import { settle } from './roll-out';
-import { ask, sideBySide, Target, targetsOf } from './targets';
+import { ask, inParallel, Target, targetsOf } from './targets';
 
 /** A host on a machine that several groups share. */
 export interface Resident {
@@ -22,14 +22,14 @@ export async function withoutMachine(
   outage: () => Promise<void>,
 ): Promise<void> {
   try {
-    await makeWay(residents, io);
+    await prepareMachineStop(residents, io);
     await outage();
-    await sideBySide(residents, async ({ group }) => {
+    await inParallel(residents, async ({ group }) => {
       await awaitHealthy({ group, io }, targetsOf(group), true);
       await settle({ group, io });
     });
   } finally {
-    await sideBySide(residents, async ({ group, host }) => group.plannedStops?.end(host));
+    await inParallel(residents, async ({ group, host }) => group.plannedStops?.end(host));
   }
 }
 
@@ -37,8 +37,8 @@ export async function withoutMachine(
  * Waits until all groups of a machine pass the safety checks, and makes its hosts hand over their work.
  * @throws RollOutError when a host must not stop
  */
-export async function makeWay(residents: readonly Resident[], io: RollOutIo): Promise<void> {
-  const parts = await sideBySide(residents, async ({ group, host }) => {
+export async function prepareMachineStop(residents: readonly Resident[], io: RollOutIo): Promise<void> {
+  const parts = await inParallel(residents, async ({ group, host }) => {
     const [run, all] = [{ group, io }, targetsOf(group)];
     const own = all.filter((target) => target.host === host);
     const broken = await brokenOf(run, own);
@@ -46,13 +46,13 @@ export async function makeWay(residents: readonly Resident[], io: RollOutIo): Pr
     const others = all.filter((target) => target.host !== host);
     return { run, own, isHealthy, check: () => awaitSafetyChecks(run, others, host, own, isHealthy) };
   });
-  await sideBySide(parts, ({ check }) => check());
+  await inParallel(parts, ({ check }) => check());
   // One group may have waited long, and the answers of the others may be stale.
-  if (parts.length > 1) await sideBySide(parts, ({ check }) => check());
-  await sideBySide(residents, async ({ group, host }) => group.plannedStops?.begin(host));
+  if (parts.length > 1) await inParallel(parts, ({ check }) => check());
+  await inParallel(residents, async ({ group, host }) => group.plannedStops?.begin(host));
   const drained: Target[] = [];
   try {
-    await sideBySide(parts, async ({ run, own, isHealthy }) => {
+    await inParallel(parts, async ({ run, own, isHealthy }) => {
       for (const target of own) {
         await handOver(run, target, isHealthy(target));
         drained.push(target);

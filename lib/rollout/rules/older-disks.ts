@@ -4,7 +4,7 @@
  */
 import { IDiskControl, RollOutError } from './control';
 import { complaintsOf, lines } from './readiness';
-import { labelled, Run, sideBySide, targetsOf } from './targets';
+import { labelled, Run, inParallel, targetsOf } from './targets';
 
 /** A host that waits. */
 interface OlderHost {
@@ -47,7 +47,7 @@ export async function admitOlderDisks(run: Run): Promise<void> {
 
 /** Lists the newest disk first. */
 async function olderHosts({ group }: Run): Promise<readonly OlderHost[]> {
-  const asked = await sideBySide(group.hosts, async ({ name, disk, unreachable }) => {
+  const asked = await inParallel(group.hosts, async ({ name, disk, unreachable }) => {
     if (disk === undefined || unreachable !== undefined) return [];
     const time = await labelled(name, () => disk.rolledBackTo());
     return time === undefined ? [] : [{ name, disk, time }];

@@ -1,5 +1,5 @@
 import { IGroupControl, RollOutError } from './control';
-import { Run, Target, ask, sideBySide } from './targets';
+import { Run, Target, ask, inParallel } from './targets';
 
 /** How long a service that reported an error may take to recover. */
 const RECOVERY_MILLISECONDS = 5000;
@@ -9,7 +9,7 @@ const POLL_MILLISECONDS = 500;
  * Finds the `targets` that are unhealthy themselves. Ignores errors from other hosts, such as their alarms.
  */
 export async function brokenOf(run: Run, targets: readonly Target[]): Promise<readonly Target[]> {
-  const answers = await sideBySide(targets, async (target) => {
+  const answers = await inParallel(targets, async (target) => {
     const reason = await problemOf(run, target);
     if (reason !== undefined) run.io.print(`${target.label}: unhealthy: ${reason}`);
     return reason === undefined ? [] : [target];
@@ -74,7 +74,7 @@ async function withoutObjections(
   hosts: readonly string[],
 ): Promise<readonly string[]> {
   const asked = targets.filter(({ host }) => hosts.includes(host));
-  const objecting = await sideBySide(asked, async ({ host, service }) => {
+  const objecting = await inParallel(asked, async ({ host, service }) => {
     try {
       const answer = (await service.mayStop?.())?.answer;
       return answer === 'not-yet' || answer === 'no' ? host : undefined;

@@ -1,5 +1,5 @@
 import { RollOutError } from './control';
-import { Run, Target, ask, hostsOf, sideBySide } from './targets';
+import { Run, Target, ask, hostsOf, inParallel } from './targets';
 
 /** Pause before a service is asked again. It grows each time, since some states last long. */
 const POLL_MILLISECONDS = { first: 200, longest: 1000 };
@@ -55,7 +55,7 @@ export async function complaintsOf(
     if (!shown.has(kind)) io.print(`${seconds()} s ${sentence}`);
     shown.add(kind);
   };
-  const answers = await sideBySide(hostsOf(targets), async (host) => {
+  const answers = await inParallel(hostsOf(targets), async (host) => {
     const own = targets.filter((target) => target.host === host);
     const open = await stillOpen(run, own, without, report);
     if (open.length === 0 && !announced) io.print(`${host}: healthy after ${seconds()} s`);
@@ -76,7 +76,7 @@ export async function stillOpen(
   report: (complaint: Complaint) => void,
 ): Promise<readonly string[]> {
   const deadline = run.io.now() + run.group.readyTimeoutSeconds * 1000;
-  const answers = await sideBySide(targets, async (target) => {
+  const answers = await inParallel(targets, async (target) => {
     const others = [...without, ...(run.absent ?? [])].filter((host) => host !== target.host);
     for (let asked = 1; ; asked++) {
       const left = Math.ceil((deadline - run.io.now()) / 1000);

@@ -1,5 +1,5 @@
 import { IServiceControl, RollOutError } from './control';
-import { Found } from './making';
+import { Found } from './missing-services';
 import { brokenOf } from './order';
 import { lines } from './readiness';
 import { settle } from './roll-out';

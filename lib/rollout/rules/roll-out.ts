@@ -1,9 +1,9 @@
 import { IGroupControl, RollOutError, RollOutIo } from './control';
-import { Found, Made, hasWork, createMissing } from './making';
+import { Found, Made, hasWork, createMissing } from './missing-services';
 import { brokenOf } from './order';
 import { awaitHealthy } from './readiness';
 import { RollOver } from './roll-over';
-import { Run, Target, ask, hostsOf, labelled, sideBySide, targetsOf, verify } from './targets';
+import { Run, Target, ask, hostsOf, labelled, inParallel, targetsOf, verify } from './targets';
 
 /**
  * Brings all services of `group` to the declared state. Creates missing services at once.
@@ -15,7 +15,7 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
   const run = { group, io };
   const unreachable = unreachableOf(group);
   const reached = targetsOf(group).filter(({ host }) => !unreachable.has(host));
-  const all = await sideBySide(reached, async (target): Promise<Found> => {
+  const all = await inParallel(reached, async (target): Promise<Found> => {
     return { ...target, state: await ask(target, (service) => service.inspect()) };
   });
   // An unreachable host may still be running with the previous secret.
@@ -23,7 +23,7 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
     throw new RollOutError([...unreachable.values()].join('\n'));
   const changed = all.filter(hasWork);
   // Checks first, so that a bad file costs nothing.
-  const output = await sideBySide(changed, (target) => ask(target, (service) => service.check()));
+  const output = await inParallel(changed, (target) => ask(target, (service) => service.check()));
   for (const text of new Set(output)) printLines(run, text);
   const rolled = changed.filter(({ state }) => state.fullStop.length === 0);
   const broken = rolled.length > 0 ? await brokenOf(run, all.filter(isKept)) : [];

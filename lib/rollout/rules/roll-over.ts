@@ -1,6 +1,6 @@
 import { Change, changeHost } from './change-host';
 import { RollOutError } from './control';
-import { Found } from './making';
+import { Found } from './missing-services';
 import { nextHost } from './order';
 import { complaintsOf, notHealthyError } from './readiness';
 import { Run, Target, ask, hostsOf, isServer, verify } from './targets';

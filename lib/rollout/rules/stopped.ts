@@ -1,7 +1,7 @@
 /** Starts services that have exited. That stops nothing, so it needs no safety check. */
 import { RollOutError } from './control';
 import { complaintsOf, lines } from './readiness';
-import { Run, Target, ask, isServer, sideBySide, targetsOf } from './targets';
+import { Run, Target, ask, isServer, inParallel, targetsOf } from './targets';
 
 /** How long to wait for services while other hosts stay down, without which they may never recover. */
 const DEGRADED_SECONDS = 30;
@@ -28,7 +28,7 @@ export async function startStopped(
 ): Promise<Started> {
   const stopped = await stoppedOf(run, all);
   const started = [...stopped.keys()].filter(chosen);
-  await sideBySide(started, async (target) => {
+  await inParallel(started, async (target) => {
     run.io.print(`${target.label}: starting, since ${stopped.get(target)}`);
     await ask(target, (service) => service.restart());
   });
@@ -73,7 +73,7 @@ export function adviceOf({ group }: Run, stack: string, down: readonly string[])
 
 /** Finds the services that have exited or keep crashing, with the reasons. */
 async function stoppedOf(run: Run, targets: readonly Target[]): Promise<ReadonlyMap<Target, string>> {
-  const found = await sideBySide(targets, (target) =>
+  const found = await inParallel(targets, (target) =>
     ask(target, async (service): Promise<[Target, string][]> => {
       const reason = await service.whyDown();
       if (reason === undefined) return [];

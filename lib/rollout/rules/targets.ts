@@ -63,7 +63,7 @@ export async function labelled<T>(label: string, call: () => Promise<T>): Promis
  * Runs `action` for all `items` at once. Waits for all to end, so that nothing continues after a failure.
  * @throws RollOutError with the messages of all that failed
  */
-export async function sideBySide<T, R>(
+export async function inParallel<T, R>(
   items: readonly T[],
   action: (item: T) => Promise<R>,
 ): Promise<readonly R[]> {
@@ -81,5 +81,5 @@ export async function sideBySide<T, R>(
 
 /** Makes each service verify its certificates, even if another fails. */
 export async function verify(targets: readonly Target[], what: 'files' | 'listeners'): Promise<void> {
-  await sideBySide(targets, (target) => ask(target, async (service) => service.verify?.(what)));
+  await inParallel(targets, (target) => ask(target, async (service) => service.verify?.(what)));
 }

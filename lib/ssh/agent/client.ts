@@ -2,10 +2,10 @@ import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { shortDigest } from '../../core/model/digest';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { Unreachable } from '../../machine/agent/pool/pool';
 import { AgentError, lastLine, pause } from '../../rollout/agent/engine';
-import { NOTES_FOLDER } from '../../rollout/agent/notes';
+import { MARKER_FOLDER } from '../../rollout/agent/marker-files';
 import { parseLogin } from './login';
 import { SshAccess } from './request';
 
@@ -100,7 +100,7 @@ export class SshClient {
   public failure(code: number, stderr: string): Unreachable {
     const [ofLogin = '', ofSudo] = stderr.split(`${LOGGED_IN}\n`);
     const said = lastLine(ofSudo ?? ofLogin).replace(/\.$/, '') || `ssh exited with ${code}`;
-    const byHand = ['ssh', ...this.target].map(shellWord).join(' ');
+    const byHand = ['ssh', ...this.target].map(shellQuote).join(' ');
     const loginFailure = (reason: string, fix: string): Unreachable => new Unreachable(reason, fix, false);
     if (code !== OF_SSH) {
       if (ofSudo === undefined)
@@ -140,7 +140,7 @@ export class SshClient {
 
 /** Returns undefined if connections cannot be shared. Each process then has its own. */
 function socketFor(target: readonly string[]): string | undefined {
-  const folder = join(homedir(), NOTES_FOLDER, 'ssh');
+  const folder = join(homedir(), MARKER_FOLDER, 'ssh');
   const path = join(folder, shortDigest(target.join(' ')));
   if (process.platform === 'win32' || Buffer.byteLength(path) > MOST_SOCKET_BYTES) return undefined;
   return isMade(folder, true) ? path : undefined;

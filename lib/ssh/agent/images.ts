@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs';
-import { shellWord } from '../../core/node/container-options';
+import { shellQuote } from '../../core/node/container-options';
 import { ImageArchives } from '../../images/archives';
-import { CarriedImage } from '../../images/wanted-image';
+import { TransferredImage } from '../../images/wanted-image';
 import { DELIVERY_SECONDS, must, scriptCommand } from '../../machine/agent/commands';
 import { Reached } from '../../machine/agent/pool/pool';
 import { servicesAt } from '../../machine/agent/pool/request';
@@ -19,10 +19,10 @@ const PROGRESS_MILLISECONDS = 10_000;
 export async function missingImages(
   { images, groups }: SshRequest,
   { machine, address }: Reached,
-): Promise<readonly CarriedImage[]> {
+): Promise<readonly TransferredImage[]> {
   const names = new Set(servicesAt(groups, address).map(({ image }) => image.name));
   const { stdout } = await machine.exec(
-    `for name in ${[...names].map(shellWord).join(' ')}; do docker image inspect "$name" >/dev/null || echo "$name"; done`,
+    `for name in ${[...names].map(shellQuote).join(' ')}; do docker image inspect "$name" >/dev/null || echo "$name"; done`,
   );
   return images.filter(({ name }) => stdout.split('\n').includes(name));
 }
@@ -30,7 +30,7 @@ export async function missingImages(
 /** Sends `images` in one archive, so that their common layers go once. @throws AgentError */
 export async function sendImages(
   machine: SshMachine,
-  { missing, architecture }: { readonly missing: readonly CarriedImage[]; readonly architecture: string },
+  { missing, architecture }: { readonly missing: readonly TransferredImage[]; readonly architecture: string },
   archives: ImageArchives,
   io: RollOutIo,
 ): Promise<void> {

@@ -5,7 +5,7 @@
  */
 import { actOnPool, poolRequestOf } from '../../machine/agent/pool/actions';
 import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
-import { FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
+import { FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { fail, IO } from '../../rollout/agent/console';
 import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { removeAdditions } from './additions';
@@ -19,7 +19,7 @@ import { SshMachine } from './ssh-machine';
 
 async function main(action: string | undefined): Promise<void> {
   if (action === FIRST_DEPLOY) {
-    noteFirstDeploy();
+    recordFirstDeploy();
     return;
   }
   keepDeployedManifest();

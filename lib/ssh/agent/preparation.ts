@@ -9,7 +9,7 @@ import { claim, tenancyObjections, writeRecord } from '../../machine/agent/pool/
 import { AgentError } from '../../rollout/agent/engine';
 import { assertUsable } from '../../rollout/agent/image-check';
 import { RollOutError } from '../../rollout/rules/control';
-import { sideBySide } from '../../rollout/rules/targets';
+import { inParallel } from '../../rollout/rules/targets';
 import { writeExclusions } from './additions';
 import { failure, Finding, hasFailed, ok, tableOf, warning } from '../../rollout/agent/findings';
 import { imageTestRuns } from './check/image-test-runs';
@@ -53,21 +53,21 @@ export class Preparation implements IPreparation {
     const guarded = this.withRules(servers);
     if (guarded.length === 0) await this.tryNetwork(servers);
     this.assertFit('No machine was changed.');
-    await sideBySide(servers, (server) => claim(pool, request, server, state));
+    await inParallel(servers, (server) => claim(pool, request, server, state));
     if (guarded.length > 0) {
-      await sideBySide(guarded, (server) => openPorts(request, server, rulesFor(request, server)));
+      await inParallel(guarded, (server) => openPorts(request, server, rulesFor(request, server)));
       await this.tryNetwork(servers);
       this.assertFit('No service was changed.');
     }
-    await sideBySide(servers, (server) => writeExclusions(pool.settings.name, server));
-    await sideBySide(servers, (server) => this.provideDocker(server));
+    await inParallel(servers, (server) => writeExclusions(pool.settings.name, server));
+    await inParallel(servers, (server) => this.provideDocker(server));
     await this.tryImages(servers);
     this.assertFit('No service was changed.');
-    await sideBySide(servers, (server) => this.keepImages(server));
+    await inParallel(servers, (server) => this.keepImages(server));
     if (this.problems.length > 0) pool.io.print(this.tableOf(this.problems));
     if (previous === undefined) this.printPorts();
     await depart(pool, request, previous);
-    await sideBySide(guarded, (server) => closePorts(request, server, rulesFor(request, server)));
+    await inParallel(guarded, (server) => closePorts(request, server, rulesFor(request, server)));
     await writeRecord(pool, request, previous);
   }
 
@@ -82,9 +82,9 @@ export class Preparation implements IPreparation {
   ): Promise<readonly Server[]> {
     const { pool, request } = this;
     const { reached, unreachable } = await pool.survey();
-    const servers = await sideBySide(reached, (each) => examine(request, each));
+    const servers = await inParallel(reached, (each) => examine(request, each));
     const objections = [
-      ...(await sideBySide(reached, (each) => tenancyObjections(pool, each, state))).flat(),
+      ...(await inParallel(reached, (each) => tenancyObjections(pool, each, state))).flat(),
       ...(await moveObjections(pool, request, previous)),
     ];
     this.findings.push(
@@ -128,12 +128,12 @@ export class Preparation implements IPreparation {
   private async tryImages(servers: readonly Server[]): Promise<void> {
     const { io } = this.pool;
     const archives = new ImageArchives({ recipes: this.request.recipes, print: io.print.bind(io) });
-    const tried = sideBySide(servers, async ({ login, address, missing, facts: { architecture } }) => {
+    const tried = inParallel(servers, async ({ login, address, missing, facts: { architecture } }) => {
       const machine = this.machineOf(login);
       const found = { machine: login, topic: 'images' };
       try {
         await sendImages(machine, { missing, architecture }, archives, io);
-        await sideBySide(imageTestRuns(this.request.groups, address), ({ image, options }) =>
+        await inParallel(imageTestRuns(this.request.groups, address), ({ image, options }) =>
           assertUsable(new MachineEngine(machine), image, options),
         );
         return { ...found, ...ok('all start, and have what their services need') };

@@ -1,5 +1,5 @@
 import { PortSpec } from '../../core/model/service';
-import { CarriedImage } from '../../images/wanted-image';
+import { TransferredImage } from '../../images/wanted-image';
 import { PoolRequest } from '../../machine/agent/pool/request';
 
 /** How the agent reaches the machines. */
@@ -17,7 +17,7 @@ export interface OpenPort extends Pick<PortSpec, 'protocol' | 'from' | 'to'> {
 
 /** The part of the pool's request that only this platform has. */
 export interface SshPreparation {
-  readonly images: readonly CarriedImage[];
+  readonly images: readonly TransferredImage[];
   /** Folder with the recipes of the images, beside the stack. */
   readonly recipes: string;
   readonly rules: readonly OpenPort[];

@@ -2,7 +2,7 @@ import { ImageArchives } from '../../images/archives';
 import { MachineEngine } from '../../machine/agent/machine-engine';
 import { Reached } from '../../machine/agent/pool/pool';
 import { RollOutIo } from '../../rollout/rules/control';
-import { labelled, sideBySide } from '../../rollout/rules/targets';
+import { labelled, inParallel } from '../../rollout/rules/targets';
 import { missingImages, sendImages } from './images';
 import { SshRequest } from './request';
 import { saveImages } from './saved-images';
@@ -30,7 +30,7 @@ export async function restoreImages(
     await saveImages(request.pool.name, request.groups, server);
   };
   try {
-    await sideBySide(servers, (server) => labelled(server.login, () => restore(server)));
+    await inParallel(servers, (server) => labelled(server.login, () => restore(server)));
   } finally {
     archives?.remove();
   }

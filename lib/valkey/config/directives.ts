@@ -1,7 +1,7 @@
 import { assertExtraLines } from '../../core/config/extra-lines';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { kindOf } from '../../core/model/option-kinds';
-import { Refusals } from '../../core/model/refusals';
+import { Problems } from '../../core/model/problem-collector';
 import { plainPortOf, VALKEY_PORTS } from '../ports';
 import { ValkeyReplicationProps } from '../replication-props';
 import { HOME } from './common-lines';
@@ -62,10 +62,10 @@ const UNITS: Readonly<Record<string, number>> = {
  * malformed or reserved directive, and for conflicting values.
  */
 export function givenDirectives(
-  refusals: Refusals,
+  problems: Problems,
   { settings = {}, extraLines = [], tls }: ValkeyReplicationProps,
 ): readonly Directive[] {
-  const { subject } = refusals;
+  const { subject } = problems;
   const agreeing = [
     ...AGREEING,
     `port ${plainPortOf('server', tls)}`,
@@ -75,17 +75,17 @@ export function givenDirectives(
       : ['tls-replication yes']),
   ];
   const read = [
-    ...refusals.each(extraLines, (line) => ofLine(subject, line)),
-    ...refusals.each(Object.entries(settings), ([name, value]) => ofSetting(subject, name, value)),
+    ...problems.each(extraLines, (line) => ofLine(subject, line)),
+    ...problems.each(Object.entries(settings), ([name, value]) => ofSetting(subject, name, value)),
   ]
     .flat()
     .filter(({ name, value }) => !agreeing.includes(`${name} ${plain(value)}`));
-  const given = refusals.each(read, (each) => allowed(subject, each));
+  const given = problems.each(read, (each) => allowed(subject, each));
   const values = new Map<string, string>();
   for (const { name, value } of given) {
     const first = values.get(name) ?? value;
     if (plain(first) !== plain(value) && !REPEATABLE.includes(name))
-      refusals.add(`${name} must have one value, got "${first}" and "${value}": keep one`);
+      problems.add(`${name} must have one value, got "${first}" and "${value}": keep one`);
     values.set(name, first);
   }
   return given;

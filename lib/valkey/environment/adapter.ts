@@ -5,7 +5,7 @@ import { VALKEY_PORTS } from '../ports';
 import { ProductAdapter } from '../../environments/product-adapter';
 import { taggedImageProblems } from '../../environments/product-checks';
 import { ClusterPlace, Site } from '../../environments/site';
-import { APP_NAME, outputLogins } from '../../environments/logins';
+import { APP_NAME, outputCredentials } from '../../environments/user-outputs';
 import { VALKEY_SETTINGS, ValkeyClusterSettings } from './schema';
 
 /** Runs Valkey from the settings of an environment. */
@@ -34,7 +34,7 @@ function serveValkey(scope: Construct, site: Site): void {
   });
   const password = site.createAppPassword();
   replication.addUser(APP_NAME, { password, channels: [`${APP_NAME}:*`] });
-  outputLogins(site, replication, password);
+  outputCredentials(site, replication, password);
   openToClients(site, replication);
 }
 

@@ -1,8 +1,8 @@
 import { GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
 import { Properties, renderProperties } from '../../core/config/properties';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { Refusals } from '../../core/model/refusals';
-import { NODE_AUTHORITY_PATH } from '../../core/tls/served-pair';
+import { Problems } from '../../core/model/problem-collector';
+import { NODE_CA_PATH } from '../../core/tls/served-certificate';
 import { ZooKeeperTls } from '../ensemble-props';
 import { ZOOKEEPER_PORTS } from '../ports';
 import { ZooKeeperSettings } from '../settings';
@@ -82,7 +82,7 @@ const QUORUM_TLS: Properties = {
   sslQuorum: true,
   'ssl.quorum.keyStore.location': '/run/zookeeper/node.pem',
   'ssl.quorum.keyStore.type': 'PEM',
-  'ssl.quorum.trustStore.location': NODE_AUTHORITY_PATH,
+  'ssl.quorum.trustStore.location': NODE_CA_PATH,
   'ssl.quorum.trustStore.type': 'PEM',
   'ssl.quorum.clientAuth': 'need',
   'ssl.quorum.hostnameVerification': false,
@@ -93,8 +93,8 @@ const SECRET = /password$|superDigest$/i;
  * Renders the settings of every member. They do not list the members, so adding two restarts nothing.
  * Collects an error for each property that is reserved, secret or out of range.
  */
-export function renderZooCfg(refusals: Refusals, settings: ZooKeeperSettings): string {
-  const { subject } = refusals;
+export function renderZooCfg(problems: Problems, settings: ZooKeeperSettings): string {
+  const { subject } = problems;
   const fixed: Properties = {
     dataDir: `${HOME}/data`,
     ...listenerProperties(settings.tls),
@@ -117,16 +117,16 @@ export function renderZooCfg(refusals: Refusals, settings: ZooKeeperSettings): s
   const differing = settings.properties.filter(
     ({ name, value }) => !agreeing.includes(`${name}=${value.trim()}`),
   );
-  const given = refusals.each(differing, (property) => {
+  const given = problems.each(differing, (property) => {
     assertNotReserved(subject, property, fixed);
     assertNumber(subject, property);
     return property;
   });
-  refusals.each([assertSessions, assertWords], (assert) => {
+  problems.each([assertSessions, assertWords], (assert) => {
     assert(subject, given);
   });
   const kept = Object.entries(DEFAULTS).filter(([name]) => valueOf(given, name) === undefined);
-  return renderProperties(refusals, { ...fixed, ...Object.fromEntries(kept) }, given);
+  return renderProperties(problems, { ...fixed, ...Object.fromEntries(kept) }, given);
 }
 
 /** Warns about limits in ticks that were written for a longer tick than the default here. */

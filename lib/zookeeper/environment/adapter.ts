@@ -4,7 +4,7 @@ import { ZooKeeperEnsemble, ZooKeeperEnsembleProps, ZooKeeperVersion } from '../
 import { ProductAdapter } from '../../environments/product-adapter';
 import { taggedImageProblems } from '../../environments/product-checks';
 import { ClusterPlace, Site } from '../../environments/site';
-import { APP_NAME, outputLogins } from '../../environments/logins';
+import { APP_NAME, outputCredentials } from '../../environments/user-outputs';
 import { ZooKeeperClusterSettings } from './schema';
 
 /** Runs ZooKeeper from the settings of an environment. */
@@ -31,7 +31,7 @@ function serveZooKeeper(scope: Construct, site: Site): void {
   const password = site.createAppPassword();
   ensemble.addUser(APP_NAME, { password });
   openToClients(site, ensemble);
-  outputLogins(site, ensemble, password);
+  outputCredentials(site, ensemble, password);
 }
 
 /** Runs one of several clusters with ZooKeeper. */

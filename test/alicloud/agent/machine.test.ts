@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { MAX_CONTENT } from '../../../lib/alicloud/agent/cloud-assistant';
 import { Machine } from '../../../lib/alicloud/agent/machine';
 import { LocalAssistant } from './local-assistant';
-import { shellWord } from '../../../lib/core/node/container-options';
+import { shellQuote } from '../../../lib/core/node/container-options';
 
 const SECRET = 'a password that nobody may read';
 
@@ -114,6 +114,6 @@ it.each(['', "it's", 'a b', '$HOME `x` "y"', 'a/b:c=1', '*'])(
   'quotes the word %s for a shell',
   async (word) => {
     const machine = new Machine(new LocalAssistant(), 'app-1', 'i-1');
-    expect((await machine.exec(`printf %s ${shellWord(word)}`)).stdout).toBe(word);
+    expect((await machine.exec(`printf %s ${shellQuote(word)}`)).stdout).toBe(word);
   },
 );

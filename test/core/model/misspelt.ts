@@ -10,7 +10,7 @@ export type Misspelt = readonly [
 ];
 
 /** Each rejects the misspelt option, unless its value is undefined. */
-export function refusesMisspelt(cases: readonly Misspelt[]): void {
+export function rejectsMisspelt(cases: readonly Misspelt[]): void {
   it.each(cases)('of %s is rejected with a suggestion', (_, take, misspelt, meant) => {
     expect(() => take({ [misspelt]: undefined })).not.toThrow();
     const got = meant.includes('.') ? `${meant.slice(0, meant.lastIndexOf('.'))}.${misspelt}` : misspelt;

@@ -16,7 +16,7 @@ import {
 import { nearest } from '../../../lib/core/model/nearest';
 import { assertOptions, OptionNames } from '../../../lib/core/model/options';
 import { brokers, FakePlatform, placePair } from '../../proxy/fake-platform';
-import { Extra, Misspelt, refusesMisspelt } from './misspelt';
+import { Extra, Misspelt, rejectsMisspelt } from './misspelt';
 
 function newStack(): TerraformStack {
   return new TerraformStack(Testing.app(), 'stack');
@@ -253,7 +253,7 @@ const CASES: readonly Misspelt[] = [
 ];
 
 describe('an unknown option', () => {
-  refusesMisspelt(CASES);
+  rejectsMisspelt(CASES);
 
   it('is rejected with a list of all options if none is similar', () => {
     expect(() => {

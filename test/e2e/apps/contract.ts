@@ -1,6 +1,6 @@
 import { App, TerraformStack } from 'cdktf';
 import { Backup, ImageNames, Images, Monitoring, Notify, Secret } from '../../../lib';
-import { PairFiles } from '../../../lib/certificates/pair-folder';
+import { CertificateFiles } from '../../../lib/certificates/certificate-folder';
 import { GroupSpec } from '../../../lib/core/model/host';
 import { Declared, Wanted } from '../contract/row';
 import { Product, ROWS } from '../contract/rows';
@@ -23,8 +23,8 @@ export interface ContractSettings
   readonly tls?:
     | {
         readonly authority: string;
-        readonly shown: PairFiles;
-        readonly betweenNodes?: PairFiles;
+        readonly shown: CertificateFiles;
+        readonly betweenNodes?: CertificateFiles;
         readonly plain?: boolean;
       }
     | undefined;

@@ -1,12 +1,12 @@
 import { App } from 'cdktf';
 import { Warren } from '../../../lib';
-import { PairFiles } from '../../../lib/certificates/pair-folder';
+import { CertificateFiles } from '../../../lib/certificates/certificate-folder';
 import { MonitoredPlace, monitoredStack } from './monitored-stack';
 import { unreadPair } from './stack';
 
 export interface MonitoredWarren extends MonitoredPlace {
   /** The certificate of the warren. */
-  readonly warren: PairFiles;
+  readonly warren: CertificateFiles;
 }
 
 /**

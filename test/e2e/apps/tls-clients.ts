@@ -1,6 +1,6 @@
 import { App } from 'cdktf';
 import { Images, LinkEndpoint, RabbitMqCluster, Secret } from '../../../lib';
-import { PairFiles } from '../../../lib/certificates/pair-folder';
+import { CertificateFiles } from '../../../lib/certificates/certificate-folder';
 import { frugalImages } from '../support/test-images';
 import { addOutputs, dockerStack, Place } from './stack';
 
@@ -8,7 +8,7 @@ import { addOutputs, dockerStack, Place } from './stack';
 export interface TlsClientsSettings extends Place {
   readonly authority: string;
   /** Names `*.example.test` alone. */
-  readonly shown: PairFiles;
+  readonly shown: CertificateFiles;
   readonly clientAuthority: string;
 }
 

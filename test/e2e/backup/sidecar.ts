@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
-import { KEEPER_SOFTWARE } from '../../../lib/backup/keepers';
-import { orderFor, RECIPES_FOLDER } from '../../../lib/images/recipes';
-import { ImageWorkshop } from '../../../lib/images/workshop';
+import { BACKUP_SOFTWARE } from '../../../lib/backup/sidecars';
+import { buildSpecFor, RECIPES_FOLDER } from '../../../lib/images/recipes';
+import { ImageBuilder } from '../../../lib/images/image-builder';
 import { DockerCommand } from '../../../lib/rollout/agent/docker-command';
-import { KeeperState } from '../../../lib/rollout/operator/backup-status';
+import { SidecarState } from '../../../lib/rollout/operator/backup-status';
 import { StoredBackup } from '../../../lib/rollout/operator/backups';
 import { CommandResult, must, run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
@@ -33,8 +33,8 @@ export class Sidecar {
   /** @param commit whose scripts it starts with */
   public static async start(name: string, commit: string): Promise<Sidecar> {
     const props = { recipes: RECIPES_FOLDER, mirrors: {}, print: () => undefined };
-    const image = await new ImageWorkshop(new DockerCommand(), props).provide(
-      orderFor(name, KEEPER_SOFTWARE),
+    const image = await new ImageBuilder(new DockerCommand(), props).provide(
+      buildSpecFor(name, BACKUP_SOFTWARE),
     );
     const sidecar = new Sidecar(name);
     await sidecar.remove();
@@ -118,8 +118,8 @@ export class Sidecar {
     return (await this.ask('list', 'cache')).split('\n').map((line) => JSON.parse(line) as StoredBackup);
   }
 
-  public async state(): Promise<KeeperState> {
-    return JSON.parse(await this.ask('state')) as KeeperState;
+  public async state(): Promise<SidecarState> {
+    return JSON.parse(await this.ask('state')) as SidecarState;
   }
 
   public async put(path: string, input: string): Promise<void> {

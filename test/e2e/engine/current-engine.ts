@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { orderFor } from '../../../lib/images/recipes';
+import { buildSpecFor } from '../../../lib/images/recipes';
 import { eventually, must, run } from '../../../scripts/command';
 import { Machine, MachineNetwork } from '../../../simulator/lib';
 import { Authority } from '../../certificates/authority';
@@ -53,7 +53,7 @@ export class CurrentEngine {
     await this.load(rabbitmq, proxy);
     await this.docker('tag', rabbitmq, 'rabbitmq:4.3.5');
     // Saves the build, which newcomer.test.ts has.
-    await this.docker('tag', proxy, orderFor('test', { kind: 'proxy', version: '3.2' }).name);
+    await this.docker('tag', proxy, buildSpecFor('test', { kind: 'proxy', version: '3.2' }).name);
     await this.machine.must('mkdir /opt/node_modules');
     for (const [from, to] of [
       [process.execPath, 'node'],

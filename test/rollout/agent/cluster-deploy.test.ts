@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { shProgram } from '../../../lib/core/node/program';
-import { deployCluster, noteFirstDeploy } from '../../../lib/rollout/agent/cluster-deploy';
+import { deployCluster, recordFirstDeploy } from '../../../lib/rollout/agent/cluster-deploy';
 import { CLUSTER_ID_SCRIPT, DataFolder } from '../../../lib/rollout/agent/data-folder';
 import { DeclaredGroup } from '../../../lib/rollout/agent/request';
 import { IGroupControl, IServiceControl, RollOutError } from '../../../lib/rollout/rules/control';
@@ -93,7 +93,7 @@ it('marks the data of an earlier release as upgraded', async () => {
 
 it('repeats a first deploy that has failed, before or after it reached the hosts', async () => {
   vi.stubEnv('BROKERS_CLUSTER', 'resource');
-  noteFirstDeploy();
+  recordFirstDeploy();
   await expect(deploy(LATER, () => Promise.reject(new RollOutError('slow')))).rejects.toThrow('slow');
   const id = idOf('mq-1');
   vi.stubEnv('HOME', join(root, 'another computer'));
@@ -106,7 +106,7 @@ it.each([
   ['hosts', ['data', 'etc'], 1],
 ] as const)('starts nothing after the loss of all %s, until it is told to', async (_, folders, stops) => {
   vi.stubEnv('BROKERS_CLUSTER', 'resource');
-  noteFirstDeploy();
+  recordFirstDeploy();
   await deploy(FIRST);
   const before = idOf('mq-1');
   for (const folder of folders) empty(folder);

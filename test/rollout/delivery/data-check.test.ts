@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { missingDataMarker } from '../../../lib/rollout/agent/cluster-deploy';
-import { NOTES_FOLDER } from '../../../lib/rollout/agent/notes';
+import { MARKER_FOLDER } from '../../../lib/rollout/agent/marker-files';
 import { ROOT } from '../../docs/repository';
 
 const ID = `${'a'.repeat(32)} bootstrapped server`;
@@ -56,6 +56,6 @@ it.each([
   const words = ['cdktf', ...command.split(' ')];
   const { status, stderr } = spawnSync(process.execPath, words, { cwd: folder, env, encoding: 'utf8' });
   expect([status, stderr]).toEqual([0, '']);
-  const marker = join(home, NOTES_FOLDER, missingDataMarker({ stack: 'prod', name: 'cache' }));
+  const marker = join(home, MARKER_FOLDER, missingDataMarker({ stack: 'prod', name: 'cache' }));
   expect(existsSync(marker)).toBe(plansRollOut);
 });

@@ -1,7 +1,7 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import * as brokers from '../../../lib';
 import * as alicloud from '../../../lib/alicloud';
-import { KEEPER } from '../../../lib/core/model/backup';
+import { BACKUP_SIDECAR } from '../../../lib/core/model/backup';
 import { ServerGroup } from '../../../lib/extend';
 import { Effect, EFFECTS } from '../../../lib/rollout/delivery/effects';
 import { Announcement, announced, rollOutsAmong } from '../announced';
@@ -203,11 +203,11 @@ describe('a diff', () => {
       Object.fromEntries(announcements.map(({ service, effect }) => [service, effect]));
     expect(byService(diff(synthesised(docker, 'zookeeper'), withBackup('1h')))).toEqual({
       zookeeper: EFFECTS.restart,
-      [KEEPER]: 'starts',
+      [BACKUP_SIDECAR]: 'starts',
     });
     expect(byService(diff(withBackup('1h'), withBackup('2h')))).toEqual({
       zookeeper: 'unchanged',
-      [KEEPER]: EFFECTS.restart,
+      [BACKUP_SIDECAR]: EFFECTS.restart,
     });
   });
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { clientTexts } from '../../../lib/kafka/client-properties';
 import { amqpTexts } from '../../../lib/rabbitmq/commands';
 import { ClientFormat, ClientTexts } from '../../../lib/core/model/operator';
-import { loginText } from '../../../lib/rollout/operator/connect';
+import { credentialsText } from '../../../lib/rollout/operator/connect';
 import { drillReport } from '../../../lib/rollout/operator/drill-report';
 import { withoutSecrets } from '../../../lib/rollout/operator/support';
 
@@ -11,7 +11,7 @@ const PASSWORD = `p@ss "w\\ö' $(id) {user}`;
 function login(texts: ClientTexts, format: ClientFormat): string {
   const users = [{ name: 'app', service: '', secret: '', vhost: '/' }];
   const operator = { texts, users, endpoints: ['a:1', 'b:1'], separator: ',', hasUnknownFront: false };
-  return loginText(operator, { command: 'connect', user: 'app', format }, PASSWORD);
+  return credentialsText(operator, { command: 'connect', user: 'app', format }, PASSWORD);
 }
 
 describe('credentials escape the password', () => {

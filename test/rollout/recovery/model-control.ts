@@ -50,7 +50,7 @@ export class ModelControl implements IServiceControl {
   public readonly container: string;
   public readonly data: IDataControl | undefined;
   /** Answers the commands of a restore. */
-  public readonly engine = { exec: this.exec.bind(this), confide: this.exec.bind(this) };
+  public readonly engine = { exec: this.exec.bind(this), execSecret: this.exec.bind(this) };
   private readonly model: Model;
 
   public constructor(

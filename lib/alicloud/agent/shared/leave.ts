@@ -12,7 +12,7 @@ import {
 import { previousRecord, writeRecord } from '../../../machine/agent/pool/tenancy';
 import { AgentError } from '../../../rollout/agent/engine';
 import { RollOutError } from '../../../rollout/rules/control';
-import { makeWay } from '../../../rollout/rules/machine-stop';
+import { prepareMachineStop } from '../../../rollout/rules/machine-stop';
 import { assertDeletable } from '../deletion';
 import { stopMachine } from '../leave';
 import { OTHERS_SECONDS, ReleasedMachine } from '../release';
@@ -102,7 +102,7 @@ export async function releaseMachine(
       host,
       group: { ...group, readyTimeoutSeconds: OTHERS_SECONDS },
     }));
-    await makeWay(residents, pool.io).catch((error: unknown) => {
+    await prepareMachineStop(residents, pool.io).catch((error: unknown) => {
       throw error instanceof RollOutError ? new AgentError(`${error.message}\n${advice}`) : error;
     });
     for (const { host, group } of residents) await group.plannedStops?.leaveStopped([host], 'restart');

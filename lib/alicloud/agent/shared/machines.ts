@@ -4,7 +4,7 @@ import { deliver, must, scriptCommand } from '../../../machine/agent/commands';
 import { BOOTSTRAP_SECONDS, ownFiles } from '../../../machine/agent/machine-host';
 import { assertAllReachable, Pool } from '../../../machine/agent/pool/pool';
 import { reboot } from '../../../machine/agent/pool/reboot';
-import { labelled, sideBySide } from '../../../rollout/rules/targets';
+import { labelled, inParallel } from '../../../rollout/rules/targets';
 import { awaitFirstBoot } from '../first-boot';
 import { Instance } from '../instance';
 import { withPossibleChanges } from '../possible-changes';
@@ -29,7 +29,7 @@ export async function setUpMachines(
     ENGINE_SETTINGS,
     `${settings.dataDirectory}/${settings.name}`,
   );
-  await sideBySide(machines, async (declared) => {
+  await inParallel(machines, async (declared) => {
     const { name, instanceId } = declared;
     const machine = instances.machine(name, instanceId);
     if (await labelled(name, () => new Instance(instances.api, instanceId).start()))

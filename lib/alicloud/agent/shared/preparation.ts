@@ -6,7 +6,7 @@ import { DeploymentRecord, hostsAt, PoolRequest, servicesAt } from '../../../mac
 import { claim, tenancyObjections, writeRecord } from '../../../machine/agent/pool/tenancy';
 import { AgentError } from '../../../rollout/agent/engine';
 import { assertUsable } from '../../../rollout/agent/image-check';
-import { labelled, sideBySide } from '../../../rollout/rules/targets';
+import { labelled, inParallel } from '../../../rollout/rules/targets';
 import { memoryOfType } from '../../../machine/machine-memory';
 import { Instances } from './instances';
 import { assertNoMove } from './leave';
@@ -28,7 +28,7 @@ export class Preparation implements IPreparation {
 
   public async prepare(previous: DeploymentRecord | undefined, state: string): Promise<void> {
     const { pool, request } = this;
-    await sideBySide(await this.fitMachines(previous, state), (each) => claim(pool, request, each, state));
+    await inParallel(await this.fitMachines(previous, state), (each) => claim(pool, request, each, state));
     // A machine may have been off while its hosts left.
     await depart(pool, request, previous);
     await writeRecord(pool, request, previous);
@@ -43,7 +43,7 @@ export class Preparation implements IPreparation {
     const { reached, unreachable } = await pool.survey();
     assertAllReachable(unreachable);
     assertNoMove(request, previous);
-    await sideBySide(reached, (each) =>
+    await inParallel(reached, (each) =>
       labelled(each.login, async () => {
         const [objection] = await tenancyObjections(pool, each, state);
         if (objection !== undefined) throw new AgentError(`${objection.text}: ${objection.fix}`);
@@ -51,7 +51,7 @@ export class Preparation implements IPreparation {
         const images = servicesAt(request.groups, each.address).map(
           ({ image }) => [JSON.stringify(image), image] as const,
         );
-        await sideBySide([...new Map(images).values()], (image) =>
+        await inParallel([...new Map(images).values()], (image) =>
           assertUsable(new MachineEngine(each.machine), image),
         );
       }),

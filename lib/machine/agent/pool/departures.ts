@@ -1,7 +1,7 @@
 /** Removes the hosts, services and machines that are deployed but no longer in the code. */
 import { Member, takeOut } from '../../../rollout/agent/leave';
 import { PlannedStops } from '../../../rollout/agent/planned-stops';
-import { sideBySide } from '../../../rollout/rules/targets';
+import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
 import { MachineEngine } from '../machine-engine';
@@ -30,7 +30,7 @@ export async function moveObjections(
   const moved = previous.groups
     .flatMap(({ hosts }) => hosts)
     .filter((host) => host.hasData && (addresses.get(host.name) ?? host.address) !== host.address);
-  const objections = await sideBySide(moved, async (host) => {
+  const objections = await inParallel(moved, async (host) => {
     const old = [...reached, ...unreachable].find(({ address }) => address === host.address);
     if (old === undefined) return [];
     if ('problem' in old && !old.problem.isSilent && !isExcluded(old)) {
@@ -57,7 +57,7 @@ export async function moveObjections(
 async function isHeard({ address, services }: PooledHost, others: readonly Reached[]): Promise<boolean> {
   const ports = services.flatMap((service) => service.ports).filter(({ protocol }) => protocol === 'tcp');
   const command = scriptCommand('pool-open-ports', address, ...ports.map(({ from }) => String(from)));
-  const answers = await sideBySide(others, ({ machine }) => machine.exec(command));
+  const answers = await inParallel(others, ({ machine }) => machine.exec(command));
   return answers.some(({ stdout }) => stdout !== '');
 }
 
@@ -79,7 +79,7 @@ export async function depart(
     const before = previous.groups.find((each) => each.name === group.name);
     if (before !== undefined) await leave(name, group, before, survey);
   }
-  await sideBySide(survey.reached, (each) =>
+  await inParallel(survey.reached, (each) =>
     removeServices(pool, each, {
       kept: servicesAt(groups, each.address).map(({ folder }) => folder),
       groups: groups.map((group) => group.name),
@@ -90,7 +90,7 @@ export async function depart(
     previous.groups.filter((before) => !groups.some((each) => each.name === before.name)),
   );
   const { reached, unreachable } = await pool.survey(dropped);
-  await sideBySide(reached, (each) => vacate(pool, each, false));
+  await inParallel(reached, (each) => vacate(pool, each, false));
   for (const { login } of unreachable)
     pool.io.print(
       `${login}: unreachable, and no longer managed. Wipe it before it rejoins the network, or it will start its old hosts again`,

@@ -2,7 +2,7 @@
  * Marker files on the deploying computer, which record that a step has work left. Without a provider, a plan
  * cannot see the machines, but it can see these files.
  */
-import { addNote, removeNote } from '../../../rollout/agent/notes';
+import { addMarkerFile, removeMarkerFile } from '../../../rollout/agent/marker-files';
 import { PoolSettings } from './request';
 
 /** Names the steps of the pool itself. Other steps have the name of their group, which has no dot. */
@@ -15,9 +15,9 @@ export function dueMarker({ key }: PoolSettings, step: string): string {
 
 /** Makes the next plan repeat `step`. Returns a function that undoes this. */
 export function markDue(pool: PoolSettings, step: string): () => void {
-  addNote(dueMarker(pool, step));
+  addMarkerFile(dueMarker(pool, step));
   return () => {
-    removeNote(dueMarker(pool, step));
+    removeMarkerFile(dueMarker(pool, step));
   };
 }
 

@@ -4,7 +4,7 @@ import { ContainerHost, groupControlOf } from '../../../rollout/agent/group-cont
 import { Lock } from '../../../rollout/lock/lock';
 import { FoundHosts } from '../../../rollout/operator/reached-group';
 import { rollOut } from '../../../rollout/rules/roll-out';
-import { sideBySide } from '../../../rollout/rules/targets';
+import { inParallel } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
 import { markDue } from './due';
 import { assertAllReachable, Pool, Reached, Survey } from './pool';
@@ -37,13 +37,13 @@ async function rollOutLocked(pool: Pool, group: PooledGroup, state: string, id: 
   const stale = unprepared(reached, group, state);
   if (stale !== undefined)
     throw new AgentError(`${stale.login} is not prepared for ${group.name}: deploy again from this computer`);
-  await sideBySide(reached, (each) => pool.mark(each, group.name, UNFINISHED));
+  await inParallel(reached, (each) => pool.mark(each, group.name, UNFINISHED));
   await pool.platform.provideImages?.(group, reached);
   const hosts = hostsOf(group, survey);
   const control = { ...groupControlOf(group, hosts), resumed: marks.includes(UNFINISHED) };
   const { io } = pool;
   await deployCluster(group, { group: control, io }, (usable) => rollOut(usable, io));
-  await sideBySide(reached, async (each) => {
+  await inParallel(reached, async (each) => {
     // Units and files must survive a power cut.
     const flush = `sync --file-system ${homeOf(pool.settings.name)} /opt/brokers`;
     await must(each.machine, flush, `cannot flush files to disk on ${each.login}`, {

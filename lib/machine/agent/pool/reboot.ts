@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { AgentError } from '../../../rollout/agent/engine';
 import { groupControlOf } from '../../../rollout/agent/group-control';
 import { withoutMachine } from '../../../rollout/rules/machine-stop';
-import { labelled, sideBySide } from '../../../rollout/rules/targets';
+import { labelled, inParallel } from '../../../rollout/rules/targets';
 import { must, scriptCommand, update, UPDATE_SECONDS, withArguments } from '../commands';
 import { assertMountsReturn } from '../mounts';
 import { markDue, STEPS } from './due';
@@ -92,7 +92,7 @@ export function residentsOf(
 
 /** Checks all machines before the first one reboots. Includes the folders of other deployments. */
 async function assertAllReturn(machines: readonly Reached[]): Promise<void> {
-  await sideBySide(machines, ({ machine, address, own, others }) => {
+  await inParallel(machines, ({ machine, address, own, others }) => {
     const records = [own, ...others].flatMap((tenant) => tenant?.record ?? []);
     return assertMountsReturn(
       machine,

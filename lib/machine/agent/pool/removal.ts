@@ -1,4 +1,4 @@
-import { sideBySide } from '../../../rollout/rules/targets';
+import { inParallel } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must, scriptCommand } from '../commands';
 import { assertAllReachable, isExcluded, Pool, Reached, WITHOUT_VARIABLE } from './pool';
 import { DATA_MARK, PooledGroup, PoolRequest } from './request';
@@ -48,7 +48,7 @@ export async function removePool(pool: Pool, { deletesData }: PoolRequest, state
     unreachable.filter((each) => !isExcluded(each)),
     `Nothing was removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${unreachable.map(({ address }) => address).join()}`,
   );
-  const removed = await sideBySide(reached, async (each) => {
+  const removed = await inParallel(reached, async (each) => {
     const tenants = [each.own ?? [], each.others].flat();
     // The name in the code may have changed since the deploy.
     const own = tenants.find(({ owner }) => owner === state);

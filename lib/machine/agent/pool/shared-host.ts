@@ -1,6 +1,6 @@
 import { SCRIPTS_DIRECTORY } from '../../../core/model/service';
 import { HOSTS_PATH } from '../../../core/node/bundle';
-import { shellWord } from '../../../core/node/container-options';
+import { shellQuote } from '../../../core/node/container-options';
 import { serviceFolder } from '../../../core/node/machine-folders';
 import { Copy } from '../../../rollout/agent/copies';
 import { ContainerHost } from '../../../rollout/agent/group-control';
@@ -57,7 +57,7 @@ class SharedHost extends UnitHost {
   protected async renewStopped(container: string, copies: readonly Copy[]): Promise<void> {
     const units = this.host.services.filter((service) => service.container === container).map(unitOf);
     await deliver(this.machine, [...copies, ...units]);
-    const unit = shellWord(`${container}.service`);
+    const unit = shellQuote(`${container}.service`);
     // `enable` makes systemd read the unit again.
     await this.require(
       `systemctl --quiet enable ${unit} && systemctl start ${unit}`,

@@ -1,6 +1,6 @@
 /** Records on each machine which Terraform state owns a deployment, and what the deployment contains. */
-import { shellWord } from '../../../core/node/container-options';
-import { sideBySide } from '../../../rollout/rules/targets';
+import { shellQuote } from '../../../core/node/container-options';
+import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, must, scriptCommand } from '../commands';
 import { STEPS } from './due';
 import { Pool, Reached } from './pool';
@@ -90,7 +90,7 @@ export async function warnOfKeptData(
   const { reached } = await pool.survey();
   for (const group of added) {
     const hosts = group.hosts.filter(({ hasData }) => hasData);
-    const found = await sideBySide(hosts, async (host) => {
+    const found = await inParallel(hosts, async (host) => {
       const machine = reached.find(({ address }) => address === host.address)?.machine;
       const answer = await machine?.exec(commandLine('test', '-d', `${dataDirectory}/${name}/${host.name}`));
       return answer?.code === 0;
@@ -114,9 +114,9 @@ export async function writeRecord(
     JSON.stringify({ ...pool.settings, groups, serial } satisfies DeploymentRecord);
   const { serial = 0 } = previous ?? {};
   const input = numbered(numbered(serial) === JSON.stringify(previous) ? serial : serial + 1);
-  const path = shellWord(`${homeOf(pool.settings.name)}/deployment.json`);
+  const path = shellQuote(`${homeOf(pool.settings.name)}/deployment.json`);
   const { reached } = await pool.survey();
-  await sideBySide(
+  await inParallel(
     reached.filter(({ own }) => JSON.stringify(own?.record) !== input),
     ({ machine, login }) =>
       must(

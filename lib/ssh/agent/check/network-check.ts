@@ -1,8 +1,8 @@
-import { shellWord } from '../../../core/node/container-options';
+import { shellQuote } from '../../../core/node/container-options';
 import { must, scriptCommand } from '../../../machine/agent/commands';
 import { linesBy } from '../../../machine/agent/pool/pool';
 import { overlap, PooledGroup, servicesAt } from '../../../machine/agent/pool/request';
-import { sideBySide } from '../../../rollout/rules/targets';
+import { inParallel } from '../../../rollout/rules/targets';
 import { portsText } from '../firewall';
 import { OpenPort, SshRequest } from '../request';
 import { failure, Finding, hasFailed, ok, Verdict, warning } from '../../../rollout/agent/findings';
@@ -37,16 +37,16 @@ export class NetworkCheck {
   }
 
   public async findings(): Promise<readonly Finding[]> {
-    const listening = await sideBySide(this.able, async (server) => {
+    const listening = await inParallel(this.able, async (server) => {
       const ports = this.rules.filter((rule) => rule.address === server.address && !this.isInUse(rule));
       return { server, pid: Number(await this.probe(server, 'listen', ...ports.map(({ from }) => from))) };
     });
     try {
-      const routes = (await sideBySide(this.servers, (server) => this.connectionsFrom(server))).flat();
+      const routes = (await inParallel(this.servers, (server) => this.connectionsFrom(server))).flat();
       if (routes.some(hasFailed)) return routes;
-      return [...routes, ...(await sideBySide(this.request.groups, (group) => this.floating(group))).flat()];
+      return [...routes, ...(await inParallel(this.request.groups, (group) => this.floating(group))).flat()];
     } finally {
-      await sideBySide(listening, ({ server, pid }) =>
+      await inParallel(listening, ({ server, pid }) =>
         server.machine.exec(scriptCommand('ssh-stop-listener', String(pid))),
       );
     }
@@ -99,16 +99,16 @@ export class NetworkCheck {
     if (route === undefined || holder === undefined || asker === undefined) return [];
     const found = (verdict: Verdict): Finding[] => [{ ...verdict, topic: 'VIP', machine: holder.login }];
     const answers = async (seconds: number): Promise<boolean> => {
-      await asker.machine.exec(`ip neighbour flush to ${shellWord(floating)}`);
+      await asker.machine.exec(`ip neighbour flush to ${shellQuote(floating)}`);
       return !(await this.probe(asker, 'ask', seconds, `${floating}:${route.from}`)).includes('silent');
     };
     const isNeighbour = async (): Promise<boolean> =>
-      (await asker.machine.exec(`ip neighbour show to ${shellWord(floating)} nud reachable`)).stdout !== '';
+      (await asker.machine.exec(`ip neighbour show to ${shellQuote(floating)} nud reachable`)).stdout !== '';
     if ((await answers(NEIGHBOUR_SECONDS)) || (await isNeighbour()))
       return found(
         failure(`a machine or a router answers for ${floating}`, `choose a free address, or ${WITHOUT}`),
       );
-    const borrowed = `${shellWord(floating)}/32 dev ${shellWord(holder.facts.interfaces.get(holder.address) ?? '')}`;
+    const borrowed = `${shellQuote(floating)}/32 dev ${shellQuote(holder.facts.interfaces.get(holder.address) ?? '')}`;
     const lifetime = `valid_lft ${BORROWED_SECONDS} preferred_lft ${BORROWED_SECONDS}`;
     await must(
       holder.machine,
@@ -139,6 +139,6 @@ export class NetworkCheck {
 
   private probe({ machine, login, facts }: Server, ...args: readonly (string | number)[]): Promise<string> {
     const command = [facts.python, '-I', '-c', this.request.scripts.probe, ...args.map(String)];
-    return must(machine, command.map(shellWord).join(' '), `cannot test the network from ${login}`);
+    return must(machine, command.map(shellQuote).join(' '), `cannot test the network from ${login}`);
   }
 }

@@ -1,4 +1,4 @@
-import { CarriedImage } from '../../../images/wanted-image';
+import { TransferredImage } from '../../../images/wanted-image';
 import { DELIVERY_SECONDS, must, withArguments } from '../../../machine/agent/commands';
 import { MountProblem, mountProblems } from '../../../machine/agent/mounts';
 import { linesBy, Reached } from '../../../machine/agent/pool/pool';
@@ -54,7 +54,7 @@ export interface Server extends Reached {
   readonly facts: Facts;
   /** Seconds by which its clock is ahead of this computer's, at least and at most. */
   readonly ahead: { readonly least: number; readonly most: number };
-  readonly missing: readonly CarriedImage[];
+  readonly missing: readonly TransferredImage[];
   readonly mounts: readonly MountProblem[];
   /** The Docker package that a deploy would install, if Docker is missing. */
   readonly offer: DockerOffer | undefined;

@@ -3,12 +3,18 @@ import { CERTIFICATE_FORM, certificatesIn, knownChainOf } from '../model/certifi
 import { ISecret, secretPlaceholder } from '../model/secret';
 import { PRIVATE_KEY_FORM } from '../model/secret-form';
 import { renewableName } from '../model/secret-name';
-import { ChangeEffect, FileSpec, NODE_PAIR_PATH, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
+import {
+  ChangeEffect,
+  FileSpec,
+  NODE_CERTIFICATE_PATH,
+  SCRIPTS_DIRECTORY,
+  ServiceSpec,
+} from '../model/service';
 import { NodeTls, ServerTlsOptions } from '../model/tls';
 import { nodeScript } from '../node/script';
 
 /** Path of the CA certificate for inter-node traffic. */
-export const NODE_AUTHORITY_PATH = '/etc/ssl/brokers/node-authority.pem';
+export const NODE_CA_PATH = '/etc/ssl/brokers/node-authority.pem';
 const LIST_PATH = '/etc/brokers/certificates';
 
 /**
@@ -67,7 +73,7 @@ export function nodePair(
     ...tls,
     ...served,
     option: 'tls.betweenNodes',
-    path: NODE_PAIR_PATH,
+    path: NODE_CERTIFICATE_PATH,
     secretName: (part) => `tls-node-${part}`,
     traits: ['client', 'mutual', ...(served.traits ?? [])],
   };

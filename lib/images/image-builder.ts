@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentError, Engine, engineReason } from '../rollout/agent/engine';
-import { Turns } from '../rollout/agent/turns';
+import { SerialQueue } from '../rollout/agent/serial-queue';
 import { engineArchitecture, hasImage, Pulls, TRANSFER_SECONDS } from './architectures';
 import { seriesMismatch, writeContext } from './build-context';
 import { buildDebianBase } from './debian-base';
 import { Mirrors, withVariables } from './mirrors';
-import { ImageOrder } from './order';
+import { BuildSpec } from './build-spec';
 
 /** BuildKit ends a failed build with an excerpt of the Dockerfile, which would hide the cause. */
 const EXCERPT = /^(?:-+|Dockerfile:\d+|\s*\d+ \|.*)$/;
@@ -22,9 +22,9 @@ export interface ImageBuilderProps {
 }
 
 /** Puts the package's images on an engine. Pulls an official image if there is one, and builds otherwise. */
-export class ImageWorkshop {
+export class ImageBuilder {
   /** Images share bases and layers, which the next build finds on the engine. */
-  private readonly turns = new Turns();
+  private readonly turns = new SerialQueue();
   private readonly mirrors: Mirrors;
 
   public constructor(
@@ -39,7 +39,7 @@ export class ImageWorkshop {
    * @param architecture e.g. `arm64`. It is appended to the name if it differs from the engine's
    * @throws AgentError with the step that failed
    */
-  public provide(order: ImageOrder, architecture?: string): Promise<string> {
+  public provide(order: BuildSpec, architecture?: string): Promise<string> {
     return this.turns.take(async () => {
       const target = await this.targetOf(architecture);
       const name = order.name + target.suffix;
@@ -63,7 +63,7 @@ export class ImageWorkshop {
     return { architecture: wanted, suffix: wanted === own ? '' : `-${wanted}`, pulls };
   }
 
-  private async make(order: ImageOrder, name: string, target: Target): Promise<void> {
+  private async make(order: BuildSpec, name: string, target: Target): Promise<void> {
     const { official, base, debian } = order;
     const wanted = official ?? base;
     const pulled = wanted === undefined ? undefined : await this.pull(wanted, target);
@@ -103,7 +103,7 @@ export class ImageWorkshop {
   /**
    * Resolves to the official images by build argument. Stops at the first failure, since failing can be slow.
    */
-  private async programs({ programs = {} }: ImageOrder, target: Target): Promise<Record<string, string>> {
+  private async programs({ programs = {} }: BuildSpec, target: Target): Promise<Record<string, string>> {
     const names: Record<string, string> = {};
     for (const [argument, image] of Object.entries(programs)) {
       const pulled = await this.pull(image, target);
@@ -113,7 +113,7 @@ export class ImageWorkshop {
     return names;
   }
 
-  private async build(order: ImageOrder, name: string, base: string, target: Target): Promise<void> {
+  private async build(order: BuildSpec, name: string, base: string, target: Target): Promise<void> {
     const programs = await this.programs(order, target);
     this.props.print(`building ${name} on ${base}`);
     const { debian, maven, go } = this.mirrors;
@@ -151,12 +151,7 @@ interface Target {
   readonly pulls: Pulls;
 }
 
-function buildFailure(
-  order: ImageOrder,
-  name: string,
-  log: string,
-  { architecture, suffix }: Target,
-): string {
+function buildFailure(order: BuildSpec, name: string, log: string, { architecture, suffix }: Target): string {
   const mismatch = seriesMismatch(order, log);
   if (mismatch !== undefined) {
     return (

@@ -1,7 +1,7 @@
 /** Describes the temporary cluster of `backup verify`. Only that command loads the constructs. */
 import { App, TerraformStack } from 'cdktf';
 import { join } from 'node:path';
-import { withKeepers } from '../backup/keepers';
+import { withKeepers } from '../backup/sidecars';
 import { GroupBackup } from '../core/model/backup';
 import { Secret } from '../core/secret';
 import { DockerPlatform } from '../docker/docker-platform';

@@ -1,5 +1,5 @@
 import { RollOutError, ServiceState } from './control';
-import { Run, Target, ask, hostsOf, sideBySide } from './targets';
+import { Run, Target, ask, hostsOf, inParallel } from './targets';
 
 /** A service and its state at the start of the run. */
 export interface Found extends Target {
@@ -35,11 +35,11 @@ export async function createMissing(run: Run, all: readonly Found[]): Promise<Ma
       `${run.group.name}: ${secrets} changes, and hosts with the old and the new value cannot work together: ` +
         `${hostsOf(stops).join(', ')} stop now, all at the same time`,
     );
-    await sideBySide(stops, (target) => ask(target, (service) => service.stop()));
+    await inParallel(stops, (target) => ask(target, (service) => service.stop()));
   }
   const missing = all.filter((found) => stops.includes(found) || found.state.presence !== 'running');
   const failures = new Map<Found, string>();
-  await sideBySide(missing, async (target) => {
+  await inParallel(missing, async (target) => {
     try {
       await ask(target, (service) => service.replace());
     } catch (error) {

@@ -3,7 +3,7 @@ import { SecurityGroup } from '../../lib/alicloud/security-group';
 import { Peer } from '../../lib/core/connections/peer';
 import { Port } from '../../lib/core/connections/port';
 import { topologyOf } from '../../lib/diagram';
-import { Diagram, DiagramEdge, pictureOf } from '../../lib/diagram/picture';
+import { Diagram, DiagramEdge, diagramOf } from '../../lib/diagram/diagram';
 import { boxOf } from '../../lib/diagram/boxes';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { Images } from '../../lib/core/images';
@@ -24,13 +24,13 @@ const version = RabbitMqVersion.V4_3;
 
 function diagramOfStack(name: string, variables: NodeJS.ProcessEnv = {}): Diagram {
   const stack = createApp(variables).node.findChild(name);
-  return pictureOf(name, topologyOf(stack));
+  return diagramOf(name, topologyOf(stack));
 }
 
 function draw(build: (stack: TerraformStack) => void): Diagram {
   const stack = new TerraformStack(new App(), 'stack');
   build(stack);
-  return pictureOf('stack', topologyOf(stack));
+  return diagramOf('stack', topologyOf(stack));
 }
 
 /** Lines as `from > to`, of one kind. */
@@ -226,7 +226,7 @@ describe('ports of hosts', () => {
       to: 53,
     });
     const rules = [rule('10.8.0.0/16', 'udp'), rule('10.9.0.0/16', 'tcp')];
-    const diagram = pictureOf(
+    const diagram = diagramOf(
       'names',
       mergeTopology([{ hosts: [host], firewalls: [{ id: 'names', members: [host], rules }] }]),
     );
@@ -241,7 +241,7 @@ describe('ports of hosts', () => {
     });
     const proxy = hostWith('proxy', '10.0.0.21', { proxy: [] });
     const ports = [{ name: 'page', port: 8000 }];
-    const diagram = pictureOf(
+    const diagram = diagramOf(
       'both',
       mergeTopology([
         { hosts: [host, proxy], links: [{ kind: 'serves', from: [proxy], to: [host], ports }] },

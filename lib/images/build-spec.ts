@@ -18,7 +18,7 @@ export interface Recipe {
 }
 
 /** The build spec of one of this package's images. */
-export interface ImageOrder extends Recipe {
+export interface BuildSpec extends Recipe {
   /** Ends with a digest of the recipe, so an engine that has this name needs no build. */
   readonly name: string;
   /** Names the folder of the recipe. */

@@ -12,7 +12,7 @@ describe('a ValkeyReplication rejects', () => {
     [{ memoryMiB: 32 }, 'memoryMiB must be a whole number from 64'],
     [{ downAfterMilliseconds: 3 }, 'downAfterMilliseconds must be a whole number from 500'],
     [{ administrator: { password: 'hunter2' } }, 'administrator.password must be a Secret, got plain text'],
-    [{ administrator: { name: 'inner' } }, "is reserved for the servers"],
+    [{ administrator: { name: 'inner' } }, 'is reserved for the servers'],
     [{ probePassword: 'hunter2' }, 'probePassword must be a Secret'],
     [{ tls: { certificate: 'server.pem', key: 'hunter2' } }, 'tls.key must be a Secret'],
     [{ extraLines: ['requirepass hunter2'] }, 'must not set requirepass: use addUser('],

@@ -1,5 +1,5 @@
 /** Adds the backup sidecar and backup agent to the hosts of a group. */
-import { BACKUP_FORMAT, KEEPER, USER_SEED } from '../core/model/backup';
+import { BACKUP_FORMAT, BACKUP_SIDECAR, USER_SEED } from '../core/model/backup';
 import { GroupSpec, HostSpec, mainServiceOf } from '../core/model/host';
 import { programs } from '../core/model/image-needs';
 import { ISecret } from '../core/model/secret';
@@ -13,7 +13,7 @@ import { SavedCluster } from '../core/savable';
 import { BackupTarget } from './target';
 
 /** The software of the backup sidecar's image. Its version is that of restic. */
-export const KEEPER_SOFTWARE = { kind: KEEPER, version: '0.19' } as const;
+export const BACKUP_SOFTWARE = { kind: BACKUP_SIDECAR, version: '0.19' } as const;
 const NODE = `${SCRIPTS_DIRECTORY}/backup-node`;
 const AGENT = `${SCRIPTS_DIRECTORY}/backup-courier`;
 /** Opening a repository takes restic 64 MiB, and its packs as much again. */
@@ -120,8 +120,8 @@ function backupSidecar(
   const [folder = ''] = Object.keys(machineFolders);
   const file = { ...facts, stack, format: BACKUP_FORMAT, everySeconds, keep, folder, ...access };
   return sidecarService({
-    name: KEEPER,
-    software: { ...KEEPER_SOFTWARE, label: 'restic', look: 'proxy', versionIsChecked: false },
+    name: BACKUP_SIDECAR,
+    software: { ...BACKUP_SOFTWARE, label: 'restic', look: 'proxy', versionIsChecked: false },
     imageNeeds: programs('bash', 'python3', 'restic', 'setpriv'),
     command: [`${SCRIPTS_DIRECTORY}/run-as`, 'root', NODE, 'serve'],
     environment: portVariables(ports, 'keeper'),

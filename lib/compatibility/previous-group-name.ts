@@ -17,7 +17,7 @@ interface Renamed {
  * previous name. They are omitted if another group of the platform now has that name. Only one group can
  * inherit it.
  */
-export class FormerName extends TerraformElement {
+export class PreviousName extends TerraformElement {
   /**
    * @param group the group, whose construct id is its name
    * @param former the group's previous name

@@ -3,19 +3,19 @@ import { givenProperties } from '../../../lib/core/config/given-properties';
 import { renderProperties } from '../../../lib/core/config/properties';
 import { ValidationError } from '../../../lib/core/model/errors';
 import { problemsIn } from '../../../lib/core/model/problems';
-import { Refusals } from '../../../lib/core/model/refusals';
+import { Problems } from '../../../lib/core/model/problem-collector';
 
 function refuse(problem: string): never {
   throw new ValidationError('it', problem);
 }
 
-function messageOf(work: (refusals: Refusals) => unknown): string {
-  return problemsIn(() => Refusals.gather('it', work)).join();
+function messageOf(work: (refusals: Problems) => unknown): string {
+  return problemsIn(() => Problems.gather('it', work)).join();
 }
 
-describe('Refusals', () => {
+describe('Problems', () => {
   it('returns the result when there is no problem', () => {
-    expect(Refusals.gather('it', (refusals) => refusals.each([1, 2], (n) => 2 * n))).toEqual([2, 4]);
+    expect(Problems.gather('it', (refusals) => refusals.each([1, 2], (n) => 2 * n))).toEqual([2, 4]);
   });
 
   it('reports a single problem as an ordinary error', () => {
@@ -25,7 +25,7 @@ describe('Refusals', () => {
   it('lists the problems of nested collectors and the final error, flattened and in order', () => {
     const message = messageOf((refusals) => {
       refusals.add('a');
-      refusals.attempt(() => Refusals.gather('it', (inner) => inner.each(['b', 'c'], refuse)));
+      refusals.attempt(() => Problems.gather('it', (inner) => inner.each(['b', 'c'], refuse)));
       throw new ValidationError('other', 'd');
     });
     expect(message).toBe('it: 4 problems:\n  - a\n  - b\n  - c\n  - other: d');
@@ -41,7 +41,7 @@ describe('Refusals', () => {
 
   it('lets other errors through', () => {
     expect(() =>
-      Refusals.gather('it', (refusals) => refusals.attempt(() => String(JSON.parse('{')))),
+      Problems.gather('it', (refusals) => refusals.attempt(() => String(JSON.parse('{')))),
     ).toThrow(SyntaxError);
   });
 });

@@ -8,7 +8,7 @@ const MAY_STOP_SECONDS = 300;
 const POLL_MILLISECONDS = 1000;
 
 /** Waits for the safety checks, then makes `stops` hand over their work. */
-export async function passGates(
+export async function passSafetyChecks(
   run: Run,
   others: readonly Target[],
   host: string,

@@ -18,7 +18,7 @@ class ProblemList extends ValidationError {
 }
 
 /** Collects the problems in a user's file or settings, so that one error can list them all. */
-export class Refusals {
+export class Problems {
   /**
    * Runs `work`, then throws the problems that it collected. A single problem is an ordinary
    * `ValidationError`.
@@ -26,11 +26,11 @@ export class Refusals {
    * @throws ValidationError that lists each problem once, in order
    */
   public static gather<Result>(
-    within: ErrorSubject | Refusals,
-    work: (collector: Refusals) => Result,
+    within: ErrorSubject | Problems,
+    work: (collector: Problems) => Result,
   ): Result {
-    if (within instanceof Refusals) return work(within);
-    const collector = new Refusals(within);
+    if (within instanceof Problems) return work(within);
+    const collector = new Problems(within);
     const [result] = collector.each([collector], work);
     const [first, ...others] = collector.errors.values();
     if (others.length > 0) throw new ProblemList(within, [...collector.errors.keys()]);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { suppliedFile } from '../../lib/rollout/operator/brought-file';
+import { suppliedFile } from '../../lib/rollout/operator/supplied-file';
 
 const TEXT = '{"queues":[{"name":"订单"}]}';
 const folder = mkdtempSync(join(tmpdir(), 'brought-'));

@@ -4,10 +4,10 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 /** Holds the marker files of agents, below the user's home. */
-export const NOTES_FOLDER = '.cache/cdktf-brokers';
+export const MARKER_FOLDER = '.cache/cdktf-brokers';
 
 /** Does nothing for a user without a writable home, who must still be able to deploy. */
-export function addNote(name: string): void {
+export function addMarkerFile(name: string): void {
   try {
     mkdirSync(dirname(pathOf(name)), { recursive: true });
     writeFileSync(pathOf(name), '');
@@ -20,10 +20,10 @@ export function hasMarkerFile(name: string): boolean {
   return existsSync(pathOf(name));
 }
 
-export function removeNote(name: string): void {
+export function removeMarkerFile(name: string): void {
   if (hasMarkerFile(name)) rmSync(pathOf(name), { force: true });
 }
 
 function pathOf(name: string): string {
-  return join(homedir(), NOTES_FOLDER, name);
+  return join(homedir(), MARKER_FOLDER, name);
 }

@@ -16,7 +16,7 @@ interface IAdministered {
 }
 
 /** Outputs the names and passwords of the user for applications and of the administrator. */
-export function outputLogins(outputs: IOutputs, product: IAdministered, appPassword: ISecret): void {
+export function outputCredentials(outputs: IOutputs, product: IAdministered, appPassword: ISecret): void {
   outputs.output('app_name', APP_NAME);
   outputs.outputSecret('app_password', appPassword);
   outputs.output('administrator_name', product.administratorName);

@@ -12,7 +12,7 @@ import {
 import { dirname, join } from 'node:path';
 
 /** Paths of a certificate and its key, both PEM. */
-export interface PairFiles {
+export interface CertificateFiles {
   readonly certificate: string;
   readonly key: string;
 }
@@ -22,7 +22,7 @@ const UNFINISHED = '.unfinished-';
 const ABANDONED_MILLISECONDS = 3_600_000;
 
 /** Returns the paths of the certificate and key in `folder`. */
-export function pairIn(folder: string): PairFiles {
+export function certificateFilesIn(folder: string): CertificateFiles {
   return { certificate: join(folder, 'certificate.pem'), key: join(folder, 'key.pem') };
 }
 

@@ -56,7 +56,7 @@ export interface Diagram {
 }
 
 /** Computes the diagram of `topology`. The result is deterministic. */
-export function pictureOf(title: string, topology: Topology): Diagram {
+export function diagramOf(title: string, topology: Topology): Diagram {
   return new DiagramBuilder(title, topology).build();
 }
 

@@ -1,5 +1,5 @@
 /** Runs actions one after the other, in the order in which they arrive. */
-export class Turns {
+export class SerialQueue {
   private last: Promise<unknown> = Promise.resolve();
 
   public take<T>(action: () => Promise<T>): Promise<T> {

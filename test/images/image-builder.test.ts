@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Mirrors, mirrorsOf, withVariables } from '../../lib/images/mirrors';
-import { orderFor, RECIPES_FOLDER } from '../../lib/images/recipes';
-import { ImageWorkshop } from '../../lib/images/workshop';
+import { buildSpecFor, RECIPES_FOLDER } from '../../lib/images/recipes';
+import { ImageBuilder } from '../../lib/images/image-builder';
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 
 /** An engine for amd64 that records each change. */
@@ -28,9 +28,9 @@ class NotingEngine extends Engine {
   }
 }
 
-const RABBITMQ = orderFor('test', { kind: 'rabbitmq', version: '4.3' });
-const KAFKA = orderFor('test', { kind: 'kafka', version: '4.3' });
-const MONITORING = orderFor('test', { kind: 'monitoring', version: '1.151' });
+const RABBITMQ = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
+const KAFKA = buildSpecFor('test', { kind: 'kafka', version: '4.3' });
+const MONITORING = buildSpecFor('test', { kind: 'monitoring', version: '1.151' });
 
 async function changesFor(
   order: typeof KAFKA,
@@ -38,7 +38,7 @@ async function changesFor(
   mirrors: Mirrors = {},
   architecture?: string,
 ): Promise<string[]> {
-  await new ImageWorkshop(engine, { recipes: RECIPES_FOLDER, mirrors, print: () => undefined }).provide(
+  await new ImageBuilder(engine, { recipes: RECIPES_FOLDER, mirrors, print: () => undefined }).provide(
     order,
     architecture,
   );
@@ -90,7 +90,7 @@ describe('an image of the package', () => {
   });
 
   it('is rejected for a series without a recipe', () => {
-    expect(() => orderFor('test', { kind: 'valkey', version: '7.2' })).toThrow(
+    expect(() => buildSpecFor('test', { kind: 'valkey', version: '7.2' })).toThrow(
       'valkey 7.2: use 8.1, 9.1, or name one in images',
     );
   });
@@ -99,7 +99,7 @@ describe('an image of the package', () => {
     const { rabbitmq, haproxy } = JSON.parse(
       readFileSync(join(RECIPES_FOLDER, 'registry.json'), 'utf8'),
     ) as Record<string, string>;
-    expect([RABBITMQ.official, orderFor('test', { kind: 'proxy', version: '3.2' }).base]).toEqual([
+    expect([RABBITMQ.official, buildSpecFor('test', { kind: 'proxy', version: '3.2' }).base]).toEqual([
       rabbitmq,
       haproxy,
     ]);
