@@ -290,8 +290,8 @@ describe('an override is rejected', () => {
     [{ role_name: 'other' }, 'role_name is deprecated'],
     [{ public_ip: '192.0.2.1' }, 'public_ip is set by the cloud'],
     [{ period: '12' }, 'period must be a whole number, got a string'],
-    [{ description: null }, 'description must be a text, got null'],
-    [{ volume_tags: { a: 1 } }, 'volume_tags.a must be a text, got 1'],
+    [{ description: null }, 'description must be a string, got null'],
+    [{ volume_tags: { a: 1 } }, 'volume_tags.a must be a string, got 1'],
     [{ cpu_options: [{ core_count: 1 }] }, 'cpu_options must be an object, e.g. { name: value }, got a list'],
     [{ period: 12 }, 'period of rabbitmq-1 needs instance_charge_type PrePaid, got PostPaid'],
     [
