@@ -16,7 +16,7 @@ export function expectOneAfterTheOther(
   hosts: readonly string[],
   doing: RegExp,
 ): void {
-  const steps = lines.filter((line) => doing.test(line) || / serves after /.test(line));
+  const steps = lines.filter((line) => doing.test(line) || / healthy after /.test(line));
   const first = steps.findIndex((line) => doing.test(line));
   const rolled = steps.slice(first, first + 2 * hosts.length).map((line) => line.split(':')[0]);
   expect(rolled, lines.join('\n')).toEqual(hosts.flatMap((host) => [host, host]));
