@@ -32,7 +32,7 @@ export async function up() {
   if (code !== 0)
     throw new SetupError('The cluster is deployed, but it does not serve, for the reason above.');
   say(`
-AMQP          ${outputs.amqp_endpoint} (floating address)
+AMQP          ${outputs.amqp_endpoint} (virtual IP)
 management    ${outputs.management_urls.join('\n              ')}
 Valkey        ${outputs.sentinels} (sentinels)
 

@@ -17,13 +17,13 @@ import { readState, stateFile, untilUnlocked } from './setup/state.mjs';
 /** What can be shown, by the name of the stack. */
 const DEMOS = {
   local: {
-    what: 'three RabbitMQ brokers behind two proxies with a floating address',
+    what: 'three RabbitMQ brokers behind two proxies with a virtual IP',
     network: 'brokers',
     client: 'demo-client',
     needs: {},
     minutes: 1,
     addresses: ({ amqp_endpoint, management_urls, statistics_url }) => ({
-      AMQP: `${amqp_endpoint} (floating address)`,
+      AMQP: `${amqp_endpoint} (virtual IP)`,
       management: management_urls.join('\n            '),
       HAProxy: statistics_url,
     }),
@@ -33,13 +33,13 @@ const DEMOS = {
     }),
   },
   rocketmq: {
-    what: 'RocketMQ on three hosts behind two proxies with a floating address, which takes 4 GiB of memory',
+    what: 'RocketMQ on three hosts behind two proxies with a virtual IP, which takes 4 GiB of memory',
     network: 'rocketmq',
     client: 'demo-rocketmq',
     needs: { products: ['rocketmq'] },
     minutes: 2,
     addresses: ({ grpc_endpoint, remoting_endpoint }) => ({
-      gRPC: `${grpc_endpoint} (floating address), for clients of RocketMQ 5`,
+      gRPC: `${grpc_endpoint} (virtual IP), for clients of RocketMQ 5`,
       remoting: `${remoting_endpoint}, for those of RocketMQ 4`,
     }),
     logins: (outputs) => ({
@@ -54,7 +54,7 @@ const DEMOS = {
     needs: {},
     minutes: 6,
     addresses: ({ amqp_endpoint, management_urls }) => ({
-      AMQP: `${amqp_endpoint} (floating address)`,
+      AMQP: `${amqp_endpoint} (virtual IP)`,
       management: management_urls.join('\n            '),
     }),
     logins: (outputs) => ({

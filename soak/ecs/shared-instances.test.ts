@@ -61,8 +61,8 @@ describe('shared machines with images from a bucket', () => {
   it('get another type one after the other', async () => {
     const sharedType = 'ecs.g8i.xlarge';
     const told = await deployment.toldOf({ sharedType });
-    expect(told.match(/^\S+: (?:reboots|is back)/gm)).toEqual(
-      MACHINES.flatMap((name) => [`${name}: reboots`, `${name}: is back`]),
+    expect(told.match(/^\S+: (?:rebooting|is back)/gm)).toEqual(
+      MACHINES.flatMap((name) => [`${name}: rebooting`, `${name}: is back`]),
     );
     expect(
       cloud.provider.resources('alicloud_instance').map(({ values }) => values['instance_type']),

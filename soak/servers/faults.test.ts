@@ -47,8 +47,8 @@ it('reboots all machines in turn, and loses nothing', () =>
   underTraffic(deployment, 'rolled reboot', async () => {
     const before = await deployment.onEach(BOOT);
     const told = await deployment.succeeds('reboot');
-    expect(told.match(/^\S+: (?:reboots|is back)/gm)).toEqual(
-      servers.logins.flatMap((login) => [`${login}: reboots`, `${login}: is back`]),
+    expect(told.match(/^\S+: (?:rebooting|is back)/gm)).toEqual(
+      servers.logins.flatMap((login) => [`${login}: rebooting`, `${login}: is back`]),
     );
     expect(new Set([...before, ...(await deployment.onEach(BOOT))]).size).toBe(6);
   }));

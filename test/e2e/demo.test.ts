@@ -86,7 +86,7 @@ describe('npm run demo', () => {
   it('deploys, sends messages through the virtual IP, and says where everything is', () => {
     expect(first.code, first.output).toBe(0);
     expect(first.output).toMatch(/^consumed: 5000 messages, 0 lost, 0 duplicates, /m);
-    expect(first.output).toMatch(/^AMQP +172\.30\.95\.\d+:5672 \(floating address\)$/m);
+    expect(first.output).toMatch(/^AMQP +172\.30\.95\.\d+:5672 \(virtual IP\)$/m);
     expect(first.output.match(/http:\/\/172\.30\.95\.\d+:15672/g)).toHaveLength(3);
     expect(first.output).toMatch(/^HAProxy +http:\/\/172\.30\.95\.\d+:/m);
     expect(first.output).toContain('npm run --silent demo -- --passwords');

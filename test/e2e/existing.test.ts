@@ -254,7 +254,7 @@ describe('a broker that something else runs', () => {
 
   it('fails for a queue that exists with other settings', async () => {
     await expect(declareNow(queue('/', 'jobs', 'quorum'))).rejects.toThrow(
-      /could not declare queue "jobs" in vhost "\/".*inequivalent arg 'x-queue-type'.*declare it as it is/,
+      /could not declare queue "jobs" in vhost "\/".*inequivalent arg 'x-queue-type'.*declare it with its current settings/,
     );
   });
 

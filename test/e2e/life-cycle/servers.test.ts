@@ -33,8 +33,8 @@ describeLifeCycle(
     step('reboots all servers in turn, with nothing lost', async () => {
       const before = await bootIds();
       const told = await life.cluster.underTraffic('a reboot', () => life.cluster.succeeds('reboot'));
-      expect(told.match(/^\S+: (?:reboots|is back)/gm)).toEqual(
-        life.site.servers.logins.flatMap((login) => [`${login}: reboots`, `${login}: is back`]),
+      expect(told.match(/^\S+: (?:rebooting|is back)/gm)).toEqual(
+        life.site.servers.logins.flatMap((login) => [`${login}: rebooting`, `${login}: is back`]),
       );
       expect(new Set([...before, ...(await bootIds())]).size).toBe(6);
     });
