@@ -48,7 +48,9 @@ test('spot instances are made under protection, and get another type by a replac
     'kafka-1 is a spot instance, so its type cannot change from ecs.g8i.large to ecs.g8i.xlarge',
   );
   expect(cloud.matching(HARM)).toEqual([]);
-  expect(await cloud.deploy(larger, 'kafka-2')).toContain('kafka-3 is a spot instance, so its type cannot change');
+  expect(await cloud.deploy(larger, 'kafka-2')).toContain(
+    'kafka-3 is a spot instance, so its type cannot change',
+  );
   expect(cloud.matching(/power off/)).toEqual([]);
   expect(machines('instance_type')).toEqual(['ecs.g8i.large', 'ecs.g8i.xlarge', 'ecs.g8i.large']);
 });

@@ -29,7 +29,7 @@ describe('a replaced machine', () => {
   const hosts = ['first-2', 'second-2', 'rabbitmq-1', 'rocketmq-1', 'zookeeper-2', 'valkey-2', 'proxy-1'];
   beforeAll(() => cloud.deploy(all));
 
-  test('keeps its virtual IP, load balancers, role and disk when it must not stop', async () => {
+  test('keeps its virtual IP, load balancers, role, alarm and disk when it must not stop', async () => {
     cloud.refusals = [{ of: /may-stop/ }, { of: /^proxy-2: .*proxy-ready/ }];
     const said = await cloud.failingDeploy(all, ...hosts);
     for (const host of hosts) expect(said).toContain(`${host} keeps its machine`);

@@ -57,7 +57,10 @@ it('takes new receivers and a new key without a restart', async () => {
 
   stack.environment = { ...urls, TF_VAR_key: robots.secret };
   await stack.mustApply();
-  expect(await alerts('--test')).toMatchObject({ code: 0, output: 'dingtalk: delivered\nfeishu: delivered\n' });
+  expect(await alerts('--test')).toMatchObject({
+    code: 0,
+    output: 'dingtalk: delivered\nfeishu: delivered\n',
+  });
   expect(robots.taken('feishu').map(({ text }) => text)).toEqual([
     expect.stringContaining('堆栈 local：测试消息'),
   ]);

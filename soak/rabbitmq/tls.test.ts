@@ -107,7 +107,9 @@ describe('a cluster that runs', () => {
 
   it('rejects an abrupt change of the inter-node CA, and applies a renewal without a restart', async () => {
     issue('other', BROKERS);
-    expect(await refusal({ betweenNodes: 'other' })).toContain('hosts would not trust each other during the roll-out');
+    expect(await refusal({ betweenNodes: 'other' })).toContain(
+      'hosts would not trust each other during the roll-out',
+    );
     const before = await containers(BROKERS);
     issue('nodes', BROKERS);
     expect(await change({ betweenNodes: 'nodes' })).toMatch(/: changed .*\/node\.pem/);

@@ -72,7 +72,9 @@ it('closes a port that was removed from the code', async () => {
 it('makes a removed unit again once status has seen that, over one connection a machine', async () => {
   const logins = async () => (await front.onEach('journalctl | grep -c "Accepted publickey"')).map(Number);
   await front.machine(2).must("systemctl stop 'second.*' && rm /etc/systemd/system/second.*");
-  expect((await front.brokers('status', '--verbose')).output).toContain('is not installed on ops@172.25.4.12: deploy');
+  expect((await front.brokers('status', '--verbose')).output).toContain(
+    'is not installed on ops@172.25.4.12: deploy',
+  );
   await front.hangUp();
   const counted = await logins();
   expect(await front.toldOf({})).toContain('front-2, proxy: created');

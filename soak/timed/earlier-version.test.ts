@@ -43,7 +43,9 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     const traffic = new SteadyTraffic(outputs(), 'orders');
     const { code, output } = await deployment.apply();
     expect(code).not.toBe(0);
-    expect(output.replace(/[\s│]+/g, ' ')).toMatch(/RabbitMQ 4\.0\.\d+ cannot be upgraded to 4\.3: go to 4\.2 first/);
+    expect(output.replace(/[\s│]+/g, ' ')).toMatch(
+      /RabbitMQ 4\.0\.\d+ cannot be upgraded to 4\.3: go to 4\.2 first/,
+    );
     await traffic.goesOn();
     await expectServed('a refused upgrade', traffic);
     expect(await containers()).toEqual(before);

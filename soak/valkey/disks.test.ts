@@ -88,7 +88,9 @@ describe('a ValkeyReplication whose hosts were all down', () => {
     await onDisks(HOSTS, DAMAGE);
     await docker('start', ...HOSTS);
     await valkey.says(primary, 'Continuing loses the writes after the damage');
-    expect(await valkey.tell(primary, 'server', 'accept-loss')).toContain('run valkey-node accept-loss --confirm');
+    expect(await valkey.tell(primary, 'server', 'accept-loss')).toContain(
+      'run valkey-node accept-loss --confirm',
+    );
     await valkey.tell(primary, 'server', 'accept-loss', '--confirm');
     expect([await copiesOf('orders:first'), await copiesOf()]).toEqual([3, 0]);
   });

@@ -67,7 +67,9 @@ describe('a Backup', () => {
       'a cluster can have only one Backup',
     );
     const monitoring = new brokers.Monitoring(stack, 'monitoring', { platform });
-    expect(() => new Backup(stack, 'third', { of: [monitoring], to: FOLDER })).toThrow('does not support backups');
+    expect(() => new Backup(stack, 'third', { of: [monitoring], to: FOLDER })).toThrow(
+      'does not support backups',
+    );
   });
 });
 

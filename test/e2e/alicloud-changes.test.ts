@@ -196,11 +196,7 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
 ];
 
 /** Rows that tests of their own show, here and in alicloud-protection.test.ts. */
-const OTHERS = [
-  '`cidr`, `zoneSpread`, reordered `zones` or groups',
-  '`hosts` lowered',
-  '`frontEnd`',
-];
+const OTHERS = ['`cidr`, `zoneSpread`, reordered `zones` or groups', '`hosts` lowered', '`frontEnd`'];
 
 describe('the table of changes', () => {
   it('has the rows that are tried here, and no others', () => {

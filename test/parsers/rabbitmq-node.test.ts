@@ -93,7 +93,12 @@ describe('leave', () => {
       /^n-3 still holds 1 .* \u8ba2 in/,
     ],
     ['n-3 n-2', [queues(queue('classic', `messages => 1, node => ${node(2)}`))], 3, /^n-2 still holds 1 /],
-    ['n-3', [queues(queue('classic', "messages => ''"))], 3, /^n-3 does not report the length of its classic queue q/],
+    [
+      'n-3',
+      [queues(queue('classic', "messages => ''"))],
+      3,
+      /^n-3 does not report the length of its classic queue q/,
+    ],
     ['n-3', ['(list, []) -> error(timeout)'], 69, /^Error: timeout$/],
     ['n-3', [offsets(5, 4, 5), ...WHOLE], 3, /^n-3 stays a member: stream q .* yet: incomplete$/],
   ])('of %s touches nothing at %j', async (hosts, answers, code, output) => {

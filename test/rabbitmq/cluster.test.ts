@@ -328,11 +328,7 @@ describe('RabbitMqCluster', () => {
   it.each([
     [
       '4.4.1',
-      [
-        expect.stringContaining(
-          'version 4.4.1 is newer than the newest that this library supports, 4.3,',
-        ),
-      ],
+      [expect.stringContaining('version 4.4.1 is newer than the newest that this library supports, 4.3,')],
     ],
     ['4.3.99', []],
     ['4.2.1', []],

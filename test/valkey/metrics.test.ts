@@ -18,9 +18,7 @@ describe('a watched replication', () => {
     const acl = watchedHost()['server']?.files.find(({ path }) => path.endsWith('users.acl'))?.text;
     expect(acl).toMatch(/^user cdktf-brokers-metrics on >@@secret:\S+@@ \+info \+slowlog\|len$/m);
     expect(made().file('server', 'users.acl')).not.toContain('metrics');
-    expect(() => made().valkey.addUser('cdktf-brokers-metrics')).toThrow(
-      'is reserved for the servers',
-    );
+    expect(() => made().valkey.addUser('cdktf-brokers-metrics')).toThrow('is reserved for the servers');
   });
 
   it('gives the exporter its own password alone, in a file', () => {

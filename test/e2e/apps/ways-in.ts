@@ -68,6 +68,9 @@ function declareOthers(site: Site): void {
   ]);
   const zookeeper = new brokers.ZooKeeperEnsemble(stack, 'zookeeper', { platform });
   zookeeper.connections.allowFrom(CLIENTS, brokers.Port.tcp(2181));
+  new alicloud.CloudMonitorAlarms(stack, 'alarms', { servers: platform, contactGroups: ['ops'] }).watch(
+    zookeeper,
+  );
   const valkey = new brokers.ValkeyReplication(stack, 'valkey', { platform });
   new brokers.HaproxyPair(stack, 'proxy', { platform, listeners: [valkey.primaryListener()] });
 }

@@ -65,9 +65,7 @@ describe('ZooKeeper on machines', () => {
     expect(refused.output).toContain('BROKERS_START_EMPTY=prod-zookeeper npx cdktf deploy prod');
     expect(refused.code).toBe(1);
     for (const host of hosts) expect(await cloud.instances.machine(host).must('docker ps --quiet')).toBe('');
-    const started = await environments.type(
-      'BROKERS_START_EMPTY=prod-zookeeper npx cdktf deploy prod',
-    );
+    const started = await environments.type('BROKERS_START_EMPTY=prod-zookeeper npx cdktf deploy prod');
     expect(started.code, started.output).toBe(0);
     expect(await roundTrip(app())).toEqual({});
     expect((await environments.plan('prod')).output).toContain('No changes.');

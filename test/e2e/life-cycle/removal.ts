@@ -3,7 +3,8 @@ import { LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
 
 /** Ends the line about something that was removed from the code, and is kept. */
-export const STAYS = "was removed from the code, but is kept: to delete it, deploy it with removalPolicy: 'delete'";
+export const STAYS =
+  "was removed from the code, but is kept: to delete it, deploy it with removalPolicy: 'delete'";
 
 /**
  * @param kinds what the row declares as `kept` and `doomed`, e.g. `topic`

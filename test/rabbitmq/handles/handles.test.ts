@@ -73,7 +73,10 @@ describe('handles', () => {
 
   const keeps = { strategy: 'at-least-once' } as const;
   it.each<[string, (cluster: RabbitMqCluster) => unknown]>([
-    ['the source must be what addExchange returns, got a string', (c) => c.addQueue('q').bindTo('x' as never)],
+    [
+      'the source must be what addExchange returns, got a string',
+      (c) => c.addQueue('q').bindTo('x' as never),
+    ],
     [
       'the user must be what addUser returns, got queue "r"',
       (c) => c.addQueue('q').grantConsume(c.vhost().addQueue('r') as never),
