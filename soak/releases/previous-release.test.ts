@@ -20,6 +20,9 @@ const COMMIT = 'a9ac1bb9';
 
 const SITES: readonly (readonly [Product, string, () => ISite | Promise<ISite>])[] = [
   ['rabbitmq', 'Docker', () => dockerSite('rabbitmq', '172.26.79.0/24')],
+  ['zookeeper', 'Docker', () => dockerSite('zookeeper', '172.26.79.0/24')],
+  ['kafka', 'Docker', () => dockerSite('kafka', '172.26.79.0/24')],
+  ['rocketmq', 'Docker', () => dockerSite('rocketmq', '172.26.79.0/24')],
   ['valkey', 'servers', () => ServersSite.start('previous', '172.25.39.0/24', ['docker'], { hosts: 1 })],
 ];
 
