@@ -3,20 +3,21 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { usesProvider } from '../alicloud/agent/permissions/deploy-policy';
 import { StateResource } from '../core/terraform/state-file';
-import { GroupStatus } from '../rollout/agent/drift';
-import { askAgent, groupAgents, runAgent } from '../rollout/status/stack-agents';
+import { groupAgents, runAgent } from '../rollout/status/stack-agents';
 import { resourcesIn } from '../rollout/status/stack-resources';
+import { statusOfEach } from '../rollout/status/stack-status';
 import { AccountAgent, requireAccountAgents } from './cloud-accounts';
 import { confirm } from './confirm';
 import { Project, Stack } from './project';
 import { Terraform } from './terraform';
 import { TerraformState } from './terraform-state';
-import { assertNoneUsable, whyMayHoldData } from './unserved-state';
+import { assertNoneUsable, whyMayHoldData } from './discard-checks';
 import { command } from './usage';
 
 const MORE = `Turns off deletion protection and destroys the stack, without another deploy. It rejects a
 stack in which a deploy has ever completed a cluster. If enough brokers have started for
-clients to use a cluster, it needs --delete-data. Run it again if it is interrupted.
+clients to use a cluster, or if that cannot be checked, it needs --delete-data. Run it again
+if it is interrupted.
 
 Exit code: 0 done, 1 failed or cancelled, 2 wrong usage.`;
 /** The arguments by which the cloud protects a resource. */
@@ -44,7 +45,8 @@ export function discardCommand(): Command {
       }
       assertNoData(stack, accounts, present);
       const count = (type: string): number => present.filter((each) => each.type === type).length;
-      if (!deleteData && count('alicloud_instance') > 0) assertNoneUsable(await statesOfGroups(stack));
+      if (!deleteData && count('alicloud_instance') > 0)
+        assertNoneUsable(await statusOfEach(groupAgents(stack.directory)));
       const keys = state.backupKeys().size;
       const warning =
         `This destroys all of ${stack.name}. Machines: ${count('alicloud_instance')}. ` +
@@ -89,12 +91,6 @@ async function unprotect(
     );
   if (resources.length > 0 && (await runAgent(agent, { command: 'unprotect', resources })) !== 0)
     throw new Error('Cannot turn off deletion protection, so nothing was destroyed.');
-}
-
-/** Asks each group for its state. A group that cannot be asked is left out, since its deploy has failed. */
-async function statesOfGroups({ directory }: Stack): Promise<readonly GroupStatus[]> {
-  const asked = groupAgents(directory).map((agent) => askAgent(agent, { command: 'status' }).catch(() => []));
-  return (await Promise.all(asked)).flat() as GroupStatus[];
 }
 
 /** Restores the file afterwards, since an app with its own `outdir` shares it with `cdktf`. */

@@ -19,8 +19,8 @@ Sidecars appear only when they fail. A Valkey server that is out of memory count
 unhealthy. Memory excludes the page cache; without cgroup accounting it is the sum of the
 processes.
 
-If the program has renamed or removed a cluster that is still running, status shows the last
-deploy from this folder instead, and exits with 3.
+If the program has renamed or removed a cluster that still exists, status shows the last
+deploy from this folder instead. It then exits with 3, or with 1 if a host is unhealthy.
 
 Exit code:
   0  all hosts are healthy and match the code

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Channel, Connection } from 'rabbitmq-client';
 import { eventually, must, run } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { Broker } from '../../test/parsers/rabbitmq-broker';
 import type { MoveSettings } from '../../test/e2e/apps/move';
 import { containers } from '../../test/e2e/support/containers';

@@ -50,7 +50,7 @@ describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (pro
   it('is taken over under traffic, with nothing lost, at most one restart a server, and a user less', async () => {
     const outputs = await deployment.outputs<{ endpoint: string; password: string }>();
     const leaver = { ...outputs, user: 'leaver' };
-    expect(await row.refusalOf(leaver)).toBeUndefined();
+    expect(await row.errorOf(leaver)).toBeUndefined();
     const client = row.client({ ...outputs, user: 'app' });
     onTestFinished(() => client.close());
     const traffic = await Traffic.start(client);
@@ -62,7 +62,7 @@ describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (pro
     expect(containers).toContain(`${prefix}-it-1`);
     const started = await startsDuring(containers, () => deployment.mustApply());
     await expectNoLoss(`a takeover of ${product}`, traffic);
-    expect(await row.refusalOf(leaver)).toMatch(row.wrongPassword);
+    expect(await row.errorOf(leaver)).toMatch(row.wrongPassword);
 
     const output = deployment.transcript.slice(said);
     console.log(`${product} started: ${started.join(', ')}`);

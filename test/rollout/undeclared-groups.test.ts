@@ -8,6 +8,7 @@ import { verdictOf } from '../../lib/rollout/status/verdict';
 
 const root = mkdtempSync(join(tmpdir(), 'undeclared-'));
 const RUNS = { configuration: 'abc' };
+const IS_STOPPED = { problem: 'container orders-1 has exited (exit code 137)', isStopped: true };
 const IS_GONE = { problem: 'there is no container orders-1', isStopped: true };
 
 /** Writes the manifest of one group, whose agent reports `host`. */
@@ -27,6 +28,7 @@ afterAll(() => {
 
 it.each([
   ['is renamed in the program and still runs', 'shop', RUNS, ['orders']],
+  ['is renamed in the program and stopped', 'shop', IS_STOPPED, ['orders']],
   ['has been renamed by a deploy from another computer', 'shop', IS_GONE, []],
   ['is still declared', 'orders', RUNS, []],
 ])('a cluster that %s', async (_, declared, host, expected) => {

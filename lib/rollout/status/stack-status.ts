@@ -1,5 +1,5 @@
 import { GroupStatus } from '../agent/drift';
-import { agentsIn, askAgent } from './stack-agents';
+import { agentsIn, askAgent, GroupAgent } from './stack-agents';
 
 /**
  * Asks a stack's agents for the status of its hosts and published ports.
@@ -9,4 +9,27 @@ import { agentsIn, askAgent } from './stack-agents';
 export async function stackStatus(directory: string): Promise<readonly GroupStatus[]> {
   const agents = [...agentsIn(directory, 'group'), ...agentsIn(directory, 'ports')];
   return (await Promise.all(agents.map((agent) => askAgent(agent, { command: 'status' })))) as GroupStatus[];
+}
+
+/** The status of several groups, some of which may have failed to answer. */
+export interface Answers {
+  readonly groups: readonly GroupStatus[];
+  /** Has the name and the reason for each group that could not be asked. */
+  readonly failures: readonly string[];
+}
+
+/** Asks each group for its status. A failure of one does not affect the others. */
+export async function statusOfEach(agents: readonly GroupAgent[]): Promise<Answers> {
+  const answers = await Promise.all(
+    agents.map((agent) =>
+      askAgent(agent, { command: 'status' }).then(
+        (status) => status as GroupStatus,
+        (error: unknown) => `${agent.request.name}: ${(error as Error).message}`,
+      ),
+    ),
+  );
+  return {
+    groups: answers.filter((each) => typeof each !== 'string'),
+    failures: answers.filter((each) => typeof each === 'string'),
+  };
 }

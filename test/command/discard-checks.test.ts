@@ -1,4 +1,4 @@
-import { assertNoneUsable, whyMayHoldData } from '../../lib/command/unserved-state';
+import { assertNoneUsable, whyMayHoldData } from '../../lib/command/discard-checks';
 import { StateResource } from '../../lib/core/terraform/state-file';
 
 function resource(type: string, value?: object): StateResource {
@@ -23,11 +23,17 @@ it.each<[string, readonly StateResource[], Partial<typeof ONE>, boolean]>([
 });
 
 it('keeps a cluster of which a majority runs, although its first deploy has failed', () => {
-  const down = { name: 'carts', state: 'out of service' } as const;
+  const down = { name: 'carts', state: 'out of service', hosts: [] } as const;
   expect(() => {
-    assertNoneUsable([down, { name: 'orders', state: 'degraded' }]);
+    assertNoneUsable({ groups: [down, { name: 'orders', state: 'degraded', hosts: [] }], failures: [] });
   }).toThrow(/can already use orders, .* add --delete-data/);
   expect(() => {
-    assertNoneUsable([down]);
+    assertNoneUsable({ groups: [down], failures: [] });
   }).not.toThrow();
+});
+
+it('keeps a stack in which a cluster cannot be checked', () => {
+  expect(() => {
+    assertNoneUsable({ groups: [], failures: ['orders: the request timed out'] });
+  }).toThrow(/Cannot check .*\n {2}orders: the request timed out\n.* add --delete-data/);
 });

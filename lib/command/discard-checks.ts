@@ -3,7 +3,7 @@
  */
 import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/agent/account/first-deploy-markers';
 import { StateResource } from '../core/terraform/state-file';
-import { GroupStatus } from '../rollout/agent/drift';
+import { Answers } from '../rollout/status/stack-status';
 
 /** The types that can hold data. */
 const MACHINES = ['alicloud_instance', 'alicloud_ecs_disk'];
@@ -33,12 +33,23 @@ export function whyMayHoldData(resources: readonly StateResource[], declared: De
   return undefined;
 }
 
-/** A cluster takes messages as soon as a majority runs, even if its deploy has failed. @throws Error then */
-export function assertNoneUsable(groups: readonly Pick<GroupStatus, 'name' | 'state'>[]): void {
+/**
+ * A cluster accepts messages as soon as a majority runs, even if its deploy has failed.
+ * @throws Error if a cluster does, or could not be checked
+ */
+export function assertNoneUsable({ groups, failures }: Answers): void {
   const usable = groups.filter(({ state }) => state === 'healthy' || state === 'degraded');
-  if (usable.length === 0) return;
-  throw new Error(
-    `clients can already use ${usable.map(({ name }) => name).join(', ')}, so it may hold data. ` +
-      'Deploy again to complete it, or add --delete-data to destroy it.',
-  );
+  if (usable.length > 0)
+    throw new Error(
+      `clients can already use ${usable.map(({ name }) => name).join(', ')}, so it may hold data. ` +
+        'Deploy again to complete it, or add --delete-data to destroy it.',
+    );
+  if (failures.length > 0)
+    throw new Error(
+      [
+        'Cannot check whether the stack holds data:',
+        ...failures.map((failure) => `  ${failure}`),
+        'Run the command again, or add --delete-data to destroy the stack without this check.',
+      ].join('\n'),
+    );
 }
