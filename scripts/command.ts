@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { stretched } from './patience';
+import { stretched } from './time-limit';
 
 /** What a finished process said. */
 export interface CommandResult {

@@ -143,7 +143,7 @@ export const OF_BOTH = ${listed(roles.both)};
 /** Lists the configs of a topic. */
 export const OF_TOPICS = ${listed(newest.topic)};
 
-/** Lists the names that an earlier series lacks. */
+/** Lists the names that are missing from an earlier series. */
 export const LACKING: Readonly<Record<string, readonly string[]>> = {
 ${lacking.join('\n')}
 };

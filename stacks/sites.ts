@@ -41,13 +41,13 @@ export abstract class SitesStack extends TerraformStack {
   protected site(name: string): SiteProps {
     // eslint-disable-next-line @typescript-eslint/no-deprecated -- earlier programs still set it
     const { prefix = '', hosts, nodes, readyTimeoutSeconds } = this.props;
-    const former = nodes?.[name];
+    const previous = nodes?.[name];
     return {
       platform: this.platform,
       name: `${prefix}${name}`,
-      hosts: hosts?.[name] ?? former ?? 1,
+      hosts: hosts?.[name] ?? previous ?? 1,
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- the cluster refuses two different numbers
-      ...(former === undefined ? {} : { nodes: former }),
+      ...(previous === undefined ? {} : { nodes: previous }),
       memoryMiB: 1024,
       ...(readyTimeoutSeconds === undefined ? {} : { readyTimeoutSeconds }),
     };

@@ -20,11 +20,11 @@ interface Renamed {
 export class PreviousName extends TerraformElement {
   /**
    * @param group the group, whose construct id is its name
-   * @param former the group's previous name
+   * @param previous the group's previous name
    */
   public constructor(
     private readonly group: Construct,
-    private readonly former: string,
+    private readonly previous: string,
   ) {
     super(group, ID, 'moved');
   }
@@ -32,7 +32,7 @@ export class PreviousName extends TerraformElement {
   public override toTerraform(): object {
     const groups = this.group.node.scope?.node.children ?? [];
     const heir = groups.find(({ node }) => node.tryFindChild(ID) !== undefined);
-    if (heir !== this.group || groups.some(({ node }) => node.id === this.former)) return {};
+    if (heir !== this.group || groups.some(({ node }) => node.id === this.previous)) return {};
     const own = resourcesIn(this.group).map((resource) => this.renamed(resource, this.idsBefore(resource)));
     // Other firewalls name a rule after the group that the rule admits.
     const others = resourcesIn(this.cdktfStack).flatMap((resource) => {
@@ -59,8 +59,8 @@ export class PreviousName extends TerraformElement {
     const ids = idsOf(resource);
     const at = idsOf(this.group).length - 1;
     const host = new RegExp(`(^|-)${id}-(?=\\d+(?:-|$))`);
-    const below = ids.slice(at + 1).map((each) => each.replace(host, `$1${this.former}-`));
-    return [...ids.slice(0, at), this.former, ...below];
+    const below = ids.slice(at + 1).map((each) => each.replace(host, `$1${this.previous}-`));
+    return [...ids.slice(0, at), this.previous, ...below];
   }
 }
 

@@ -126,9 +126,9 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
 
   /** Reserves a VIP that moves between the hosts of `group`. */
   public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
-    const floating = this.plan.floating(group, address);
-    this.#groups.addFloatingAddress(group, floating);
-    return { address: floating, prefixLength: this.plan.prefixLength, ...FLOATING_INTERFACE };
+    const virtualIp = this.plan.floating(group, address);
+    this.#groups.addFloatingAddress(group, virtualIp);
+    return { address: virtualIp, prefixLength: this.plan.prefixLength, ...FLOATING_INTERFACE };
   }
 
   /** Runs a group as containers; see `IPlatform.place`. */

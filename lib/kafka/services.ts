@@ -31,7 +31,7 @@ const MODULES = [
   'kafka_watchers',
   'kafka_write_stop',
   'kafka_isolation',
-  'kafka_founding',
+  'kafka_bootstrap',
   'kafka_quorum',
   'kafka_controller_rules',
   'kafka_refill',

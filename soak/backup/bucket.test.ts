@@ -187,9 +187,9 @@ describe('a lost state', () => {
 
 describe('a new cluster of another name and size', () => {
   it('gets the keys and the passwords with the key alone', async () => {
-    const former = saved.group;
+    const previous = saved.group;
     saved = await saved.successor({ hosts: 4 });
-    expect(await saved.type('restore GROUP --yes --of', former)).toContain('previous passwords');
+    expect(await saved.type('restore GROUP --yes --of', previous)).toContain('previous passwords');
     await expectSavedKeys((await saved.access()).password);
     await saved.mustApply();
     await expectSavedKeys();

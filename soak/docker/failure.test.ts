@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { must } from '../../scripts/command';
 import { Deployment, Settings } from '../../test/e2e/support/deployment';
 import { engineImages } from '../../scripts/engine-images';

@@ -143,7 +143,7 @@ it('a deploy moves, closes and repairs ports, and leaves the others alone', asyn
   await must('docker', 'stop', direct);
   const groups = await stackStatus(join(deployment.directory, 'cdktf.out/stacks/local'));
   const statuses = groups.find(({ name }) => name === 'published ports')?.hosts;
-  expect(statuses?.map(({ problem }) => problem)).toEqual([undefined, `container ${direct} is exited`]);
+  expect(statuses?.map(({ problem }) => problem)).toEqual([undefined, `container ${direct} has exited`]);
   await deployment.mustApply();
   expect(await clientAddressAt(ports.direct)).toMatch(/^172\.27\.50\.25\d$/);
 });

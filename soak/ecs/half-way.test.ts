@@ -17,12 +17,12 @@ beforeAll(async () => {
 afterEach(() => vi.unstubAllEnvs());
 afterAll(() => prod.remove());
 
-/** Expects that `trouble` ends with a whole cluster, which has the messages from before. */
-async function expectHealed(trouble: () => Promise<void>): Promise<void> {
+/** Expects that `problem` ends with a whole cluster, which has the messages from before. */
+async function expectHealed(problem: () => Promise<void>): Promise<void> {
   const before = connect(prod.outputs);
   expect((await publish(before, 'orders', MESSAGES)).confirmed).toHaveLength(MESSAGES);
   await before.close();
-  await trouble();
+  await problem();
   expect(await prod.membersOf('orders')).toEqual(BROKERS);
   const after = connect(prod.outputs);
   expect((await drain(after, 'orders', MESSAGES)).size).toBe(MESSAGES);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { WaysInSettings } from '../../test/e2e/apps/ways-in';
+import { IngressSettings } from '../../test/e2e/apps/ingress';
 import { ScriptedCloud } from '../../test/e2e/ecs/scripted-cloud';
 
 const SPOT = { spot_strategy: 'SpotWithPriceLimit', spot_price_limit: 0.35 };
@@ -18,7 +18,7 @@ afterEach(() => {
   cloud.remove();
 });
 
-function kafka(settings: Omit<WaysInSettings, 'kafka'>, hosts = 3): WaysInSettings {
+function kafka(settings: Omit<IngressSettings, 'kafka'>, hosts = 3): IngressSettings {
   return { kafka: { kafka: { hosts, frontEnd: 'classic' } }, ...settings };
 }
 

@@ -90,7 +90,7 @@ describe('three products on three shared machines', () => {
   });
 
   it('reject another name in the plan', async () => {
-    expect(await deployment.refusalOf({ name: 'other' })).toContain('set name to shared again');
+    expect(await deployment.errorOf({ name: 'other' })).toContain('set name to shared again');
     deployment.change({ name: 'shared' });
   });
 

@@ -69,11 +69,11 @@ afterAll(async () => {
 describe('data disks that were rolled back', () => {
   it('are rejected by a deploy where they are the majority, and no broker starts on them', async () => {
     await rollBack('mq-1', 'mq-2');
-    const refusal = await deployment.refusalOf({});
-    expect(refusal).toMatch(
+    const rejection = await deployment.errorOf({});
+    expect(rejection).toMatch(
       /mq-[12]: has the data from 2\S+ mq-[12]: has the data from .*lose confirmed messages/,
     );
-    expect(refusal).toContain('npx cdktf-brokers admit local mq');
+    expect(rejection).toContain('npx cdktf-brokers admit local mq');
     await eventually('the reason in status', 30, async () =>
       /mq-1.*data disk was rolled back/.exec((await deployment.brokers('status', '--verbose')).output)?.at(0),
     );

@@ -95,10 +95,10 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
 
   it('applies a new inter-node password by stopping all servers', async () => {
     await cluster.renew('inner-password');
-    const formerLog = run('docker', ['logs', '--follow', '--tail=0', BROKER]);
+    const previousLog = run('docker', ['logs', '--follow', '--tail=0', BROKER]);
     expect(await cluster.deployed()).toContain('inner-password changes');
     // The controllers have the new password first, so the broker gets no consent.
-    expect((await formerLog).output).toContain('within 20 s: killing the broker');
+    expect((await previousLog).output).toContain('within 20 s: killing the broker');
     expect(await roundTrip(await login('app', 'forwarded'), 'orders', { count: 10 })).toEqual({
       sent: 10,
       read: 10,

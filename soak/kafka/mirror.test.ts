@@ -70,7 +70,7 @@ afterAll(async () => {
 
 describe('a mirror', () => {
   it('reports a source that rejects its credentials', async () => {
-    expect(await deployment.refusalOf({ old: OLD, hasLogin: true })).toContain(
+    expect(await deployment.errorOf({ old: OLD, hasLogin: true })).toContain(
       `the source ${OLD} cannot be read`,
     );
   });

@@ -20,12 +20,12 @@ const BROKERS = [1, 2, 3].map((number) => `${PREFIX}-it-${number}`);
 const MOST_WAIT_SECONDS = 10;
 
 const on = (address: string): string[] => PORTS.map((port) => `${address}:${port}`);
-const [FORMER, MOVED] = [on('127.0.0.1'), on('127.0.0.2')];
+const [PREVIOUS, MOVED] = [on('127.0.0.1'), on('127.0.0.2')];
 const deployment = new Deployment<PublishedKafkaSettings>(
   {
     prefix: PREFIX,
     subnet: SUBNET,
-    published: FORMER,
+    published: PREVIOUS,
     images: { kafka: IMAGE, proxy: engineImages().proxy },
   },
   'kafka-published',
@@ -39,7 +39,7 @@ beforeAll(async () => {
   await buildFrugalImage(IMAGE);
   await deployment.mustApply();
   const { password } = await deployment.outputs<{ password: string }>();
-  login = { servers: [...FORMER, ...MOVED], user: 'app', password };
+  login = { servers: [...PREVIOUS, ...MOVED], user: 'app', password };
 });
 
 afterAll(async () => {
@@ -49,7 +49,7 @@ afterAll(async () => {
 
 it('rejects swapping the ports of brokers, before any of them stops', async () => {
   const before = await containers(BROKERS);
-  deployment.change({ published: [...FORMER].reverse() });
+  deployment.change({ published: [...PREVIOUS].reverse() });
   const { code, output } = await deployment.apply();
   expect(output).toContain('deploy with unused ports first');
   expect(code).toBe(1);
@@ -61,7 +61,7 @@ it('takes a move back that was killed after its ports had opened', async () => {
   deployment.change({ published: MOVED });
   await deployment.deployUntil(/broker-3 of \S+: published on 127\.0\.0\.2/);
   expect(await forwarders()).toHaveLength(6);
-  deployment.change({ published: FORMER });
+  deployment.change({ published: PREVIOUS });
   await deployment.mustApply();
   expect(await containers(await forwarders())).toEqual(before);
 });

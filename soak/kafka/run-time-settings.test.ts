@@ -35,7 +35,7 @@ it('takes run-time settings, and takes them back, without a restart', async () =
     'message.max.bytes': '1048588',
   });
   expect(await cluster.command('status')).toMatchObject({ code: 0 });
-  expect(await cluster.refusalOf({ settings: {} })).toContain(
+  expect(await cluster.errorOf({ settings: {} })).toContain(
     'removing log.retention.ms=2000000000 would delete data',
   );
   await cluster.toldOf({ settings: { ...STARTED_WITH, 'log.retention.ms': 600_000_000 } });

@@ -267,9 +267,9 @@ time.sleep(3)`;
 
 describe('a change of the users with saslPlain', () => {
   it('lets the new one in, and keeps the previous one out', async () => {
-    const former = loginOf(LEGACY);
+    const previous = loginOf(LEGACY);
     expect(await deploy({ users: { modern: true } })).toMatchObject({ code: 0 });
     expect(await old.kcat(loginOf('modern'), '-P -m 60 -t orders', 'two\n')).toMatchObject({ code: 0 });
-    expect((await old.kcat(former, '-L -m 10')).output).toContain('Invalid username or password');
+    expect((await old.kcat(previous, '-L -m 10')).output).toContain('Invalid username or password');
   });
 });

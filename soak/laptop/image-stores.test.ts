@@ -37,7 +37,7 @@ const [recipes, archive] = [join(folder, 'recipes'), join(folder, 'images.tar')]
 const mirrors = { registry: REGISTRY };
 const print = (): void => undefined;
 const docker = new DockerCommand();
-const workshop = (more = {}): ImageBuilder =>
+const builder = (more = {}): ImageBuilder =>
   new ImageBuilder(docker, { recipes, mirrors: { ...mirrors, ...more }, print });
 let network: MachineNetwork;
 let laptop: LaptopEngine;
@@ -174,7 +174,7 @@ describe.each(['containerd', 'classic'] as const)('a laptop with the %s image st
   it("builds for its own architecture, through the client's proxy", async () => {
     await laptop.removeImages();
     useClientSettings();
-    const name = await workshop().provide(BUILT);
+    const name = await builder().provide(BUILT);
     expect(await laptop.fileOf(name, '/architecture')).toBe(OWN);
     expect(await laptop.fileOf(name, '/build-proxy')).toBe(PROXY);
   });
@@ -193,7 +193,7 @@ describe('on the image of the proxy', () => {
 
     it('fails for another series, and leaves no image', async () => {
       const order = recipe('proxy', '3.0', proxy, '');
-      await expect(workshop().provide(order)).rejects.toThrow('expected proxy 3.0, got version 3.2.');
+      await expect(builder().provide(order)).rejects.toThrow('expected proxy 3.0, got version 3.2.');
       expect(await laptop.engine.docker('images', '--quiet', order.name)).toBe('');
     });
 
@@ -212,10 +212,10 @@ describe('on the image of the proxy', () => {
         ...recipe('proxy', '3.2', proxy, download),
         name: `${PREFIX}/tls-${buildKit}:3.2-0123`,
       };
-      await expect(workshop({ debian }).provide(order)).rejects.toThrow(/certificate/i);
+      await expect(builder({ debian }).provide(order)).rejects.toThrow(/certificate/i);
       writeFileSync(join(folder, 'company.crt'), authority.certificate);
       vi.stubEnv('NODE_EXTRA_CA_CERTS', join(folder, 'company.crt'));
-      expect(await laptop.fileOf(await workshop({ debian }).provide(order), '/tmp/got')).toBe('packages');
+      expect(await laptop.fileOf(await builder({ debian }).provide(order), '/tmp/got')).toBe('packages');
     });
   });
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { CommandResult, must, run } from '../../scripts/command';
 import { load } from '../../scripts/load';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { commitRepository } from '../../test/package/empty-project';
 
 /** Major versions. */

@@ -54,12 +54,12 @@ export class AlertingHost {
   }
 
   public async start(alerting: Alerting): Promise<void> {
-    const workshop = new ImageBuilder(new DockerCommand(), {
+    const builder = new ImageBuilder(new DockerCommand(), {
       recipes: RECIPES_FOLDER,
       mirrors: {},
       print: console.log,
     });
-    const image = await workshop.provide(
+    const image = await builder.provide(
       buildSpecFor('test', { kind: 'monitoring', version: SETTINGS.version.line }),
     );
     // Containers of a host share the network of an idle one.

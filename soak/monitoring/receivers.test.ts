@@ -78,9 +78,9 @@ it("lists the alerts of vmalert and the receivers' state, and shows no secret", 
 
 it('rejects a value that is no URL before anything changes, and does not repeat it', async () => {
   stack.environment = { ...stack.environment, TF_VAR_feishu: 'open.feishu.example/hook/hidden' };
-  const refusal = await stack.refusalOf({});
-  expect(refusal).toContain('Secret feishu-url must be a URL that begins with https://');
-  expect(refusal).not.toContain('hidden');
+  const rejection = await stack.errorOf({});
+  expect(rejection).toContain('Secret feishu-url must be a URL that begins with https://');
+  expect(rejection).not.toContain('hidden');
 });
 
 it('has a clear error for a stack without Monitoring', async () => {

@@ -65,8 +65,8 @@ describe.each([
   });
 
   it('rejects a changed number of services without that option, and names the option', async () => {
-    const refusal = await deployment.refusalOf({ store: isMain ? { withPage: true } : ALONE });
-    expect(refusal).toContain(`Keep isMain: ${isMain} on its first service`);
+    const rejection = await deployment.errorOf({ store: isMain ? { withPage: true } : ALONE });
+    expect(rejection).toContain(`Keep isMain: ${isMain} on its first service`);
     expect(await store('get kept')).toBe('yes');
   });
 

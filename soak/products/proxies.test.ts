@@ -7,7 +7,7 @@ import * as tls from 'node:tls';
 import { afterAll, describe, expect, it } from 'vitest';
 import { CommandResult, eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { Authority, Pair } from '../../test/certificates/authority';
 import { Deployment } from '../../test/e2e/support/deployment';
 import {

@@ -3,7 +3,7 @@ import { connect, createServer, Socket } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
 import { eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import type { ProxyHostsSettings } from '../../test/e2e/apps/proxy-hosts';
 import { Deployment } from '../../test/e2e/support/deployment';
 

@@ -85,11 +85,11 @@ describe('an imported file', () => {
       EXPORTED.policies[2],
     ]);
     const [cap, shovel, ...links] = EXPORTED.parameters;
-    const isKeeper = ({ name }: { name: string }): boolean => name.startsWith('kept-for-');
+    const isSidecar = ({ name }: { name: string }): boolean => name.startsWith('kept-for-');
     // The quorum queues and the stream ignored the operator policy for its `ha-mode`.
-    expect(file.parameters.filter(isKeeper)).toHaveLength(2);
+    expect(file.parameters.filter(isSidecar)).toHaveLength(2);
     same(
-      file.parameters.filter((parameter) => !isKeeper(parameter)),
+      file.parameters.filter((parameter) => !isSidecar(parameter)),
       [
         { ...cap, value: { ...cap?.value, definition: { 'max-length-bytes': 1_000_000 } } },
         { ...shovel, value: { ...shovel?.value, 'src-predeclared': true, 'dest-predeclared': true } },

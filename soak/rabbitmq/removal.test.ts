@@ -32,14 +32,12 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
   });
 
   it('rejects a changed queue argument before any change, and names the fix', async () => {
-    expect(await broker.refusalOf({ maxLength: 1000, whole: false })).toContain(
+    expect(await broker.errorOf({ maxLength: 1000, whole: false })).toContain(
       'queue orders in vhost / has x-max-length 5 in the broker and 1000 in the code, which cannot change in ' +
         'place: declare it as it is, or give it a new name',
     );
     expect(await exported(host, 'users')).toContain('leaver');
-    expect(await broker.refusalOf({ maxLength: 2 })).toContain(
-      'declare it as it is and set that by a policy',
-    );
+    expect(await broker.errorOf({ maxLength: 2 })).toContain('declare it as it is and set that by a policy');
   });
 
   it('removes what was removed from the code, ends its access, and leaves what it never declared', async () => {
@@ -61,7 +59,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
     for (const { connection } of connections) connection.unsafeDestroy();
 
     expect(connections.filter(({ closed }) => closed).map(({ user }) => user)).toEqual(['leaver', 'app']);
-    expect(await ROW.refusalOf(await broker.loginOf('leaver'))).toMatch(ROW.wrongPassword);
+    expect(await ROW.errorOf(await broker.loginOf('leaver'))).toMatch(ROW.wrongPassword);
     expect(await exported(host, 'users')).toEqual(['administrator', 'app', 'stranger']);
     expect(await exported(host, 'policies')).toEqual(['own']);
     expect(await exported(host, 'bindings', 'routing_key')).toEqual(['new']);
@@ -90,7 +88,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
     const { code, output } = await broker.command('repair');
     expect(output).toMatch(/still differs:\n {2}exchange doomed in vhost \/ has type "fanout".*\n$/);
     expect(code).toBe(1);
-    expect(await ROW.refusalOf(await broker.loginOf('app'))).toBe(undefined);
+    expect(await ROW.errorOf(await broker.loginOf('app'))).toBe(undefined);
   });
 });
 

@@ -70,7 +70,7 @@ it('accepts a new client CA immediately, while a client is connected', async () 
 });
 
 it('proves a pair also on a port that wants the PROXY protocol', async () => {
-  const refusal = await deployment.refusalOf({ shown: servers.issue('odd', ODD_CURVE) });
-  expect(refusal).toMatch(new RegExp(`${NEAR}: tls is rejected: port 5671 fails the TLS handshake`));
+  const rejection = await deployment.errorOf({ shown: servers.issue('odd', ODD_CURVE) });
+  expect(rejection).toMatch(new RegExp(`${NEAR}: tls is rejected: port 5671 fails the TLS handshake`));
   expect(await deployment.toldOf({ shown: servers.issue('renewed') })).toContain(`${NEAR}: changed`);
 });

@@ -37,7 +37,7 @@ async function change(settings: Partial<TlsClusterSettings>): Promise<string> {
   return output;
 }
 
-async function refusal(settings: Partial<TlsClusterSettings>): Promise<string> {
+async function rejection(settings: Partial<TlsClusterSettings>): Promise<string> {
   const before = await containers(BROKERS);
   deployment.change(settings);
   const { code, output } = await deployment.apply();
@@ -93,7 +93,7 @@ describe('a cluster that runs', () => {
 
   it('rejects a secret certificate that does not cover every node', async () => {
     issue('clients', ADDRESSES.slice(0, 2));
-    expect(await refusal({})).toContain(`tls is rejected: its certificate does not name ${ADDRESSES[2]}`);
+    expect(await rejection({})).toContain(`tls is rejected: its certificate does not name ${ADDRESSES[2]}`);
     issue('clients', ADDRESSES);
   });
 
@@ -107,7 +107,7 @@ describe('a cluster that runs', () => {
 
   it('rejects an abrupt change of the inter-node CA, and applies a renewal without a restart', async () => {
     issue('other', BROKERS);
-    expect(await refusal({ betweenNodes: 'other' })).toContain(
+    expect(await rejection({ betweenNodes: 'other' })).toContain(
       'hosts would not trust each other during the roll-out',
     );
     const before = await containers(BROKERS);

@@ -127,13 +127,13 @@ describe('a new certificate', () => {
 
   it('is rejected before it is installed when its key does not match', async () => {
     usePair('first', 'second');
-    await expectRefusal('the key does not belong to the first certificate');
+    await expectRejection('the key does not belong to the first certificate');
   });
 
   it('is rejected before it is installed when it names another host', async () => {
     await certify('foreign', 'second', 'other.example.com');
     usePair('foreign', 'second');
-    await expectRefusal('its certificate does not name mq.example.com');
+    await expectRejection('its certificate does not name mq.example.com');
   });
 
   it('is rejected before it is installed when it is expired', async () => {
@@ -143,7 +143,7 @@ describe('a new certificate', () => {
     const end = Date.parse(new X509Certificate(readFileSync(pathOf('expired.crt'))).validTo);
     await eventually('it has expired', 10, () => Promise.resolve(Date.now() > end ? true : undefined));
     usePair('expired', 'second');
-    await expectRefusal('tls is rejected: certificate has expired');
+    await expectRejection('tls is rejected: certificate has expired');
   });
 });
 
@@ -195,7 +195,7 @@ function usePair(certificate: string, key: string): void {
   deployment.change({ pair: { certificate: pathOf(`${certificate}.crt`), key: pathOf(`${key}.key`) } });
 }
 
-async function expectRefusal(reason: string): Promise<void> {
+async function expectRejection(reason: string): Promise<void> {
   const { code, output } = await deployment.apply();
   expect(code).not.toBe(0);
   expect(output.replace(/\s+/g, ' ')).toContain(reason);

@@ -22,8 +22,8 @@ async function breaks(number: number, script: string, repair: string): Promise<v
 }
 
 /** Resolves to the error of a deploy, which must leave all machines as they were. */
-async function refusal(): Promise<string> {
-  const error = await deployment.refusalOf({});
+async function rejection(): Promise<string> {
+  const error = await deployment.errorOf({});
   expect(await deployment.onEach(TRACES)).toEqual(untouched);
   return error;
 }
@@ -64,14 +64,14 @@ it('names a wrong key, a changed host key and a sudo that wants a password', asy
     `StrictHostKeyChecking no\nUserKnownHostsFile "${known}"\nInclude ${servers.sshConfig}\n`,
   );
   deployment.place({ sshConfig: config });
-  const error = await refusal();
+  const error = await rejection();
   expect(error).toMatch(/\.11 FAILED it accepts none of your keys .*? -> load the key/);
   expect(error).toContain('.12 FAILED its host key has changed -> find out why');
   expect(error).toContain(
     '.13 FAILED its user cannot become root (sudo: a password is required) -> log in as root',
   );
   writeFileSync(known, '');
-  expect(await refusal()).toContain('.11 FAILED its host key is not known');
+  expect(await rejection()).toContain('.11 FAILED its host key is not known');
 });
 
 it('has a full disk, a taken port, closed ways and too little memory in one table', async () => {
@@ -86,7 +86,7 @@ it('has a full disk, a taken port, closed ways and too little memory in one tabl
   deployment.place({ dataDirectory: '/srv/data' });
   deployment.change({ pair: { floatingAddress: servers.network.addressAt(100), memoryMiB: 1_000_000 } });
   const { code, output } = await deployment.brokers('check');
-  for (const table of [output.replace(/\s+/g, ' '), await refusal()]) {
+  for (const table of [output.replace(/\s+/g, ' '), await rejection()]) {
     expect(table).toContain('.11 FAILED /srv/data has 0 MiB free, and needs 2048 -> free some space');
     expect(table).toContain('.12 FAILED cache-2 needs 6379, which the program systemd-socket-');
     expect(table).toContain('.11 FAILED cannot reach VRRP on 172.25.3.12');
@@ -100,20 +100,20 @@ it('finds a machine that has two names, also behind a jump host', async () => {
   const [first = '', second = ''] = servers.logins;
   appendFileSync(servers.sshConfig, `Host twin\n  HostName 172.25.3.11\n  User ops\n  ProxyJump ${second}\n`);
   deployment.place({ machines: [first, second, { login: 'twin', address: '172.25.3.13' }] });
-  const error = await refusal();
+  const error = await rejection();
   expect(error).toContain('twin FAILED is the same machine as ops@172.25.3.11');
   expect(error).toContain('twin FAILED no interface has 172.25.3.13');
 });
 
 it('rejects a virtual IP that is taken, or that the network drops', async () => {
   await breaks(1, 'iptables -A INPUT -s 172.25.3.100 -j DROP', 'iptables -F INPUT');
-  expect(await refusal()).toMatch(
+  expect(await rejection()).toMatch(
     /the network does not route 172.25.3.100 to this machine -> .* leave out floatingAddress/,
   );
   const { address } = await servers.add();
   untouched = await deployment.onEach(TRACES);
   deployment.change({ pair: { floatingAddress: address } });
-  expect(await refusal()).toContain(`a machine or a router answers for ${address}`);
+  expect(await rejection()).toContain(`a machine or a router answers for ${address}`);
 });
 
 it('names userns-remap, Podman, other interfaces and automatic reboots', async () => {
@@ -207,7 +207,7 @@ it('brings pruned images back, upgrades a unit without a restart, and leaves no 
 
 it('destroys without an unreachable machine only on confirmation', async () => {
   await deployment.machine(3).powerOff();
-  expect(await deployment.refusalOf({})).toContain('.13 FAILED it does not answer');
+  expect(await deployment.errorOf({})).toContain('.13 FAILED it does not answer');
   const secrets = generatedSecrets(deployment.directory);
   expect(secrets.length).toBeGreaterThan(2);
   expect((await deployment.applyDestroy()).output).toContain('BROKERS_WITHOUT=172.25.3.13');

@@ -36,7 +36,7 @@ afterAll(async () => {
 });
 
 it('rejects a first deploy onto a mount that would not survive a reboot', async () => {
-  expect(await deployment.refusalOf({})).toContain(
+  expect(await deployment.errorOf({})).toContain(
     `all FAILED ${FOLDER} is on the mount /data, which will not come back after a boot -> add /data to /etc/fstab`,
   );
   await deployment.onEach(FSTAB);
@@ -64,9 +64,9 @@ it('starts nothing after a power cut without the disks, and goes on when they ar
     return true;
   });
   expect((await brokers('check')).output).toContain(`FAILED ${FOLDER} has no data for cache-1`);
-  expect(await deployment.refusalOf({})).toContain(reason);
+  expect(await deployment.errorOf({})).toContain(reason);
   deployment.environment['BROKERS_START_EMPTY'] = 'cache';
-  expect(await deployment.refusalOf({})).toContain(
+  expect(await deployment.errorOf({})).toContain(
     'was not started empty, because cache-1, cache-2, cache-3 may',
   );
   delete deployment.environment['BROKERS_START_EMPTY'];
@@ -112,7 +112,7 @@ it('reboots no server for systemUpdates while the mount of one would not come ba
   await deployment.mustApply();
   await deployment.machine(3).must("sed -i '\\|^/disk |d' /etc/fstab && systemctl daemon-reload");
   deployment.place({ systemUpdates: '2026-12' });
-  const refusal = await deployment.refusalOf({});
-  expect(refusal).toContain(`was not rebooted: ${FOLDER} is on the mount /data, which will not come back`);
-  expect(refusal).not.toContain('downloading updates');
+  const rejection = await deployment.errorOf({});
+  expect(rejection).toContain(`was not rebooted: ${FOLDER} is on the mount /data, which will not come back`);
+  expect(rejection).not.toContain('downloading updates');
 });

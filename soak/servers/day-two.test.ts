@@ -37,18 +37,18 @@ afterAll(async () => {
 it('rejects whatever would start a host without its data', async () => {
   const before = await deployment.onEach(CONTAINERS);
   use(2, 1, 3);
-  expect(await deployment.refusalOf({})).toContain(
+  expect(await deployment.errorOf({})).toContain(
     'orders-1 has its data here, and would start empty on 172.25.2.12',
   );
   use(1, 2, 4);
-  expect(await deployment.refusalOf({})).toContain(
+  expect(await deployment.errorOf({})).toContain(
     'cache-3 has its data here, and would start empty on 172.25.2.14',
   );
   use(1, 2, 3);
   deployment.place({ dataDirectory: '/data' });
-  expect(await deployment.refusalOf({})).toContain('the data is in /var/lib/brokers/data, not in /data');
+  expect(await deployment.errorOf({})).toContain('the data is in /var/lib/brokers/data, not in /data');
   deployment.place({ dataDirectory: '/var/lib/brokers/data', name: 'other' });
-  expect(await deployment.refusalOf({})).toContain('this deployment has the name local here');
+  expect(await deployment.errorOf({})).toContain('this deployment has the name local here');
   deployment.place({ name: 'local' });
   await deployment.mustApply();
   expect(await deployment.onEach(CONTAINERS)).toEqual(before);
@@ -91,7 +91,7 @@ it('replaces a dead machine by a new address, and loses nothing', () =>
 
 it('rejects another state, and adopts its clusters without a restart', async () => {
   rmSync(deployment.stateFile);
-  expect(await deployment.refusalOf({})).toContain('local was deployed here from another Terraform state');
+  expect(await deployment.errorOf({})).toContain('local was deployed here from another Terraform state');
   await deployment.succeeds('adopt', '--yes');
   const before = await deployment.onEach(CONTAINERS);
   await deployment.mustApply();
@@ -101,7 +101,7 @@ it('rejects another state, and adopts its clusters without a restart', async () 
 it('has its first data after all that, a destroy and a new deploy', async () => {
   expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });
   use(2, 4, 3);
-  expect(await deployment.refusalOf({})).toContain('orders-2 has left its data here');
+  expect(await deployment.errorOf({})).toContain('orders-2 has left its data here');
   use(4, 2, 3);
   await deployment.mustApply();
   const { orders, cache } = await loginsOf(deployment);

@@ -40,7 +40,7 @@ afterAll(async () => {
 });
 
 it('leaves the firewalls alone unless configured otherwise, and installs Docker where it is missing', async () => {
-  expect(await cache.refusalOf({})).toContain('.13 FAILED cannot reach 6379, 26379 on 172.25.4.12');
+  expect(await cache.errorOf({})).toContain('.13 FAILED cannot reach 6379, 26379 on 172.25.4.12');
   expect(await cache.onEach(`${RULES}; ${SETTINGS}`)).toEqual(before);
   cache.place({ openPorts: true });
   expect(await cache.toldOf({})).toContain('ops@172.25.4.13: installing docker.io, docker-cli');
@@ -48,7 +48,7 @@ it('leaves the firewalls alone unless configured otherwise, and installs Docker 
 
 it('recognises the services of another stack, also stopped ones', async () => {
   await cache.machine(3).must("systemctl stop 'local.*'");
-  expect(await front.refusalOf({ caches: 3 })).toContain(
+  expect(await front.errorOf({ caches: 3 })).toContain(
     'cache-3 needs 6379, 26379, which cache-3 of local uses',
   );
   await cache.succeeds('restart', 'cache-3');

@@ -60,7 +60,7 @@ it(
     expect(told['reboot']?.match(/: rebooting/g)).toHaveLength(3);
     const login = loginIn(told['connect'] ?? '');
     expect(login.endpoint).toBe(`${NETWORK}100:6672`);
-    expect(await (await ROWS.rabbitmq()).ROW.refusalOf(login)).toBeUndefined();
+    expect(await (await ROWS.rabbitmq()).ROW.errorOf(login)).toBeUndefined();
   },
   LIMIT_MILLISECONDS,
 );

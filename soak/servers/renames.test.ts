@@ -69,8 +69,8 @@ it('rejects renames and the loss of the key, and has nothing to do under the old
     1,
     expect.stringContaining('BROKERS_NEW=machines'),
   ]);
-  expect(await deployment.refusalOf({ ...FIRST, cluster: 'sessions' })).toContain('BROKERS_NEW=sessions');
-  expect(await deployment.refusalOf({ ...FIRST, backup: undefined })).toContain(
+  expect(await deployment.errorOf({ ...FIRST, cluster: 'sessions' })).toContain('BROKERS_NEW=sessions');
+  expect(await deployment.errorOf({ ...FIRST, backup: undefined })).toContain(
     'BROKERS_KEY_COPIED=backup/key',
   );
   expect(await printedKey()).toBe(key);
@@ -98,9 +98,9 @@ it('warns when the key of a renamed Backup does not open the target', async () =
 it('says that the destroy of another state removes nothing, and which of its secrets do not fit', async () => {
   const state = readFileSync(deployment.stateFile);
   loseState(deployment);
-  expect(await deployment.refusalOf({})).toContain('local was deployed here from another Terraform state');
+  expect(await deployment.errorOf({})).toContain('local was deployed here from another Terraform state');
   expect((await deployment.applyDestroy()).output).toContain('Warning: nothing was removed');
-  await deployment.refusalOf({});
+  await deployment.errorOf({});
   expect((await deployment.brokers('adopt', '--yes')).output).toMatch(
     /generates new ones: cache_user-passwords/,
   );

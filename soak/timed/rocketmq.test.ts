@@ -1,6 +1,6 @@
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { eventually, must } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { consumerOptionsOf, Login, optionsOf } from '../../examples/rocketmq/clients';
@@ -131,12 +131,14 @@ describe('a RocketMQ cluster with controllers', () => {
   });
 
   it('makes a previous master drop unconfirmed messages, even when it restarts immediately under little traffic', async () => {
-    const former = await master(0);
-    const successor = BROKERS.find((broker) => broker !== former) ?? '';
-    const cut = await cutOff('cut off', () => Promise.resolve(former.replace('-broker-a', '')), HOSTS).aim(0);
+    const previous = await master(0);
+    const successor = BROKERS.find((broker) => broker !== previous) ?? '';
+    const cut = await cutOff('cut off', () => Promise.resolve(previous.replace('-broker-a', '')), HOSTS).aim(
+      0,
+    );
     await begin(cut);
     try {
-      expect(await codesOfThree(former)).toEqual(Array(3).fill(NOT_COPIED));
+      expect(await codesOfThree(previous)).toEqual(Array(3).fill(NOT_COPIED));
       await eventually('the other copy takes messages', 60, async () =>
         (await sendTo(successor, 'orders')).code === 0 ? true : undefined,
       );
@@ -144,9 +146,9 @@ describe('a RocketMQ cluster with controllers', () => {
       await end(cut);
     }
     await untilAllServe(BROKERS, 60);
-    await must('docker', 'stop', '--time=60', former);
+    await must('docker', 'stop', '--time=60', previous);
     expect(await codesOfThree(successor)).toEqual([0, 0, 0]);
-    await must('docker', 'start', former);
+    await must('docker', 'start', previous);
     await untilAllServe(BROKERS, 120);
     await expectSameLog(BROKERS);
   });
@@ -173,14 +175,14 @@ describe('a RocketMQ cluster with controllers', () => {
   });
 
   it('lets clients in with a changed password, and no longer with the previous one', async () => {
-    const former = outputs;
+    const previous = outputs;
     await deployment.renew('app-password');
     await deployment.mustApply();
     outputs = await deployment.outputs();
     // Each proxy keeps what it knows of a user for 2 s, and asks again when somebody comes after that.
     for (const endpoint of PROXIES) {
       await eventually(`${endpoint} refuses the former password`, 60, async () =>
-        (await letsIn({ ...loginOf(former), endpoint })) ? undefined : true,
+        (await letsIn({ ...loginOf(previous), endpoint })) ? undefined : true,
       );
       await eventually(`${endpoint} takes the new password`, 60, async () =>
         (await letsIn({ ...loginOf(outputs), endpoint })) ? true : undefined,

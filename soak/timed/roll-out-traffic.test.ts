@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { anotherBuild } from '../../test/e2e/support/another-build';
 import { endpointOf } from '../../test/e2e/support/broker';
 import { CommandResult, must, run } from '../../scripts/command';

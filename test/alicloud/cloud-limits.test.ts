@@ -14,7 +14,7 @@ function many(count: number): Record<string, string> {
   return Object.fromEntries(Array.from({ length: count }, (_, index) => [`key-${index}`, '']));
 }
 
-function refused(build: Parameters<typeof resourcesOf>[0], message: string): void {
+function rejected(build: Parameters<typeof resourcesOf>[0], message: string): void {
   expect(() => resourcesOf(build)).toThrow(ValidationError);
   expect(() => resourcesOf(build)).toThrow(message);
 }
@@ -35,18 +35,18 @@ describe('tags', () => {
   ];
 
   it.each(wrong)('are rejected at synth if the cloud would reject them: %j', (tags, message) => {
-    refused(
+    rejected(
       (stack) => new Network(stack, 'network', { cidr: '10.0.0.0/16', zones: [VSWITCH.zone], tags }),
       message,
     );
-    refused(
+    rejected(
       (stack) => topology(stack, platformIn(stack, { tags })),
       message.replace('20 tags are allowed, got 21', '19 tags are allowed, got 22'),
     );
   });
 
   it('include the stack tag and leave room for the roll-out tag on machines', () => {
-    refused(
+    rejected(
       (stack) => topology(stack, platformIn(stack, { tags: many(19) })),
       'at most 19 tags are allowed, got 20',
     );
@@ -91,15 +91,15 @@ describe('names', () => {
   it('of networks and addresses must not be URLs, and leave room for the zone suffix', () => {
     const network = (name: string) => (stack: Parameters<Parameters<typeof resourcesOf>[0]>[0]) =>
       new Network(stack, 'network', { cidr: '10.0.0.0/16', zones: [VSWITCH.zone], name });
-    refused(
+    rejected(
       network('https://mq'),
       'name must have 1 to 128 characters and not begin with http:// or https://',
     );
-    refused(
+    rejected(
       network('n'.repeat(120)),
       'name must have 1 to 128 characters with -cn-hangzhou-h at its end and not',
     );
-    refused((stack) => new HaVip(stack, 'vip', { vswitch: VSWITCH, name: '' }), 'name must have 1 to 128');
+    rejected((stack) => new HaVip(stack, 'vip', { vswitch: VSWITCH, name: '' }), 'name must have 1 to 128');
   });
 });
 
@@ -136,7 +136,7 @@ describe('an image', () => {
     ['debian_12_6_x64_20G_alibase_20240819.vhd', 'debian-12', ARM, 'ecs.g8y.large needs an image for arm64'],
   ] as const)('%s as %s is rejected, as it would not boot or not be set up', (id, os, machines, message) => {
     const machineImage = MachineImage.of(id, os);
-    refused((stack) => topology(stack, platformIn(stack, { ...machines, machineImage })), message);
+    rejected((stack) => topology(stack, platformIn(stack, { ...machines, machineImage })), message);
   });
 
   it.each([

@@ -117,7 +117,7 @@ describe('alarms of CloudMonitor', () => {
 
 describe('bad input for alarms of CloudMonitor', () => {
   const URL = 'https://robot.example.com/send?access_token=hidden';
-  const refusalOf = (props: CloudMonitorAlarmsProps, ...targets: readonly unknown[]): string => {
+  const errorOf = (props: CloudMonitorAlarmsProps, ...targets: readonly unknown[]): string => {
     try {
       const stack = new TerraformStack(Testing.app(), 'stack');
       new CloudMonitorAlarms(stack, 'alarms', props).watch(...(targets as CloudMonitorTarget[]));
@@ -143,19 +143,19 @@ describe('bad input for alarms of CloudMonitor', () => {
       { contacts: [{ dingTalkUrl: URL as unknown as ISecret }] },
       'dingTalkUrl must be a Secret, got plain text',
     ],
-  ])('is rejected: %j', (props, refusal) => {
-    expect(refusalOf(props)).toContain(refusal);
-    expect(refusalOf(props)).not.toContain('hidden');
+  ])('is rejected: %j', (props, rejection) => {
+    expect(errorOf(props)).toContain(rejection);
+    expect(errorOf(props)).not.toContain('hidden');
   });
 
   it('is rejected where something has no machine', () => {
     const group = { nodes: [{ name: 'elsewhere-1', address: '10.9.0.1' }], ready: { fqn: 'a.b' } };
-    expect(refusalOf({ contactGroups: ['ops'] }, 'orders')).toContain(
+    expect(errorOf({ contactGroups: ['ops'] }, 'orders')).toContain(
       'watch accepts clusters, HAProxy pairs and load balancers',
     );
-    expect(refusalOf({ contactGroups: ['ops'] }, group)).toContain('set servers to its EcsPlatform');
+    expect(errorOf({ contactGroups: ['ops'] }, group)).toContain('set servers to its EcsPlatform');
     stackOf((stack) => {
-      expect(refusalOf({ contactGroups: ['ops'], servers: platformIn(stack) }, group)).toContain(
+      expect(errorOf({ contactGroups: ['ops'], servers: platformIn(stack) }, group)).toContain(
         'there is no host elsewhere-1 on this platform',
       );
     });

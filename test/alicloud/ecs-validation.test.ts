@@ -21,7 +21,7 @@ describe('a platform rejects', () => {
     registryLogin: { server, username, password: Secret.generate(stack, 'password') },
   });
 
-  const refused: [string, (stack: TerraformStack) => Partial<EcsPlatformProps>, string][] = [
+  const rejected: [string, (stack: TerraformStack) => Partial<EcsPlatformProps>, string][] = [
     [
       'both a key pair and a password',
       (stack) => ({ keyPair: 'brokers', password: Secret.generate(stack, 'root') }),
@@ -79,7 +79,7 @@ describe('a platform rejects', () => {
     ],
     ['part of a GiB', () => broker({ dataDisk: { sizeGiB: 20.5 } }), 'got 20.5'],
     [
-      'a performance level that the disk lacks',
+      'a performance level that the disk does not have',
       () => broker({ dataDisk: { sizeGiB: 100, category: 'cloud_ssd', performanceLevel: 'PL2' } }),
       'stack/ecs: dataDisk.performanceLevel PL2 applies only to category cloud_essd, got cloud_ssd: leave it out',
     ],
@@ -172,7 +172,7 @@ describe('a platform rejects', () => {
       'stack/ecs: registryLogin.password must be a Secret, got plain text',
     ],
   ];
-  it.each(refused)('%s', (_, props, message) => {
+  it.each(rejected)('%s', (_, props, message) => {
     expect(() => {
       build(props);
     }).toThrow(message);

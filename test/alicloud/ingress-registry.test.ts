@@ -13,7 +13,7 @@ import { Port } from '../../lib/core/connections/port';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { Resources, resourcesOf, stackOf } from './synthesis';
 
-// How Terraform applies these dependencies: test/e2e/alicloud-ways-in.test.ts.
+// How Terraform applies these dependencies: soak/ecs/ingress.test.ts.
 const DISK = 'alicloud_ecs_disk_attachment.ecs/rabbitmq/rabbitmq-2-data-attachment';
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 

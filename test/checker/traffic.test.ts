@@ -36,7 +36,7 @@ describe('traffic', () => {
   });
 
   it('fails when its credentials are rejected', async () => {
-    const refused = new NodeClient(() => Promise.reject(new Error('wrong password')));
-    await expect(Traffic.start(refused)).rejects.toThrow('wrong password');
+    const rejected = new NodeClient(() => Promise.reject(new Error('wrong password')));
+    await expect(Traffic.start(rejected)).rejects.toThrow('wrong password');
   });
 });

@@ -7,7 +7,7 @@ import { ValidationError } from '../../lib/core/model/errors';
 import { assertSecret } from '../../lib/core/model/secret';
 import { Secret } from '../../lib/core/secret';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { applied } from './terraform/applied';
 
 function synthesise(build: (stack: TerraformStack) => Secret): Record<string, never> {
@@ -77,7 +77,7 @@ describe('Secret', () => {
   });
 
   it('rejects plain text without repeating it', () => {
-    const message = refusalOf(() => Secret.of('hunter2'));
+    const message = errorOf(() => Secret.of('hunter2'));
     expect(message).toMatch(/Secret\.of: token must be .* got plain text: use Secret\.generate/);
     expect(message).not.toContain('hunter2');
   });

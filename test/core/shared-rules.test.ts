@@ -2,7 +2,7 @@ import { TerraformStack } from 'cdktf';
 import * as brokers from '../../lib';
 import { resourcesOf, stack } from '../docker/fixture';
 import { certificateFor } from '../rabbitmq/certificates';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 
 const KINDS = ['rabbitmq', 'rocketmq', 'kafka', 'zookeeper', 'valkey'];
 
@@ -34,7 +34,7 @@ describe.each<[string, (at: ReturnType<typeof site>, options: brokers.RemovalOpt
   });
 
   it('must be retain or delete', () => {
-    expect(refusalOf(() => add(site(), { removalPolicy: 'destroy' as never }))).toContain(
+    expect(errorOf(() => add(site(), { removalPolicy: 'destroy' as never }))).toContain(
       'removalPolicy must be one of retain, delete, got "destroy"',
     );
   });
@@ -50,16 +50,18 @@ describe('the option tls', () => {
     valkey: brokers.ValkeyReplication,
   };
 
-  function refused(kind: keyof typeof PRODUCTS, more: Partial<brokers.ServerTlsOptions>): string {
+  function rejected(kind: keyof typeof PRODUCTS, more: Partial<brokers.ServerTlsOptions>): string {
     const [scope, id, props] = site();
     const tls = { certificate, key, serverName: 'mq.example.com', ...more };
-    return refusalOf(() => new PRODUCTS[kind](scope, id, { ...props, tls }));
+    return errorOf(() => new PRODUCTS[kind](scope, id, { ...props, tls }));
   }
 
   it.each(Object.keys(PRODUCTS) as (keyof typeof PRODUCTS)[])('rejects the same mistakes in %s', (kind) => {
-    expect(refused(kind, { serverName: 'other.example.com' })).toContain('must name other.example.com');
-    expect(refused(kind, { key: certificateFor('other').key })).toContain('tls.key must belong to the first');
-    expect(refused(kind, { certificate: 'mq.pem' })).toContain('tls.certificate must be PEM text');
+    expect(rejected(kind, { serverName: 'other.example.com' })).toContain('must name other.example.com');
+    expect(rejected(kind, { key: certificateFor('other').key })).toContain(
+      'tls.key must belong to the first',
+    );
+    expect(rejected(kind, { certificate: 'mq.pem' })).toContain('tls.certificate must be PEM text');
   });
 
   it.each([
@@ -67,6 +69,6 @@ describe('the option tls', () => {
     ['rocketmq', { betweenNodes: { certificate, key, authority } }, 'replicates only over plain TCP'],
     ['valkey', { plain: false }, 'tls.plain false needs tls.betweenNodes'],
   ] as const)('explains what %s does not support', (kind, more, reason) => {
-    expect(refused(kind, more)).toContain(reason);
+    expect(rejected(kind, more)).toContain(reason);
   });
 });

@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import CodeType, ModuleType
 
-# A title, a call, and its result. A call that raises Trouble results in `Trouble: SENTENCE`.
-# An expected string that begins with `Trouble: ` need only be the start of the result.
+# A title, a call, and its result. A call that raises CommandError results in `CommandError: SENTENCE`.
+# An expected string that begins with `CommandError: ` need only be the start of the result.
 Case = tuple[str, Callable[[], object], object]
 
 OPPOSITES = {"any": "all", "all": "any", "min": "max", "max": "min"}
@@ -22,7 +22,11 @@ def problem_of(call: Callable[[], object], expected: object) -> str:
         result = call()
     except Exception as error:
         result = f"{type(error).__name__}: {error}"
-        if isinstance(expected, str) and expected.startswith("Trouble: ") and result.startswith(expected):
+        if (
+            isinstance(expected, str)
+            and expected.startswith("CommandError: ")
+            and result.startswith(expected)
+        ):
             return ""
     return "" if result == expected else f"expected {expected!r}, got {result!r}"
 

@@ -23,15 +23,15 @@ def roll(others: str, me: int = 1) -> Roll:
     return Roll(that_are("empty", "founder"), that_are("founder"), running, that_are("silent"))
 
 
-def start(others: str, is_founder: bool = False, me: int = 1) -> object:
-    return rules.start_of_empty(me, is_founder, roll(others, me), DECLARED)
+def start(others: str, is_bootstrapping: bool = False, me: int = 1) -> object:
+    return rules.start_of_empty(me, is_bootstrapping, roll(others, me), DECLARED)
 
 
 def advises_loss(others: str, me: int = 1) -> bool:
     try:
         start(others, me=me)
-    except Exception as trouble:
-        return "accept-loss" in str(trouble)
+    except Exception as error:
+        return "accept-loss" in str(error)
     return False
 
 
@@ -44,29 +44,41 @@ def is_blank(**heads: bytes) -> bool:
 
 
 CASES: list[Case] = [
-    ("all empty members become founders", lambda: rules.becomes_founder(roll("empty founder"), False), True),
-    ("not beside a silent one", lambda: rules.becomes_founder(roll("empty silent"), False), False),
-    ("not beside one with data", lambda: rules.becomes_founder(roll("empty votes"), False), False),
+    ("all empty members become founders", lambda: rules.joins_bootstrap(roll("empty founder"), False), True),
+    ("not beside a silent one", lambda: rules.joins_bootstrap(roll("empty silent"), False), False),
+    ("not beside one with data", lambda: rules.joins_bootstrap(roll("empty votes"), False), False),
     ("founders start together", lambda: start("founder founder", True), "vote"),
-    ("a founder awaits the others", lambda: start("founder empty", True), "Trouble: the members are"),
-    ("a founder awaits a silent one", lambda: start("founder silent", True), f"Trouble: {WAITS} zk-3"),
+    ("a founder awaits the others", lambda: start("founder empty", True), "CommandError: the members are"),
+    ("a founder awaits a silent one", lambda: start("founder silent", True), f"CommandError: {WAITS} zk-3"),
     ("a founder follows one that has started", lambda: start("votes empty", True), "vote"),
     ("an ensemble is joined without a vote", lambda: start("serves silent", True), ({2: "b"}, "f")),
     ("its newest membership counts", lambda: start("serves serves-later serves-first"), ({3: "c"}, "10")),
-    ("an empty disk elects no stale one", lambda: start("votes silent"), f"Trouble: {WAITS} zk-2, zk-3"),
+    ("an empty disk elects no stale one", lambda: start("votes silent"), f"CommandError: {WAITS} zk-2, zk-3"),
     ("the only disk left gets advice", lambda: advises_loss("votes empty"), True),
     ("on the first empty member only", lambda: advises_loss("votes empty", me=3), False),
     ("a silent disk may be fuller", lambda: advises_loss("votes silent"), False),
     ("a majority needs no advice", lambda: advises_loss("votes votes"), False),
     ("a vote for the only disk is accepted", lambda: accept("votes empty"), None),
-    ("not without any data", lambda: accept("empty silent", "zk-3"), "Trouble: no member with data runs"),
-    ("not for a majority", lambda: accept("votes votes"), "Trouble: the members that run are a majority"),
-    ("not a second vote", lambda: accept("votes founder"), "Trouble: the members that run are a majority"),
+    (
+        "not without any data",
+        lambda: accept("empty silent", "zk-3"),
+        "CommandError: no member with data runs",
+    ),
+    (
+        "not for a majority",
+        lambda: accept("votes votes"),
+        "CommandError: the members that run are a majority",
+    ),
+    (
+        "not a second vote",
+        lambda: accept("votes founder"),
+        "CommandError: the members that run are a majority",
+    ),
     ("a silent disk is given up by name", lambda: accept("votes silent", "zk-3"), None),
     (
         "each of them",
         lambda: accept("votes empty silent silent", "zk-4"),
-        "Trouble: writes that only zk-4, zk-5 has would be lost",
+        "CommandError: writes that only zk-4, zk-5 has would be lost",
     ),
     ("a log is data", lambda: rules.has_data("", ["log.1", "acceptedEpoch"]), True),
     ("a partial copy is not", lambda: rules.has_data("-1", ["snapshot.5"]), False),

@@ -119,7 +119,7 @@ describe('the containers of a group', () => {
     expect(engine.with('start')).toEqual(['start app-2']);
   });
 
-  const refusing = (reason: string, holder: string): FakeEngine =>
+  const rejecting = (reason: string, holder: string): FakeEngine =>
     new FakeEngine((line) => {
       if (line.startsWith('inspect')) return { code: 1, stderr: 'No such container' };
       if (line.startsWith('network')) return { stdout: `app-2 172.29.0.12/24\n${holder} 172.29.0.11/24\n` };
@@ -132,13 +132,13 @@ describe('the containers of a group', () => {
     });
 
   it("report the engine's own error if one does not start", async () => {
-    await expect(createMissing(refusing('no such device', 'app-1'), GROUP)).rejects.toThrow(
+    await expect(createMissing(rejecting('no such device', 'app-1'), GROUP)).rejects.toThrow(
       /^app-1: the container does not start: no such device$/,
     );
   });
 
   it('report which container already has the address', async () => {
-    await expect(createMissing(refusing('some words', 'other'), GROUP)).rejects.toThrow(
+    await expect(createMissing(rejecting('some words', 'other'), GROUP)).rejects.toThrow(
       /^app-1: address 172\.29\.0\.11 is already used by container other in network net: remove that container$/,
     );
   });

@@ -56,11 +56,11 @@ describe('a service whose engine does not respond', () => {
 });
 
 describe('a service that is asked whether it may stop', () => {
-  const refused = { code: 1, stderr: 'queue orders would lose its majority\n' };
+  const rejected = { code: 1, stderr: 'queue orders would lose its majority\n' };
   const asked = (line: string): boolean => line.startsWith('exec app-1 may-stop');
 
   it('must not stop if its script says no', async () => {
-    const engine = running((line) => (asked(line) ? refused : undefined));
+    const engine = running((line) => (asked(line) ? rejected : undefined));
     expect(await serviceOn(engine).mayStop?.()).toEqual({
       answer: 'no',
       reason: 'queue orders would lose its majority',

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Images } from '../../lib/core/images';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { DockerPlatformProps } from '../../lib/docker/docker-platform-props';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { synthWithRequests } from '../rollout/requests';
 import { agentRequests } from './agent-view';
 import { group, host, IMAGES, Resources, stack } from './fixture';
@@ -104,7 +104,7 @@ describe('provider and agent', () => {
 
   it('reject a context that does not exist', () => {
     configure(join(home, '.docker'), 'gone');
-    expect(refusalOf(() => engines())).toContain('the Docker context must exist, got "gone"');
+    expect(errorOf(() => engines())).toContain('the Docker context must exist, got "gone"');
   });
 
   it.each([
@@ -117,7 +117,7 @@ describe('provider and agent', () => {
       configure(join(home, '.docker'));
       for (const [variable, value] of Object.entries({ ...variables, DOCKER_CONTEXT: name }))
         vi.stubEnv(variable, value);
-      expect(refusalOf(() => engines(props))).toMatch(
+      expect(errorOf(() => engines(props))).toMatch(
         new RegExp(`DOCKER_CONTEXT must .* got "${name}".*unset it`),
       );
     },

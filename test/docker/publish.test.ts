@@ -200,13 +200,13 @@ describe('publishing rejects', () => {
 
   it('a group on another platform', () => {
     const { platform } = rabbitMq();
-    const refusal = 'publish needs a HaproxyPair or a cluster on this platform, got';
+    const rejection = 'publish needs a HaproxyPair or a cluster on this platform, got';
     expect(() => {
       platform.publish(rabbitMq().front, { amqp: 5672 });
-    }).toThrow(`${refusal} stack/front`);
+    }).toThrow(`${rejection} stack/front`);
     expect(() => {
       platform.publish('front' as unknown as IPublishable, {});
-    }).toThrow(`${refusal} a string`);
+    }).toThrow(`${rejection} a string`);
   });
 
   it('a cluster where there is no image of HAProxy', () => {

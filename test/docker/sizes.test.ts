@@ -4,7 +4,7 @@ import { Images } from '../../lib/core/images';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { group, host, resourcesOf, stack } from './fixture';
 import { agentServices } from './agent-view';
 import { Secret } from '../../lib/core/secret';
@@ -35,7 +35,7 @@ describe('the size of a stack on Docker', () => {
       Lazy.stringValue({ produce: () => `\${var.all[${index}]}` }),
     );
     platformOf(scope).place(() => group(host('app-1', { operations: { ready: tokens } })));
-    expect(refusalOf(() => resourcesOf(scope))).toBe(
+    expect(errorOf(() => resourcesOf(scope))).toBe(
       'ValidationError: app: a group can have at most 15000 different secrets and Terraform expressions, got 15001. Declare fewer users with their own password.',
     );
   });
@@ -64,6 +64,6 @@ describe('the size of a stack on Docker', () => {
       brokers((cluster) => {
         for (let queue = 0; queue < 400_000; queue += 1) cluster.addQueue(`q${queue}`);
       });
-    expect(refusalOf(declare)).toContain('a stack can declare at most 50000 objects of one kind');
+    expect(errorOf(declare)).toContain('a stack can declare at most 50000 objects of one kind');
   });
 });

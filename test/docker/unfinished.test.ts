@@ -26,16 +26,16 @@ describe('the marker container of a roll-out', () => {
   });
 
   it('may be left over from a killed roll-out', async () => {
-    const refusing = (stderr: string, stdout = ''): FakeEngine =>
+    const rejecting = (stderr: string, stdout = ''): FakeEngine =>
       new FakeEngine((line) => (line.startsWith('create') ? { code: 1, stderr } : { stdout }));
-    const there = refusing('some words\n', `${MARK}\n`);
+    const there = rejecting('some words\n', `${MARK}\n`);
     const told: boolean[] = [];
     const noting = (resumed: boolean): Promise<void> => Promise.resolve(void told.push(resumed));
     await markedUntilDone(there, AGENT_GROUP, noting);
     await markedUntilDone(new FakeEngine(() => undefined), AGENT_GROUP, noting);
     expect(told).toEqual([true, false]);
     expect(there.with('rm')).toHaveLength(1);
-    await expect(markedUntilDone(refusing('no space left\n'), AGENT_GROUP, done)).rejects.toThrow(
+    await expect(markedUntilDone(rejecting('no space left\n'), AGENT_GROUP, done)).rejects.toThrow(
       'the marker container of the roll-out cannot be created: no space left',
     );
   });

@@ -143,7 +143,7 @@ function machines(): readonly Readonly<Record<string, unknown>>[] {
 }
 
 describe('a plan in a network that exists', () => {
-  async function refusal(props: ExistingNetworkProps): Promise<string> {
+  async function rejection(props: ExistingNetworkProps): Promise<string> {
     const stack = newStack('ours');
     new SecurityGroup(stack, 'group', { network: Network.fromVswitches(stack, 'network', props) });
     folder.write(resourcesAlone(stack));
@@ -154,7 +154,7 @@ describe('a plan in a network that exists', () => {
 
   test('stops at each vSwitch that is not as declared, with the real value', async () => {
     const [first, second, third] = vswitches;
-    const said = await refusal({
+    const said = await rejection({
       vswitches: [
         { ...first, cidr: '10.7.9.0/24' },
         { ...second, zone: 'cn-hangzhou-g' },
@@ -173,8 +173,8 @@ describe('a plan in a network that exists', () => {
 
   test('stops at a wrong id or range of the VPC', async () => {
     const vpcId = vpcOf('10.7.0.0/16');
-    expect(await refusal({ vswitches, vpcId: 'vpc-other' })).toContain(`is in VPC ${vpcId}, got vpc-other`);
-    expect(await refusal({ vswitches, vpcId, cidr: '10.0.0.0/8' })).toContain(
+    expect(await rejection({ vswitches, vpcId: 'vpc-other' })).toContain(`is in VPC ${vpcId}, got vpc-other`);
+    expect(await rejection({ vswitches, vpcId, cidr: '10.0.0.0/8' })).toContain(
       `VPC ${vpcId} has the range 10.7.0.0/16, got 10.0.0.0/8`,
     );
   });

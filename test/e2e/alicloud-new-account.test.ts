@@ -9,14 +9,14 @@ const REGISTRY = { registry: 'registry.example.com/brokers' };
 const NO_HAVIP: Fault = { kind: 'quota', type: 'alicloud_vpc_ha_vip', most: 0 };
 
 /** An account's restriction, and the error of the failed deploy. */
-interface Refusal {
+interface Rejection {
   readonly faults?: readonly Fault[];
   readonly settings?: object;
   readonly variables?: Readonly<Record<string, string>>;
   readonly says: RegExp;
 }
 
-const REFUSALS: Readonly<Record<string, Refusal>> = {
+const REJECTIONS: Readonly<Record<string, Rejection>> = {
   'a wrong key': {
     variables: { ALICLOUD_ACCESS_KEY: 'wrong' },
     says: /InvalidAccessKeyId.*to an active AccessKey/,
@@ -75,7 +75,7 @@ beforeAll(async () => {
 
 beforeEach(() => {
   account.cloud.provider.faults.clear();
-  account.cloud.refusals = [];
+  account.cloud.rejections = [];
   account.variables = {};
   account.configure({});
 });
@@ -101,8 +101,8 @@ describe('a new account', () => {
     expect(output).toContain('A price is not known, since DescribePrice failed');
   });
 
-  it.each(Object.entries(REFUSALS))('buys nothing with %s, and prints the fix', async (_, refusal) => {
-    const { faults = [], settings = {}, variables = {}, says } = refusal;
+  it.each(Object.entries(REJECTIONS))('buys nothing with %s, and prints the fix', async (_, rejection) => {
+    const { faults = [], settings = {}, variables = {}, says } = rejection;
     for (const fault of faults) account.cloud.provider.faults.add(fault);
     account.configure(settings);
     account.variables = variables;
@@ -135,7 +135,7 @@ describe('a new account', () => {
   it('deploys on the same state after the fixes that it names, and is destroyed as the manual says', async () => {
     const { faults } = account.cloud.provider;
     const faultsOf = (...names: readonly string[]): readonly Fault[] =>
-      names.flatMap((name) => REFUSALS[name]?.faults ?? []);
+      names.flatMap((name) => REJECTIONS[name]?.faults ?? []);
     const ofShop = faultsOf(
       'a type that one zone does not sell',
       'a disk category that is not sold',

@@ -47,7 +47,7 @@ async function apply(configuration: object, ...options: readonly string[]): Prom
 }
 
 /** The configuration with the guard under the name that it had in earlier releases. */
-function formerly(configuration: object): object {
+function previously(configuration: object): object {
   const { resource, ...rest } = configuration as { resource: Record<string, Record<string, object>> };
   const { deletionProtection = {}, ...others } = resource['terraform_data'] ?? {};
   return {
@@ -68,7 +68,7 @@ function idsOf(name: string): string[] {
 }
 
 /** What Terraform says of a change that it does not make. Nothing is touched. */
-async function refusal(configuration: object, ...options: readonly string[]): Promise<string> {
+async function rejection(configuration: object, ...options: readonly string[]): Promise<string> {
   provider.journal.length = 0;
   folder.write(configuration);
   const result = await folder.apply(provider.environment, ...options);
@@ -101,7 +101,7 @@ function idOf(address: string): string {
 
 describe('deletion protection', () => {
   test('rejects removing a machine, its disk, its network or the front end, before anything is touched', async () => {
-    await apply(formerly(prod()));
+    await apply(previously(prod()));
     const guards = idsOf('deletion-protection');
     expect(guards).toHaveLength(4);
     await apply(prod());
@@ -109,24 +109,24 @@ describe('deletion protection', () => {
     const settled = await folder.plan(provider.environment);
     expect(settled.code, settled.output).toBe(0);
 
-    const fewer = await refusal(prod({ nodes: 1 }));
+    const fewer = await rejection(prod({ nodes: 1 }));
     expect(fewer).toContain(
       `${GUARD}["ecs/prod-rabbitmq/prod-rabbitmq-3 (machine)"] has lifecycle.prevent_d`,
     );
     for (const frontEnd of ['nlb', 'haproxy-keepalived']) {
-      const other = await refusal(prod({ frontEnd }));
+      const other = await rejection(prod({ frontEnd }));
       expect(other).toContain(`${GUARD}["load-balancer (classic load balancer)"] has lifecycle.prevent_d`);
     }
-    expect(await refusal(prod({ cidr: '10.1.0.0/16' }))).toMatch(
+    expect(await rejection(prod({ cidr: '10.1.0.0/16' }))).toMatch(
       /alicloud_vswitch\.\S+ has lifecycle\.prevent_d/,
     );
     for (const type of ['instance', 'ecs_disk_attachment', 'slb_load_balancer']) {
       const address = addressOf(`alicloud_${type}`, '');
-      const told = await refusal(prod(), `-replace=${address}`);
+      const told = await rejection(prod(), `-replace=${address}`);
       expect(told).toContain(`${address} has lifecycle.prevent_destroy set`);
     }
     // Both at once would take the disk first, and then be rejected by the cloud.
-    expect(await refusal(prod({ nodes: 1, deletionProtection: false }))).toContain(
+    expect(await rejection(prod({ nodes: 1, deletionProtection: false }))).toContain(
       'prod-rabbitmq-2 (machine)',
     );
 
@@ -138,10 +138,10 @@ describe('deletion protection', () => {
     await apply(prod({ nodes: 1, deletionProtection: false }));
     expect(provider.resources('alicloud_instance')).toHaveLength(1);
     expect(provider.resources('alicloud_ecs_disk')).toHaveLength(3);
-    const moved = await refusal(prod({ nodes: 1, deletionProtection: false, cidr: '10.1.0.0/16' }));
+    const moved = await rejection(prod({ nodes: 1, deletionProtection: false, cidr: '10.1.0.0/16' }));
     expect(moved).toContain('machine prod-rabbitmq-1 keeps address 10.0.0.11 and cannot change to 10.1.0.11');
     await apply(prod({ nodes: 1 }));
-    expect(await refusal(prod({ nodes: 1 }), '-destroy')).toContain('has lifecycle.prevent_destroy set');
+    expect(await rejection(prod({ nodes: 1 }), '-destroy')).toContain('has lifecycle.prevent_destroy set');
   });
 
   test('would without it be noticed by the cloud when the disk of a broker is gone already', async () => {
@@ -197,7 +197,7 @@ test('a group above another does not renumber the machines below: it is rejected
     return resourcesAlone(app);
   };
   await apply(built({ old: undefined }));
-  const refused = await refusal(built({ new: undefined, old: undefined }));
+  const refused = await rejection(built({ new: undefined, old: undefined }));
   expect(refused).toContain(
     'machine old-1 keeps address 10.0.0.11 and cannot change to 10.0.0.21: revert the change that moves it',
   );
@@ -212,7 +212,7 @@ test('a first deploy that was killed goes on after what it had made is imported,
   folder.write(prod());
   expect((await folder.apply(provider.environment)).output).toContain('ServiceUnavailable');
   failing = undefined;
-  expect(await refusal(prod({ frontEnd: 'nlb' }))).toContain(
+  expect(await rejection(prod({ frontEnd: 'nlb' }))).toContain(
     `${GUARD}["load-balancer (classic load balancer)"]`,
   );
   folder.write(prod());

@@ -2,7 +2,7 @@ import { App } from 'cdktf';
 import { parse } from 'yaml';
 import { EnvironmentStack, parseSettings } from '../../lib/environments';
 import { codeOf, sectionsOf } from '../docs/repository';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { FEWEST } from '../stacks/fewest-settings';
 import { Synthesised, synthesised } from '../stacks/synthesised';
 
@@ -46,8 +46,8 @@ describe('the setting backup', () => {
   });
 
   it('rejects a key without repeating it', () => {
-    const refusal = refusalOf(() => built({ to: { kind: 'oss', bucket: 'acme' }, key: 'open sesame' }));
-    expect(refusal).toContain('is a secret');
-    expect(refusal).not.toContain('sesame');
+    const rejection = errorOf(() => built({ to: { kind: 'oss', bucket: 'acme' }, key: 'open sesame' }));
+    expect(rejection).toContain('is a secret');
+    expect(rejection).not.toContain('sesame');
   });
 });

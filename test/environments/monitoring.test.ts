@@ -142,7 +142,7 @@ describe('monitoring', () => {
 
 describe('bad settings of monitoring', () => {
   const URL = 'https://robot.example.com/send?access_token=hidden';
-  const refusalOf = (values: object): string => {
+  const errorOf = (values: object): string => {
     try {
       return `none for ${stackOf({ ...NETWORK, ...('clusters' in values ? {} : SMALL), ...values }).node.id}`;
     } catch (error) {
@@ -181,9 +181,9 @@ describe('bad settings of monitoring', () => {
       'clusters.orders.queues.billing.alarm.backlog: must be a whole number from 1, got 0',
     ],
     [{ logFormat: 'xml' }, 'logFormat: must be text or json, got "xml"'],
-  ])('are rejected without their secrets: %j', (values, refusal) => {
-    expect(refusalOf(values)).toContain(refusal);
-    expect(refusalOf(values)).not.toContain('hidden');
+  ])('are rejected without their secrets: %j', (values, rejection) => {
+    expect(errorOf(values)).toContain(rejection);
+    expect(errorOf(values)).not.toContain('hidden');
   });
 });
 

@@ -4,7 +4,7 @@ import { assertCredentials } from '../../lib/alicloud/missing-credentials';
 import { parseSettings, parseSitesSettings } from '../../lib/environments';
 import { ProdStack } from '../../stacks/prod';
 import { codeOf, sectionsOf } from '../docs/repository';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { FEWEST } from '../stacks/fewest-settings';
 import { Synthesised, synthesised } from '../stacks/synthesised';
 
@@ -74,9 +74,9 @@ describe('an environment with machines', () => {
   });
 
   it('rejects a password without repeating it', () => {
-    const refusal = refusalOf(() => built({ machines: [{ login: 'ops@10.0.0.11', password: 'sesame' }] }));
-    expect(refusal).toContain('machines.0');
-    expect(refusal).not.toContain('sesame');
+    const rejection = errorOf(() => built({ machines: [{ login: 'ops@10.0.0.11', password: 'sesame' }] }));
+    expect(rejection).toContain('machines.0');
+    expect(rejection).not.toContain('sesame');
   });
 
   it('has no sites', () => {

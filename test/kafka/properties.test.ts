@@ -1,5 +1,5 @@
 import { KafkaClusterProps, KafkaVersion } from '../../lib/kafka';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { made } from './cluster-fixture';
 
 const MIB = 1024 * 1024;
@@ -12,7 +12,7 @@ function filesOf(props: Props): Record<'broker' | 'controller', Record<string, s
     Object.fromEntries(lines('kafka-1', role).map((line) => line.split(/=(.*)/, 2) as [string, string]));
   return { broker: read('broker'), controller: read('controller') };
 }
-const refused = (props: Props): string => refusalOf(() => made(props));
+const rejected = (props: Props): string => errorOf(() => made(props));
 
 describe('a property of Kafka', () => {
   it.each([
@@ -42,7 +42,7 @@ describe('a property of Kafka', () => {
   it('must not have two values for the one role that reads it', () => {
     const brokerProperties = { 'delete.topic.enable': false };
     expect(
-      refused({ settings: brokerProperties, controllerProperties: { 'delete.topic.enable': true } }),
+      rejected({ settings: brokerProperties, controllerProperties: { 'delete.topic.enable': true } }),
     ).toContain('must have one value for the cluster');
     expect(made({ settings: brokerProperties, controllerProperties: brokerProperties }).warnings()).toEqual(
       [],
@@ -106,7 +106,7 @@ describe('a server.properties from elsewhere', () => {
   ];
 
   it('gets one error with each error once, and passes without those lines', () => {
-    const told = refused({ extraLines: [...SAME, ...BAD] });
+    const told = rejected({ extraLines: [...SAME, ...BAD] });
     const [, ...refusals] = told.split('\n');
     expect(refusals).toHaveLength(BAD.length);
     for (const line of BAD) expect(told).toContain(line.split('=')[0]);
@@ -143,9 +143,9 @@ describe("Kafka's timeouts", () => {
 
   it('must leave room for two heartbeats in a session', () => {
     const brokerProperties = { 'broker.heartbeat.interval.ms': 3000 };
-    expect(refused({ settings: brokerProperties, timeouts: 'fast' })).toContain('use 1250 or less');
+    expect(rejected({ settings: brokerProperties, timeouts: 'fast' })).toContain('use 1250 or less');
     const controllerProperties = { 'broker.session.timeout.ms': 5000 };
-    expect(refused({ settings: brokerProperties, controllerProperties, hosts: 1 })).toContain(
+    expect(rejected({ settings: brokerProperties, controllerProperties, hosts: 1 })).toContain(
       'use 2500 or less',
     );
     expect(filesOf({ settings: brokerProperties }).broker).toMatchObject({
@@ -163,7 +163,7 @@ describe("Kafka's timeouts", () => {
 
   it("must let a follower's fetch end", () => {
     const extraLines = ['request.timeout.ms=2000', 'replica.fetch.wait.max.ms=2000'];
-    expect(refused({ extraLines })).toContain("must end a follower's fetch within request.timeout.ms=2000");
+    expect(rejected({ extraLines })).toContain("must end a follower's fetch within request.timeout.ms=2000");
   });
 
   it.each(['controlled.shutdown.enable=false', 'controller.quorum.fetch.timeout.ms=20000'])(

@@ -27,7 +27,7 @@ const FOR_EVER = { 'retention.ms': '-1' };
 const COMPACT = { 'cleanup.policy': 'compact' };
 const HOURS = (hours: number) => ({ 'log.retention.hours': String(hours) });
 
-const REFUSED: readonly (readonly [string, Case])[] = [
+const REJECTED: readonly (readonly [string, Case])[] = [
   ["config: { 'cleanup.policy': 'compact', 'segment.ms': 5 }", { own: { ...COMPACT, 'segment.ms': '5' } }],
   ["config: { 'flush.ms': 1, 'retention.ms': -1 }", { own: FOR_EVER, config: { 'flush.ms': '1' } }],
   ['retention.ms=604800001', { own: { 'retention.ms': '604800001' } }],
@@ -73,7 +73,7 @@ const TAKEN: readonly (readonly [string, Case])[] = [
 ];
 
 describe('a deploy of Kafka', () => {
-  const cases = [...REFUSED, ...TAKEN].map(([, each]) => each);
+  const cases = [...REJECTED, ...TAKEN].map(([, each]) => each);
   let losses: string[];
 
   beforeAll(() => {
@@ -81,7 +81,7 @@ describe('a deploy of Kafka', () => {
     losses = JSON.parse(execFileSync('python3', ['-B', '-c', PROGRAM], options).toString()) as string[];
   });
 
-  it.each(REFUSED)('fails instead of deleting data for an unset option: %s', (message, each) => {
+  it.each(REJECTED)('fails instead of deleting data for an unset option: %s', (message, each) => {
     expect(losses[cases.indexOf(each)]).toContain(message);
   });
 

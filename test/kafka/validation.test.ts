@@ -2,11 +2,11 @@ import { Testing } from 'cdktf';
 import { KafkaVersion } from '../../lib/kafka';
 import { HaproxyListener, HaproxyPair } from '../../lib/proxy';
 import { certificateFor } from '../rabbitmq/certificates';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { made, Made } from './cluster-fixture';
 
-const refusal = (props: object, then: (site: Made) => unknown = () => undefined): string =>
-  refusalOf(() => {
+const rejection = (props: object, then: (site: Made) => unknown = () => undefined): string =>
+  errorOf(() => {
     const site = made(props);
     then(site);
     Testing.synth(site.scope, true);
@@ -37,7 +37,7 @@ describe('a KafkaCluster rejects', () => {
     [{ controllerProperties: { 'unclean.leader.election.enable': true } }, 'must not contradict'],
     [{ brokerProperties: { 'log.retention.hours': '1\nsuper.users=User:x' } }, 'control characters'],
   ])('the option %j', (props, message) => {
-    const told = refusal(props);
+    const told = rejection(props);
     expect(told).toContain(message);
     expect(told).not.toContain('hunter2');
   });
@@ -113,12 +113,12 @@ describe('a KafkaCluster rejects', () => {
       },
     ],
   ])('with "%s"', (message, then) => {
-    expect(refusal({}, then)).toContain(message);
+    expect(rejection({}, then)).toContain(message);
   });
 
   it('a certificate without an advertised address', () => {
     const { certificate, key } = certificateFor('172.29.0.11', '172.29.0.12');
-    expect(refusal({ tls: { certificate, key } })).toContain('tls.certificate must name 172.29.0.13');
+    expect(rejection({ tls: { certificate, key } })).toContain('tls.certificate must name 172.29.0.13');
   });
 
   it('proxies that spread the port of one broker over all', () => {
@@ -126,7 +126,7 @@ describe('a KafkaCluster rejects', () => {
       const listeners = [HaproxyListener.tcp(cluster, { name: 'kafka', targetPort: 19_091 })];
       return new HaproxyPair(scope, 'front', { platform, listeners });
     };
-    expect(refusal({}, balance)).toContain('one of `brokers`');
+    expect(rejection({}, balance)).toContain('one of `brokers`');
   });
 
   it('the key of another certificate', () => {
@@ -134,7 +134,7 @@ describe('a KafkaCluster rejects', () => {
       certificate: certificateFor('one.example.com').certificate,
       key: certificateFor('other.example.com').key,
     };
-    expect(refusal({ tls })).toContain('tls.key must belong to the first certificate');
+    expect(rejection({ tls })).toContain('tls.key must belong to the first certificate');
   });
 
   it.each(['4.2', '3.9.2', 'latest'])('the version %s', (version) => {

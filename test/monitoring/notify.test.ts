@@ -1,7 +1,7 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { DockerPlatform, EmailOptions, Monitoring, MonitoringProps, Notify, Secret } from '../../lib';
 import { relayConfig } from '../../lib/monitoring/alerting/relay-config';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 
 const URL = 'https://example.com/send?key=hidden';
 const MAIL = { host: 'smtp.example.com', from: 'alerts@example.com', to: ['ops@example.com'] };
@@ -23,9 +23,9 @@ describe('a receiver', () => {
     'of %s rejects a URL in plain text, and does not repeat it',
     (kind) => {
       for (const plain of [URL, { value: URL }]) {
-        const refusal = refusalOf(() => Notify[kind]({ url: plain as never }));
-        expect(refusal).toMatch(new RegExp(`Notify.${kind}: url must be a Secret.* got plain text`));
-        expect(refusal).not.toContain('hidden');
+        const rejection = errorOf(() => Notify[kind]({ url: plain as never }));
+        expect(rejection).toMatch(new RegExp(`Notify.${kind}: url must be a Secret.* got plain text`));
+        expect(rejection).not.toContain('hidden');
       }
     },
   );
@@ -97,8 +97,8 @@ describe('a Monitoring', () => {
     ],
   ])('rejects %j', (props: Partial<MonitoringProps>, message) => {
     const platform = new DockerPlatform(stack, 'docker');
-    const refusal = refusalOf(() => new Monitoring(stack, 'monitoring', { platform, ...props }));
-    expect(refusal).toContain(`prod/monitoring: ${message}`);
-    expect(refusal).not.toContain('hidden');
+    const rejection = errorOf(() => new Monitoring(stack, 'monitoring', { platform, ...props }));
+    expect(rejection).toContain(`prod/monitoring: ${message}`);
+    expect(rejection).not.toContain('hidden');
   });
 });

@@ -41,7 +41,7 @@ outbox = new_outbox()
 *statements, last = sys.argv[1:]
 exec("\\n".join(statements))
 print(json.dumps(eval(last)))`;
-const REFUSAL = `answer = '{"errcode": 130101, "errmsg": "send too fast"}'`;
+const REJECTION = `answer = '{"errcode": 130101, "errmsg": "send too fast"}'`;
 
 const cwd = mkdtempSync(join(tmpdir(), 'brokers-relay-'));
 beforeAll(() => {
@@ -138,7 +138,7 @@ describe('a receiver', () => {
 
   it('that reports an error with status 200 is retried with backoff until it accepts the message', () => {
     const lines = [
-      REFUSAL,
+      REJECTION,
       'run(140, [alert("A")])',
       'problem = outbox.problem',
       `answer = '{"errcode": 0}'`,
@@ -149,7 +149,7 @@ describe('a receiver', () => {
   });
 
   it('is not tried again with an alert that has been silenced meanwhile', () => {
-    expect(evaluated(REFUSAL, 'run(1, [alert("A")])', 'run(60, [alert("A")], {"A"})', 'len(sent)')).toBe(1);
+    expect(evaluated(REJECTION, 'run(1, [alert("A")])', 'run(60, [alert("A")], {"A"})', 'len(sent)')).toBe(1);
   });
 
   it('is notified of a consequence only if it outlasts its cause by two minutes', () => {
@@ -231,7 +231,7 @@ describe('the heartbeat', () => {
     writeFileSync(file, JSON.stringify({ stack: 'prod', language: 'en', logFormat: 'text', receivers }));
     const lines = [
       ...['relay.Relay.log = lambda *_: None', 'one = relay.Relay(Path("relay.json"), folder)'],
-      ...['outbox = one.outboxes["dingtalk"]', REFUSAL],
+      ...['outbox = one.outboxes["dingtalk"]', REJECTION],
       'for _ in range(3): one.beat(); run(60, [alert("A")])',
       `answer = '{"errcode": 0}'`,
       'for _ in range(2): one.beat(); run(60, [alert("A")])',

@@ -11,7 +11,7 @@ import {
   removeContainers,
   removeNetwork,
   started,
-  startedByFormerVersion,
+  startedByPreviousVersion,
   write,
 } from './docker-service';
 
@@ -280,7 +280,7 @@ describe('a container', () => {
     await declared().stop();
     expect(await declared().inspect()).toMatchObject({ presence: 'down', settings: [] });
     expect(await declared().whyDown()).toMatch(
-      new RegExp(`^container ${NAME} is exited \\(exit code \\d+\\)`),
+      new RegExp(`^container ${NAME} has exited \\(exit code \\d+\\)`),
     );
     await declared().replace();
     expect(await declared().inspect()).toMatchObject({ presence: 'running', current: true });
@@ -296,7 +296,7 @@ describe('a container', () => {
   });
 
   it('is recreated when a previous version of this library created it', async () => {
-    await startedByFormerVersion();
+    await startedByPreviousVersion();
     const service = declared();
     expect(await service.inspect()).toMatchObject({ presence: 'running', settings: ['all'], current: false });
     await service.replace();
@@ -346,7 +346,7 @@ describe('what a service is asked', () => {
       '--wait 5 --explain --without a --without b',
     );
     await declared().stop();
-    expect(await declared().ready(query)).toMatch(/ is exited /);
+    expect(await declared().ready(query)).toMatch(/ has exited /);
   });
 
   it('leads or does not', async () => {

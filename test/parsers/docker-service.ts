@@ -74,7 +74,7 @@ export async function started(what: Declared = {}): Promise<void> {
 }
 
 /** Creates the container without a record of its settings. */
-export async function startedByFormerVersion(): Promise<void> {
+export async function startedByPreviousVersion(): Promise<void> {
   const place = [`--network=${NAME}`, `--ip=${ADDRESS}`];
   const start = 'mkdir -p /run/brokers; touch /run/brokers/started; exec sleep 600';
   await must(

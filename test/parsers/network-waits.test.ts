@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { SCRIPT_FILES } from './rabbitmq-broker';
 import { must, run } from '../../scripts/command';

@@ -1,4 +1,4 @@
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { docker, ProxyContainer } from './proxy-container';

@@ -48,10 +48,10 @@ describe('the modules', () => {
 });
 
 describe('members', () => {
-  const REFUSAL = '[{{resource, <<"/">>, queue, <<"q">>}, {error, 1, not_permitted}}]';
+  const REJECTION = '[{{resource, <<"/">>, queue, <<"q">>}, {error, 1, not_permitted}}]';
 
   it.each([
-    ['nothing where no queue lacks a member', 'grow rabbit@n-1', [], []],
+    ['nothing where no queue is missing a member', 'grow rabbit@n-1', [], []],
     ['nothing where no queue has a member', 'shrink rabbit@n-2', [], []],
     ['once for each node', 'grow rabbit@n-2 rabbit@n-3', [], ['grow', 'grow']],
     ['no earlier function of 4.3', 'grow rabbit@n-2', ['(add_members, _) -> []'], []],
@@ -59,7 +59,7 @@ describe('members', () => {
     [
       'again after a refusal',
       'grow rabbit@n-2',
-      [`(grow, _) -> case put(asked, true) of true -> []; _ -> ${REFUSAL} end`],
+      [`(grow, _) -> case put(asked, true) of true -> []; _ -> ${REJECTION} end`],
       ['grow', 'grow'],
     ],
   ])('asks %s', async (_, words, answers, asked) => {
@@ -69,7 +69,7 @@ describe('members', () => {
   });
 
   it.each([
-    [`(grow, _) -> ${REFUSAL}`, '{<<"/">>,<<"q">>,not_permitted}'],
+    [`(grow, _) -> ${REJECTION}`, '{<<"/">>,<<"q">>,not_permitted}'],
     [DOWN, "{not_running,'rabbit@n-2'}"],
   ])('gives up and says why: %s', async (answer, why) => {
     const output = `a minute was not enough to grow all quorum queues: ${why}`;

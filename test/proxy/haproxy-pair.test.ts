@@ -18,10 +18,10 @@ const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 describe('HaproxyPair', () => {
   it('accepts extra lines under their previous names, unless both names differ', () => {
     const [global, defaults] = [['spread-checks 5'], ['option dontlog-normal']];
-    const former = { extraGlobalLines: global, extraDefaultsLines: defaults };
+    const previous = { extraGlobalLines: global, extraDefaultsLines: defaults };
     const text = (props: object): string => placePair(props).platform.file(0, HAPROXY);
-    expect(text(former)).toBe(text({ extraLines: { global, defaults } }));
-    expect(() => text({ ...former, extraLines: { global: [] } })).toThrow(
+    expect(text(previous)).toBe(text({ extraLines: { global, defaults } }));
+    expect(() => text({ ...previous, extraLines: { global: [] } })).toThrow(
       'extraGlobalLines is the deprecated name of extraLines.global',
     );
   });
@@ -304,7 +304,7 @@ describe('HaproxyPair', () => {
     for (const { text } of scripts) expect(text).toMatch(/^#!\/bin\/sh\n/);
   });
 
-  const refused: [string, Partial<HaproxyPairProps>, RegExp][] = [
+  const rejected: [string, Partial<HaproxyPairProps>, RegExp][] = [
     ['a name that is no host name', { name: 'Proxy_1' }, /^stack\/proxy: name must be a host name/],
     ['half a mebibyte', { memoryMiB: 64.5 }, /memoryMiB must be a whole number from 64 .* got 64.5/],
     ['no time to wait', { readyTimeoutSeconds: 0 }, /readyTimeoutSeconds must be a whole number .* got 0/],
@@ -319,7 +319,7 @@ describe('HaproxyPair', () => {
     ['a floating address that a host owns', { floatingAddress: '10.0.0.21' }, /must differ, got 10.0.0.21/],
   ];
 
-  it.each(refused)('rejects %s at construction', (_, props, message) => {
+  it.each(rejected)('rejects %s at construction', (_, props, message) => {
     expect(() => placePair(props)).toThrow(ValidationError);
     expect(() => placePair(props)).toThrow(message);
   });

@@ -19,7 +19,7 @@ function cluster(s: TerraformStack, props: Partial<RabbitMqClusterOptions> = {})
 }
 
 /** Passes options under names that are deprecated. */
-const formerly = (props: object): Partial<RabbitMqClusterOptions> => props;
+const previously = (props: object): Partial<RabbitMqClusterOptions> => props;
 
 /** A file of a node as it appears in the diff. */
 function file(resources: Resources, node: string, path: string): string {
@@ -225,7 +225,7 @@ describe('RabbitMqCluster', () => {
   it('renders the same under the deprecated names of its options', () => {
     const lines = ['channel_max = 9'];
     const [former, present] = [stack(), stack()];
-    cluster(former, formerly({ nodes: 5, extraConfiguration: lines }));
+    cluster(former, previously({ nodes: 5, extraConfiguration: lines }));
     cluster(present, { hosts: 5, extraLines: lines });
     expect(Testing.synth(present, true)).toBe(Testing.synth(former, true));
   });
@@ -251,18 +251,18 @@ describe('RabbitMqCluster', () => {
   it.each<[string, Partial<RabbitMqClusterOptions>, string]>([
     [
       'an even number of nodes',
-      formerly({ nodes: 4 }),
+      previously({ nodes: 4 }),
       'nodes must be odd for quorum queues, got 4: use 3 or 5',
     ],
     ['an even number of hosts', { hosts: 4 }, 'hosts must be odd for quorum queues, got 4: use 3 or 5'],
     [
       'two sizes',
-      formerly({ hosts: 3, nodes: 5 }),
+      previously({ hosts: 3, nodes: 5 }),
       'nodes is the deprecated name of hosts, got both with different values',
     ],
     [
       'two lists of extra lines',
-      formerly({ extraLines: [], extraConfiguration: ['channel_max = 9'] }),
+      previously({ extraLines: [], extraConfiguration: ['channel_max = 9'] }),
       'extraConfiguration is the deprecated name of extraLines, got both with different values',
     ],
     ['no nodes', { hosts: 0 }, 'hosts must be 1, 3, 5 or 7, got 0: use 1'],
@@ -296,7 +296,7 @@ describe('RabbitMqCluster', () => {
     ],
     ['an unknown plugin', { plugins: ['shovel' as never] }, 'did you mean rabbitmq_shovel?'],
     [
-      'a plugin that the version lacks',
+      'a plugin that the version does not have',
       { plugins: ['rabbitmq_queue_federation'], version: RabbitMqVersion.V4_0 },
       'plugin rabbitmq_queue_federation comes with RabbitMQ 4.2 and later, got version 4.0',
     ],

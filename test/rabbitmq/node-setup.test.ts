@@ -4,7 +4,7 @@ import { RabbitMqNode } from '../../lib/rabbitmq/brokers';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { SettingLines } from '../../lib/rabbitmq/config/settings';
 import { OWN_CONF, placeCluster, placing, SECRET } from './placed-cluster';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 
 const SETTINGS = '/etc/rabbitmq/conf.d/zz-95-settings.conf';
 const ADVANCED = '/etc/rabbitmq/advanced.config';
@@ -64,10 +64,10 @@ describe('settings', () => {
   it.each([
     [RabbitMqVersion.V4_3, ['a#b', ' a$ ', 'a$$'], ["a'b", 'a$(b)', 'a$$(b)', 'a\nb', '']],
     [RabbitMqVersion.V3_10, ["a'b", 'a$'], ['a#b', 'a b', 'a$(b)', '']],
-  ])('take only secrets that the format of %s holds', (version, taken, refused) => {
+  ])('take only secrets that the format of %s holds', (version, taken, rejected) => {
     const [{ form } = {}] = new SettingLines('test', version, { [PASSWORD]: SECRET }, []).secrets;
     const whole = new RegExp(`^(?:${form?.pattern})$`);
-    expect([...taken, ...refused].filter((value) => whole.test(value))).toEqual(taken);
+    expect([...taken, ...rejected].filter((value) => whole.test(value))).toEqual(taken);
   });
 
   it('move the ports that the cluster names itself, and everything follows', () => {
@@ -124,7 +124,7 @@ describe('settings', () => {
     ],
   ])('rejects %j', (settings, message) => {
     expect(placing({ settings })).toThrow(message);
-    expect(refusalOf(placing({ settings }))).not.toContain('hunter2');
+    expect(errorOf(placing({ settings }))).not.toContain('hunter2');
   });
 
   it('rejects a key that an extra line has too', () => {
@@ -171,7 +171,7 @@ describe('advanced', () => {
     [{ kernel: '{net_ticktime, 120}' }, 'got net_ticktime: use netTickTimeSeconds'],
   ])('rejects %j', (advanced, message) => {
     expect(placing({ advanced })).toThrow(message);
-    expect(refusalOf(placing({ advanced }))).not.toContain('hunter2');
+    expect(errorOf(placing({ advanced }))).not.toContain('hunter2');
   });
 });
 

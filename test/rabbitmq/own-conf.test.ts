@@ -1,7 +1,7 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { RabbitMqCluster, RabbitMqClusterOptions, RabbitMqVersion, Warren } from '../../lib';
 import { platformIn, stack } from '../docker/fixture';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { certificateFor } from './certificates';
 import { documentOf, filesOf, oneNode } from './handles/declared';
 
@@ -33,11 +33,11 @@ describe('an existing rabbitmq.conf', () => {
       settings: { net_ticktime: 60 },
       advanced: { osiris: '{data_dir, "/var/lib/rabbitmq/../x"}' },
     };
-    const refusal = refusalOf(() => filesOf(oneNode({ hosts: 3, extraLines, tls, ...others })));
+    const rejection = errorOf(() => filesOf(oneNode({ hosts: 3, extraLines, tls, ...others })));
     const keys = [...extraLines.map((line) => line.split(' ')[0] ?? ''), 'net_ticktime', 'advanced.osiris'];
-    expect(keys.filter((key) => !refusal.includes(key))).toEqual([]);
-    expect(refusal).toContain('13 problems');
-    expect(refusal).not.toContain('hunter2');
+    expect(keys.filter((key) => !rejection.includes(key))).toEqual([]);
+    expect(rejection).toContain('13 problems');
+    expect(rejection).not.toContain('hunter2');
   });
 
   it('is rejected in one error by a warren too', () => {

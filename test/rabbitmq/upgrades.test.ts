@@ -62,7 +62,7 @@ function argumentsOf(to: string, setting?: string): readonly string[] {
 }
 
 /** Sentence of the script with which a node of `from` is asked, undefined when it may be followed by `to`. */
-function refusal(from: string, to: string, setting?: string): string | undefined {
+function rejection(from: string, to: string, setting?: string): string | undefined {
   writeFileSync(asked, '');
   const options = { encoding: 'utf8', env: { ...process.env, RUNNING: from } } as const;
   const { status, stderr } = spawnSync(
@@ -98,7 +98,7 @@ describe('an upgrade', () => {
   )('from %s to %s goes by %j', (from, to, way) => {
     // The last release of a series that is known today.
     const running = `${from}.18`;
-    expect(refusal(running, to)).toBe(expected(running, to, way));
+    expect(rejection(running, to)).toBe(expected(running, to, way));
   });
 
   it.each([
@@ -116,12 +116,12 @@ describe('an upgrade', () => {
     ['4.4', '4.5', ['feature_flags']],
     ['4.3', '4.3', []],
   ])('from %s to %s checks the cluster for %j', (from, to, wanted) => {
-    expect(refusal(`${from}.18`, to)).toBeUndefined();
+    expect(rejection(`${from}.18`, to)).toBeUndefined();
     expect(conditions()).toEqual(wanted);
   });
 
   it('describes the upgrade path in one sentence', () => {
-    expect(refusal('4.0.5', '4.3')).toBe(
+    expect(rejection('4.0.5', '4.3')).toBe(
       'RabbitMQ 4.0.5 cannot be upgraded to 4.3: go to 4.2 first, enable all stable feature flags there, then to 4.3',
     );
   });
@@ -129,10 +129,10 @@ describe('an upgrade', () => {
   it.each(['4.0', '4.2'])(
     'without an explicit version is rejected for %s, with the line that keeps it',
     (series) => {
-      expect(refusal(`${series}.5`, '4.3', 'version')).toBe(
+      expect(rejection(`${series}.5`, '4.3', 'version')).toBe(
         `RabbitMQ ${series}.5 cannot be upgraded to 4.3: no version is set: add the line version: '${series}' to keep the running version`,
       );
-      expect(refusal('4.3.5', '4.3', 'version')).toBeUndefined();
+      expect(rejection('4.3.5', '4.3', 'version')).toBeUndefined();
     },
   );
 
@@ -147,7 +147,7 @@ describe('an upgrade', () => {
     // An image that is called something of its own.
     ['latest', '4.3'],
   ])('from %s to %s is possible', (from, to) => {
-    expect(refusal(from, to)).toBeUndefined();
+    expect(rejection(from, to)).toBeUndefined();
   });
 
   it.each([
@@ -157,7 +157,7 @@ describe('an upgrade', () => {
     ['3.11.17', '3.12', 'go to 3.11.18 or a later release of 3.11 first'],
     ['3.9.29', '4.3', 'there is no in-place upgrade path: move the messages to a new cluster instead'],
   ])('from %s to %s is rejected', (from, to, reason) => {
-    expect(refusal(from, to)).toBe(`RabbitMQ ${from} cannot be upgraded to ${to}: ${reason}`);
+    expect(rejection(from, to)).toBe(`RabbitMQ ${from} cannot be upgraded to ${to}: ${reason}`);
   });
 
   it.each([
@@ -167,7 +167,7 @@ describe('an upgrade', () => {
     ['4.2.9', '4.4', 'go to 4.3 first, enable all stable feature flags there, then to 4.4'],
     ['4.0.5', '5.0', 'go to 4.2 and 4.3 first, enable all stable feature flags after each, then to 5.0'],
   ])('from %s to %s, which is not known here, follows the newest series: %s', (from, to, reason) => {
-    expect(refusal(from, to)).toBe(
+    expect(rejection(from, to)).toBe(
       reason === undefined ? undefined : `RabbitMQ ${from} cannot be upgraded to ${to}: ${reason}`,
     );
   });

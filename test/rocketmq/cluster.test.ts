@@ -273,12 +273,12 @@ describe('a RocketMqCluster', () => {
     ],
   ])('rejects %s at synth', (name, declare, message) => {
     const lines = name.includes('line') ? { extraLines: ['listenPort=1'] } : {};
-    const refused = (): void => {
+    const rejected = (): void => {
       const { stack, cluster } = made(lines);
       declare(cluster, Secret.generate(stack, 'password'));
       Testing.synth(stack, true);
     };
-    expect(refused).toThrow(message);
+    expect(rejected).toThrow(message);
   });
 
   it.each<[string, (cluster: RocketMqCluster) => void, string]>([

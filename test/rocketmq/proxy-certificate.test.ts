@@ -8,7 +8,7 @@ import { Authority } from '../certificates/authority';
 import { withCertificate } from '../../lib/rocketmq/proxy-certificate';
 import { problemsOf } from '../docs/compiler';
 import { certificateFor } from '../rabbitmq/certificates';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { clusterOf, deliveredTo, fileOf, warningsOf } from './cluster-fixture';
 
 it('a new version of a fetched certificate gets new names, so that machines fetch it', () => {
@@ -39,7 +39,7 @@ describe('a certificate and key that synth can read', () => {
     [{ serverName: 'mq.example.com:8081' }, 'tls.serverName must be one name or address'],
     [{ key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
   ])('is rejected when it is wrong (%#)', (wrong, message) => {
-    expect(refusalOf(() => made(wrong))).toContain(message);
+    expect(errorOf(() => made(wrong))).toContain(message);
   });
 
   it('may come from an editor on Windows', () => {

@@ -18,7 +18,7 @@ describe('node_modules', () => {
   });
 
   it.each([
-    ['lacks a package', {}],
+    ['is missing a package', {}],
     ['has another version', { 'node_modules/a': { ...A, version: '1.0.1' } }],
     ['has other content', { 'node_modules/a': { ...A, integrity: 'sha512-b' } }],
   ])('is out of date when it %s', async (_, packages) => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { ROOT, load } from '../../scripts/load';
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 
 interface Result {
   readonly code: number;

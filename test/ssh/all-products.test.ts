@@ -77,10 +77,10 @@ describe('all products with a pair, monitoring and backups', () => {
   });
 
   it('are drawn with the proxy of a machine before its brokers', async () => {
-    const picture = diagramOf('local', topologyOf(everything({}, site(false)).stack));
-    const { boxes } = await layOut(renderDot(picture), picture);
+    const diagram = diagramOf('local', topologyOf(everything({}, site(false)).stack));
+    const { boxes } = await layOut(renderDot(diagram), diagram);
     const [proxy, broker] = ['front-1', 'orders-1'].map(
-      (name) => boxes[picture.nodes.findIndex(({ id }) => id === name)],
+      (name) => boxes[diagram.nodes.findIndex(({ id }) => id === name)],
     );
     expect(broker?.x).toBeGreaterThan(Number(proxy?.x) + Number(proxy?.width));
   });

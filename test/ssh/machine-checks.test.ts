@@ -17,7 +17,7 @@ describe('the check of a machine', () => {
     ['name 127', 'journal volatile\nname 127', ['logs warning']],
     ['docker 29.1.0', '', ['docker FAILED']],
     ['family debian', 'family kylin', ['system warning']],
-    ['family debian', 'lacks systemd', ['system FAILED']],
+    ['family debian', 'missing systemd', ['system FAILED']],
     ['1.1 server', '1.1 server cache-1', ['address FAILED']],
     ['22 program sshd', '6379 container shop.cache-1.server', []],
     ['22 program sshd', '6379 container shopping', ['ports FAILED']],

@@ -6,7 +6,7 @@ import * as brokers from '../../lib';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
 import { REQUEST_VARIABLE } from '../../lib/rollout/agent/request';
 import { machineAgents } from '../../lib/rollout/status/stack-agents';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 
 const MACHINES = ['ops@10.0.0.11', 'ops@10.0.0.12:2222', { login: 'third', address: '10.0.0.13' }];
 
@@ -151,6 +151,6 @@ describe('SshPlatform', () => {
   });
 
   it('does not print a password that is part of a login', () => {
-    expect(refusalOf(() => placed({ machines: ['ops:hunter2@10.0.0.11'] }))).not.toContain('hunter2');
+    expect(errorOf(() => placed({ machines: ['ops:hunter2@10.0.0.11'] }))).not.toContain('hunter2');
   });
 });

@@ -106,9 +106,9 @@ describe('clients of Kafka', () => {
   });
 
   it('are drawn at the load balancer alone', async () => {
-    const picture = await drawStack(stackOf({ frontEnd: 'slb' }));
-    expect(picture.match(/>clients</g)).toHaveLength(1);
-    expect(picture).not.toMatch(/>1909\d</);
+    const diagram = await drawStack(stackOf({ frontEnd: 'slb' }));
+    expect(diagram.match(/>clients</g)).toHaveLength(1);
+    expect(diagram).not.toMatch(/>1909\d</);
   });
 
   it('find the hosts in private DNS without a front end', () => {

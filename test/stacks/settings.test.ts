@@ -59,7 +59,7 @@ describe('settings', () => {
     );
   });
 
-  const refused: [object, string][] = [
+  const rejected: [object, string][] = [
     [{ region: 'cn-beijing-h' }, 'region: must look like cn-hangzhou or ap-southeast-1'],
     [
       { zones: ['cn-beijing-h', 'cn-hangzhou-i'] },
@@ -123,7 +123,7 @@ describe('settings', () => {
     [{ architecture: 'rocketmq', groups: 0 }, 'groups: must be a whole number from 1'],
     [{ architecture: 'rocketmq', replication: 'raft' }, 'replication: must be controllers, sync or async'],
   ];
-  it.each(refused)('reject %j', (change, reason) => {
+  it.each(rejected)('reject %j', (change, reason) => {
     expect(() => parseSettings('test', { ...FEWEST, ...change })).toThrow(ValidationError);
     expect(() => parseSettings('test', { ...FEWEST, ...change })).toThrow(
       `test: these settings cannot be used:\n  ${reason}`,

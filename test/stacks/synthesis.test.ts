@@ -86,12 +86,12 @@ describe('a synthesis', () => {
   });
 
   it('that fails late reports one sentence', () => {
-    const refused = appWith(() => {
+    const rejected = appWith(() => {
       throw new ValidationError('mq', 'nodes must be odd, got 4: use 5');
     });
     expect(
       told(() => {
-        synthesise(variables, refused);
+        synthesise(variables, rejected);
       }),
     ).toBe('mq: nodes must be odd, got 4: use 5');
     const invalid = (): App => {

@@ -1,5 +1,5 @@
 import { ValkeyReplicationProps } from '../../lib/valkey';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { made } from './replication-fixture';
 
 /** Lines with the names that the replication depends on, and values that say what the library sets. */
@@ -35,7 +35,7 @@ describe('the directives of a ValkeyReplication', () => {
       'hz 10',
       'hz=1',
     ];
-    const told = refusalOf(() => made({ extraLines, settings: { hz: 20, 'min-replicas-to-write': 2 } }));
+    const told = errorOf(() => made({ extraLines, settings: { hz: 20, 'min-replicas-to-write': 2 } }));
     expect(told.split('\n')).toEqual(
       ['6 problems', 'hz=…', 'bind', 'appendonly', 'requirepass', 'hz must have one', 'to spare'].map(
         (text): unknown => expect.stringContaining(text),
@@ -48,7 +48,7 @@ describe('the directives of a ValkeyReplication', () => {
     'must not disable the health check by %s 0',
     (name) => {
       const { valkey } = made({ settings: { [name]: 0 } });
-      expect(refusalOf(() => valkey.primaryListener())).toContain('must be above 0 with primaryListener');
+      expect(errorOf(() => valkey.primaryListener())).toContain('must be above 0 with primaryListener');
       expect(valkey.primaryListener({ check: { probe: { kind: 'tcp' } } }).config().name).toBe('primary');
     },
   );

@@ -1,6 +1,6 @@
 import { Testing } from 'cdktf';
 import { ValkeyVersion } from '../../lib/valkey';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { made } from './replication-fixture';
 
 describe('a ValkeyReplication rejects', () => {
@@ -31,7 +31,7 @@ describe('a ValkeyReplication rejects', () => {
     [{ settings: { hz: [10] } }, 'settings.hz must be a string, a whole number, true or false, got a list'],
     [{ settings: { 'min-slaves-to-write': 2 } }, 'must leave one of 2 replicas to spare'],
   ])('the option %j', (props, message) => {
-    const told = refusalOf(() => Testing.synth(made(props).scope, true));
+    const told = errorOf(() => Testing.synth(made(props).scope, true));
     expect(told).toContain(message);
     expect(told).not.toContain('hunter2');
   });
@@ -51,14 +51,14 @@ describe('a ValkeyReplication rejects', () => {
     ['a', { channels: ['*', '_*'] }, 'must not cover __sentinel__:hello'],
     ['a', { channels: ['[_a]?sentinel*:\\hello'] }, 'must not cover __sentinel__:hello'],
   ])('the user %s with %j', (name, options, message) => {
-    const told = refusalOf(() => made().valkey.addUser(name, options));
+    const told = errorOf(() => made().valkey.addUser(name, options));
     expect(told).toContain(message);
     expect(told).not.toContain('hunter2');
   });
 
   it('a series before 8.1, and a misspelt option of its listener', () => {
-    expect(refusalOf(() => ValkeyVersion.of('7.2'))).toContain('version must be 8.1 or later, got "7.2"');
-    expect(refusalOf(() => made().valkey.primaryListener({ prot: 1 } as object))).toContain(
+    expect(errorOf(() => ValkeyVersion.of('7.2'))).toContain('version must be 8.1 or later, got "7.2"');
+    expect(errorOf(() => made().valkey.primaryListener({ prot: 1 } as object))).toContain(
       'did you mean port?',
     );
   });

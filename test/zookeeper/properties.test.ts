@@ -1,5 +1,5 @@
 import { ZooKeeperEnsembleProps } from '../../lib/zookeeper';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { made } from './ensemble-fixture';
 
 describe('the properties of a ZooKeeperEnsemble', () => {
@@ -18,7 +18,7 @@ describe('the properties of a ZooKeeperEnsemble', () => {
       'tickTime=2s',
       'reconfigEnabled=false',
     ];
-    const told = refusalOf(() => made({ extraLines, settings: { '4lw.commands.whitelist': 'ruok' } }));
+    const told = errorOf(() => made({ extraLines, settings: { '4lw.commands.whitelist': 'ruok' } }));
     expect(told.split('\n')).toEqual(
       ['6 problems', 'no property', 'dataDir', 'server.1', 'tickTime', 'add srvr', 'reconfigEnabled'].map(
         (text): unknown => expect.stringContaining(text),

@@ -1,11 +1,11 @@
 import { Testing } from 'cdktf';
 import { ZooKeeperVersion } from '../../lib/zookeeper';
 import { certificateFor } from '../rabbitmq/certificates';
-import { refusalOf } from '../refusal';
+import { errorOf } from '../error-of';
 import { made, Made } from './ensemble-fixture';
 
-const refusal = (props: object, then: (site: Made) => unknown = () => undefined): string =>
-  refusalOf(() => {
+const rejection = (props: object, then: (site: Made) => unknown = () => undefined): string =>
+  errorOf(() => {
     const site = made(props);
     then(site);
     Testing.synth(site.scope, true);
@@ -38,7 +38,7 @@ describe('a ZooKeeperEnsemble rejects', () => {
     [{ properties: { maxSessionTimeout: 60 } }, 'must not exceed maxSessionTimeout, got 2000 and 60'],
     [{ properties: { snapCount: '1\nskipACL=yes' } }, 'control characters'],
   ])('the option %j', (props, message) => {
-    const told = refusal(props);
+    const told = rejection(props);
     expect(told).toContain(message);
     expect(told).not.toContain('hunter2');
   });
@@ -55,11 +55,13 @@ describe('a ZooKeeperEnsemble rejects', () => {
     ['did you mean password?', ({ ensemble }) => ensemble.addUser('a', { pasword: 1 } as never)],
     ['version must be 3.9 or later, got "3.8.4"', () => ZooKeeperVersion.of('3.8.4')],
   ])('with %s', (message, then) => {
-    expect(refusal({}, then)).toContain(message);
+    expect(rejection({}, then)).toContain(message);
   });
 
   it('the key of another certificate', () => {
     const [{ certificate }, { key }] = [certificateFor('one.example.com'), certificateFor('two.example.com')];
-    expect(refusal({ tls: { certificate, key } })).toContain('tls.key must belong to the first certificate');
+    expect(rejection({ tls: { certificate, key } })).toContain(
+      'tls.key must belong to the first certificate',
+    );
   });
 });

@@ -81,7 +81,7 @@ export class CloudAssistant {
    * Runs a shell script as root, and waits for it to end.
    * @param name the command's name in the cloud's list
    * @param seconds time limit, after which the script and its children are killed
-   * @param patienceSeconds how long to retry temporary failures
+   * @param retrySeconds how long to retry temporary failures
    * @throws AgentError when the cloud rejects the command, or never reports its end
    */
   public async run(

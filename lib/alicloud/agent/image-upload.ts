@@ -62,7 +62,7 @@ export async function fillBucket(
   const print = (line: string): void => {
     io.print(line);
   };
-  const workshop = new ImageBuilder(engine, { recipes, mirrors, print });
+  const builder = new ImageBuilder(engine, { recipes, mirrors, print });
   for (const { name, order, architecture } of images) {
     const key = archiveKey(name);
     const stored = await oss.find(key);
@@ -76,7 +76,7 @@ export async function fillBucket(
       }
       print(`${name}: replacing the archive in bucket ${bucket}, because ${problem}`);
     }
-    const built = await workshop.provide(order, architecture);
+    const built = await builder.provide(order, architecture);
     await engine.require(['tag', built, name], `cannot tag ${built} as ${name}`);
     await inTemporaryFolder(async (folder) => {
       print(`${name}: compressing`);

@@ -35,7 +35,7 @@ from backup_catalog import Catalog
 from backup_repository import WRONG_KEY, Repository
 from backup_settings import secret
 from backup_state import alone, note, noting_failure, state
-from node_command import Trouble, main
+from node_command import CommandError, main
 
 
 def serve() -> None:
@@ -47,7 +47,7 @@ def step_back() -> None:
     with alone():
         schedule.YIELDED.touch()
         # The command that follows reports an unreachable target.
-        with contextlib.suppress(Trouble):
+        with contextlib.suppress(CommandError):
             Repository().unlock()
         print(json.dumps({"cluster": identity.latest().cluster}))
 
@@ -100,7 +100,7 @@ def look(*words: str) -> None:
 
 
 def warnings() -> None:
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         repository = Repository()
         if repository.run("cat", "config", "--no-lock", seconds=10, allowed=WRONG_KEY).returncode != 0:
             print(
@@ -120,8 +120,8 @@ def metrics() -> None:
 def fetch() -> None:
     try:
         link.fetch("take", sys.stdout.buffer)
-    except Trouble as trouble:
-        backup_take.FETCH_TROUBLE.write_text(json.dumps([str(trouble), trouble.exit_code]))
+    except CommandError as error:
+        backup_take.FETCH_ERROR.write_text(json.dumps([str(error), error.exit_code]))
         raise
 
 

@@ -5,7 +5,7 @@ import json
 from dataclasses import dataclass
 
 from backup_settings import secret, settings
-from node_command import Trouble
+from node_command import CommandError
 
 METADATA = "100.100.100.200"
 ROLES = "meta-data/ram/security-credentials/"
@@ -30,10 +30,12 @@ def metadata(path: str, header: str, value: str, method: str = "GET") -> str:
         connection.request(method, f"/latest/{path}", headers={f"X-aliyun-ecs-metadata-token{header}": value})
         response = connection.getresponse()
         if response.status != 200:
-            raise Trouble(f"the machine has no RAM role: its metadata service answers HTTP {response.status}")
+            raise CommandError(
+                f"the machine has no RAM role: its metadata service answers HTTP {response.status}"
+            )
         return response.read().decode().strip()
     except (OSError, http.client.HTTPException) as error:
-        raise Trouble(f"the metadata service of the machine does not answer: {error}") from None
+        raise CommandError(f"the metadata service of the machine does not answer: {error}") from None
     finally:
         connection.close()
 

@@ -9,7 +9,7 @@ import backup_history as history
 from backup_history import Backup, Identity, Snapshot
 from backup_repository import RECORD, Repository
 from backup_settings import RUN
-from node_command import Trouble
+from node_command import CommandError
 
 
 class Catalog:
@@ -43,7 +43,7 @@ class Catalog:
         for backup, record in self.records.items():
             try:
                 counts[backup] = self.counts_in(record)
-            except Trouble:
+            except CommandError:
                 continue
         backups = self.backups(counts)
         larger, ended = dict(history.collapsed_from(backups)), history.superseded(backups, self.snapshots)

@@ -6,7 +6,7 @@ import re
 import backup_link as link
 from backup_history import Identity
 from backup_settings import RUN, deployment
-from node_command import Trouble
+from node_command import CommandError
 
 REMEMBERED = RUN / "backup-cluster-id"
 
@@ -18,7 +18,7 @@ def remembered() -> Identity:
 
 
 def asked() -> Identity:
-    """The caller must hold the lock `alone`. Raises `Trouble` while the server is not running."""
+    """The caller must hold the lock `alone`. Raises `CommandError` while the server is not running."""
     line, draft = link.cluster_id_line(), REMEMBERED.with_suffix(".new")
     draft.write_text(line)
     draft.replace(REMEMBERED)
@@ -26,6 +26,6 @@ def asked() -> Identity:
 
 
 def latest() -> Identity:
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         return asked()
     return remembered()

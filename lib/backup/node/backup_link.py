@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from typing import IO
 
 from backup_settings import signature
-from node_command import NOT_YET, Trouble
+from node_command import NOT_YET, CommandError
 
 PORT = int(os.environ.get("BROKERS_KEEPER_PORT", "9102"))
 CALL_SECONDS = 10
@@ -37,7 +37,7 @@ def ordered(listener: socket.socket, order: str) -> Iterator[io.BufferedIOBase]:
                 connection.settimeout(SILENT_SECONDS)
                 yield stream
                 return
-    raise Trouble("its server is not running", NOT_YET)
+    raise CommandError("its server is not running", NOT_YET)
 
 
 def is_agent(stream: io.BufferedIOBase, order: str) -> bool:
@@ -56,7 +56,7 @@ def result_of(listener: socket.socket) -> str:
     with ordered(listener, "result") as stream:
         code, _, text = stream.readline().decode(errors="replace").strip().partition(" ")
     if code != "0":
-        raise Trouble(text or "its server has exited", NOT_YET if code == str(NOT_YET) else 1)
+        raise CommandError(text or "its server has exited", NOT_YET if code == str(NOT_YET) else 1)
     return text
 
 
@@ -67,7 +67,7 @@ def cluster_id_line() -> str:
             stream.readline()
             return stream.readline(100).decode(errors="replace").strip()
         except OSError:
-            raise Trouble("its server has exited", NOT_YET) from None
+            raise CommandError("its server has exited", NOT_YET) from None
 
 
 def fetch(order: str, output: IO[bytes]) -> None:
@@ -77,7 +77,7 @@ def fetch(order: str, output: IO[bytes]) -> None:
             with ordered(listener, order) as stream:
                 shutil.copyfileobj(stream, output)
         except OSError as error:
-            raise Trouble(f"the backup was interrupted: {error}") from None
+            raise CommandError(f"the backup was interrupted: {error}") from None
         result_of(listener)
 
 
@@ -97,4 +97,4 @@ def deliver(source: IO[bytes]) -> None:
                 digest.update(chunk)
                 stream.write(chunk)
         if result_of(listener) != digest.hexdigest():
-            raise Trouble("its server received only part of the backup")
+            raise CommandError("its server received only part of the backup")

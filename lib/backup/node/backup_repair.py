@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from backup_history import Snapshot
 from backup_repository import REPAIRED, WAITING, Repository
 from backup_state import note, state
-from node_command import Trouble
+from node_command import CommandError
 
 # The least that a routine check reads. It reads a smaller repository completely.
 SAMPLE_MIB = 256
@@ -24,7 +24,7 @@ def check(repository: Repository, *options: str) -> Findings:
     answer = repository.run("check", "--json", *options, allowed=1)
     summary = json.loads(answer.stdout.splitlines()[-1]) if answer.stdout.strip() else {}
     if answer.returncode != 0 and not summary.get("num_errors"):
-        raise Trouble(repository.reason(answer.returncode, answer.stderr))
+        raise CommandError(repository.reason(answer.returncode, answer.stderr))
     return Findings(summary.get("num_errors", 0), summary.get("broken_packs") or [])
 
 
@@ -53,7 +53,7 @@ def salvage(repository: Repository) -> None:
     readable = {each.id for each in repository.all_snapshots()}
     # No command of restic deletes a snapshot that it cannot load.
     if broken := next((each for each in files if each[:8] not in readable), None):
-        raise Trouble(f"delete the damaged file {repository.shown}/snapshots/{broken}, and repair again")
+        raise CommandError(f"delete the damaged file {repository.shown}/snapshots/{broken}, and repair again")
     repository.run("repair", "index", WAITING)
     if packs := check(repository, "--read-data", WAITING).packs:
         # restic leaves copies of the packs in its working directory.
@@ -77,4 +77,4 @@ def drop_unreadable(repository: Repository) -> None:
     orphans = {each.id for each in snapshots if each.tags.get("record", each.id) not in whole}
     repository.forget([each.id for each in snapshots if each.id not in whole - orphans])
     if is_damaged(repository):
-        raise Trouble(f"{repository.shown} is still damaged: move it aside, and run backup repair again")
+        raise CommandError(f"{repository.shown} is still damaged: move it aside, and run backup repair again")

@@ -11,7 +11,7 @@ from typing import IO
 from backup_access import access
 from backup_history import Snapshot
 from backup_settings import SECRETS, settings
-from node_command import Trouble
+from node_command import CommandError
 
 # Exit codes of restic.
 NO_REPOSITORY, LOCKED, WRONG_KEY = 10, 11, 12
@@ -85,13 +85,15 @@ class Repository:
                 raise AssertionError
             try:
                 consume(process.stdout)
-            except Trouble:
+            except CommandError:
                 process.kill()
                 raise
             errors = process.stderr.read().decode(errors="replace")
         if process.returncode != 0:
             reason = self.reason(process.returncode, errors)
-            raise Trouble(f"backup {snapshot} cannot be read: {reason}. If it is damaged, run backup repair")
+            raise CommandError(
+                f"backup {snapshot} cannot be read: {reason}. If it is damaged, run backup repair"
+            )
 
     def run(
         self,
@@ -110,10 +112,10 @@ class Repository:
                     self.last_error((late.stderr or b"").decode(errors="replace"))
                     or f"no answer in {seconds} s"
                 )
-                raise Trouble(f"{self.shown} cannot be reached: {told}") from None
+                raise CommandError(f"{self.shown} cannot be reached: {told}") from None
         complaints = errors.decode(errors="replace")
         if process.returncode not in (0, allowed):
-            raise Trouble(self.reason(process.returncode, complaints))
+            raise CommandError(self.reason(process.returncode, complaints))
         return subprocess.CompletedProcess(words, process.returncode, output.decode(), complaints)
 
     def start(self, *words: str, folder: str | None = None) -> subprocess.Popen[bytes]:

@@ -11,7 +11,7 @@ from backup_repository import Repository
 from backup_settings import RUN, settings
 from backup_state import State, alone, note, noting_failure, state
 from backup_take import GRACE_SECONDS, look, take
-from node_command import NOT_YET, Trouble
+from node_command import NOT_YET, CommandError
 
 # The hosts take turns by the clock, so that no two make a repository at once.
 TURN_SECONDS = 20
@@ -67,9 +67,9 @@ def serve() -> None:
         time.sleep((own.rank * TURN_SECONDS - time.time()) % round_seconds)
         try:
             idle, told = take_if_due(), ""
-        except Trouble as trouble:
-            if str(trouble) != told:
-                told = str(trouble)
+        except CommandError as error:
+            if str(error) != told:
+                told = str(error)
                 print(f"cannot take a backup: {told}", flush=True)
-            idle = 0 if trouble.exit_code == NOT_YET else min(own.every_seconds, RETRY_SECONDS)
+            idle = 0 if error.exit_code == NOT_YET else min(own.every_seconds, RETRY_SECONDS)
         time.sleep(max(idle, 1))

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import asdict, dataclass, replace
 
 from backup_settings import RUN
-from node_command import NOT_YET, Trouble
+from node_command import NOT_YET, CommandError
 
 STATE = RUN / "backup-state"
 
@@ -51,7 +51,7 @@ def alone(waits: bool = True) -> Iterator[None]:
 def noting_failure() -> Iterator[None]:
     try:
         yield
-    except Trouble as trouble:
-        if trouble.exit_code != NOT_YET:
-            note(replace(state(), failed=time.time(), failure=str(trouble)))
+    except CommandError as error:
+        if error.exit_code != NOT_YET:
+            note(replace(state(), failed=time.time(), failure=str(error)))
         raise

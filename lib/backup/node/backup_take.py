@@ -16,10 +16,10 @@ from backup_catalog import Catalog
 from backup_repository import RECORD, Repository
 from backup_settings import RUN, settings
 from backup_state import note, state
-from node_command import Trouble
+from node_command import CommandError
 
 FETCH = (sys.argv[0], "fetch")
-FETCH_TROUBLE = RUN / "backup-fetch-trouble"
+FETCH_ERROR = RUN / "backup-fetch-trouble"
 # A backup may take this long before it counts as overdue, or one interval if that is less.
 GRACE_SECONDS = 3600
 # A restore may want the oldest backup, and a repair is about to remove the damage.
@@ -39,16 +39,16 @@ def look(catalog: Catalog) -> float:
 
 
 def save(repository: Repository, tags: dict[str, str]) -> str:
-    FETCH_TROUBLE.unlink(missing_ok=True)
+    FETCH_ERROR.unlink(missing_ok=True)
     repository.create()
     try:
         return repository.save(settings().file, tags, FETCH)
-    except Trouble:
+    except CommandError:
         # restic only knows that the command has failed.
-        if FETCH_TROUBLE.exists():
-            raise Trouble(*json.loads(FETCH_TROUBLE.read_text())) from None
+        if FETCH_ERROR.exists():
+            raise CommandError(*json.loads(FETCH_ERROR.read_text())) from None
         if repair.is_sample_damaged(repository, 0):
-            raise Trouble(repair.damage(repository)) from None
+            raise CommandError(repair.damage(repository)) from None
         raise
 
 
@@ -62,12 +62,14 @@ def read_back(repository: Repository, backup: str, record: str) -> None:
     try:
         repository.read(backup, discard)
         repository.text(record, RECORD)
-    except Trouble as trouble:
-        with contextlib.suppress(Trouble):
+    except CommandError as error:
+        with contextlib.suppress(CommandError):
             repository.run("forget", "--quiet", backup, record)
         if state().damaged or repair.is_damaged(repository):
-            raise Trouble(f"the new backup cannot be read back, since {repair.damage(repository)}") from None
-        raise Trouble(f"the new backup cannot be read back: {trouble}") from None
+            raise CommandError(
+                f"the new backup cannot be read back, since {repair.damage(repository)}"
+            ) from None
+        raise CommandError(f"the new backup cannot be read back: {error}") from None
 
 
 def take(reason: str, precedes: str = "") -> str:
@@ -88,8 +90,8 @@ def take(reason: str, precedes: str = "") -> str:
     try:
         size = sum(each.bytes for each in catalog.snapshots if each.id == backup)
         if repair.is_sample_damaged(repository, size):
-            raise Trouble(repair.damage(repository))
+            raise CommandError(repair.damage(repository))
         catalog.prune(given.keep)
-    except Trouble as trouble:
-        raise Trouble(f"the backup was taken, but old ones cannot be deleted: {trouble}") from None
+    except CommandError as error:
+        raise CommandError(f"the backup was taken, but old ones cannot be deleted: {error}") from None
     return backup

@@ -9,7 +9,7 @@
 # A certificate that is already in use always passes, so that an expired one does not block a deploy.
 set -euf
 
-readonly LIST=/etc/brokers/certificates FORMER=/etc/brokers/former DELIVERED=/etc/brokers/delivered
+readonly LIST=/etc/brokers/certificates PREVIOUS=/etc/brokers/former DELIVERED=/etc/brokers/delivered
 # Java checks for a new certificate once a second, and later than that on a busy machine.
 readonly RELOAD_SECONDS=60 TRIES=3
 # Kafka's network threads load a new certificate one after another, and accept connections in turn.
@@ -136,10 +136,10 @@ check() {
 }
 
 keep() {
-  [ ! -e "$FORMER$file" ] && is_in_service "$file" || return 0
+  [ ! -e "$PREVIOUS$file" ] && is_in_service "$file" || return 0
   for path in $authority $file; do
-    mkdir -p "$FORMER${path%/*}"
-    (umask 077 && cp "$path" "$FORMER$path.new" && mv "$FORMER$path.new" "$FORMER$path")
+    mkdir -p "$PREVIOUS${path%/*}"
+    (umask 077 && cp "$path" "$PREVIOUS$path.new" && mv "$PREVIOUS$path.new" "$PREVIOUS$path")
   done
 }
 
@@ -192,12 +192,12 @@ handshake() {
 # Whether a port must be open is a question of readiness: a standby has none.
 assert_handshake() {
   failures=0 in_a_row=0 needed=1 deadline=$(($(date +%s) + RELOAD_SECONDS))
-  if has java && [ -e "$FORMER$file" ]; then needed=$JAVA_HANDSHAKES; fi
+  if has java && [ -e "$PREVIOUS$file" ]; then needed=$JAVA_HANDSHAKES; fi
   while [ "$in_a_row" -lt "$needed" ] && handshake "$1" && [ "$outcome" != closed ]; do
     if [ "$outcome" = served ]; then in_a_row=$((in_a_row + 1)) && continue; fi
     in_a_row=0
     # After a revert, handshakes fail for as long as the server has not loaded the previous certificate again.
-    [ "$outcome" = another ] || [ -e "$FORMER$file.back" ] || failures=$((failures + 1))
+    [ "$outcome" = another ] || [ -e "$PREVIOUS$file.back" ] || failures=$((failures + 1))
     if [ $failures -ge $TRIES ] || [ "$(date +%s)" -ge $deadline ]; then
       reject "port ${1#+} fails the TLS handshake with it (${reason:-no answer})"
     fi
@@ -206,21 +206,21 @@ assert_handshake() {
 }
 
 listeners() {
-  if ! is_in_service "$file" || [ -e "$FORMER$file.back" ] ||
-    { [ -e "$FORMER$file" ] && ! cmp -s "$FORMER$file" "$file"; }; then
+  if ! is_in_service "$file" || [ -e "$PREVIOUS$file.back" ] ||
+    { [ -e "$PREVIOUS$file" ] && ! cmp -s "$PREVIOUS$file" "$file"; }; then
     for port in $ports; do assert_handshake "$port"; done
     note_in_service
   fi
-  rm -f "$FORMER$file" "$FORMER$file.back" "$FORMER${authority:-$file}"
+  rm -f "$PREVIOUS$file" "$PREVIOUS$file.back" "$PREVIOUS${authority:-$file}"
 }
 
 # A copy includes its key, so it needs no secret. It lasts until the next deploy, even across a restart.
 restore() {
   for path in $authority $file; do
-    if [ ! -e "$FORMER$file" ] || [ ! -e "$FORMER$path" ] || cmp -s "$FORMER$path" "$path"; then continue; fi
+    if [ ! -e "$PREVIOUS$file" ] || [ ! -e "$PREVIOUS$path" ] || cmp -s "$PREVIOUS$path" "$path"; then continue; fi
     rm -f "$DELIVERED$path"
-    cp -p "$FORMER$path" "$DELIVERED$path"
-    touch "$FORMER$file.back"
+    cp -p "$PREVIOUS$path" "$DELIVERED$path"
+    touch "$PREVIOUS$file.back"
     echo "$path"
   done
 }

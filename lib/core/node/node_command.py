@@ -14,7 +14,7 @@ Answer = TypeVar("Answer")
 UNCHANGED, NO_ANSWER, NOT_YET = 3, 69, 75
 
 
-class Trouble(Exception):
+class CommandError(Exception):
     """Ends a command with a one-sentence error."""
 
     def __init__(self, sentence: str, exit_code: int = 1) -> None:
@@ -30,7 +30,7 @@ def is_only_asked() -> bool:
 def assert_may_bootstrap() -> None:
     """Fails if the cluster has run before, with the reason that a deploy stored in a marker file."""
     with contextlib.suppress(FileNotFoundError):
-        raise Trouble(Path("/etc/brokers/no-bootstrap").read_text().strip())
+        raise CommandError(Path("/etc/brokers/no-bootstrap").read_text().strip())
 
 
 def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
@@ -40,7 +40,7 @@ def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
         began = time.process_time()
         try:
             return attempt()
-        except Trouble:
+        except CommandError:
             if time.monotonic() >= deadline:
                 raise
         # Leaves the CPU to the server that is awaited.
@@ -48,13 +48,13 @@ def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
 
 
 def main(actions: Mapping[str, Callable[..., object]]) -> None:
-    """Runs the action that the first argument names. Prints trouble as one sentence."""
+    """Runs the action that the first argument names. Prints an error as one sentence."""
     name, *words = sys.argv[1:] or [""]
     if name not in actions:
         print(f"usage: {Path(sys.argv[0]).name} {'|'.join(actions)}", file=sys.stderr)
         sys.exit(2)
     try:
         actions[name](*words)
-    except Trouble as trouble:
-        print(trouble, file=sys.stderr)
-        sys.exit(trouble.exit_code)
+    except CommandError as error:
+        print(error, file=sys.stderr)
+        sys.exit(error.exit_code)

@@ -34,8 +34,8 @@ export function checkTls(
 ): readonly string[] {
   assertOptions(subject, tls, product.options, 'tls');
   const { serverName, betweenNodes } = tls;
-  const refusal = product.refusalOf?.(tls);
-  if (refusal !== undefined) throw new ValidationError(subject, refusal);
+  const rejection = product.refusalOf?.(tls);
+  if (rejection !== undefined) throw new ValidationError(subject, rejection);
   const certificate = assertCertificateAndKey(subject, 'tls', tls);
   if (serverName !== undefined) {
     if (!isUnresolved(serverName) && !isDnsName(serverName) && !isIP(serverName)) {

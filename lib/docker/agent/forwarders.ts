@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { AgentError, Engine, engineReason, pause } from '../../rollout/agent/engine';
+import { AgentError, Engine, engineReason, pause, stateInWords } from '../../rollout/agent/engine';
 import { HostStatus } from '../../rollout/agent/host-status';
 import { helperOptions, removeContainer, valueOf } from './container';
 import { watchdogName } from './container-name';
@@ -87,7 +87,7 @@ export function portStatuses(engine: Engine, { forwarders }: AgentPorts): Promis
       (await engine.inspect(name, '{{.State.Status}} {{.State.StartedAt}}'))?.split(' ') ?? [];
     if (state === 'running') return { ...status, since };
     // Its log lists only connections, so it would not explain the problem.
-    return { ...status, problem: `container ${name} is ${state ?? 'missing'}` };
+    return { ...status, problem: `container ${name} ${stateInWords(state ?? 'missing')}` };
   });
   return Promise.all(statuses);
 }

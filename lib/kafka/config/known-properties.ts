@@ -161,7 +161,7 @@ remote.log.delete.on.disable remote.storage.enable retention.bytes retention.ms 
 segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable
 `);
 
-/** Lists the names that an earlier series lacks. */
+/** Lists the names that are missing from an earlier series. */
 export const LACKING: Readonly<Record<string, readonly string[]>> = {
   '4.3': words(`
 errors.deadletterqueue.auto.create.topics.enable errors.deadletterqueue.group.enable

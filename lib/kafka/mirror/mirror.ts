@@ -149,8 +149,8 @@ export class KafkaMirror extends HostGroup {
       }),
       ready: [SCRIPT, 'ready'],
     });
-    const refusal = { pattern: '^(?<reason>the source .* cannot be read: .*)$', fatal: true };
-    const operations = { ...service.operations, failures: [refusal, ...javaFailures(logFormat)] };
+    const rejection = { pattern: '^(?<reason>the source .* cannot be read: .*)$', fatal: true };
+    const operations = { ...service.operations, failures: [rejection, ...javaFailures(logFormat)] };
     // It stores its progress when it stops.
     return { ...service, operations, stopTimeoutSeconds: 30 };
   }

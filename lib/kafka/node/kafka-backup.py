@@ -18,7 +18,7 @@ from kafka_overrides import is_operation
 from kafka_partitions import some
 from kafka_protocol import Connection, Message, Rejection
 from kafka_topics import SET_ON_TOPIC, TIMEOUT_MILLISECONDS
-from node_command import NOT_YET, Trouble, main, until
+from node_command import NOT_YET, CommandError, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 PARTS = "topics", "rights", "quotas", "offsets", "users"
@@ -46,10 +46,10 @@ def topics_of(broker: Connection) -> dict[str, Message]:
 
 
 def coordinators(broker: Connection) -> list[Connection]:
-    """Raises `Trouble` while a group has no coordinator."""
+    """Raises `CommandError` while a group has no coordinator."""
     parts = [each for each in cluster.partitions(broker) if each.topic == "__consumer_offsets"]
     if any(each.leader < 0 for each in parts):
-        raise Trouble("some consumer groups have no coordinator")
+        raise CommandError("some consumer groups have no coordinator")
     return [each.connect() for each in cluster.BROKERS if any(part.leader == each.id for part in parts)]
 
 
@@ -68,7 +68,7 @@ def read() -> Message:
     try:
         broker = cluster.connect_to_own()
         if cluster.myself().id not in cluster.serving(broker):
-            raise Trouble("the broker is not ready")
+            raise CommandError("the broker is not ready")
         topics, acls = topics_of(broker), kafka_acls.existing_acls(broker)
         return {
             "topics": topics,
@@ -83,8 +83,8 @@ def read() -> Message:
             },
             "users": users_of(broker),
         }
-    except Trouble as trouble:
-        raise Trouble(str(trouble), NOT_YET) from None
+    except CommandError as error:
+        raise CommandError(str(error), NOT_YET) from None
 
 
 def count(*_flags: str) -> None:
@@ -100,7 +100,7 @@ def check(path: str, *_flags: str) -> Message:
         saved = json.loads(Path(path).read_bytes())
         return {part: saved[part] for part in PARTS}
     except (ValueError, KeyError, TypeError):
-        raise Trouble("the file is not the metadata.json of a Kafka backup") from None
+        raise CommandError("the file is not the metadata.json of a Kafka backup") from None
 
 
 def cluster_for(saved: Message, flags: Collection[str]) -> kafka_backup_plan.Cluster:
@@ -108,7 +108,7 @@ def cluster_for(saved: Message, flags: Collection[str]) -> kafka_backup_plan.Clu
     keys = kafka_backup_plan.partitions_to_ask(saved, state, flags)
     bounds = kafka_offsets.bounds(broker, keys)
     if silent := sorted(keys - bounds.keys()):
-        raise Trouble(f"no leader of {some(f'{topic}-{number}' for topic, number in silent)} answers")
+        raise CommandError(f"no leader of {some(f'{topic}-{number}' for topic, number in silent)} answers")
     groups = [
         each for own in coordinators(broker) for each in own.ask("ListGroups", StatesFilter=[])["Groups"]
     ]
@@ -168,9 +168,9 @@ def assert_known(broker: Connection, plan: Plan) -> None:
     if unknown := [
         name for name, count in wanted.items() if topics.get(name, {}).get("partitions", 0) < count
     ]:
-        raise Trouble(f"the broker does not know {some(unknown)} yet")
+        raise CommandError(f"the broker does not know {some(unknown)} yet")
     if {*plan.new_acls} - acls or acls & {*plan.surplus_acls}:
-        raise Trouble("the broker does not have the restored ACLs yet")
+        raise CommandError("the broker does not have the restored ACLs yet")
 
 
 def commit(broker: Connection, group: str, positions: dict[Key, int]) -> bool:

@@ -21,7 +21,7 @@ from kafka_partitions import some
 from kafka_protocol import Connection, Message, NoAnswer, Rejection
 from kafka_retention import broker_losses, file_losses
 from kafka_topics import Topic
-from node_command import Trouble, main, until
+from node_command import CommandError, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 ENTRIES = ledger.entries_of("topic", DECLARED["topics"]) | kafka_users.entries_of(DECLARED)
@@ -54,7 +54,7 @@ def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[Broke
                 problems += topic.rejections(broker, DECLARED)
     if found := list(dict.fromkeys(problems)):
         more = [f"and {len(found) - MOST_PROBLEMS} more"] if found[MOST_PROBLEMS:] else []
-        raise Trouble("; ".join(found[:MOST_PROBLEMS] + more))
+        raise CommandError("; ".join(found[:MOST_PROBLEMS] + more))
 
 
 def check() -> None:
@@ -71,10 +71,10 @@ def check() -> None:
 def assert_known_to_all(offset: int) -> None:
     fetched = {each["ReplicaId"] for each in cluster.quorum().observers if each["LogEndOffset"] >= offset}
     if behind := [each for each in cluster.BROKERS if each.id not in fetched]:
-        raise Trouble(f"the declarations have not reached {some(behind)}")
+        raise CommandError(f"the declarations have not reached {some(behind)}")
 
 
-def attempt() -> list[Topic] | Trouble:
+def attempt() -> list[Topic] | CommandError:
     """Returns the topics as they were before, or an error that a retry would not fix."""
     try:
         broker, brokers = cluster.myself().connect(), [configs_of(each) for each in cluster.BROKERS]
@@ -89,10 +89,10 @@ def attempt() -> list[Topic] | Trouble:
         revert(brokers)
         ledger.tell(kafka_topics.retire(broker, ledger.left(entered, ENTRIES)))
         kafka_acls.delete(broker, kafka_acls.marks_of(entered - ENTRIES))
-    except Trouble as trouble:
-        if isinstance(trouble, NoAnswer) or (isinstance(trouble, Rejection) and trouble.code in PASSING):
+    except CommandError as error:
+        if isinstance(error, NoAnswer) or (isinstance(error, Rejection) and error.code in PASSING):
             raise
-        return trouble
+        return error
     return topics
 
 
@@ -110,7 +110,7 @@ def assert_served(before: list[Topic]) -> None:
 
 def apply() -> None:
     before = until(120, attempt)
-    if isinstance(before, Trouble):
+    if isinstance(before, CommandError):
         raise before
     offset = until(60, cluster.quorum).committed
     until(60, lambda: assert_known_to_all(offset))
@@ -131,7 +131,7 @@ def drift() -> None:
 
 def remember() -> None:
     """If the broker is down, only the notice about a retained topic is lost. Users always had markers."""
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         broker = cluster.connect_to_own()
         if not kafka_acls.ledger_in(kafka_acls.existing_acls(broker)):
             kept = {entry._replace(policy=ledger.RETAIN) for entry in ENTRIES}

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import kafka_cluster as cluster
 import kafka_protocol as protocol
-from node_command import Trouble, main, until
+from node_command import CommandError, main, until
 
 # Also the transactional id, and the beginning of the groups' names.
 TOPIC = "cdktf-brokers-drill"
@@ -64,7 +64,7 @@ def leader() -> cluster.Member:
     for each in cluster.BROKERS:
         if each.id == topic["Partitions"][0]["LeaderId"]:
             return each
-    raise Trouble(f"no broker leads {TOPIC}")
+    raise CommandError(f"no broker leads {TOPIC}")
 
 
 def coordinator(key: str, kind: int) -> cluster.Member:
@@ -127,7 +127,7 @@ class Session:
             request = {f"V3AndBelow{name}": value for name, value in added.items()}
             answer = self.coordinator.ask("AddPartitionsToTxn", (), **request)
             if code := answer["ResultsByTopicV3AndBelow"][0]["ResultsByPartition"][0]["PartitionErrorCode"]:
-                raise Trouble(f"the coordinator cannot begin a transaction: error {code}")
+                raise CommandError(f"the coordinator cannot begin a transaction: error {code}")
 
         # The coordinator rejects the request until the previous transaction's markers are written.
         until(3, begin)
@@ -174,7 +174,7 @@ def send() -> None:
             while steps:
                 steps[0](session)
                 del steps[0]
-        except Trouble:
+        except CommandError:
             session = None
         print("no" if steps else "ok", flush=True)
 

@@ -20,14 +20,14 @@ import kafka_controller_rules as rules
 import kafka_logs as logs
 import kafka_quorum as quorum
 import kafka_refill as refill
+from kafka_bootstrap import BOOTSTRAP_STATE, Bootstrap, joining_options
 from kafka_cluster import BROKERS, CONTROLLERS, RECOVERING, WAITING
-from kafka_founding import FOUNDING, Bootstrap, joining_options
 from kafka_last_start import assert_nothing_dropped
 from kafka_logs import DATA, HOME
 from kafka_partitions import some
 from kafka_refill_rules import ALL, NEWEST, given_up_among
 from kafka_room import RESERVE, size, use_reserve
-from node_command import Trouble, main, until
+from node_command import CommandError, main, until
 
 # Formatting happens here, so that an interruption never leaves DATA half written.
 DRAFT = HOME / "formatting"
@@ -37,7 +37,7 @@ DAMAGED = HOME / "damaged"
 ACCEPTED = WAITING.with_name("accepted-losses")
 START_SECONDS, ANSWER_SECONDS, ELECTION_SECONDS = 600, 120, 15
 # The controllers of a new cluster find each other within this time, so no recovery is suggested before it.
-FOUNDING_SECONDS = 5
+BOOTSTRAP_SECONDS = 5
 ME = cluster.myself()
 
 
@@ -47,9 +47,9 @@ def retry(attempt: Callable[[], None], state: str) -> None:
     while not cluster.is_outdated():
         try:
             return attempt()
-        except Trouble as trouble:
-            if str(trouble) != told:
-                told = str(trouble)
+        except CommandError as error:
+            if str(error) != told:
+                told = str(error)
                 cluster.tell_waiting(f"{state} and waits: {told}")
         time.sleep(0.5)
     # The deploy may still be copying.
@@ -97,9 +97,9 @@ def start_controller() -> None:
             with alone():
                 if logs.metadata_end(DATA) is None:
                     format_with(options())
-        except Trouble as trouble:
-            advice = quorum.advice() if time.monotonic() > began + FOUNDING_SECONDS else None
-            raise Trouble(advice or str(trouble)) from None
+        except CommandError as error:
+            advice = quorum.advice() if time.monotonic() > began + BOOTSTRAP_SECONDS else None
+            raise CommandError(advice or str(error)) from None
 
     retry(attempt, "has an empty disk")
 
@@ -112,13 +112,13 @@ def assert_room() -> None:
         room = cluster.room()
     if room.free < room.to_start:
         way = "deploy a shorter retention" + ("" if RESERVE.exists() else " with a lower diskFreeLimitMiB")
-        raise Trouble(f"only {size(room.free)} are free: enlarge the disk, or {way}")
+        raise CommandError(f"only {size(room.free)} are free: enlarge the disk, or {way}")
 
 
 def is_needed() -> bool:
     try:
         broker = refill.another_broker()
-    except Trouble:
+    except CommandError:
         return True
     own = [each for each in cluster.partitions(broker) if ME.id in each.replicas]
     least = cluster.minimum_in_sync(broker, own)
@@ -145,18 +145,18 @@ def start_broker() -> None:
 
 def start() -> None:
     if not logs.properties_of(DATA) and any(DATA.glob("*")):
-        raise Trouble(f"{DATA} has files but no meta.properties: restore that file, or empty the folder")
+        raise CommandError(f"{DATA} has files but no meta.properties: restore that file, or empty the folder")
     if ME in CONTROLLERS:
         start_controller()
     else:
         start_broker()
-    for path in FOUNDING, WAITING, ACCEPTED:
+    for path in BOOTSTRAP_STATE, WAITING, ACCEPTED:
         path.unlink(missing_ok=True)
 
 
 def accept_loss() -> None:
     if ME not in BROKERS or not WAITING.exists() or not (logs.is_empty(DATA) or logs.vanished_from(DATA)):
-        raise Trouble("only a broker that waits for lost partitions can accept a loss")
+        raise CommandError("only a broker that waits for lost partitions can accept a loss")
     plan = until(ANSWER_SECONDS, refill.plan)
     for extent in ALL, NEWEST:
         if names := plan.lost(extent):
@@ -176,14 +176,14 @@ def assert_led(given_up: list[str]) -> None:
     broker = ME.connect()
     if orphans := [each for each in cluster.partitions(broker) if ME.id in each.replicas and each.leader < 0]:
         cluster.elect(broker, given_up_among(orphans, given_up), unclean=True)
-        raise Trouble(f"no broker leads {some(orphans)}: start the other brokers with a replica")
+        raise CommandError(f"no broker leads {some(orphans)}: start the other brokers with a replica")
 
 
 def recover_quorum() -> None:
     if ME not in CONTROLLERS or logs.metadata_end(DATA) is not None:
-        raise Trouble("only a controller with an empty disk can recover the quorum: status names it")
+        raise CommandError("only a controller with an empty disk can recover the quorum: status names it")
     until(ANSWER_SECONDS, quorum.newest_copy)
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         print(
             f"controller {until(ELECTION_SECONDS, cluster.quorum).leader} is active: nothing needs recovery"
         )
@@ -211,7 +211,9 @@ def recover_quorum() -> None:
 def assert_all_vote() -> None:
     voting = cluster.quorum().caught_up()
     if missing := [each for each in CONTROLLERS if each.id not in voting]:
-        raise Trouble(f"the quorum works, but {some(missing)} has not joined it: restart that controller")
+        raise CommandError(
+            f"the quorum works, but {some(missing)} has not joined it: restart that controller"
+        )
 
 
 main({"start": start, "accept-loss": accept_loss, "recover-quorum": recover_quorum})

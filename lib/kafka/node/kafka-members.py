@@ -9,7 +9,7 @@ import subprocess
 import kafka_cluster as cluster
 from kafka_cluster import BROKERS, CONTROLLERS, DECLARED
 from kafka_partitions import some
-from node_command import UNCHANGED, Trouble, main, until
+from node_command import UNCHANGED, CommandError, main, until
 
 STOP_SECONDS = 120
 
@@ -20,11 +20,11 @@ def leave(*hosts: str) -> None:
         return
     try:
         quorum = until(30, cluster.quorum)
-    except Trouble as trouble:
-        raise Trouble(str(trouble), UNCHANGED) from None
+    except CommandError as error:
+        raise CommandError(str(error), UNCHANGED) from None
     left, voters = len(staying & quorum.caught_up()), len(quorum.voters)
     if 2 * left <= voters:
-        raise Trouble(
+        raise CommandError(
             f"{left} of {voters} controllers would be left, which is not a majority: keep the hosts",
             UNCHANGED,
         )
@@ -38,9 +38,9 @@ def unregister_brokers() -> None:
         if number in declared:
             continue
         if not state["IsFenced"]:
-            raise Trouble(f"broker {number} is not declared, but still runs: stop it, and deploy again")
+            raise CommandError(f"broker {number} is not declared, but still runs: stop it, and deploy again")
         if held := [each for each in cluster.partitions(broker) if number in each.replicas]:
-            raise Trouble(
+            raise CommandError(
                 f"broker {number} is not declared, but holds {some(held)}: declare it again"
             )
         broker.ask("UnregisterBroker", BrokerId=number)
@@ -80,7 +80,9 @@ def features() -> None:
     ]
     done = subprocess.run(command, input="\n".join(properties), capture_output=True, text=True, check=False)
     if done.returncode:
-        raise Trouble(f"the features cannot be upgraded: {' '.join((done.stdout + done.stderr).split())}")
+        raise CommandError(
+            f"the features cannot be upgraded: {' '.join((done.stdout + done.stderr).split())}"
+        )
     print(f"upgraded the features to {series}")
 
 

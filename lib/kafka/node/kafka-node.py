@@ -20,7 +20,7 @@ from kafka_cluster import CONTROLLERS, Member
 from kafka_partitions import Partition, some
 from kafka_protocol import Connection, NoAnswer
 from kafka_room import size
-from node_command import NOT_YET, Trouble, is_only_asked, main, until
+from node_command import NOT_YET, CommandError, is_only_asked, main, until
 
 
 def ready(*words: str) -> None:
@@ -37,20 +37,20 @@ def ready(*words: str) -> None:
 def assert_takes_writes() -> None:
     if cluster.FULL.exists():
         room = cluster.room()
-        raise Trouble(
+        raise CommandError(
             f"stops all producers, since its disk has {size(room.free)} free and needs {size(room.ample)}: "
             "deploy a shorter retention, or enlarge the disk"
         )
     broker, me = cluster.myself().connect(), cluster.myself().id
     if orphans := [each for each in cluster.partitions(broker) if me in each.replicas and each.leader < 0]:
-        raise Trouble(f"no broker leads {some(orphans)}: start the other brokers with a replica")
+        raise CommandError(f"no broker leads {some(orphans)}: start the other brokers with a replica")
 
 
 def assert_serves(me: Member, without: list[str]) -> None:
     connection = cluster.connect_to_own()
     if me not in CONTROLLERS:
         if me.id not in cluster.serving(connection):
-            raise Trouble("the controllers have fenced this broker")
+            raise CommandError("the controllers have fenced this broker")
         return
     try:
         quorum = cluster.quorum()
@@ -60,7 +60,7 @@ def assert_serves(me: Member, without: list[str]) -> None:
             raise
         return
     if me.id not in quorum.caught_up():
-        raise Trouble("the controller has not caught up as a voter")
+        raise CommandError("the controller has not caught up as a voter")
 
 
 def may_stop() -> None:
@@ -86,7 +86,7 @@ def assert_majority_without(me: Member) -> None:
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
     if voters > 2 and 2 * others <= voters:
         message = f"only {others} other of {voters} controllers caught up, which is not a majority"
-        raise Trouble(message, NOT_YET)
+        raise CommandError(message, NOT_YET)
 
 
 def assert_in_sync_without(me: Member) -> None:
@@ -95,19 +95,19 @@ def assert_in_sync_without(me: Member) -> None:
     own = [each for each in cluster.partitions(broker) if me.id in each.in_sync]
     least = cluster.minimum_in_sync(broker, own)
     if needed := [each for each in own if len(each.in_sync) <= least[each.topic] < len(each.replicas)]:
-        raise Trouble(f"{some(needed)} would have too few replicas in sync", NOT_YET)
+        raise CommandError(f"{some(needed)} would have too few replicas in sync", NOT_YET)
 
 
 def leads() -> None:
     if cluster.quorum().leader != cluster.myself().id:
-        raise Trouble("another controller is active")
+        raise CommandError("another controller is active")
 
 
 def describe() -> None:
     me = cluster.myself()
     facts = [f"Kafka {cluster.release()}", f"{me.role} {me.id}", f"{size(cluster.room().free)} free"]
     # Free space matters most when the server does not respond.
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         if me in CONTROLLERS:
             facts.append("active" if cluster.quorum().leader == me.id else "standby")
         else:
@@ -120,11 +120,11 @@ def broker_role(broker: Connection, me: Member) -> str:
     own = [each for each in partitions if me.id in each.replicas]
     led, behind = sum(each.leader == me.id for each in own), sum(me.id not in each.in_sync for each in own)
     role = f"leads {led} of its {len(own)} partitions, {behind} out of sync"
-    troubles = cluster_troubles(broker, partitions)
-    return f"{role}; cluster: {', '.join(troubles)}" if troubles else role
+    problems = cluster_problems(broker, partitions)
+    return f"{role}; cluster: {', '.join(problems)}" if problems else role
 
 
-def cluster_troubles(broker: Connection, partitions: list[Partition]) -> list[str]:
+def cluster_problems(broker: Connection, partitions: list[Partition]) -> list[str]:
     """Counts the partitions of all brokers that are less safe than they should be."""
     short = [each for each in partitions if len(each.in_sync) < len(each.replicas)]
     least = cluster.minimum_in_sync(broker, short)
@@ -137,7 +137,7 @@ def cluster_troubles(broker: Connection, partitions: list[Partition]) -> list[st
         "with a single replica": sum(len(each.replicas) == 1 < len(cluster.BROKERS) for each in partitions),
     }
     stopped = ["producers stopped for a full disk"] if write_stop.is_on(broker) else []
-    return [f"{count} {trouble}" for trouble, count in counts.items() if count] + stopped
+    return [f"{count} {problem}" for problem, count in counts.items() if count] + stopped
 
 
 def check(folder: str) -> None:
@@ -148,7 +148,7 @@ def check(folder: str) -> None:
     command = [*cluster.JAVA_TOOL, "kafka.tools.StorageTool", "info", "--config", str(properties)]
     told = subprocess.run(command, capture_output=True, text=True, check=False).stderr
     if reasons := re.findall(r"(?m)^(?:Exception in thread \S+|Caused by:) [\w.$]+: (.*)$", told):
-        raise Trouble(f"Kafka rejects the properties: {reasons[-1]}")
+        raise CommandError(f"Kafka rejects the properties: {reasons[-1]}")
 
 
 def upgrade(version: str) -> None:
@@ -157,7 +157,7 @@ def upgrade(version: str) -> None:
         return
     used, known = cluster.metadata_levels(cluster.myself().connect())
     if used >= known:
-        raise Trouble(f"Kafka {version} cannot read the metadata of {running}: keep that version")
+        raise CommandError(f"Kafka {version} cannot read the metadata of {running}: keep that version")
 
 
 main(

@@ -16,7 +16,7 @@ from kafka_partitions import Partition, some
 from kafka_placement import Placement, planned
 from kafka_protocol import Message
 from kafka_room import size
-from node_command import UNCHANGED, Trouble, main, until
+from node_command import UNCHANGED, CommandError, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 # Partitions that move at the same time. Their copying competes with clients.
@@ -45,7 +45,7 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
     connection, moving = broker(), moves.under_way()
     registered = cluster.registered(connection)
     if down := [each for each in staying if registered.get(each.id, {"IsFenced": True})["IsFenced"]]:
-        raise Trouble(f"{some(down)} is not ready")
+        raise CommandError(f"{some(down)} is not ready")
     partitions = [
         each._replace(replicas=moving.get(each.key, each.replicas)) for each in cluster.partitions(connection)
     ]
@@ -54,9 +54,9 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
     try:
         changes = planned(before, racks, factors_of(partitions), rebalance)
     except ValueError as error:
-        raise Trouble(f"{error}: deploy a lower replicationFactor first, or keep the hosts") from None
+        raise CommandError(f"{error}: deploy a lower replicationFactor first, or keep the hosts") from None
     if offline := [each for each in partitions if each.leader < 0 and each.key in changes]:
-        raise Trouble(f"{some(offline)} cannot move without a leader: start the brokers that have it")
+        raise CommandError(f"{some(offline)} cannot move without a leader: start the brokers that have it")
     return before, changes
 
 
@@ -67,7 +67,9 @@ def await_rest() -> None:
         if moving := moves.under_way():
             names = some(f"{topic}-{number}" for topic, number in moving)
             left = size(moves.bytes_to_copy(moving, {}).total())
-            raise Trouble(f"{names} must finish an earlier move, with {left} to copy: deploy again later")
+            raise CommandError(
+                f"{names} must finish an earlier move, with {left} to copy: deploy again later"
+            )
 
     until(REST_SECONDS, assert_at_rest)
     until(REST_SECONDS, moves.take_turn)
@@ -141,8 +143,8 @@ def leave(*hosts: str) -> None:
         await_rest()
         before, changes = plan(staying, rebalance=False)
         moves.assert_room(before, changes)
-    except Trouble as trouble:
-        raise Trouble(str(trouble), UNCHANGED) from None
+    except CommandError as failure:
+        raise CommandError(str(failure), UNCHANGED) from None
     hand_over(before, {each.id for each in staying})
     # A topic that is created in the meantime may be placed on a leaving broker.
     while changes:
@@ -153,7 +155,7 @@ def leave(*hosts: str) -> None:
 
 def assert_in_sync() -> None:
     if behind := [each for each in cluster.partitions(broker()) if len(each.in_sync) < len(each.replicas)]:
-        raise Trouble(f"replicas of {some(behind)} are still catching up")
+        raise CommandError(f"replicas of {some(behind)} are still catching up")
 
 
 def elect_preferred() -> None:
@@ -169,8 +171,8 @@ def elect_preferred() -> None:
 def settle() -> None:
     try:
         until(CATCH_UP_SECONDS, assert_in_sync)
-    except Trouble as trouble:
-        print(trouble)
+    except CommandError as failure:
+        print(failure)
     cluster.await_admission()
     elect_preferred()
 

@@ -19,7 +19,7 @@ from kafka_last_start import assert_nothing_dropped, properties_in
 from kafka_overrides import OF_BROKER, OF_FILE
 from kafka_partitions import some
 from kafka_protocol import Connection, Message
-from node_command import Trouble, main, until
+from node_command import CommandError, main, until
 
 STARTED = Path("/run/kafka/started.properties")
 # Kafka applies these at run time only in part, or only with secrets that it would have to store.
@@ -87,7 +87,7 @@ def restart_cause() -> None:
         return
     names = list(changed())
     # All changes need a restart if the broker does not respond, or rejects a value at run time.
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         broker = cluster.connect_to_own()
         values = wanted(known := configs(broker))
         if stubborn := [name for name, value in values.items() if value is None]:
@@ -101,7 +101,7 @@ def restart_cause() -> None:
 def assert_served(values: dict[str, str | None]) -> None:
     known = configs(cluster.connect_to_own())
     if missing := [name for name, value in values.items() if own_value(known.get(name)) != value]:
-        raise Trouble(f"the broker has not applied {some(missing)}: see its log")
+        raise CommandError(f"the broker has not applied {some(missing)}: see its log")
 
 
 def follow_file() -> None:

@@ -9,7 +9,7 @@ import kafka_cluster as cluster
 import kafka_write_stop as write_stop
 from kafka_cluster import BROKERS, CONTROLLERS, Member
 from kafka_protocol import CONNECT_SECONDS
-from node_command import Trouble, main
+from node_command import CommandError, main
 
 
 def listens(member: Member) -> bool:
@@ -25,7 +25,7 @@ def check() -> None:
         alive = {each.id for each, answer in zip(members, pool.map(listens, members), strict=True) if answer}
     broker = cluster.connect_to_own()
     if write_stop.is_on(broker):
-        raise Trouble("all producers are stopped, since a disk is nearly full")
+        raise CommandError("all producers are stopped, since a disk is nearly full")
     partitions = [each for each in cluster.partitions(broker) if not each.internal]
     least = cluster.minimum_in_sync(broker, partitions)
     # Only a controller takes a dead broker out of the in-sync replicas, which a leader waits for until then.
@@ -36,7 +36,7 @@ def check() -> None:
         and (can_shrink or alive.issuperset(each.in_sync))
         for each in partitions
     ):
-        raise Trouble("no partition has a leader with enough in-sync replicas")
+        raise CommandError("no partition has a leader with enough in-sync replicas")
 
 
 main({"check": check})

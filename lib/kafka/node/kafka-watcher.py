@@ -23,7 +23,7 @@ from kafka_cluster import BROKERS, FULL, RECOVERING, WAITING
 from kafka_logs import DATA, HOME, METADATA
 from kafka_protocol import Message
 from kafka_room import RESERVE, Room, size, use_reserve
-from node_command import Trouble, main
+from node_command import CommandError, main
 
 MEASURE_SECONDS, STOP_SECONDS, RESUME_SECONDS = 0.25, 2, 5
 REQUEST_BYTES = 16 * 1024 * 1024
@@ -106,14 +106,14 @@ def stop_producers() -> None:
     while True:
         pause = MEASURE_SECONDS
         if stops_producers():
-            with contextlib.suppress(Trouble):
+            with contextlib.suppress(CommandError):
                 write_stop.begin(cluster.quorum().connection)
                 pause = STOP_SECONDS
         time.sleep(pause)
 
 
 def may_resume() -> bool:
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         if not stops_producers() and write_stop.is_on(cluster.quorum().connection):
             told = watchers.answers(BROKERS, "room").values()
             rooms = [Room(*each["room"]) for each in told]
@@ -123,7 +123,7 @@ def may_resume() -> bool:
 
 
 def resume() -> None:
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         write_stop.end(cluster.quorum().connection)
 
 

@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeVar
 import kafka_room
 from kafka_partitions import Partition
 from kafka_protocol import Connection, Message, NoAnswer, Rejection, archive
-from node_command import Answer, Trouble
+from node_command import Answer, CommandError
 
 SECRETS = Path("/etc/brokers/secrets")
 PROPERTIES = Path("/etc/kafka/server.properties")
@@ -104,7 +104,7 @@ def myself() -> Member:
 def connect_to_own() -> Connection:
     """Connects to the server in this container, or raises the reason why it is not running."""
     try:
-        raise Trouble(WAITING.read_text())
+        raise CommandError(WAITING.read_text())
     except FileNotFoundError:
         return myself().connect()
 
@@ -158,7 +158,9 @@ def remove_old_voters() -> None:
         if number in declared:
             continue
         if number in state.caught_up():
-            raise Trouble(f"controller {number} is not declared, but still runs: stop it, and deploy again")
+            raise CommandError(
+                f"controller {number} is not declared, but still runs: stop it, and deploy again"
+            )
         state.connection.ask("RemoveRaftVoter", VoterId=number, VoterDirectoryId=voter["ReplicaDirectoryId"])
         print(f"removed controller {number} from the quorum")
 

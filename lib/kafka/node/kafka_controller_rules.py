@@ -1,13 +1,13 @@
 """Decides whether an empty controller bootstraps a cluster, joins one or recovers its quorum.
 
-It asks no server and reads no file. kafka_founding.py and kafka_quorum.py describe the two procedures.
+It asks no server and reads no file. kafka_bootstrap.py and kafka_quorum.py describe the two procedures.
 """
 
 from collections.abc import Callable, Mapping
 from typing import Any, Literal, TypeVar
 
 from kafka_logs import End
-from node_command import Trouble
+from node_command import CommandError
 
 Server = TypeVar("Server")
 # A watcher's report on a metadata log: its `end`, its `cluster`, and whether its server `recovers`.
@@ -26,7 +26,7 @@ def start_of(metadata: End | None, is_formatted: bool) -> Literal["run", "join",
     return "join" if is_formatted else "bootstrap-or-join"
 
 
-def founders_of(directory: str, states: Mapping[str, State | None]) -> str:
+def initial_controllers_of(directory: str, states: Mapping[str, State | None]) -> str:
     """Returns the initial controllers if the one with `directory` may be among them, or else nothing.
 
     states: those of all controllers by ID@ADDRESS:PORT, in the order of their ids; None unless it is empty
@@ -42,44 +42,44 @@ def founders_of(directory: str, states: Mapping[str, State | None]) -> str:
 def assert_no_previous_cluster(told: Mapping[Server, Metadata], on_this_host: list[Server]) -> None:
     """Looks at the brokers, which have replicas of the metadata. Those of other hosts may not exist yet."""
     if previous := [broker for broker, metadata in told.items() if metadata["end"]]:
-        raise Trouble(f"no controller is active, and {previous[0]} has the metadata of a cluster")
+        raise CommandError(f"no controller is active, and {previous[0]} has the metadata of a cluster")
     if any(broker not in told for broker in on_this_host):
-        raise Trouble("the broker on this host may have metadata, but does not answer")
+        raise CommandError("the broker on this host may have metadata, but does not answer")
 
 
-def is_informed(founders: str, state: State | None, runs: Callable[[], bool]) -> bool:
+def is_informed(controllers: str, state: State | None, runs: Callable[[], bool]) -> bool:
     """Checks whether another controller knows the initial controllers, is running, or lost its disk."""
     if state is None:
         return runs()
-    return bool(state["founders"]) or state["directory"] not in founders
+    return bool(state["founders"]) or state["directory"] not in controllers
 
 
 def lost_controllers(
     me: Server, told: Mapping[Server, Metadata], runs: Callable[[Server], bool]
 ) -> list[Server]:
-    """Lists the controllers without metadata. Raises Trouble unless the others can never elect a leader."""
+    """Lists the controllers without metadata. Fails unless the others can never elect a leader."""
     lost = [each for each in told if not told[each]["end"]]
     if 2 * len(lost) <= len(told):
-        raise Trouble("a majority of the controllers has its metadata: wait for their election")
+        raise CommandError("a majority of the controllers has its metadata: wait for their election")
     if busy := [each for each in told if told[each]["recovers"] and each != me]:
-        raise Trouble(f"{busy[0]} is already recovering the quorum")
+        raise CommandError(f"{busy[0]} is already recovering the quorum")
     # The controllers of a cluster that grows are empty too, and one survivor may be all its voters.
     if down := [each for each in told if each not in lost and not runs(each)]:
-        raise Trouble(f"{down[0]} has metadata, but does not run: start it")
+        raise CommandError(f"{down[0]} has metadata, but does not run: start it")
     return lost
 
 
 def newest_metadata(
     me: Server, lost: list[Server], ask_all: Callable[[], Mapping[Server, Metadata]]
 ) -> tuple[Server, Metadata]:
-    """Finds the server with the newest metadata. Raises Trouble unless this controller is to take it."""
+    """Finds the server with the newest metadata. Raises CommandError unless this controller is to take it."""
     # Two recoveries at once would make two quorums.
     if lost[0] != me:
-        raise Trouble(f"only {lost[0]} can recover the quorum")
+        raise CommandError(f"only {lost[0]} can recover the quorum")
     logs = {each: log for each, log in ask_all().items() if log["end"] and log["cluster"]}
     if len({log["cluster"] for log in logs.values()}) != 1:
         ids = ", ".join(f"{each} has {log['cluster']}" for each, log in logs.items()) or "none has any"
-        raise Trouble(f"the servers must have metadata of one cluster, but {ids}")
+        raise CommandError(f"the servers must have metadata of one cluster, but {ids}")
     return max(logs.items(), key=lambda each: each[1]["end"])
 
 

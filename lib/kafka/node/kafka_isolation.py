@@ -17,7 +17,7 @@ from pathlib import Path
 import kafka_cluster as cluster
 from kafka_cluster import BROKERS, DECLARED, PAUSED, PROPERTIES, Member
 from kafka_last_start import properties_in
-from node_command import Trouble
+from node_command import CommandError
 
 ROUND_SECONDS = 2
 # A network cut of 5 s affects at most three rounds.
@@ -43,7 +43,7 @@ def reaches_most_brokers() -> bool:
 
 
 def has_controller() -> bool:
-    with contextlib.suppress(Trouble):
+    with contextlib.suppress(CommandError):
         return bool(cluster.quorum())
     return False
 

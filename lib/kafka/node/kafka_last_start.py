@@ -8,7 +8,7 @@ from pathlib import Path
 from kafka_cluster import PROPERTIES
 from kafka_logs import HOME
 from kafka_retention import SETTINGS, file_losses
-from node_command import Trouble
+from node_command import CommandError
 
 RECORD = HOME / "retention.json"
 
@@ -19,14 +19,14 @@ def properties_in(file: Path) -> dict[str, str]:
 
 
 def assert_nothing_dropped() -> None:
-    """Raises Trouble if a removed property shortens the recorded retention. Otherwise records it."""
+    """Raises CommandError if a removed property shortens the recorded retention. Otherwise records it."""
     names = {name for setting in SETTINGS for name in setting.properties}
     now = {name: value for name, value in properties_in(PROPERTIES).items() if name in names}
     before = {}
     with contextlib.suppress(FileNotFoundError, ValueError):
         before = json.loads(RECORD.read_text())
     if losses := list(file_losses(before, now)):
-        raise Trouble("; ".join(losses))
+        raise CommandError("; ".join(losses))
     # A full disk must not keep a broker from starting with a shorter retention.
     with contextlib.suppress(OSError):
         if now != before:

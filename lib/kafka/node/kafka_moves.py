@@ -15,7 +15,7 @@ from kafka_partitions import some
 from kafka_placement import Placement
 from kafka_protocol import Connection, Message, NoAnswer
 from kafka_room import MIB, Room, size
-from node_command import Trouble, until
+from node_command import CommandError, until
 
 # Holds the configs that remove a throttle, so that the next deploy can clean up after a killed one.
 UNTHROTTLING = HOME / "unthrottling.json"
@@ -46,7 +46,9 @@ def take_turn() -> None:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         os.close(lock)
-        raise Trouble("an earlier deploy is still moving replicas: deploy again when it is done") from None
+        raise CommandError(
+            "an earlier deploy is still moving replicas: deploy again when it is done"
+        ) from None
 
 
 def sizes() -> dict[tuple[str, int], dict[int, int]]:
@@ -84,7 +86,7 @@ def assert_room(before: Placement, changes: Placement) -> None:
         sharing = [each for each in told if told[each]["disk"] == answer["disk"]]
         needed, room = sum(coming[each.id] for each in sharing), Room(*answer["room"])
         if room.free - needed < room.limit:
-            raise Trouble(
+            raise CommandError(
                 f"the moves need {size(needed)} on the disk of {member}, which has {size(room.free)} free "
                 f"and keeps {size(room.limit)}: enlarge the disks, or deploy a shorter retention first"
             )
@@ -152,7 +154,7 @@ def await_arrival(before: Placement, batch: Placement) -> None:
             least, deadline = left, time.monotonic() + STALL_SECONDS
         if time.monotonic() > deadline:
             topics = some({topic for topic, _ in batch})
-            raise Trouble(
+            raise CommandError(
                 f"replicas of {topics} have made no progress in {STALL_SECONDS} s, "
                 f"with {size(left)} to copy, and continue without a throttle: "
                 "raise moveMiBPerSecond, and deploy again"

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from node_command import NO_ANSWER, Trouble
+from node_command import NO_ANSWER, CommandError
 
 Message = dict[str, Any]
 
@@ -61,14 +61,14 @@ CONNECT_SECONDS = 2
 ANSWER_SECONDS = 10
 
 
-class NoAnswer(Trouble):
+class NoAnswer(CommandError):
     """A server that cannot be reached, or cannot answer yet."""
 
     def __init__(self, sentence: str) -> None:
         super().__init__(sentence, NO_ANSWER)
 
 
-class Rejection(Trouble):
+class Rejection(CommandError):
     """An error code in an answer."""
 
     def __init__(self, text: str, code: int) -> None:

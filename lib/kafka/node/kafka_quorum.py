@@ -20,7 +20,7 @@ import kafka_watchers as watchers
 from kafka_cluster import BROKERS, CONTROLLERS, Member
 from kafka_logs import METADATA, End
 from kafka_protocol import CONNECT_SECONDS, Codec, Message, varint
-from node_command import Trouble
+from node_command import CommandError
 
 COMMAND = "/opt/brokers/bin/kafka-format recover-quorum"
 # Failed elections raise the epoch of a survivor beyond that of its log.
@@ -54,7 +54,7 @@ def advice() -> str | None:
     """Returns recovery instructions if the quorum is lost and some server still has the metadata."""
     try:
         lost = lost_controllers()
-    except Trouble:
+    except CommandError:
         return None
     if not any(copy["end"] for copy in watchers.answers(CONTROLLERS + BROKERS, "metadata").values()):
         return None
@@ -117,7 +117,7 @@ def take_over(source: Member, data: Path) -> None:
     copy_metadata(source, folder)
     end, segments = logs.metadata_end(data), logs.files_in(folder, logs.SEGMENT)
     if end is None:
-        raise Trouble(f"{source} has no metadata any more: try again")
+        raise CommandError(f"{source} has no metadata any more: try again")
     kept = rules.segments_kept([path.name for path in segments], end, logs.log_end(folder))
     for path in segments:
         if path.name not in kept:

@@ -13,7 +13,7 @@ from kafka_logs import DATA, End
 from kafka_partitions import Partition
 from kafka_protocol import Connection, NoAnswer, Rejection
 from kafka_refill_rules import Plan
-from node_command import Trouble
+from node_command import CommandError
 
 
 def is_registered(me: Member) -> bool:
@@ -46,7 +46,7 @@ def partitions_of_others() -> dict[Member, list[str]]:
 
 
 def plan() -> Plan:
-    """Changes nothing. Raises Trouble while a broker that may have a replica does not respond."""
+    """Changes nothing. Raises CommandError while a broker that may have a replica does not respond."""
     me, vanished = cluster.myself(), None if logs.is_empty(DATA) else logs.vanished_from(DATA)
     if vanished == set():
         return Plan([], {})
@@ -76,11 +76,13 @@ def elect(leaders: list[tuple[Partition, int]]) -> None:
         led = ", ".join(str(each) for each, best in due if best == number)
         print(f"elected broker {number}, which has the newest replica of {led}", flush=True)
     if late := [(each, best) for each, best in leaders if best not in serving]:
-        raise Trouble(f"broker {late[0][1]} has the newest replica of {late[0][0]}, but is not ready yet")
+        raise CommandError(
+            f"broker {late[0][1]} has the newest replica of {late[0][0]}, but is not ready yet"
+        )
 
 
 def prepare(accepted: dict[str, str]) -> None:
-    """Holds the elections that lose only what is accepted. Raises Trouble until the broker may start."""
+    """Holds the elections that lose only what is accepted. Raises CommandError until the broker may start."""
     if leaders := rules.due_elections(plan(), accepted):
         elect(leaders)
-        raise Trouble("other brokers take over its partitions")
+        raise CommandError("other brokers take over its partitions")

@@ -8,7 +8,7 @@ from typing import NamedTuple, TypeVar
 
 from kafka_logs import NO_EPOCH, End, newest
 from kafka_partitions import Partition, some
-from node_command import Trouble
+from node_command import CommandError
 
 ALL, NEWEST = "all messages", "perhaps the newest messages"
 EVERYTHING = "every topic"
@@ -36,20 +36,20 @@ def loss_of(end: End | None) -> str:
 
 
 def leaderless(me: int, partitions: list[Partition], vanished: set[str] | None) -> list[Partition]:
-    """Lists the lost partitions that need an election. Raises Trouble until this broker is fenced."""
+    """Lists the lost partitions that need an election. Raises CommandError until this broker is fenced."""
     own = [each for each in partitions if me in each.replicas]
     missing = [each for each in own if vanished is None or str(each) in vanished]
     # Until it is fenced it may still become the last known leader.
     if counted := [each for each in missing if me in each.in_sync and each.leader >= 0]:
-        raise Trouble(f"the controllers still consider it in sync for {some(counted)}")
+        raise CommandError(f"the controllers still consider it in sync for {some(counted)}")
     return [each for each in missing if each.leader < 0]
 
 
 def holders(partitions: list[Partition], declared: set[int]) -> set[int]:
-    """Lists the brokers that may have these partitions. Raises Trouble if one cannot be asked."""
+    """Lists the brokers that may have these partitions. Raises CommandError if one cannot be asked."""
     ids = {number for each in partitions for number in each.replicas}
     if undeclared := ids - declared:
-        raise Trouble(f"broker {some(sorted(undeclared))} may have its partitions: declare it again")
+        raise CommandError(f"broker {some(sorted(undeclared))} may have its partitions: declare it again")
     return ids
 
 
@@ -88,7 +88,7 @@ def plan_alone(
     for other, names in ask_others().items():
         if held := [name for name in names if vanished is None or name in vanished]:
             fix = ": if all brokers wait, stop this one and copy these folders here"
-            raise Trouble(
+            raise CommandError(
                 f"{other} has {some(held)}, but is not ready yet{'' if vanished is None else fix}"
             )
     return Plan([], {name: loss_of(own_end(name)) for name in sorted(vanished or [EVERYTHING])})
@@ -97,14 +97,14 @@ def plan_alone(
 def due_elections(plan: Plan, accepted: Mapping[str, str]) -> list[tuple[Partition, int]]:
     """Lists the elections that lose only what is accepted. Without any, the broker may start.
 
-    Raises Trouble if only losses are left that nobody has accepted.
+    Raises CommandError if only losses are left that nobody has accepted.
     """
     pending = Plan([], {name: extent for name, extent in plan.losses.items() if accepted.get(name) != extent})
     leaders = [(each, best) for each, best in plan.leaders if str(each) not in pending.losses]
     if pending.losses and not leaders:
         lost = [f"{extent} of {some(names)}" for extent in (ALL, NEWEST) if (names := pending.lost(extent))]
         fix = "attach its disk, or give them up with /opt/brokers/bin/kafka-format accept-loss"
-        raise Trouble(f"starting would lose {' and '.join(lost)}: {fix}")
+        raise CommandError(f"starting would lose {' and '.join(lost)}: {fix}")
     return leaders
 
 

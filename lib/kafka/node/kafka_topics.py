@@ -12,7 +12,7 @@ from kafka_partitions import some
 from kafka_protocol import Connection, Message, Rejection
 from kafka_retention import Defaults, reverted, topic_losses
 from ledger import DELETE, Entry
-from node_command import Trouble
+from node_command import CommandError
 
 SET_ON_TOPIC = 1
 # INVALID_TOPIC_EXCEPTION, INVALID_CONFIG, INVALID_REQUEST and POLICY_VIOLATION are permanent errors.
@@ -140,7 +140,7 @@ def retire(broker: Connection, left: Iterable[Entry]) -> list[str]:
         except Rejection as rejection:
             if rejection.code != TOPIC_DELETION_DISABLED:
                 raise
-            raise Trouble(
+            raise CommandError(
                 f"topic {name} cannot be deleted while delete.topic.enable is false: "
                 "allow that, or deploy the topic again without removalPolicy"
             ) from None
@@ -151,10 +151,10 @@ def assert_served(broker: Connection, declared: Message, before: list[Topic]) ->
     """Checks one broker. It must know each topic as declared. Each new partition must have a leader."""
     for topic in read(broker, declared):
         if topic.partitions < topic.declared.get("partitions", 1):
-            raise Trouble(f"{broker.title} knows {topic.partitions} partitions of topic {topic.name}")
+            raise CommandError(f"{broker.title} knows {topic.partitions} partitions of topic {topic.name}")
         if missing := [key for key in topic.config if key not in topic.own and not is_operation(key)]:
-            raise Trouble(f"{broker.title} is missing {some(missing)} of topic {topic.name}")
+            raise CommandError(f"{broker.title} is missing {some(missing)} of topic {topic.name}")
     had = {topic.name: topic.partitions for topic in before}
     new = [each for each in cluster.partitions(broker) if each.number >= had.get(each.topic, math.inf)]
     if leaderless := [each for each in new if each.leader < 0]:
-        raise Trouble(f"{broker.title} knows no leader of {some(leaderless)}")
+        raise CommandError(f"{broker.title} knows no leader of {some(leaderless)}")

@@ -62,8 +62,8 @@ class Relay:
         message = Message(self.sender, "trial")
 
         def attempt(outbox: Outbox) -> dict[str, str | None]:
-            refusal = outbox.attempt(message)
-            return {"name": outbox.receiver.name, "problem": None if refusal is None else str(refusal)}
+            rejection = outbox.attempt(message)
+            return {"name": outbox.receiver.name, "problem": None if rejection is None else str(rejection)}
 
         with ThreadPoolExecutor(16) as pool:
             return list(pool.map(attempt, self.people()))

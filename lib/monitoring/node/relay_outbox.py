@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from relay_message import Message, Sender, is_critical
-from relay_receivers import KINDS, Receiver, Refusal, send
+from relay_receivers import KINDS, DeliveryError, Receiver, send
 from relay_states import Alert, due_to_fire, due_to_resolve, is_covered
 
 REMINDER_SECONDS = 4 * 3600
@@ -134,8 +134,8 @@ class Outbox:
                 message = Message(sender, "resolved", [self.ended(key) for key in over], others)
             else:
                 return
-        refusal = self.attempt(message)
-        if refusal is not None and not refusal.is_partial:
+        rejection = self.attempt(message)
+        if rejection is not None and not rejection.is_partial:
             return
         with self.lock:
             for key, alert in firing.items():
@@ -149,27 +149,27 @@ class Outbox:
         end = datetime.fromtimestamp(time.time() - (time.monotonic() - self.missing_since[key]), UTC)
         return {**self.told[key]["alert"], "status": "resolved", "endsAt": end.strftime("%Y-%m-%dT%H:%M:%SZ")}
 
-    def attempt(self, message: Message) -> Refusal | None:
+    def attempt(self, message: Message) -> DeliveryError | None:
         """Sends one message as soon as the rate limit allows, and records the result."""
         with self.sending:
             time.sleep(max(0, self.free_at - time.monotonic()))
-            receiver, refusal = self.receiver, None
+            receiver, rejection = self.receiver, None
             try:
                 send(receiver, message)
-            except Refusal as error:
-                refusal = error
-            problem = None if refusal is None else str(refusal)
+            except DeliveryError as error:
+                rejection = error
+            problem = None if rejection is None else str(rejection)
             if problem is not None:
                 self.log("error", f"{receiver.name} did not accept a message: {problem}")
             elif self.problem is not None or receiver.kind != "heartbeat":
                 self.log("info", f"{receiver.name} accepted a message")
             self.problem = problem
-            self.counts["taken" if refusal is None else "refused"] += 1
+            self.counts["taken" if rejection is None else "refused"] += 1
             longer = min(max(FIRST_RETRY_SECONDS, self.pause * 2), LONGEST_RETRY_SECONDS)
-            self.pause = 0 if refusal is None or refusal.is_partial else longer
+            self.pause = 0 if rejection is None or rejection.is_partial else longer
             self.retry_at = time.monotonic() + self.pause
             self.free_at = time.monotonic() + KINDS[receiver.kind].gap_seconds
-            return refusal
+            return rejection
 
     def save(self) -> None:
         """Lets a restart repeat nothing. Alerts still go out when the disk is full."""

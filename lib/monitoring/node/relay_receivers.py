@@ -43,7 +43,7 @@ class Receiver:
     mention: tuple[str, ...] = ()
 
 
-class Refusal(Exception):
+class DeliveryError(Exception):
     """Says why a message did not arrive. It arrived for some recipients if it is partial."""
 
     def __init__(self, reason: str, is_partial: bool = False) -> None:
@@ -62,7 +62,7 @@ def request(receiver: Receiver, body: object = None, query: Mapping[str, str] | 
     """Posts JSON, or gets the URL if there is no body. Follows no redirect, which would drop the body."""
     url = urlsplit(receiver.url.strip())
     if url.scheme not in ("http", "https") or not url.hostname:
-        raise Refusal("its URL must begin with https:// or http://")
+        raise DeliveryError("its URL must begin with https:// or http://")
     connection = (
         HTTPSConnection(url.hostname, url.port, timeout=TIMEOUT_SECONDS, context=context_of(receiver))
         if url.scheme == "https"
@@ -85,7 +85,7 @@ def request(receiver: Receiver, body: object = None, query: Mapping[str, str] | 
     finally:
         connection.close()
     if response.status // 100 != 2:
-        raise Refusal(f"HTTP {response.status} {answer}")
+        raise DeliveryError(f"HTTP {response.status} {answer}")
     return answer
 
 
@@ -96,9 +96,9 @@ def require_success(answer: str, code: str, reason: str) -> None:
     except ValueError:
         parsed = None
     if not isinstance(parsed, dict) or code not in parsed:
-        raise Refusal(f"unexpected answer for this kind of bot: {answer}")
+        raise DeliveryError(f"unexpected answer for this kind of bot: {answer}")
     if str(parsed[code]) != "0":
-        raise Refusal(f"{code} {parsed[code]}: {parsed.get(reason, '')}")
+        raise DeliveryError(f"{code} {parsed[code]}: {parsed.get(reason, '')}")
 
 
 def chat_text(message: Message, most_bytes: int, escape: Callable[[str], str]) -> str:
@@ -223,7 +223,7 @@ def to_email(receiver: Receiver, message: Message) -> None:
             server.quit()
     if refused:
         reasons = (f"{to}: {code} {why.decode(errors='replace')}" for to, (code, why) in refused.items())
-        raise Refusal(f"SMTP rejected {'; '.join(reasons)}", is_partial=len(refused) < len(receiver.to))
+        raise DeliveryError(f"SMTP rejected {'; '.join(reasons)}", is_partial=len(refused) < len(receiver.to))
 
 
 def to_heartbeat(receiver: Receiver, _message: Message) -> None:
@@ -270,8 +270,8 @@ def send(receiver: Receiver, message: Message) -> None:
     is_partial = False
     try:
         KINDS[receiver.kind].send(receiver, message)
-    except Refusal as refusal:
-        reason, is_partial = str(refusal), refusal.is_partial
+    except DeliveryError as rejection:
+        reason, is_partial = str(rejection), rejection.is_partial
     except smtplib.SMTPResponseException as error:
         why = error.smtp_error
         reason = f"SMTP {error.smtp_code} {why.decode(errors='replace') if isinstance(why, bytes) else why}"
@@ -282,4 +282,4 @@ def send(receiver: Receiver, message: Message) -> None:
         reason = f"its address, credentials or answer is malformed ({type(error).__name__})"
     else:
         return
-    raise Refusal(one_line(without_secrets(receiver, reason), REASON_BYTES).strip(), is_partial)
+    raise DeliveryError(one_line(without_secrets(receiver, reason), REASON_BYTES).strip(), is_partial)

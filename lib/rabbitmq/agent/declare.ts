@@ -5,7 +5,7 @@ import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
 import { ManagedObjects } from './managed-objects';
 import { Ask, send, Unreachable } from './management-api';
-import { assertNoOmissions } from './omissions';
+import { assertNoOmissions } from './unset-options';
 import { ManagementRequest } from './request';
 
 /** The next node is tried if a login gets no response within this time. */

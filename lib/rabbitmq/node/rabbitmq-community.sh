@@ -20,25 +20,25 @@ trap 'rm -rf "$trial"' EXIT
 # Fills `trial` with the plugins that a broker with the files below $1 would have.
 # On failure, prints the error with the prefix $2.
 assemble() {
-  local plugin refusal links=()
+  local plugin failure links=()
   for plugin in "$home"/plugins/*; do [[ -e $plugin/$mark ]] || links+=("$plugin"); done
   ln -s -t "$trial" "${links[@]}"
   chown rabbitmq: "$trial"
-  refusal=$(ERL_LIBS=$trial ERL_CRASH_DUMP_SECONDS=0 /opt/brokers/bin/rabbitmq-cli \
+  failure=$(ERL_LIBS=$trial ERL_CRASH_DUMP_SECONDS=0 /opt/brokers/bin/rabbitmq-cli \
     escript "${0%/*}/rabbitmq_community" "$1/etc/rabbitmq" "$trial" 2>&1) && return
-  echo "${2:-}${refusal##*$'\n'}" >&2
+  echo "${2:-}${failure##*$'\n'}" >&2
   exit 1
 }
 
 # Leaves a plugin that is there already, since it may be running.
 install_unpacked() {
-  local plugin name former
+  local plugin name previous
   for plugin in "$trial"/*; do
     [[ ! -L $plugin ]] || continue
     name=${plugin##*/}
     touch "$plugin/$mark"
     ! diff -r "$plugin" "$home/plugins/$name" &>/dev/null || continue
-    for former in "$home/plugins/${name%%-*}"{,-*}; do [[ ! -e $former/$mark ]] || rm -rf "$former"; done
+    for previous in "$home/plugins/${name%%-*}"{,-*}; do [[ ! -e $previous/$mark ]] || rm -rf "$previous"; done
     mv -T "$plugin" "$home/plugins/$name"
   done
 }
@@ -50,7 +50,7 @@ case $1 in
     PLUGINS_FOLDER=$trial "${0%/*}/${2##*/}" "${@:3}"
     ;;
   start)
-    for former in "$home"/plugins/*/"$mark"; do rm -rf "${former%/*}"; done
+    for previous in "$home"/plugins/*/"$mark"; do rm -rf "${previous%/*}"; done
     assemble '' '[ALERT] '
     install_unpacked
     ;;

@@ -5,8 +5,8 @@
 # Never fails: the deploy may be meant to fix a broker or a full disk.
 set -uo pipefail
 
-former=/var/lib/rabbitmq/former-definitions.json
-[[ -e $former ]] ||
-  { install -m 400 -o rabbitmq /etc/brokers/delivered/etc/rabbitmq/definitions.json $former.new && mv $former.new $former; }
-[[ -s $former ]] && /opt/brokers/bin/rabbitmq-health && LIMIT=30 /opt/brokers/bin/rabbitmq-node ledger && : >$former
+previous=/var/lib/rabbitmq/former-definitions.json
+[[ -e $previous ]] ||
+  { install -m 400 -o rabbitmq /etc/brokers/delivered/etc/rabbitmq/definitions.json $previous.new && mv $previous.new $previous; }
+[[ -s $previous ]] && /opt/brokers/bin/rabbitmq-health && LIMIT=30 /opt/brokers/bin/rabbitmq-node ledger && : >$previous
 exit 0

@@ -11,7 +11,7 @@
 %% `BROKER_PARAMETERS` reserves the name.
 -define(PARAMETER, cdktf_brokers_declared).
 %% Holds the definitions of a release that kept no record; see `rabbitmq-remember`.
--define(FORMER, "/var/lib/rabbitmq/former-definitions.json").
+-define(PREVIOUS, "/var/lib/rabbitmq/former-definitions.json").
 
 %% Holds for each item its removal policy, and a digest of what cannot change.
 -type ledger() :: #{rabbitmq_items:id() => {retain | delete, non_neg_integer()}}.
@@ -22,11 +22,11 @@ ledger([], _) -> stored() =:= none andalso write(read()).
 
 -spec read() -> ledger().
 read() ->
-  case {stored(), filelib:file_size(?FORMER)} of
+  case {stored(), filelib:file_size(?PREVIOUS)} of
     {none, 0} -> #{};
     {none, _} ->
-      Former = entries(declared(element(2, rabbitmq_items:read(?FORMER)))),
-      maps:map(fun({Kind, _}, {_, Digest}) -> {policy(Kind, #{}), Digest} end, Former);
+      Previous = entries(declared(element(2, rabbitmq_items:read(?PREVIOUS)))),
+      maps:map(fun({Kind, _}, {_, Digest}) -> {policy(Kind, #{}), Digest} end, Previous);
     {Ledger, _} -> Ledger
   end.
 

@@ -14,14 +14,14 @@ members([Action | Nodes], _) -> change(list_to_atom(Action), [list_to_atom(Node)
 change(Action, Nodes) ->
   Work = fun() ->
     Deadline = erlang:monotonic_time(second) + 60,
-    retry(Deadline, fun() -> [Why || Node <- Nodes, Why <- refusals(Action, Node)] end)
+    retry(Deadline, fun() -> [Why || Node <- Nodes, Why <- objections(Action, Node)] end)
   end,
   %% A node that rejoins may grow the queues while a deploy does.
   Left = global:trans({?MODULE, self()}, Work),
   Left =:= [] orelse fail(1, "a minute was not enough to ~s all quorum queues: ~0tp", [Action, hd(Left)]).
 
--spec refusals(action(), node()) -> [term()].
-refusals(Action, Node) ->
+-spec objections(action(), node()) -> [term()].
+objections(Action, Node) ->
   IsDue = fun(Queue) -> lists:member(Node, info(Queue, members)) =:= (Action =:= shrink) end,
   try
     [{Vhost, Name, Why}

@@ -2,7 +2,7 @@
 %%
 %% A queue follows one policy, and an import replaces a policy whole. So the queue may lose a key that kept
 %% its messages, or fall to a policy with limits that nobody declared.
-%% agent/omissions.ts has the same rules.
+%% agent/unset-options.ts has the same rules.
 -module(rabbitmq_omissions).
 -export([check/2]).
 -import(rabbitmq_node, [fail/3, name_of/1]).
@@ -103,9 +103,9 @@ keeps(Key, _, _, _) -> lists:member(Key, [<<"dead-letter-exchange">>, <<"dead-le
 
 -spec is_shorter(term(), term()) -> boolean().
 is_shorter(_, none) -> true;
-is_shorter(Age, Former) when is_binary(Age) ->
-  rabbit_amqqueue:check_max_age(Age) < rabbit_amqqueue:check_max_age(Former);
-is_shorter(Limit, Former) -> Limit < Former.
+is_shorter(Age, Previous) when is_binary(Age) ->
+  rabbit_amqqueue:check_max_age(Age) < rabbit_amqqueue:check_max_age(Previous);
+is_shorter(Limit, Previous) -> Limit < Previous.
 
 -spec told(tuple(), [unicode:chardata(), ...]) -> unicode:chardata().
 told({Kind, Key, Value, Policy}, [Queue | Others]) ->

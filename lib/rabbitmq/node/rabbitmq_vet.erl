@@ -30,8 +30,8 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
     fun({Kind, _} = Id, _) ->
       is_fixed(Kind) andalso element(2, maps:get(Id, Entries)) =/= element(2, maps:get(Id, Ledger, {none, none}))
     end, Declared),
-  Refused = [stuck(Id, Changes) || {Id, [_ | _] = Changes} <- differing(Changed, Live)],
-  Refused =:= [] orelse fail(3, "~ts", [lists:join("; ", lists:sublist(Refused, ?MOST_TOLD))]),
+  Rejected = [stuck(Id, Changes) || {Id, [_ | _] = Changes} <- differing(Changed, Live)],
+  Rejected =:= [] orelse fail(3, "~ts", [lists:join("; ", lists:sublist(Rejected, ?MOST_TOLD))]),
   Leaving = [Id || {Id, _} <- left(Ledger, Definitions), is_policy(Id)],
   %% Other stacks are spared the compiler.
   lists:any(fun is_policy/1, Leaving ++ maps:keys(Declared)) andalso begin

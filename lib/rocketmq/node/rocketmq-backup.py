@@ -76,8 +76,8 @@ def read() -> Told:
             saved["groups"] |= without_own(groups_on(address), remoting.groups_of_masters())
             saved["users"] |= users_on(address)
             saved["offsets"][group] = command(address, OFFSETS, {})["offsetTable"]
-    except (OSError, Trouble) as trouble:
-        raise Trouble(str(trouble), ANOTHER) from None
+    except (OSError, Trouble) as error:
+        raise Trouble(str(error), ANOTHER) from None
     if not saved["offsets"]:
         raise Trouble("no broker answers", ANOTHER)
     return saved

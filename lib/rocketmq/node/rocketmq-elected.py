@@ -129,8 +129,8 @@ def start() -> None:
       info = remoting.replicas(GROUP)
       prepare(info, time.monotonic() - since)
       break
-    except (OSError, Trouble) as trouble:
-      remoting.explain(str(trouble))
+    except (OSError, Trouble) as error:
+      remoting.explain(str(error))
     if info is None:
       since = time.monotonic()
     time.sleep(0.3)

@@ -82,9 +82,9 @@ def follow() -> None:
     except (OSError, remoting.Refusal):
       if rules.starts_without_master(is_held, lambda: remoting.listens(MEMBERS[0]), time.monotonic() - since):
         return
-    except Trouble as trouble:
+    except Trouble as error:
       is_held = True
-      remoting.explain(str(trouble))
+      remoting.explain(str(error))
     time.sleep(1)
 
 def await_replica() -> None:

@@ -18,7 +18,7 @@ from rocketmq_remoting import CLUSTER, Told, Trouble, command
 OWNER = 'cdktf-brokers-ledger'
 DECLARED = Path('/etc/rocketmq/declared.json')
 # The declarations of a release that kept no such record. Emptied once the brokers have stored them.
-FORMER = Path('/var/lib/rocketmq/former-declared.json')
+PREVIOUS = Path('/var/lib/rocketmq/former-declared.json')
 DELETE_GROUP, DELETE_TOPIC, DELETE_ROUTE = 207, 215, 216
 
 def entries_of(declared: Told) -> set[Entry]:
@@ -33,9 +33,9 @@ def read(addresses: Iterable[str]) -> set[Entry]:
   """Joins the entries of all brokers, since a killed deploy may have reached only some."""
   if entries := {entry for address in addresses for entry in entries_on(address)}:
     return entries
-  former = remoting.text_if_any(FORMER)
+  previous = remoting.text_if_any(PREVIOUS)
   return {entry if entry.kind == 'user' else entry._replace(policy=RETAIN)
-    for entry in (entries_of(json.loads(former)) if former else [])}
+    for entry in (entries_of(json.loads(previous)) if previous else [])}
 
 def enter(address: str, entries: set[Entry]) -> None:
   if not remoting.found(address, remoting.GET_USER, {'username': OWNER}):
@@ -67,11 +67,11 @@ def remove(entry: Entry, declared: set[Entry]) -> None:
 def remember() -> None:
   """Never fails, since the deploy may be the one that fixes a broker or a full disk."""
   with contextlib.suppress(OSError):
-    if not FORMER.exists():
-      Path(shutil.copy(DECLARED, FORMER.with_suffix('.new'))).replace(FORMER)
-  for address in remoting.brokers() if remoting.text_if_any(FORMER) else []:
+    if not PREVIOUS.exists():
+      Path(shutil.copy(DECLARED, PREVIOUS.with_suffix('.new'))).replace(PREVIOUS)
+  for address in remoting.brokers() if remoting.text_if_any(PREVIOUS) else []:
     with contextlib.suppress(OSError, Trouble):
       if not entries_on(address):
         enter(address, read([]))
-      FORMER.write_text('')
+      PREVIOUS.write_text('')
       return

@@ -44,8 +44,8 @@ class Peers:
       try:
         facts: Told = remoting.told(f'{host}:{int(port) - self.below}', self.code,
           {'facts': json.dumps(self.facts)}, signed=bool(self.below))
-      except remoting.Refusal as refusal:
-        facts = {'refuses': refusal.answer}
+      except remoting.Refusal as rejection:
+        facts = {'refuses': rejection.answer}
       except OSError:
         return {}
       self.heard[address] = time.monotonic(), facts

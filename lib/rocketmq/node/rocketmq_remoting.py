@@ -130,9 +130,9 @@ def found(address: str, code: int, fields: Told) -> Any:
   """Returns an object from a broker, or None if it does not exist."""
   try:
     return command(address, code, fields) or None
-  except Refusal as refusal:
+  except Refusal as rejection:
     # A broker that is too busy to answer may still have the object.
-    if refusal.answer != NO_SUCH_TOPIC:
+    if rejection.answer != NO_SUCH_TOPIC:
       raise
     return None
 
@@ -156,12 +156,12 @@ def take_password() -> str:
   """
   password = secret('inner-password')
   user = inner_user(password)
-  former = text_of(OWN_PASSWORD) if os.path.exists(OWN_PASSWORD) else None
+  previous = text_of(OWN_PASSWORD) if os.path.exists(OWN_PASSWORD) else None
   # Avoids needless writes, since a server must also start on a full disk.
-  if former == password:
+  if previous == password:
     return user
   away = False
-  for address in brokers() if former else []:
+  for address in brokers() if previous else []:
     try:
       provide_user(address, user, password, 'Super')
     except Trouble:
@@ -283,16 +283,16 @@ def until(seconds: int, what: str, holds: Callable[[], Any]) -> Any:
   """Returns the first true answer of `holds`. Retries a silent server, whose CPU may be busy."""
   deadline = time.monotonic() + seconds
   while True:
-    trouble = Trouble(f'timed out after {seconds} s waiting until {what}')
+    failure = Trouble(f'timed out after {seconds} s waiting until {what}')
     try:
       answer = holds()
       if answer:
         return answer
-    except (OSError, Trouble) as refusal:
+    except (OSError, Trouble) as rejection:
       # A broker rejects requests while it changes its role.
-      trouble = refusal if isinstance(refusal, Trouble) else Trouble(str(refusal), 69)
+      failure = rejection if isinstance(rejection, Trouble) else Trouble(str(rejection), 69)
     if time.monotonic() > deadline:
-      raise trouble
+      raise failure
     time.sleep(0.2)
 
 def elect(group: str, broker: int) -> None:
@@ -311,9 +311,9 @@ def hand_over(group: str, to: str | None = None) -> str:
     and to in (None, its['brokerAddress'])]
   if not able:
     raise Trouble(f'no other replica of {group} is in sync', 75)
-  chosen, former = able[0]['brokerAddress'], host_of(master)
+  chosen, previous = able[0]['brokerAddress'], host_of(master)
   fence = b'brokerPermission=4'
-  until(30, f'{former} takes no messages', lambda: told(master, CONFIGURE, body=fence, signed=True) or True)
+  until(30, f'{previous} takes no messages', lambda: told(master, CONFIGURE, body=fence, signed=True) or True)
   try:
     time.sleep(1)
     # Waits for live brokers only. The controllers never forget a broker that left or lost its disk.
@@ -329,7 +329,7 @@ def hand_over(group: str, to: str | None = None) -> str:
     if copies(group).get('masterAddress') == master:
       configure(master, 'brokerPermission=6')
     raise
-  until(60, f'{former} knows that it is a slave of {group}',
+  until(60, f'{previous} knows that it is a slave of {group}',
     lambda: not told(master, HA_STATUS, signed=True)['master'])
   # A broker does not know the name server of a new machine until it restarts.
   names = CLUSTER['nameServers'].get(host_of(chosen), CLUSTER['nameServers'][HOST])
@@ -340,6 +340,6 @@ def main(work: Callable[[], object]) -> None:
   """Runs `work`, and prints a failure as a sentence instead of a stack trace."""
   try:
     work()
-  except (OSError, Trouble) as trouble:
-    print(trouble, file=sys.stderr)
-    sys.exit(trouble.code if isinstance(trouble, Trouble) else 69)
+  except (OSError, Trouble) as failure:
+    print(failure, file=sys.stderr)
+    sys.exit(failure.code if isinstance(failure, Trouble) else 69)

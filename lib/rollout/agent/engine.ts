@@ -182,7 +182,7 @@ export abstract class Engine {
       signal === undefined
         ? (reasonIn(log, failures) ?? log.split('\n').slice(-3).join(' | '))
         : (failedStartIn(log, failures) ?? signal);
-    return `container ${host} is ${status} (exit code ${exitCode})${cause === '' ? '' : `: ${cause}`}`;
+    return `container ${host} ${stateInWords(status)} (exit code ${exitCode})${cause === '' ? '' : `: ${cause}`}`;
   }
 
   private async logs(host: string, since: string, until?: string): Promise<string> {
@@ -213,4 +213,9 @@ export function engineReason(stderr: string): string {
 /** Resolves after `milliseconds`. */
 export function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
+}
+
+/** Completes "the container …" for one of Docker's states. */
+export function stateInWords(state: string): string {
+  return state === 'exited' ? 'has exited' : `is ${state}`;
 }

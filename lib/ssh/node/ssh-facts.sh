@@ -70,9 +70,9 @@ journal() {
 [ ! -f /etc/os-release ] || (. /etc/os-release && echo "system ${PRETTY_NAME:-}" && echo "family ${ID:-} ${ID_LIKE:-}" &&
   echo "release ${VERSION_ID:-}")
 echo "processor $(uname -m)"
-[ -d /run/systemd/system ] || echo lacks systemd
-for program in awk bash gzip ip sha256sum ss tar xargs; do has "$program" || echo "lacks $program"; done
-echo | openssl enc -aes-256-cbc -pbkdf2 -pass pass:trial >/dev/null 2>&1 || echo lacks openssl 1.1.1 or later
+[ -d /run/systemd/system ] || echo missing systemd
+for program in awk bash gzip ip sha256sum ss tar xargs; do has "$program" || echo "missing $program"; done
+echo | openssl enc -aes-256-cbc -pbkdf2 -pass pass:trial >/dev/null 2>&1 || echo missing openssl 1.1.1 or later
 echo "python $(command -v python3 || command -v /usr/libexec/platform-python || :)"
 sed -n 's/^\(MemTotal\|MemAvailable\): */\1 /p' /proc/meminfo
 for setting in max_map_count overcommit_memory; do echo "vm.$setting $(cat "/proc/sys/vm/$setting")"; done

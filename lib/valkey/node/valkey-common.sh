@@ -74,17 +74,17 @@ address_of() {
 }
 
 # view ADDRESS master|replicas|sentinels FIELD...: prints a line for each instance that a sentinel lists.
-# The field `trouble` has the instance's flags that indicate a problem, or `none`. Releases add other flags.
+# The field `problem` has the instance's flags that indicate a problem, or `none`. Releases add other flags.
 view() {
   ask "$1" "$SENTINEL" sentinel "$2" "$PRIMARY_NAME" | awk -v fields="${*:3}" '
-    function trouble(   count, flags, i, found) {
+    function problem(   count, flags, i, found) {
       count = split(value["flags"], flags, ",")
       for (i = 1; i <= count; i++)
         if (flags[i] ~ /^([so]_down|disconnected|failover_in_progress|promoted|reconf_.*)$/) found = found "," flags[i]
       return found == "" ? "none" : substr(found, 2)
     }
     function show(   count, names, i, line) {
-      value["trouble"] = trouble()
+      value["problem"] = problem()
       count = split(fields, names, " ")
       for (i = 1; i <= count; i++) line = line (i > 1 ? " " : "") value[names[i]]
       if ("name" in value) print line

@@ -23,7 +23,7 @@ await() {
 # A sentinel reads the priorities of replicas only every 10 s.
 priorities_known() {
   local seen address priority
-  seen=$(view "$ADDRESS" replicas ip trouble slave-priority) || return
+  seen=$(view "$ADDRESS" replicas ip problem slave-priority) || return
   for address in $replicas; do
     priority=$(field slave_priority "$(ask "$address" "$SERVER" info replication)")
     [[ $priority != 0 ]] && grep -qxF "$address none $priority" <<<"$seen" && continue
@@ -53,7 +53,7 @@ promoted() {
 }
 
 agreed() {
-  [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$ADDRESS" master trouble) == none ]] &&
+  [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$ADDRESS" master problem) == none ]] &&
     followers "$(ask "$successor" "$SERVER" info replication)" | grep -v "^$previous " >/dev/null
 }
 

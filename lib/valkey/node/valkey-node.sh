@@ -61,16 +61,16 @@ server_ready() {
 }
 
 sentinel_ready() {
-  local info primary trouble quorum replicas sentinels address
+  local info primary problem quorum replicas sentinels address
   assert_started
   info=$(own info sentinel) || fail 'the sentinel does not answer'
   [[ $(field sentinel_tilt "$info") == 0 ]] || fail 'was stalled, and acts again 30 s later (TILT)'
-  read -r primary trouble quorum < <(view 127.0.0.1 master ip trouble quorum) ||
+  read -r primary problem quorum < <(view 127.0.0.1 master ip problem quorum) ||
     fail "does not watch $PRIMARY_NAME"
   [[ $quorum != "$GUESSING" ]] || fail 'its disk was empty, so it waits for others to name the primary'
-  ! counts "$primary" || [[ $trouble == none ]] || fail "sees the primary $(name_of "$primary") as $trouble"
-  replicas=$(view 127.0.0.1 replicas ip trouble) || fail 'the sentinel does not answer'
-  sentinels=$(view 127.0.0.1 sentinels ip trouble) || fail 'the sentinel does not answer'
+  ! counts "$primary" || [[ $problem == none ]] || fail "sees the primary $(name_of "$primary") as $problem"
+  replicas=$(view 127.0.0.1 replicas ip problem) || fail 'the sentinel does not answer'
+  sentinels=$(view 127.0.0.1 sentinels ip problem) || fail 'the sentinel does not answer'
   for address in $(others); do
     counts "$address" || continue
     grep -qxF "$address none" <<<"$sentinels" || fail "does not reach the sentinel of $(name_of "$address")"

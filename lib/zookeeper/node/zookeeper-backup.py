@@ -14,7 +14,7 @@ import zookeeper_backup_files as stored
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import NOT_YET, Trouble, main
+from node_command import NOT_YET, CommandError, main
 from zookeeper_backup_files import LOG_HEAD_BYTES, is_whole, zxid_of
 
 # A compressed snapshot counts as whole once it has not changed for this long.
@@ -27,13 +27,13 @@ def newest_snapshot(files: contextlib.ExitStack) -> tuple[str, IO[bytes]]:
         is_written = path.name.count(".") > 1 and time.time() - status.st_mtime < REST_SECONDS
         if not is_written and is_whole(path.name, file, status.st_size):
             return path.name, file
-    raise Trouble("this member has no complete snapshot yet", NOT_YET)
+    raise CommandError("this member has no complete snapshot yet", NOT_YET)
 
 
 def serving_state() -> str:
     state = ensemble.ask_myself("srvr")
     if not rules.value_in(state, "Mode"):
-        raise Trouble("this member is not ready", NOT_YET)
+        raise CommandError("this member is not ready", NOT_YET)
     return state
 
 

@@ -10,7 +10,7 @@ from zipfile import ZipFile
 
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import Trouble, main
+from node_command import CommandError, main
 from zookeeper_disk import STORE
 from zookeeper_ensemble import RUNNING, SETTINGS
 
@@ -32,7 +32,7 @@ def omissions() -> None:
         kept = ", ".join(f"'{name}': {had[name]}" for name in losses)
         meant = ", ".join(f"'{name}': {omitted[name]}" for name in losses)
         what = " and ".join(dict.fromkeys(losses.values()))
-        raise Trouble(f"{what} would be lost: add {kept} to settings, or {meant} to accept the loss")
+        raise CommandError(f"{what} would be lost: add {kept} to settings, or {meant} to accept the loss")
 
 
 def has_class(name: str) -> bool:
@@ -47,7 +47,7 @@ def files(folder: str) -> None:
     settings = Path(f"{folder}{SETTINGS}").read_text()
     for setting, name in re.findall(rf"(?m)^({CLASS_SETTINGS})=(\S+)", settings):
         if not has_class(name):
-            raise Trouble(f"the image has no class {name}: leave {setting} out, or add the class")
+            raise CommandError(f"the image has no class {name}: leave {setting} out, or add the class")
 
 
 main({"omissions": omissions, "files": files})

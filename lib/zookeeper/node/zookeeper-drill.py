@@ -6,7 +6,7 @@ import sys
 
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import Trouble, main
+from node_command import CommandError, main
 
 SHELL = ["/opt/brokers/bin/zookeeper-node", "client"]
 ROOT = "/cdktf-brokers-drill"
@@ -19,7 +19,7 @@ def run(*arguments: str) -> subprocess.CompletedProcess[str]:
 def must(*arguments: str) -> str:
     done = run(*arguments)
     if done.returncode:
-        raise Trouble(f"{' '.join(arguments)} fails: {done.stderr.strip().rpartition(chr(10))[2]}")
+        raise CommandError(f"{' '.join(arguments)} fails: {done.stderr.strip().rpartition(chr(10))[2]}")
     return done.stdout
 
 

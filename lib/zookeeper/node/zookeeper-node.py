@@ -19,7 +19,7 @@ from collections.abc import Callable
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import NOT_YET, UNCHANGED, Trouble, is_only_asked, main, until
+from node_command import NOT_YET, UNCHANGED, CommandError, is_only_asked, main, until
 from zookeeper_ensemble import MOVED, MY_ID, WAITING
 from zookeeper_start_rules import Members, Membership
 
@@ -31,13 +31,13 @@ OUT_OF_HEAP = ensemble.HOME / f"out-of-heap-{os.environ['HEAP_MIB']}"
 
 def own_state() -> str:
     try:
-        raise Trouble(WAITING.read_text())
+        raise CommandError(WAITING.read_text())
     except FileNotFoundError:
         state = ensemble.ask_myself("srvr")
     if not state:
-        raise Trouble(load_problem() or f"the server does not answer{heap_problem()}")
+        raise CommandError(load_problem() or f"the server does not answer{heap_problem()}")
     if not rules.value_in(state, "Mode"):
-        raise Trouble(load_problem() or f"this member has no leader{heap_problem()}")
+        raise CommandError(load_problem() or f"this member has no leader{heap_problem()}")
     return state
 
 
@@ -59,8 +59,8 @@ def heap_problem() -> str:
 def membership() -> Membership:
     """Returns the ensemble's list. That of a member that has moved differs in its own address."""
     voters, version = rules.membership_in(ensemble.ask_myself("conf"))
-    moved_in, _, former = (MOVED.read_text() if MOVED.exists() else "").partition(" ")
-    return Membership(voters | {MY_ID: former} if former and moved_in == version else voters, version)
+    moved_in, _, previous = (MOVED.read_text() if MOVED.exists() else "").partition(" ")
+    return Membership(voters | {MY_ID: previous} if previous and moved_in == version else voters, version)
 
 
 def assert_serving() -> None:
@@ -79,7 +79,7 @@ def ready(*args: str) -> None:
 
 def leads() -> None:
     if rules.value_in(own_state(), "Mode") != "leader":
-        raise Trouble("another member leads")
+        raise CommandError("another member leads")
 
 
 def describe() -> None:
@@ -100,12 +100,12 @@ def may_stop() -> None:
         if not is_only_asked():
             change(lambda voters: voters | ensemble.serving(ensemble.declared().members))
         voters = membership().voters
-    except Trouble as trouble:
-        raise Trouble(str(trouble), NOT_YET) from None
+    except CommandError as error:
+        raise CommandError(str(error), NOT_YET) from None
     others = ensemble.serving(voters).keys() - {MY_ID}
     if 2 * len(others) <= len(voters):
         missing = ensemble.declared().names(voters.keys() - others - {MY_ID})
-        raise Trouble(f"no majority would be left while {missing} is not ready", NOT_YET)
+        raise CommandError(f"no majority would be left while {missing} is not ready", NOT_YET)
 
 
 def joined() -> None:
@@ -134,12 +134,12 @@ def leave(*hosts: str) -> None:
         missing = rest.keys() - ensemble.serving(rest).keys()
         if 2 * len(missing) >= len(rest):
             names = ensemble.declared().names(missing)
-            raise Trouble(f"no majority would be left while {names} is not ready")
+            raise CommandError(f"no majority would be left while {names} is not ready")
 
     try:
         until(15, assert_majority)
-    except Trouble as trouble:
-        raise Trouble(f"{trouble}: start the members that stay, and deploy again", UNCHANGED) from None
+    except CommandError as error:
+        raise CommandError(f"{error}: start the members that stay, and deploy again", UNCHANGED) from None
     until(CHANGE_SECONDS, lambda: change(staying))
     print(f"{hosts[0]} has no vote any more")
 
@@ -157,7 +157,7 @@ def change(wanted_of: Callable[[Members], Members]) -> None:
         told = ""
     if until(15, membership).voters != wanted:
         reasons = [line for line in told.splitlines() if line[:1].isalpha()] or ["no answer"]
-        raise Trouble(f"the voters cannot be changed: {reasons[-1]}")
+        raise CommandError(f"the voters cannot be changed: {reasons[-1]}")
 
 
 def shell(*args: str) -> list[str]:
@@ -175,7 +175,7 @@ def client(*args: str) -> None:
 
 def accept_loss(*gone: str) -> None:
     if not WAITING.exists() or disk.has_data():
-        raise Trouble("this member does not wait with an empty disk")
+        raise CommandError("this member does not wait with an empty disk")
     rules.assert_may_vote_empty(ensemble.call_roll(), gone, ensemble.declared())
     ensemble.replace(ensemble.MAY_VOTE, "")
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import Answer, Trouble, assert_may_bootstrap, main
+from node_command import Answer, CommandError, assert_may_bootstrap, main
 from zookeeper_ensemble import MAY_VOTE, MOVED, MY_ID, RUNNING, WAITING
 from zookeeper_start_rules import Members
 
@@ -33,7 +33,7 @@ def has_moved(members: Members) -> bool:
 def first_members() -> tuple[Path, Members]:
     """Returns the members with which an empty server may start now, and their file."""
     declared, roll = ensemble.declared(), ensemble.call_roll()
-    if rules.becomes_founder(roll, MAY_VOTE.exists()):
+    if rules.joins_bootstrap(roll, MAY_VOTE.exists()):
         assert_may_bootstrap()
         MAY_VOTE.touch()
     known = rules.start_of_empty(MY_ID, MAY_VOTE.exists(), roll, declared)
@@ -51,9 +51,9 @@ def awaited(attempt: Callable[[], Answer]) -> Answer:
     while True:
         try:
             return attempt()
-        except Trouble as trouble:
-            if str(trouble) != told:
-                told = str(trouble)
+        except CommandError as error:
+            if str(error) != told:
+                told = str(error)
                 ensemble.replace(WAITING, told)
                 print(told, flush=True)
         time.sleep(0.5)

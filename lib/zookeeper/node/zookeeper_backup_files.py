@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path, PurePath
 from typing import IO, NamedTuple
 
-from node_command import Trouble
+from node_command import CommandError
 
 NAME = re.compile(r"(snapshot|log)\.([0-9a-f]+)(\.gz|\.snappy)?")
 # A whole snapshot ends with the path "/".
@@ -87,12 +87,12 @@ def opened(path: str) -> Iterator[Archive]:
                 name = PurePath(entry.name).name
                 if entry.isfile() and NAME.fullmatch(name) and (file := tar.extractfile(entry)):
                     if name in files:
-                        raise Trouble(f"it has {name} twice: name the data of one member")
+                        raise CommandError(f"it has {name} twice: name the data of one member")
                     files[name] = file, entry.size
             # Only `take` gives its entries no time.
             yield Archive(files, all(entry.mtime == 0 for entry in tar))
     except tarfile.TarError:
-        raise Trouble("it is neither a ZooKeeper data folder nor a tar archive of one") from None
+        raise CommandError("it is neither a ZooKeeper data folder nor a tar archive of one") from None
 
 
 def missing_logs(archive: Archive) -> str:
@@ -113,10 +113,10 @@ def missing_logs(archive: Archive) -> str:
 
 def assert_restorable(archive: Archive, without_logs: bool) -> None:
     if not archive.whole_snapshots():
-        raise Trouble("it has no complete snapshot: name the dataDir of a member, with its logs")
+        raise CommandError("it has no complete snapshot: name the dataDir of a member, with its logs")
     sessions(archive)
     if not without_logs and (missing := missing_logs(archive)):
-        raise Trouble(
+        raise CommandError(
             f"{missing}, so later writes would be lost: copy the files of the member's dataLogDir into the "
             "folder, or accept the loss with --without-logs"
         )
@@ -166,7 +166,7 @@ def sessions(archive: Archive) -> list[int]:
     """Lists the sessions that may be open after a start. The server chooses among the snapshots itself."""
     read = [sessions_in(name, archive.files[name][0]) for name in archive.whole_snapshots()]
     if all(each is None for each in read):
-        raise Trouble("it has no readable snapshot: name the dataDir of another member")
+        raise CommandError("it has no readable snapshot: name the dataDir of another member")
     found = {session for each in read for session in each or ()}
     for each in (each for log in archive.logs() for each in transactions(log)):
         if each.kind == CREATE_SESSION:

@@ -8,7 +8,7 @@ import time
 
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import Trouble
+from node_command import CommandError
 from zookeeper_ensemble import HOME
 
 DATA = HOME / "data"
@@ -69,7 +69,7 @@ def assert_room() -> None:
     if is_full():
         aside = f", delete {ASIDE}" if ASIDE.exists() else ""
         ways = f"enlarge it{aside}, or deploy a lower autopurge.snapRetainCount"
-        raise Trouble(f"its disk is full, with less than {LEAST_FREE_MIB} MiB free: {ways}")
+        raise CommandError(f"its disk is full, with less than {LEAST_FREE_MIB} MiB free: {ways}")
 
 
 def purge() -> None:

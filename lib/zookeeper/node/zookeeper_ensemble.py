@@ -109,7 +109,7 @@ def call_roll() -> Roll:
     answers = from_each(rest, lambda address: ask(address, "conf"))
     return Roll(
         empty=others.keys() - rest.keys(),
-        founders={each for each, state in states.items() if state == "founder"},
+        bootstrapping={each for each, state in states.items() if state == "founder"},
         running={each: conf for each, conf in answers.items() if conf},
         silent={each for each, conf in answers.items() if not conf},
     )

@@ -3,14 +3,14 @@
 A member with an empty disk may have acknowledged writes. Its vote could elect a leader without them.
 So it waits for a healthy ensemble, and has no vote until it has that ensemble's data.
 Only when every other member reports an empty disk too may it bootstrap the ensemble, and vote.
-Such members (`founders`) start once all have agreed, so that none waits for one that has already started.
+Such members (`bootstrapping`) start once all have agreed, so that none waits for one that is running.
 """
 
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Literal, NamedTuple
 
-from node_command import Trouble
+from node_command import CommandError
 
 # Addresses by server id.
 Members = dict[int, str]
@@ -35,7 +35,7 @@ class Roll(NamedTuple):
 
     # Those that wait with an empty disk, and those among them that may vote.
     empty: set[int]
-    founders: set[int]
+    bootstrapping: set[int]
     # The answers to `conf` of those whose server runs.
     running: dict[int, str]
     silent: set[int]
@@ -48,7 +48,7 @@ class Roll(NamedTuple):
     def needs_vote(self) -> bool:
         """Checks whether the members with data need an empty one to form a majority."""
         members = len(self.empty) + len(self.running) + len(self.silent) + 1
-        return bool(self.running) and 2 * (len(self.running) + len(self.founders)) <= members
+        return bool(self.running) and 2 * (len(self.running) + len(self.bootstrapping)) <= members
 
 
 def members_in(text: str) -> Members:
@@ -62,7 +62,7 @@ def value_in(text: str, name: str) -> str:
 
 def membership_in(conf: str) -> Membership:
     if not (voters := members_in(conf)):
-        raise Trouble("this member has no leader")
+        raise CommandError("this member has no leader")
     return Membership(voters, value_in(conf, "version"))
 
 
@@ -85,34 +85,38 @@ def sets_aside(load_failure: str, is_filled: bool, call_roll: Callable[[], Roll]
     return bool(load_failure and is_filled and call_roll().membership())
 
 
-def becomes_founder(roll: Roll, is_founder: bool) -> bool:
-    return not roll.running and not roll.silent and not is_founder
+def joins_bootstrap(roll: Roll, is_bootstrapping: bool) -> bool:
+    return not roll.running and not roll.silent and not is_bootstrapping
 
 
-def start_of_empty(me: int, is_founder: bool, roll: Roll, declared: Declared) -> Membership | Literal["vote"]:
-    """Returns the ensemble that an empty member joins without a vote. Raises Trouble while it must wait."""
+def start_of_empty(
+    me: int, is_bootstrapping: bool, roll: Roll, declared: Declared
+) -> Membership | Literal["vote"]:
+    """Returns the ensemble that an empty member joins without a vote. Fails while it must wait."""
     if known := roll.membership():
         return known
-    if is_founder and (roll.running or (not roll.silent and roll.founders == roll.empty)):
+    if is_bootstrapping and (roll.running or (not roll.silent and roll.bootstrapping == roll.empty)):
         return "vote"
     if not roll.running and not roll.silent:
-        raise Trouble("the members are bootstrapping a new ensemble")
+        raise CommandError("the members are bootstrapping a new ensemble")
     others = declared.names(roll.silent | roll.running.keys())
     sentence = f"its disk is empty, so it waits for {others} to be ready, or to be empty too"
-    if roll.needs_vote() and not roll.silent and min(roll.empty - roll.founders | {me}) == me:
+    if roll.needs_vote() and not roll.silent and min(roll.empty - roll.bootstrapping | {me}) == me:
         sentence += ". No other disk has data, so run /opt/brokers/bin/zookeeper-node accept-loss"
-    raise Trouble(sentence)
+    raise CommandError(sentence)
 
 
 def assert_may_vote_empty(roll: Roll, given_up: Collection[str], declared: Declared) -> None:
     """Allows the vote of an empty member only while the best disk must win the election."""
     if not roll.running:
-        raise Trouble("no member with data runs, so all data would be lost: start one")
+        raise CommandError("no member with data runs, so all data would be lost: start one")
     if not roll.needs_vote():
-        raise Trouble("the members that run are a majority, and need no empty one: wait for their election")
+        raise CommandError(
+            "the members that run are a majority, and need no empty one: wait for their election"
+        )
     if any(declared.hosts[each] not in given_up for each in roll.silent):
         names = declared.names(roll.silent)
-        raise Trouble(
+        raise CommandError(
             f"writes that only {names} has would be lost: start it, or give it up by "
             f"accept-loss {names.replace(',', '')}"
         )

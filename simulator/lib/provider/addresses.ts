@@ -16,7 +16,7 @@ const HOLDERS: Readonly<Record<string, string>> = {
 };
 
 /** Why `address` cannot be had in the vSwitch; `undefined` when it can. */
-export function addressRefusal(
+export function addressError(
   cloud: Cloud,
   vswitchId: string,
   address: string,

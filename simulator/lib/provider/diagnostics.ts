@@ -23,7 +23,7 @@ export function pathMessage(path: Path): AttributePath {
   };
 }
 
-export function refusals(problems: readonly Problem[]): Diagnostic[] {
+export function rejections(problems: readonly Problem[]): Diagnostic[] {
   return problems.map(({ summary, detail, path }) => ({
     severity: ERROR,
     summary,

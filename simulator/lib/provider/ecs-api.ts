@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { accountAnswer, SERVICES } from './account-api';
 import { Cloud } from './cloud';
 import { Faults } from './faults';
-import { offeredChanges, typeRefusal } from './instance-changes';
+import { offeredChanges, typeError } from './instance-changes';
 import { permissionsOf, revoke } from './permissions';
 import { isObject, Value } from './values';
 
@@ -102,7 +102,7 @@ export class EcsApi {
     const form = await text(request);
     await this.faults.delay();
     const { status, body } = this.faults.takes('throttling')
-      ? refusal(400, 'Throttling.User', 'Request was denied due to user flow control.')
+      ? rejection(400, 'Throttling.User', 'Request was denied due to user flow control.')
       : this.answerOrFail(request, new URLSearchParams(form));
     if (this.faults.takes('lost-answer')) {
       request.socket.destroy();
@@ -116,16 +116,16 @@ export class EcsApi {
     try {
       return this.answer(request, parameters);
     } catch (error) {
-      return refusal(400, 'InvalidParameter', error instanceof Error ? error.message : String(error));
+      return rejection(400, 'InvalidParameter', error instanceof Error ? error.message : String(error));
     }
   }
 
   private answer({ headers }: IncomingMessage, parameters: Parameters): Answer {
     const { 'x-acs-action': action, authorization = '' } = headers;
     if (!authorization.startsWith('ACS3-HMAC-SHA256 Credential=LTAI-of-nobody,'))
-      return refusal(403, 'InvalidAccessKeyId.NotFound', 'Specified access key is not found.');
+      return rejection(403, 'InvalidAccessKeyId.NotFound', 'Specified access key is not found.');
     if (this.faults.denied.includes(`${SERVICES[String(headers['x-acs-version'])] ?? ''}:${String(action)}`))
-      return refusal(403, 'Forbidden.RAM', 'User not authorized to operate on the specified resource.');
+      return rejection(403, 'Forbidden.RAM', 'User not authorized to operate on the specified resource.');
     const ofAccount = accountAnswer(this.cloud, this.faults, String(action), parameters);
     if (ofAccount !== undefined) return { status: 200, body: ofAccount };
     switch (action) {
@@ -146,8 +146,8 @@ export class EcsApi {
       case 'ModifyPrepayInstanceSpec': {
         const instance = this.cloud.get(INSTANCE, parameters.get('InstanceId') ?? '')?.values ?? {};
         const type = parameters.get('InstanceType') ?? '';
-        const refused = typeRefusal(instance, action, type, this.faults);
-        if (refused !== undefined) return refusal(403, refused.code, refused.message);
+        const rejected = typeError(instance, action, type, this.faults);
+        if (rejected !== undefined) return rejection(403, rejected.code, rejected.message);
         return this.changeStopped(parameters, { instance_type: type });
       }
       case 'DescribeResourcesModification':
@@ -189,7 +189,11 @@ export class EcsApi {
           Object.fromEntries(Object.entries(tags).filter(([key]) => key !== parameters.get('TagKey.1'))),
         );
       default:
-        return refusal(404, 'InvalidAction.NotFound', `The specified action is not found: ${String(action)}`);
+        return rejection(
+          404,
+          'InvalidAction.NotFound',
+          `The specified action is not found: ${String(action)}`,
+        );
     }
   }
 
@@ -210,11 +214,15 @@ export class EcsApi {
     const [instanceId = ''] = listed(parameters, 'InstanceId');
     const content = parameters.get('CommandContent') ?? '';
     if (content.length > MOST_CONTENT)
-      return refusal(400, 'CmdContent.ExceedLimit', 'The length of the command content exceeds the limit.');
+      return rejection(400, 'CmdContent.ExceedLimit', 'The length of the command content exceeds the limit.');
     if (this.cloud.get(INSTANCE, instanceId) === undefined)
-      return refusal(404, 'InvalidInstance.NotFound', 'The specified instance does not exist.');
+      return rejection(404, 'InvalidInstance.NotFound', 'The specified instance does not exist.');
     if (!this.isRunning(instanceId))
-      return refusal(403, 'InvalidInstance.NotMatch', 'The specified instance does not meet the conditions.');
+      return rejection(
+        403,
+        'InvalidInstance.NotMatch',
+        'The specified instance does not meet the conditions.',
+      );
     const execution: ShownExecution = {
       id: `t-${randomUUID()}`,
       instanceId,
@@ -305,7 +313,7 @@ export class EcsApi {
   private changeStopped(parameters: Parameters, values: Readonly<Record<string, Value>>): Answer {
     const id = parameters.get('InstanceId') ?? '';
     if (this.cloud.get(INSTANCE, id)?.values['status'] !== 'Stopped')
-      return refusal(
+      return rejection(
         403,
         'IncorrectInstanceStatus',
         'The current status of the resource does not support it.',
@@ -327,7 +335,7 @@ export class EcsApi {
   ): Answer {
     for (const id of listed(parameters, 'ResourceId')) {
       if (this.cloud.get(INSTANCE, id) === undefined)
-        return refusal(404, 'InvalidResourceId.NotFound', 'The specified ResourceId does not exist.');
+        return rejection(404, 'InvalidResourceId.NotFound', 'The specified ResourceId does not exist.');
       this.cloud.change(INSTANCE, id, { tags: change(this.tagsOf(id)) });
     }
     return { status: 200, body: {} };
@@ -368,6 +376,6 @@ function taggedWith(parameters: Parameters): readonly (readonly [string, string]
   }
 }
 
-function refusal(status: number, code: string, message: string): Answer {
+function rejection(status: number, code: string, message: string): Answer {
   return { status, body: { Code: code, Message: message } };
 }

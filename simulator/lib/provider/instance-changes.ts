@@ -3,7 +3,7 @@ import { OFFERED } from './instance-types';
 import { ObjectValue, textOf } from './values';
 
 /** The code and message of a cloud API error. */
-export interface Refusal {
+export interface Rejection {
   readonly code: string;
   readonly message: string;
 }
@@ -12,7 +12,7 @@ export interface Refusal {
  * Returns the reason why the cloud cannot protect an instance as `wanted` asks; see "RunInstances".
  * @param before the instance, if it exists. The provider changes its protection before its payment.
  */
-export function protectionRefusal(before: ObjectValue | undefined, wanted: ObjectValue): string | undefined {
+export function protectionError(before: ObjectValue | undefined, wanted: ObjectValue): string | undefined {
   if (wanted['deletion_protection'] !== true || before?.['deletion_protection'] === true) return undefined;
   const instance = before ?? wanted;
   if (instance['instance_charge_type'] !== 'PrePaid' && !isSpot(instance)) return undefined;
@@ -20,12 +20,12 @@ export function protectionRefusal(before: ObjectValue | undefined, wanted: Objec
 }
 
 /** Returns the reason why `action` cannot change an instance's type. */
-export function typeRefusal(
+export function typeError(
   instance: ObjectValue,
   action: string,
   type: string,
   faults: Faults,
-): Refusal | undefined {
+): Rejection | undefined {
   const isSubscription = instance['instance_charge_type'] === 'PrePaid';
   if (isSpot(instance) || isSubscription !== (action === 'ModifyPrepayInstanceSpec'))
     return {

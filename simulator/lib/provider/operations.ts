@@ -5,13 +5,13 @@ import { interruptionOf, isUnseen } from './interruptions';
 import { JournalEntry, Operation } from './journal';
 import { planResource } from './plan';
 import { partsOf } from './references';
-import { deletionRefusal, refusalsOf } from './rules';
+import { deletionError, rejectionsOf } from './rules';
 import { Block } from './schema';
 import { ObjectValue, textOf } from './values';
 
 /** Two rules that say the same are one rule in the cloud: the provider sees no second. */
 const SHARED = ['alicloud_security_group_rule'];
-const PATIENCE_MILLISECONDS = 3000;
+const TIMEOUT_MILLISECONDS = 3000;
 const RETRY_MILLISECONDS = 20;
 
 /** Called with what a resource is to be, or was, when the cloud does something: waiting delays it, throwing makes it fail. */
@@ -121,12 +121,12 @@ export class Operations {
 
   /** The provider asks again while another resource is in the way, since that one may be on its way out. */
   private async untilDeletable(type: string, id: string): Promise<void> {
-    const deadline = performance.now() + PATIENCE_MILLISECONDS;
+    const deadline = performance.now() + TIMEOUT_MILLISECONDS;
     for (;;) {
-      const refusal = deletionRefusal(this.cloud, type, id);
-      if (refusal === undefined) return;
-      if (!refusal.startsWith('DependencyViolation') || performance.now() > deadline)
-        throw new Error(refusal);
+      const rejection = deletionError(this.cloud, type, id);
+      if (rejection === undefined) return;
+      if (!rejection.startsWith('DependencyViolation') || performance.now() > deadline)
+        throw new Error(rejection);
       await new Promise((resolve) => setTimeout(resolve, RETRY_MILLISECONDS));
     }
   }
@@ -140,7 +140,7 @@ export class Operations {
   }
 
   private refuse(type: string, values: ObjectValue, id?: string): void {
-    const [first] = refusalsOf(this.cloud, type, values, id);
+    const [first] = rejectionsOf(this.cloud, type, values, id);
     if (first !== undefined) throw new Error(first);
   }
 

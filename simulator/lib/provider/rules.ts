@@ -1,7 +1,7 @@
-import { addressRefusal, isWithin, overlap } from './addresses';
+import { addressError, isWithin, overlap } from './addresses';
 import { Cloud } from './cloud';
 import { constraintProblems } from './constraints';
-import { protectionRefusal } from './instance-changes';
+import { protectionError } from './instance-changes';
 import { dependentsOf, referencesOf } from './references';
 import { Problem } from './validate';
 import { ObjectValue, UNKNOWN, objectsOf, spelled, textOf, textsOf } from './values';
@@ -63,10 +63,10 @@ const RULES: Readonly<Record<string, Rule>> = {
     const before = cloud.get('alicloud_instance', id ?? '')?.values;
     return [
       isSmaller(before, values, 'system_disk_size') && TOO_SMALL,
-      protectionRefusal(before, values),
+      protectionError(before, values),
       groups.length === 0 && 'MissingParameter: security_groups must name at least one',
       foreign !== undefined && `InvalidSecurityGroupId.VPC: ${foreign} is in another VPC than the vSwitch`,
-      address === undefined ? undefined : addressRefusal(cloud, spelled(values['vswitch_id']), address, id),
+      address === undefined ? undefined : addressError(cloud, spelled(values['vswitch_id']), address, id),
       zone !== undefined && zone !== vswitch['zone_id'] && `InvalidZoneId: ${zone} is not the vSwitch's zone`,
       set !== undefined &&
         setSize(cloud, set, spelled(vswitch['zone_id']), id) >= LARGEST_DEPLOYMENT_SET &&
@@ -104,7 +104,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   alicloud_vpc_ha_vip: ({ cloud, values, id }) => {
     const address = textOf(values['ip_address']);
     return [
-      address === undefined ? undefined : addressRefusal(cloud, spelled(values['vswitch_id']), address, id),
+      address === undefined ? undefined : addressError(cloud, spelled(values['vswitch_id']), address, id),
     ];
   },
   alicloud_slb_load_balancer: ({ cloud, values, id }) => {
@@ -114,9 +114,7 @@ const RULES: Readonly<Record<string, Rule>> = {
       values['address_type'] === 'intranet' &&
         vswitch === undefined &&
         'an intranet load balancer needs vswitch_id',
-      address === undefined || vswitch === undefined
-        ? undefined
-        : addressRefusal(cloud, vswitch, address, id),
+      address === undefined || vswitch === undefined ? undefined : addressError(cloud, vswitch, address, id),
     ];
   },
   alicloud_slb_listener: ({ values }) => [
@@ -145,7 +143,7 @@ const RULES: Readonly<Record<string, Rule>> = {
         const address = textOf(zone['private_ipv4_address']);
         return address === undefined
           ? undefined
-          : addressRefusal(cloud, spelled(zone['vswitch_id']), address, id);
+          : addressError(cloud, spelled(zone['vswitch_id']), address, id);
       }),
     ];
   },
@@ -157,17 +155,17 @@ export function configurationProblems(type: string, values: ObjectValue): Proble
 }
 
 /** Why the cloud's API does not create or update the resource. `id`: of the resource that is updated. */
-export function refusalsOf(cloud: Cloud, type: string, values: ObjectValue, id?: string): string[] {
+export function rejectionsOf(cloud: Cloud, type: string, values: ObjectValue, id?: string): string[] {
   const missing = referencesOf(type, values)
     .filter((reference) => cloud.get(reference.type, reference.id) === undefined)
     .map(({ attribute, id: wanted }) => `${attribute} ${wanted} does not exist`);
   const constraints = configurationProblems(type, values).map(({ summary }) => summary);
   const rules = RULES[type]?.({ cloud, values, id }) ?? [];
-  return [...missing, ...constraints, ...rules.filter((refusal) => typeof refusal === 'string')];
+  return [...missing, ...constraints, ...rules.filter((rejection) => typeof rejection === 'string')];
 }
 
 /** Why the cloud's API does not delete the resource. */
-export function deletionRefusal(cloud: Cloud, type: string, id: string): string | undefined {
+export function deletionError(cloud: Cloud, type: string, id: string): string | undefined {
   const values = cloud.get(type, id)?.values ?? {};
   const guarded =
     values['deletion_protection'] === true ||

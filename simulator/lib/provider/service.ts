@@ -1,7 +1,7 @@
 import { Cloud } from './cloud';
 import { readDataSource } from './data-sources';
 import { gathered } from './gathered';
-import { Diagnostic, AttributePath, failure, pathMessage, refusals } from './diagnostics';
+import { Diagnostic, AttributePath, failure, pathMessage, rejections } from './diagnostics';
 import { HalfDone, Operations } from './operations';
 import { planResource } from './plan';
 import { configurationProblems } from './rules';
@@ -76,7 +76,7 @@ export class ProviderService {
 
   private prepare(config: DynamicValue): Answer {
     const values = decodeObject(config) ?? {};
-    return { prepared_config: config, diagnostics: refusals(validateBlock(this.schema.provider, values)) };
+    return { prepared_config: config, diagnostics: rejections(validateBlock(this.schema.provider, values)) };
   }
 
   private configure(config: DynamicValue): Answer {
@@ -91,11 +91,11 @@ export class ProviderService {
   private validateResource({ type_name: type, config }: Config): Answer {
     const values = decodeObject(config) ?? {};
     const problems = [...validateBlock(this.resource(type), values), ...configurationProblems(type, values)];
-    return { diagnostics: refusals(problems) };
+    return { diagnostics: rejections(problems) };
   }
 
   private validateDataSource({ type_name: type, config }: Config): Answer {
-    return { diagnostics: refusals(validateBlock(this.dataSource(type), decodeObject(config) ?? {})) };
+    return { diagnostics: rejections(validateBlock(this.dataSource(type), decodeObject(config) ?? {})) };
   }
 
   private upgrade({ type_name: type, raw_state: raw }: RawResource): Answer {

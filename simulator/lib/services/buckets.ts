@@ -48,9 +48,9 @@ export class Buckets {
     const [, bucket = '', ...key] = (request.url ?? '').split('/');
     const { faults } = this.cloud;
     const isMainland = /\/cn-(?!hongkong)[\w-]+\/oss\//.test(request.headers.authorization ?? '');
-    if (faults.has('no-oss')) refuse(response, 403, 'UserDisable');
+    if (faults.has('no-oss')) reject(response, 403, 'UserDisable');
     else if (bucket === '') response.end('<ListAllMyBucketsResult/>');
-    else if (isMainland && faults.has('no-public-oss')) refuse(response, 400, 'PublicEndpointForbidden');
+    else if (isMainland && faults.has('no-public-oss')) reject(response, 400, 'PublicEndpointForbidden');
     else this.serve(request, response, bucket, key.join('/'), request.headers.authorization !== undefined);
   }
 
@@ -78,11 +78,11 @@ export class Buckets {
   ): void {
     const file = join(this.folder, bucket, createHash('sha256').update(key).digest('hex'));
     const drop = (): void => void response.destroy();
-    if (!this.cloud.resources(BUCKET).some(({ id }) => id === bucket)) refuse(response, 404, 'NoSuchBucket');
-    else if (!isAllowed) refuse(response, 403, 'AccessDenied');
+    if (!this.cloud.resources(BUCKET).some(({ id }) => id === bucket)) reject(response, 404, 'NoSuchBucket');
+    else if (!isAllowed) reject(response, 403, 'AccessDenied');
     else if (request.method === 'PUT') store(request, response, file).catch(drop);
     else if (request.method === 'DELETE') remove(response, file);
-    else if (!existsSync(file)) refuse(response, 404, 'NoSuchKey');
+    else if (!existsSync(file)) reject(response, 404, 'NoSuchKey');
     else send(request, response, file).catch(drop);
   }
 
@@ -125,7 +125,7 @@ async function store(request: IncomingMessage, response: ServerResponse, file: s
     await written;
     const digest = md5.digest('base64');
     if ((request.headers['content-md5'] ?? digest) !== digest) {
-      refuse(response, 400, 'InvalidDigest');
+      reject(response, 400, 'InvalidDigest');
       return;
     }
     const metadata = Object.entries(request.headers).filter(([name]) => name.startsWith('x-oss-meta-'));
@@ -152,6 +152,6 @@ function remove(response: ServerResponse, file: string): void {
   response.writeHead(204).end();
 }
 
-function refuse(response: ServerResponse, status: number, code: string): void {
+function reject(response: ServerResponse, status: number, code: string): void {
   response.writeHead(status, { connection: 'close' }).end(`<Error><Code>${code}</Code></Error>`);
 }

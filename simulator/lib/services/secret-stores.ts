@@ -15,14 +15,14 @@ export class SecretStores {
 
   public answer({ headers, query }: HttpRequest): Answer {
     if (!this.isKnown(String(headers['x-acs-security-token'])))
-      return refusal(403, 'InvalidSecurityToken.Malformed');
+      return rejection(403, 'InvalidSecurityToken.Malformed');
     switch (headers['x-acs-action']) {
       case 'GetSecretValue':
         return this.secretValue(query);
       case 'GetSecretParameter':
         return this.secretParameter(query);
       default:
-        return refusal(404, 'InvalidAction.NotFound');
+        return rejection(404, 'InvalidAction.NotFound');
     }
   }
 
@@ -34,7 +34,7 @@ export class SecretStores {
         (values) =>
           values['secret_name'] === name && (version ?? values['version_id']) === values['version_id'],
       );
-    if (secret === undefined) return refusal(404, 'Forbidden.ResourceNotFound');
+    if (secret === undefined) return rejection(404, 'Forbidden.ResourceNotFound');
     return {
       status: 200,
       body: {
@@ -52,7 +52,7 @@ export class SecretStores {
     const parameter = this.cloud
       .resources('alicloud_oos_secret_parameter')
       .find(({ values }) => values['secret_parameter_name'] === name);
-    if (parameter === undefined) return refusal(404, 'EntityNotExists.Parameter');
+    if (parameter === undefined) return rejection(404, 'EntityNotExists.Parameter');
     const shown = decrypted === 'true' ? { Value: spelled(parameter.values['value']) } : {};
     return {
       status: 200,
@@ -64,6 +64,6 @@ export class SecretStores {
   }
 }
 
-function refusal(status: number, code: string): Answer {
+function rejection(status: number, code: string): Answer {
   return { status, body: { Code: code, Message: code, RequestId: randomUUID() } };
 }

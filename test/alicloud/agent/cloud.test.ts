@@ -64,9 +64,9 @@ describe('an instance', () => {
   it('retries the start while the cloud is still preparing its new disk', async () => {
     vi.useFakeTimers();
     const api = instanceApi();
-    let refusals = 3;
+    let rejections = 3;
     const busy = new FakeApi(async (action, parameters) => {
-      if (action === 'StartInstance' && refusals-- > 0)
+      if (action === 'StartInstance' && rejections-- > 0)
         throw new AgentError(`${action}: IncorrectInstanceStatus`);
       return api.request(action, parameters);
     });
@@ -152,11 +152,11 @@ describe('the first boot of a machine', () => {
     const silent = new FakeApi(() => ({ InstanceCloudAssistantStatusSet: {} }));
     const machine = new Machine(new CloudAssistant(silent), 'app-1', 'i-1');
     const io = { print: () => undefined, now: () => Date.now(), pause: () => Promise.resolve() };
-    const refused = expect(awaitFirstBoot(machine, 'true', io)).rejects.toThrow(
+    const rejected = expect(awaitFirstBoot(machine, 'true', io)).rejects.toThrow(
       'app-1: the Cloud Assistant agent did not respond within 600 s: check in the ECS console that the machine has booted',
     );
     await vi.advanceTimersByTimeAsync(605_000);
-    await refused;
+    await rejected;
   });
 
   /** An agent that is reported as online, and ends each command with `result`. */
@@ -180,7 +180,7 @@ describe('the first boot of a machine', () => {
       700,
       'app-1: the Cloud Assistant agent did not respond within 600 s',
     ],
-  ])('%s', async (_, seconds, refusal) => {
+  ])('%s', async (_, seconds, rejection) => {
     vi.useFakeTimers();
     const booted = Date.now() + seconds * 1000;
     const api = agent(() =>
@@ -194,8 +194,8 @@ describe('the first boot of a machine', () => {
       (error: unknown) => String(error),
     );
     await vi.advanceTimersByTimeAsync(610_000);
-    if (refusal === undefined) expect(await ended).toBeUndefined();
-    else expect(await ended).toContain(refusal);
+    if (rejection === undefined) expect(await ended).toBeUndefined();
+    else expect(await ended).toContain(rejection);
   });
 
   it('is continued by the roll-out if its services are not running', async () => {

@@ -83,7 +83,7 @@ describe('the ECS API', () => {
   it.each([
     ['a gateway with a page', 502, '<html>Bad Gateway</html>'],
     ['a gateway with nothing', 504, ''],
-    ['trouble of its own', 503, { Code: 'SystemBusy', Message: 'Try again later.' }],
+    ['a server error', 503, { Code: 'SystemBusy', Message: 'Try again later.' }],
     ['an earlier request that it is at', 400, { Code: 'IdempotentProcessing', Message: 'In progress.' }],
     ['something that is done to the instance', 403, { Code: 'InvalidOperation.Conflict', Message: 'Busy.' }],
   ])('is retried after %s', async (_, status, body) => {

@@ -18,7 +18,7 @@ export class FakeApi implements IEcsApi {
 export const TYPE = 'ecs.g8i.large';
 
 /** An instance that accepts all requests, except a type change if `refusal` is set. */
-export function instanceApi(refusal?: Error, InstanceChargeType = 'PostPaid'): FakeApi {
+export function instanceApi(rejection?: Error, InstanceChargeType = 'PostPaid'): FakeApi {
   const now = {
     Status: 'Running',
     InstanceType: TYPE,
@@ -30,7 +30,7 @@ export function instanceApi(refusal?: Error, InstanceChargeType = 'PostPaid'): F
     if (action === 'StopInstance') now.Status = 'Stopped';
     if (action === 'StartInstance') now.Status = 'Running';
     if (action.endsWith('InstanceSpec')) {
-      if (refusal !== undefined) throw refusal;
+      if (rejection !== undefined) throw rejection;
       now.InstanceType = String(parameters['InstanceType']);
     }
     if (action === 'ReplaceSystemDisk')

@@ -62,7 +62,7 @@ class FullEngine extends Engine {
 let stored: { body: Buffer; readonly headers: IncomingHttpHeaders } | undefined;
 let asked: IncomingHttpHeaders;
 /** Responses that are sent before the correct ones. */
-let refusals: (readonly [method: string, status: number, code: string])[];
+let rejections: (readonly [method: string, status: number, code: string])[];
 let host: string;
 
 const server = createServer((request, response) => {
@@ -70,9 +70,9 @@ const server = createServer((request, response) => {
     const { method, url = '', headers } = request;
     if (url in METADATA) return response.end(METADATA[url]);
     asked = headers;
-    const refusal = refusals[0]?.[0] === method ? refusals.shift() : undefined;
-    if (refusal === undefined && method === 'PUT') stored = { body, headers };
-    const [, status, code] = refusal ?? (stored && url.endsWith(KEY) ? [] : [method, 404, 'NoSuchKey']);
+    const rejection = rejections[0]?.[0] === method ? rejections.shift() : undefined;
+    if (rejection === undefined && method === 'PUT') stored = { body, headers };
+    const [, status, code] = rejection ?? (stored && url.endsWith(KEY) ? [] : [method, 404, 'NoSuchKey']);
     if (status !== undefined)
       return response.writeHead(status).end(`<Code>${code}</Code><Token>${KEYS.securityToken}</Token>`);
     for (const [name, value = ''] of Object.entries(stored?.headers ?? {}))
@@ -86,7 +86,7 @@ beforeAll(async () => {
   host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
 });
 beforeEach(() => {
-  [stored, refusals] = [undefined, []];
+  [stored, rejections] = [undefined, []];
 });
 afterAll(() => void server.close());
 
@@ -143,7 +143,7 @@ describe('the upload of images', () => {
   });
 
   it('sends it again after an error of the server', async () => {
-    refusals = [['PUT', 503, 'ServiceUnavailable']];
+    rejections = [['PUT', 503, 'ServiceUnavailable']];
     await upload();
     expect(gunzipSync(stored?.body ?? '').toString()).toContain(NAME);
   });
@@ -153,7 +153,7 @@ describe('the upload of images', () => {
     ['AccessDenied', 'needs oss:GetObject and oss:PutObject'],
     ['NoSuchBucket', 'Create it in cn-hangzhou'],
   ])('names the fix for %s', async (code, way) => {
-    refusals = [['GET', 403, code]];
+    rejections = [['GET', 403, code]];
     await expect(upload()).rejects.toThrow(way);
   });
 
@@ -201,7 +201,7 @@ describe("a machine's download", () => {
   });
 
   it('reports an error without the token', async () => {
-    refusals = [['GET', 403, 'AccessDenied']];
+    rejections = [['GET', 403, 'AccessDenied']];
     const { output } = await fetchImage();
     expect(output).toContain("AccessDenied: allow the machine's RAM role oss:GetObject");
     expect(output).not.toContain(KEYS.securityToken);

@@ -16,7 +16,7 @@ const PROGRAM = `
 import gzip, io, struct, tarfile, tempfile, zlib
 from pathlib import Path
 import zookeeper_backup_files as stored
-from node_command import Trouble
+from node_command import CommandError
 def content(name, rows):
     if isinstance(rows, str):
         return bytes.fromhex(rows)
@@ -41,8 +41,8 @@ with tempfile.TemporaryDirectory() as folder:
         logs = [path.open("rb") for path in Path(folder).glob("log.*") if path.name not in given["files"]]
         added = [(f"{it.zxid:x}", it.kind, it.session & 255) for log in logs for it in stored.transactions(log)]
         answer({"epoch": epoch, "added": added})
-    except Trouble as trouble:
-        answer(str(trouble))`;
+    except CommandError as error:
+        answer(str(error))`;
 
 const restored = (files: Files, { withoutLogs = false, time = 1 } = {}): unknown =>
   python('zookeeper', PROGRAM, { files, withoutLogs, time });

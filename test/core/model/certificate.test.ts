@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assertKeyFits, dateWarningOf, knownCertificateOf } from '../../../lib/core/model/certificate';
 import { Secret } from '../../../lib/core/secret';
 import { Authority } from '../../certificates/authority';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 
 const folder = mkdtempSync(join(tmpdir(), 'brokers-certificates-'));
 const authority = new Authority('own');
@@ -39,7 +39,7 @@ describe('a key in a file', () => {
     ['a chain in the wrong order', authority.certificate + cert],
     ['another certificate in a file', fileWith(authority.certificate)],
   ])('is rejected for %s', (_, certificate) => {
-    expect(refusalOf(checking(certificate, fileWith(key)))).toContain(
+    expect(errorOf(checking(certificate, fileWith(key)))).toContain(
       'tls.key must belong to the first certificate of tls.certificate',
     );
   });
@@ -48,7 +48,7 @@ describe('a key in a file', () => {
     ['cut short', key.slice(0, 120)],
     ['in UTF-16', Buffer.from(`\uFEFF${key}`, 'utf16le')],
   ])('is rejected when it is %s, without being quoted', (_, content) => {
-    const message = refusalOf(checking(cert, fileWith(content)));
+    const message = errorOf(checking(cert, fileWith(content)));
     expect(message).toContain('tls.key must be a private key in PEM');
     expect(message).not.toContain(key.split('\n')[1]);
   });

@@ -5,27 +5,27 @@ import { ValidationError } from '../../../lib/core/model/errors';
 import { problemsIn } from '../../../lib/core/model/problems';
 import { Problems } from '../../../lib/core/model/problem-collector';
 
-function refuse(problem: string): never {
+function reject(problem: string): never {
   throw new ValidationError('it', problem);
 }
 
-function messageOf(work: (refusals: Problems) => unknown): string {
+function messageOf(work: (rejections: Problems) => unknown): string {
   return problemsIn(() => Problems.gather('it', work)).join();
 }
 
 describe('Problems', () => {
   it('returns the result when there is no problem', () => {
-    expect(Problems.gather('it', (refusals) => refusals.each([1, 2], (n) => 2 * n))).toEqual([2, 4]);
+    expect(Problems.gather('it', (rejections) => rejections.each([1, 2], (n) => 2 * n))).toEqual([2, 4]);
   });
 
   it('reports a single problem as an ordinary error', () => {
-    expect(messageOf((refusals) => refusals.each(['a', 'a'], refuse))).toBe('it: a');
+    expect(messageOf((rejections) => rejections.each(['a', 'a'], reject))).toBe('it: a');
   });
 
   it('lists the problems of nested collectors and the final error, flattened and in order', () => {
-    const message = messageOf((refusals) => {
-      refusals.add('a');
-      refusals.attempt(() => Problems.gather('it', (inner) => inner.each(['b', 'c'], refuse)));
+    const message = messageOf((rejections) => {
+      rejections.add('a');
+      rejections.attempt(() => Problems.gather('it', (inner) => inner.each(['b', 'c'], reject)));
       throw new ValidationError('other', 'd');
     });
     expect(message).toBe('it: 4 problems:\n  - a\n  - b\n  - c\n  - other: d');
@@ -33,7 +33,7 @@ describe('Problems', () => {
 
   it('stays short, and keeps both ends of a long message', () => {
     const problems = Array.from({ length: 100 }, (_, n) => `rule ${n} ${'x'.repeat(600)}: way out`);
-    const lines = messageOf((refusals) => refusals.each(problems, refuse)).split('\n');
+    const lines = messageOf((rejections) => rejections.each(problems, reject)).split('\n');
     expect(lines).toHaveLength(42);
     expect(lines[1]).toMatch(/^ {2}- rule 0 x{243} … x{241}: way out$/);
     expect(lines.at(-1)).toBe('  and 60 more');
@@ -41,21 +41,21 @@ describe('Problems', () => {
 
   it('lets other errors through', () => {
     expect(() =>
-      Problems.gather('it', (refusals) => refusals.attempt(() => String(JSON.parse('{')))),
+      Problems.gather('it', (rejections) => rejections.attempt(() => String(JSON.parse('{')))),
     ).toThrow(SyntaxError);
   });
 });
 
 describe('properties', () => {
   it('are reported in one error, from parsing to rendering', () => {
-    const message = messageOf((refusals) => {
-      const given = givenProperties(refusals, { settings: { 'a b': 1, port: 2 } }, [
+    const message = messageOf((rejections) => {
+      const given = givenProperties(rejections, { settings: { 'a b': 1, port: 2 } }, [
         'oops',
         'x=1',
         'x=2',
         'id=7',
       ]);
-      return renderProperties(refusals, { port: 1, id: 7 }, given);
+      return renderProperties(rejections, { port: 1, id: 7 }, given);
     });
     expect(message.split('\n  - ').slice(1)).toEqual([
       expect.stringContaining('got "oops"'),

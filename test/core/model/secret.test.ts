@@ -1,6 +1,6 @@
 import { Secret } from '../../../lib/core/secret';
 import { assertNoPlaceholder, assertSecret, secretPlaceholder } from '../../../lib/core/model/secret';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 
 describe('secrets in files', () => {
   it('are placeholders that say how to escape the value', () => {
@@ -19,7 +19,7 @@ describe('secrets in files', () => {
   });
 
   it('are rejected as plain text, without repeating it', () => {
-    const message = refusalOf(() => {
+    const message = errorOf(() => {
       assertSecret('cluster', 'administrator.password', 'hunter2');
     });
     expect(message).toContain('administrator.password must be a Secret, got plain text: use Secret.generate');
@@ -32,7 +32,7 @@ describe('secrets in files', () => {
       () => {
         assertSecret('cluster', 'password', candidate);
       };
-    const message = refusalOf(check({ value: 'hunter2' }));
+    const message = errorOf(check({ value: 'hunter2' }));
     expect(message).toContain('cluster: password must be a Secret, got plain text: use');
     expect(message).not.toContain('hunter2');
     expect(check({ value: undefined })).toThrow('password must be a Secret, got plain text');

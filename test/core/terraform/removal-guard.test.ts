@@ -9,7 +9,7 @@ interface Synthesised {
 }
 
 /** The block of earlier releases is moved to this one. */
-const FORMER = { from: 'terraform_data.deletion-protection', to: 'terraform_data.deletionProtection' };
+const PREVIOUS = { from: 'terraform_data.deletion-protection', to: 'terraform_data.deletionProtection' };
 
 /** A stack of things with their protection, by construct id. */
 function guarded(things: Readonly<Record<string, boolean>>): Synthesised {
@@ -29,7 +29,7 @@ describe('a removal guard', () => {
       for_each: '${toset(["place/one (thing)","place/two (thing)"])}',
       lifecycle: { prevent_destroy: true },
     });
-    expect(moved).toEqual([FORMER]);
+    expect(moved).toEqual([PREVIOUS]);
   });
 
   it('stays when nothing is protected any more, and releases the existing instances', () => {
@@ -39,7 +39,7 @@ describe('a removal guard', () => {
       lifecycle: { prevent_destroy: true },
     });
     expect(moved).toEqual([
-      FORMER,
+      PREVIOUS,
       {
         from: 'terraform_data.deletionProtection["place/one (thing)"]',
         to: 'terraform_data.deletionProtection-released["place/one (thing)"]',

@@ -63,9 +63,9 @@ describe('a rename', () => {
       });
     const state = new GuardedState();
     expect(await state.apply(named('servers', 'cache'))).toBe('');
-    const refusal = await state.apply(named('machines', 'cache'));
-    expect(refusal).toContain('This plan removes a platform and adds machines.');
-    expect(refusal).not.toContain('removes a cluster');
+    const rejection = await state.apply(named('machines', 'cache'));
+    expect(rejection).toContain('This plan removes a platform and adds machines.');
+    expect(rejection).not.toContain('removes a cluster');
     expect(await state.apply(named('servers', 'cache', 'site'))).toContain('and adds site/servers.');
     expect(await state.apply(named('servers', 'sessions'))).toContain('removes a cluster and adds sessions.');
     state.folder.write(named('servers', 'cache', 'Default'));

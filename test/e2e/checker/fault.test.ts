@@ -83,7 +83,7 @@ describe('a fault', () => {
       const { begin } = require('./test/e2e/checker/fault.js');
       begin({ target: 'a file', inject: [], heal: [${JSON.stringify(heal)}] }).then(() => { ${ending} });
       setTimeout(() => undefined, 20_000);`;
-    for (const name of ['test/e2e/checker/fault', 'scripts/command', 'scripts/patience']) compile(name);
+    for (const name of ['test/e2e/checker/fault', 'scripts/command', 'scripts/time-limit']) compile(name);
     const ended = spawnSync(process.execPath, ['-e', program], { cwd: directory, encoding: 'utf8' });
     expect(ended).toMatchObject({ status: code, signal, stderr: '' });
     expect(existsSync(join(directory, 'healed'))).toBe(true);

@@ -6,7 +6,7 @@ import { Consumer } from './consumer';
 import { CheckerEvent, Roster } from './events';
 import { begin, end, Fault } from './fault';
 import { Findings } from './findings';
-import { Ledger } from './ledger';
+import { MessageLog } from './message-log';
 import { Publisher } from './publisher';
 import { PlannedFault, schedule } from './schedule';
 
@@ -61,7 +61,7 @@ class Run {
   private readonly publishers: readonly IPublisher[];
   private readonly consumers: readonly { readonly consumer: IConsumer; readonly group: ConsumerGroup }[];
   private readonly roster: Roster;
-  private readonly ledger: Ledger;
+  private readonly ledger: MessageLog;
   private readonly healSeconds: number;
   private readonly working: Promise<void>[] = [];
 
@@ -77,7 +77,7 @@ class Run {
       })),
       consumers: consuming.map(({ group, audience = 'all' }) => ({ group, audience })),
     };
-    this.ledger = new Ledger(this.roster);
+    this.ledger = new MessageLog(this.roster);
     const { clients = RABBITMQ, healSeconds = HEAL_SECONDS } = props;
     this.healSeconds = healSeconds;
     this.publishers = publishing.map((group, number) => clients.publisher(id, number, group, observer));

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DelayedMessage, DelayQueue, DelayQueueOptions, Lease } from '../../../examples/clients/delay-queue';
 import { eventually } from '../../../scripts/command';
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { clientsOfEachTest, emptied, RedisLogin, until } from './redis-clients';
 
 const HOUR_MILLISECONDS = 3_600_000;

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DelayQueue } from '../../../examples/clients/delay-queue';
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { PHASES } from './mortal-worker';
 import { ClientProcess, clientsOfEachTest, emptied, RedisLogin } from './redis-clients';
-import { ledgerOf, repeatedIn, startWorker, timed } from './worker-ledger';
+import { ledgerOf, repeatedIn, startWorker, timed } from './worker-log';
 
 const QUEUE = 'killed';
 const MESSAGES = 100_000;

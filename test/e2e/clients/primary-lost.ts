@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { DelayQueue } from '../../../examples/clients/delay-queue';
 import { Once } from '../../../examples/clients/idempotent-consumer';
 import { eventually, run } from '../../../scripts/command';
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { begin, end, Fault } from '../checker/fault';
 import { kill, killAll } from '../checker/host-faults';
 import { cutOff } from '../checker/network-cut';
 import { clientsOfEachTest, emptied, RedisLogin, until } from './redis-clients';
-import { ledgerOf, repeatedIn, startWorker, timed } from './worker-ledger';
+import { ledgerOf, repeatedIn, startWorker, timed } from './worker-log';
 
 const HOUR_MILLISECONDS = 3_600_000;
 const STEP_MILLISECONDS = 20;

@@ -81,7 +81,7 @@ function servingSteps(life: LifeCycle): void {
   smokeStep('rejects a wrong password', async () => {
     const { row } = life.cluster;
     const login = await life.cluster.loginOf('app');
-    expect(await row.refusalOf({ ...login, password: 'wrong' })).toMatch(row.wrongPassword);
+    expect(await row.errorOf({ ...login, password: 'wrong' })).toMatch(row.wrongPassword);
   });
 }
 
@@ -90,9 +90,9 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const { cluster } = life;
     const leaver = await cluster.loginOf('leaver');
     // A server may now have the user in its cache.
-    expect(await cluster.row.refusalOf(leaver)).toBeUndefined();
+    expect(await cluster.row.errorOf(leaver)).toBeUndefined();
     await cluster.underTraffic('other users', () => expectAsAnnounced(life, { users: ['app', 'late'] }));
-    expect(await cluster.row.refusalOf(leaver)).toMatch(cluster.row.wrongPassword);
+    expect(await cluster.row.errorOf(leaver)).toMatch(cluster.row.wrongPassword);
     await cluster.expectRoundTrip('late');
   });
 
@@ -122,7 +122,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const { cluster } = life;
     const { pairs, tls } = cluster;
     const [shown, weak] = [await cluster.shown(), { ...tls, shown: pairs.issue('weak', RSA_1024) }];
-    expect(await cluster.refusalOf({ tls: weak })).toMatch(/tls is rejected: .*key too weak/);
+    expect(await cluster.errorOf({ tls: weak })).toMatch(/tls is rejected: .*key too weak/);
     expect(await cluster.shown()).toEqual(shown);
     await cluster.toldOf({ tls });
   });
@@ -133,8 +133,8 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const seen = (): Promise<unknown> => Promise.all([cluster.shown(), site.restartsOf(servers)]);
     const before = await seen();
     await cluster.underTraffic('a revert', async () => {
-      const refusal = await cluster.refusalOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
-      expect(refusal).toContain('the previous certificate was restored');
+      const rejection = await cluster.errorOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
+      expect(rejection).toContain('the previous certificate was restored');
       expect(await seen()).toEqual(before);
       await cluster.toldOf({ tls });
     });

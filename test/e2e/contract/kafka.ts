@@ -51,6 +51,6 @@ export const ROW: Row = {
   drifted: [/permission All of user app on topic \* is not declared/],
   tlsPorts: [9092],
   client: (login) => kafkaClient(loginOf(login), 'orders'),
-  refusalOf: async (login) => (await roundTrip(loginOf(login), 'orders')).error,
+  errorOf: async (login) => (await roundTrip(loginOf(login), 'orders')).error,
   wrongPassword: /SaslAuthenticationException/,
 };

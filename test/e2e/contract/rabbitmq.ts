@@ -48,7 +48,7 @@ export const ROW: Row = {
   tlsPorts: [5671, 15_671],
   client: (login, consumeAfter) =>
     rabbitMqClient(accessOf(login), 'orders', consumeAfter && { consumeAfter }),
-  refusalOf: (login) => {
+  errorOf: (login) => {
     const connection = open(accessOf(login), 30_000);
     return reasonOf(once(connection, 'connection')).finally(() => {
       connection.unsafeDestroy();

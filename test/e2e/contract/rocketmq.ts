@@ -62,7 +62,7 @@ export const ROW: Row = {
   drifted: [/permission of user app on Topic:\* is not declared/, /consumer group orders is missing/],
   tlsPorts: [8080, 8081],
   client: (login, recovered) => rocketMqClient(login, 'orders', recovered),
-  refusalOf: (login) => reasonOf(logIn(login)),
+  errorOf: (login) => reasonOf(logIn(login)),
   // The client does not say why a proxy rejects it.
   wrongPassword: /Failed to fetch topic routes/,
 };

@@ -82,7 +82,7 @@ export interface Row {
    */
   readonly client: (login: Login, recovered?: Promise<unknown>) => ITrafficClient;
   /** Logs in with a real client. Resolves to the reason of a rejection. */
-  readonly refusalOf: (login: Login) => Promise<string | undefined>;
+  readonly errorOf: (login: Login) => Promise<string | undefined>;
   /** Matches the reason for a wrong password. */
   readonly wrongPassword: RegExp;
 }

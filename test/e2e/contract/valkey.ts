@@ -51,6 +51,6 @@ export const ROW: Row = {
   drifted: [/user app has different permissions/, /appendfsync is no, but the code declares always/],
   tlsPorts: [TLS_PORT, 26_380],
   client: (login, recovered) => valkeyClient(loginOf(login), recovered ? 'replica' : 'primary'),
-  refusalOf: (login) => reasonOf(ask(loginOf(login), 'PING')),
+  errorOf: (login) => reasonOf(ask(loginOf(login), 'PING')),
   wrongPassword: /WRONGPASS/,
 };

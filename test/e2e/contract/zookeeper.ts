@@ -39,7 +39,7 @@ export const ROW: Row = {
   drifted: [/-[23] has no vote/],
   tlsPorts: [2181],
   client: ({ endpoint: servers, user, password }) => zooKeeperClient({ servers, user, password }),
-  refusalOf: async ({ endpoint: servers, user, password }) =>
+  errorOf: async ({ endpoint: servers, user, password }) =>
     (await roundTrip({ servers, user, password })).error,
   wrongPassword: /Auth/,
 };

@@ -1,7 +1,7 @@
 import { describeMachines } from './machines';
 import { EcsProd } from './prod';
 import { describeRepairs } from './repairs';
-import { describeTrouble } from './trouble';
+import { describeFailingDeploys } from './failing-deploys';
 
 let prod: EcsProd;
 
@@ -24,7 +24,7 @@ describe('an environment', () => {
 
 describeMachines(() => prod);
 describeRepairs(() => prod);
-describeTrouble(() => prod);
+describeFailingDeploys(() => prod);
 
 describe('an environment that is destroyed after all that', () => {
   it('leaves nothing', async () => {

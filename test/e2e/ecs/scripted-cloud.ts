@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import { run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
 import { AlicloudProvider, CloudMachines, startAlicloudProvider } from '../../../simulator/lib';
-import { WaysInSettings } from '../apps/ways-in';
+import { IngressSettings } from '../apps/ingress';
 import { TerraformFolder } from '../support/terraform';
 
 const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export({
@@ -19,14 +19,14 @@ const COMMAND = /^set -- \d+ (.*) (?:plain|sealed)(?: \S+)*\n#!/ms;
 const CLUSTER_ID = /# rollout-cluster-id\nset -- (inspect|store|record) (\S+) \S+ \W*(\w+ \w+\n[^']*)?/;
 
 /** Makes the events that match fail. */
-export interface Refusal {
+export interface Rejection {
   readonly of: RegExp;
   /** Exit code of a command. @default 1 */
   readonly code?: number;
 }
 
 /**
- * Deploys the app `ways-in` with Terraform and the agent, to a cloud whose machines run no brokers. Their
+ * Deploys the app `ingress` with Terraform and the agent, to a cloud whose machines run no brokers. Their
  * commands succeed unless a test makes them fail.
  */
 export class ScriptedCloud {
@@ -36,7 +36,7 @@ export class ScriptedCloud {
    */
   public events: string[] = [];
   /** Also matches an operation before the cloud begins it. */
-  public refusals: readonly Refusal[] = [];
+  public rejections: readonly Rejection[] = [];
   public app = join(ROOT, 'dist/test/e2e/app.js');
   private readonly folder = new TerraformFolder();
   private readonly hosts = new Map<string, string>();
@@ -55,7 +55,7 @@ export class ScriptedCloud {
     };
     this.started = await startAlicloudProvider({
       before: (operation, values) => {
-        if (this.refusalOf(this.eventOf(operation, values))) throw new Error('ServiceIsConfiguring');
+        if (this.errorOf(this.eventOf(operation, values))) throw new Error('ServiceIsConfiguring');
       },
       after: (operation, values) => {
         if (operation.type === 'alicloud_instance') this.hosts.set(operation.id, operation.name);
@@ -72,12 +72,12 @@ export class ScriptedCloud {
   }
 
   /** Returns Terraform's output on one line. @param replaced hosts whose machines are replaced */
-  public deploy(settings: WaysInSettings, ...replaced: readonly string[]): Promise<string> {
+  public deploy(settings: IngressSettings, ...replaced: readonly string[]): Promise<string> {
     return this.apply(0, settings, replaced);
   }
 
   /** Expects `deploy` to fail. */
-  public failingDeploy(settings: WaysInSettings, ...replaced: readonly string[]): Promise<string> {
+  public failingDeploy(settings: IngressSettings, ...replaced: readonly string[]): Promise<string> {
     return this.apply(1, settings, replaced);
   }
 
@@ -103,12 +103,12 @@ export class ScriptedCloud {
 
   private async apply(
     expected: number,
-    settings: WaysInSettings,
+    settings: IngressSettings,
     replaced: readonly string[],
   ): Promise<string> {
     const { directory } = this.folder;
     writeFileSync(join(directory, 'settings.json'), JSON.stringify(settings));
-    const synth = await run(process.execPath, [this.app, 'ways-in'], { cwd: directory });
+    const synth = await run(process.execPath, [this.app, 'ingress'], { cwd: directory });
     expect(synth.code, synth.output).toBe(0);
     cpSync(join(directory, 'cdktf.out/stacks/local'), directory, { recursive: true });
     const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
@@ -130,8 +130,8 @@ export class ScriptedCloud {
     return `${operation} ${type} ${text.replace(/\bi-\w+/g, (id) => this.hosts.get(id) ?? id)}`;
   }
 
-  private refusalOf(event: string): Refusal | undefined {
-    return this.refusals.find(({ of }) => of.test(event));
+  private errorOf(event: string): Rejection | undefined {
+    return this.rejections.find(({ of }) => of.test(event));
   }
 
   private machines(): CloudMachines {
@@ -155,14 +155,14 @@ export class ScriptedCloud {
     if (command === undefined) return KEY;
     const event = `${host}: ${command}`;
     this.events.push(event);
-    const refusal = this.refusalOf(event);
-    const fails = refusal !== undefined;
+    const rejection = this.errorOf(event);
+    const fails = rejection !== undefined;
     const printed = [
       command.includes('systemctl show') ? 'ActiveState=active\n' : this.dataOf(host, command),
       fails ? 'refused' : '',
     ];
     const packed = printed.map((text) => gzipSync(text).toString('base64'));
-    return [fails ? (refusal.code ?? 1) : 0, ...packed].join('\n');
+    return [fails ? (rejection.code ?? 1) : 0, ...packed].join('\n');
   }
 
   private dataOf(host: string, command: string): string {

@@ -155,7 +155,7 @@ function settingsStep(): void {
       (await tell(2, 'CONFIG GET tcp-backlog')) as string[],
     ];
     const propsWith = (more: object) => ({ settings: { 'tcp-backlog': Number(backlog), ...more } });
-    expect(await cluster.refusalOf({ props: propsWith({ maxclient: 5 }) })).toContain(
+    expect(await cluster.errorOf({ props: propsWith({ maxclient: 5 }) })).toContain(
       "rejects 'maxclient 5' Bad",
     );
     const settings = { maxclients: '400', save: '900 1', 'maxmemory-policy': 'allkeys-lru' };

@@ -76,16 +76,16 @@ export class Robots {
     const body = JSON.parse((await text(request)) || '{}') as Posted;
     const words =
       (typeof body.text === 'string' ? body.text : (body.text?.content ?? body.content?.text)) ?? '';
-    const refusal = this.refusalOf(kind, url, body, words);
-    this.requests.push({ kind, at: Date.now(), text: words, body, ...(refusal && { refusal }) });
+    const rejection = this.errorOf(kind, url, body, words);
+    this.requests.push({ kind, at: Date.now(), text: words, body, ...(rejection && { refusal: rejection }) });
     if (kind === 'feishu')
-      return [200, JSON.stringify({ code: refusal ? 19021 : 0, msg: refusal ?? 'success' })];
+      return [200, JSON.stringify({ code: rejection ? 19021 : 0, msg: rejection ?? 'success' })];
     if (kind === 'dingtalk' || kind === 'wecom')
-      return [200, JSON.stringify({ errcode: refusal ? 310_000 : 0, errmsg: refusal ?? 'ok' })];
-    return refusal === undefined ? [200, 'ok'] : [404, refusal];
+      return [200, JSON.stringify({ errcode: rejection ? 310_000 : 0, errmsg: rejection ?? 'ok' })];
+    return rejection === undefined ? [200, 'ok'] : [404, rejection];
   }
 
-  private refusalOf(kind: RobotKind, url: URL, body: Posted, words: string): string | undefined {
+  private errorOf(kind: RobotKind, url: URL, body: Posted, words: string): string | undefined {
     if (!url.href.includes(this.token)) return 'token is not exist';
     if (this.refusing.has(kind)) return `no robot at ${url.pathname}${url.search}`;
     if (!this.isSigned(kind, url.searchParams, body)) return 'sign not match';

@@ -73,14 +73,14 @@ export class Hosts {
 
   /** Runs each command that `status` advises now. Returns the reasons of the services that are unhealthy. */
   public async followAdvice(): Promise<readonly string[]> {
-    const troubled = (await this.status()).filter(({ problem }) => problem !== undefined);
-    for (const { container, problem = '' } of troubled) {
+    const faulty = (await this.status()).filter(({ problem }) => problem !== undefined);
+    for (const { container, problem = '' } of faulty) {
       const command = ADVICE.exec(problem)?.groups?.['command'];
       if (command === undefined) continue;
       const { output } = await run('docker', ['exec', container, ...command.split(' ')]);
       this.followed.push(`${container} ${command}: ${output.trim()}`);
     }
-    return troubled.map(({ container, problem = '' }) => `${container}: ${problem}`);
+    return faulty.map(({ container, problem = '' }) => `${container}: ${problem}`);
   }
 
   /** Follows the advice of `status` until all services are healthy. */

@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
 import { eventually } from '../../../scripts/command';
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { DeployedRow } from '../contract/deployed-row';
 import { Traffic } from '../traffic/traffic';
 import { Hosts } from './hosts';
@@ -73,7 +73,7 @@ export async function expectStartOnlyWhenTold(cluster: DeployedRow): Promise<voi
     expect([code, output]).toEqual([1, expect.stringContaining(command)]);
     return true;
   });
-  expect(await cluster.refusalOf({})).toMatch(new RegExp(`all data of this cluster is gone.*${command}`));
+  expect(await cluster.errorOf({})).toMatch(new RegExp(`all data of this cluster is gone.*${command}`));
 
   cluster.environment['BROKERS_START_EMPTY'] = cluster.group;
   expect(await cluster.toldOf({})).toContain('starts empty, with a new id');

@@ -171,7 +171,7 @@ export class Deployment<S extends CommonSettings = Settings> {
   }
 
   /** Deploys with `settings` changed. Resolves to Terraform's error on one line. @throws Error for a success */
-  public async refusalOf(settings: Partial<S>): Promise<string> {
+  public async errorOf(settings: Partial<S>): Promise<string> {
     this.change(settings);
     const { code, output } = await this.apply();
     if (code === 0) throw new Error(`the deploy has succeeded:\n${output}`);

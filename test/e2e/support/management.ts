@@ -1,4 +1,4 @@
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { Outputs } from './deployment';
 
 /** The parts of `/api/nodes` that the tests look at. */

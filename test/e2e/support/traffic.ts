@@ -1,6 +1,6 @@
 import { Connection } from 'rabbitmq-client';
 import { onTestFailed } from 'vitest';
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { Access, open } from '../traffic/rabbitmq';
 
 export { type Access, open };

@@ -1,5 +1,5 @@
 import { Connection, Consumer } from 'rabbitmq-client';
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { within } from '../checker/clients';
 import type { Outputs } from '../support/deployment';
 import { NodeClient } from './node-client';

@@ -4,7 +4,7 @@ import { Observer } from '../checker/clients';
 import { formatId, MessageId } from '../checker/message-id';
 import { paced } from './pace';
 
-const PATIENCE_SECONDS = 120;
+const TIMEOUT_SECONDS = 120;
 /**
  * From 4.3 on a quorum queue keeps what a consumer had that is cut off for a minute before others get it; see
  * "consumer_disconnected_timeout" in its documentation.
@@ -103,7 +103,7 @@ export class Traffic {
   public async goesOn(messages = paced(20)): Promise<void> {
     const before = this.count;
     await this.started;
-    await this.until('more is acknowledged', PATIENCE_SECONDS, () => {
+    await this.until('more is acknowledged', TIMEOUT_SECONDS, () => {
       const fresh = this.acknowledged.slice(before);
       const publishers = new Set(fresh.map(({ publisher }) => publisher));
       return fresh.length >= messages && publishers.size === this.client.publishers;
@@ -123,7 +123,7 @@ export class Traffic {
       // One acknowledgement may have been under way.
       await this.goesOn(2);
       this.client.finish();
-      await this.until('the last acknowledgements', PATIENCE_SECONDS, () => this.count === this.entries.size);
+      await this.until('the last acknowledgements', TIMEOUT_SECONDS, () => this.count === this.entries.size);
       // A client in another process may send one more, which the reading can miss.
       const { count } = this;
       // What does not come shows in the report.

@@ -19,7 +19,7 @@ export const WRITES_PER_SECOND = 50;
 /** After this time a client takes its server for gone. */
 const ANSWER_MILLISECONDS = 1000;
 /** A client with sentinels follows a fail-over by itself. It is replaced only after this time without a confirm. */
-const PATIENCE_MILLISECONDS = 5000;
+const TIMEOUT_MILLISECONDS = 5000;
 const WAIT_MILLISECONDS = 700;
 const RETRY_MILLISECONDS = 100;
 
@@ -50,10 +50,10 @@ export class ValkeyClients implements IClientMaker {
     const { site, routingKey, messagesPerSecond = WRITES_PER_SECOND } = group;
     const state = { finishing: false, stopped: false, waiting: false, sequence: 0 };
     const knowsSentinels = group.group === SENTINEL_CLIENTS;
-    const patience = knowsSentinels ? PATIENCE_MILLISECONDS : ANSWER_MILLISECONDS;
+    const timeout = knowsSentinels ? TIMEOUT_MILLISECONDS : ANSWER_MILLISECONDS;
     const write = async (connection: Connection): Promise<void> => {
-      await within(patience, connection.connect());
-      let deadline = performance.now() + patience;
+      await within(timeout, connection.connect());
+      let deadline = performance.now() + timeout;
       while (!state.stopped && performance.now() < deadline) {
         const id = { publisher: number, sequence: state.sequence };
         state.waiting = true;
@@ -64,7 +64,7 @@ export class ValkeyClients implements IClientMaker {
           state.waiting = false;
           state.sequence += 1;
           await sleep(1000 / messagesPerSecond);
-          deadline = performance.now() + patience;
+          deadline = performance.now() + timeout;
           state.stopped ||= state.finishing;
         } else if (knowsSentinels) await sleep(RETRY_MILLISECONDS);
         else return;

@@ -1,6 +1,6 @@
 import { createClient } from '@redis/client';
 import { eventually, must, run } from '../../../scripts/command';
-import { stretched } from '../../../scripts/patience';
+import { stretched } from '../../../scripts/time-limit';
 import { engineImages } from '../../../scripts/engine-images';
 import { Deployment } from '../support/deployment';
 import { frugalImages } from '../support/test-images';

@@ -5,7 +5,7 @@ import { Machine } from '../../../lib/alicloud/agent/machine';
 import { MachineEngine } from '../../../lib/machine/agent/machine-engine';
 import { LocalAssistant } from '../../alicloud/agent/local-assistant';
 
-const REFUSED = 'docker: Error response from daemon: error setting rlimit type 7: operation not permitted.';
+const REJECTED = 'docker: Error response from daemon: error setting rlimit type 7: operation not permitted.';
 
 /** A machine that reports this state for a unit. */
 class ReportingMachine extends Machine {
@@ -35,12 +35,12 @@ describe('a service whose container Docker cannot start', () => {
       ExecMainStatus: 0,
       LastStatus: 125,
     };
-    expect(await whyDown({ ...state, LastStatus: 137, UpSeconds: 2 }, REFUSED)).toBeUndefined();
-    expect(await whyDown({ ...state, UpSeconds: 2 }, REFUSED)).toBe(
-      `app.service keeps restarting: ${REFUSED}`,
+    expect(await whyDown({ ...state, LastStatus: 137, UpSeconds: 2 }, REJECTED)).toBeUndefined();
+    expect(await whyDown({ ...state, UpSeconds: 2 }, REJECTED)).toBe(
+      `app.service keeps restarting: ${REJECTED}`,
     );
-    expect(await whyDown({ ...state, UpSeconds: 30 }, REFUSED)).toBeUndefined();
-    expect(await whyDown({ ...state, NRestarts: 0, UpSeconds: 2 }, REFUSED)).toBeUndefined();
+    expect(await whyDown({ ...state, UpSeconds: 30 }, REJECTED)).toBeUndefined();
+    expect(await whyDown({ ...state, NRestarts: 0, UpSeconds: 2 }, REJECTED)).toBeUndefined();
   });
 
   it.each([1, 2, 3])(
@@ -57,32 +57,32 @@ describe('a service whose container Docker cannot start', () => {
             *"\${line%=*}"*) echo "$line" ;;
           esac
         done`,
-        journalctl: `echo '${REFUSED}'`,
+        journalctl: `echo '${REJECTED}'`,
       };
       for (const [name, text] of Object.entries(programs))
         writeFileSync(join(assistant.box, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
       vi.stubEnv('PATH', `${assistant.box}:${process.env['PATH'] ?? ''}`);
       onTestFinished(() => void vi.unstubAllEnvs());
       expect(await new MachineEngine(new Machine(assistant, 'app-1', 'i-1')).whyDown('app')).toBe(
-        `app.service does not run (activating, start-pre; exit code 0): ${REFUSED}`,
+        `app.service does not run (activating, start-pre; exit code 0): ${REJECTED}`,
       );
     },
   );
 
   it('is reported despite empty lines in its log', async () => {
     const state = { ActiveState: 'activating', SubState: 'start-pre', NRestarts: 12, ExecMainStatus: 0 };
-    const log = ['', 'a banner', '', REFUSED, '', "Run 'docker run --help' for more information"];
+    const log = ['', 'a banner', '', REJECTED, '', "Run 'docker run --help' for more information"];
     expect(await whyDown({ ...state, UpSeconds: 2 }, ...log)).toBe(
-      `app.service does not run (activating, start-pre; exit code 0): a banner | ${REFUSED}`,
+      `app.service does not run (activating, start-pre; exit code 0): a banner | ${REJECTED}`,
     );
   });
 
   it('is reported with only the message from Docker', async () => {
     const state = { ActiveState: 'activating', SubState: 'auto-restart', NRestarts: 12, ExecMainStatus: 125 };
-    const start = ['Error response from daemon: No such container: app', REFUSED, "Run 'docker run --help'"];
+    const start = ['Error response from daemon: No such container: app', REJECTED, "Run 'docker run --help'"];
     const log = ['it has served', 'it has ended', ...start, ...start, ...start];
     expect(await whyDown({ ...state, UpSeconds: 2 }, ...log)).toBe(
-      `app.service does not run (activating, auto-restart; exit code 125): ${REFUSED}`,
+      `app.service does not run (activating, auto-restart; exit code 125): ${REJECTED}`,
     );
   });
 });

@@ -40,11 +40,11 @@ describe('renderCloudInit', () => {
     );
   });
 
-  const refused: [string, CloudInitFile[], string][] = [
+  const rejected: [string, CloudInitFile[], string][] = [
     ['a relative path', [file('etc/x')], 'path of a file must be absolute, got etc/x: write /etc/x'],
     ['a file written twice', [file('/a'), file('/b'), file('/a')], 'file /a is written twice: remove one'],
   ];
-  it.each(refused)('rejects %s', (_, files, message) => {
+  it.each(rejected)('rejects %s', (_, files, message) => {
     expect(() => render({ files })).toThrow(ValidationError);
     expect(() => render({ files })).toThrow(message);
   });

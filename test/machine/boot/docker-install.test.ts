@@ -28,7 +28,7 @@ describe('renderDockerInstall', () => {
     },
   );
 
-  const refused: [string, MachineOs, DockerSource, string][] = [
+  const rejected: [string, MachineOs, DockerSource, string][] = [
     [
       'the package of a system that has none',
       'alinux-3',
@@ -51,7 +51,7 @@ describe('renderDockerInstall', () => {
       `app: the Docker mirror must be a URL without a trailing slash, got ${url}: write e.g. http`,
     ]),
   ];
-  it.each(refused)('rejects %s', (_, os, source, message) => {
+  it.each(rejected)('rejects %s', (_, os, source, message) => {
     expect(() => renderDockerInstall('app', os, source)).toThrow(ValidationError);
     expect(() => renderDockerInstall('app', os, source)).toThrow(message);
   });

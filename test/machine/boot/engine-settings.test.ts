@@ -33,7 +33,7 @@ describe('renderEngineSettings', () => {
     );
   });
 
-  const refused: [EngineSettings, string][] = [
+  const rejected: [EngineSettings, string][] = [
     [{ logFileMiB: 0 }, 'logFileMiB must be a whole number from 1 to 10000, got 0'],
     [{ logFileMiB: 1.5 }, 'got 1.5'],
     [{ logFileMiB: 10_001 }, 'got 10001'],
@@ -51,7 +51,7 @@ describe('renderEngineSettings', () => {
     ],
     [{ insecureRegistries: ['10.0.0.5:5000/brokers'] }, 'got 10.0.0.5:5000/brokers'],
   ];
-  it.each(refused)('rejects %j', (settings, message) => {
+  it.each(rejected)('rejects %j', (settings, message) => {
     expect(() => renderEngineSettings('app', settings)).toThrow(ValidationError);
     expect(() => renderEngineSettings('app', settings)).toThrow(message);
   });

@@ -19,8 +19,8 @@ import { pythonScript } from '../../../lib/core/node/script';
 import { COOKIE_FORM } from '../../../lib/rabbitmq/cluster-files';
 import { CommandResult, run } from '../../../scripts/command';
 import { acs3Signature } from './acs3';
-import { refusal, SecretServices } from './secret-services';
-import { stretched } from '../../../scripts/patience';
+import { rejection, SecretServices } from './secret-services';
+import { stretched } from '../../../scripts/time-limit';
 
 const services = new SecretServices();
 const SCRIPT = join(__dirname, '../../../lib/alicloud/boot/fetch-secrets.py');
@@ -216,8 +216,8 @@ describe('fetch-secrets, when it is run again', () => {
     services.kms.set('cookie', { versions: { v1: 'first' } });
     await fetchFrom({ cookie: kms('cookie') });
     services.kms.set('cookie', { versions: { v2: 'rotated' } });
-    const refused = await fetchFrom({ cookie: kms('cookie'), admin: kms('missing') }, ['--refresh']);
-    expect([refused.code, read('cookie'), readdirSync(secrets)]).toEqual([1, 'first', ['cookie']]);
+    const rejected = await fetchFrom({ cookie: kms('cookie'), admin: kms('missing') }, ['--refresh']);
+    expect([rejected.code, read('cookie'), readdirSync(secrets)]).toEqual([1, 'first', ['cookie']]);
     const refreshed = await fetchFrom({ cookie: kms('cookie') }, ['--refresh']);
     expect([refreshed.code, read('cookie')]).toEqual([0, 'rotated']);
   });
@@ -244,13 +244,13 @@ describe('fetch-secrets, when it is run again', () => {
 
 describe('fetch-secrets, when a service does not answer', () => {
   it.each([
-    refusal(503, 'ServiceUnavailableTemporary'),
-    refusal(400, 'Throttling.User'),
-    refusal(403, 'Rejected.Throttling'),
-    refusal(429, 'TooManyRequests'),
-    refusal(400, 'RequestTimeTooSkewed'),
-    refusal(400, 'InvalidSecurityToken.Expired'),
-    refusal(400, 'InvalidTimeStamp.Expired'),
+    rejection(503, 'ServiceUnavailableTemporary'),
+    rejection(400, 'Throttling.User'),
+    rejection(403, 'Rejected.Throttling'),
+    rejection(429, 'TooManyRequests'),
+    rejection(400, 'RequestTimeTooSkewed'),
+    rejection(400, 'InvalidSecurityToken.Expired'),
+    rejection(400, 'InvalidTimeStamp.Expired'),
     { status: 502, body: '<html>' },
   ])('tries again after $status $body.Code', async (failure) => {
     services.kms.set('cookie', { versions: { v1: 'x' } });
@@ -287,36 +287,40 @@ describe('fetch-secrets, when a service does not answer', () => {
 });
 
 describe('fetch-secrets, when trying again would not help', () => {
-  const cases: readonly (readonly [string, SecretReference['store'], ReturnType<typeof refusal>, string])[] =
+  const cases: readonly (readonly [
+    string,
+    SecretReference['store'],
+    ReturnType<typeof rejection>,
+    string,
+  ])[] = [
     [
-      [
-        'a missing permission of KMS',
-        'kms',
-        refusal(403, 'Forbidden.NoPermission'),
-        'cookie: KMS secret "x" in cn-hangzhou: Forbidden.NoPermission: allow RAM role "brokers-node" ' +
-          'kms:GetSecretValue on it and kms:Decrypt on its key (request 7F14FB7C)',
-      ],
-      [
-        'a missing permission of OOS',
-        'oos',
-        refusal(400, 'NoPermission'),
-        'cookie: OOS parameter "x" in cn-hangzhou: NoPermission: allow RAM role "brokers-node" ' +
-          'oos:GetSecretParameter on it and kms:GetSecretValue on its KMS secret (request 7F14FB7C)',
-      ],
-      [
-        'a secret that is not there',
-        'kms',
-        refusal(404, 'Forbidden.ResourceNotFound'),
-        'cookie: KMS secret "x" in cn-hangzhou: Forbidden.ResourceNotFound: create it, or correct its name, version or ' +
-          'region (request 7F14FB7C)',
-      ],
-      [
-        'anything else, without the token that the message may quote',
-        'kms',
-        refusal(400, 'SignatureDoesNotMatch', `server got ${services.credentials.SecurityToken} from you`),
-        'cookie: KMS secret "x" in cn-hangzhou: SignatureDoesNotMatch: server got *** from you (request 7F14FB7C)',
-      ],
-    ];
+      'a missing permission of KMS',
+      'kms',
+      rejection(403, 'Forbidden.NoPermission'),
+      'cookie: KMS secret "x" in cn-hangzhou: Forbidden.NoPermission: allow RAM role "brokers-node" ' +
+        'kms:GetSecretValue on it and kms:Decrypt on its key (request 7F14FB7C)',
+    ],
+    [
+      'a missing permission of OOS',
+      'oos',
+      rejection(400, 'NoPermission'),
+      'cookie: OOS parameter "x" in cn-hangzhou: NoPermission: allow RAM role "brokers-node" ' +
+        'oos:GetSecretParameter on it and kms:GetSecretValue on its KMS secret (request 7F14FB7C)',
+    ],
+    [
+      'a secret that is not there',
+      'kms',
+      rejection(404, 'Forbidden.ResourceNotFound'),
+      'cookie: KMS secret "x" in cn-hangzhou: Forbidden.ResourceNotFound: create it, or correct its name, version or ' +
+        'region (request 7F14FB7C)',
+    ],
+    [
+      'anything else, without the token that the message may quote',
+      'kms',
+      rejection(400, 'SignatureDoesNotMatch', `server got ${services.credentials.SecurityToken} from you`),
+      'cookie: KMS secret "x" in cn-hangzhou: SignatureDoesNotMatch: server got *** from you (request 7F14FB7C)',
+    ],
+  ];
   it.each(cases)('says what to do about %s', async (_what, store, failure, sentence) => {
     services.failures.push(failure);
     const result = await fetchFrom({ cookie: store === 'kms' ? kms('x') : oos('x') });

@@ -138,24 +138,24 @@ export class SecretServices {
     const call = `${String(headers['x-acs-action'])} ${String(headers['x-acs-version'])}`;
     this.journal.push(`${call} ${JSON.stringify(query)}`);
     const problem = acs3Problem(request, this.credentials.AccessKeyId, this.credentials.AccessKeySecret);
-    if (problem !== undefined) return refusal(400, problem);
+    if (problem !== undefined) return rejection(400, problem);
     if (headers['x-acs-security-token'] !== this.credentials.SecurityToken)
-      return refusal(400, 'InvalidSecurityToken.Malformed');
+      return rejection(400, 'InvalidSecurityToken.Malformed');
     const nonce = String(headers['x-acs-signature-nonce']);
-    if (this.nonces.has(nonce)) return refusal(400, 'SignatureNonceUsed');
+    if (this.nonces.has(nonce)) return rejection(400, 'SignatureNonceUsed');
     this.nonces.add(nonce);
     const failure = this.failures.shift();
     if (failure !== undefined) return failure;
     if (call === 'GetSecretValue 2016-01-20') return this.kmsValue(query);
     if (call === 'GetSecretParameter 2019-06-01') return this.oosValue(query);
-    return refusal(404, 'InvalidAction.NotFound');
+    return rejection(404, 'InvalidAction.NotFound');
   }
 
   private kmsValue(query: Readonly<Record<string, string>>): Answer {
     const secret = this.kms.get(query['SecretName'] ?? '');
     const version = query['VersionId'] ?? Object.keys(secret?.versions ?? {}).at(-1) ?? '';
     const value = secret?.versions[version];
-    if (value === undefined) return refusal(404, 'Forbidden.ResourceNotFound');
+    if (value === undefined) return rejection(404, 'Forbidden.ResourceNotFound');
     return {
       status: 200,
       body: {
@@ -172,14 +172,14 @@ export class SecretServices {
     const secret = this.oos.get(query['Name'] ?? '');
     const version = query['ParameterVersion'] ?? Object.keys(secret?.versions ?? {}).at(-1) ?? '';
     const value = secret?.versions[version];
-    if (value === undefined) return refusal(404, 'EntityNotExists.Parameter');
+    if (value === undefined) return rejection(404, 'EntityNotExists.Parameter');
     const shown = query['WithDecryption'] === 'true' ? { Value: value } : {};
     return { status: 200, body: { Parameter: { Name: query['Name'], Type: 'Secret', ...shown } } };
   }
 }
 
 /** An error as the services answer it. */
-export function refusal(status: number, code: string, message = 'see the documentation'): Answer {
+export function rejection(status: number, code: string, message = 'see the documentation'): Answer {
   return { status, body: { Code: code, Message: message, RequestId: '7F14FB7C' } };
 }
 

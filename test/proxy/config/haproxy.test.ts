@@ -182,7 +182,7 @@ describe('renderHaproxy', () => {
 });
 
 describe('renderHaproxy rejects', () => {
-  const refused: [string, Parameters<typeof renderHaproxy>[0], RegExp][] = [
+  const rejected: [string, Parameters<typeof renderHaproxy>[0], RegExp][] = [
     ['no listener', { ...TYPICAL, listeners: [] }, /^haproxy: listeners must not be empty/],
     ['no server', withListener({ servers: [] }), /^listener amqp: servers must not be empty/],
     [
@@ -370,7 +370,7 @@ describe('renderHaproxy rejects', () => {
     ],
   ];
 
-  it.each(refused)('%s', (_, config, message) => {
+  it.each(rejected)('%s', (_, config, message) => {
     expect(() => renderHaproxy(config)).toThrow(ValidationError);
     expect(() => renderHaproxy(config)).toThrow(message);
   });

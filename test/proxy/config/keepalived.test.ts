@@ -49,7 +49,7 @@ describe('renderKeepalived', () => {
     );
   });
 
-  const refused: [string, Partial<KeepalivedConfig>, RegExp][] = [
+  const rejected: [string, Partial<KeepalivedConfig>, RegExp][] = [
     ['a peer that is no address', { peers: ['proxy-2'] }, /must be an IPv4 address, got "proxy-2"/],
     ['itself as peer', { peers: ['10.0.0.21'] }, /must differ, got 10.0.0.21 twice/],
     [
@@ -90,7 +90,7 @@ describe('renderKeepalived', () => {
     ],
   ];
 
-  it.each(refused)('rejects %s', (_, change, message) => {
+  it.each(rejected)('rejects %s', (_, change, message) => {
     expect(() => renderKeepalived({ ...FIRST, ...change })).toThrow(ValidationError);
     expect(() => renderKeepalived({ ...FIRST, ...change })).toThrow(message);
   });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { renderPeerDiscovery, renderRabbitMqConf } from '../../../lib/rabbitmq/config/rabbitmq-conf';
 import { parseSetting, renderExtraConf } from '../../../lib/rabbitmq/config/extra-conf';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 import { TYPICAL } from './rabbitmq-confs';
 
 const OWN = [
@@ -127,11 +127,11 @@ describe('renderExtraConf', () => {
       'management.credential_encryption_secret',
     ];
     for (const key of keys) {
-      const message = refusalOf(extra(`${key} = hunter2`));
+      const message = errorOf(extra(`${key} = hunter2`));
       expect(message).toContain(`must not hold a password in plain text, got one for ${key}`);
       expect(message).not.toContain('hunter2');
     }
-    const privateKey = refusalOf(extra('ssl_options.key.RSAPrivateKey = hunter2'));
+    const privateKey = errorOf(extra('ssl_options.key.RSAPrivateKey = hunter2'));
     expect(privateKey).toContain('must not hold a private key, got one for ssl_options.key.RSAPrivateKey');
     expect(privateKey).not.toContain('hunter2');
     expect(extra('ssl_options.password = encrypted:abc')()).toBe('ssl_options.password = encrypted:abc\n');

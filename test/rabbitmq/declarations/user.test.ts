@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { permissionDefinitions, UserOptions, userSecretName } from '../../../lib/rabbitmq/declarations/user';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 import { ADMINISTRATOR, builder, PASSWORD } from './topologies';
 
 describe('users', () => {
@@ -22,7 +22,7 @@ describe('users', () => {
     expect(user('guest')).toThrow(
       'orders: user "guest": name must not be "guest", the well-known default user',
     );
-    const message = refusalOf(user('u', { password: 'hunter2' as never }));
+    const message = errorOf(user('u', { password: 'hunter2' as never }));
     expect(message).toContain('orders: user "u": password must be a Secret, got plain text');
     expect(message).not.toContain('hunter2');
   });

@@ -8,7 +8,7 @@ import {
   ServedTls,
   User,
 } from '../../../lib';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 import { certificateFor } from '../certificates';
 import { oneNode } from './declared';
 
@@ -77,17 +77,17 @@ describe('connectionUri', () => {
       oneNode({ tls: { ...certificate, ...options } }).addUser('device', { passwordless: true });
     const asked = device({ clientAuthority: certificate.authority });
     expect(() => asked.connectionUri({ ...FRONT, listenerTls: () => ({ ended: false }) })).not.toThrow();
-    expect(
-      refusalOf(() => asked.connectionUri({ ...FRONT, listenerTls: () => ({ ended: true }) })),
-    ).toContain('got listener amqp, which terminates TLS');
-    expect(refusalOf(() => device({}).connectionUri())).toContain('but the brokers do not ask for one');
+    expect(errorOf(() => asked.connectionUri({ ...FRONT, listenerTls: () => ({ ended: true }) }))).toContain(
+      'got listener amqp, which terminates TLS',
+    );
+    expect(errorOf(() => device({}).connectionUri())).toContain('but the brokers do not ask for one');
   });
 
   it.each([
     [true, {}, /got true for 172\.29\.0\.\d+:5672, which has no TLS/],
     [false, { tls: { ...certificate, plain: false } }, /got false for .*:5671, which accepts only TLS/],
   ])('rejects tls: %s for a broker that has only the other kind of port', (tls, options, message) => {
-    expect(refusalOf(() => service(oneNode(options)).connectionUri(undefined, { tls }))).toMatch(message);
+    expect(errorOf(() => service(oneNode(options)).connectionUri(undefined, { tls }))).toMatch(message);
   });
 
   it.each([

@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { AddDefinitionsOptions, Definitions, RabbitMqCluster, RabbitMqVersion } from '../../../lib';
 import { platformIn as ecsPlatformIn } from '../../alicloud/ecs-fixture';
 import { platformIn } from '../../docker/fixture';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 import { documentOf, filesOf, oneNode } from '../handles/declared';
 import { EXPORTED, HASHES, LEFT_OUT, PASSWORDS } from './exported';
 
@@ -61,9 +61,9 @@ describe('Definitions.fromFile', () => {
     ['{"users": ["hunter2"]}', 'got a list with other values'],
     [Buffer.from('{"queues": [{"name": "ö"}]}', 'latin1'), 'must be in UTF-8 or UTF-16'],
   ])('rejects %j without quoting it', (content, message) => {
-    const refusal = refusalOf(() => file(content));
-    expect(refusal).toContain(message);
-    expect(refusal).not.toContain('hunter2');
+    const rejection = errorOf(() => file(content));
+    expect(rejection).toContain(message);
+    expect(rejection).not.toContain('hunter2');
   });
 
   it('rejects a file that is missing, and a path in the place of its result', () => {
@@ -192,7 +192,7 @@ describe('addDefinitions', () => {
   });
 
   it('lists every rejected item at once, and not what depends on one', () => {
-    const refusal = refusalOf(() =>
+    const rejection = errorOf(() =>
       imported({
         users: [
           { name: 'guest' },
@@ -212,7 +212,7 @@ describe('addDefinitions', () => {
         bindings: [{ source: 'x', destination: 'q' }],
       }),
     );
-    expect(refusal.split('\n  - ')).toEqual(
+    expect(rejection.split('\n  - ')).toEqual(
       [
         'orders: old.json has items that cannot be declared',
         'user "guest": name must not be "guest"',
@@ -230,7 +230,7 @@ describe('addDefinitions', () => {
         'x-max-age must be a number and one of',
       ].map((part) => expect.stringContaining(part) as unknown),
     );
-    expect(refusal).not.toContain('hunter2');
+    expect(rejection).not.toContain('hunter2');
   });
 
   it('passes the exchange type of a community plugin, with a warning', () => {

@@ -6,7 +6,7 @@ import { AddDefinitionsOptions, Definitions, RabbitMqCluster, RabbitMqVersion } 
 import { DefinitionsBuilder } from '../../../lib/rabbitmq/declarations/definitions-builder';
 import { PolicyLevels } from '../../../lib/rabbitmq/declarations/lifetime';
 import { operatorPolicies } from '../../../lib/rabbitmq/declarations/policy-entries';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 import { documentOf, oneNode } from '../handles/declared';
 
 const folder = mkdtempSync(join(tmpdir(), 'lifetimes-'));
@@ -296,9 +296,9 @@ describe('the report of an import', () => {
   it('stays short among many names', () => {
     const queues = Array.from({ length: 2000 }, (_, index) => queue(`queue-${index}`));
     const bindings = queues.map((_, index) => ({ source: 'amq.topic', destination: `none-${index}` }));
-    const refusal = refusalOf(() =>
+    const rejection = errorOf(() =>
       imported({ queues, bindings: bindings.slice(0, 50), rabbit_version: null }),
     );
-    expect(refusal.length).toBeLessThan(10_000);
+    expect(rejection.length).toBeLessThan(10_000);
   });
 });

@@ -17,7 +17,7 @@ import { platformIn } from '../../alicloud/ecs-fixture';
 import { resourcesOf } from '../../alicloud/synthesis';
 import { TerraformFolder } from '../../core/terraform/folder';
 import { certificateFor } from '../../rabbitmq/certificates';
-import { refusalOf } from '../../refusal';
+import { errorOf } from '../../error-of';
 
 interface Synthesised {
   readonly variable?: Record<string, { default?: string }>;
@@ -38,7 +38,7 @@ function synthesised(secretsIn: (stack: TerraformStack) => readonly NamedSecret[
 }
 
 /** Returns the variable names of those `values` that a plan rejects. */
-function refused(form: SecretForm | undefined, values: Readonly<Record<string, string>>): string {
+function rejected(form: SecretForm | undefined, values: Readonly<Record<string, string>>): string {
   const configuration = synthesised((stack) =>
     Object.keys(values).map((name) => ({
       name,
@@ -51,7 +51,7 @@ function refused(form: SecretForm | undefined, values: Readonly<Record<string, s
   const folder = new TerraformFolder();
   try {
     folder.write(configuration);
-    return refusalOf(() => folder.plan()).replace(/\s+/g, ' ');
+    return errorOf(() => folder.plan()).replace(/\s+/g, ' ');
   } finally {
     folder.remove();
   }
@@ -140,7 +140,7 @@ describe('values of secrets in a plan', () => {
       { certificate: '-----BEGIN CERTIFICATE-----\n', encrypted: '-----BEGIN ENCRYPTED PRIVATE KEY-----\n' },
     ],
   ])('of %s are rejected if their software cannot use them, and not printed', (_, form, good, bad) => {
-    const message = refused(form, { ...good, ...bad });
+    const message = rejected(form, { ...good, ...bad });
     expect(namesIn(message)).toEqual(Object.keys(bad).sort());
     expect(message).toContain(`${(form ?? PASSWORD_FORM).rule}: give it another value.`);
     expect(message).not.toContain('hunter2');
@@ -154,7 +154,7 @@ describe('values of secrets in a plan', () => {
         return [{ name: 'password', secret: Secret.of(other.triggersReplace) }];
       });
       folder.write(configuration);
-      const message = refusalOf(() => {
+      const message = errorOf(() => {
         folder.apply();
       });
       expect(namesIn(message)).toEqual(['password']);

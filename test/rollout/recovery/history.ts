@@ -78,8 +78,8 @@ export class History {
     this.assert(violations.length === 0, `it stopped ${violations.join(', ')}, which held the only copy`);
     if (exit === 0) this.assert(model.troubles.length === 0, `exit 0, but ${model.troubles.join('; ')}`);
     const left = startable.filter(({ isWanted }) => !isWanted).map(({ label }) => label);
-    const isRefused = error.includes('is gone') && !this.hasCopy;
-    this.assert(exit === 'killed' || isRefused || left.length === 0, `it did not start ${left.join(', ')}`);
+    const isRejected = error.includes('is gone') && !this.hasCopy;
+    this.assert(exit === 'killed' || isRejected || left.length === 0, `it did not start ${left.join(', ')}`);
     const mayBootstrap = command.run === 'deploy' && (command.isFirst ?? command.startsEmpty) === true;
     this.assert(mayBootstrap || model.bootstraps === bootstraps, 'an empty cluster has started');
     return error;

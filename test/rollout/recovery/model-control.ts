@@ -118,7 +118,7 @@ export class ModelControl implements IServiceControl {
 
   public async ready({ without, waitSeconds = 0 }: ReadyQuery): Promise<string | undefined> {
     const ask = (): Promise<string | undefined> =>
-      this.process.ask(() => this.model.troubleOf(this.own, without));
+      this.process.ask(() => this.model.problemOf(this.own, without));
     if ((await ask()) === undefined) return undefined;
     if (waitSeconds > 0) await this.model.clock.pause(waitSeconds * 1000);
     return ask();
@@ -143,7 +143,7 @@ export class ModelControl implements IServiceControl {
 
   public whyDown(): Promise<string | undefined> {
     return this.process.ask(() =>
-      this.own.startedAt === undefined ? this.model.troubleOf(this.own, []) : undefined,
+      this.own.startedAt === undefined ? this.model.problemOf(this.own, []) : undefined,
     );
   }
 

@@ -152,8 +152,8 @@ export class Model {
   }
 
   /** Says why `service` is unhealthy, when the absence of the hosts `without` does not count. */
-  public troubleOf(service: ModelService, without: readonly string[]): string | undefined {
-    if (service.startedAt === undefined) return service.diskProblem ?? 'is exited';
+  public problemOf(service: ModelService, without: readonly string[]): string | undefined {
+    if (service.startedAt === undefined) return service.diskProblem ?? 'has exited';
     if (service.folder?.hold === true) return 'a restore has not finished: repeat cdktf-brokers restore';
     if (!this.works(service, BOOT_MILLISECONDS)) return 'does not answer';
     if (!this.isUp(service)) {
@@ -177,8 +177,8 @@ export class Model {
     const copies = new Set(this.servers.map(({ folder }) => folder?.data));
     return [
       ...this.services.flatMap((service) => {
-        const trouble = this.troubleOf(service, []);
-        return trouble === undefined ? [] : `${service.label} ${trouble}`;
+        const problem = this.problemOf(service, []);
+        return problem === undefined ? [] : `${service.label} ${problem}`;
       }),
       ...(copies.size > 1 ? [`the servers have different data: ${[...copies].join(', ')}`] : []),
     ];

@@ -40,7 +40,7 @@ describe('failure of a roll-out', () => {
         {
           alarm: 'group is not healthy after 60 s:\n  a has an alarm, explained',
           hang: 'group is not healthy after 60 s:\n  a: it is not up, explained',
-          crash: 'group is not healthy after 60 s:\n  container a is exited',
+          crash: 'group is not healthy after 60 s:\n  container a has exited',
         }[word],
       );
       expect(group.stopped).toEqual(['a']);

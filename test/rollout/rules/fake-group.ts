@@ -167,8 +167,8 @@ export class FakeGroup {
 
   private remainsOf(service: FakeService): readonly string[] {
     const { host, name, container, declared } = service;
-    const trouble = this.troubleOf(service, []);
-    if (container === undefined || trouble !== undefined) return [`${host} ${name}: ${trouble ?? 'absent'}`];
+    const problem = this.problemOf(service, []);
+    if (container === undefined || problem !== undefined) return [`${host} ${name}: ${problem ?? 'absent'}`];
     const { settings, files, read, cookie, due } = container;
     const is = { settings, files, read, cookie, due: [...due] };
     const shall = { ...declared, read: declared.files, due: [] };
@@ -188,7 +188,7 @@ export class FakeGroup {
   }
 
   /** Why `service` is unhealthy, ignoring errors of the hosts in `without`. */
-  public troubleOf(service: FakeService, without: readonly string[]): string | undefined {
+  public problemOf(service: FakeService, without: readonly string[]): string | undefined {
     if (service.container?.running !== true) return 'its container is down';
     if (!service.isUp()) return 'it is not up';
     if (!service.member) return undefined;
@@ -215,11 +215,11 @@ export class FakeGroup {
     if (this.needs(service)) this.violations.push(`${service.host} stops, and the majority is lost`);
     const others = this.members.filter(({ host }) => host !== service.host);
     const served =
-      this.troubleOf(
+      this.problemOf(
         service,
         this.hosts.filter((host) => host !== service.host),
       ) === undefined;
-    const down = others.find((other) => this.troubleOf(other, [service.host]) !== undefined);
+    const down = others.find((other) => this.problemOf(other, [service.host]) !== undefined);
     if (service.member && served && down !== undefined)
       this.violations.push(`${service.host} stops while ${down.host} is unhealthy`);
     if (this.leader === service.host) this.leader = others.find((other) => other.isUp())?.host;

@@ -161,9 +161,9 @@ export class FakeService implements IServiceControl {
       if (without.includes(this.host)) throw new Error('a host cannot do without itself');
       const until = this.group.clock.now() + waitSeconds * 1000;
       for (;;) {
-        const trouble = this.group.troubleOf(this, without);
-        if (trouble === undefined) return undefined;
-        if (this.group.clock.now() >= until) return explain ? `${trouble}, explained` : trouble;
+        const problem = this.group.problemOf(this, without);
+        if (problem === undefined) return undefined;
+        if (this.group.clock.now() >= until) return explain ? `${problem}, explained` : problem;
         await this.group.clock.pause(1000);
       }
     });

@@ -43,7 +43,7 @@ describe('a restart while several hosts are down and their other services run', 
     const group = await without('b', 'c');
     const began = group.clock.now();
     await expect(group.restart('c')).rejects.toThrow(
-      'group is not healthy:\n  b, member: container b is exited\n' +
+      'group is not healthy:\n  b, member: container b has exited\n' +
         'To start all stopped services: npx cdktf-brokers restart prod group',
     );
     expect(group.actions).toEqual(['c restart']);

@@ -1,7 +1,7 @@
 import { HostStatus } from '../../../lib/rollout/agent/host-status';
 import { verdictOf } from '../../../lib/rollout/status/verdict';
 
-const STOPPED = { problem: 'is exited', isStopped: true } as const;
+const STOPPED = { problem: 'has exited', isStopped: true } as const;
 const RUNS = { configuration: '3f2a91bc' };
 
 /** Returns the last line of `status` for these failing services. A host `mq-1` belongs to the group `mq`. */

@@ -38,7 +38,7 @@ describe('the verbose text of a status', () => {
   it('has memory and disk against their limits, and who must not stop', () => {
     const use = { memory: { usedMiB: 130, limitMiB: 1024 }, disk: { usedMiB: 20_480, limitMiB: 102_400 } };
     const needed = { ...BROKER, ...use, mayStop: false, neededFor: 'a member is not up' };
-    const down = { ...BROKER, host: 'rabbitmq-2', problem: 'is exited' };
+    const down = { ...BROKER, host: 'rabbitmq-2', problem: 'has exited' };
     const [headline, first] = statusText([{ name: 'rabbitmq', hosts: [needed, down] }], {
       isVerbose: true,
     }).split('\n');
@@ -47,7 +47,7 @@ describe('the verbose text of a status', () => {
   });
 
   it('counts a host by its servers, and sidecars apart', () => {
-    const hosts = [BROKER, { ...BROKER, service: 'node-exporter', problem: 'is exited' }];
+    const hosts = [BROKER, { ...BROKER, service: 'node-exporter', problem: 'has exited' }];
     expect(statusText([{ name: 'rabbitmq', hosts }], { isVerbose: true })).toMatch(
       /^rabbitmq: 1 of 1 healthy, 1 sidecar failing\n/,
     );
@@ -64,7 +64,7 @@ describe('the verbose text of a status', () => {
 describe('the text of a status', () => {
   const killed = (host: string, service: string): HostStatus => ({
     ...{ host, service, differing: [] },
-    problem: `container ${host}-${service} is exited (exit code 137)`,
+    problem: `container ${host}-${service} has exited (exit code 137)`,
   });
   const hosts = [
     BROKER,

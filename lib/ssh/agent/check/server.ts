@@ -89,7 +89,7 @@ export function factsIn(text: string): Facts {
     system: textOf('system'),
     families: lines('family').flat(),
     architecture: ARCHITECTURES[textOf('processor')] ?? textOf('processor'),
-    missingPrograms: lines('lacks').map((words) => words.join(' ')),
+    missingPrograms: lines('missing').map((words) => words.join(' ')),
     python: textOf('python'),
     memory: {
       totalMiB: Math.floor(numberOf('MemTotal') / 1024),

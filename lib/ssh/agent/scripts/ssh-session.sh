@@ -42,7 +42,7 @@ forget() { rm -rf "$box/job.$1"; }
 
 # Ends the last line that the login shell has printed.
 echo
-for program in base64 flock timeout; do command -v "$program" >/dev/null || unfit "it lacks $program"; done
+for program in base64 flock timeout; do command -v "$program" >/dev/null || unfit "$program is missing"; done
 { mkdir -p "$box" && echo >"$box/session.$$"; } || unfit 'its /run is full'
 trap 'rm -f "$box/session.$$"' EXIT
 find "$box" -maxdepth 1 \( -name 'job.*' -o -name 'direct.*' \) -mmin +1440 -exec rm -rf {} +

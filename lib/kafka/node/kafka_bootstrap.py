@@ -25,9 +25,9 @@ from kafka_logs import HOME
 from kafka_partitions import some
 from kafka_protocol import Message
 from kafka_quorum import runs
-from node_command import Trouble, assert_may_bootstrap
+from node_command import CommandError, assert_may_bootstrap
 
-FOUNDING = HOME / "founding.json"
+BOOTSTRAP_STATE = HOME / "founding.json"
 
 
 def uuid_of(seed: bytes) -> str:
@@ -48,20 +48,20 @@ class Bootstrap:
         self.me = cluster.myself()
         self.others = [each for each in CONTROLLERS if each != self.me]
         self.informed: set[Member] = set()
-        if FOUNDING.exists():
-            self.state: Message = json.loads(FOUNDING.read_text())
+        if BOOTSTRAP_STATE.exists():
+            self.state: Message = json.loads(BOOTSTRAP_STATE.read_text())
         else:
             self.keep({"directory": uuid_of(os.urandom(16)), "founders": ""})
         listener = socket.create_server((self.me.address, DECLARED["foundingPort"]))
         threading.Thread(target=self.serve, args=[listener], daemon=True).start()
 
     def keep(self, state: Message) -> None:
-        draft = FOUNDING.with_suffix(".new")
+        draft = BOOTSTRAP_STATE.with_suffix(".new")
         with draft.open("w") as file:
             json.dump(state, file)
             file.flush()
             os.fsync(file.fileno())
-        draft.replace(FOUNDING)
+        draft.replace(BOOTSTRAP_STATE)
         self.state = state
 
     def serve(self, listener: socket.socket) -> None:
@@ -84,21 +84,23 @@ class Bootstrap:
         if not self.state["founders"]:
             everybody = {**states, self.me: self.state}
             voters = {f"{one.id}@{one.address}:{one.port}": everybody.get(one) for one in sorted(CONTROLLERS)}
-            founders = rules.founders_of(self.state["directory"], voters)
-            if not founders:
+            controllers = rules.initial_controllers_of(self.state["directory"], voters)
+            if not controllers:
                 silent = some(each.host for each in self.others if each not in states)
-                with contextlib.suppress(Trouble):
+                with contextlib.suppress(CommandError):
                     return joining_options()
-                raise Trouble(f"no controller is active, and {silent or 'another one'} may have metadata")
+                raise CommandError(
+                    f"no controller is active, and {silent or 'another one'} may have metadata"
+                )
             on_this_host = [each for each in BROKERS if each.host == self.me.host]
             rules.assert_no_previous_cluster(watchers.answers(BROKERS, "metadata"), on_this_host)
             assert_may_bootstrap()
-            self.keep({**self.state, "founders": founders})
-        founders = self.state["founders"]
+            self.keep({**self.state, "founders": controllers})
+        controllers = self.state["founders"]
         for each in self.others:
-            if rules.is_informed(founders, states.get(each), functools.partial(runs, each)):
+            if rules.is_informed(controllers, states.get(each), functools.partial(runs, each)):
                 self.informed.add(each)
         if uninformed := [each.host for each in self.others if each not in self.informed]:
-            raise Trouble(f"{some(uninformed)} must still learn the cluster's initial controllers")
+            raise CommandError(f"{some(uninformed)} must still learn the cluster's initial controllers")
         version = ["--release-version", DECLARED["metadataVersion"]] if "metadataVersion" in DECLARED else []
-        return ["--cluster-id", uuid_of(founders.encode()), "--initial-controllers", founders, *version]
+        return ["--cluster-id", uuid_of(controllers.encode()), "--initial-controllers", controllers, *version]

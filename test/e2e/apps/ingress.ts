@@ -5,7 +5,7 @@ import * as alicloud from '../../../lib/alicloud';
 type FrontEnd = 'classic' | 'network';
 
 /** What a test varies of it. */
-export interface WaysInSettings {
+export interface IngressSettings {
   /** Kafka clusters, by name. */
   readonly kafka: Readonly<Record<string, { readonly hosts: number; readonly frontEnd: FrontEnd }>>;
   /** Whether the stack has the four other products too, each with another front end. */
@@ -27,7 +27,7 @@ interface Site {
 }
 
 /** Declares brokers on ECS behind all kinds of front ends, with a role and with names. */
-export function declare(app: App, settings: WaysInSettings): void {
+export function declare(app: App, settings: IngressSettings): void {
   const { deletionProtection = false, instanceType = 'ecs.g8i.large', instance = {} } = settings;
   const stack = new TerraformStack(app, 'local');
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });

@@ -17,7 +17,7 @@ afterEach(() => {
 });
 
 /** What Terraform says of a configuration that it does not take. */
-async function refusal(configuration: object): Promise<string> {
+async function rejection(configuration: object): Promise<string> {
   folder.write(configuration);
   const result = await folder.validate(provider.environment);
   expect(result.code, result.output).toBe(1);
@@ -30,35 +30,39 @@ describe('a configuration is rejected', () => {
 
   test('when it sets two attributes that exclude each other', async () => {
     const group = '${alicloud_security_group.brokers.id}';
-    expect(await refusal(rule({ source_security_group_id: 'sg-1' }))).toContain('conflicts with cidr_ip');
+    expect(await rejection(rule({ source_security_group_id: 'sg-1' }))).toContain('conflicts with cidr_ip');
     // An id that is not known yet excludes the other no less.
-    expect(await refusal(rule({ source_security_group_id: group }))).toContain('conflicts with cidr_ip');
+    expect(await rejection(rule({ source_security_group_id: group }))).toContain('conflicts with cidr_ip');
   });
 
   test('when it sets none or two of several, of which just one is needed', async () => {
     const vswitch = (change: object) => stack({ alicloud_vswitch: { a: change } });
-    expect(await refusal(vswitch({ zone_id: null }))).toContain('one of `zone_id,availability_zone` must be');
-    expect(await refusal(vswitch({ availability_zone: 'cn-hangzhou-h' }))).toContain('only one of');
-    expect(await refusal(instance({ image_id: null }))).toContain('one of `image_id,launch_template_id');
+    expect(await rejection(vswitch({ zone_id: null }))).toContain(
+      'one of `zone_id,availability_zone` must be',
+    );
+    expect(await rejection(vswitch({ availability_zone: 'cn-hangzhou-h' }))).toContain('only one of');
+    expect(await rejection(instance({ image_id: null }))).toContain('one of `image_id,launch_template_id');
   });
 
   test('when it sets what is deprecated, removed or computed', async () => {
-    expect(await refusal(instance({ role_name: 'broker' }))).toContain('"role_name" is deprecated');
-    expect(await refusal(instance({ io_optimized: 'optimized' }))).toContain('"io_optimized" was removed');
-    expect(await refusal(instance({ public_ip: '1.2.3.4' }))).toContain('Value for unconfigurable attribute');
+    expect(await rejection(instance({ role_name: 'broker' }))).toContain('"role_name" is deprecated');
+    expect(await rejection(instance({ io_optimized: 'optimized' }))).toContain('"io_optimized" was removed');
+    expect(await rejection(instance({ public_ip: '1.2.3.4' }))).toContain(
+      'Value for unconfigurable attribute',
+    );
   });
 
   test('when a rule has no ports, or is not for the private network', async () => {
-    expect(await refusal(rule({ port_range: null }))).toContain('can support port range');
-    expect(await refusal(rule({ ip_protocol: 'icmp' }))).toContain("only support port range '-1/-1'");
-    expect(await refusal(rule({ nic_type: null }))).toContain("must be 'intranet'");
-    expect(await refusal(rule({ port_range: '5672' }))).toContain('must be like 5672/5672');
+    expect(await rejection(rule({ port_range: null }))).toContain('can support port range');
+    expect(await rejection(rule({ ip_protocol: 'icmp' }))).toContain("only support port range '-1/-1'");
+    expect(await rejection(rule({ nic_type: null }))).toContain("must be 'intranet'");
+    expect(await rejection(rule({ port_range: '5672' }))).toContain('must be like 5672/5672');
   });
 
   test('when user data is not Base64 or too long', async () => {
-    expect(await refusal(instance({ user_data: '#cloud-config\n' }))).toContain('must be Base64');
+    expect(await rejection(instance({ user_data: '#cloud-config\n' }))).toContain('must be Base64');
     const long = Buffer.alloc(32 * 1024 + 1).toString('base64');
-    expect(await refusal(instance({ user_data: long }))).toContain('at most 32768 bytes, got 32769');
+    expect(await rejection(instance({ user_data: long }))).toContain('at most 32768 bytes, got 32769');
     folder.write(
       instance({ user_data: '${base64encode(join("", [for n in range(1000) : sha256(tostring(n))]))}' }),
     );

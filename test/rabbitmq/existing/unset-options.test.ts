@@ -1,4 +1,4 @@
-import { assertNoOmissions } from '../../../lib/rabbitmq/agent/omissions';
+import { assertNoOmissions } from '../../../lib/rabbitmq/agent/unset-options';
 import {
   DefinitionsDocument,
   DefinitionValues,

@@ -8,7 +8,7 @@ const RELEASE = 'rabbitmq:4.3.8';
 const [FIRST = '', SECOND = '', LAST = ''] = BROKERS;
 
 /** Tests of deploys that cannot work for a reason outside of the stack: they end in time, with that reason. */
-export function describeTrouble(prod: () => EcsProd): void {
+export function describeFailingDeploys(prod: () => EcsProd): void {
   const named = (): { readonly images: object } => simulatedSettings(prod().registry, prod().images);
   const onMachine = (name: string, script: string): Promise<string> => prod().machine(name).must(script);
 

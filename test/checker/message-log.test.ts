@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CheckerEvent, Roster } from '../e2e/checker/events';
 import { Findings } from '../e2e/checker/findings';
-import { Ledger } from '../e2e/checker/ledger';
+import { MessageLog } from '../e2e/checker/message-log';
 import { judge, Promises } from '../e2e/checker/promises';
 
 const ROSTER: Roster = {
@@ -34,9 +34,9 @@ function delivered(
 }
 
 function findings(events: readonly CheckerEvent[], roster: Roster = ROSTER): Findings {
-  const ledger = new Ledger(roster);
-  for (const event of events) ledger.record(event);
-  return ledger.findings();
+  const messageLog = new MessageLog(roster);
+  for (const event of events) messageLog.record(event);
+  return messageLog.findings();
 }
 
 const GOOD = Array.from({ length: 3000 }, (_, sequence) => message(sequence)).flat();

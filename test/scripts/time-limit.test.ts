@@ -1,4 +1,4 @@
-import { stretched } from '../../scripts/patience';
+import { stretched } from '../../scripts/time-limit';
 
 it.each([
   [0, 30],

@@ -2,7 +2,7 @@
  * What `action` is refused with, to be held against what it must not say: `not.toThrow('text')` is content with no refusal.
  * @throws Error when it is not refused
  */
-export function refusalOf(action: () => unknown): string {
+export function errorOf(action: () => unknown): string {
   try {
     action();
   } catch (error) {

@@ -12,7 +12,7 @@ type OpenFault = Mutable<FaultFindings>;
  * Takes the events of a run one at a time and keeps only what a verdict needs: two bytes a message and one more for each
  * audience, and a few numbers for each client and fault. Equal events give equal findings.
  */
-export class Ledger {
+export class MessageLog {
   private readonly sent: readonly MessageTable[];
   private readonly confirmed: readonly MessageTable[];
   private readonly received = new Map<string, readonly MessageTable[]>();

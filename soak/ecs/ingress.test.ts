@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { WaysInSettings } from '../../test/e2e/apps/ways-in';
+import { IngressSettings } from '../../test/e2e/apps/ingress';
 import { ScriptedCloud } from '../../test/e2e/ecs/scripted-cloud';
 
 /** Any operation of the cloud. */
@@ -10,7 +10,7 @@ function scriptedCloud(): ScriptedCloud {
   const cloud = new ScriptedCloud();
   beforeAll(() => cloud.start());
   beforeEach(() => {
-    cloud.refusals = [];
+    cloud.rejections = [];
   });
   afterAll(() => {
     cloud.remove();
@@ -19,7 +19,7 @@ function scriptedCloud(): ScriptedCloud {
 }
 
 /** Two Kafka clusters, one behind each kind of load balancer. */
-function kafka(hosts: number, frontEnd: 'classic' | 'network' = 'classic'): WaysInSettings {
+function kafka(hosts: number, frontEnd: 'classic' | 'network' = 'classic'): IngressSettings {
   return { kafka: { first: { hosts, frontEnd }, second: { hosts, frontEnd: 'network' } } };
 }
 
@@ -30,7 +30,7 @@ describe('a replaced machine', () => {
   beforeAll(() => cloud.deploy(all));
 
   test('keeps its virtual IP, load balancers, role, alarm and disk when it must not stop', async () => {
-    cloud.refusals = [{ of: /may-stop/ }, { of: /^proxy-2: .*proxy-ready/ }];
+    cloud.rejections = [{ of: /may-stop/ }, { of: /^proxy-2: .*proxy-ready/ }];
     const said = await cloud.failingDeploy(all, ...hosts);
     for (const host of hosts) expect(said).toContain(`${host} keeps its machine`);
     expect(cloud.matching(OPERATION).map((event) => event.split(' ', 2).join(' '))).toEqual([]);
@@ -73,7 +73,7 @@ describe('the port of a Kafka broker', () => {
     async (_, of) => {
       // Each case begins without the port.
       if (cloud.provider.resources('alicloud_instance').length > 6) await cloud.deploy(kafka(3));
-      cloud.refusals = [{ of }];
+      cloud.rejections = [{ of }];
       expect(await cloud.failingDeploy(kafka(4))).toContain('ServiceIsConfiguring');
       expect(cloud.matching(/^create alicloud_ecs_disk_attachment |kafka-group joined/)).toEqual([]);
     },
@@ -86,7 +86,7 @@ describe('the port of a Kafka broker', () => {
   });
 
   test('stays with its group, access list, rules and name while the broker cannot leave', async () => {
-    cloud.refusals = [{ of: /kafka-group leave/, code: STAYS }];
+    cloud.rejections = [{ of: /kafka-group leave/, code: STAYS }];
     for (const attempt of ['first', 'second']) {
       const said = await cloud.failingDeploy(kafka(3));
       expect(said).toContain('first-4 cannot leave first: refused');
@@ -110,11 +110,11 @@ describe('the port of a Kafka broker', () => {
       // The attempt before may have made the record.
       for (const { type, id, values } of cloud.provider.resources('alicloud_pvtz_zone_record'))
         if (values['rr'] === 'first-nlb') cloud.provider.remove(type, id);
-      cloud.refusals = [{ of }];
+      cloud.rejections = [{ of }];
       await cloud.failingDeploy(changed);
       expect(cloud.matching(/^first-\d: /)).toEqual([]);
     }
-    cloud.refusals = [];
+    cloud.rejections = [];
     await cloud.deploy(changed);
     cloud.expectOrder(OPERATION, /^first-\d: /);
     await cloud.expectNoChanges();
