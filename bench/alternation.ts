@@ -1,9 +1,9 @@
-/** Measurements one after the other, so that what slows the machine down for a while slows down each of them. */
+/** Interleaves measurements, so that a temporary slowdown of the machine affects all of them alike. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from './command';
 
-/** Runs all `subjects` `rounds` times, one after the other in each round, after one round that does not count. */
+/** Runs each of `subjects` once per round, for `rounds` rounds. An extra warm-up round is not counted. */
 export async function alternate(
   rounds: number,
   subjects: readonly (() => Promise<number>)[],
@@ -18,7 +18,7 @@ export async function alternate(
   return values;
 }
 
-/** Milliseconds that a program of Node.js takes from its start to its end, without an output folder from before. */
+/** Deletes the previous output folder, runs a Node.js program, and returns its run time in milliseconds. */
 export async function wholeProcess(program: string, cwd: string): Promise<number> {
   rmSync(join(cwd, 'cdktf.out'), { recursive: true, force: true });
   const started = performance.now();

@@ -1,4 +1,4 @@
-/** Valkey with backups in a folder, under names and in a network of its own. */
+/** Valkey with backups to a folder, using the benchmark's name prefix and network. */
 import { App, TerraformOutput, TerraformStack } from 'cdktf';
 import { resolve } from 'node:path';
 import { Backup, DockerPlatform, ValkeyReplication } from '../lib';

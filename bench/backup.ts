@@ -13,7 +13,7 @@ const [VALUE_BYTES, BATCH] = [10_000, 500];
 const [SMALL, LARGE] = [1e8, 1e9];
 const KEEPER = `${PREFIX}cache-2-backup`;
 const NODE = '/opt/brokers/bin/backup-node';
-/** Prints the most memory that a command or any of its children has had, in KiB. */
+/** Prints the peak memory usage of a command or any of its children, in KiB. */
 const PEAK = `import resource, subprocess, sys
 subprocess.run(sys.argv[1:], check=True)
 print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)`;
@@ -63,7 +63,7 @@ export async function measureBackup(say: (line: string) => void): Promise<Part> 
   }
 }
 
-/** Gives every key a new random value, so that restic can neither pack nor deduplicate. */
+/** Gives every key a new random value, so that restic can neither compress nor deduplicate the data. */
 async function fill(tell: Tell, bytes: number): Promise<void> {
   for (let first = 0; first < bytes / VALUE_BYTES; first += BATCH) {
     await keepSchedulesAway(first);

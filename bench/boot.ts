@@ -12,13 +12,13 @@ import { engineImages } from '../scripts/engine-images';
 const ROUNDS = 3;
 const HOSTS = [...BROKERS, ...PROXIES];
 
-/** Seconds since the power-on by stage, the last machine's. */
+/** For each stage, the seconds from power-on until the slowest machine finished it. */
 type Stages = ReadonlyMap<string, number>;
 
 /** Measures the boot. @throws BenchError when the stack cannot be applied */
 export async function measureBoot(say: (line: string) => void): Promise<Part> {
   await load('command');
-  // That module ends its process at a signal, and here machines have to be taken away first.
+  // That module exits the process on a signal, but here the machines must be removed first.
   watchSignals();
   const images = engineImages();
   const healthy: number[] = [];
@@ -32,7 +32,7 @@ export async function measureBoot(say: (line: string) => void): Promise<Part> {
       images: [images.rabbitmq, images.proxy],
     });
     const environments = new Environments(provider.environment, {
-      // The machines are started here, one boot after another.
+      // No roll-out: this benchmark boots the machines itself, once per round.
       prod: { ...prodSettings(registry, images, MACHINES.cidr), rollOut: false },
     });
     try {
@@ -81,7 +81,7 @@ async function bootOnce(instances: InstanceMachines): Promise<number> {
   return (performance.now() - started) / 1000;
 }
 
-/** The same machines, but with nothing to do. */
+/** Boots the same machines with empty user data. Returns the time in seconds. */
 async function bootEmpty(network: MachineNetwork, instances: InstanceMachines): Promise<number> {
   const started = performance.now();
   const machines = await Promise.all(
@@ -101,7 +101,7 @@ async function bootEmpty(network: MachineNetwork, instances: InstanceMachines): 
   return seconds;
 }
 
-/** Stages of the first boot, each when the last machine was through with it, in seconds since its start. */
+/** Returns when the slowest machine finished each stage of the first boot, in seconds since it started. */
 async function lastStages(instances: InstanceMachines): Promise<Stages> {
   const latest = new Map<string, number>();
   for (const name of HOSTS) {

@@ -1,33 +1,33 @@
-/** Runs programs so that an interruption ends them and still leaves time to take away what they made. */
+/** Runs programs so that an interruption stops them and leaves time to clean up what they created. */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 
-/** Time for an orderly end after an interruption. */
+/** Time for a graceful shutdown after an interruption. */
 const GRACE_MILLISECONDS = 20_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const running = new Set<number>();
 let interruption: Interrupted | undefined;
 
-/** What a finished program said. */
+/** The exit code and output of a finished program. */
 export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
-  /** Both streams in the order they came, without terminal colours. */
+  /** Standard output and standard error, interleaved, without terminal colours. */
   readonly output: string;
 }
 
 export interface CommandOptions {
   readonly cwd?: string;
-  /** Added to this process's own. */
+  /** Added to the environment of this process. */
   readonly env?: NodeJS.ProcessEnv;
   /** Standard input. @default none */
   readonly input?: string;
-  /** Called with each line as it comes, without terminal colours. */
+  /** Called for each line of output as it arrives, without terminal colours. */
   readonly onLine?: (line: string) => void;
   /** The program is killed after this time. @default 600 */
   readonly timeoutSeconds?: number;
-  /** Runs even after an interruption, and is not ended by one. @default false */
+  /** Marks a cleanup command: it runs even after an interruption, and none stops it. @default false */
   readonly cleansUp?: boolean;
 }
 
@@ -36,7 +36,7 @@ export class BenchError extends Error {
   public override readonly name: string = 'BenchError';
 }
 
-/** The person at the keyboard, or the system, wants this process to end. */
+/** Thrown when the user or the system has sent this process a signal to stop. */
 export class Interrupted extends BenchError {
   public override readonly name = 'Interrupted';
   public readonly exitCode: number;
@@ -48,8 +48,8 @@ export class Interrupted extends BenchError {
 }
 
 /**
- * From now on a signal ends what runs, and every `run` but those that clean up throws `Interrupted`. Nothing else in this
- * process hears it any more.
+ * Replaces the signal handlers of this process. After this call, a signal stops the running programs, and
+ * every `run` throws `Interrupted`, except for cleanup commands.
  */
 export function watchSignals(): void {
   for (const signal of SIGNALS) {
@@ -71,7 +71,7 @@ export function assertNotInterrupted(): void {
 }
 
 /**
- * Runs a program to its end and does not throw for its exit code, which is 127 when there is no such program.
+ * Runs a program to completion. A non-zero exit code does not throw; it is 127 if the program is not found.
  * @throws Interrupted after a signal
  */
 export async function run(
@@ -82,7 +82,8 @@ export async function run(
   const { cleansUp = false, timeoutSeconds = 600 } = options;
   if (!cleansUp) assertNotInterrupted();
   const result = await new Promise<CommandResult>((resolve) => {
-    // A group of its own: what it has started ends with it, and Ctrl-C reaches it through this process only.
+    // Use a separate process group, so that the program's children are stopped with it and Ctrl-C reaches it
+    // only through this process.
     const child = spawn(program, args, {
       cwd: options.cwd,
       env: { ...process.env, ...options.env },
@@ -130,7 +131,7 @@ export async function run(
 
 /**
  * Runs a program that must succeed and returns its standard output.
- * @throws BenchError with the last lines of what it said when it does not
+ * @throws BenchError with the last lines of its output if it fails
  */
 export async function must(
   program: string,
@@ -143,7 +144,7 @@ export async function must(
   throw new BenchError(`${program} ${args[0] ?? ''} failed with exit code ${code}:\n${words}`);
 }
 
-/** Asks `probe` every 100 ms until it answers. @throws BenchError after `seconds` */
+/** Calls `probe` every 100 ms until it returns a value. @throws BenchError after `seconds` */
 export async function eventually<T>(
   what: string,
   seconds: number,
@@ -168,6 +169,6 @@ function signalGroup(group: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-group, signal);
   } catch {
-    // It has ended by itself.
+    // The process group has already exited.
   }
 }

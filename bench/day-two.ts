@@ -1,4 +1,7 @@
-/** Changes of a cluster on machines like ECS instances: how long each takes, and how long a publisher waits meanwhile. */
+/**
+ * Measures changes to a cluster on simulated ECS instances: how long each change takes, and how long a
+ * publisher has to wait during it.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,12 +19,12 @@ import { median } from './statistics';
 
 const ROUNDS = 2;
 const ENVIRONMENT = 'prod';
-/** Longest wait of a publisher that people accept of a cluster. */
+/** The longest acceptable wait for a publisher. */
 const LONGEST_WAIT_SECONDS = 5;
 const RESTART = 'three brokers restart';
 const LEAVING = [4, 5].map((number) => `prod-rabbitmq-${number}`);
 
-/** Changes in their order: the last one leaves things as they were before the first. */
+/** The changes, in order. The last one returns the cluster to its original size. */
 const CHANGES: readonly { readonly what: string; readonly settings: (round: number) => object }[] = [
   { what: RESTART, settings: (round) => ({ heartbeatSeconds: 30 + round }) },
   { what: 'three nodes become five', settings: () => ({ nodes: 5, deleteDisks: [] }) },
@@ -36,7 +39,7 @@ interface Change {
 /** Measures the changes. @throws BenchError when one of them fails, or a confirmed message is lost */
 export async function measureDayTwo(say: (line: string) => void): Promise<Part> {
   await load('command');
-  // That module ends its process at a signal, and here machines have to be taken away first.
+  // That module exits the process on a signal, but here the machines must be removed first.
   watchSignals();
   const images = engineImages();
   const network = await MachineNetwork.create(`${PREFIX}day-two`, MACHINES.cidr);
@@ -95,7 +98,7 @@ export async function measureDayTwo(say: (line: string) => void): Promise<Part> 
   };
 }
 
-/** Deploys what is declared while clients publish and consume. */
+/** Deploys the current settings while clients publish and consume. */
 async function underLoad(environments: Environments): Promise<Change> {
   const folder = mkdtempSync(join(tmpdir(), 'brokers-bench-'));
   const file = join(folder, 'publishing');

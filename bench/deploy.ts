@@ -16,7 +16,7 @@ import { Measurement, Part, ratio } from './report';
 const ROUNDS = 3;
 const SCRIPT = join(ROOT, 'bench/docker-run.sh');
 
-/** Lines of the log of `cdktf deploy` that end a stage; the last such line counts. */
+/** The log line of `cdktf deploy` that ends each stage. If several lines match, the last one counts. */
 const STAGES: readonly (readonly [stage: string, line: RegExp])[] = [
   ['compiled and synthesised', /Initializing the backend/],
   ['initialised', /Terraform has been successfully initialized/],
@@ -28,10 +28,10 @@ const STAGES: readonly (readonly [stage: string, line: RegExp])[] = [
   ['all', /^done$/],
 ];
 
-/** Seconds since the start by stage, in the order of the stages. */
+/** For each stage, in order, the seconds from the start until it finished. */
 export type Stages = ReadonlyMap<string, number>;
 
-/** Measures the deploy. @throws BenchError when one of the two does not become healthy */
+/** Measures the deploy. @throws BenchError when either cluster does not become healthy */
 export async function measureDeploy(say: (line: string) => void): Promise<Part> {
   const ours: Stages[] = [];
   const plain: Stages[] = [];
@@ -71,7 +71,7 @@ interface Outcome {
   readonly facts: ReadonlyMap<string, ContainerFacts>;
 }
 
-/** Deploys, and describes the containers in `directory` for `runOnce`. */
+/** Deploys, and writes a description of the containers to `directory` for `runOnce`. */
 async function deployOnce(directory: string): Promise<Outcome> {
   const deployment = new Deployment();
   try {
@@ -94,7 +94,7 @@ async function runOnce(directory: string): Promise<Outcome> {
   return { stages: new Map([...stages, ['all', seconds]]), facts: await containerFacts() };
 }
 
-/** Finds in a log when each stage has ended. */
+/** Reads from a log when each stage ended. */
 export function stagesOf(lines: readonly TimedLine[], ends = STAGES): Stages {
   const stages = ends.flatMap(([stage, pattern]): [string, number][] => {
     const last = lines.filter(({ line }) => pattern.test(line)).at(-1);
@@ -120,7 +120,7 @@ export function measurements(what: string, runs: readonly Stages[]): Measurement
   ];
 }
 
-/** What would make the comparison unfair is an error. */
+/** Throws if the two sets of containers differ, because the comparison would then be unfair. */
 function assertSame(
   ours: ReadonlyMap<string, ContainerFacts>,
   plain: ReadonlyMap<string, ContainerFacts>,

@@ -1,4 +1,4 @@
-/** Deploys a stack called `local` under the names of the bench with the real `cdktf` command. */
+/** Deploys a stack called `local` with the real `cdktf` command, using the benchmark's name prefix. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,17 +16,17 @@ export interface Outputs {
   readonly administrator_password: string;
 }
 
-/** A line of the log and when it came, in seconds since the start of the command. */
+/** A log line and the time it was printed, in seconds since the start of the command. */
 export interface TimedLine {
   readonly line: string;
   readonly seconds: number;
 }
 
-/** A folder of its own with a state of its own; both go with `remove`. */
+/** A deployment with its own temporary folder and state. `remove` deletes both. */
 export class Deployment {
   private readonly directory = mkdtempSync(join(tmpdir(), 'brokers-bench-'));
 
-  /** @param program in this folder that synthesises the stack */
+  /** @param program the program in this folder that synthesises the stack */
   public constructor(program = 'local-app', context: object = {}) {
     const settings = {
       language: 'typescript',
@@ -38,7 +38,7 @@ export class Deployment {
     writeFileSync(join(this.directory, 'cdktf.json'), JSON.stringify(settings));
   }
 
-  /** What the last command has synthesised. */
+  /** The stack that the last command synthesised. */
   public get stack(): SynthesisedLocalStack {
     return new SynthesisedLocalStack(join(this.directory, 'cdktf.out'));
   }
@@ -49,7 +49,7 @@ export class Deployment {
     return this.cdktf('deploy', 'local', '--auto-approve', ...lock);
   }
 
-  /** The outputs, secrets among them. */
+  /** Returns the outputs, including sensitive ones. */
   public async outputs<Named = Outputs>(): Promise<Named> {
     const file = join(this.directory, 'outputs.json');
     const options = ['--outputs-file', file, '--outputs-file-include-sensitive-outputs'];
@@ -57,7 +57,7 @@ export class Deployment {
     return (JSON.parse(readFileSync(file, 'utf8')) as { readonly local: Named }).local;
   }
 
-  /** Forgets the deployment; what it has on the engine goes by `sweep`. */
+  /** Deletes the folder and the state. Use `sweep` to remove the Docker resources. */
   public remove(): void {
     rmSync(this.directory, { recursive: true, force: true });
   }
@@ -79,7 +79,10 @@ export class Deployment {
   }
 }
 
-/** The command of the project's own cdktf.json, compilation included, with the stack of the bench in the end. */
+/**
+ * Returns the `app` command of the project's cdktf.json, including its compile step, but with the benchmark's
+ * program as the last step.
+ */
 function app(program: string): string {
   const settings = JSON.parse(readFileSync(join(ROOT, 'cdktf.json'), 'utf8')) as { readonly app: string };
   const end = ' && node dist/stacks/main.js';

@@ -1,19 +1,19 @@
 import { BenchError, eventually, must, run } from './command';
 import { PREFIX } from './names';
 
-/** What a run leaves on an engine, in the order in which it can be removed. */
+/** The kinds of Docker resources that a run leaves behind, in the order in which they can be removed. */
 const KINDS = [
   { list: ['ps', '--all', '--format', '{{.Names}}'], remove: ['rm', '--force', '--volumes'] },
   { list: ['network', 'ls', '--format', '{{.Name}}'], remove: ['network', 'rm'] },
   { list: ['volume', 'ls', '--format', '{{.Name}}'], remove: ['volume', 'rm', '--force'] },
 ] as const;
 
-/** What the engine says of a container, so far as it must be the same however the container was started. */
+/** The properties from `docker inspect` that must be the same however the container was started. */
 export type ContainerFacts = Readonly<Record<string, string>>;
 
 /**
- * Takes away everything whose name begins with the prefix of the bench. Asks again, since an engine may still finish what
- * a program began that was ended.
+ * Removes every Docker resource whose name begins with the benchmark's prefix. Checks repeatedly, because the
+ * engine may still be completing a request from a program that was killed.
  */
 export async function sweep(): Promise<void> {
   const deadline = performance.now() + 60_000;
@@ -31,13 +31,13 @@ async function sweepOnce(): Promise<number> {
     const names = (await must('docker', list, { cleansUp: true })).split('\n');
     const own = names.filter((name) => name.startsWith(PREFIX));
     found += own.length;
-    // All at once: the engine works on them side by side.
+    // The engine can remove them in parallel.
     await Promise.all(own.map((name) => run('docker', [...remove, name], { cleansUp: true })));
   }
   return found;
 }
 
-/** Facts of the bench's containers by name. */
+/** Returns the properties of the benchmark's containers, by container name. */
 export async function containerFacts(): Promise<ReadonlyMap<string, ContainerFacts>> {
   const names = await must('docker', [
     'ps',
@@ -81,7 +81,7 @@ function facts({ Image, Config, HostConfig, Mounts, NetworkSettings }: Inspected
     Destination,
   ]);
   const networks = Object.entries(NetworkSettings.Networks).map(([name, { IPAddress }]) => [name, IPAddress]);
-  // The text of a shell command.
+  // `Test` holds the health check's shell command.
   const { Test, ...health } = Config.Healthcheck ?? { Test: [] };
   return Object.fromEntries(
     Object.entries({

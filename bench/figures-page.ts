@@ -12,10 +12,10 @@ The details behind the [figures](../figures.md). Each section is written by its 
 Results from a busy machine say little, so each section gives the load before its run.
 `;
 
-/** A row of the table of speed: what a user asks, and the measurement that answers it. */
+/** A row of the speed table: a user's question, and the measurement that answers it. */
 interface Question {
   readonly what: string;
-  /** Heading in the page of measurements. */
+  /** Heading on the measurements page. */
   readonly part: string;
   /** A measurement of that part, or one of its figures in seconds. */
   readonly answer: string;
@@ -23,7 +23,7 @@ interface Question {
   readonly beside?: readonly [answer: string, words: string];
 }
 
-/** The rows of the table of speed, in their order. */
+/** The rows of the speed table, in order. */
 export const QUESTIONS: readonly Question[] = [
   { what: 'Install from a git URL', part: 'Newcomer', answer: 'install from a git URL' },
   {
@@ -108,7 +108,7 @@ export const QUESTIONS: readonly Question[] = [
   },
 ];
 
-/** When and on what a part was measured. */
+/** When and on which machine a part was measured. */
 export interface Circumstances {
   /** `YYYY-MM-DD` */
   readonly date: string;
@@ -120,7 +120,7 @@ export interface Circumstances {
   readonly load: number;
 }
 
-/** Returns the page of measurements with the section of `part` replaced or added. */
+/** Returns the measurements page with the section for `part` replaced or added. */
 export function withPart(page: string, part: Part, circumstances: Circumstances): string {
   const { date, command, machine, load } = circumstances;
   const section = [
@@ -139,7 +139,7 @@ export function withPart(page: string, part: Part, circumstances: Circumstances)
   return [INTRODUCTION, ...sections].join('\n');
 }
 
-/** Applies `change` to the page of measurements, and updates the page of figures from the result. */
+/** Applies `change` to the measurements page, and updates the figures page from the result. */
 export function writeMeasurements(change: (page: string) => string): void {
   const measurements = change(readFileSync(MEASUREMENTS, 'utf8'));
   writeFileSync(MEASUREMENTS, measurements);
@@ -147,7 +147,7 @@ export function writeMeasurements(change: (page: string) => string): void {
   execFileSync(join(ROOT, 'node_modules/.bin/oxfmt'), [MEASUREMENTS, FIGURES]);
 }
 
-/** Returns the page of figures with its tables of speed and faults derived from `measurements`. */
+/** Returns the figures page with its speed and fault tables generated from `measurements`. */
 export function withSummaries(figures: string, measurements: string): string {
   const sections = measurements.split(/^(?=## )/m);
   const speed = QUESTIONS.flatMap((question) => answerRows(question, sections));
@@ -159,7 +159,7 @@ export function withSummaries(figures: string, measurements: string): string {
   return withRows(withRows(figures, 'Speed', speed), 'Faults', faults);
 }
 
-/** Makes the row of `question`, or none while its part is not measured. */
+/** Returns the row for `question`, or no row if its part has not been measured yet. */
 function answerRows({ what, part, answer, beside }: Question, sections: readonly string[]): string[][] {
   const section = sections.find((text) => text.startsWith(`## ${part}\n`));
   if (section === undefined) return [];
@@ -168,7 +168,7 @@ function answerRows({ what, part, answer, beside }: Question, sections: readonly
 }
 
 /**
- * Formats a measurement or a figure of `section` in seconds, or in messages a second.
+ * Formats a measurement or a figure of `section` in seconds, or in messages per second.
  * @throws Error when the section has none of that name
  */
 function valueOf(section: string, name: string): string {

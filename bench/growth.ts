@@ -1,6 +1,6 @@
 /**
- * Synthesises `<argument>` clusters of three nodes and prints the milliseconds from the first construct to the end of
- * `synth()`, without the start of Node.js and the loading of modules.
+ * Synthesises as many three-node clusters as the first argument specifies. Prints the milliseconds from the
+ * first construct to the end of `synth()`, which excludes starting Node.js and loading modules.
  */
 import { App, TerraformStack } from 'cdktf';
 import { DockerPlatform } from '../lib/docker/docker-platform';

@@ -1,4 +1,7 @@
-/** Three brokers and three controllers as people set them up by hand: Kafka's defaults, and its scripts' options for Java. */
+/**
+ * Three brokers and three controllers as they are typically set up by hand: with Kafka's default settings and
+ * the JVM options of its start scripts.
+ */
 import { randomBytes } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { engineImages } from '../scripts/engine-images';
@@ -12,7 +15,7 @@ const NETWORK = '172.26.25';
 const NUMBERS = [1, 2, 3];
 /** The defaults of `KafkaCluster`. */
 const HEAP_MIB = { broker: 512, controller: 256 };
-/** Those of `kafka-run-class.sh`. */
+/** The JVM options of `kafka-run-class.sh`. */
 const JAVA =
   '-server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=15';
 const LOG = '-Dlog4j2.level=INFO';
@@ -57,7 +60,7 @@ export async function startHandWrittenKafka(topic: string): Promise<KafkaLogin> 
   return { servers, user: 'app', password: appPassword };
 }
 
-/** Starts a server, and waits until it says that it has started. */
+/** Starts a server, and waits until it logs that it has started. */
 async function start(
   role: Role,
   number: number,
@@ -131,7 +134,10 @@ function addressOf(role: Role, number: number): string {
   return `${NETWORK}.${role === 'broker' ? 1 : 2}${number}`;
 }
 
-/** Makes an id of Kafka: 16 bytes in base64. It begins with a letter, since a dash would begin an option. */
+/**
+ * Generates a Kafka id: 16 bytes in base64. It begins with a letter, because a leading dash would be parsed
+ * as an option.
+ */
 function randomId(): string {
   return `A${randomBytes(16).toString('base64url').slice(1)}`;
 }

@@ -10,11 +10,11 @@ import { median } from './statistics';
 
 const HOSTS = 3;
 const ROUNDS = 2;
-/** The rarest probe runs once in this time. */
+/** The least frequent probe runs once in this period. */
 const ROUND_SECONDS = 120;
-/** The first backup is made meanwhile. */
+/** The first backup runs during this time. */
 const SETTLING_SECONDS = 60;
-/** Prints the CPU milliseconds of the container, with either version of cgroups. Then those of its broker. */
+/** Prints the CPU time in milliseconds of the container (cgroups v1 or v2), then of its broker process. */
 const PRINT_TIMES = `cd /sys/fs/cgroup
 cat cpu.stat cpuacct/cpuacct.usage | awk '$1 == "usage_usec" { printf "%.0f\\n", $2 / 1e3 } NF == 1 { printf "%.0f\\n", $1 / 1e6 }'
 cat /proc/[0-9]*/stat | awk '$2 == "(beam.smp)" && $14 + $15 > most { most = $14 + $15 } END { print 10 * most }'`;
@@ -22,7 +22,7 @@ cat /proc/[0-9]*/stat | awk '$2 == "(beam.smp)" && $14 + $15 > most { most = $14
 /** CPU time of one host in milliseconds. */
 interface Times {
   readonly all: number;
-  /** The part that is not the broker's process: probes, health checks, exporters and the backup's sidecar. */
+  /** The time used outside the broker process: probes, health checks, exporters and the backup sidecar. */
   readonly own: number;
 }
 

@@ -1,4 +1,4 @@
-/** The stack `kafka` under names and in a network of its own. */
+/** The stack `kafka`, using the benchmark's name prefix and a separate network. */
 import { App } from 'cdktf';
 import { localImages } from '../stacks/images';
 import { KafkaStack } from '../stacks/kafka';

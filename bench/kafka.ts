@@ -1,4 +1,7 @@
-/** Kafka: the time to deploy it, and its throughput against a cluster set up by hand. The checker measures its fail-over. */
+/**
+ * Measures Kafka's deploy time, and its throughput compared with a cluster set up by hand. Failover is
+ * measured by the fault checker.
+ */
 import { appOf, ClientProcess, KafkaAccess, KafkaLogin } from '../test/e2e/kafka/client-process';
 import { assertNotInterrupted, BenchError } from './command';
 import { Deployment } from './deployment';
@@ -6,15 +9,15 @@ import { sweep } from './engine';
 import { startHandWrittenKafka } from './hand-written-kafka';
 import { Part, ratio } from './report';
 
-/** The Java machines still compile. */
+/** Time for the JVMs' JIT compilers to warm up. */
 const WARM_UP_SECONDS = 45;
 const MEASURED_SECONDS = 75;
-/** Many short runs say more than a few long ones, since the machine's speed drifts. */
+/** Many short runs are more reliable than a few long ones, because the machine's speed drifts. */
 const MESSAGES = 50_000;
 const MESSAGE_BYTES = 200;
 const TOPIC = 'orders';
 
-/** Messages a second of both clusters, a value a round. */
+/** Messages per second of both clusters, with one value per round. */
 type Rates = Readonly<Record<'ours' | 'byHand', number[]>>;
 type Logins = Readonly<Record<keyof Rates, KafkaLogin>>;
 
@@ -60,7 +63,7 @@ export async function measureKafka(say: (line: string) => void): Promise<Part> {
   }
 }
 
-/** Runs all rounds in one client process, whose Java has its optimising compiler. */
+/** Runs all rounds in one client process, with the JVM's optimising compiler enabled. */
 async function compare(logins: Logins, say: (line: string) => void): Promise<Rates> {
   const client = new ClientProcess(logins.ours, { java: '-XX:+UseSerialGC' });
   const roundsFor = async (seconds: number, name: string): Promise<Rates> => {
@@ -82,7 +85,7 @@ async function compare(logins: Logins, say: (line: string) => void): Promise<Rat
   }
 }
 
-/** Measures the messages a second of one run. */
+/** Measures the messages per second of one run. */
 async function produce(client: ClientProcess, login: KafkaLogin): Promise<number> {
   assertNotInterrupted();
   client.logIn(login);

@@ -1,4 +1,4 @@
-/** The local stack under names and in a network of its own. */
+/** The local stack, using the benchmark's name prefix and network. */
 import { App } from 'cdktf';
 import { localImages } from '../stacks/images';
 import { LocalStack } from '../stacks/local';

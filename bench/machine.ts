@@ -1,4 +1,4 @@
-/** What the figures were measured on. */
+/** Describes the machine and the software that the figures were measured on. */
 import { readFileSync } from 'node:fs';
 import { cpus, loadavg, totalmem } from 'node:os';
 import { join } from 'node:path';
@@ -12,17 +12,17 @@ export function machine(): string {
   return `${cpus().length} cores, ${Math.round(totalmem() / 2 ** 30)} GiB`;
 }
 
-/** Processes that ran or waited to run, on average over the last minute. */
+/** The load average over the last minute. */
 export function load(): number {
   return loadavg()[0] ?? 0;
 }
 
-/** Above this load other programs take a part of the machine that shows in the figures. */
+/** Above this load average, other programs use enough CPU to affect the figures. */
 export function quietLoad(): number {
   return cpus().length / 4;
 }
 
-/** Name of the image of a kind of software on this machine, for the stacks' release series. */
+/** Returns the name of the local RabbitMQ or proxy image, for the release series that the stacks use. */
 export function imageOf(kind: 'rabbitmq' | 'proxy'): string {
   return localImages().nameFor('bench', { kind, version: RabbitMqVersion.V4_3.line });
 }

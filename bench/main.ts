@@ -1,4 +1,6 @@
-/** Measures the parts that are named as arguments and prints what came out; `--write` keeps it in docs/figures.md. */
+/**
+ * Measures the parts named in the arguments and prints the results. `--write` saves them in docs/figures.md.
+ */
 import { BenchError, Interrupted, watchSignals } from './command';
 import { measureBackup } from './backup';
 import { measureBoot } from './boot';
@@ -39,7 +41,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
 
 async function main(args: readonly string[]): Promise<number> {
   const missed: Figure[] = [];
-  // Of the machine without the bench, which is a load itself from then on.
+  // Read the load average once, before the benchmark adds its own load.
   const before = load();
   for (const [name, measure] of Object.entries(PARTS).filter(([each]) => args.includes(each))) {
     console.log(`\nmeasuring ${name} on ${machine()}, load before ${before.toFixed(1)}`);

@@ -32,7 +32,7 @@ export async function describeQueue(outputs: Outputs): Promise<QueueDescription 
   return response.ok ? ((await response.json()) as QueueDescription) : undefined;
 }
 
-/** Asks the first broker's management API about a queue. */
+/** Sends a request for a queue to the first broker's management API. */
 export function api(outputs: Outputs, method: string, body?: unknown, queue = QUEUE): Promise<Response> {
   const { administrator_name, administrator_password, management_urls } = outputs;
   const login = Buffer.from(`${administrator_name}:${administrator_password}`).toString('base64');

@@ -1,4 +1,4 @@
-/** The stack with monitoring under names and in a network of its own. */
+/** The monitoring stack, using the benchmark's name prefix and network. */
 import { App } from 'cdktf';
 import { MonitoringStack } from '../stacks/monitoring';
 import { PREFIX, SUBNET } from './names';

@@ -14,9 +14,9 @@ import { Part, ratio } from './report';
 
 const ROUNDS = 7;
 const QUEUES = 2000;
-/** Three scrapes pass meanwhile. */
+/** Long enough for three scrapes. */
 const SCRAPES_MILLISECONDS = 35_000;
-/** Sends the signal $0 to the loop that reports from within a container. */
+/** Sends the signal $0 to the reporter process of a container. */
 const SIGNAL_REPORTER = `for each in /proc/[0-9]*; do
   if tr '\\0' ' ' <"$each/cmdline" | grep -q '^/bin/bash /opt/brokers/bin/reporter run'; then kill "-$0" "\${each#/proc/}"; fi
 done 2>/dev/null; true`;
@@ -90,7 +90,7 @@ async function freezeMonitoring(isFrozen: boolean): Promise<void> {
     await must('docker', ['exec', name, 'sh', '-c', SIGNAL_REPORTER, isFrozen ? 'STOP' : 'CONT']);
 }
 
-/** Resolves to the bytes of one scrape of each broker. */
+/** Resolves to the size in bytes of one scrape of each broker. */
 async function scrapeSizes(outputs: MonitoringOutputs): Promise<readonly number[]> {
   const queue = {
     durable: true,

@@ -1,4 +1,4 @@
-/** Measures the waits of somebody who has only the package: the install, the first cluster, and its status. */
+/** Measures how long a new user of the package waits for the install, the first cluster, and its status. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,11 +11,11 @@ import { Figure, Part } from './report';
 import { median } from './statistics';
 
 const STATUS_ROUNDS = 5;
-/** Begins the names of the images, so that the engine has none of them and none of their layers. */
+/** A separate prefix for image names, so that the engine has none of the images or their layers cached. */
 const IMAGES = `${PREFIX}images/`;
 const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund', 'cdktf', 'constructs'];
 const DEPLOY = ['cdktf', 'deploy', '--auto-approve'];
-/** No registry has a name below `invalid`. */
+/** The `.invalid` domain never resolves, so no registry is reachable. */
 const VARIABLES = { CI: '1', CHECKPOINT_DISABLE: '1', BROKERS_REGISTRY_MIRROR: 'registry.invalid' };
 
 /** Measures the first steps. @throws BenchError when one of them fails */
@@ -107,7 +107,7 @@ function emptyFolder(root: string, name: string): CommandOptions & { readonly cw
   return { cwd, env: VARIABLES, timeoutSeconds: 1800 };
 }
 
-/** Gives the bench's prefix to the stack, to its cluster, and to the images of the installed package. */
+/** Adds the benchmark's prefix to the names of the stack, its cluster, and the installed package's images. */
 function rename(project: string): void {
   rewrite(join(project, 'main.ts'), /'(messaging|rabbitmq)'/g, `'${PREFIX}$1'`);
   const library = join(project, 'node_modules/cdktf-brokers/dist/lib');

@@ -5,10 +5,10 @@ import { BenchError, must, run } from './command';
 import { ROOT } from './names';
 
 export const PERF_TEST_VERSION = '2.22.1';
-/** The first of these seconds do not count: the Java machine still compiles. */
+/** The start of each run is not counted, because the JVM's JIT compiler is still warming up. */
 const WARM_UP_SECONDS = 8;
 const MEASURED_SECONDS = 15;
-/** One a broker, so that every way of balancing gives each broker the same share. */
+/** One connection per broker, so that every balancing algorithm gives each broker the same share. */
 const CONNECTIONS_A_SIDE = 3;
 const COPY_PLUGIN = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 
@@ -27,7 +27,7 @@ export interface Target {
   readonly queue: string;
 }
 
-/** Fetches PerfTest once and returns the folder with its archives. @throws BenchError without Java or Maven */
+/** Downloads PerfTest once and returns the folder with its JARs. @throws BenchError without Java or Maven */
 export async function fetchPerfTest(): Promise<string> {
   const directory = join(ROOT, '.setup/perf-test', PERF_TEST_VERSION);
   for (const program of ['java', 'mvn']) {
@@ -56,8 +56,8 @@ export async function fetchPerfTest(): Promise<string> {
 }
 
 /**
- * Publishes and consumes through `target` as fast as it goes. Returns messages a second: the mean of those that were
- * confirmed to the publishers and those that the consumers received.
+ * Publishes and consumes through `target` as fast as possible. Returns messages per second: the mean of the
+ * publishers' confirm rate and the consumers' receive rate.
  */
 export async function runPerfTest(archives: string, target: Target, directory: string): Promise<number> {
   const file = join(directory, 'perf-test.csv');
@@ -66,7 +66,8 @@ export async function runPerfTest(archives: string, target: Target, directory: s
     'java',
     ['-cp', join(archives, '*'), 'com.rabbitmq.perf.PerfTest', ...load(target.queue), '--output-file', file],
     {
-      // PerfTest reads each option from the variable of its name after this prefix. An argument would be in the process list.
+      // PerfTest also reads options from environment variables with this prefix. As an argument, the password
+      // would be visible in the process list.
       env: {
         RABBITMQ_PERF_TEST_ENV_PREFIX: 'BENCH_',
         BENCH_URI: `amqp://${login}@${target.host}:${target.port}/%2F`,
@@ -84,9 +85,9 @@ export async function runPerfTest(archives: string, target: Target, directory: s
 }
 
 /**
- * Mean of confirmed and received messages a second in the CSV that PerfTest writes, one line an interval, from the
- * intervals that begin after `warmUpSeconds`.
- * @throws BenchError when there is none, or a column is missing
+ * Returns the mean of confirmed and received messages per second from PerfTest's CSV, which has one line per
+ * interval. Only intervals that begin after `warmUpSeconds` count.
+ * @throws BenchError when there is no such interval, or a column is missing
  */
 export function meanRate(csv: string, warmUpSeconds: number): number {
   const [header = '', ...lines] = csv.trim().split('\n');

@@ -7,9 +7,9 @@ import { SynthesisedLocalStack } from './synthesised-stack';
 import { containerOptions, ContainerSettings } from '../lib/core/node/container-options';
 import { DeclaredHost, DeclaredService } from '../lib/rollout/agent/request';
 
-/** The folders of a container that get delivered files; they are mounted from the folder of the host. */
+/** The container folders that receive delivered files. They are bind-mounted from the host's folder. */
 const MOUNTED = ['/etc/brokers', '/opt/brokers'];
-/** The entry point: it has no bundle to take apart here. */
+/** The entry point. Here it has no bundle to unpack. */
 const UNPACK = '/opt/brokers/unpack';
 
 interface NetworkArguments {
@@ -68,7 +68,7 @@ export function writePlainContainers(stack: SynthesisedLocalStack, directory: st
   }
 }
 
-/** The scripts, the delivered files and the secrets of a service, below the folder of its host. */
+/** Writes the scripts, delivered files and secrets of a service into the folder of its host. */
 function writeFiles(
   root: string,
   { unpack }: AgentGroup,
@@ -98,7 +98,7 @@ function runOptions(host: DeclaredHost, settings: ContainerSettings, network: st
   ];
 }
 
-/** The same value for the same expression, so that all brokers get one cookie. */
+/** Returns the same random value for the same expression, so that all brokers share one Erlang cookie. */
 function secretFor(secrets: Map<string, string>, expression: string): string {
   const value = secrets.get(expression) ?? randomBytes(32).toString('hex');
   secrets.set(expression, value);

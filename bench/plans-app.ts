@@ -1,4 +1,7 @@
-/** The local stack with as many quorum queues as the argument says, each with a binding. Prints nothing. */
+/**
+ * The local stack with the number of quorum queues given as the argument, each with a binding. Prints
+ * nothing.
+ */
 import { App } from 'cdktf';
 import { localImages } from '../stacks/images';
 import { LocalStack } from '../stacks/local';

@@ -1,4 +1,4 @@
-/** Cost of a plan as queues grow in number: of the first one, and of that for one queue more. */
+/** Measures plan time as the number of queues grows: for the first plan, and for adding one more queue. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ const MORE = 4000;
 const MOST_SECONDS = 20;
 const APP = join(__dirname, 'plans-app.js');
 
-/** Measures the plans. Needs the Docker provider and an engine that answers; nothing is made on it. */
+/** Measures the plans. Needs the Docker provider and a running engine, but creates nothing on it. */
 export async function measurePlans(say: (line: string) => void): Promise<Part> {
   const directory = mkdtempSync(join(tmpdir(), 'brokers-bench-'));
   const first = new Map<number, number[]>([
@@ -78,7 +78,9 @@ async function planOfOneMore(directory: string, queues: number): Promise<number>
   return plan(files);
 }
 
-/** The files of the hosts as the stack keeps them, without containers and without what would deliver them. */
+/**
+ * Writes a configuration with only the hosts' files as the stack stores them: no containers or provisioners.
+ */
 function writeDeliveries(output: string, directory: string): void {
   const { shown } = new SynthesisedLocalStack(output).rollOutTexts(`${PREFIX}rabbitmq`);
   const configuration = JSON.stringify({
@@ -99,7 +101,7 @@ async function synthesise(directory: string, queues: number): Promise<string> {
   return join(cwd, 'cdktf.out');
 }
 
-/** Resolves to the seconds that a plan takes, its text included. */
+/** Resolves to the seconds that a plan takes, including printing it. */
 async function plan(directory: string): Promise<number> {
   await terraform(directory, 'init');
   const started = performance.now();

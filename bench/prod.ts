@@ -13,7 +13,7 @@ const ROUNDS = 15;
 const DIST = join(__dirname, '..');
 const PROD = join(DIST, 'bench/prod-app.js');
 const ALL = join(DIST, 'stacks/main.js');
-/** Half of what an instance takes. */
+/** Half of the user data limit of an ECS instance. */
 const MOST_BYTES = 16 * 1024;
 
 /** Measures `prod`. */

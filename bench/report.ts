@@ -1,40 +1,42 @@
 import { defined } from '../lib/core/model/options';
 import { median } from './statistics';
 
-/** Values of one quantity, one a run. */
+/** The values of one quantity, one per run. */
 export interface Measurement {
   readonly what: string;
   readonly unit: 'ms' | 's' | 'messages/s' | 'bytes';
   readonly values: readonly number[];
-  /** Part of the measurement above it. @default false */
+  /** Whether this is a breakdown of the measurement above it. @default false */
   readonly detail?: boolean;
 }
 
-/** A result: mostly a ratio, and what it must keep to. */
+/** A result, usually a ratio, and the bound that it must meet. */
 export interface Figure {
   readonly what: string;
   readonly value: number;
-  /** The same from each round alone: how far noise reaches. @default none */
+  /** The same figure for each round separately, which shows the noise. @default none */
   readonly rounds?: readonly number[];
-  /** @default none: for information */
+  /** @default none, so the figure is for information only */
   readonly bound?: { readonly atMost: number } | { readonly atLeast: number };
 }
 
-/** What one part of the bench found. */
+/** The results of one part of the benchmark. */
 export interface Part {
   /** Heading in `docs/contributing/measurements.md`. */
   readonly title: string;
-  /** How it was measured, one sentence each. */
+  /** How it was measured, one sentence per entry. */
   readonly method: readonly string[];
-  /** Programs that took part, with their versions. */
+  /** The programs that were used, with their versions. */
   readonly programs: readonly string[];
   readonly measurements: readonly Measurement[];
   readonly figures: readonly Figure[];
-  /** What a reader of the figures must know besides. */
+  /** Anything else that a reader needs to interpret the figures. */
   readonly remarks: readonly string[];
 }
 
-/** A ratio of medians, with the ratio of each round: `ours` and `theirs` hold one value a round. */
+/**
+ * Returns the ratio of medians, and the ratio for each round. `ours` and `theirs` hold one value per round.
+ */
 export function ratio(
   what: string,
   ours: readonly number[],
@@ -49,13 +51,13 @@ export function ratio(
   };
 }
 
-/** Whether `figure` keeps to its bound; the digits that are not printed count as well. */
+/** Returns whether `figure` meets its bound. The value is compared without rounding. */
 export function isKept({ value, bound }: Figure): boolean {
   if (bound === undefined) return true;
   return 'atMost' in bound ? value <= bound.atMost : value >= bound.atLeast;
 }
 
-/** `part` as lines for a terminal. */
+/** Formats `part` for a terminal. */
 export function partAsText(part: Part): string {
   const rows = part.measurements.map((measurement) => {
     const { middle, lowest, highest } = summary(measurement);
@@ -83,7 +85,7 @@ export function partAsText(part: Part): string {
   ].join('\n');
 }
 
-/** `part` as the body of its section in Markdown. */
+/** Formats `part` as the body of its Markdown section. */
 export function partAsMarkdown(part: Part): string {
   const rows = part.measurements.map((measurement) => {
     const { middle, lowest, highest } = summary(measurement);

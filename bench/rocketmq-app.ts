@@ -1,4 +1,4 @@
-/** The stack `rocketmq` under names and in a network of its own. */
+/** The stack `rocketmq`, using the benchmark's name prefix and network. */
 import { App } from 'cdktf';
 import { localImages } from '../stacks/images';
 import { RocketMqStack } from '../stacks/rocketmq';

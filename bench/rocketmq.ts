@@ -1,4 +1,6 @@
-/** Messages a second that RocketMQ stores through its proxies, and from clients that go to the brokers themselves. */
+/**
+ * Measures RocketMQ's throughput through its proxies, and with clients that connect directly to the brokers.
+ */
 import { CLIENT_IMAGE } from '../test/e2e/rocketmq/remoting-clients';
 import { BenchError, must } from './command';
 import { Deployment } from './deployment';
@@ -7,7 +9,7 @@ import { Part, ratio } from './report';
 
 const ROUNDS = 5;
 const THREADS = 64;
-/** The Java machines still compile. */
+/** Time for the JVMs' JIT compilers to warm up. */
 const WARM_UP_SECONDS = 10;
 const MEASURED_SECONDS = 15;
 const TOPIC = 'orders';
@@ -68,7 +70,7 @@ export async function measureRocketMq(say: (line: string) => void): Promise<Part
   }
 }
 
-/** Messages a second that were confirmed to a client at `endpoints`. */
+/** Returns the confirmed messages per second for a client that connects to `endpoints`. */
 async function load({ app_name, app_password }: Outputs, endpoints: string): Promise<number> {
   const work = `load ${TOPIC} ${THREADS} ${WARM_UP_SECONDS} ${MEASURED_SECONDS}`;
   const told = await must('docker', ['run', '--rm', '--interactive', '--network=host', CLIENT_IMAGE], {

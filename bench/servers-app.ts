@@ -1,4 +1,4 @@
-/** A RabbitMQ cluster on the servers that the context names. */
+/** A RabbitMQ cluster on the servers listed in the CDKTF context. */
 import { App, TerraformStack } from 'cdktf';
 import { RabbitMqCluster, RabbitMqVersion, SshPlatform, SshPlatformProps } from '../lib';
 import { localImages } from '../stacks/images';

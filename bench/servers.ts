@@ -1,4 +1,7 @@
-/** What `cdktf deploy` takes on three bare servers, against a script of `ssh`, `docker load` and `docker run`. */
+/**
+ * Measures `cdktf deploy` on three bare servers, and compares it with a script that uses `ssh`, `docker load`
+ * and `docker run`.
+ */
 import { join } from 'node:path';
 import { Servers } from '../simulator/lib';
 import { must } from './command';
@@ -17,7 +20,7 @@ const STAGES = [
   ['all', /^done$/],
 ] as const;
 
-/** Measures the first deploy on servers. @throws BenchError when one of the two does not become healthy */
+/** Measures the first deploy on servers. @throws BenchError when either cluster does not become healthy */
 export async function measureServers(say: (line: string) => void): Promise<Part> {
   const ours: Stages[] = [];
   const byHand: number[] = [];

@@ -1,6 +1,6 @@
 /**
- * The middle one of `values`, or the mean of the two in the middle.
- * @throws RangeError when there are none
+ * Returns the median of `values`.
+ * @throws RangeError when `values` is empty
  */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);

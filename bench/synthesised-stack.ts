@@ -24,7 +24,7 @@ export interface LocalExec {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** Reads a request of the stack in `folder` as an agent does. Each value is its Terraform expression. */
+/** Reads an agent request of the stack in `folder` as the agent does. Values remain Terraform expressions. */
 export function requestOf(folder: string, environment: LocalExec['environment']): DeclaredGroup {
   const values = Object.entries(environment).map(([name, value]) => {
     const secret = /^\$\{nonsensitive\(sensitive\(base64encode\((.*)\)\)\)\}$/s.exec(value)?.[1];
@@ -34,7 +34,7 @@ export function requestOf(folder: string, environment: LocalExec['environment'])
   return readRequest({ ...Object.fromEntries(values), [REQUEST_VARIABLE]: file }, true);
 }
 
-/** What `App.synth()` wrote for one stack. */
+/** The output of `App.synth()` for one stack. */
 export class SynthesisedStack {
   public readonly folder: string;
   public readonly resources: Resources;
@@ -62,7 +62,7 @@ export class SynthesisedStack {
     return this.all('terraform_data') as DataArguments[];
   }
 
-  /** Removes the long strings from the roll-out of `group`. */
+  /** Extracts the file contents from the roll-out of `group`. */
   public rollOutTexts(group: string): RollOutTexts {
     for (const { provisioner = [], triggers_replace: triggers } of this.data) {
       const { command = '', environment = {} } = provisioner[0]?.['local-exec'] ?? {};
@@ -96,7 +96,7 @@ export class SynthesisedLocalStack extends SynthesisedStack {
     return value;
   }
 
-  /** The request that the agent gets for each group when it rolls it out. The value of a secret is its expression. */
+  /** Returns the agent's roll-out request for each group. Secrets appear as their Terraform expressions. */
   public agentRequests(): readonly AgentGroup[] {
     return this.agentCommands('roll-out').map(
       ({ environment }) => requestOf(this.folder, environment) as AgentGroup,

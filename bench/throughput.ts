@@ -1,4 +1,4 @@
-/** What messages a second go through our proxies, through a minimal HAProxy in their place, and without any. */
+/** Measures throughput through our proxies, through a minimal HAProxy instead, and without a proxy. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -17,11 +17,11 @@ const PROXIES = [1, 2].map((number) => `${PREFIX}proxy-${number}`);
 const FIRST_BROKER = `${PREFIX}rabbitmq-1`;
 const PASS_THROUGH = `${PREFIX}pass-through`;
 
-/** One way to the brokers. */
+/** One way of connecting to the brokers. */
 interface Way {
   readonly name: string;
   readonly host: string;
-  /** Makes it the only way that is there. */
+  /** Starts its containers. Those of the other ways are stopped at that point. */
   readonly open: () => Promise<void>;
   readonly close: () => Promise<void>;
 }
@@ -45,7 +45,7 @@ export async function measureThroughput(say: (line: string) => void): Promise<Pa
     const rates = ways.map((): number[] => []);
     let moved = 0;
     for (let round = 0; round < ROUNDS; round++) {
-      // Each round begins with another way, so that none always comes first.
+      // Rotate the order in each round, so that no way is always measured first.
       for (const step of ways.keys()) {
         const index = (round + step) % ways.length;
         const way = ways[index];

@@ -1,4 +1,4 @@
-/** How many bytes an instance of `prod` is handed, as Terraform hands them to the provider. */
+/** Measures the size of the user data of each `prod` instance, as Terraform passes it to the provider. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AlicloudProvider, startAlicloudProvider } from '../simulator/lib';
@@ -8,18 +8,18 @@ import { BenchError, must } from './command';
 
 const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived'];
 
-/** Sizes of one role behind one front end. */
+/** The user data sizes for one role with one front end. */
 export interface UserDataSizes {
   readonly role: string;
   readonly frontEnd: string;
-  /** One an instance, before the Base64 of the cloud. */
+  /** One size per instance, before Base64 encoding. */
   readonly bytes: readonly number[];
 }
 
 /**
- * Applies `prod` with each front end to the stand-in for the cloud.
- * @param program synthesises it
- * @param directory where it does so
+ * Applies `prod` with each front end against the simulated provider.
+ * @param program the program that synthesises the stack
+ * @param directory the working directory of that program
  * @throws BenchError when Terraform fails
  */
 export async function userDataSizes(program: string, directory: string): Promise<UserDataSizes[]> {
@@ -31,7 +31,7 @@ export async function userDataSizes(program: string, directory: string): Promise
     });
     const text = readFileSync(join(directory, 'cdktf.out/stacks/prod/cdk.tf.json'), 'utf8');
     const configuration = JSON.parse(text) as { readonly terraform: object };
-    // Its state is of no use, and has secrets: it goes with the folder.
+    // The state is not needed and contains secrets. Without a backend, it is deleted with the folder.
     const terraform = { ...configuration.terraform, backend: undefined };
     sizes.push(...(await appliedSizes({ ...configuration, terraform }, frontEnd)));
   }

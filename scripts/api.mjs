@@ -66,7 +66,7 @@ async function report({ folder, module, tsconfig }, check) {
 async function reference({ tsconfig }) {
   const { Application, Comment, CommentTag, Converter, ReflectionKind } = await import('typedoc');
   const typedoc = await Application.bootstrap({
-    // A name is documented in the first entry that has it, and the main entry repeats those of `extend`.
+    // A name is documented under the first entry that exports it, and the main entry re-exports `extend`.
     entryPoints: [...ENTRIES]
       .sort((a, b) => Number(b.name === 'extend') - Number(a.name === 'extend'))
       .map(({ file }) => file),

@@ -1,4 +1,4 @@
-// `npm run bench`: measures this project against what it is compared to and prints the ratios.
+// `npm run bench`: measures this project against its baselines and prints the ratios.
 import { join } from 'node:path';
 import { readArguments } from './setup/arguments.mjs';
 import { run } from './setup/command.mjs';
@@ -58,7 +58,7 @@ async function bench({ only = PARTS, write }) {
     engine: only.some((part) => !PROCESSES.includes(part)),
     terraform: only.some((part) => part !== 'synth'),
     simulator: ['servers', 'boot', 'day-two'].some((part) => only.includes(part)),
-    // The clients of RocketMQ and Kafka are among them.
+    // The test images include the RocketMQ and Kafka clients.
     tests: only.includes('rocketmq') || only.includes('kafka'),
   });
   const { code } = await run(

@@ -1,4 +1,4 @@
-// Compiles the project into dist/ and puts the scripts of the nodes beside the code that reads them.
+// Compiles the project into dist/ and copies the node scripts next to the code that reads them.
 // Every cdktf command does this first, so the compiler is loaded only when a source has changed.
 import { spawnSync } from 'node:child_process';
 import {
@@ -16,7 +16,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
-/** Written when everything compiled. */
+/** Written after a successful build. */
 const STAMP = 'dist/.compiled';
 const { include } = createRequire(import.meta.url)('../tsconfig.json');
 const COMPILER = 'node_modules/@typescript/native/bin/tsc';
@@ -31,7 +31,7 @@ function hasChanged(path) {
   return status.isDirectory() && readdirSync(path).some((name) => hasChanged(join(path, name)));
 }
 
-/** @param force has the compiler write all files, not only those whose sources changed */
+/** @param force whether the compiler writes all files, not only those whose sources changed */
 async function compile(force) {
   if (['lib', 'scripts/option-lists.mjs'].some(hasChanged)) {
     const { writeOptionLists } = await import('./option-lists.mjs');
@@ -40,9 +40,9 @@ async function compile(force) {
   const started = new Date();
   const command = [COMPILER, '-b', ...(force ? ['--force'] : [])];
   const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });
-  // Nothing was written then, and what is there from before belongs together.
+  // The compiler writes nothing on errors, so the previous output is still consistent.
   if (status !== 0) return status ?? 1;
-  // What was compiled from a source that is gone would otherwise be packed and run for ever.
+  // Delete output whose source was removed. Otherwise it would still be packaged and run.
   for (const path of readdirSync('dist', { recursive: true })) {
     const source = path.replace(/(\.d)?\.(ts|js)$/, '.ts');
     const isStray = /\.(ts|js|sh|pl|py|erl|script)$/.test(path) && !existsSync(source);
@@ -50,13 +50,16 @@ async function compile(force) {
   }
   await bundleAgents();
   cpSync('lib', 'dist/lib', { recursive: true, filter: (path) => !path.endsWith('.ts') });
-  // What changed while the compiler ran is compiled the next time.
+  // Date the stamp to the start, so that files changed during compilation are compiled next time.
   writeFileSync(STAMP, '');
   utimesSync(STAMP, started, started);
   return 0;
 }
 
-/** Bundles each platform's agent with its imports and scripts: only its folder is copied beside a synthesised stack. */
+/**
+ * Bundles each platform's agent with its imports and scripts, because only the agent's folder is copied next
+ * to a synthesised stack.
+ */
 async function bundleAgents() {
   const { build } = await import('rolldown');
   const agents = readdirSync('lib').map((folder) => `lib/${folder}/agent/main`);
@@ -76,5 +79,5 @@ async function bundleAgents() {
   }
 }
 
-// Another version of this script may have written over files that the compiler takes for its own.
+// If this script changed, rebuild everything: its previous version may have overwritten compiler output.
 if (SOURCES.some(hasChanged)) process.exitCode = await compile(hasChanged('scripts/build.mjs'));

@@ -1,4 +1,4 @@
-// `npm run cdktf -- <command> …`: the cdktf command with what set-up found out about this machine.
+// `npm run cdktf -- <command> …`: runs cdktf with the environment that setup prepared for this machine.
 import { join } from 'node:path';
 import { converse } from './setup/command.mjs';
 import { CDKTF, ROOT } from './setup/paths.mjs';

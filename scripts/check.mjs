@@ -1,4 +1,4 @@
-// `npm run check`: architectures under the checker, for as long as one likes.
+// `npm run check`: runs the fault checker against each architecture, for a chosen duration.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readArguments } from './setup/arguments.mjs';
@@ -9,7 +9,7 @@ import { runMain } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
 const TESTS = join(ROOT, 'soak/architectures');
-/** In the name of every test that runs the checker; the other tests of a file are left out. */
+/** Appears in the title of every test that runs the fault checker. The other tests in a file are skipped. */
 const TITLE = 'under the checker';
 const ARCHITECTURES = readdirSync(TESTS)
   .filter((name) => name.endsWith('.test.ts') && readFileSync(join(TESTS, name), 'utf8').includes(TITLE))
@@ -50,7 +50,7 @@ async function check({ recovery, only = namesFor(recovery), minutes = '1', seed 
       'vitest.e2e.config.mts',
       ...(recovery ? [] : ['--testNamePattern', TITLE]),
       '--disable-console-intercept',
-      // What clients wait for is measured.
+      // Client wait times are measured, so the files must not compete for CPU.
       '--no-file-parallelism',
       ...only.map((name) => `soak/${recovery ? 'recovery' : 'architectures'}/${name}.test.ts`),
     ],

@@ -1,15 +1,15 @@
 import { spawn } from 'node:child_process';
 import { stretched } from './time-limit';
 
-/** What a finished process said. */
+/** The exit code and output of a finished process. */
 export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
-  /** Both streams in the order they came, without terminal colours. */
+  /** Standard output and standard error, interleaved, without terminal colours. */
   readonly output: string;
 }
 
-/** Runs a command to its end and never throws for its exit code. */
+/** Runs a command to completion. A non-zero exit code does not throw. */
 export function run(
   command: string,
   args: readonly string[],
@@ -43,7 +43,7 @@ export async function must(command: string, ...args: readonly string[]): Promise
   return result.stdout.trim();
 }
 
-/** The longest time between two questions of `eventually`, in milliseconds. */
+/** The longest polling interval of `eventually`, in milliseconds. */
 const RAREST_MILLISECONDS = 1000;
 
 /**

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { Connection } from 'rabbitmq-client';
 
 const MESSAGES = 5000;
-/** Unconfirmed messages under way at a time. */
+/** The maximum number of unconfirmed messages in flight. */
 const WINDOW = 200;
 const QUEUE = 'cdktf-brokers-demo';
 const HEALTHY_SECONDS = 60;
@@ -51,7 +51,7 @@ async function main(): Promise<void> {
   }
 }
 
-/** Sends and receives, and leaves no queue behind. */
+/** Publishes and consumes the messages, then deletes the queue. */
 async function exchange(connection: Connection, endpoint: string): Promise<void> {
   await connection.queueDelete(QUEUE);
   await connection.queueDeclare({ queue: QUEUE, durable: true, arguments: { 'x-queue-type': 'quorum' } });
@@ -97,17 +97,17 @@ async function consume(connection: Connection): Promise<{ ids: Set<unknown>; tot
         if (ids.add(messageId).size === MESSAGES) done();
       },
     );
-    consumer.on('error', () => undefined); // it tries again by itself
+    consumer.on('error', () => undefined); // it reconnects automatically
     function done(): void {
       clearTimeout(timer);
-      // The last acknowledgement must leave first: the handler is still in its call.
+      // The handler is still running. Close afterwards, so that the last acknowledgement is sent first.
       setImmediate(() => void consumer.close().then(resolve));
     }
   });
   return { ids, total };
 }
 
-/** Waits until each node reports all of them as running. Returns their names. */
+/** Waits until every node reports that all nodes are running. Returns their names. */
 async function healthy(outputs: Outputs): Promise<readonly string[]> {
   const deadline = Date.now() + HEALTHY_SECONDS * 1000;
   for (;;) {

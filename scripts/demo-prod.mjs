@@ -1,4 +1,5 @@
-// `npm run demo:prod`: the environment of the cloud on this machine, from nothing to a change that is rolled under load.
+// `npm run demo:prod`: deploys the cloud environment to the simulator on this machine, then rolls out a
+// change under load.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { performance } from 'node:perf_hooks';
@@ -12,7 +13,7 @@ import { SetupError, runMain, say, secondsSince, step } from './setup/report.mjs
 import { setUp } from './setup/setup.mjs';
 
 const STACK = 'prod';
-/** Apart from the simulator that somebody may have started beside. */
+/** A separate name and subnet, so that it does not conflict with a simulator that is already running. */
 const SIMULATOR = { name: 'demo-prod', subnet: '172.27.0.0/16' };
 const FOLDER = join(SETUP, 'demo-prod');
 const STATE = join(FOLDER, 'simulator');
@@ -32,7 +33,10 @@ Needs ${NEEDED_GIB} GiB of free memory and two cores, and takes about 10 minutes
 
 Exit code: 0 done, 1 failed, 2 wrong usage, 130 interrupted.`;
 
-/** As somebody writes them for the cloud; the simulator says by variables what is another here. */
+/**
+ * The settings as they would be written for the real cloud. The simulator overrides what differs here through
+ * environment variables.
+ */
 const SETTINGS = `# Settings of the demo: change them and run it again. All of them are explained in docs/environments.md.
 region: cn-hangzhou
 zones: [cn-hangzhou-h, cn-hangzhou-i, cn-hangzhou-j]
@@ -99,7 +103,7 @@ function assertMemory() {
   );
 }
 
-/** A folder of its own, so that neither the environments of this checkout nor their state is touched. */
+/** Uses a separate folder, so that the environments of this checkout and their state are not touched. */
 function writeProject() {
   made(join(FOLDER, 'environments'));
   const app = `node ${join(ROOT, 'dist/stacks/main.js')}`;
@@ -108,7 +112,7 @@ function writeProject() {
   if (!existsSync(ENVIRONMENT)) writeFileSync(ENVIRONMENT, SETTINGS);
 }
 
-/** Compiled by set-up. */
+/** Imports the simulator's commands. They exist only after setup has compiled them. */
 function commands() {
   return import(join(ROOT, 'dist/simulator/lib/process/commands.js'));
 }
@@ -126,8 +130,8 @@ async function deploy(environment, options = []) {
 }
 
 /**
- * Starts a deploy during which the cloud is out of stock for one machine. The other machines are created, and
- * the same deploy continues with them.
+ * Runs a deploy that fails because the cloud is out of stock for one machine. The other machines are created,
+ * and the next deploy continues with them.
  */
 async function deployShortOfOne(simulator, environment) {
   await simulator.ask(STATE, { ask: 'fault', fault: { kind: 'no-stock', times: 1 } });
@@ -137,7 +141,7 @@ async function deployShortOfOne(simulator, environment) {
   say('the same deploy again goes on where that one ended:');
 }
 
-/** Changes a setting that restarts broker after broker, while clients publish and consume. */
+/** Changes a setting that causes a rolling restart of the brokers, while clients publish and consume. */
 async function rollChange(environment, outputs) {
   const before = readFileSync(ENVIRONMENT, 'utf8');
   const seconds = /^heartbeatSeconds: 30$/m.test(before) ? 60 : 30;

@@ -1,6 +1,6 @@
-// A client of the demo of RocketMQ: sends messages through the virtual IP and receives them again. The
-// outputs of the stack come in on standard input, since a password in an argument or in the environment could
-// be read by others.
+// A client for the RocketMQ demo: sends messages through the virtual IP and receives them again. The stack's
+// outputs are read from standard input, since a password in an argument or in the environment could be read
+// by others.
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
@@ -8,12 +8,12 @@ import { consume, consumerOptionsOf, Login, optionsOf, send } from '../examples/
 import { eventually } from './command';
 
 const MESSAGES = 1000;
-/** Unconfirmed messages under way at a time. */
+/** The maximum number of unconfirmed messages in flight. */
 const WINDOW = 50;
-/** A consumer asks one queue at a time, and waits there while that is empty. */
+/** Each receive call polls one queue and blocks while it is empty, so several calls run in parallel. */
 const RECEIVERS = 16;
 const RECEIVE_SECONDS = 60;
-/** The stack declares it, with a consumer group of its name. */
+/** The stack declares this topic, and a consumer group with the same name. */
 const TOPIC = 'orders';
 
 interface Outputs {
@@ -29,7 +29,7 @@ const logger = { debug: silence, info: silence, warn: silence, error: silence };
 async function main(): Promise<void> {
   const { grpc_endpoint: endpoint, app_name: user, app_password: password } = read();
   const login = { endpoint, user, password };
-  // Messages of an earlier demo are received as well, and not counted.
+  // Marks this run's messages. Messages from an earlier demo are also received, but not counted.
   const run = randomUUID();
   const publishing = performance.now();
   await publish(login, run);
@@ -57,7 +57,7 @@ async function publish(login: Login, run: string): Promise<void> {
   await producer.shutdown();
 }
 
-/** Messages of `run` that came, duplicates among them. */
+/** Returns the received messages of `run`, including duplicates. */
 async function receive(login: Login, run: string): Promise<readonly string[]> {
   const consumer = new SimpleConsumer({ ...consumerOptionsOf(login, TOPIC, TOPIC), logger });
   await consumer.startup();

@@ -1,4 +1,4 @@
-// `npm run demo -- --platform ssh`: three simulated servers, from bare machines to messages.
+// `npm run demo -- --platform ssh`: deploys to three bare simulated servers and sends messages.
 import { rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { performance } from 'node:perf_hooks';
@@ -15,7 +15,7 @@ const FLOATING_HOST = 100;
 const FOLDER = join(SETUP, 'demo-ssh');
 const DOWN = 'npm run demo -- --platform ssh --down';
 
-/** Compiled by set-up. */
+/** Imports a simulator module. It exists only after setup has compiled it. */
 const simulator = (file) => import(join(ROOT, `dist/simulator/lib/machines/${file}.js`));
 
 export async function up() {
@@ -55,7 +55,7 @@ async function provideServers() {
   const folder = join(FOLDER, 'ssh');
   const known = await Servers.resume(folder);
   if (known !== undefined) return known;
-  // A state would describe machines that are gone.
+  // Any remaining state describes machines that no longer exist.
   rmSync(FOLDER, { recursive: true, force: true });
   return Servers.start(NETWORK.name, NETWORK.subnet, { folder, ramDisk: false });
 }

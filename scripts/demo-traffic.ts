@@ -1,5 +1,5 @@
-// Clients that publish and consume while something else goes on: for as long as the file exists that standard input names, with
-// the outputs of a stack. Ends with 1 when a confirmed message did not arrive.
+// Clients that publish and consume in the background. Standard input gives a stack's outputs and a file name,
+// and the clients run for as long as that file exists. Exits with 1 if a confirmed message did not arrive.
 import { existsSync, readFileSync } from 'node:fs';
 import { Connection } from 'rabbitmq-client';
 
@@ -29,7 +29,7 @@ async function main(): Promise<void> {
     retryLow: 100,
     retryHigh: 1000,
   });
-  // It connects again by itself.
+  // The client reconnects automatically.
   connection.on('error', () => undefined);
   const received = new Set<unknown>();
   const consumer = connection.createConsumer(
@@ -49,7 +49,7 @@ async function main(): Promise<void> {
   if (lost > 0) process.exitCode = 1;
 }
 
-/** One message after the other, each until it is confirmed. */
+/** Publishes one message at a time, and retries each until it is confirmed. */
 async function publish(
   connection: Connection,
   goesOn: () => boolean,
@@ -76,7 +76,7 @@ async function publish(
   return { confirmed, longest };
 }
 
-/** Number of those that have not arrived in time. */
+/** Returns the number of confirmed messages that did not arrive in time. */
 async function missing(confirmed: readonly string[], received: ReadonlySet<unknown>): Promise<number> {
   const deadline = Date.now() + ARRIVAL_SECONDS * 1000;
   for (;;) {

@@ -1,4 +1,4 @@
-// `npm run demo`: a cluster behind a virtual IP on this machine, from nothing to messages.
+// `npm run demo`: deploys a cluster behind a virtual IP on this machine and sends messages through it.
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
@@ -14,7 +14,7 @@ import { removeResources, resourcesOf, summary, unknownTo } from './setup/resour
 import { setUp } from './setup/setup.mjs';
 import { readState, stateFile, untilUnlocked } from './setup/state.mjs';
 
-/** What can be shown, by the name of the stack. */
+/** The available demos, by stack name. */
 const DEMOS = {
   local: {
     what: 'three RabbitMQ brokers behind two proxies with a virtual IP',
@@ -125,7 +125,7 @@ const {
 );
 const demo = DEMOS[stack];
 const marker = join(SETUP, `deploying-${stack}`);
-/** How this demo is asked for something. */
+/** Returns the command line that runs this demo with `option`. */
 const command = (option) =>
   ['npm run --silent demo --', ...(stack === 'local' ? [] : [`--stack ${stack}`]), option].join(' ');
 
@@ -155,7 +155,8 @@ function listed(entries) {
     .join('\n');
 }
 
-// The marker stays when this is interrupted: it says whose work an unknown container is.
+// The marker file remains after an interruption. It shows that containers missing from the state were created
+// by this checkout.
 async function deploy(environment, options) {
   const started = performance.now();
   say(`deploying ${stack} (about ${demo.minutes} min the first time)`);
@@ -218,7 +219,7 @@ async function isOfOthers(state) {
   return found.stdout.split('\n').some((owner) => owner !== '' && !ids.includes(owner));
 }
 
-// Where Terraform can't do it, what is left goes by its label.
+// If Terraform cannot destroy the stack, the caller removes the remaining resources by their labels.
 async function destroy() {
   try {
     const environment = await setUp(demo.needs);
@@ -230,7 +231,8 @@ async function destroy() {
   }
 }
 
-// What a killed deploy has made without writing it down would be in the way of the next one.
+// Removes resources that a killed deploy created but did not record in the state. They would block the next
+// one.
 async function recover() {
   const unknown = unknownTo(readState(stack), await mine());
   if (unknown.length === 0) return;

@@ -1,4 +1,4 @@
-// `npm run diagram`: draws what a stack deploys, from its constructs.
+// `npm run diagram`: generates a diagram of what a stack deploys, from its constructs.
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, relative, resolve } from 'node:path';
@@ -36,7 +36,7 @@ async function draw({ stack, output, docs }) {
     }
     const svg = await drawDiagram(stack, process.env);
     if (output === '-') process.stdout.write(svg);
-    // npm starts scripts in the folder of the project, wherever it was called.
+    // npm runs scripts in the project root. INIT_CWD is the folder where it was called.
     else write(resolve(process.env.INIT_CWD ?? '', output ?? `${stack}.svg`), svg);
     return 0;
   } catch (error) {

@@ -1,4 +1,4 @@
-// `npm run images`: the images alone, for instance to hand them to machines behind a slow registry.
+// `npm run images`: provides only the images, for example to hand them to machines with a slow registry.
 import { readArguments } from './setup/arguments.mjs';
 import { must, run } from './setup/command.mjs';
 import { provideEngine } from './setup/engine.mjs';
@@ -70,7 +70,7 @@ async function provide({
   return 0;
 }
 
-/** Gives an image of the package the name that programs of earlier releases know it by, and resolves to that. */
+/** Tags an image of the package with the short name that programs of earlier releases use. Resolves to it. */
 async function withShortName(image, role) {
   const [, kind, series, isBuilt] = /^cdktf-brokers\/(\w+):([\d.]+)-(debian)?[\da-f]{12}$/.exec(image) ?? [];
   if (kind === undefined) return image;
@@ -88,7 +88,7 @@ async function pushImage(image, registry) {
     try {
       await must('docker', ['push', target], `${target} could not be pushed: log in with \`docker login\``);
     } finally {
-      await run('docker', ['rmi', target]); // the name only, the image has another one
+      await run('docker', ['rmi', target]); // removes only this tag; the image keeps its other one
     }
   });
 }

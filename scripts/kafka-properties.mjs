@@ -1,7 +1,7 @@
-// Writes lib/kafka/config/known-properties.ts from the archives of each supported series of Kafka.
+// Generates lib/kafka/config/known-properties.ts from the JARs of each supported Kafka series.
 // Takes the names from Kafka's definitions, and the roles from the classes that read each name. Needs a JDK.
 //   node scripts/kafka-properties.mjs 4.3=FOLDER 4.4=FOLDER
-// FOLDER is a copy of /opt/kafka/lib in the image of that series. Name the newest series last.
+// FOLDER is a copy of /opt/kafka/lib in the image of that series. List the newest series last.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,9 +19,9 @@ const SERVER_ARCHIVE = /^kafka(?:_|-(?!clients|tools))/;
 const MAIN = { broker: 'kafka/server/BrokerServer', controller: 'kafka/server/ControllerServer' };
 const SHARED = 'kafka/server/KafkaRaftServer';
 const BASE_CONFIG = 'org/apache/kafka/server/config/AbstractKafkaConfig';
-/** Lists the defaults of topics that a controller needs for elections. Only brokers apply the others. */
+/** The topic defaults that a controller needs for leader elections. Only brokers apply the others. */
 const OF_ELECTIONS = ['min.insync.replicas', 'unclean.leader.election.enable'];
-/** Matches the classes that define, check or pass on all properties, whatever the role. */
+/** Matches "holders": classes that define, validate or pass on all properties, regardless of the role. */
 const HOLDER = /Configs?(?:\$.*)?$|\/Dynamic\w+|Synonyms$/;
 
 const output = (command, words) =>
@@ -39,7 +39,7 @@ function namesIn(folder) {
   };
 }
 
-/** Lists the lines of the disassembled classes of an archive. */
+/** Returns the disassembled classes of a JAR, as lines. */
 function codeOf(archive) {
   const files = output('jar', ['tf', archive]).split('\n');
   const classes = files.filter((file) => file.endsWith('.class')).map((file) => file.slice(0, -6));
@@ -48,8 +48,8 @@ function codeOf(archive) {
 
 /**
  * Records what each piece of code uses: strings, classes that it instantiates or calls statically, and
- * holders' members. A piece is a whole class, or one member of a holder. A holder's field uses what came
- * before its assignment.
+ * members of holders (see `HOLDER`). A piece is a whole class, or one member of a holder. A holder's field
+ * counts as using whatever the instructions before its assignment use.
  */
 function noteUses(uses, lines) {
   const add = (piece, used) => {
@@ -82,7 +82,7 @@ function usedBy(owner, instruction, kind, target) {
   return [`${type}#${member}`, ...(type.endsWith('/KafkaConfig') ? [`${BASE_CONFIG}#${member}`] : [])];
 }
 
-/** Collects all that the process of `role` uses. */
+/** Collects everything that is reachable from the main class of `role`. */
 function reachedBy(uses, role) {
   const reached = new Set([MAIN[role], SHARED]);
   const mains = Object.values(MAIN);
@@ -91,7 +91,9 @@ function reachedBy(uses, role) {
   return reached;
 }
 
-/** Sorts the properties by the roles that read them. What only the client library reads counts for both. */
+/**
+ * Groups the properties by the roles that read them. Those that only the client library reads count for both.
+ */
 function rolesIn({ folder, server: names, topicDefaults }) {
   const uses = new Map();
   for (const archive of readdirSync(folder).filter((name) => SERVER_ARCHIVE.test(name)))

@@ -4,7 +4,10 @@
 
 const MOST_COLUMNS = 110;
 const STRETCHED = "CallExpression[callee.name='stretched']";
-/** Places where a value is a bound: the argument of a matcher, a promise of the checker, or a side of a comparison. */
+/**
+ * Places where a value is an asserted bound: a matcher's argument, a guarantee of the fault checker, or an
+ * operand of a comparison.
+ */
 const PROMISES = [
   'CallExpression[callee.property.name=/^to[A-Z]/] > .arguments',
   'CallExpression[callee.name=/^expect(NoLoss|Served)$/] > .arguments',
@@ -12,7 +15,7 @@ const PROMISES = [
   'BinaryExpression[operator=/^[<>]/] > *',
 ].join(', ');
 
-/** Says why each kind of assertion cannot fail, by its selector. */
+/** Maps the selector of each kind of weak assertion to the reason why it cannot fail. */
 const WEAK = {
   "CallExpression[callee.property.name='toThrow'][callee.object.property.name='not'][arguments.length>0]":
     'it passes when nothing is refused: hold refusalOf(action) against what it must not say',
@@ -39,7 +42,7 @@ const WEAK = {
     'load must not relax a promise: stretched is for time-outs only',
 };
 
-/** Rejects long lines of comments, which the formatter does not wrap. @param {Context} context */
+/** Rejects long comment lines, which the formatter does not wrap. @param {Context} context */
 function commentWidth({ sourceCode, report }) {
   return {
     Program() {

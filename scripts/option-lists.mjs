@@ -1,5 +1,5 @@
-// Writes the lists that `assertOptions` checks options against, from the types of the options.
-// A source in lib/FOLDER that says `OPTIONS.QueueOptions` gets that list in lib/FOLDER/options.generated.ts.
+// Generates the lists that `assertOptions` checks options against, from the types of the options.
+// If a source in lib/FOLDER uses `OPTIONS.QueueOptions`, that list goes into lib/FOLDER/options.generated.ts.
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isInterfaceDeclaration, isTypeAliasDeclaration } from '@typescript/native/ast/is';
@@ -8,14 +8,14 @@ import { API, SymbolFlags, TypeFlags } from '@typescript/native/sync';
 /** @import { Checker, Program, Type } from '@typescript/native/sync' */
 
 const GENERATED = 'options.generated.ts';
-/** Types of the core that have a kind of their own in lib/core/model/option-kinds.ts. */
+/** Core types that have their own kind in lib/core/model/option-kinds.ts. */
 const CORE_KINDS = new Map([
   ['IPlatform', 'PLATFORM'],
   ['IImageSource', 'IMAGES'],
 ]);
 
 /**
- * Writes the lists of each folder in `library`. Leaves a file alone that is up to date.
+ * Writes the lists of each folder in `library`. Files that are up to date are not rewritten.
  * @param {string} library
  * @throws Error for a list whose folder has no type of that name, or several
  */
@@ -57,7 +57,7 @@ function sourcesIn(folder) {
 }
 
 /**
- * Renders the lists that the sources of `folder` ask for.
+ * Renders the lists that the sources in `folder` use.
  * @param {Program} program
  * @param {string} folder
  */
@@ -105,7 +105,8 @@ function alternativesOf(type) {
 }
 
 /**
- * Names the kind of `type`. Numbers, choices, classes and `IFoo` have none: their readers check them.
+ * Returns the kind of `type`. Numbers, choices, classes and `IFoo` interfaces have none, because the code
+ * that reads them validates them.
  * @param {Checker} checker
  * @param {Type} type
  */

@@ -1,4 +1,4 @@
-// `npm run status -- STACK`: how the hosts of a stack stand, with what set-up found out about this machine.
+// `npm run status -- STACK`: shows the health of a stack's hosts, using the environment from setup.
 import { join } from 'node:path';
 import { converse } from './setup/command.mjs';
 import { ROOT } from './setup/paths.mjs';

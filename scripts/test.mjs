@@ -1,5 +1,5 @@
 // @ts-check
-// `npm test`: runs what somebody wants to know before a commit, or by its options any other tests.
+// `npm test`: runs the checks to do before a commit. Options select other tests.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readArguments } from './setup/arguments.mjs';
@@ -75,7 +75,7 @@ async function test(options) {
 async function main(options) {
   try {
     if (options.clean) return await exclusively('test', cleanAfterInterruption);
-    // A list changes nothing, so it does not wait for a run.
+    // `--list` changes nothing, so it does not need the lock.
     return await (options.list ? test(options) : exclusively('test', () => test(options)));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

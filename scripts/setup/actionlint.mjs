@@ -8,15 +8,15 @@ import { exclusively } from './lock.mjs';
 import { SETUP, WORK, made } from './paths.mjs';
 import { SetupError } from './report.mjs';
 
-/** Its rules are part of it: another release may find something else. */
+/** Pinned, because another release has other rules and may report other problems. */
 const VERSION = '1.7.12';
 const BUILD_SECONDS = 600;
 
 /**
- * Takes it from conda-forge or builds it with Go, unless that was done before. Falls back on any release on
- * PATH.
+ * Installs actionlint from conda-forge or builds it with Go, unless it is already installed. Falls back to
+ * any version on PATH.
  * @returns {Promise<string>} its path
- * @throws SetupError where it is not available
+ * @throws SetupError if it is not available
  */
 export function provideActionlint() {
   const program = join(SETUP, `actionlint-${VERSION}`);

@@ -1,4 +1,4 @@
-// Installs packages of Debian and Ubuntu.
+// Installs Debian and Ubuntu packages.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { logFile, must, run } from './command.mjs';
@@ -6,21 +6,23 @@ import { step } from './report.mjs';
 
 const QUIET = { DEBIAN_FRONTEND: 'noninteractive', NEEDRESTART_MODE: 'a', LC_ALL: 'C' };
 const LOG = 'apt';
-/** Packages that are unpacked and not set up are in everybody's way. */
+/** apt finishes even if a parallel task fails, because half-installed packages would block later installs. */
 const OPTIONS = { output: LOG, env: QUIET, anyway: true };
-/** How long another program may keep a lock, such as a daily upgrade. */
+/** How long to wait while another program, such as a daily upgrade, holds an apt lock. */
 const LOCK_SECONDS = 600;
 const ASK_AGAIN_SECONDS = 2;
 
-/** The one update of apt's lists in this process. */
+/** The promise of `apt-get update`, which runs only once per process. */
 let updated;
 
-/** Installs `packages`, and of `wanted` those that this release has. Those that are there stay as they are. */
+/**
+ * Installs `packages`, and those of `wanted` that the distribution has. Installed packages are not upgraded.
+ */
 export async function installPackages(packages, wanted = []) {
   await step(
     `packages: installing ${packages.join(', ')}`,
     async () => {
-      // A source that isn't needed here may be out of order, so a failure shows in the installation only.
+      // Ignore a failed update: the broken source may not be needed. If it is, the installation fails.
       await (updated ??= whileLocked(() => run('apt-get', ['update'], OPTIONS)));
       const known = [];
       for (const name of wanted) {
@@ -41,7 +43,8 @@ export async function installPackages(packages, wanted = []) {
   );
 }
 
-// apt itself waits for the locks of dpkg, and not for those of its lists and archives.
+// Retries while apt is locked. apt itself waits for dpkg's locks, but not for those of its lists and
+// archives.
 async function whileLocked(attempt) {
   const deadline = Date.now() + LOCK_SECONDS * 1000;
   for (;;) {

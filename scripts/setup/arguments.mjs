@@ -1,4 +1,4 @@
-// The command line of the scripts that `npm run` starts.
+// Parses the command line of the scripts that `npm run` starts.
 import { parseArgs } from 'node:util';
 
 /**

@@ -1,10 +1,10 @@
-// How cdktf is called on this machine.
+// Adjusts the cdktf arguments for this machine.
 
 const LOCKING = ['deploy', 'apply', 'diff', 'plan', 'destroy', 'output'];
 
 /**
- * `args` with `--skip-provider-lock` where set-up says that it is needed: the hashes of a provider that was built here
- * can't be asked for.
+ * Returns `args` with `--skip-provider-lock` if setup found that it is needed. The hashes of a locally built
+ * provider cannot be fetched from the registry.
  */
 export function cdktfArguments(args, environment) {
   const locks = LOCKING.includes(args[0]) && !args.includes('--skip-provider-lock');
@@ -14,8 +14,9 @@ export function cdktfArguments(args, environment) {
 }
 
 /**
- * Terraform's arguments for non-interactive runs, so that a variable without a value fails instead of waiting
- * for ever. A deploy that needs approval prompts through cdktf, and is left unchanged.
+ * Returns Terraform's environment variables for non-interactive runs, so that a variable without a value
+ * fails instead of waiting forever. A deploy that needs approval prompts through cdktf, and is left
+ * unchanged.
  */
 export function answersFor(args, isTerminal) {
   const asksNothing = args.includes('--auto-approve') || ['diff', 'plan'].includes(args[0]);

@@ -1,4 +1,5 @@
-// Runs cdktf for a demo: progress on the terminal, the rest in a log, secrets in no place that lasts.
+// Runs cdktf for a demo. Progress goes to the terminal and the rest to a log. Files with secrets are
+// temporary.
 import {
   closeSync,
   createWriteStream,
@@ -16,7 +17,7 @@ import { say } from './report.mjs';
 import { withSpareState } from './spare-state.mjs';
 import { createLogFilter } from './terraform-log.mjs';
 
-/** Runs cdktf in `cwd`, the folder of a project. Options are those of `run`. */
+/** Runs cdktf in the project folder `cwd`. The other options are passed to `run`. */
 export function cdktf(args, environment, { cwd = ROOT, ...options } = {}) {
   return withSpareState(args, cwd, () =>
     run(process.execPath, [CDKTF, ...cdktfArguments(args, environment)], {
@@ -27,7 +28,9 @@ export function cdktf(args, environment, { cwd = ROOT, ...options } = {}) {
   );
 }
 
-/** Runs cdktf with its whole log in a file and its progress on the terminal. Resolves to whether it went well. */
+/**
+ * Runs cdktf with its full log in a file and its progress on the terminal. Resolves to whether it succeeded.
+ */
 export async function cdktfWithProgress(args, environment, { cwd } = {}) {
   const filter = createLogFilter();
   const log = createWriteStream(logFile(args[0]));
@@ -49,8 +52,8 @@ export async function cdktfWithProgress(args, environment, { cwd } = {}) {
 }
 
 /**
- * The outputs of `stack`, secrets among them, through a file that only this user can read and that is removed. `write` is
- * given the options by which cdktf writes it.
+ * Returns the outputs of `stack`, including sensitive ones. They pass through a temporary file that only this
+ * user can read. `write` receives the options that make cdktf write that file.
  */
 export async function withOutputs(stack, write) {
   removeAbandonedOutputs(stack);
@@ -68,7 +71,7 @@ export async function withOutputs(stack, write) {
   }
 }
 
-// Those of a run that was killed.
+// Removes the output files that a killed run left behind.
 function removeAbandonedOutputs(stack) {
   for (const name of readdirSync(made(WORK)).filter((entry) => entry.startsWith(`outputs-${stack}-`))) {
     rmSync(join(WORK, name), { recursive: true, force: true });

@@ -1,5 +1,5 @@
-// Runs other programs so that none outlives this one: signals are passed on, and the kernel ends a child whose parent
-// was killed.
+// Runs other programs so that none outlives this one: signals are forwarded, and the kernel terminates a
+// child whose parent was killed.
 import { spawn } from 'node:child_process';
 import { accessSync, closeSync, constants, openSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -9,12 +9,15 @@ import { SetupError } from './report.mjs';
 import { failedBeside } from './together.mjs';
 
 const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
-/** Time for an orderly end of a program that took too long. */
+/** Time for a graceful shutdown of a program that timed out. */
 const GRACE_SECONDS = 10;
 const running = new Set();
 let interruptedBy;
 
-/** The images of the set-up are for the engine's own architecture, and only pulled ones have signatures. */
+/**
+ * Unsets Docker variables that would break setup: its images are for the engine's own architecture, and only
+ * pulled images have signatures.
+ */
 function clientSettings(verb) {
   const trust = ['pull', 'push'].includes(verb) ? {} : { DOCKER_CONTENT_TRUST: undefined };
   return { DOCKER_DEFAULT_PLATFORM: undefined, ...trust };
@@ -30,12 +33,16 @@ export function which(program, path = process.env.PATH ?? '') {
 }
 
 /**
- * Runs a program to its end, without standard input. Never throws for an exit code; a program that isn't there ends
- * with 127, one that took too long with `timedOut`.
- * Options: `env` (added to this process's own), `cwd`, `output` (`capture`, `inherit`, or the name of a log),
- * `onLine` (called with each captured line), `timeoutSeconds` for the whole run, `firstOutputSeconds` for the first
- * captured piece, `input` (text for standard input), `anyway` (it goes on when other work of `together` fails: stopping it would leave
- * something half done).
+ * Runs a program to completion. A non-zero exit code does not throw. The code is 127 if the program is not
+ * found, and `timedOut` is set after a timeout. Options:
+ * - `env`: added to the environment of this process
+ * - `cwd`: the working directory
+ * - `output`: `capture`, `inherit`, or the name of a log
+ * - `onLine`: called with each captured line
+ * - `timeoutSeconds`: the timeout for the whole run
+ * - `firstOutputSeconds`: the timeout for the first captured output
+ * - `input`: a string for standard input, which is otherwise empty
+ * - `anyway`: keep running if another task of `together` fails, because stopping would leave work half done
  */
 export function run(program, args, options = {}) {
   const { output = 'capture', input } = options;
@@ -90,7 +97,9 @@ export function run(program, args, options = {}) {
   });
 }
 
-/** Runs a program that must succeed. `sentence` says what to do when it doesn't; the log's name follows it. */
+/**
+ * Runs a program that must succeed. On failure, throws `sentence` with the reason and the path of the log.
+ */
 export async function must(program, args, sentence, options = {}) {
   const result = await run(program, args, options);
   if (result.code === 0) return result.stdout.trim();
@@ -101,7 +110,7 @@ export async function must(program, args, sentence, options = {}) {
   throw new SetupError(`${sentence} (${reason})${seeLog}`);
 }
 
-/** Runs a program that talks with the person at the keyboard; both hear Ctrl-C. Resolves to its exit code. */
+/** Runs an interactive program. Ctrl-C reaches both it and this process. Resolves to its exit code. */
 export function converse(program, args, env, cwd = ROOT) {
   for (const signal of Object.keys(SIGNALS)) process.removeAllListeners(signal);
   process.on('SIGINT', () => undefined);
@@ -122,7 +131,7 @@ function lineSplitter(onLine) {
   };
 }
 
-/** Where the output of a program goes that is run with `output: name`. */
+/** Returns the log file of a program that is run with `output: name`. */
 export function logFile(name) {
   return join(made(LOGS), `${name}.log`);
 }
@@ -141,7 +150,7 @@ function isExecutable(path) {
   }
 }
 
-// A killed set-up must not leave, say, an `npm ci` behind that works against the next one.
+// A killed setup must not leave a child such as `npm ci` running, which would interfere with the next setup.
 function boundToParent(program, args) {
   const setpriv = which('setpriv');
   if (setpriv === undefined) return [program, args];
@@ -152,7 +161,7 @@ function signalGroup(child, signal) {
   try {
     process.kill(-child.pid, signal);
   } catch {
-    // It has ended by itself.
+    // The process group has already exited.
   }
 }
 
@@ -160,7 +169,7 @@ function endWhenAlone() {
   if (running.size === 0) process.exit(SIGNALS[interruptedBy]);
 }
 
-// First signal: an orderly end of what runs. Second: at once.
+// The first signal stops the running programs gracefully. The second kills them.
 for (const signal of Object.keys(SIGNALS)) {
   process.on(signal, () => {
     const again = interruptedBy !== undefined;

@@ -1,18 +1,18 @@
-// Packages of conda-forge, for those who have micromamba.
+// Installs conda-forge packages, if micromamba is available.
 import { run, which } from './command.mjs';
 
 const PROGRAM = 'micromamba';
 const LIMIT_SECONDS = 180;
 
-/** Whether packages can be asked for. */
+/** Returns whether micromamba is on PATH. */
 export const hasCondaForge = () => which(PROGRAM) !== undefined;
 
-/** Unpacks a package, without those that it depends on, to an empty folder, where it can be had. */
+/** Unpacks a package without its dependencies into an empty folder, if the package is available. */
 export function unpack(name, version, directory) {
   return install(name, version, directory, ['--no-deps']);
 }
 
-/** Installs a package with those that it depends on to an empty folder, where it can be had. */
+/** Installs a package with its dependencies into an empty folder, if the package is available. */
 export function install(name, version, directory, options = []) {
   return run(
     PROGRAM,

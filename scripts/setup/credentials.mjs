@@ -1,6 +1,9 @@
-// Credentials of Alibaba Cloud under all names by which this machine's programs ask for them.
+// Provides Alibaba Cloud credentials under all the variable names that the installed programs read.
 
-/** Newer names, which only the provider and Terraform from 1.12 on read, with those that the state in OSS is read by as well. */
+/**
+ * Maps the newer names, which only the provider and Terraform 1.12 or later read, to the older names, which
+ * the OSS state backend also reads.
+ */
 const NAMES = {
   ALIBABA_CLOUD_ACCESS_KEY_ID: 'ALICLOUD_ACCESS_KEY',
   ALIBABA_CLOUD_ACCESS_KEY_SECRET: 'ALICLOUD_SECRET_KEY',
@@ -10,7 +13,10 @@ const NAMES = {
   ALIBABA_CLOUD_PROFILE: 'ALICLOUD_PROFILE',
 };
 
-/** Variables to add to `environment`. One that is there stays: the provider prefers it, too. */
+/**
+ * Returns the variables to add to `environment`. An older name that is set is kept: the provider prefers it
+ * too.
+ */
 export function credentialsByOldNames(environment) {
   const given = Object.entries(NAMES).filter(([name, old]) => environment[name] && !environment[old]);
   return Object.fromEntries(given.map(([name, old]) => [old, environment[name]]));

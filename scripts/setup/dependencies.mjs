@@ -1,4 +1,4 @@
-// The npm packages of the lockfile, and the one that is generated here.
+// Installs the npm packages of the lockfile, and generates the provider bindings package.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from './command.mjs';
@@ -7,7 +7,10 @@ import { ROOT } from './paths.mjs';
 import { step } from './report.mjs';
 import { installFromTarballs } from './tarball-install.mjs';
 
-/** `npm ci`, when node_modules is missing or differs from the lockfile; then the bindings, when their schema changed. */
+/**
+ * Runs `npm ci` if node_modules is missing or differs from the lockfile. Then regenerates the bindings if
+ * their schema changed.
+ */
 export async function installDependencies() {
   await installPackages();
   await step('bindings of aliyun/alicloud', () =>

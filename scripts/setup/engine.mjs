@@ -1,4 +1,4 @@
-// A Docker engine that answers.
+// Provides a running Docker engine.
 import { spawn } from 'node:child_process';
 import { accessSync, constants, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,9 @@ const START_SECONDS = 60;
 const DEFAULT_HOST = 'unix:///var/run/docker.sock';
 const INSTALL = 'install Docker Engine (https://docs.docker.com/engine/install/) and start it';
 
-/** Finds, installs or starts the engine. Resolves to the environment in which Terraform finds the same one. */
+/**
+ * Finds, installs or starts the engine. Resolves to the variables that point Terraform to the same engine.
+ */
 export async function provideEngine() {
   if (which('docker') === undefined) await installEngine('The docker command is not on PATH');
   const { problem } = await ask();
@@ -22,13 +24,15 @@ export async function provideEngine() {
   return environment();
 }
 
-/** Whether there is anything that could run containers: if not, none are left either. */
+/**
+ * Returns whether this machine may have a Docker engine. If not, there are no containers to clean up either.
+ */
 export async function mayHaveEngine() {
   if (which('docker') === undefined) return false;
   return (await host()).address !== DEFAULT_HOST || hasDaemon() || (await ask()).version !== undefined;
 }
 
-/** Resolves to `{ version }` of the engine, or to `{ problem }`, the reason why it doesn't answer. */
+/** Resolves to the engine's `{ version }`, or to `{ problem }` with the reason why it does not respond. */
 async function ask() {
   const { code, stdout, stderr, timedOut } = await run(
     'docker',
@@ -41,7 +45,7 @@ async function ask() {
   return { problem: timedOut ? 'no answer in 15 s' : stderr.trim().split('\n').at(-1) || 'no answer' };
 }
 
-// The address of the engine, without the user information that a URL may carry.
+// Returns the engine's address. `shown` omits any credentials in the URL.
 async function host() {
   const address =
     process.env.DOCKER_HOST ||
@@ -50,7 +54,7 @@ async function host() {
   return { address, shown: address.replace(/\/\/[^/]*@/, '//') };
 }
 
-// Stacks of earlier releases, which tests deploy, know no Docker contexts.
+// Sets DOCKER_HOST, because the tests deploy stacks of earlier releases, which ignore Docker contexts.
 async function environment() {
   const { address } = await host();
   return address === DEFAULT_HOST ? {} : { DOCKER_HOST: address };
@@ -78,7 +82,7 @@ async function bringUp(problem) {
       'The Docker engine does not answer: start it with `sudo systemctl start docker`, or run this as root.',
     );
   }
-  if ((await ask()).version !== undefined) return; // the package has started it
+  if ((await ask()).version !== undefined) return; // installing the package started it
   await step('Docker engine: starting', () => (hasSystemd() ? startService() : startDaemon()), '5 s');
 }
 
@@ -96,7 +100,7 @@ async function installEngine(reason) {
     throw new SetupError(
       `${reason}: ${INSTALL}${isRoot() ? '' : ', or run this as root on Debian or Ubuntu'}.`,
     );
-  // mmdebstrap is small, and is needed where no image registry answers. Another run of apt would take 10 s.
+  // mmdebstrap is small, and is needed if no image registry is reachable. A separate apt run would take 10 s.
   await installPackages(['docker.io', 'iptables', 'ca-certificates'], ['docker-cli', 'mmdebstrap']);
 }
 
@@ -109,7 +113,8 @@ async function startDaemon() {
   const log = join(made(LOGS), 'dockerd.log');
   removeStalePidFiles();
   const stream = openSync(log, 'a');
-  // It needs a folder for temporary files as long as it runs: that of the tests goes with them.
+  // dockerd needs its temporary folder for as long as it runs, but the tests' TMPDIR is deleted when they
+  // end.
   const env = { ...process.env, TMPDIR: undefined };
   const daemon = spawn('dockerd', [], { cwd: '/', env, detached: true, stdio: ['ignore', stream, stream] });
   daemon.unref();

@@ -15,7 +15,7 @@ const compiled = (path) => createRequire(import.meta.url)(join(ROOT, 'dist/lib',
 let builder;
 
 /**
- * Describes the package's image of a release series. Its name is the one that a deploy gives it.
+ * Returns the build spec of the package's image for a release series. The name is the same as in a deploy.
  * @param {string} kind
  * @param {string} series
  * @returns {BuildSpec}
@@ -31,7 +31,7 @@ export function specOf(kind, series) {
 export const provideImage = (spec) => withBuilder((each) => each.provide(spec));
 
 /**
- * Resolves to the name of an image of Debian's release `suite`, e.g. `trixie`.
+ * Resolves to the name of a base image for the Debian release `suite`, e.g. `trixie`.
  * @param {string} suite
  */
 export const provideBase = (suite) => withBuilder((each) => each.provideDebian(suite));

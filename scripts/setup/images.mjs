@@ -11,11 +11,11 @@ import { SetupError, step } from './report.mjs';
 const RESULT = join(SETUP, 'images.json');
 const MODES = ['auto', 'build', 'pull'];
 
-/** Lists the products whose image is provided only when a stack needs it. */
+/** The products whose image is provided only when a stack needs it. */
 export const PRODUCTS = ['kafka', 'rocketmq', 'zookeeper', 'valkey'];
 
 /**
- * Lists the release series of a kind of software that can be built without a registry. The first is the default.
+ * Lists the release series of `kind` that can be built without a registry. The first is the default.
  * @param {string} kind
  */
 export function seriesOf(kind) {
@@ -24,7 +24,7 @@ export function seriesOf(kind) {
   return Object.keys(recipes).filter((series) => recipes[series]?.debian !== undefined);
 }
 
-/** Lists the series of RabbitMQ that can be provided besides the default. */
+/** The RabbitMQ series that can be provided besides the default. */
 export const OLDER_SERIES = seriesOf('rabbitmq').slice(1);
 
 /**
@@ -41,7 +41,7 @@ const specFor = (kind, series = seriesOf(kind)[0] ?? '') => specOf(kind, series)
 export const provideSeries = (kind, series) => provideImage(specFor(kind, series));
 
 /**
- * Provides the images of RabbitMQ and of the proxies. Writes the names of all images to `.setup/images.json`, which
+ * Provides the RabbitMQ and proxy images. Writes the names of all images to `.setup/images.json`, which
  * stacks/images.ts and scripts/engine-images.ts read.
  * @param {string} mode `auto` pulls what a registry has and builds the rest. `build` and `pull` do only that.
  */
@@ -67,7 +67,7 @@ async function provideBroker(mode) {
   const { official = '', ...spec } = specFor('rabbitmq');
   if (mode === 'pull')
     return pulled(official, 'Name another image in BROKERS_RABBITMQ_IMAGE, or use --build.');
-  // The usual name may stand for the official image already.
+  // The usual name may already refer to the official image, so a built image gets a different one.
   const built = { ...spec, name: spec.name.replace(/\w+$/, 'debian$&') };
   const wasBuilt = existsSync(RESULT) && readFileSync(RESULT, 'utf8').includes(built.name);
   return provideImage(mode === 'build' || wasBuilt ? built : { ...spec, official });
@@ -94,7 +94,8 @@ export function productsOf(words, environments) {
 }
 
 /**
- * Returns the release series in an image's tag: `4.3` for `registry.example.com:5000/rabbitmq:4.3.5-management`.
+ * Returns the release series in an image's tag, e.g. `4.3` for
+ * `registry.example.com:5000/rabbitmq:4.3.5-management`.
  * @param {string} image
  */
 export function versionInTag(image) {
@@ -107,7 +108,7 @@ async function versionOf(image) {
 }
 
 /**
- * Asks an image of RabbitMQ for its release, e.g. `4.3.6`.
+ * Runs a RabbitMQ image to read its version, e.g. `4.3.6`.
  * @param {string} image
  * @returns {Promise<string>}
  */

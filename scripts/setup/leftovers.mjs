@@ -1,16 +1,16 @@
-// Takes away what a network of machines left on the engine.
+// Removes the Docker resources that a network of simulated machines left behind.
 import { must, run } from './command.mjs';
 import { removeResources } from './resources.mjs';
 import { DISK_LABEL, releaseDisk } from './machine-disks.mjs';
 
 /**
- * Removes `resources` (of resources.mjs), and before a volume the loop device on it. Resolves to those that could not be
- * removed.
+ * Removes `resources` (see resources.mjs). Detaches the loop device of a disk volume before removing the
+ * volume. Resolves to the resources that could not be removed.
  */
 export async function removeLeftovers(resources) {
   const containers = resources.filter(({ kind }) => kind === 'container');
   const others = resources.filter(({ kind }) => kind !== 'container');
-  const left = await removeResources(containers); // a disk can be released when no machine has it any more
+  const left = await removeResources(containers); // A disk can only be released once no machine uses it.
   const disks = new Set(await diskVolumes());
   for (const { kind, name } of others) {
     if (kind === 'volume' && disks.has(name)) await releaseDisk(name);
@@ -27,7 +27,7 @@ async function diskVolumes() {
   return names.split('\n');
 }
 
-/** Removes the names under which images were pushed to a registry of machines, `127.0.0.1:<port>/<prefix>…`. */
+/** Removes the tags that were used to push images to a simulator registry: `127.0.0.1:<port>/<prefix>…`. */
 export async function removePushNames(prefix) {
   const { stdout } = await run('docker', [
     'images',

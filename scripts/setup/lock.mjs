@@ -1,14 +1,17 @@
-// One at a time: two set-ups would run `npm ci` into the same folder, two demos would deploy the same stack.
+// Locks between processes. Without them, two setups would run `npm ci` in the same folder, and two demos
+// would deploy the same stack.
 import { createHash } from 'node:crypto';
 import { connect, createServer } from 'node:net';
 import { ROOT } from './paths.mjs';
 import { step } from './report.mjs';
 
 /**
- * Runs `work` while no other process of this network namespace runs the `subject` in this checkout, or in any of the same
- * `scope`. The lock is an address that only one process can have: Linux gives it out at once or not at all, and takes it
- * back however the process ends. Set-up needs it before any package is there. Elsewhere, where only unit tests run, nothing
- * is locked.
+ * Runs `work` while holding the lock for `subject` in `scope`, which is this checkout by default. The lock
+ * applies to all processes in this network namespace.
+ *
+ * The lock is an abstract Unix socket address. Linux binds it atomically, and releases it however the process
+ * exits. No library is used, because setup needs the lock before any package is installed. On other systems,
+ * where only unit tests run, nothing is locked.
  */
 export async function exclusively(subject, work, scope = ROOT) {
   if (process.platform !== 'linux') return work();
@@ -26,12 +29,14 @@ export async function exclusively(subject, work, scope = ROOT) {
   }
 }
 
-/** Runs `work`, tests that make the same names on the engine whatever checkout they are of, while no others do. */
+/**
+ * Runs `work` under a lock for the whole engine, because tests use the same Docker names in every checkout.
+ */
 export function aloneOnEngine(work) {
   return exclusively('engine tests', work, process.env.DOCKER_HOST ?? 'the local socket');
 }
 
-/** Resolves to `{ release }`, or to nothing while another process has the address. */
+/** Tries to acquire the lock. Resolves to `{ release }`, or to undefined if another process holds it. */
 function take(address) {
   const waiting = new Set();
   return new Promise((resolve, reject) => {
@@ -52,7 +57,7 @@ function take(address) {
   });
 }
 
-/** The process that has the address, or a question mark when it has just gone. */
+/** Resolves to the PID of the lock's holder, or to `?` if it has just exited. */
 function owner(address) {
   return new Promise((resolve) => {
     const socket = connect({ path: address });
@@ -64,7 +69,7 @@ function owner(address) {
   });
 }
 
-/** Resolves when whoever has the address lets it go. */
+/** Resolves when the lock is released. */
 function freed(address) {
   return new Promise((resolve) => {
     const socket = connect({ path: address });

@@ -1,4 +1,5 @@
-// Disks of simulated machines: a loop device of the engine's kernel each, on a file in a volume.
+// Disks of simulated machines. Each is a loop device in the Docker host's kernel, backed by a file in a
+// volume.
 import { must } from './command.mjs';
 import { MACHINE_IMAGE } from './simulator-images.mjs';
 
@@ -11,7 +12,8 @@ const DEVICE = `"$(losetup --associated ${FILE} --noheadings --output=NAME)"`;
 const STAT = "stat --format='%Hr %Lr %n'";
 
 /**
- * Makes a blank disk of `sizeMiB` in a volume. Resolves to its loop device: `{ device: 'loop3', major: 7, minor: 3 }`.
+ * Creates a blank disk of `sizeMiB` in a volume. Resolves to its loop device, e.g.
+ * `{ device: 'loop3', major: 7, minor: 3 }`.
  */
 export async function createDisk(volume, sizeMiB) {
   return deviceIn(
@@ -24,7 +26,9 @@ function deviceIn(said) {
   return { device: path.replace('/dev/', ''), major: Number(major), minor: Number(minor) };
 }
 
-/** The loop device of a disk that was made before; another one when the machine of the engine was booted since. */
+/**
+ * Resolves to the loop device of an existing disk. Attaches a new one if the Docker host has rebooted since.
+ */
 export async function findDisk(volume) {
   return deviceIn(
     await inVolume(
@@ -36,12 +40,12 @@ export async function findDisk(volume) {
   );
 }
 
-/** Makes the disk in a volume larger, while it is in use. */
+/** Grows the disk in a volume while it is in use. */
 export async function growDisk(volume, sizeMiB) {
   await inVolume(volume, `truncate --size=${sizeMiB}M ${FILE}; losetup --set-capacity ${DEVICE}`);
 }
 
-/** Gives the loop device of the disk in a volume back; its machine must be gone. */
+/** Detaches the loop device of the disk in a volume. Its machine must have been removed. */
 export async function releaseDisk(volume) {
   await inVolume(
     volume,
@@ -49,7 +53,7 @@ export async function releaseDisk(volume) {
   );
 }
 
-/** Puts an empty ext4 on the disk in a volume. Drops `lost+found`, so that the engine finds it empty. */
+/** Formats the disk in a volume as ext4. Removes `lost+found`, so that the engine treats it as empty. */
 export async function formatDisk(volume) {
   await inVolume(
     volume,
@@ -57,7 +61,7 @@ export async function formatDisk(volume) {
   );
 }
 
-/** Keeps what has reached the disk in a volume. What the kernel has only in memory is not in it. */
+/** Takes a snapshot of the disk in a volume. Data that is only in the kernel's page cache is not included. */
 export async function snapshotDisk(volume) {
   await inVolume(
     volume,
@@ -68,12 +72,12 @@ export async function snapshotDisk(volume) {
   );
 }
 
-/** Puts the disk in a volume back to its snapshot. Nothing may have it mounted. */
+/** Reverts the disk in a volume to its snapshot. The disk must not be mounted. */
 export async function revertDisk(volume) {
   await inVolume(volume, `cp --sparse=always ${SNAPSHOT} ${FILE}; blockdev --flushbufs ${DEVICE}`);
 }
 
-// In a container, since who runs this need not be root and the engine need not share their files.
+// Runs the script in a container, since the caller may not be root or share a file system with the engine.
 function inVolume(volume, script) {
   return must(
     'docker',

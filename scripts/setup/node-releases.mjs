@@ -12,10 +12,10 @@ import { SetupError } from './report.mjs';
 const DOWNLOAD_SECONDS = 600;
 
 /**
- * Takes a release of Node.js from conda-forge, or else from nodejs.org, unless that was done before.
+ * Installs a Node.js release from conda-forge, or else from nodejs.org, unless it is already installed.
  * @param {number} major
- * @returns {Promise<string>} the folder that has `bin/node`
- * @throws SetupError where it is not available
+ * @returns {Promise<string>} the folder that contains `bin/node`
+ * @throws SetupError if it is not available
  */
 export function provideNode(major) {
   return provide(`node-${major}`, async (directory) => {
@@ -25,10 +25,10 @@ export function provideNode(major) {
 }
 
 /**
- * Installs a release of npm from its registry, unless that was done before.
+ * Installs an npm release from the registry, unless it is already installed.
  * @param {number} major
  * @returns {Promise<string>} the folder of the package
- * @throws SetupError where it cannot be had
+ * @throws SetupError if it is not available
  */
 export async function provideNpm(major) {
   const folder = await provide(`npm-${major}`, (directory) =>
@@ -45,8 +45,8 @@ export async function provideNpm(major) {
  * Unpacks the latest official build of a major version for this machine, after checking its SHA-256.
  * @param {number} major
  * @param {string} directory
- * @param {string} mirror has the layout of https://nodejs.org/dist
- * @throws SetupError where it cannot be had
+ * @param {string} mirror a URL with the layout of https://nodejs.org/dist
+ * @throws SetupError if it is not available
  */
 export async function downloadNode(major, directory, mirror) {
   const folder = `${mirror.replace(/\/$/, '')}/latest-v${major}.x`;
@@ -77,7 +77,7 @@ async function download(url) {
 }
 
 /**
- * Fills the folder `name` under another name, so that a killed run leaves nothing that looks complete.
+ * Fills a temporary folder and renames it to `name`, so that a killed run leaves nothing that looks complete.
  * @param {string} name
  * @param {(directory: string) => Promise<unknown>} fill
  * @returns {Promise<string>}

@@ -11,21 +11,21 @@ import { atMost } from './together.mjs';
 /**
  * @typedef {object} OwnImage
  * @property {string} name
- * @property {string} directory Has the Dockerfile.
- * @property {string} [target] Names a stage of the Dockerfile.
- * @property {string} [on] Names the base, which the engine has. Defaults to Debian's release `suite`.
+ * @property {string} directory The folder with the Dockerfile.
+ * @property {string} [target] A stage of the Dockerfile.
+ * @property {string} [on] The base image, which must be on the engine. Defaults to Debian's release `suite`.
  * @property {string} [suite] Defaults to the stable release.
- * @property {string} expected Says how long the build takes.
+ * @property {string} expected The usual build time, for the progress line.
  */
 
-/** Labels an image with a digest of what it was built from. */
+/** The image label that holds a digest of the build's inputs. */
 const SOURCE_LABEL = 'cdktf-brokers.source';
-/** Most of a build is the work of one core. */
+/** A build mostly uses one CPU core, so two run at a time. */
 const inTurn = atMost(2);
 
 /**
- * Builds an image unless the engine has it as it is described now.
- * @param {string} title stands in the progress lines
+ * Builds an image, unless the engine already has an up-to-date one.
+ * @param {string} title is shown in the progress lines
  * @param {OwnImage} image
  */
 export async function provideOwnImage(title, { name, directory, target, on, suite = 'trixie', expected }) {
@@ -44,7 +44,7 @@ export async function provideOwnImage(title, { name, directory, target, on, suit
       output: name.replace(/[/:]/g, '-'),
       env: { DOCKER_BUILDKIT: '0' },
     });
-    // Removes what the name stood for before. An image that is being built beside this one has no name yet.
+    // Remove the image that had this tag before. The age filter protects parallel builds, still untagged.
     await run('docker', ['image', 'prune', '--force', `--filter=label=${SOURCE_LABEL}`, '--filter=until=5m']);
   };
   await inTurn(() => step(`${title}: building ${name}`, build, expected));

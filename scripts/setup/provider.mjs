@@ -1,4 +1,5 @@
-// The Docker provider of Terraform: from the registry where it answers, else from conda-forge, else built here from the Go module proxy.
+// Provides Terraform's Docker provider: from the registry if it is reachable, otherwise from conda-forge,
+// otherwise built from the Go module proxy.
 import {
   existsSync,
   linkSync,
@@ -21,9 +22,9 @@ import { isAtLeast } from './system.mjs';
 
 const ADDRESS = 'kreuzwerker/docker';
 const HOSTS = ['registry.terraform.io', 'registry.opentofu.org'];
-/** Its newest release there. */
+/** The provider's latest release on conda-forge. */
 const PACKED_VERSION = '4.2.0';
-/** The release that the pinned source in scripts/setup/provider is the development of. */
+/** The version for a local build. The source pinned in scripts/setup/provider is a pre-release of it. */
 const BUILT_VERSION = '4.5.0';
 const PACKAGE = 'github.com/terraform-providers/terraform-provider-docker';
 const RECIPE = join(ROOT, 'scripts/setup/provider');
@@ -32,7 +33,7 @@ const CONFIG = join(SETUP, 'terraformrc');
 const IN_USE = join(SETUP, 'provider-in-use');
 const ANSWERED = join(SETUP, 'registry-answers');
 const NAME = 'terraform-provider-docker';
-/** Earlier ones can't fetch the newer Go that the provider asks for. */
+/** Earlier versions cannot download the newer Go toolchain that the provider requires. */
 const OLDEST_GO = '1.21.0';
 const PROBE_SECONDS = 180;
 const PATIENCE = { TF_REGISTRY_CLIENT_TIMEOUT: '5', TF_REGISTRY_DISCOVERY_RETRY: '0' };
@@ -69,7 +70,7 @@ export async function provideProvider({ binary }) {
   return { TF_CLI_CONFIG_FILE: CONFIG, BROKERS_SKIP_PROVIDER_LOCK: '1' };
 }
 
-/** CLI configuration by which Terraform and OpenTofu take this one provider from the folder `mirror`. */
+/** Returns a CLI configuration that makes Terraform and OpenTofu install only this provider from `mirror`. */
 export function cliConfig(mirror) {
   const names = `[${HOSTS.map((host) => JSON.stringify(`${host}/${ADDRESS}`)).join(', ')}]`;
   return `provider_installation {
@@ -84,8 +85,8 @@ export function cliConfig(mirror) {
 `;
 }
 
-// Terraform itself is asked, since it knows about proxies, mirrors and credentials of this machine, and since a registry
-// that answers doesn't mean that its downloads arrive. What it downloads stays in the plugin cache that cdktf uses.
+// Probes with Terraform itself, because it knows this machine's proxies, mirrors and credentials, and because
+// downloads can fail even if the registry responds. The download stays in the plugin cache that cdktf uses.
 async function registryServes(binary) {
   if (existsSync(ANSWERED)) {
     await step('Docker provider', () => 'from the registry');
@@ -105,7 +106,7 @@ async function registryServes(binary) {
       timeoutSeconds: PROBE_SECONDS,
     });
     served = code === 0;
-    // What answered may be a mirror of this person's configuration, which need not be there the next time.
+    // Do not remember success with a custom CLI configuration: its mirror may not be configured next time.
     if (served && !process.env.TF_CLI_CONFIG_FILE) writeFileSync(ANSWERED, '');
     return served ? 'it serves the provider' : 'not served';
   });
@@ -113,8 +114,8 @@ async function registryServes(binary) {
   return served;
 }
 
-// The lock files beside the synthesised stacks hold the checksum of the provider they were made with, and Terraform takes
-// no other one.
+// Deletes the stacks' lock files when the provider build changes. They hold the checksum of the previous
+// build, and Terraform rejects any other.
 function forgetOtherBuilds(build) {
   const stacks = join(ROOT, 'cdktf.out/stacks');
   if (existsSync(IN_USE) && readFileSync(IN_USE, 'utf8') === build) return;
@@ -124,14 +125,14 @@ function forgetOtherBuilds(build) {
   writeFileSync(IN_USE, build);
 }
 
-// What a killed run left.
+// Removes the work folders that a killed run left behind.
 function removeAbandoned() {
   for (const name of readdirSync(made(WORK)).filter((entry) => entry.startsWith('provider-'))) {
     rmSync(join(WORK, name), { recursive: true, force: true });
   }
 }
 
-/** Resolves to whether it could be had. */
+/** Installs the provider from conda-forge. Resolves to whether it was available. */
 async function packedProvider(architecture) {
   if (!hasCondaForge()) return false;
   const directory = workDirectory();
@@ -187,7 +188,10 @@ async function buildProvider(architecture) {
   );
 }
 
-/** Puts the program where Terraform finds it. All is made aside and renamed at the end, so that a killed run leaves nothing half. */
+/**
+ * Puts the provider binary where Terraform finds it. The mirror is built in a temporary folder and then
+ * renamed, so that a killed run leaves no partial mirror.
+ */
 function intoMirror(program, version, architecture) {
   const mirror = workDirectory();
   for (const host of HOSTS) {

@@ -1,13 +1,13 @@
-// Images from a registry.
+// Pulls images from a registry.
 import { run } from './command.mjs';
 
 const FIRST_ANSWER_SECONDS = 20;
 const WHOLE_PULL_SECONDS = 1200;
 
 /**
- * Pulls `image` onto the engine. A registry that does not answer is found out in seconds, since the engine names the
- * image as soon as the registry knows it; a slow download has its time.
- * Resolves to the reason of a failure, or else to undefined.
+ * Pulls `image` onto the engine. An unreachable registry is detected within seconds, because the engine
+ * prints a first line as soon as the registry responds. A slow download gets a much longer timeout. Resolves
+ * to the reason for a failure, or to undefined on success.
  */
 export async function pull(image) {
   const { code, stdout, stderr, timedOut } = await run('docker', ['pull', image], {

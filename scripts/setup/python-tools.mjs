@@ -1,4 +1,4 @@
-// Programs from PyPI, in virtual environments of their own: checkov scans stacks, ruff and mypy read Python.
+// Installs PyPI tools in separate virtual environments: checkov scans stacks, ruff and mypy check Python.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { installPackages } from './apt.mjs';
@@ -8,22 +8,25 @@ import { SETUP } from './paths.mjs';
 import { SetupError } from './report.mjs';
 import { hasApt } from './system.mjs';
 
-/** Packages by their environment. Their rules are part of them: another release may find something else. */
+/** The packages of each environment. Pinned, because another release may report other problems. */
 const ENVIRONMENTS = {
   checkov: { checkov: '3.3.30' },
   'python-lint': { ruff: '0.17.8', mypy: '2.5.0' },
 };
 const PYTHON = 'python3';
-/** Compiling what is never run would take a third of the time. */
+/** Skips compiling to bytecode, which would take a third of the time, mostly for code that never runs. */
 const PIP_INSTALL = ['-m', 'pip', 'install', '--no-input', '--disable-pip-version-check', '--no-compile'];
 const UV_SECONDS = 300;
 
-/** Installs checkov unless it is there. Prints nothing: it takes some seconds beside other work. Resolves to its path. */
+/**
+ * Installs checkov if it is missing, and resolves to its path. Prints nothing, because it takes only seconds
+ * and runs in parallel with other work.
+ */
 export async function provideCheckov() {
   return join(await provide('checkov'), 'checkov');
 }
 
-/** Installs ruff and mypy unless they are there. Resolves to their paths. */
+/** Installs ruff and mypy if they are missing. Resolves to their paths. */
 export async function providePythonLinters() {
   const programs = await provide('python-lint');
   return { ruff: join(programs, 'ruff'), mypy: join(programs, 'mypy') };
@@ -58,7 +61,10 @@ async function install(name) {
   );
 }
 
-/** Tries uv, which takes a fifth of pip's time. Of pip's settings it gets the index alone, so it may fail. */
+/**
+ * Tries uv, which takes a fifth of pip's time. It may fail, because it gets only the index URL from pip's
+ * settings.
+ */
 async function installedByUv(name, packages) {
   const python = pythonOf(name);
   const options = { output: name, timeoutSeconds: UV_SECONDS };
@@ -70,7 +76,7 @@ async function installedByUv(name, packages) {
   return (await run(join(SETUP, name, 'bin/uv'), install, { ...options, env })).code === 0;
 }
 
-// Debian and Ubuntu keep a part of Python that this needs in a package of its own.
+// Debian and Ubuntu ship the venv support in a separate package, which is installed if needed.
 async function makeEnvironment(name) {
   const make = () => run(PYTHON, ['-m', 'venv', join(SETUP, name)], { output: name });
   if (which(PYTHON) !== undefined && (await make()).code === 0) return;

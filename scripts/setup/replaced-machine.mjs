@@ -1,4 +1,5 @@
-// `--replace HOST` of a deploy or a diff: another machine for a host, which Terraform knows by an address.
+// Implements `--replace HOST` for deploy and diff: translates the host name into the Terraform resource
+// address of the machine to replace.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,11 +8,11 @@ import { ROOT } from './paths.mjs';
 import { SetupError } from './report.mjs';
 
 const OPTION = '--replace';
-/** Commands of cdktf, with those of Terraform that they run. */
+/** Maps cdktf commands to the Terraform commands that they run. */
 const COMMANDS = { deploy: 'apply', apply: 'apply', diff: 'plan', plan: 'plan' };
 
 /**
- * `args` without the option, and what it asks for; nothing without it.
+ * Returns `args` without the option and, if the option was given, the hosts to replace.
  * @throws SetupError unless it names hosts of one stack
  */
 export function replacedHost(args) {
@@ -48,7 +49,7 @@ export function runsFor({ variable, hosts }, made, environment) {
   }));
 }
 
-/** @throws SetupError with the names that there are */
+/** @throws SetupError that lists the existing machines if `host` is not one of them */
 export function addressIn({ resource = {} }, host) {
   const machines = Object.entries(resource.alicloud_instance ?? {});
   const found = machines.find(([, { instance_name: name }]) => name === host);

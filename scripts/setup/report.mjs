@@ -1,32 +1,32 @@
-// What set-up says while it works: one line a step, or two where others come between its begin and its end, and one sentence when a
-// step can't be done.
+// Progress output of setup: one line per step, or two if other output comes between its start and end. A
+// failed step prints one sentence.
 import { performance } from 'node:perf_hooks';
 
-/** A sentence for the person at the keyboard: what is wrong and what to install or do. */
+/** An error for the user, with one sentence that states what is wrong and what to install or do. */
 export class SetupError extends Error {
   name = 'SetupError';
 }
 
 let stream = process.stdout;
-/** The step whose line has no end yet. */
+/** The step whose progress line is not finished yet. */
 let open;
-/** Errors by which a step has failed. */
+/** Errors that have already been reported as the failure of a step. */
 const known = new WeakSet();
 
-/** Progress goes to `target` from now on, for commands whose standard output is a result. */
+/** Redirects progress output to `target`, for commands that print their result on standard output. */
 export function progressTo(target) {
   stream = target;
 }
 
-/** Prints one line that belongs to no step. */
+/** Prints a line that is not part of a step. */
 export function say(line) {
   closeLine();
   stream.write(`${line}\n`);
 }
 
 /**
- * Runs `work` behind one progress line: what is done, how long it usually takes (where that is long), how it ended and
- * how long it took. `work` returns the text for how it ended.
+ * Runs `work` with a progress line that shows the title, the expected duration (if given), the outcome and
+ * the actual duration. `work` returns the string for the outcome.
  */
 export async function step(title, work, expected) {
   const started = performance.now();
@@ -42,7 +42,7 @@ export async function step(title, work, expected) {
   try {
     end((await work()) ?? 'done');
   } catch (error) {
-    // What runs beside it ends with the same error.
+    // Parallel steps are aborted with the same error. Only the first is shown as failed.
     end(known.has(error) ? 'stopped' : 'failed');
     known.add(error);
     throw error;
@@ -60,8 +60,8 @@ export function secondsSince(started) {
 }
 
 /**
- * Runs a command's main function: a `SetupError` is printed as its sentence, as is a file that cannot be written, any other error with
- * its stack; all end with exit code 1.
+ * Runs a command's main function. For a `SetupError` or a file that cannot be written, prints only the
+ * message. Prints any other error with its stack trace. All errors set exit code 1.
  */
 export async function runMain(main) {
   try {

@@ -1,4 +1,4 @@
-// What the engine has of a stack, found by label: containers, networks and volumes.
+// Finds a stack's containers, networks and volumes by their labels.
 import { must, run } from './command.mjs';
 
 const STACK_LABEL = 'cdktf-brokers.stack';
@@ -30,8 +30,8 @@ const KINDS = [
 ];
 
 /**
- * Resolves to `{ kind, id, name }` of what carries the labels of `stack` and of `network`, any where one is
- * absent. The stack's name is not enough, because a test may deploy the same stack in another network.
+ * Resolves to `{ kind, id, name }` for each resource labelled with `stack` and `network`. An undefined value
+ * matches any. The stack's name is not enough, because a test may deploy the same stack in another network.
  */
 export async function resourcesOf({ stack, network }) {
   const filters = [labelFilter(STACK_LABEL, stack), labelFilter(NETWORK_LABEL, network)];
@@ -66,9 +66,9 @@ export async function removeResources(resources) {
 }
 
 /**
- * Those of `resources` that a Terraform state (parsed, or undefined when there is none) knows nothing of: a killed
- * deploy has made them, and the next one would stumble over their names. Containers are in no state: those in a network that
- * it knows are gone on with.
+ * Returns the `resources` that are not in the parsed Terraform state, which is undefined if there is none. A
+ * killed deploy created them, and their names would conflict with the next deploy. Containers are never in
+ * the state. They are kept if the state has their network, because the next deploy reuses them.
  */
 export function unknownTo(state, resources) {
   const known = new Set(

@@ -1,4 +1,5 @@
-// `cdktf diff` keeps its plan beside the synthesised stack, and a plan holds the whole state with its secrets.
+// `cdktf diff` saves its plan next to the synthesised stack, and a plan contains the whole state with
+// secrets.
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 

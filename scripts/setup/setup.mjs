@@ -1,5 +1,5 @@
-// Everything that `npm run demo` and `npm test` need on a machine, put there step by step. Each step is skipped where
-// its result is there already.
+// Installs everything that `npm run demo` and `npm test` need on a machine. A step is skipped if its result
+// already exists.
 import { performance } from 'node:perf_hooks';
 import { run } from './command.mjs';
 import { credentialsByOldNames } from './credentials.mjs';
@@ -18,11 +18,16 @@ import { together } from './together.mjs';
 const done = new Map();
 
 /**
- * Sets up what is missing. `engine: false` leaves out Docker and the images, and Terraform as well unless
- * `terraform: true`; `compile: false` the compiling; `simulator: true` adds the images of simulated machines,
- * `products: ['kafka']` those of these products, `tests: true` all that only tests need.
- * Resolves to the environment variables that `cdktf` needs; a second call in a process returns the first one's result.
- * @throws SetupError with one sentence that says what to install or to do
+ * Sets up what is missing. Options:
+ * - `engine: false` skips Docker and the images, and also Terraform unless `terraform: true`
+ * - `compile: false` skips compiling
+ * - `simulator: true` adds the images of simulated machines
+ * - `products: ['kafka']` adds the images of these products
+ * - `tests: true` adds everything that only the tests need
+ *
+ * Resolves to the environment variables that `cdktf` needs. A second call with the same options returns the
+ * first result.
+ * @throws SetupError with one sentence that states what to install or do
  */
 export function setUp({
   engine = true,
@@ -45,7 +50,7 @@ function once(name, work) {
 async function allSteps({ engine, terraform, compile, ...images }) {
   const started = performance.now();
   await once(`system ${engine}`, () => checkSystem({ linux: engine }));
-  // Cheap checks first: who must install something hears of it before the long steps.
+  // Run the quick checks first, so that a missing program is reported before the long steps.
   const found = terraform || engine ? await once('terraform', findTerraform) : undefined;
   const prepared = once('packages', () => exclusively('setup', installDependencies)).then(
     () => compile && exclusively('setup', build),

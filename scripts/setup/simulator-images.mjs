@@ -1,4 +1,4 @@
-// Images of the simulator: machines, with and without Docker, and a registry that they pull from.
+// Builds the simulator's images: machines with and without Docker, and a registry that they pull from.
 import { join } from 'node:path';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
@@ -28,11 +28,11 @@ const REGISTRY = {
   expected: '5 s',
 };
 
-/** Builds those that the engine does not have. */
+/** Builds the simulator images that the engine does not have. */
 export async function provideSimulatorImages() {
   const provide = (image) => provideOwnImage('simulator images', image);
   await together(
-    // The second one goes on where the first one ends.
+    // Built in order, because the second image builds on the first.
     async () => {
       for (const image of MACHINES) await provide(image);
     },
@@ -45,7 +45,7 @@ export function provideCurrentEngine() {
   return provideMachine('forky');
 }
 
-/** Builds the machine of a `MachineImage` that `provideSimulatorImages` leaves out. */
+/** Builds the image for a `MachineImage` that `provideSimulatorImages` does not build. */
 export async function provideOtherSystem(image) {
   if (image === 'current-docker') await provideCurrentEngine();
   if (image === 'old-docker') await provideMachine('bookworm');

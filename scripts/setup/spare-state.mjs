@@ -1,24 +1,26 @@
-// Room for the state of a deploy whose disk gets full. Terraform puts a state that it cannot save into `errored.tfstate` beside the stack
-// that was synthesised, and prints it, passwords included, where that cannot be written either. A file that is there already has the room.
+// Reserves disk space for the state, in case the disk fills up during a deploy. Terraform writes a state that
+// it cannot save to `errored.tfstate` next to the synthesised stack. If that fails too, it prints the state,
+// including passwords. Creating that file in advance reserves the space.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SetupError } from './report.mjs';
 
 const WRITING = ['deploy', 'apply', 'destroy'];
 const EMPTY_STATE = '{"version":4,"serial":0,"lineage":"","resources":[]}';
-/** A cluster with thousands of queues has some. */
+/** The state of a cluster with thousands of queues takes several MiB. */
 const MEBIBYTES = 16;
 
 /**
- * Runs `work`, the cdktf command `args` in the folder `project`, with room for the state of each stack that it names.
- * @throws SetupError when the disk is full already
+ * Runs `work`, which is the cdktf command `args` in the folder `project`, with space reserved for the state
+ * of each stack in the command.
+ * @throws SetupError when the disk is already full
  */
 export async function withSpareState(args, project, work) {
   const [command, ...words] = args;
   const stacks = WRITING.includes(command)
     ? words.filter((word) => /^[\w-]+$/.test(word) && word[0] !== '-')
     : [];
-  // One that Terraform has left there goes into its place in this run.
+  // Do not overwrite a real state that Terraform left there, because this run may need to restore it.
   const files = stacks
     .map((stack) => join(project, 'cdktf.out/stacks', stack, 'errored.tfstate'))
     .filter((file) => !isKept(file));
@@ -46,7 +48,7 @@ function reserve(file) {
   }
 }
 
-/** Whether Terraform has put a state there. */
+/** Returns whether the file holds a real state from Terraform rather than the placeholder. */
 function isKept(file) {
   return existsSync(file) && !readFileSync(file, 'utf8').startsWith(EMPTY_STATE);
 }

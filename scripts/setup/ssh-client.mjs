@@ -1,4 +1,4 @@
-// OpenSSH's client, by which simulated servers are reached.
+// Provides the OpenSSH client, which is needed to reach simulated servers.
 import { installPackages } from './apt.mjs';
 import { which } from './command.mjs';
 import { SetupError } from './report.mjs';

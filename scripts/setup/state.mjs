@@ -16,7 +16,9 @@ export function readState(stack) {
   }
 }
 
-/** Waits until no Terraform holds the state of `stack`: one whose demo was killed still ends what it began. */
+/**
+ * Waits until the state of `stack` is unlocked. Terraform may still be finishing after its demo was killed.
+ */
 export async function untilUnlocked(stack) {
   if (!isLocked(stack)) return;
   await step('waiting for the Terraform of an interrupted run', async () => {
@@ -24,7 +26,7 @@ export async function untilUnlocked(stack) {
   });
 }
 
-// Terraform locks the file itself; the kernel knows, and forgets it with the process.
+// Terraform locks the state file itself. The kernel lists the lock, and releases it when the process exits.
 function isLocked(stack) {
   const inode = statSync(stateFile(stack), { throwIfNoEntry: false })?.ino;
   return inode !== undefined && readFileSync('/proc/locks', 'utf8').includes(`:${inode} `);

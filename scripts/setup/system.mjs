@@ -1,4 +1,4 @@
-// What must be there before anything else: the system and Node.
+// Checks the basic requirements: the operating system and Node.js.
 import { readFileSync } from 'node:fs';
 import { SetupError, step } from './report.mjs';
 

@@ -7,7 +7,7 @@ import { ROOT, WORK } from './paths.mjs';
 
 const MODULES = 'node_modules';
 
-/** Gives each package of the parsed `lock` the address at which `registry` usually has its tarball. */
+/** Adds to each package of the parsed `lock` the conventional URL of its tarball in `registry`. */
 function withTarballs(lock, registry) {
   const packages = Object.entries(lock.packages).map(([path, entry]) => {
     if (entry.integrity === undefined) return [path, entry];
@@ -19,14 +19,15 @@ function withTarballs(lock, registry) {
 }
 
 /**
- * Runs `npm ci` beside the checkout, and moves the result in. The scripts of the project's own packages do
- * not run, since set-up makes the bindings and compiles next. Resolves to whether it worked: a registry may keep its tarballs elsewhere.
+ * Runs `npm ci` in a work folder, and moves the result into the checkout. The scripts of the project's own
+ * packages do not run, because setup generates the bindings and compiles next. Resolves to whether it worked:
+ * a registry may use other tarball URLs.
  */
 export async function installFromTarballs() {
   const read = (path) => JSON.parse(readFileSync(join(ROOT, path), 'utf8'));
   const lock = read('package-lock.json');
   const own = Object.keys(lock.packages).filter((path) => !path.startsWith(`${MODULES}/`));
-  // Packages below a workspace would stay behind.
+  // Packages installed inside a workspace would not be moved.
   if (own.some((path) => path.includes(MODULES))) return false;
   const registry = (await run('npm', ['config', 'get', 'registry'])).stdout.trim();
   const folder = join(WORK, 'packages');
@@ -35,7 +36,7 @@ export async function installFromTarballs() {
     mkdirSync(join(folder, path), { recursive: true });
     const manifest = { ...read(join(path, 'package.json')), scripts: {} };
     writeFileSync(join(folder, path, 'package.json'), JSON.stringify(manifest));
-    // npm links the commands of a workspace only where they exist.
+    // npm links a workspace's commands only if their files exist.
     for (const command of path === '' ? [] : Object.values(manifest.bin ?? {}))
       cpSync(join(ROOT, path, command), join(folder, path, command));
   }

@@ -1,4 +1,4 @@
-// The lines of Terraform's long log that a person wants to see while it runs.
+// Filters Terraform's long log down to the lines worth showing while it runs.
 
 // eslint-disable-next-line no-control-regex -- terminal colours begin with the escape character
 const COLOUR = /\u001b\[[0-9;]*m/g;
@@ -6,8 +6,8 @@ const PROGRESS =
   /: (Creation|Modifications|Destruction) complete|: Still |\(local-exec\): (?!Executing)|^(Plan|No changes|Apply complete|Destroy complete)|^Error/;
 
 /**
- * Makes a filter for the log of one command: call it with each line; it returns the lines to show. Messages in a box are
- * shown as a whole when they are errors.
+ * Creates a filter for the log of one command. Call it with each line, and it returns the lines to show.
+ * Terraform's boxed messages are shown in full if they are errors.
  */
 export function createLogFilter() {
   let box;

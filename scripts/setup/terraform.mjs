@@ -1,8 +1,8 @@
-// Terraform or OpenTofu, whichever cdktf is to use.
+// Finds Terraform or OpenTofu for cdktf.
 import { must, run, which } from './command.mjs';
 import { SetupError, step } from './report.mjs';
 
-/** Finds the program. Resolves to `{ binary, isTofu, env }`, `env` being what cdktf needs to use the same one. */
+/** Finds the program. Resolves to `{ binary, isTofu, env }`, where `env` makes cdktf use the same program. */
 export async function findTerraform() {
   const named = process.env.TERRAFORM_BINARY_NAME;
   const binary = (named ? [named] : ['terraform', 'tofu']).find((name) => which(name) !== undefined);

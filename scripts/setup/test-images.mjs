@@ -1,5 +1,5 @@
-// Images that the tests need besides the brokers' and the proxies': those of the simulator, a current Docker, ShellCheck,
-// iptables, Redis, Valkey, and RocketMQ, Kafka and ZooKeeper with their clients.
+// Images that the tests need besides the broker and proxy images: the simulator, a current Docker,
+// ShellCheck, iptables, Redis, Valkey, and RocketMQ, Kafka and ZooKeeper with their clients.
 import { join } from 'node:path';
 import { provideImages, provideSeries } from './images.mjs';
 import { provideOwnImage } from './own-images.mjs';
@@ -42,8 +42,8 @@ const ROCKETMQ_CLIENT = {
 };
 
 /**
- * Builds an image of RabbitMQ that boots with less CPU time, on the one that set-up has provided. Resolves to
- * its name, whose last part is the same.
+ * Builds a RabbitMQ image that boots with less CPU time, based on the image that setup provided. Resolves to
+ * its name, whose last path component is the same as that of the base image.
  */
 export async function provideFrugalBroker() {
   const { rabbitmq: image } = await provideImages();
@@ -59,12 +59,12 @@ export function providePromtool() {
   return provideOwnImage('test images', { name, directory, suite: 'forky', expected: '10 s' });
 }
 
-/** Builds those that the engine does not have as they are described now. */
+/** Builds the test images that are missing or out of date. */
 export async function provideTestImages() {
   const provide = (image) => provideOwnImage('test images', image);
   await provideSshClient();
   await together(
-    // The longest builds come first, so that none runs alone in the end.
+    // Start the longest builds first, so that none is left running alone at the end.
     () => provideSimulatorImages(),
     () => provideCurrentEngine(),
     async () => provide({ ...ROCKETMQ_CLIENT, on: await provideSeries('rocketmq') }),

@@ -1,4 +1,4 @@
-// Numbers from a test run.
+// Computes the counts and times of a test run.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -11,10 +11,12 @@ import { ROOT } from './paths.mjs';
 const REASON_LENGTH = 500;
 
 /**
- * Counts a report of vitest's JSON reporter; `code` is vitest's exit code. Anything but a passed test counts as failed:
- * a skipped one, a file that could not be loaded, an error outside of tests, and a run without any test. Resolves to
- * `{ passed, failed, reasons }`, one reason for each file that failed and for each test that was not run: tests of a file share what they
- * deployed, so that the first failure often is the cause of the others.
+ * Counts the tests in a report of vitest's JSON reporter. `code` is vitest's exit code. Anything but a passed
+ * test counts as failed: a skipped test, a file that could not be loaded, an error outside of tests, and a
+ * run without any test.
+ *
+ * Resolves to `{ passed, failed, reasons }`, with one reason for each failed file and each skipped test. Only
+ * a file's first failure is given: its tests share a deployment, so the first often causes the others.
  */
 export function countResults(json, code) {
   const reasons = [];
@@ -47,13 +49,13 @@ export function countResults(json, code) {
   return { passed, failed, reasons };
 }
 
-/** Sum over kinds of tests. */
+/** Adds up the counts of all results. */
 export function total(results) {
   const sum = (key) => results.reduce((so, result) => so + result[key], 0);
   return { passed: sum('passed'), failed: sum('failed') };
 }
 
-/** Rows of the files that took longest, of results with `seconds` by file. */
+/** Returns table rows for the slowest files. Each result has `seconds` by file. */
 export function slowest(results, most = 10) {
   return Object.entries(secondsOf(results))
     .filter(([, seconds]) => seconds >= 1)
@@ -62,7 +64,9 @@ export function slowest(results, most = 10) {
     .map(([file, seconds]) => `${seconds.toFixed(0).padStart(7)}  ${file}`);
 }
 
-/** A JSON text of seconds by file with those of `results` in the place of what it had; less than a second is not worth a line. */
+/**
+ * Updates `json`, which holds seconds by file, with the times in `results`. Omits times that round to zero.
+ */
 export function withTimes(json, results) {
   const times = Object.entries({ ...JSON.parse(json), ...secondsOf(results) })
     .map(([file, seconds]) => [file, Math.round(seconds)])

@@ -1,5 +1,5 @@
 // @ts-check
-// Work side by side, which ends as one.
+// Runs tasks in parallel, and stops all of them when one fails.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /** @type {AsyncLocalStorage<AbortSignal>} */
@@ -9,11 +9,11 @@ const scope = new AsyncLocalStorage();
 export const failedBeside = () => scope.getStore();
 
 /**
- * Runs all `works` side by side. When one fails, the programs that the others run are ended.
+ * Runs all `works` in parallel. When one fails, the programs that the others run are stopped.
  * @template {readonly (() => unknown)[]} Works
  * @param {Works} works
- * @returns {Promise<{ -readonly [Index in keyof Works]: Awaited<ReturnType<Works[Index]>> }>} what each resolved to
- * @throws the first error, once all have ended
+ * @returns {Promise<{ -readonly [Index in keyof Works]: Awaited<ReturnType<Works[Index]>> }>} their results
+ * @throws the first error, once all have finished
  */
 export async function together(...works) {
   const failure = new AbortController();
@@ -36,7 +36,7 @@ export async function together(...works) {
 }
 
 /**
- * Makes a queue of which `count` works run at a time.
+ * Creates a queue that runs at most `count` tasks at a time.
  * @param {number} count
  * @returns {<T>(work: () => Promise<T>) => Promise<T>}
  */

@@ -9,14 +9,14 @@ import { SETUP, made } from '../setup/paths.mjs';
 import { step } from '../setup/report.mjs';
 import { resourcesOf, summary } from '../setup/resources.mjs';
 
-/** Exists from the begin of the tests to their end, and so after an interruption. */
+/** A marker file that exists while the tests run, and so remains after an interruption. */
 const MARKER = join(SETUP, 'testing');
 const TEST_PREFIX = 'e2e-';
 
 /**
- * Runs `tests` while no others use the engine. Removes first what a killed run of any checkout left.
+ * Runs `tests` while no other tests use the engine. First removes what a killed run of any checkout left.
  * @param {() => Promise<void>} tests
- * @returns {Promise<number>} how many volumes without a name the tests left
+ * @returns {Promise<number>} how many anonymous volumes the tests left
  */
 export function onCleanEngine(tests) {
   return aloneOnEngine(async () => {
@@ -30,14 +30,14 @@ export function onCleanEngine(tests) {
   });
 }
 
-/** Cleans up only if tests of this checkout began and did not end. */
+/** Cleans up only if a test run of this checkout was interrupted. */
 export async function cleanAfterInterruption() {
   if (!existsSync(MARKER)) return;
   await aloneOnEngine(removeAll);
   rmSync(MARKER, { force: true });
 }
 
-/** Removes by name, so nobody else's tests may run. */
+/** Removes resources by name prefix, so it must not be called while other tests are running. */
 export async function removeAll() {
   const all = await resourcesOf({ stack: undefined, network: undefined });
   const left = all.filter(({ name }) => name.startsWith(TEST_PREFIX));
@@ -50,7 +50,7 @@ export async function removeAll() {
 }
 
 /**
- * Lists the volumes that containers had for themselves, and that no container has any more.
+ * Lists the anonymous volumes that no container uses any more.
  * @returns {Promise<string[]>}
  */
 async function unnamedVolumes() {

@@ -1,5 +1,5 @@
 // @ts-check
-// Lists the end-to-end files with what the table says of each, the longest first.
+// Lists the end-to-end test files with their settings from table.mjs, the slowest first.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../setup/paths.mjs';
@@ -8,19 +8,20 @@ import { CI, FOLDERS, LOADS, QUICK, SOAK } from './table.mjs';
 /**
  * @typedef {object} TestFile
  * @property {string} path
- * @property {'quick' | 'ci' | 'all' | 'soak'} suite Names the shortest run that has the file.
+ * @property {'quick' | 'ci' | 'all' | 'soak'} suite The smallest suite that includes the file.
  * @property {'alone' | 'heavy' | 'cluster' | 'light'} load
  * @property {number} seconds
- * @property {boolean} measured Tells whether `seconds` is from test/seconds.json, or a guess.
- * @property {Record<string, string>} [variables] Choose among the steps of a life cycle.
+ * @property {boolean} measured Whether `seconds` is from test/seconds.json rather than an estimate.
+ * @property {Record<string, string>} [variables] Environment variables that select life cycle steps.
  */
 
-/** Holds the seconds that each file took on two cores, beside other files. */
+/** The seconds that each file took on two cores, while other files were running. */
 export const TIMES = 'test/seconds.json';
 const GUESSED_SECONDS = 180;
 
 /**
- * A file of CI is listed even if it is gone, so that a rename fails and does not drop it from CI.
+ * A file in the CI list is returned even if it does not exist, so that renaming it causes a failure instead
+ * of silently dropping it from CI.
  * @returns {TestFile[]}
  */
 export function testFiles(root = ROOT) {

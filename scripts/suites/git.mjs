@@ -1,19 +1,19 @@
 // @ts-check
-// Asks Git what a checkout holds, and what has changed in it.
+// Uses Git to list the files of a checkout and the changes in it.
 import { spawnSync } from 'node:child_process';
 import { ROOT } from '../setup/paths.mjs';
 
-/** Says what is wrong with a command line, and what to do. */
+/** An invalid command line. The message states what is wrong and how to fix it. */
 export class UsageError extends Error {
   /** @override */
   name = 'UsageError';
 }
 
-/** Names where a change would be merged, the first that exists. */
+/** The branches that a change would be merged into. The first one that exists is used. */
 const DEFAULT_REFS = ['origin/HEAD', 'origin/main', 'main'];
 
 /**
- * Lists the files that Git tracks or does not ignore. Returns nothing outside of a checkout.
+ * Lists the files that Git tracks or does not ignore. Returns undefined outside a checkout.
  * @returns {string[] | undefined}
  */
 export function filesOfTree(root = ROOT) {
@@ -22,11 +22,11 @@ export function filesOfTree(root = ROOT) {
 }
 
 /**
- * Lists the paths that changed since this branch left `ref`: committed, uncommitted and untracked ones.
- * A renamed file counts with both names.
+ * Lists the paths that changed since this branch diverged from `ref`: committed, uncommitted and untracked
+ * ones. A renamed file is listed under both names.
  * @param {string | undefined} ref
  * @returns {{ since: string, paths: string[] }}
- * @throws UsageError for a `ref` that is no commit, and outside of a checkout
+ * @throws UsageError if `ref` is not a commit, or outside a checkout
  */
 export function changesSince(ref, root = ROOT) {
   /** @param {string} name */
@@ -54,7 +54,7 @@ export function changesSince(ref, root = ROOT) {
 const pathsIn = (listing) => [...new Set(listing.split('\0').filter(Boolean))].sort();
 
 /**
- * Returns what git prints, or nothing if it fails.
+ * Returns git's standard output, or undefined if it fails.
  * @param {string} root
  * @param {string[]} args
  */

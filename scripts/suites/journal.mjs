@@ -9,7 +9,7 @@ import { filesOfTree } from './git.mjs';
 import { DOCUMENTATION, READS_DOCUMENTATION } from './table.mjs';
 
 /**
- * Counts the tests of one file, or one check such as lint.
+ * The test counts of one file, or of one check such as lint.
  * @typedef {object} Result
  * @property {string} name
  * @property {number} passed
@@ -17,7 +17,9 @@ import { DOCUMENTATION, READS_DOCUMENTATION } from './table.mjs';
  * @property {Record<string, number>} seconds by file
  */
 
-/** Matches the variables that choose other images, values or programs for the same code. */
+/**
+ * Matches the environment variables that can change results by selecting other images, values or programs.
+ */
 const DECISIVE = /^(BROKERS_(?!TEST_TALLY$).*|TERRAFORM_BINARY_NAME|DOCKER_HOST|DOCKER_CONTEXT)$/;
 
 export class Journal {
@@ -30,7 +32,7 @@ export class Journal {
   /** @type {Map<string, Result>} */
   #passed = new Map();
 
-  /** Reads what has passed. Ignores results of other code, and a file that cannot be read. */
+  /** Loads the recorded passes. Ignores results for different code, and an unreadable file. */
   constructor(root = ROOT, variables = process.env) {
     this.#root = root;
     this.#variables = Object.entries(variables)
@@ -43,7 +45,7 @@ export class Journal {
       for (const name of this.#passed.keys())
         if (pages !== this.#pages && READS_DOCUMENTATION.test(name)) this.#passed.delete(name);
     } catch {
-      // Nothing has passed then.
+      // Treat it as if nothing has passed.
     }
   }
 
@@ -67,8 +69,8 @@ export class Journal {
   }
 
   /**
-   * Keeps a pass at once, so that it outlives a kill. A result counts only if the code is still the one that the
-   * run began with.
+   * Records a pass immediately, so that it survives if the run is killed. A result counts only if the code
+   * has not changed since the run began.
    * @param {Result} result
    */
   note(result) {
@@ -89,7 +91,8 @@ export class Journal {
   }
 
   /**
-   * Hashes names and contents, so that a commit changes nothing. The times only order the files.
+   * Hashes file names and contents, so that committing does not change the fingerprint. The file of test
+   * times is excluded, because it only affects the order of the tests.
    * @param {'code' | 'pages'} part
    */
   #fingerprint(part) {

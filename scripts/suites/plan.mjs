@@ -28,7 +28,7 @@ import { DOCUMENTATION, LIFE_CYCLES, READS_DOCUMENTATION } from './table.mjs';
  * @property {readonly TestFile[]} files
  * @property {{ since: string, paths: string[] }} [changes]
  */
-/** @typedef {Selection & { earlier: readonly Result[] }} Plan Leaves out what `earlier` holds. */
+/** @typedef {Selection & { earlier: readonly Result[] }} Plan Omits the passes listed in `earlier`. */
 
 /** @type {readonly Check[]} */
 const CHECKS = ['script types', 'lint', 'unit'];
@@ -94,7 +94,8 @@ function withStep(file, step) {
 }
 
 /**
- * A test affects only itself, and a page only the tests that read pages. Anything else may affect every file.
+ * A changed test affects only itself, and changed documentation only the tests that read it. Any other change
+ * may affect every file.
  * @param {string} changed
  * @param {TestFile} file
  */
@@ -129,7 +130,7 @@ function named(files, names) {
 }
 
 /**
- * Takes out what has passed on this code, if the options ask to resume.
+ * Removes the checks and files that already passed on this code, if the options allow resuming.
  * @param {Selection} selection
  * @param {Options} options
  * @param {Journal} journal
@@ -146,13 +147,13 @@ export function planOf(selection, { all, soak, changed, fresh }, journal) {
 }
 
 /**
- * Lists the names under which the journal knows the checks and the files.
+ * Lists the journal's keys for the checks and the files.
  * @param {Selection} selection
  */
 export const namesIn = ({ checks, files }) => [...checks, ...files.map(({ path }) => path)];
 
 /**
- * Says which files run, and about how long.
+ * Describes which files will run, and the estimated time.
  * @param {Plan} plan
  * @returns {string[]} lines
  */

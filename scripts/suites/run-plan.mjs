@@ -35,7 +35,7 @@ const CHECKS = {
  * @returns {Promise<Result[]>}
  */
 export async function runPlan(plan, journal) {
-  // Synthesising in a test leaves a folder each time; together they are easily removed.
+  // Each synth in a test leaves a temporary folder. A shared parent folder makes them easy to remove.
   const temporary = mkdtempSync(join(tmpdir(), 'brokers-tests-'));
   process.once('exit', () => rmSync(temporary, { recursive: true, force: true, maxRetries: 10 }));
   process.env['TMPDIR'] = temporary;
@@ -46,7 +46,7 @@ export async function runPlan(plan, journal) {
   /** @type {(result: Result, isWhole?: boolean) => void} */
   const note = (result, isWhole = true) => {
     results.push(result);
-    // After a failed build, dist/ holds other code.
+    // After a failed build, dist/ is stale, so the results are not recorded.
     if (compiled.failed === 0 && isWhole) journal.note(result);
   };
   const checked = (async () => {
@@ -86,12 +86,12 @@ async function runFiles(files, checked, note) {
   }).finally(progress.stop);
   if (volumes === 0) return [];
   say(`${volumes} volumes without a name are left: a test removes its containers without --volumes`);
-  // On a machine that people use they may be of others.
+  // Fail only in CI. On a developer's machine, the volumes may belong to something else.
   return process.env['CI'] ? [failure('volumes')] : [];
 }
 
 /**
- * Prints every minute how many files have ended, and how long the others will take.
+ * Prints every minute how many files have finished, and the estimated time remaining.
  * @param {readonly TestFile[]} files
  */
 function progressOf(files) {

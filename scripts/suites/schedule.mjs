@@ -4,8 +4,8 @@
 /** @import { TestFile } from './files.mjs' */
 
 /**
- * Lists what each lane may run, in the order of its preference. So at most two clusters exist at a time, and one of
- * them at most is heavy.
+ * The loads that each parallel lane may run, in order of preference. As a result, at most two clusters exist
+ * at a time, and at most one of them is heavy.
  * @type {readonly (readonly TestFile['load'][])[]}
  */
 const LANES = [
@@ -26,7 +26,7 @@ function take(lane, waiting) {
 }
 
 /**
- * Runs the files in lanes, and then those that need the machine alone.
+ * Runs the files in parallel lanes, and then one by one those that need the machine to themselves.
  * @param {readonly TestFile[]} files
  * @param {(file: TestFile) => Promise<void>} run
  * @param {() => Promise<void>} clean is called before each file that runs alone
@@ -45,7 +45,7 @@ export async function runAll(files, run, clean) {
 }
 
 /**
- * Estimates the seconds that the files take, without the set-up.
+ * Estimates the seconds that the files take, excluding setup.
  * @param {readonly TestFile[]} files
  */
 export function secondsFor(files) {
@@ -61,7 +61,7 @@ export function secondsFor(files) {
 }
 
 /**
- * Rounds a duration for people, e.g. `40 s`, `17 min` or `3.2 h`.
+ * Formats a rounded duration, e.g. `40 s`, `17 min` or `3.2 h`.
  * @param {number} seconds
  */
 export function roughly(seconds) {

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../setup/paths.mjs';
 
-// Where Linux schedules by session, each test file would get as much CPU as all containers together, and starve the
-// servers that it waits for. So this session takes less.
+// With Linux's autogroup scheduling, each test file would get as much CPU as all containers together, and
+// starve the servers that it waits for. So lower the priority of this process's group.
 await writeFile('/proc/self/autogroup', '5').catch(() => undefined);
 process.once('SIGTERM', () => process.kill(-process.pid, 'SIGTERM'));
 await import(pathToFileURL(join(ROOT, 'node_modules/vitest/vitest.mjs')).href);

@@ -1,5 +1,5 @@
 // @ts-check
-// Closes a run with the slowest files, the failed ones, the time and the numbers.
+// Formats the summary of a run: the slowest files, the failed ones, the total time and the counts.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { slowest, total } from '../setup/test-results.mjs';
 
@@ -7,7 +7,8 @@ import { slowest, total } from '../setup/test-results.mjs';
 /** @typedef {{ results: readonly Result[], seconds: number }} Tally */
 
 /**
- * Adds a run to those that `file` holds, and returns all as one. This gives CI's two commands one summary.
+ * Adds a run to those stored in `file`, and returns the combined tally. This gives CI's two commands one
+ * summary.
  * @param {Tally} own
  * @param {string | undefined} file
  * @returns {Tally}
@@ -16,7 +17,7 @@ export function tallied(own, file) {
   if (!file) return own;
   /** @type {Tally} */
   const before = JSON.parse((existsSync(file) && readFileSync(file, 'utf8')) || '{"results":[],"seconds":0}');
-  // Each command compiles, which is one check.
+  // Both commands compile the project. Count that check only once.
   const others = before.results.filter(({ name }) => !own.results.some((result) => result.name === name));
   const all = { results: [...others, ...own.results], seconds: before.seconds + own.seconds };
   writeFileSync(file, JSON.stringify(all));

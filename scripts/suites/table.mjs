@@ -1,22 +1,22 @@
 // @ts-check
-// Says of the end-to-end files when and how they run. `npm test` and vitest.e2e.config.mts read this.
+// Defines when and how each end-to-end test file runs. `npm test` and vitest.e2e.config.mts read this.
 
-/** Lists the folders of the tests that pack and install, start programs, or need an engine. */
+/** The folders of the tests that pack and install the package, start programs, or need a Docker engine. */
 export const FOLDERS = ['test/e2e', 'test/parsers', 'test/node', 'test/package', 'simulator/test/e2e'];
-/** Holds the tests that only `npm run soak` runs. */
+/** The folder of the tests that only `npm run soak` runs. */
 export const SOAK = 'soak';
 
 /** @type {(folder: string, ...names: string[]) => string[]} */
 const inFolder = (folder, ...names) => names.map((name) => `${folder}/${name}.test.ts`);
 
-/** Run in `npm test`. */
+/** The files that `npm test` runs. */
 export const QUICK = inFolder('test/parsers', 'proxy-files', 'rabbitmq');
 /** CI runs the smoke steps of each product, and `--all` runs all steps. */
 export const LIFE_CYCLES = inFolder(
   'test/e2e/life-cycle',
   ...['kafka', 'rabbitmq', 'rocketmq', 'servers', 'valkey', 'zookeeper'],
 );
-/** Run in CI, after `npm test`. */
+/** The files that CI runs after `npm test`. */
 export const CI = [
   ...LIFE_CYCLES.filter((path) => !path.includes('/servers.')),
   ...inFolder('test/e2e', 'prod'),
@@ -25,11 +25,11 @@ export const CI = [
 ];
 
 /**
- * Says how much of the machine a file takes. The first pattern that matches its path counts.
- * - `alone` holds a time against a bound, or has the names of a life cycle. Nothing runs beside it.
- * - `heavy` runs several servers on Java. One such file runs at a time.
- * - `cluster` deploys one, and is the default.
- * - `light` deploys none, and starts last.
+ * How much of the machine each file needs. The first pattern that matches its path applies.
+ * - `alone` asserts a time limit, or uses the same Docker names as a life cycle test. Nothing else runs.
+ * - `heavy` runs several Java servers. Only one such file runs at a time.
+ * - `cluster` deploys one cluster, and is the default.
+ * - `light` deploys no cluster, and starts last.
  * @type {readonly (readonly [RegExp, 'alone' | 'heavy' | 'cluster' | 'light'])[]}
  */
 export const LOADS = [
@@ -41,7 +41,7 @@ export const LOADS = [
   ],
 ];
 
-/** Matches the documentation. A change to it alone keeps the passes of the tests that do not read it. */
+/** Matches documentation. If only documentation changes, tests that do not read it still count as passed. */
 export const DOCUMENTATION = /^(?!test\/).*\.md$|^docs\//;
 /** Matches the checks and the files that read documentation. */
 export const READS_DOCUMENTATION =

@@ -16,7 +16,7 @@ import { together } from '../setup/together.mjs';
 /** @typedef {Record<string, string | undefined>} Environment */
 
 /**
- * Resolves to the variables for the tests. If the set-up fails, says why and resolves to nothing.
+ * Resolves to the environment variables for the tests. If setup fails, prints why and resolves to undefined.
  * @param {readonly TestFile[]} files
  * @returns {Promise<Environment | undefined>}
  */

@@ -13,7 +13,7 @@ import { countResults } from '../setup/test-results.mjs';
 /** @import { Result } from './journal.mjs' */
 /** @import { Environment } from './test-setup.mjs' */
 
-/** Limits a run, so that a test that hangs does not keep the others from running. */
+/** Timeouts for a run, so that a test that hangs does not keep the others from running. */
 const LIMITS = { seconds: 900, timesUsual: 5, unmeasuredSeconds: 3600 };
 
 /** @returns {Promise<Result>} */
@@ -27,7 +27,7 @@ export async function runUnitTests() {
 }
 
 /**
- * Gives the file a process of its own, so that its result and its images are its own too.
+ * Runs the file in its own process, so that it has its own result and can use its own images.
  * @param {TestFile} file
  * @param {Environment} environment
  * @returns {Promise<Result>}
@@ -41,7 +41,7 @@ export async function runFile({ path, suite, load, seconds, measured, variables 
     `--reporter=${suite === 'quick' ? 'minimal' : 'verbose'}`,
     path,
   ];
-  // Times are measured on the images that users run.
+  // Timed tests use the regular images that users run, not the low-CPU test image.
   const env = { ...environment, ...variables, ...(load === 'alone' && { BROKERS_FRUGAL_IMAGE: undefined }) };
   const limit = measured ? Math.max(LIMITS.seconds, LIMITS.timesUsual * seconds) : LIMITS.unmeasuredSeconds;
   const counts = await vitest(path, args, env, limit);
@@ -81,7 +81,7 @@ async function vitest(title, args, env, timeoutSeconds) {
   return { passed, failed };
 }
 
-/** Names a file in the run's temporary folder. */
+/** Returns a new file path in the run's temporary folder. */
 const scratchFile = () => join(mkdtempSync(join(tmpdir(), 'vitest-')), 'output.json');
 
 /** @param {string} file */

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command `simulator`: a cloud for `cdktf deploy` on this machine.
+// The `simulator` command: a simulated cloud for `cdktf deploy` on this machine.
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { readArguments } from '../../scripts/setup/arguments.mjs';
@@ -45,7 +45,7 @@ what is not.
 Exit code: 0 done, 1 failed, 2 wrong usage; of \`run\` that of its command.`;
 
 const COMMANDS = ['up', 'run', 'status', 'fault', 'power-cut', 'secret', 'stop', 'down'];
-/** Options that each kind of fault must have. */
+/** The required options for each kind of fault. */
 const FAULTS = {
   'no-stock': [],
   'not-sold': ['item'],
@@ -62,7 +62,7 @@ const FAULTS = {
 };
 const NUMBERS = ['times', 'most', 'milliseconds'];
 
-/** Compiled by `up`; the other commands are for what that has started. */
+/** Imports the simulator's commands. `up` compiles them, and the other commands need `up` to have run. */
 async function commands() {
   try {
     return await import(join(ROOT, 'dist/simulator/lib/process/commands.js'));
@@ -179,7 +179,7 @@ function check({ command, subject, key, subnet, ...options }) {
   if (wrong !== undefined) throw new Error(`--${wrong} must be a whole number, got ${options[wrong]}.`);
 }
 
-// What comes after `--` is another command's, with options of its own.
+// The arguments after `--` belong to another command, which has its own options.
 const end = process.argv.indexOf('--');
 const called = end === -1 ? [] : process.argv.splice(end).slice(1);
 const chosen = {
@@ -218,7 +218,7 @@ await runMain(async () => {
   try {
     return await works[chosen.command]();
   } catch (error) {
-    // Others than these sentences are mistakes of the program, whose place is of interest.
+    // A plain Error is a message for the user. Any other type is a bug, so its stack trace is printed.
     throw error.constructor === Error ? new SetupError(error.message) : error;
   }
 });

@@ -1,7 +1,9 @@
 import { EngineImages } from '../../scripts/engine-images';
 import { Registry } from './machines/registry';
 
-/** Settings that an environment needs for simulated machines; all else is as for the cloud. */
+/**
+ * The settings that an environment needs for simulated machines. All others are the same as for the cloud.
+ */
 export interface SimulatedSettings {
   readonly image: string;
   readonly os: string;
@@ -12,17 +14,17 @@ export interface SimulatedSettings {
   readonly openFiles: number;
 }
 
-/** Settings by which machines find the images of the engine in `registry`. */
+/** Returns the settings that make machines pull the engine's images from `registry`. */
 export function simulatedSettings(registry: Registry, { rabbitmq, proxy }: EngineImages): SimulatedSettings {
   return {
-    // The machines are of Debian, whose packages have the same names.
+    // The machines actually run Debian, whose packages have the same names.
     image: 'ubuntu_24_04_x64_20G_alibase_20260828.vhd',
     os: 'ubuntu-24.04',
     docker: 'image',
     registry: `${registry.endpoint}/${registry.namespace}`,
     insecureRegistries: [registry.endpoint],
     images: { rabbitmq: lastPart(rabbitmq), proxy: lastPart(proxy) },
-    // Machines get the limit of the engine below, which may be 20,000.
+    // Machines inherit the open file limit of the host's engine, which may be 20,000.
     openFiles: 16_384,
   };
 }

@@ -3,13 +3,15 @@ import { basename, join } from 'node:path';
 import { parse } from 'yaml';
 import { SimulatedSettings } from './environment-settings';
 
-/** Addresses of an environment's network, or a site's: 4096 of the simulator's 65,536. The last part is the simulator's own. */
+/**
+ * Each environment or site gets 4096 of the simulator's 65,536 addresses. The simulator uses the last block.
+ */
 const MOST_NETWORKS = 15;
 
 /**
- * Variables that take the place of settings of all environments in `folder`, so that their files stay as they are for the
- * cloud: each gets a network of its own in `subnet`.
- * @throws Error when there are more of them than networks
+ * Returns variables that override the settings of all environments in `folder`, so that their files can stay
+ * as written for the cloud. Each environment or site gets its own network in `subnet`.
+ * @throws Error when they need more networks than are available
  */
 export function environmentVariables(
   folder: string,
@@ -39,7 +41,7 @@ export function environmentVariables(
   ]) as Record<string, string>;
 }
 
-/** `BROKERS_PROD_INSECURE_REGISTRIES` of `prod` and `insecureRegistries`. */
+/** Returns the variable name, e.g. `BROKERS_PROD_INSECURE_REGISTRIES` for `prod` and `insecureRegistries`. */
 function variable(environment: string, setting: string): string {
   return `BROKERS_${environment}_${setting.replace(/[A-Z]/g, '_$&')}`.replaceAll('-', '_').toUpperCase();
 }

@@ -10,27 +10,30 @@ import { AlicloudProvider, AlicloudProviderOptions, startAlicloudProvider } from
 /** Settings of a cloud with machines. */
 export interface MachineCloudOptions extends Omit<AlicloudProviderOptions, 'machines'> {
   /**
-   * Where the services keep their certificate and objects. Machines then have a metadata service, KMS, OOS and OSS.
-   * @default there are no such services
+   * The folder for the services' certificate and objects. If set, machines get a metadata service, KMS, OOS
+   * and OSS.
+   * @default these services do not run
    */
   readonly servicesFolder?: string;
 }
 
-/** A simulated cloud whose instances and load balancers are there. */
+/** A simulated cloud whose instances and load balancers run as containers. */
 export interface MachineCloud {
   readonly provider: AlicloudProvider;
   readonly instances: BootingInstances;
   readonly balancers: LoadBalancers;
-  /** Variables by which Terraform and the agents of a deploy take this cloud for the real one. */
+  /**
+   * Environment variables that point Terraform and the deploy agents to this cloud instead of the real one.
+   */
   readonly environment: Readonly<Record<string, string>>;
-  /** Ends what runs in this process; machines and load balancers go on. */
+  /** Stops the parts that run in this process. Machines and load balancers keep running. */
   stop(): void;
 }
 
 /**
  * Starts the simulated cloud with machines that boot and load balancers that carry traffic on `network`.
- * @param machineProps of the machine with that host name
- * @param options whose hooks are called before the machines follow
+ * @param machineProps returns the props for the machine with a given host name
+ * @param options its hooks are called before a change is applied to the machines
  */
 export async function startMachineCloud(
   network: MachineNetwork,

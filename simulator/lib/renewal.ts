@@ -1,11 +1,14 @@
-/** Work that takes in all changes that there are by now: it is done once for many of them, and never twice at a time. */
+/**
+ * Coalesces requests for work that applies all pending changes. One run serves many requests, and runs never
+ * overlap.
+ */
 export class Renewal {
   private last: Promise<unknown> = Promise.resolve();
   private next: Promise<void> | undefined;
 
   public constructor(private readonly work: () => Promise<void>) {}
 
-  /** Resolves when the work is done that has begun after this call. @throws what the work throws */
+  /** Resolves when a run that began after this call has finished. @throws what the work throws */
   public request(): Promise<void> {
     if (this.next === undefined) {
       const begin = (): Promise<void> => {
@@ -18,7 +21,7 @@ export class Renewal {
     return this.next;
   }
 
-  /** Resolves when nothing is left to do, however it went. */
+  /** Resolves when all requested runs have finished, whether or not they succeeded. */
   public async settled(): Promise<void> {
     await this.last.catch(() => undefined);
   }

@@ -9,22 +9,22 @@ import { spelled } from './provider/values';
 
 /** Settings of a simulator. */
 export interface SimulatorProps {
-  /** Name of its network, and before the names of all that is on it. */
+  /** The name of its network, which is also the prefix of all names on that network. */
   readonly name: string;
-  /** Network of the machines, with 16 bits for them, e.g. `172.28.0.0/16`. */
+  /** The machines' subnet, a /16 such as `172.28.0.0/16`. */
   readonly subnet: string;
-  /** Where its state is. It holds secrets, as Terraform's does. */
+  /** The folder for its state, which contains secrets, like a Terraform state. */
   readonly folder: string;
 }
 
-/** What a simulator has at the moment. */
+/** The current status of a simulator. */
 export interface SimulatorStatus {
   /** Number of resources of all types. */
   readonly resources: number;
   readonly machines: readonly {
     readonly name: string;
     readonly address: string;
-    /** As the cloud says it, e.g. `Running`. */
+    /** The cloud's instance status, e.g. `Running`. */
     readonly status: string;
     readonly container: string;
   }[];
@@ -36,14 +36,17 @@ export interface SimulatorStatus {
   readonly faults: readonly Fault[];
 }
 
-/** A simulated cloud with all that an environment of this project needs there: machines, load balancers, images, services. */
+/**
+ * A simulated cloud with everything that an environment of this project needs: machines, load balancers,
+ * images and services.
+ */
 export class Simulator {
-  /** Starts a simulator, or goes on with what an earlier process has left. @throws Error when the subnet is taken */
+  /** Starts a simulator, or resumes the one of an earlier process. @throws Error when the subnet is in use */
   public static async start({ name, subnet, folder }: SimulatorProps): Promise<Simulator> {
     const network = await MachineNetwork.resume(name, subnet);
     const images = engineImages();
     const registry = await Registry.resume(network, {
-      // The cloud gives it to nobody, whatever vSwitches there are.
+      // The cloud never assigns this address, whichever vSwitches exist.
       address: network.lastAddress,
       images: [images.rabbitmq, images.proxy],
     });
@@ -62,7 +65,9 @@ export class Simulator {
     public readonly settings: SimulatedSettings,
   ) {}
 
-  /** Variables by which Terraform and the agents of a deploy take this cloud for the real one. */
+  /**
+   * Environment variables that point Terraform and the deploy agents to this cloud instead of the real one.
+   */
   public get environment(): Readonly<Record<string, string>> {
     return this.cloud.environment;
   }
@@ -97,7 +102,7 @@ export class Simulator {
     this.cloud.provider.faults.clear();
   }
 
-  /** Has the host below a machine fail: the machine's power goes at once, and the cloud boots it elsewhere. */
+  /** Simulates a failure of the physical host: the machine loses power, and the cloud boots it again. */
   public async cutPower(machine: string): Promise<void> {
     await this.cloud.instances.cutPower(machine);
   }
@@ -113,7 +118,7 @@ export class Simulator {
     else await provider.add(type, values);
   }
 
-  /** Ends what runs in this process; machines and load balancers go on. */
+  /** Stops the parts that run in this process. Machines and load balancers keep running. */
   public stop(): void {
     this.cloud.stop();
   }

@@ -15,7 +15,7 @@ afterEach(() => {
   provider.stop();
 });
 
-/** An instance of the provider as Terraform has one for each provider block; returns what calls its methods. */
+/** Configures a provider instance, as Terraform does per provider block. Returns a function to call it. */
 async function configured(region: string): Promise<(method: string, request: object) => Promise<object>> {
   const [{ Addr }] = Object.values(
     JSON.parse(provider.environment['TF_REATTACH_PROVIDERS'] ?? '') as Record<
@@ -24,7 +24,7 @@ async function configured(region: string): Promise<(method: string, request: obj
     >,
   ) as [{ Addr: { String: string } }];
   const client = new Client(`unix:${Addr.String}`, credentials.createInsecure(), {
-    // Terraform has a process, and so a connection, for each.
+    // Terraform uses a separate process, and so a separate connection, for each provider block.
     'grpc.use_local_subchannel_pool': 1,
   });
   clients.push(client);

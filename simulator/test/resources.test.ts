@@ -7,7 +7,7 @@ import { ObjectValue, Value, hasUnknown, objectsOf } from '../lib/provider/value
 
 const { resources } = bindingsSchema();
 
-/** Just what is required, at every level. */
+/** Returns a configuration with only the required attributes, at every level. */
 function smallest(block: Block): ObjectValue {
   const values: Record<string, Value> = {};
   for (const [name, { type, required }] of block.attributes)
@@ -26,7 +26,7 @@ function example(type: CtyType): Value {
   return type[0] === 'map' || type[0] === 'object' ? { key: 'x' } : ['x'];
 }
 
-/** What Terraform proposes when the configuration stays as it is: computed values as they were. */
+/** Returns what Terraform proposes for an unchanged configuration: computed values stay the same. */
 function proposed(block: Block, prior: ObjectValue, config: ObjectValue): ObjectValue {
   const values: Record<string, Value> = { ...config };
   for (const [name, { computed }] of block.attributes) {

@@ -12,7 +12,7 @@ import { checkAgainstSchema } from '../lib/provider/schema-check';
 
 type Arguments = Readonly<Record<string, unknown>>;
 
-/** What is wrong with one resource of this type, without its name. */
+/** Returns the problems of one resource of this type, without the resource name prefix. */
 function problems(type: string, content: Arguments): string[] {
   return checkAgainstSchema({ resource: { [type]: { web: content } } }).map((sentence) => {
     expect(sentence).toMatch(`${type}.web: `);
@@ -282,10 +282,10 @@ describe('the lifecycle', () => {
   });
 });
 
-/** What Terraform adds to each resource is not in the provider's source. */
+/** Terraform adds these to every resource, so they are not in the provider's source. */
 const ADDED = new Set(['id', 'timeouts']);
 
-/** Attributes that one of the two descriptions has and the other has not, as `type.attribute`. */
+/** Lists the attributes that are in only one of the two descriptions, as `type.attribute`. */
 function differences(
   block: RawBlock,
   attributes: Readonly<Record<string, Traits>>,

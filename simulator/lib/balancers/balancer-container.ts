@@ -4,10 +4,10 @@ import { MachineNetwork } from '../machines/network';
 import { IDLE_URL } from './haproxy-configuration';
 
 const CONFIGURATION = '/etc/balancer.cfg';
-/** Addresses besides the one that the engine gives the container are its own at each start. */
+/** On each start, adds the extra addresses besides the one that the engine assigns, then runs HAProxy. */
 const START = `for address; do ip address add "$address/32" dev eth0; done; exec haproxy -W -db -f ${CONFIGURATION}`;
 
-/** HAProxy at the addresses of a load balancer. */
+/** An HAProxy container that listens on the addresses of a load balancer. */
 export class BalancerContainer {
   /**
    * Starts the container, replacing any that an earlier process left behind.
@@ -37,7 +37,7 @@ export class BalancerContainer {
     );
     await copyInto(name, { [CONFIGURATION]: configuration });
     await must('docker', 'start', name);
-    // Before that it would not hear of another configuration.
+    // Wait until HAProxy runs. Before that, it would miss the signal to reload its configuration.
     await eventually(`the load balancer ${balancer.id} runs`, 30, () =>
       must('docker', 'exec', name, 'wget', '-q', '-O', '-', IDLE_URL),
     );
@@ -50,7 +50,7 @@ export class BalancerContainer {
     private configuration: string,
   ) {}
 
-  /** Puts a configuration in force; connections go on. */
+  /** Applies a configuration without dropping connections. */
   public async configure(configuration: string): Promise<void> {
     if (configuration === this.configuration) return;
     await copyInto(this.name, { [CONFIGURATION]: configuration });

@@ -1,6 +1,6 @@
-/** Where connections of some networks end: the first admission that has a client's address counts. */
+/** A rule that accepts or rejects connections by source. The first rule that matches a client applies. */
 export interface Admission {
-  /** Networks and addresses; none stands for everybody. */
+  /** CIDR blocks and addresses. An empty list matches all clients. */
   readonly sources: readonly string[];
   readonly admits: boolean;
 }
@@ -15,17 +15,17 @@ export interface Server {
   readonly weight: number;
 }
 
-/** How a load balancer finds out whether a server gets connections. */
+/** How a load balancer decides whether a server is healthy enough to receive connections. */
 export interface HealthCheck {
-  /** Asks by HTTP, and takes a status 2xx for health. @default a connection is enough */
+  /** Checks over HTTP, and treats a 2xx status as healthy. @default a TCP connection is enough */
   readonly http?: { readonly method: string; readonly path: string };
   /** @default the server's own port */
   readonly port?: number;
   readonly intervalSeconds: number;
   readonly timeoutSeconds: number;
-  /** Checks in a row that make a server healthy. */
+  /** Consecutive successful checks after which a server is healthy. */
   readonly rise: number;
-  /** Checks in a row that make it unhealthy. */
+  /** Consecutive failed checks after which a server is unhealthy. */
   readonly fall: number;
 }
 
@@ -40,10 +40,12 @@ export interface Listener {
   readonly healthCheck?: HealthCheck;
 }
 
-/** A load balancer of either kind, as its listeners, groups, servers and access lists make it. */
+/**
+ * A classic or network load balancer, derived from its listeners, server groups, servers and access lists.
+ */
 export interface Balancer {
   readonly id: string;
-  /** Its addresses, one a zone. */
+  /** Its addresses, one per zone. */
   readonly addresses: readonly string[];
   readonly listeners: readonly Listener[];
 }

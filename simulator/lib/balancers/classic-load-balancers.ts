@@ -42,7 +42,7 @@ function admissionsOf(cloud: Cloud, listener: ObjectValue): Admission[] {
     .filter(({ id }) => lists.includes(id))
     .flatMap(({ values }) => objectsOf(values['entry_list']).map((entry) => spelled(entry['entry'])));
   const sources = [...new Set([...attached, ...own])];
-  // An empty list lets everyone in, there as here.
+  // An empty list allows all clients, as in the real cloud.
   if (sources.length === 0) return [];
   return listener['acl_type'] === 'black'
     ? [{ sources, admits: false }]

@@ -1,13 +1,15 @@
 import { Admission, Balancer, HealthCheck, Listener, Server } from './balancer';
 
-/** Lets HAProxy run before a load balancer has a listener, and answers within its container when it does. */
+/**
+ * A placeholder port. It lets HAProxy start without listeners, and shows inside the container that it runs.
+ */
 const IDLE_PORT = 1;
 export const IDLE_URL = `http://127.0.0.1:${IDLE_PORT}/`;
-/** Each takes two files, of which some engines allow a container 20,000. */
+/** Each connection uses two file descriptors, and some engines limit a container to 20,000. */
 const MOST_CONNECTIONS = 4000;
 
 /**
- * Configuration of an HAProxy that is this load balancer.
+ * Renders the HAProxy configuration that simulates this load balancer.
  * @param always an address that is allowed regardless of the access list
  */
 export function renderConfiguration(balancer: Balancer, always: string): string {

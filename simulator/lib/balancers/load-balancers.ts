@@ -10,19 +10,19 @@ import { networkLoadBalancers } from './network-load-balancers';
 /** Resource types that affect the load balancers' configuration. */
 const CHANGING = /^alicloud_(?:slb|nlb)_|^alicloud_security_group_rule$/;
 
-/** The load balancers of the cloud, each in a container that carries its traffic to the machines. */
+/** The cloud's load balancers. Each runs in a container that forwards its traffic to the machines. */
 export class LoadBalancers {
   private readonly containers = new Map<string, BalancerContainer>();
   private readonly renewal = new Renewal(() => this.renewAll());
 
-  /** @param image of the containers, with HAProxy and `ip` */
+  /** @param image the image for the containers, which must have HAProxy and `ip` */
   public constructor(
     private readonly network: MachineNetwork,
     private readonly provider: AlicloudProvider,
     private readonly image: string,
   ) {}
 
-  /** Those with a private address: the internet is not simulated. */
+  /** The load balancers that have private addresses. The internet is not simulated. */
   public get all(): readonly Balancer[] {
     return [...classicLoadBalancers(this.provider), ...networkLoadBalancers(this.provider)].filter(
       ({ addresses }) => addresses.every((address) => this.network.has(address)),
@@ -37,7 +37,9 @@ export class LoadBalancers {
     if (CHANGING.test(type)) await this.renew();
   }
 
-  /** Brings all of them to what the cloud says by now. @throws Error when one cannot be started */
+  /**
+   * Updates all containers to match the cloud's current resources. @throws Error when one cannot be started
+   */
   public renew(): Promise<void> {
     return this.renewal.request();
   }
@@ -56,7 +58,7 @@ export class LoadBalancers {
   private async provide(balancer: Balancer): Promise<void> {
     const configuration = renderConfiguration(balancer, this.network.gateway);
     const known = this.containers.get(balancer.id);
-    // A network load balancer can get another zone, and an address there.
+    // Reuse the container unless its addresses changed, as when a network load balancer gains a zone.
     if (known?.addresses.join() === balancer.addresses.join()) {
       await known.configure(configuration);
       return;

@@ -45,7 +45,9 @@ function algorithmOf(scheduler: string): Listener['algorithm'] {
   return ROUND_ROBIN.includes(scheduler) ? 'roundrobin' : 'source';
 }
 
-/** Rules of its security groups. Where none denies, everybody is let in. */
+/**
+ * Derives the access rules from the load balancer's security groups. A client that no rule denies is allowed.
+ */
 function admissionsOf(cloud: Cloud, { id, values }: StoredResource, port: number): Admission[] {
   const attached = cloud
     .resources('alicloud_nlb_load_balancer_security_group_attachment')

@@ -17,7 +17,7 @@ export interface BootStage {
 
 /** What cloud-init did in a boot. */
 export interface BootReport {
-  /** `done`, or `degraded done` when something was not as it should be. */
+  /** `done`, or `degraded done` after recoverable errors. */
   readonly status: string;
   /** E.g. `WARNING: …`, `DEPRECATED: …`. */
   readonly complaints: readonly string[];
@@ -35,8 +35,8 @@ interface Status {
 }
 
 /**
- * @param status of `cloud-init status --format=json`
- * @param events of `cloud-init analyze dump`, all boots together
+ * @param status the output of `cloud-init status --format=json`
+ * @param events the output of `cloud-init analyze dump`, which covers all boots
  * @param started when this boot began, in milliseconds since 1970
  */
 export function readBootReport(status: string, events: string, started: number): BootReport {
@@ -55,7 +55,7 @@ export function readBootReport(status: string, events: string, started: number):
   };
 }
 
-/** One line a stage, with the modules that took a tenth of a second or more. */
+/** Formats one line per stage, and one per module that took at least 0.1 s. */
 export function describeBoot(report: BootReport): string {
   const lines = report.stages
     .filter(({ name, began, ended }) => !name.includes('/') || ended - began >= 0.1)
@@ -66,7 +66,7 @@ export function describeBoot(report: BootReport): string {
   return ['  begins   takes', ...lines].join('\n');
 }
 
-// A stage may be entered twice in a boot, first to read what an earlier one left.
+// A stage may start twice in one boot. The first time, it reads the results of an earlier stage.
 function stagesOf(events: readonly BootEvent[], started: number): BootStage[] {
   const stages = new Map<string, BootStage>();
   for (const { name, event_type, timestamp } of events) {

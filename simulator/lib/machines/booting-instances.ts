@@ -11,14 +11,17 @@ import { MachineNetwork } from './network';
 const INSTANCE = 'alicloud_instance';
 const ATTACHMENT = 'alicloud_ecs_disk_attachment';
 const DISK = 'alicloud_ecs_disk';
-/** Resources whose change is one of what machines let through. */
+/** Resource types whose changes affect the machines' firewall rules. */
 const FIREWALL: readonly string[] = [
   'alicloud_security_group_rule',
   'alicloud_havip_attachment',
   'alicloud_slb_load_balancer',
   INSTANCE,
 ];
-/** Runs a script that comes on standard input from a file: what reads its own standard input would else read the rest of it. */
+/**
+ * Saves the script from standard input to a file and runs that. Otherwise a command in the script that reads
+ * standard input would consume the rest of the script.
+ */
 const FROM_FILE = [
   'script=$(mktemp /run/command.XXXXXX)',
   // A busy Docker engine may not signal the end of the input.
@@ -30,17 +33,20 @@ const FROM_FILE = [
 ].join('\n');
 const TIMED_OUT = 124;
 
-/** Machines that boot when their instances are made, go with them, and run what Cloud Assistant is asked to run. */
+/**
+ * Machines that boot when their instances are created, are removed with them, and run Cloud Assistant
+ * commands.
+ */
 export class BootingInstances extends InstanceMachines implements CloudMachines {
-  /** By the id of the instance. */
+  /** Keyed by instance id. */
   private readonly booting = new Map<string, Promise<Machine>>();
   private readonly online = new Set<string>();
   private readonly renewing = new Map<string, Promise<void>>();
   private readonly firewalls = new Renewal(() => this.renewFirewalls());
 
   /**
-   * @param machineProps of the machine with that host name
-   * @param bootScript is run on each machine with its firewall, and can be run again
+   * @param machineProps returns the props for the machine with a given host name
+   * @param bootScript runs on each machine together with its firewall script, and must be idempotent
    */
   public constructor(
     network: MachineNetwork,
@@ -51,14 +57,15 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     super(network, provider, bootScript);
   }
 
-  /** Does to the machines what the cloud has just done to their instances and disks. */
+  /** Applies to the machines an operation that the cloud has just performed on an instance or disk. */
   public async follow(operation: Operation): Promise<void> {
     const { type, id } = operation;
     switch (`${operation.operation} ${type}`) {
       case `create ${INSTANCE}`: {
         if (this.provider.faults.takes('no-boot')) break;
         const name = this.hostName(id);
-        // The cloud calls an instance running long before it has booted, and Terraform goes on.
+        // Do not wait: the cloud reports an instance as running long before it has booted, and Terraform
+        // continues.
         this.know(id, this.start(name, { instanceId: id, ...this.machineProps(name) }));
         break;
       }
@@ -93,7 +100,7 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     await this.firewalls.request();
   }
 
-  /** Takes the machine of a host away as somebody does in the console, and its data disk too where that is `lost`. */
+  /** Simulates deleting a host's instance in the console. Also deletes its data disk if `disk` is `lost`. */
   public async lose(name: string, disk: 'kept' | 'lost'): Promise<void> {
     const { id } = this.instance(name);
     await this.takeAway(id);
@@ -101,7 +108,7 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     this.provider.remove(INSTANCE, id);
   }
 
-  /** Detaches the data disk of a host as somebody does in the console, and deletes it where it is `lost`. */
+  /** Simulates detaching a host's data disk in the console. Also deletes it if `disk` is `lost`. */
   public async loseDisk(name: string, disk: 'kept' | 'lost'): Promise<void> {
     const instance = this.instance(name).id;
     for (const { id, values } of this.provider.resources(ATTACHMENT)) {
@@ -120,7 +127,7 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
   }
 
   public isOnline(instanceId: string): boolean {
-    // The cloud misses an agent without power as well.
+    // As in the real cloud, the agent of a powered-off machine is offline.
     const machine = this.machines.get(this.hostName(instanceId));
     return this.online.has(instanceId) && machine?.isRunning === true;
   }
@@ -187,16 +194,16 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     await machine.destroy();
   }
 
-  /** Boots an instance after a change that the provider does not make while it runs. */
+  /** Boots an instance after a change that the provider cannot make to a running instance. */
   private async endInterruption({ id, interruption }: Operation): Promise<void> {
     if (interruption === undefined) return;
-    // The cloud has stopped it before a change of this kind.
+    // For a `stopped` interruption, the cloud has already stopped the instance.
     if (interruption !== 'stopped') await this.stop(id);
     if (interruption === 'reset') await this.renewSystemDisk(id);
     await this.boot(id);
   }
 
-  /** Starts or stops an instance as the cloud says that it is. */
+  /** Starts or stops the machine to match the instance's status in the cloud. */
   private async turn(id: string): Promise<void> {
     const instance = this.provider.resources(INSTANCE).find((each) => each.id === id);
     await (instance?.values['status'] === 'Stopped' ? this.stop(id) : this.boot(id));
@@ -208,7 +215,7 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     await machine?.attach(await this.disk(spelled(attachment?.values['disk_id'])));
   }
 
-  /** @param attachmentId has the ids of the disk and of the instance, as the provider makes it */
+  /** @param attachmentId `<disk id>:<instance id>`, the provider's format */
   private async detach(attachmentId: string): Promise<void> {
     const [disk = '', instance = ''] = attachmentId.split(':');
     await (await this.booting.get(instance))?.detach(serialOf(disk));
@@ -219,7 +226,7 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     return spelled(instance?.values['host_name']);
   }
 
-  /** Brings all machines the rules that there are by now: each may name any machine. */
+  /** Applies the current firewall rules to all machines, because a rule may refer to any machine. */
   private async renewFirewalls(): Promise<void> {
     await Promise.allSettled(this.booting.values());
     const renewed = [...this.machines.values()]

@@ -3,7 +3,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { must } from '../../../scripts/command';
 
-/** Writes files into a container, running or not, by absolute path and readable by root; their folders are there. */
+/**
+ * Writes files into a running or stopped container, readable only by root. The keys are absolute paths, whose
+ * folders must exist.
+ */
 export async function copyInto(
   container: string,
   files: Readonly<Record<string, string | Buffer>>,

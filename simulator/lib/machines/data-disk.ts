@@ -13,19 +13,21 @@ interface MachineDisks {
   readonly releaseDisk: (volume: string) => Promise<void>;
 }
 
-/** A block device of the engine's kernel. */
+/** A block device in the Docker host's kernel. */
 export interface LoopDevice {
-  /** Its name there, e.g. `loop3`. */
+  /** The device name, e.g. `loop3`. */
   readonly device: string;
   readonly major: number;
   readonly minor: number;
 }
 
-/** A disk of its own, as `alicloud_ecs_disk` is one: blank at first, outlives the machines that it is attached to. */
+/**
+ * A separate disk, like an `alicloud_ecs_disk`. It starts blank and outlives the machines it is attached to.
+ */
 export class DataDisk {
   /**
-   * @param id shows in the machine as `/dev/disk/by-id/virtio-<id>`, as the cloud's disk ids do without their `d-`
-   * @throws Error when the engine's kernel has no loop devices
+   * @param id appears in the machine as `/dev/disk/by-id/virtio-<id>`, like a cloud disk id without its `d-`
+   * @throws Error when the Docker host's kernel has no loop devices
    */
   public static async create(network: MachineNetwork, id: string, sizeMiB: number): Promise<DataDisk> {
     const { DISK_LABEL, createDisk } = await load<MachineDisks>('machine-disks');
@@ -34,7 +36,7 @@ export class DataDisk {
     return new DataDisk(id, volume, await createDisk(volume, sizeMiB));
   }
 
-  /** The disk that an earlier process has made, with its data; undefined when there is none. */
+  /** Returns the disk that an earlier process created, with its data, or undefined if there is none. */
   public static async find(network: MachineNetwork, id: string): Promise<DataDisk | undefined> {
     const volume = volumeOf(network, id);
     if ((await run('docker', ['volume', 'inspect', volume])).code !== 0) return undefined;
@@ -47,22 +49,24 @@ export class DataDisk {
     public readonly loop: LoopDevice,
   ) {}
 
-  /** Makes the disk larger while machines run, as `ResizeDisk` of type `online` does. */
+  /** Grows the disk while machines run, like `ResizeDisk` with type `online`. */
   public async grow(sizeMiB: number): Promise<void> {
     await (await load<MachineDisks>('machine-disks')).growDisk(this.volume, sizeMiB);
   }
 
-  /** Keeps what has reached the disk, in the place of its last snapshot. */
+  /** Takes a snapshot of the data written to the disk, replacing the previous snapshot. */
   public async snapshot(): Promise<void> {
     await (await load<MachineDisks>('machine-disks')).snapshotDisk(this.volume);
   }
 
-  /** Puts the disk back to its snapshot, as `ResetDisk` does. Its machine must be off. */
+  /** Reverts the disk to its snapshot, like `ResetDisk`. Its machine must be off. */
   public async rollBack(): Promise<void> {
     await (await load<MachineDisks>('machine-disks')).revertDisk(this.volume);
   }
 
-  /** Removes the disk with its data. A machine that still has it keeps it until it ends. */
+  /**
+   * Removes the disk with its data. A machine that still has it attached can use it until the machine stops.
+   */
   public async remove(): Promise<void> {
     await (await load<MachineDisks>('machine-disks')).releaseDisk(this.volume);
     await must('docker', 'volume', 'rm', this.volume);

@@ -13,15 +13,15 @@ const TYPES = {
   layer: 'application/vnd.docker.image.rootfs.diff.tar',
 } as const;
 
-/** Where a registry takes images. */
+/** The registry endpoint that images are uploaded to. */
 export interface RegistryDoor {
   /** E.g. `http://172.30.20.5:5000`. */
   readonly url: string;
-  /** PEM of its certificate, with HTTPS. */
+  /** The registry's certificate as PEM, if it uses HTTPS. */
   readonly authority?: string;
 }
 
-/** A file of an image, as a manifest names it. */
+/** A file of an image, as described in a manifest. */
 interface Blob {
   readonly mediaType: string;
   readonly size: number;
@@ -29,8 +29,8 @@ interface Blob {
 }
 
 /**
- * Puts an image of the engine into a registry, with its layers as they are. `docker push` compresses them first, and each machine undoes
- * that: on two cores this takes longer than the boot of a cluster.
+ * Uploads an image from the engine to a registry with uncompressed layers. `docker push` would compress them
+ * and each machine would decompress them, which on two cores takes longer than booting a cluster.
  * @param image e.g. `cdktf-brokers/proxy:3.2`
  * @param repository e.g. `brokers/proxy`
  */

@@ -5,14 +5,14 @@ interface SimulatorImages {
   provideOtherSystem(image: string): Promise<void>;
 }
 
-/** Puts the images of machines and their registry on the engine, where set-up has not done so before. */
+/** Provides the machine and registry images on the engine, unless setup already has. */
 export async function provideSimulatorImages(): Promise<void> {
   await (await load<SimulatorImages>('simulator-images')).provideSimulatorImages();
 }
 
 const systems = new Map<string, Promise<void>>();
 
-/** Builds the machine of a `MachineImage` at its first use. Machines that start together share the build. */
+/** Builds the image for a `MachineImage` on first use. Machines that start together share the build. */
 export function provideSystem(image: string): Promise<void> {
   const provided =
     systems.get(image) ??

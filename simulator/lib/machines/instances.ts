@@ -19,13 +19,13 @@ export interface Instance {
 /** Properties of a machine that the cloud does not provide. */
 export type InstanceMachineProps = Pick<MachineProps, 'image' | 'instanceId' | 'hosts' | 'authority'>;
 
-/** Machines that are what the instances of the simulated cloud would be, behind the rules of their security groups. */
+/** Runs the simulated cloud's instances as machines, with firewalls that follow their security groups. */
 export class InstanceMachines {
   protected readonly machines = new Map<string, Machine>();
-  /** By the ids of the cloud. */
+  /** Keyed by the cloud's disk id. */
   private readonly disks = new Map<string, Promise<DataDisk>>();
 
-  /** @param bootScript is run on each machine with its firewall, and can be run again */
+  /** @param bootScript runs on each machine together with its firewall script, and must be idempotent */
   public constructor(
     protected readonly network: MachineNetwork,
     protected readonly provider: AlicloudProvider,
@@ -45,14 +45,14 @@ export class InstanceMachines {
     };
   }
 
-  /** Starts the machine of an instance, with the data disks that it has: the same ones at each start. */
+  /** Starts the machine of an instance with its data disks, which are the same at each start. */
   public async start(name: string, props: InstanceMachineProps = {}): Promise<Machine> {
     const machine = await Machine.start(this.network, await this.propsOf(name, props));
     this.machines.set(name, machine);
     return machine;
   }
 
-  /** The machine of an instance that an earlier process has started, or a new one where it is gone. */
+  /** Takes over the machine that an earlier process started for an instance, or creates it if it is gone. */
   protected async takeOver(name: string, props: InstanceMachineProps, running: boolean): Promise<Machine> {
     const machine = await Machine.resume(this.network, await this.propsOf(name, props), running);
     this.machines.set(name, machine);
@@ -73,14 +73,14 @@ export class InstanceMachines {
     return disk;
   }
 
-  /** Name of the container that the machine of that name is, or will be. */
+  /** Returns the container name for the machine of that name, which need not exist yet. */
   public containerOf(name: string): string {
     return this.network.nameFor(name);
   }
 
   /**
-   * Waits until the container on each machine reports that it is healthy, for three times as long as a busy
-   * Docker engine needs.
+   * Waits until the container on each machine reports that it is healthy. The default timeout is three times
+   * what a busy Docker engine needs.
    */
   public async ready(names: readonly string[] = [...this.machines.keys()], seconds = 300): Promise<void> {
     await Promise.all(names.map((name) => this.serves(name, seconds)));
@@ -91,7 +91,7 @@ export class InstanceMachines {
     return this.machine(name).must("grep '^brokers: ' /var/log/cloud-init-output.log");
   }
 
-  /** Takes all machines and their disks away. */
+  /** Removes all machines and their disks. */
   public async remove(): Promise<void> {
     for (const machine of this.machines.values()) await machine.destroy();
     this.machines.clear();
@@ -118,12 +118,12 @@ export class InstanceMachines {
     };
   }
 
-  /** Script that a machine has to run at each boot, and when the rules of the cloud change. */
+  /** Returns the script that a machine must run at each boot, and when the cloud's security rules change. */
   protected scriptOf(address: string): string {
     return `${firewallScript(this.provider, address, this.network.gateway)}\n${this.bootScript}`;
   }
 
-  /** The disk with this id of the cloud, blank when nobody has used it yet. */
+  /** Returns the disk with this cloud id. Creates a blank one on first use. */
   protected disk(id: string): Promise<DataDisk> {
     const known =
       this.disks.get(id) ??
@@ -132,7 +132,7 @@ export class InstanceMachines {
     return known;
   }
 
-  /** Takes a disk away with its data, where it was ever used. */
+  /** Removes a disk with its data, if it was ever created. */
   protected async removeDisk(id: string): Promise<void> {
     const disk = (await this.disks.get(id)) ?? (await this.findDisk(id));
     this.disks.delete(id);
@@ -157,7 +157,7 @@ export class InstanceMachines {
   }
 }
 
-/** The serial number by which a machine knows the disk with this id. */
+/** Returns the serial number that the disk with this id has inside a machine. */
 export function serialOf(diskId: string): string {
   return diskId.replace('d-', '');
 }

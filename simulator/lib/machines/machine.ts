@@ -15,13 +15,13 @@ const IMAGES = {
   'old-docker': 'cdktf-brokers-simulator/machine:bookworm-docker',
   'rust-coreutils': 'cdktf-brokers-simulator/machine:trixie-rust',
 } as const;
-/** What the machine of the Docker engine must not get from here: modules, clock, hardware, limits. */
+/** Capabilities that are dropped to protect the Docker host's kernel modules, clock, hardware and limits. */
 const KEPT_BACK = ['SYS_MODULE', 'SYS_TIME', 'SYS_RAWIO', 'SYS_RESOURCE'];
 
 /**
- * Names a machine's system. `plain` is Debian's stable release. The others have their own package of Docker:
- * `docker` on that release, `current-docker` on testing, and `old-docker` on Debian 12.
- * `rust-coreutils` is `docker` with the coreutils and the sudo of current Ubuntu.
+ * A machine's operating system image. `plain` is Debian stable. The others include Debian's Docker package:
+ * `docker` on stable, `current-docker` on testing, and `old-docker` on Debian 12. `rust-coreutils` is
+ * `docker` with the coreutils and sudo of current Ubuntu.
  */
 export type MachineImage = keyof typeof IMAGES;
 
@@ -31,33 +31,34 @@ export interface MachineProps {
   readonly name: string;
   /** Private address in the network's subnet. */
   readonly address: string;
-  /** What the cloud would hand to the instance, to the byte. @default cloud-init does not run */
+  /** The exact user data that the cloud would pass to the instance. @default cloud-init does not run */
   readonly userData?: string | Buffer;
   /** @default 'plain' */
   readonly image?: MachineImage;
-  /** Written before the first boot, as by `put`. @default none */
+  /** Files to write before the first boot, in the format of `put`. @default none */
   readonly files?: Readonly<Record<string, string | Buffer>>;
-  /** Boots again when its own system ends it, as `systemctl reboot` does. @default false */
+  /** Restarts the machine when it reboots itself, e.g. with `systemctl reboot`. @default false */
   readonly reboots?: boolean;
   /** Keeps the images in memory: several machines then pull at once in a third of the time. @default false */
   readonly ramDisk?: boolean;
-  /** A machine with another id is a new one to cloud-init. @default 'i-<name>' */
+  /** cloud-init treats a machine with a different id as new. @default 'i-<name>' */
   readonly instanceId?: string;
   /** Attached before the machine boots. @default none */
   readonly disks?: readonly DataDisk[];
-  /** Addresses by name, for names that a private DNS zone would have. @default none */
+  /** Addresses by host name, in place of a private DNS zone. @default none */
   readonly hosts?: Readonly<Record<string, string>>;
-  /** Makes a script that is run as soon as the machine boots, at each boot, e.g. the rules of a firewall. @default none */
+  /** Returns a script to run at the start of every boot, e.g. to set firewall rules. @default none */
   readonly atBoot?: () => string;
-  /** PEM of a certificate authority that the machine trusts beside the public ones. @default none */
+  /** A CA certificate as PEM, which the machine trusts in addition to the public CAs. @default none */
   readonly authority?: string;
 }
 
 /**
- * A container that behaves like an ECS instance: systemd, cloud-init with the instance's own user data, a Docker engine of
- * its own, disks that come and go, power that can be cut. Not exercised: the choice of the AliYun datasource and its
- * metadata service, udev itself (its links below `/dev/disk` are there), and memory limits where the engine's kernel has
- * control groups of version 1.
+ * A container that behaves like an ECS instance. It has systemd, cloud-init with the instance's user data,
+ * its own Docker engine, disks that can be attached and detached, and power that can be cut.
+ *
+ * Not simulated: the selection of the AliYun datasource and its metadata service, udev itself (although its
+ * links in `/dev/disk` exist), and memory limits if the Docker host uses cgroups v1.
  */
 export class Machine {
   /** Creates and boots the machine. Use `waitForCloudInit` to wait until it is ready. */
@@ -71,8 +72,8 @@ export class Machine {
   }
 
   /**
-   * The machine that an earlier process has made, as it is by now; a new one where there is none.
-   * @param running whether it is to run: it does not when the engine was stopped since
+   * Returns the machine that an earlier process created, in its current state, or starts a new one.
+   * @param running whether it should be running. It is off if the engine has been stopped since.
    */
   public static async resume(
     network: MachineNetwork,
@@ -96,7 +97,7 @@ export class Machine {
     return machine;
   }
 
-  /** By the place of their device; a place is not given again. */
+  /** Indexed by device position. A position is not reused after its disk is detached. */
   private readonly disks: (DataDisk | undefined)[] = [];
   private running = false;
 
@@ -123,7 +124,7 @@ export class Machine {
     return this.props.address;
   }
 
-  /** Runs a shell script as root and never throws for its exit code. */
+  /** Runs a shell script as root. A non-zero exit code does not throw. */
   public exec(script: string): Promise<CommandResult> {
     return run('docker', ['exec', this.container, 'sh', '-euc', script]);
   }
@@ -135,12 +136,12 @@ export class Machine {
     return stdout.trim();
   }
 
-  /** Shows a disk to the machine, now or at its next boot: `/dev/vdb` is the first. Returns its device. */
+  /** Attaches a disk, now or at the next boot. Returns its device path. The first is `/dev/vdb`. */
   public async attach(disk: DataDisk): Promise<string> {
     if (!this.disks.includes(disk)) this.disks.push(disk);
     const device = deviceName(this.disks.indexOf(disk));
     await this.showDisks();
-    // One that has only begun to boot shows them itself before systemd starts, and can't be shown any until then.
+    // Early in the boot, the machine creates the devices itself before it starts systemd, so wait for that.
     if (this.running)
       await this.must(
         'until grep -q systemd /proc/1/comm; do sleep 0.05; done; sh /usr/lib/simulator/disks.sh',
@@ -148,7 +149,7 @@ export class Machine {
     return `/dev/${device}`;
   }
 
-  /** Takes a disk from the machine. Unlike in the cloud, what has it mounted can still use it. */
+  /** Detaches a disk. Unlike in the cloud, an existing mount of it keeps working. */
   public async detach(id: string): Promise<void> {
     const index = this.disks.findIndex((disk) => disk?.id === id);
     if (index === -1) return;
@@ -159,14 +160,14 @@ export class Machine {
   }
 
   /**
-   * Waits until cloud-init is through with this boot.
-   * @throws Error with its log when it failed, or did not end in time
+   * Waits until cloud-init has finished this boot.
+   * @throws Error with its log when it failed or timed out
    */
   public async waitForCloudInit(seconds = 300): Promise<BootReport> {
     const { code, stdout } = await this.exec(
       `timeout ${seconds} cloud-init status --wait --format=json 2> /dev/null`,
     );
-    // 2: done, but not without complaints.
+    // Exit code 2 means that it finished with recoverable errors.
     if (code !== 0 && code !== 2) {
       const reason = code === 124 ? `is not done after ${seconds} s` : 'failed';
       throw new Error(`cloud-init on ${this.name} ${reason}:\n${stdout}\n${await this.log()}`);
@@ -174,7 +175,7 @@ export class Machine {
     return readBootReport(stdout, await this.must('cloud-init analyze dump'), await this.startedAt());
   }
 
-  /** The last lines of what cloud-init and the units of this boot said. */
+  /** Returns the last log lines of cloud-init and of the systemd units in this boot. */
   public async log(): Promise<string> {
     const { output } = await this.exec(
       'tail --lines=60 /var/log/cloud-init-output.log; journalctl --boot --priority=warning --no-pager --lines=40',
@@ -182,14 +183,16 @@ export class Machine {
     return output;
   }
 
-  /** Cuts the power: every process ends at once. What the kernel has not written yet is written all the same. */
+  /**
+   * Cuts the power: all processes are killed. Unlike in a real power cut, cached writes still reach the disk.
+   */
   public async powerOff(): Promise<void> {
     await must('docker', 'kill', '--signal=KILL', this.container);
     await must('docker', 'wait', this.container);
     this.running = false;
   }
 
-  /** Ends in order, as a stop through the cloud's console does. */
+  /** Shuts down gracefully, like a stop in the cloud's console. */
   public async shutDown(): Promise<void> {
     await must('docker', 'stop', '--time=120', this.container);
     this.running = false;
@@ -202,7 +205,7 @@ export class Machine {
     if (this.props.atBoot !== undefined) await this.must(this.props.atBoot());
   }
 
-  /** Takes the machine away. Its data disks stay. */
+  /** Removes the machine. Its data disks are kept. */
   public async destroy(): Promise<void> {
     const holders = this.props.ramDisk === true ? [this.holder] : [];
     await must('docker', 'rm', '--force', '--volumes', this.container, ...holders);
@@ -210,14 +213,16 @@ export class Machine {
     this.running = false;
   }
 
-  /** Gives the machine, which is off, a new system disk, whose first boot has other user data. Its data disks stay. */
+  /**
+   * Replaces the system disk of a stopped machine. The next boot uses `userData`. Its data disks are kept.
+   */
   public async renew(userData: MachineProps['userData']): Promise<void> {
     await this.destroy();
     await this.create(this.network, userData);
     await this.showDisks();
   }
 
-  /** Writes files by absolute path, readable by root; their folders are there. */
+  /** Writes files, readable only by root. The keys are absolute paths, whose folders must exist. */
   public put(files: Readonly<Record<string, string | Buffer>>): Promise<void> {
     return copyInto(this.container, files);
   }
@@ -253,7 +258,7 @@ export class Machine {
       `--network=${network.name}`,
       `--ip=${address}`,
       ...Object.entries(hosts).map(([host, its]) => `--add-host=${host}:${its}`),
-      // In a container, a reboot only ends the first process by a signal.
+      // In a container, a reboot only kills PID 1 with a signal, so Docker has to restart it.
       `--restart=${this.props.reboots === true ? 'on-failure' : 'no'}`,
       '--cgroupns=private',
       '--cap-add=ALL',
@@ -264,14 +269,14 @@ export class Machine {
       '--device-cgroup-rule=a *:* rwm',
       '--tmpfs=/run',
       '--tmpfs=/tmp',
-      `--volume=${volume}:/var/lib/docker`, // overlays do not stack
+      `--volume=${volume}:/var/lib/docker`, // overlayfs cannot be nested
       '--volume=/var/lib/containerd', // Docker 29 keeps its images there
       image,
     );
     await this.put({ ...trusted(this.props.authority), ...seed(this.props, userData), ...this.props.files });
   }
 
-  // The engine drops a volume in memory with its last container, and this machine's power will be cut.
+  // Keeps the tmpfs volume mounted. Otherwise the engine would discard its contents when the power is cut.
   private async hold(network: MachineNetwork, volume: string, image: string): Promise<void> {
     const mounts = ['--network=none', `--volume=${volume}:/held`, '--entrypoint=sleep'];
     await must(
@@ -303,7 +308,7 @@ function seed(
   };
 }
 
-/** The file name under which OpenSSL looks up a CA certificate. */
+/** Returns the CA certificate as a file, under the name by which OpenSSL looks it up. */
 function trusted(authority: string | undefined): Record<string, string> {
   if (authority === undefined) return {};
   const options = ['x509', '-noout', '-subject_hash'];

@@ -3,20 +3,24 @@ import { must, run } from '../../../scripts/command';
 import { load } from '../../../scripts/load';
 import { provideSimulatorImages } from './images';
 
-/** What `scripts/setup/resources.mjs` finds on the engine. */
+/** A Docker resource as listed by `scripts/setup/resources.mjs`. */
 interface Resource {
   readonly kind: string;
   readonly id: string;
   readonly name: string;
 }
 
-/** A network of machines; everything on it carries its name as a prefix and as a label, and goes away with it. */
+/**
+ * A network of machines. Everything on it has the network's name as a prefix and as a label, and is removed
+ * with the network.
+ */
 export class MachineNetwork {
   /**
-   * Makes the network, after taking away what a killed run left of it.
-   * @param name of the network and before all names on it; `npm test -- --clean` takes away what begins with `e2e-`
+   * Creates the network, after removing anything that a killed run left of it.
+   * @param name the network's name, and the prefix of all names on it. `npm test -- --clean` removes names
+   * that begin with `e2e-`.
    * @param subnet e.g. `172.30.20.0/24`
-   * @throws Error when an image cannot be built or the subnet is taken
+   * @throws Error when an image cannot be built or the subnet is in use
    */
   public static async create(name: string, subnet: string): Promise<MachineNetwork> {
     await provideSimulatorImages();
@@ -26,23 +30,23 @@ export class MachineNetwork {
     return network;
   }
 
-  /** The network that an earlier process has made, with all that is on it; a new one where there is none. */
+  /** Returns the network that an earlier process created, with everything on it, or creates a new one. */
   public static async resume(name: string, subnet: string): Promise<MachineNetwork> {
     return (await MachineNetwork.find(name, subnet)) ?? MachineNetwork.create(name, subnet);
   }
 
-  /** Returns the network that an earlier process has made, if the engine still has it. */
+  /** Returns the network that an earlier process created, if it still exists. */
   public static async find(name: string, subnet: string): Promise<MachineNetwork | undefined> {
     const { code } = await run('docker', ['network', 'inspect', name]);
     return code === 0 ? new MachineNetwork(name, subnet) : undefined;
   }
 
-  /** Takes away a network with all that is on it, where there is one. */
+  /** Removes a network and everything on it, if it exists. */
   public static async takeAway(name: string): Promise<void> {
     await new MachineNetwork(name, '').remove();
   }
 
-  /** Options of `docker` that mark what it makes as this network's. */
+  /** The `docker` options that label a new resource as belonging to this network. */
   public readonly labels: readonly string[];
 
   private constructor(
@@ -52,7 +56,7 @@ export class MachineNetwork {
     this.labels = ['--label', 'cdktf-brokers.stack=machines', '--label', `cdktf-brokers.network=${name}`];
   }
 
-  /** Address of the engine's own machine on this network. */
+  /** The Docker host's address on this network. */
   public get gateway(): string {
     return this.addressAt(1);
   }
@@ -63,14 +67,14 @@ export class MachineNetwork {
     return Address4.fromBigInt(last).correctForm();
   }
 
-  /** Returns the address that is `offset` after the subnet's own. */
+  /** Returns the subnet's network address plus `offset`. */
   public addressAt(offset: number): string {
     return Address4.fromBigInt(
       new Address4(this.subnet).startAddress().bigInt() + BigInt(offset),
     ).correctForm();
   }
 
-  /** Whether an address is one of this network's. */
+  /** Returns whether an address is in this network. */
   public has(address: string): boolean {
     return Address4.isValid(address) && new Address4(address).isInSubnet(new Address4(this.subnet));
   }
@@ -80,7 +84,7 @@ export class MachineNetwork {
     return `${this.name}-${name}`;
   }
 
-  /** Takes away machines, registries, disks with their loop devices, volumes and the network. */
+  /** Removes the machines, registries, disks with their loop devices, volumes and the network. */
   public async remove(): Promise<void> {
     const { removeLeftovers, removePushNames } = await load<{
       removeLeftovers: (resources: readonly Resource[]) => Promise<Resource[]>;
@@ -91,7 +95,7 @@ export class MachineNetwork {
     if (left.length > 0) throw new Error(`could not be removed: ${left.map(({ name }) => name).join(', ')}`);
   }
 
-  /** Names of what the engine still has of this network. */
+  /** Lists the Docker resources of this network that still exist. */
   public async leftovers(): Promise<string[]> {
     return (await this.resources()).map(({ kind, name }) => `${kind} ${name}`);
   }

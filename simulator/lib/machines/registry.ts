@@ -9,9 +9,9 @@ const PORT = 5000;
 /** A registry to start. */
 export interface RegistryProps {
   readonly address: string;
-  /** Name by which machines find it. @default none, the address alone */
+  /** The host name under which machines reach it. @default none, only the address */
   readonly hostName?: string;
-  /** Serve with a certificate of its own instead of plain HTTP. @default false */
+  /** Uses HTTPS with a self-signed certificate instead of plain HTTP. @default false */
   readonly tls?: boolean;
   /** Names of images on the engine, e.g. `cdktf-brokers/proxy:3.2`. */
   readonly images: readonly string[];
@@ -50,7 +50,7 @@ export class Registry {
     return registry;
   }
 
-  /** The registry that an earlier process has started; a new one where there is none. */
+  /** Returns the registry that an earlier process started, or starts a new one. */
   public static async resume(network: MachineNetwork, props: RegistryProps): Promise<Registry> {
     const container = network.nameFor(props.hostName ?? 'registry');
     if ((await run('docker', ['start', container])).code !== 0) return Registry.start(network, props);
@@ -59,14 +59,17 @@ export class Registry {
 
   private constructor(
     public readonly container: string,
-    /** Part of the images' names after the host. */
+    /** The part of the image names that follows the host. */
     public readonly namespace: string,
     /** Host and port for machines, e.g. `172.30.20.5:5000`. */
     public readonly endpoint: string,
     private readonly props: RegistryProps,
   ) {}
 
-  /** The name by which a machine pulls an image of the engine: `cdktf-brokers/proxy:3.2` → `172.30.20.5:5000/e2e-x/proxy:3.2`. */
+  /**
+   * Returns the name under which a machine pulls one of the engine's images: `cdktf-brokers/proxy:3.2` →
+   * `172.30.20.5:5000/e2e-x/proxy:3.2`.
+   */
   public nameOf(image: string): string {
     return `${this.endpoint}/${this.repositoryOf(image)}`;
   }
@@ -76,7 +79,7 @@ export class Registry {
     return must('docker', 'exec', this.container, 'cat', '/etc/docker/registry/server.crt');
   }
 
-  /** Puts an image of the engine into the registry. */
+  /** Uploads one of the engine's images to the registry. */
   public async push(image: string): Promise<void> {
     const { address, tls = false } = this.props;
     const door = tls

@@ -2,23 +2,29 @@ import { Address4 } from 'ip-address';
 import { AlicloudProvider } from '../provider/provider';
 import { ObjectValue, numberOf, spelled, textOf, textsOf } from '../provider/values';
 
-/** Where classic load balancers probe and forward from in the cloud; here they do so from their own addresses. */
+/**
+ * In the real cloud, classic load balancers send health checks and traffic from this range. Here they use
+ * their own addresses.
+ */
 const CLASSIC_BALANCERS = new Address4('100.64.0.0/10');
 
 type Cloud = Pick<AlicloudProvider, 'resources'>;
 
-/** A rule for what comes in, with the addresses of those whom it is about. */
+/** An ingress rule, with the source addresses that it applies to. */
 export interface SecurityRule {
   readonly sources: readonly string[];
-  /** `all`, or the name of one. */
+  /** `all`, or the name of a protocol. */
   readonly protocol: string;
-  /** First and last; -1 stands for all. */
+  /** The first and last port. -1 means all ports. */
   readonly ports: readonly [number, number];
   readonly drops: boolean;
   readonly priority: number;
 }
 
-/** Rules of these security groups in the order in which the cloud looks at them: by priority, and of equal ones those first that drop. */
+/**
+ * Returns the ingress rules of these security groups in the order in which the cloud evaluates them: by
+ * priority, and drop rules first at equal priority.
+ */
 export function admittingRules(cloud: Cloud, groups: readonly string[]): readonly SecurityRule[] {
   return cloud
     .resources('alicloud_security_group_rule')
@@ -29,14 +35,15 @@ export function admittingRules(cloud: Cloud, groups: readonly string[]): readonl
 }
 
 /**
- * A script that lets through to the machine with this address what the security groups of the simulated cloud let through, as
- * iptables rules. What the machine began itself is answered, and `always` gets everything, e.g. a client on the engine's own machine.
+ * Returns an iptables script that enforces the simulated security groups on the machine with this address. It
+ * also accepts replies to the machine's own connections, and all traffic from `always`, e.g. a client on the
+ * Docker host.
  */
 export function firewallScript(cloud: Cloud, address: string, always: string): string {
   const own = cloud.resources('alicloud_instance').find(({ values }) => values['private_ip'] === address);
   if (own === undefined) throw new Error(`no instance has ${address}`);
   return [
-    // Rules come and go while machines run.
+    // Rebuild the chain, because rules can change while the machine runs.
     'iptables -w -P INPUT ACCEPT',
     'iptables -w -F INPUT',
     'iptables -w -A INPUT -i lo -j ACCEPT',

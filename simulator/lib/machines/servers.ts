@@ -25,11 +25,11 @@ const FILES = { key: 'key', knownHosts: 'known_hosts', config: 'config', record:
 export interface ServersOptions {
   /** @default 3 */
   readonly count?: number;
-  /** The image of each machine, in order. @default 'docker' for each that has none */
+  /** The image of each machine, in order. @default 'docker' for any machine that is not listed */
   readonly images?: readonly MachineImage[];
-  /** Holds the files of SSH, and what `resume` needs. @default a new temporary folder */
+  /** The folder for the SSH files and the record that `resume` reads. @default a new temporary folder */
   readonly folder?: string;
-  /** Keeps the machines' images in memory. They are lost when the engine below stops. @default true */
+  /** Keeps the machines' images in memory. They are lost when the host's engine stops. @default true */
   readonly ramDisk?: boolean;
 }
 
@@ -41,7 +41,7 @@ interface ServersRecord {
   readonly images: MachineImage[];
 }
 
-/** Machines that one has already: each runs an SSH server, and the user `ops` may become root by `sudo`. */
+/** Simulates a user's existing servers. Each runs an SSH server, and the user `ops` can use `sudo`. */
 export class Servers {
   /**
    * Boots the machines at the addresses .11, .12 and so on. Resolves when each accepts SSH connections.
@@ -58,7 +58,7 @@ export class Servers {
     try {
       await servers.writeClientFiles();
       const boots = Array.from({ length: count }, (_, index) => servers.add(images[index]));
-      // A machine that is still being made would outlast the removal.
+      // Wait for all boots first. A machine that is still being created would be missed by the cleanup.
       await Promise.allSettled(boots);
       await Promise.all(boots);
     } catch (error) {
@@ -69,8 +69,8 @@ export class Servers {
   }
 
   /**
-   * Finds the servers that an earlier process has started with `folder`, and boots those that are off.
-   * @returns undefined when the folder has none, or the engine has lost one of them
+   * Finds the servers that an earlier process started with `folder`, and boots those that are off.
+   * @returns undefined when the folder has no record of servers, or one of their containers is gone
    */
   public static async resume(folder: string): Promise<Servers | undefined> {
     const file = join(folder, FILES.record);
@@ -87,12 +87,12 @@ export class Servers {
     return servers;
   }
 
-  /** In the order of their addresses, whether on or off. */
+  /** All machines, running or not, in the order of their addresses. */
   public readonly machines: Machine[] = [];
 
   private constructor(
     public readonly network: MachineNetwork,
-    /** Has the files `key`, `known_hosts` and `config`. */
+    /** Contains the files `key`, `known_hosts` and `config`. */
     public readonly folder: string,
     private readonly record: ServersRecord,
   ) {}
@@ -102,12 +102,12 @@ export class Servers {
     return this.machines.map(loginOf);
   }
 
-  /** The file for `ssh -F`. It names the key and the known hosts, and uses nothing of `~/.ssh`. */
+  /** The file for `ssh -F`. It sets the key and the known hosts, and uses nothing from `~/.ssh`. */
   public get sshConfig(): string {
     return this.path('config');
   }
 
-  /** Boots one more machine at the next address, and adds its host key to the known ones. */
+  /** Boots one more machine at the next address, and adds its host key to `known_hosts`. */
   public async add(image: MachineImage = 'docker'): Promise<Machine> {
     const index = this.record.images.push(image) - 1;
     const hostKey = await newKey();
@@ -134,7 +134,7 @@ export class Servers {
     await eventually(`${machine.name} is ready`, BOOT_SECONDS, logIn, 300);
   }
 
-  /** Takes away the machines, the network and the files. The folder stays if it has other files. */
+  /** Removes the machines, the network and the files. The folder is kept if it contains other files. */
   public async remove(): Promise<void> {
     await this.network.remove();
     for (const file of Object.values(FILES)) rmSync(join(this.folder, file), { force: true });
@@ -177,7 +177,7 @@ function loginOf(machine: Machine): string {
   return `${USER}@${machine.address}`;
 }
 
-/** Returns the script that makes the user, who logs in with `publicKey`. */
+/** Returns the script that creates the user and authorises `publicKey`. */
 function admit(publicKey: string): string {
   return `useradd --create-home --shell /bin/bash ${USER}
     install -d -m 700 /home/${USER}/.ssh
@@ -187,7 +187,7 @@ function admit(publicKey: string): string {
     chmod 440 /etc/sudoers.d/${USER}`;
 }
 
-/** Makes a pair of keys in OpenSSH's format. */
+/** Generates a key pair in OpenSSH's format. */
 async function newKey(): Promise<{ secret: string; shown: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'simulator-'));
   const file = join(folder, 'key');

@@ -1,5 +1,5 @@
 /**
- * Actions of the command `simulator` once the machine is set up; its options are described in
+ * The actions of the `simulator` command, which run after setup. Its options are described in
  * `bin/simulator.mjs`.
  */
 import { spawn } from 'node:child_process';
@@ -14,14 +14,14 @@ import { RunningSimulator, StateFolder } from './state-folder';
 const LOOK_MILLISECONDS = 200;
 const DEFAULTS = { name: 'simulator', subnet: '172.28.0.0/16' };
 
-/** What can be chosen of a simulator. */
+/** The options that a user can set for a simulator. */
 export type Choices = Partial<Omit<SimulatorProps, 'folder'>>;
 
 /**
- * Starts a simulator that goes on when this process ends, unless one runs in `folder` already.
- * @param choices those of the simulator that was there before where absent
- * @param variables of its process, besides this one's
- * @throws Error with what it said when it does not start
+ * Starts a simulator as a background process, unless one is already running in `folder`.
+ * @param choices unset options default to those of the previous simulator in `folder`
+ * @param variables added to the environment of its process
+ * @throws Error with its log when it does not start
  */
 export async function start(
   folder: string,
@@ -52,8 +52,8 @@ export function ask(folder: string, asked: ControlRequest): Promise<SimulatorSta
 }
 
 /**
- * Variables by which a command takes the simulator of `folder` for the cloud, whatever the files of the environments of `project`
- * say. Those of this process count more.
+ * Returns the environment variables that point a command to the simulator in `folder` instead of the cloud.
+ * They override the environment files of `project`. Overrides that this process already has take precedence.
  * @throws Error when no simulator runs
  */
 export function variablesOf(folder: string, project = process.cwd()): Readonly<Record<string, string>> {
@@ -61,13 +61,13 @@ export function variablesOf(folder: string, project = process.cwd()): Readonly<R
   const { subnet } = { ...DEFAULTS, ...new StateFolder(resolve(folder)).props };
   const replaceable = Object.entries({
     ...environmentVariables(join(project, 'environments'), settings, subnet),
-    // No registry can be asked for the hashes of a provider that runs already.
+    // The provider is already running rather than installed, so no registry has its hashes.
     BROKERS_SKIP_PROVIDER_LOCK: '1',
   }).filter(([name]) => process.env[name] === undefined);
   return { ...Object.fromEntries(replaceable), ...environment };
 }
 
-/** Ends the process of the simulator of `folder`, where one runs. Machines and load balancers go on. */
+/** Stops the simulator process of `folder`, if it is running. Machines and load balancers keep running. */
 export async function stop(folder: string): Promise<void> {
   const state = new StateFolder(resolve(folder));
   const { running } = state;
@@ -76,7 +76,7 @@ export async function stop(folder: string): Promise<void> {
   while (state.running !== undefined) await pause();
 }
 
-/** Takes away the simulator of `folder` with all that it has made, whether it runs or not. */
+/** Removes the simulator in `folder` and everything that it created, whether or not it is running. */
 export async function remove(folder: string, choices: Choices): Promise<void> {
   await stop(folder);
   const state = new StateFolder(resolve(folder));

@@ -3,7 +3,7 @@ import { json } from 'node:stream/consumers';
 import { Fault } from '../provider/faults';
 import { Simulator, SimulatorStatus } from '../simulator';
 
-/** What commands ask of a running simulator. */
+/** A request from a command to a running simulator. */
 export type ControlRequest =
   | { readonly ask: 'status' }
   | { readonly ask: 'fault'; readonly fault: Fault }
@@ -11,12 +11,12 @@ export type ControlRequest =
   | { readonly ask: 'power-cut'; readonly machine: string }
   | { readonly ask: 'secret'; readonly store: 'kms' | 'oos'; readonly name: string; readonly value: string };
 
-/** As much of a simulator as commands can ask for. */
+/** The simulator's methods that commands can call. */
 export type Controlled = Pick<Simulator, 'status' | 'addFault' | 'clearFaults' | 'cutPower' | 'putSecret'>;
 
 type Answer = { readonly status: SimulatorStatus } | { readonly error: string };
 
-/** Takes requests at a unix socket, to which this user alone can write. */
+/** Accepts requests on a Unix socket that only this user can write to. */
 export async function serveControl(simulator: Controlled, socket: string): Promise<Server> {
   const server = createServer((incoming, response) => {
     void json(incoming)

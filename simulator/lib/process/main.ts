@@ -1,4 +1,4 @@
-/** The process of a simulator: `node main.js FOLDER`, whose settings are in that folder. It ends at SIGTERM. */
+/** The simulator process: `node main.js FOLDER` reads its settings from that folder. It exits on SIGTERM. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ async function main(path: string): Promise<void> {
   const { props } = folder;
   if (props === undefined) throw new Error(`${path} has no settings of a simulator`);
   const simulator = await Simulator.start({ ...props, folder: path });
-  // Not in that folder: the path of a socket has 107 characters at most.
+  // The socket is not in the state folder, because a socket path is limited to 107 characters.
   const sockets = mkdtempSync(join(tmpdir(), 'simulator-'));
   const socket = join(sockets, 'control');
   process.once('exit', () => {
@@ -26,7 +26,7 @@ async function main(path: string): Promise<void> {
 }
 
 process.on('SIGTERM', () => process.exit(0));
-// What goes wrong for one request must not end the cloud for all.
+// An error in one request must not stop the whole simulator.
 process.on('unhandledRejection', (error) => {
   console.error(error);
 });

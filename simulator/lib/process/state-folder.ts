@@ -6,7 +6,7 @@ import { SimulatorProps } from '../simulator';
 /** The status that a running simulator reports. */
 export interface RunningSimulator {
   readonly pid: number;
-  /** Where it takes requests. */
+  /** The path of its control socket. */
   readonly socket: string;
   readonly environment: Readonly<Record<string, string>>;
   readonly settings: SimulatedSettings;
@@ -16,12 +16,12 @@ export interface RunningSimulator {
 export class StateFolder {
   public constructor(public readonly path: string) {}
 
-  /** What the simulator was made with; undefined when there is none. */
+  /** The settings that the simulator was created with, or undefined if there is no simulator. */
   public get props(): Omit<SimulatorProps, 'folder'> | undefined {
     return this.read('settings.json') as Omit<SimulatorProps, 'folder'> | undefined;
   }
 
-  /** The simulator that runs; undefined when none does. */
+  /** The running simulator, or undefined if none is running. */
   public get running(): RunningSimulator | undefined {
     const found = this.read('running.json') as RunningSimulator | undefined;
     return found !== undefined && isAlive(found.pid) ? found : undefined;
@@ -31,7 +31,7 @@ export class StateFolder {
     return join(this.path, 'simulator.log');
   }
 
-  /** A file that a shell can read, which then takes this cloud for the real one. */
+  /** A file that a shell can source to use this cloud instead of the real one. */
   public get environmentFile(): string {
     return join(this.path, 'environment');
   }
@@ -49,7 +49,7 @@ export class StateFolder {
     this.write('environment', lines.join(''));
   }
 
-  /** Says that no simulator runs any more. */
+  /** Records that the simulator is no longer running. */
   public forget(): void {
     for (const name of ['running.json', 'environment']) rmSync(join(this.path, name), { force: true });
   }
@@ -63,7 +63,7 @@ export class StateFolder {
     return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   }
 
-  /** Whole or not at all: others read while this process writes. */
+  /** Writes atomically, because other processes may be reading the file. */
   private write(name: string, text: string): void {
     const file = join(this.path, name);
     writeFileSync(`${file}.new`, text, { mode: 0o600 });
@@ -76,12 +76,12 @@ function isAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // One of another user lives as well.
+    // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }
 
-/** Text for a shell, to the letter. */
+/** Quotes a string for a shell. */
 function quoted(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,4 +1,7 @@
-/** The requests by which a deploy asks what an account may buy, and lifts deletion protection. */
+/**
+ * Handles the API requests that a deploy uses to check what an account can buy, and to turn off deletion
+ * protection.
+ */
 import { Cloud } from './cloud';
 import { Faults } from './faults';
 import { OFFERED, shapeOf } from './instance-types';
@@ -6,9 +9,9 @@ import { spelled } from './values';
 
 const DISKS = ['cloud_essd', 'cloud_auto', 'cloud_essd_entry', 'cloud_efficiency', 'cloud_ssd'];
 const DEFAULT_VCPUS = 500;
-/** Prices an hour, in CNY. They are round numbers, and not the cloud's. */
+/** Hourly prices in CNY. They are round numbers, not the real prices. */
 const PRICES = { vcpu: 0.25, gib: 0.002, balancer: 0.15 };
-/** The service of each version of an API. */
+/** The service name for each API version. */
 export const SERVICES: Readonly<Record<string, string>> = {
   '2014-05-26': 'ecs',
   '2016-04-28': 'vpc',
@@ -19,12 +22,12 @@ export const SERVICES: Readonly<Record<string, string>> = {
   '2020-05-10': 'quotas',
   '2022-08-30': 'cloudcontrol',
 };
-/** Beside `OFFERED`, the sizes and families that are on sale. */
+/** The instance types that are on sale: `OFFERED`, plus some more families and sizes. */
 const TYPES = ['e-c1m1', 'e-c1m2', 'e-c1m4', 'u1-c1m2', 'u1-c1m4', 'g8y', 'c8y', 'g6', 'c6']
   .flatMap((family) => ['large', 'xlarge', '2xlarge'].map((size) => `ecs.${family}.${size}`))
   .concat(OFFERED.map(({ type }) => type));
 
-/** Returns the body of the answer, or nothing for another action. */
+/** Returns the response body, or undefined for an action that is not handled here. */
 export function accountAnswer(
   cloud: Cloud,
   faults: Faults,
@@ -138,7 +141,7 @@ function shapes(parameters: URLSearchParams): object {
   return { InstanceTypes: { InstanceType } };
 }
 
-/** A quota of instances counts as two vCPUs for each. */
+/** An instance quota is reported as two vCPUs per instance. */
 function attributes(cloud: Cloud, faults: Faults): object {
   const values = {
     'max-postpaid-instance-vcpu-count': Math.min(DEFAULT_VCPUS, 2 * faults.quotaOf('alicloud_instance')),

@@ -3,11 +3,11 @@ import { Cloud } from './cloud';
 import { madeUp } from './identifiers';
 import { objectsOf, textOf } from './values';
 
-/** The first and the last three addresses of a vSwitch belong to the cloud. */
+/** The cloud reserves the first address and the last three addresses of a vSwitch. */
 const RESERVED_AT_START = 1n;
 const RESERVED_AT_END = 3n;
 
-/** Resources that hold an address of a vSwitch, and in which attribute. */
+/** The resource types that hold a vSwitch address, and the attribute that contains it. */
 const HOLDERS: Readonly<Record<string, string>> = {
   alicloud_instance: 'private_ip',
   alicloud_ecs_network_interface: 'primary_ip_address',
@@ -15,7 +15,7 @@ const HOLDERS: Readonly<Record<string, string>> = {
   alicloud_slb_load_balancer: 'address',
 };
 
-/** Why `address` cannot be had in the vSwitch; `undefined` when it can. */
+/** Returns why `address` is not available in the vSwitch, or `undefined` if it is. */
 export function addressError(
   cloud: Cloud,
   vswitchId: string,
@@ -39,7 +39,7 @@ export function freeAddress(cloud: Cloud, vswitchId: string, id: string): string
   const range = rangeOf(cloud, vswitchId);
   if (range === undefined) return '';
   const count = range.last - range.first + 1n;
-  // In the upper half, out of the way of those who choose their own, which mostly are low.
+  // Start in the upper half, to avoid explicitly chosen addresses, which are usually low.
   const start = BigInt(parseInt(madeUp(id, 0).slice(0, 8), 36)) % (count / 2n + 1n);
   for (let step = 0n; step < count; step += 1n) {
     const address = Address4.fromBigInt(range.last - ((start + step) % count)).correctForm();

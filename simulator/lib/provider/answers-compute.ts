@@ -7,7 +7,7 @@ import { UNKNOWN, spelled, textOf } from './values';
 /** `/dev/xvda` is the system disk. */
 const DEVICE_LETTERS = 'b c d e f g h i j k l m n o p'.split(' ');
 
-/** What the cloud answers of machines, disks and what belongs to them. */
+/** The values that the cloud computes for instances, disks and related resources. */
 export const COMPUTE: Answers = {
   alicloud_instance: (subject) => {
     const { cloud, id, known } = subject;

@@ -3,7 +3,7 @@ import type { Answers } from './answers';
 import { madeUp } from './identifiers';
 import { objectsOf, spelled, textOf } from './values';
 
-/** What the cloud answers of load balancers. */
+/** The values that the cloud computes for load balancers. */
 export const LOAD_BALANCING: Answers = {
   alicloud_slb_load_balancer: ({ cloud, id, known }) => {
     const vswitchId = textOf(known['vswitch_id']);

@@ -3,7 +3,7 @@ import type { Answers } from './answers';
 import { madeUp } from './identifiers';
 import { spelled, textOf } from './values';
 
-/** What the cloud answers of networks, addresses and names. */
+/** The values that the cloud computes for networks, addresses and DNS records. */
 export const NETWORK: Answers = {
   alicloud_vpc: ({ id }) => ({
     cidr_block: '172.16.0.0/12',

@@ -1,7 +1,7 @@
 import type { Answers } from './answers';
 import { spelled } from './values';
 
-/** What the cloud answers of access, keys, storage, logs and registries. */
+/** The values that the cloud computes for access control, keys, storage, logs and registries. */
 export const SERVICES: Answers = {
   alicloud_cr_repo: ({ cloud }) => ({
     domain_list: {

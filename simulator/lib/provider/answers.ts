@@ -7,10 +7,10 @@ import { madeUp } from './identifiers';
 import { Block, zeroOf } from './schema';
 import { ObjectValue, UNKNOWN, Value, isList, isObject, textOf } from './values';
 
-/** Values that the cloud gives a resource where its configuration leaves them open. */
+/** The values that the cloud computes for attributes that a resource's configuration does not set. */
 export type Answer = Readonly<Record<string, Value>>;
 
-/** A resource that the cloud looks at. `known`: what its configuration says, with nothing unknown left in it. */
+/** The resource to compute values for. `known` is its configuration, with unknown values set to null. */
 export interface Subject {
   readonly cloud: Cloud;
   readonly id: string;
@@ -21,7 +21,7 @@ export type Answers = Readonly<Record<string, (subject: Subject) => Answer>>;
 
 const ANSWERS: Answers = { ...COMPUTE, ...NETWORK, ...LOAD_BALANCING, ...SERVICES };
 
-/** Attributes that two names are for; what the first says is read back in the second as well. */
+/** Attributes that have two names. The value of the first is also returned under the second. */
 const ALIASES: readonly (readonly [string, string])[] = [
   ['vpc_name', 'name'],
   ['vswitch_name', 'name'],
@@ -36,7 +36,7 @@ const ALIASES: readonly (readonly [string, string])[] = [
   ['route_table_id', 'router_table_id'],
 ];
 
-/** The values of a resource after it was created or updated: all that its configuration left open is known. */
+/** Returns the values of a resource after a create or update, with all computed attributes filled in. */
 export function answerOf(
   cloud: Cloud,
   type: string,
@@ -47,7 +47,7 @@ export function answerOf(
   const subject: Subject = { cloud, id, known: withoutUnknown(values) };
   const answer = { ...commonAnswer(cloud, id), ...ANSWERS[type]?.(subject) };
   const result: Record<string, Value> = { ...completed(block, values, answer) };
-  // An instance gets and loses its public address with its bandwidth.
+  // An instance has a public address only while it has internet bandwidth.
   if (type === 'alicloud_instance') result['public_ip'] = answer['public_ip'] ?? '';
   for (const [name, alias] of ALIASES) {
     if (block.attributes.get(alias)?.computed === true && textOf(result[name]) !== undefined) {
@@ -57,7 +57,7 @@ export function answerOf(
   return result;
 }
 
-/** What the cloud says of most resources. */
+/** The computed values that most resources have. */
 function commonAnswer(cloud: Cloud, id: string): Answer {
   return {
     id,
@@ -69,7 +69,9 @@ function commonAnswer(cloud: Cloud, id: string): Answer {
   };
 }
 
-/** Members of a block's list are answered by the same name with one answer a member. */
+/**
+ * Fills in computed values. For a list of nested blocks, `answer` has a list of that name, one entry each.
+ */
 function completed(block: Block, values: ObjectValue, answer: Answer): ObjectValue {
   const result: Record<string, Value> = {};
   for (const [name, attribute] of block.attributes) {

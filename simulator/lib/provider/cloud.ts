@@ -14,16 +14,16 @@ interface Snapshot {
   readonly made: Readonly<Record<string, number>>;
 }
 
-/** What an account has in all regions. */
+/** The resources of an account in all regions. */
 interface Account {
   readonly stored: Map<string, StoredResource>;
-  /** How often a resource of a seed was made. */
+  /** How many resources have been created from each id seed. */
   readonly made: Map<string, number>;
 }
 
 /**
- * What exists: the resources of one account, as one region sees them, in memory and, when a file is named, in that file as
- * well.
+ * The resources of one account, viewed from one region. They are kept in memory, and also in a file if one is
+ * given.
  */
 export class Cloud {
   public readonly accountId = '1234567890123456';
@@ -34,7 +34,7 @@ export class Cloud {
     private readonly account: Account = accountIn(file),
   ) {}
 
-  /** The same account from another region. */
+  /** Returns a view of the same account from another region. */
   public in(region: string): Cloud {
     return new Cloud(this.file, region, this.account);
   }
@@ -54,7 +54,7 @@ export class Cloud {
     return [...this.account.stored.values()];
   }
 
-  /** Adds a resource in this region, or gives one that exists other values. */
+  /** Adds a resource in this region, or replaces the values of an existing one. */
   public put({ type, id, values }: Omit<StoredResource, 'region'>): void {
     const region = this.get(type, id)?.region ?? this.region;
     this.account.stored.set(keyOf(type, id), { type, id, region, values });
@@ -66,14 +66,14 @@ export class Cloud {
     this.save();
   }
 
-  /** Changes what exists behind Terraform's back. @throws Error when there is no such resource */
+  /** Changes a resource outside Terraform. @throws Error when there is no such resource */
   public change(type: string, id: string, values: Readonly<Record<string, Value>>): void {
     const resource = this.get(type, id);
     if (resource === undefined) throw new Error(`${type} ${id} does not exist`);
     this.put({ ...resource, values: { ...resource.values, ...values } });
   }
 
-  /** How often a resource of this seed was made before; counts one more. */
+  /** Returns how many resources were created from this seed before, and increments the count. */
   public nextOccurrence(seed: string): number {
     const count = this.account.made.get(seed) ?? 0;
     this.account.made.set(seed, count + 1);

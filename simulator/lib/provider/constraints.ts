@@ -2,7 +2,7 @@ import { Address4 } from 'ip-address';
 import { Problem } from './validate';
 import { ObjectValue, UNKNOWN, Value, spelled } from './values';
 
-/** Says what is wrong with a value that is set and known. */
+/** Validates a value that is set and known. Returns the problem, or undefined if it is valid. */
 type Constraint = (value: Value) => string | undefined;
 
 const LARGEST_USER_DATA = 32 * 1024;
@@ -24,7 +24,7 @@ const diskCategory = oneOf(
 );
 const performanceLevel = oneOf('PL0', 'PL1', 'PL2', 'PL3');
 
-/** Values that the provider or the cloud's API takes, for the resources of a broker stack. */
+/** The values that the provider or the cloud's API accepts, for the resources of a broker stack. */
 const CONSTRAINTS: Readonly<Record<string, Readonly<Record<string, Constraint>>>> = {
   alicloud_vpc: { cidr_block: cidr(8, 28), vpc_name: networkName, description: networkDescription },
   alicloud_vswitch: { cidr_block: cidr(16, 29), vswitch_name: networkName, description: networkDescription },
@@ -91,7 +91,7 @@ const CONSTRAINTS: Readonly<Record<string, Readonly<Record<string, Constraint>>>
     protocol: oneOf('http', 'https', 'tcp', 'udp'),
     frontend_port: port,
     backend_port: port,
-    // Not wlc: the provider takes it, but the cloud has no such algorithm for this kind.
+    // wlc is omitted: the provider accepts it, but classic load balancers do not support it.
     scheduler: oneOf('wrr', 'rr', 'sch', 'tch', 'qch'),
     bandwidth: (value) => (value === -1 ? undefined : between(1, 5120)(value)),
     acl_status: flag,
@@ -130,7 +130,7 @@ const CONSTRAINTS: Readonly<Record<string, Readonly<Record<string, Constraint>>>
   alicloud_vpc_ha_vip: { ip_address: address, ha_vip_name: networkName },
 };
 
-/** What is wrong with the known values of a configuration. */
+/** Returns the problems with the known values of a configuration. */
 export function constraintProblems(type: string, values: ObjectValue): Problem[] {
   return Object.entries(CONSTRAINTS[type] ?? {}).flatMap(([attribute, constraint]) => {
     const value = values[attribute] ?? null;
@@ -210,7 +210,7 @@ function decodedLength(text: string): number | undefined {
   return bytes.toString('base64') === text ? bytes.length : undefined;
 }
 
-/** Never repeats the password. */
+/** The message never includes the password. */
 function password(value: Value): string | undefined {
   const text = spelled(value);
   const kinds = [/[a-z]/, /[A-Z]/, /\d/, /[^A-Za-z0-9]/].filter((kind) => kind.test(text)).length;

@@ -106,8 +106,9 @@ const READERS: Readonly<Record<string, Reader>> = {
 };
 
 /**
- * What a data source answers to its configuration: what exists in the simulated cloud, or a few things that any account
- * sees. @throws Error for a data source that it doesn't know
+ * Reads a data source. The result comes from the simulated cloud's resources, or from fixed data that every
+ * account sees.
+ * @throws Error for a data source that is not simulated
  */
 export function readDataSource(cloud: Cloud, type: string, config: ObjectValue): ObjectValue {
   const reader = READERS[type];
@@ -122,7 +123,7 @@ function zones(region: string): ObjectValue {
   return { ids, zones: ids.map((id) => ({ id, local_name: id, zone_id: id })) };
 }
 
-/** Resources that exist, filtered by the attributes that both sides have. */
+/** Lists existing resources, filtered by the attributes that the data source and the resource share. */
 function listed(
   cloud: Cloud,
   config: ObjectValue,

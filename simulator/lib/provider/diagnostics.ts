@@ -1,7 +1,7 @@
 import { Path } from './plan';
 import { Problem } from './validate';
 
-/** As the messages `Diagnostic` and `AttributePath` of the plugin protocol. */
+/** Mirrors the plugin protocol's messages `Diagnostic` and `AttributePath`. */
 export interface Diagnostic {
   readonly severity: number;
   readonly summary: string;

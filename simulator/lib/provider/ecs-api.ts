@@ -9,14 +9,14 @@ import { offeredChanges, typeError } from './instance-changes';
 import { permissionsOf, revoke } from './permissions';
 import { isObject, Value } from './values';
 
-/** Most bytes of an output that the cloud keeps, its last ones. */
+/** The cloud keeps only this many bytes from the end of a command's output. */
 const MOST_OUTPUT = 24 * 1024;
 const MOST_CONTENT = 24 * 1024;
 const INSTANCE = 'alicloud_instance';
-/** How long an agent counts as there after its last answer. */
+/** How long an agent is reported as online after its last response. */
 const ONLINE_MILLISECONDS = 120_000;
 
-/** What a request is answered with. */
+/** An API response. */
 interface Answer {
   readonly status: number;
   readonly body: object;
@@ -24,45 +24,45 @@ interface Answer {
 
 /** The machines behind the instances. */
 export interface CloudMachines {
-  /** Whether the agent of Cloud Assistant of an instance answers. */
+  /** Whether the instance's Cloud Assistant agent responds. */
   isOnline(instanceId: string): boolean;
-  /** Runs a shell script as root; `code` is undefined when it has not ended in time. */
+  /** Runs a shell script as root. `code` is undefined if it timed out. */
   run(
     instanceId: string,
     script: string,
     seconds: number,
   ): Promise<{ readonly code?: number; readonly output: string }>;
-  /** Shuts an instance down in order. */
+  /** Shuts an instance down gracefully. */
   stop(instanceId: string): Promise<void>;
   /** Boots an instance that was stopped. */
   boot(instanceId: string): Promise<void>;
-  /** Rules of security groups were removed. */
+  /** Called after security group rules were removed. */
   rulesChanged(): void;
-  /** Gives an instance that is stopped a new system disk, whose first boot has the user data that it has by now. */
+  /** Replaces the system disk of a stopped instance. Its next boot uses the instance's current user data. */
   renewSystemDisk(instanceId: string): Promise<void>;
 }
 
-/** A command that the cloud ran, as it shows it to whoever asks. */
+/** A Cloud Assistant command, as the cloud's API shows it. */
 export interface ShownExecution {
   readonly id: string;
   readonly instanceId: string;
   readonly name: string;
   readonly content: string;
   status: string;
-  /** Undefined while the command runs, and when it has not ended in time. */
+  /** Undefined while the command runs, and if it timed out. */
   exitCode?: number;
   output: string;
-  /** Why the agent has not taken it. */
+  /** Why the agent did not run it. */
   problem?: string;
 }
 
 type Parameters = URLSearchParams;
 
-/** The requests to ECS that people and their programs make beside Terraform: Cloud Assistant, tags and checks. */
+/** Serves the ECS API requests that are made outside Terraform: Cloud Assistant, tags and checks. */
 export class EcsApi {
   public readonly executions: ShownExecution[] = [];
   private readonly server: Server;
-  /** When the agents of instances that were stopped have answered for the last time. */
+  /** When the agent of each stopped instance last responded. */
   private readonly lastAnswers = new Map<string, number>();
 
   private constructor(
@@ -82,7 +82,7 @@ export class EcsApi {
     return api;
   }
 
-  /** Variables by which programs find it, and get past their look for credentials. */
+  /** Environment variables that point programs to this API and give them dummy credentials. */
   public get environment(): Readonly<Record<string, string>> {
     const { port } = this.server.address() as AddressInfo;
     const names = Object.values(SERVICES).map((service) => `ALIBABA_CLOUD_ENDPOINT_${service.toUpperCase()}`);
@@ -290,7 +290,7 @@ export class EcsApi {
       }));
   }
 
-  /** Has an instance go from one state through `between` to `then`. */
+  /** Sets an instance's status to `between` while `act` runs, and to `then` afterwards. */
   private turn(
     parameters: Parameters,
     between: string,

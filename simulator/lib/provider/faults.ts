@@ -2,7 +2,7 @@ import { Operation } from './journal';
 import { Hooks } from './operations';
 import { ObjectValue, spelled } from './values';
 
-/** How long the provider waits before it makes a request again that was throttled. */
+/** How long the provider waits before it retries a throttled request. */
 const RETRY_MILLISECONDS = 1000;
 /** A client cannot distinguish a request that ended like this from one that never arrived. */
 const LOST =
@@ -28,7 +28,7 @@ const CREATING: Readonly<Record<string, string>> = {
 /** A fault to inject into the cloud. */
 export type Fault =
   | {
-      /** Instances can neither be made nor get another type: they are sold out. */
+      /** Instances cannot be created or change their type, because the type is sold out. */
       readonly kind: 'no-stock';
       /** @default all types */
       readonly instanceType?: string;
@@ -45,25 +45,25 @@ export type Fault =
     }
   | {
       /**
-       * The account has the restrictions of a new one: OSS is not activated, or its public endpoint is
-       * closed.
+       * The account has the restrictions of a new one: OSS is not activated, its public endpoint is closed,
+       * or real-name verification is missing.
        */
       readonly kind: 'no-oss' | 'no-public-oss' | 'unverified';
     }
   | {
-      /** The caller is a RAM user that may do all but this. */
+      /** The caller is a RAM user who is allowed every action except this one. */
       readonly kind: 'denied';
       /** E.g. `ram:CreatePolicy`. */
       readonly action: string;
     }
   | {
-      /** New instances count as running, and never boot. */
+      /** New instances are reported as running, but never boot. */
       readonly kind: 'no-boot';
       /** How many instances. */
       readonly times: number;
     }
   | {
-      /** Only so many resources of a type can exist. */
+      /** At most `most` resources of a type can exist. */
       readonly kind: 'quota';
       /** E.g. `alicloud_instance`. */
       readonly type: string;
@@ -81,9 +81,9 @@ export type Fault =
       readonly milliseconds: number;
     }
   | {
-      /** Requests are carried out, and nobody hears of it. */
+      /** Requests are carried out, but their responses are lost. */
       readonly kind: 'lost-answer';
-      /** How many answers are lost. */
+      /** How many responses are lost. */
       readonly times: number;
     };
 
@@ -100,7 +100,7 @@ export class Faults {
     private readonly zoneOf: (instance: ObjectValue) => string | undefined = () => undefined,
   ) {}
 
-  /** What was added and has not passed, with the number of times that are left. */
+  /** The active faults, with the number of times that each still applies. */
   public get list(): readonly Fault[] {
     return this.present.map(({ fault, left }) => (left === Infinity ? fault : { ...fault, times: left }));
   }
@@ -134,12 +134,12 @@ export class Faults {
     };
   }
 
-  /** Waits for as long as requests take longer. */
+  /** Waits for the duration of the latency faults. */
   public async delay(): Promise<void> {
     for (const { fault } of this.present) if (fault.kind === 'latency') await pause(fault.milliseconds);
   }
 
-  /** Whether a request meets such a fault, which then is used up once more. */
+  /** Returns whether a fault of this kind applies to a request, and if so decrements its remaining count. */
   public takes(kind: 'throttling' | 'lost-answer' | 'no-boot'): boolean {
     return this.use(({ fault }) => fault.kind === kind);
   }
@@ -149,7 +149,7 @@ export class Faults {
     return this.use(({ fault }) => sellsOut(fault, instanceType, zone));
   }
 
-  /** Whether the cloud lists something as on sale. It does not know of a stock that runs out only some times. */
+  /** Returns whether the cloud lists something as on sale. A shortage limited by `times` is not listed. */
   public isOnSale(subject: string, zone?: string): boolean {
     return !this.present.some(({ fault, left }) =>
       subject.startsWith('ecs.')
@@ -162,7 +162,7 @@ export class Faults {
     return this.present.some(({ fault }) => fault.kind === kind);
   }
 
-  /** The RAM actions that the caller must not use. */
+  /** The RAM actions that the caller is denied. */
   public get denied(): readonly string[] {
     return this.present.flatMap(({ fault }) => (fault.kind === 'denied' ? [fault.action] : []));
   }

@@ -12,7 +12,7 @@ const GATHERERS: Readonly<Record<string, Gatherer>> = {
   }),
 };
 
-/** What a resource shows of others that belong to it, whoever made them. */
+/** Returns the attributes that a resource derives from its child resources, whoever created them. */
 export function gathered(cloud: Cloud, { type, id }: StoredResource): ObjectValue {
   return GATHERERS[type]?.(cloud, id) ?? {};
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { Block } from './schema';
 import { ObjectValue, UNKNOWN, Value, canonical, spelled, textOf } from './values';
 
-/** Ids that the cloud makes up: what they begin with. */
+/** The prefixes of the ids that the cloud generates. */
 const PREFIXES: Readonly<Record<string, string>> = {
   alicloud_ecs_auto_snapshot_policy: 'sp-bp1',
   alicloud_ecs_command: 'c-hz0',
@@ -31,8 +31,8 @@ const PREFIXES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Ids that are made of what the configuration says, as the provider's documentation of each import states them.
- * `{a|b}`: the first of the two that is set; `#`: a part that the cloud makes up.
+ * Ids that are composed of configuration values, as in the import section of the provider's documentation.
+ * `{a|b}` is the first of the two that is set, and `#` is a part that the cloud generates.
  */
 const COMPOSED: Readonly<Record<string, string>> = {
   alicloud_cloud_monitor_service_metric_alarm_rule: '{metric_alarm_rule_id}',
@@ -82,11 +82,13 @@ const COMPOSED: Readonly<Record<string, string>> = {
   alicloud_vpc_peer_connection_accepter: '{instance_id}',
 };
 
-/** What carries secrets, which differ from run to run and would make ids differ with them. */
+/**
+ * Attributes that may contain secrets. These differ between runs, so they are excluded to keep ids stable.
+ */
 const CARRIERS = ['user_data', 'command_content', 'parameters', 'private_key', 'content'];
 const LONGEST_IN_SEED = 200;
 
-/** The id of a new resource: equal configurations get equal ids, told apart by `occurrence`. */
+/** Returns the id of a new resource. Equal configurations get equal ids, unless `occurrence` differs. */
 export function identifierOf(type: string, block: Block, values: ObjectValue, occurrence: number): string {
   const made = madeUp(seedOf(type, block, values), occurrence);
   if (type === 'alicloud_security_group_rule') return securityGroupRuleId(values);
@@ -109,7 +111,7 @@ export function seedOf(type: string, block: Block, values: ObjectValue): string 
   return `${type}${canonical(Object.fromEntries(members))}`;
 }
 
-/** 17 characters as the cloud makes them up, always the same for the same seed. */
+/** Generates 17 characters in the style of a cloud id, always the same for the same seed. */
 export function madeUp(seed: string, occurrence: number): string {
   const digest = createHash('sha256').update(`${occurrence} ${seed}`).digest('hex');
   return BigInt(`0x${digest}`).toString(36).slice(-17);

@@ -9,8 +9,8 @@ export interface Rejection {
 }
 
 /**
- * Returns the reason why the cloud cannot protect an instance as `wanted` asks; see "RunInstances".
- * @param before the instance, if it exists. The provider changes its protection before its payment.
+ * Returns why the cloud cannot enable the deletion protection that `wanted` asks for; see "RunInstances".
+ * @param before the instance, if it exists. The provider changes its protection before its billing method.
  */
 export function protectionError(before: ObjectValue | undefined, wanted: ObjectValue): string | undefined {
   if (wanted['deletion_protection'] !== true || before?.['deletion_protection'] === true) return undefined;
@@ -35,7 +35,7 @@ export function typeError(
   return faults.isSoldOut(type) ? SOLD_OUT : undefined;
 }
 
-/** Answers `DescribeResourcesModification`. A shortage that passes is not foreseen. */
+/** Answers `DescribeResourcesModification`. A shortage limited by `times` is not reported. */
 export function offeredChanges(faults: Faults): object {
   const isSoldOut = (type: string): boolean =>
     faults.list.some(

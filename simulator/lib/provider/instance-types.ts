@@ -1,4 +1,4 @@
-/** What an instance type offers. */
+/** The CPU and memory of an instance type. */
 export interface InstanceShape {
   readonly type: string;
   readonly family: string;
@@ -6,7 +6,7 @@ export interface InstanceShape {
   readonly memoryGiB: number;
 }
 
-/** Memory for each vCPU, by the first letters of the family: compute, general purpose, memory. */
+/** Memory per vCPU, by the family's first letter: compute, general purpose, memory and so on. */
 const GIB_PER_CPU: Readonly<Record<string, number>> = { c: 2, g: 4, r: 8, u: 4, e: 2, t: 2 };
 const FAMILIES = ['c7', 'c8i', 'g7', 'g8i', 'r7', 'r8i'];
 const SIZES = ['large', 'xlarge', '2xlarge', '4xlarge', '8xlarge'];

@@ -1,7 +1,7 @@
 import { Interruption } from './journal';
 import { ObjectValue } from './values';
 
-/** Attributes of an instance whose change the provider cannot make while it runs. */
+/** The instance attributes that the provider cannot change without interrupting the instance. */
 const INTERRUPTIONS: Readonly<Record<Interruption, readonly string[]>> = {
   reset: ['image_id'],
   stopped: [
@@ -17,14 +17,16 @@ const INTERRUPTIONS: Readonly<Record<Interruption, readonly string[]>> = {
   rebooted: ['key_name'],
 };
 
-/** The worst that a change does to a running instance; `undefined` when the instance does not notice. */
+/**
+ * Returns the most severe interruption that a change causes to a running instance, or `undefined` if none.
+ */
 export function interruptionOf(type: string, changed: readonly string[]): Interruption | undefined {
   if (type !== 'alicloud_instance') return undefined;
   const kinds: readonly Interruption[] = ['reset', 'stopped', 'rebooted'];
   return kinds.find((kind) => INTERRUPTIONS[kind].some((attribute) => changed.includes(attribute)));
 }
 
-/** Whether a running instance does not see the change before the cloud has restarted it. */
+/** Returns whether the instance only sees the change after the cloud has restarted it. */
 export function isUnseen(type: string, changed: readonly string[], planned: ObjectValue): boolean {
   return type === 'alicloud_ecs_disk' && changed.includes('size') && planned['type'] !== 'online';
 }

@@ -9,30 +9,35 @@ import { deletionError, rejectionsOf } from './rules';
 import { Block } from './schema';
 import { ObjectValue, textOf } from './values';
 
-/** Two rules that say the same are one rule in the cloud: the provider sees no second. */
+/** The cloud merges identical rules into one, so creating a duplicate is not an error. */
 const SHARED = ['alicloud_security_group_rule'];
 const TIMEOUT_MILLISECONDS = 3000;
 const RETRY_MILLISECONDS = 20;
 
-/** Called with what a resource is to be, or was, when the cloud does something: waiting delays it, throwing makes it fail. */
+/**
+ * Called during an operation with the resource's planned values, or its previous values for a delete. The
+ * operation waits for the hook, and fails if the hook throws.
+ */
 export type Hook = (operation: Operation, values: ObjectValue) => Promise<void> | void;
 
-/** When somebody beside Terraform is asked. */
+/** The points at which other code can hook into Terraform's operations. */
 export interface Hooks {
-  /** Before the cloud begins: what fails here has not happened. */
+  /** Runs before the operation. If it fails, nothing has changed. */
   readonly before?: Hook;
-  /** While an instance is down for an update: what fails here leaves it stopped and otherwise as it was. */
+  /**
+   * Runs while an instance is stopped for an update. If it fails, the instance stays stopped and unchanged.
+   */
   readonly whileStopped?: Hook;
   /**
    * Runs after a create or update. If it fails, the change has still happened, and Terraform taints a newly
    * created resource.
    */
   readonly after?: Hook;
-  /** Once a deletion is done. */
+  /** Runs after a resource has been deleted. */
   readonly deleted?: Hook;
 }
 
-/** The cloud did it and then reported a failure. */
+/** The cloud completed the operation and then reported a failure. */
 export class HalfDone extends Error {
   public constructor(
     message: string,
@@ -42,7 +47,7 @@ export class HalfDone extends Error {
   }
 }
 
-/** Carries out what Terraform applies, and writes it down. */
+/** Performs the operations of a Terraform apply, and records them in the journal. */
 export class Operations {
   public constructor(
     private readonly cloud: Cloud,
@@ -51,7 +56,7 @@ export class Operations {
     private readonly started = performance.now(),
   ) {}
 
-  /** The same for another region, in the same journal. */
+  /** Returns the operations for another region, which share this journal. */
   public in(cloud: Cloud): Operations {
     return new Operations(cloud, this.hooks, this.journal, this.started);
   }
@@ -119,7 +124,9 @@ export class Operations {
     });
   }
 
-  /** The provider asks again while another resource is in the way, since that one may be on its way out. */
+  /**
+   * Like the provider, retries while another resource depends on this one, since that may be deleted soon.
+   */
   private async untilDeletable(type: string, id: string): Promise<void> {
     const deadline = performance.now() + TIMEOUT_MILLISECONDS;
     for (;;) {
@@ -174,7 +181,9 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** What the configuration calls the resource: its own name (`instance_name`) before others that it has (`host_name`). */
+/**
+ * Returns the resource's name, preferring its own name attribute (`instance_name`) to others (`host_name`).
+ */
 function nameOf(type: string, values: ObjectValue): string {
   const names = Object.keys(values).filter((name) => name === 'name' || name.endsWith('_name'));
   const own = names.filter((name) => type.endsWith(`_${name.replace(/_?name$/, '')}`));

@@ -4,7 +4,7 @@ import { numberOf, spelled } from './values';
 
 const GROUP = 'alicloud_security_group';
 
-/** A rule of a security group as the API of ECS lists it; what does not apply is empty. */
+/** A security group rule as the ECS API lists it. Fields that do not apply are empty. */
 export interface Permission {
   readonly SecurityGroupRuleId: string;
   readonly Direction: string;
@@ -42,7 +42,7 @@ export function permissionsOf(cloud: Cloud, securityGroupId: string): readonly P
   });
 }
 
-/** Removes rules of a security group by their ids, as far as it has them. */
+/** Removes the rules with these ids from a security group. Unknown ids are ignored. */
 export function revoke(cloud: Cloud, securityGroupId: string, ruleIds: readonly string[]): void {
   for (const { type, id, values } of partsOf(cloud, GROUP, securityGroupId)) {
     if (ruleIds.includes(spelled(values['security_group_rule_id']))) cloud.remove(type, id);

@@ -2,7 +2,7 @@ import { Attribute, Block, Traits } from './schema';
 import { Suppression, isSuppressed } from './suppression';
 import { ObjectValue, UNKNOWN, Value, canonical, isList, isObject } from './values';
 
-/** Steps from a resource to one of its values. */
+/** The path from a resource to one of its values. */
 export type Path = readonly (string | number)[];
 
 export interface Plan {
@@ -20,8 +20,8 @@ interface Findings {
 }
 
 /**
- * Plans as a provider on Terraform's SDK does: defaults fill what is absent, computed values keep what they were, and a
- * resource in which nothing differs is planned as it is, byte for byte.
+ * Plans like a provider built on Terraform's SDK: defaults fill in unset attributes, computed attributes keep
+ * their previous values, and the plan for an unchanged resource is exactly its previous state.
  */
 export function planResource(
   type: string,
@@ -67,7 +67,7 @@ function planBlock(
     const before = prior?.[name] ?? null;
     const after = proposed[name] ?? null;
     if (nested.nesting === 'single') {
-      // The SDK keeps `timeouts`, its one single block, out of the difference.
+      // The SDK excludes `timeouts`, its only block with single nesting, from the diff.
       planned[name] = after;
     } else if (nested.traits.computed === true && isList(after) && after.length === 0) {
       planned[name] = prior === null ? UNKNOWN : (before ?? []);
@@ -88,7 +88,7 @@ function planAttribute(
   proposed: Value,
   creating: boolean,
 ): Value {
-  // For the SDK an empty string in what the cloud computes is no wish at all.
+  // The SDK treats an empty string in a computed attribute as unset.
   if (proposed !== null && !(proposed === '' && attribute.computed === true)) return proposed;
   if (attribute.traits.default !== undefined) return attribute.traits.default;
   if (attribute.computed === true) return before ?? (creating ? UNKNOWN : null);
@@ -96,8 +96,8 @@ function planAttribute(
 }
 
 /**
- * The SDK takes an absent value for the type's zero, and an empty string or collection for an absent value. Terraform
- * sends sets in an order of its own, so that they can be compared like lists.
+ * The SDK treats an unset value as the type's zero value, and an empty string or collection as unset.
+ * Terraform sends sets in a consistent order, so they can be compared like lists.
  */
 function isUnchanged(before: Value, after: Value, creating: boolean): boolean {
   if (after === null) return before === null || isZero(before);
@@ -134,7 +134,7 @@ function planList(
   });
 }
 
-/** Members of a set have no place: a member either is as before or is another. */
+/** Set members have no index, so each is either unchanged or treated as a new member. */
 function planSet(
   nested: Nested,
   before: readonly Value[],

@@ -28,34 +28,37 @@ const NO_MACHINES: CloudMachines = {
 };
 
 export interface AlicloudProviderOptions extends Hooks {
-  /** JSON file in which the cloud outlives this process. It holds secrets, as a state does. @default in memory alone */
+  /**
+   * A JSON file that persists the cloud's resources. It contains secrets, like a Terraform state.
+   * @default in memory only
+   */
   readonly stateFile?: string;
-  /** Machines that Cloud Assistant reaches. @default none answers */
+  /** The machines that Cloud Assistant can reach. @default none */
   readonly machines?: CloudMachines;
 }
 
 /** A running simulation of the provider `aliyun/alicloud` and the cloud behind it. */
 export interface AlicloudProvider {
-  /** Environment with which `terraform` and `cdktf` take this provider instead of a downloaded one. */
+  /** Environment variables that make `terraform` and `cdktf` use this provider instead of downloading one. */
   readonly environment: Readonly<Record<string, string>>;
-  /** What was done, in the order in which it ended. Empty it to look at the next run alone. */
+  /** The finished operations, in order of completion. Empty it to see only those of the next run. */
   readonly journal: JournalEntry[];
-  /** Commands that Cloud Assistant was asked to run, as the cloud keeps them. */
+  /** The commands that Cloud Assistant was asked to run, as the cloud records them. */
   readonly executions: readonly ShownExecution[];
   /** The cloud's injected faults. */
   readonly faults: Faults;
-  /** What exists, of one type, ordered by id. */
+  /** Returns the existing resources of a type, ordered by id. */
   resources(type: string): readonly StoredResource[];
-  /** Number of resources of all types that exist. */
+  /** Returns the total number of resources. */
   size(): number;
   /**
    * Creates a resource outside Terraform and returns its id.
    * @throws Error when the cloud's API would reject it
    */
   add(type: string, values: Readonly<Record<string, Value>>): Promise<string>;
-  /** Changes a resource behind Terraform's back. */
+  /** Changes a resource outside Terraform. */
   change(type: string, id: string, values: Readonly<Record<string, Value>>): void;
-  /** Removes a resource behind Terraform's back. */
+  /** Removes a resource outside Terraform. */
   remove(type: string, id: string): void;
   stop(): void;
 }

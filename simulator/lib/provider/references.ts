@@ -1,7 +1,7 @@
 import { Cloud, StoredResource } from './cloud';
 import { ObjectValue, Value, isList, isObject } from './values';
 
-/** Attributes that name another resource, and of which type. */
+/** Attributes that refer to another resource, and that resource's type. */
 const REFERENCES: Readonly<Record<string, string>> = {
   allocation_id: 'alicloud_eip_address',
   command_id: 'alicloud_ecs_command',
@@ -21,7 +21,7 @@ const REFERENCES: Readonly<Record<string, string>> = {
   vswitch_id: 'alicloud_vswitch',
 };
 
-/** Where the same attribute names something else, or where another attribute counts. */
+/** Overrides by resource type: attributes that refer to another type or to nothing, and additional ones. */
 const SPECIAL: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   alicloud_ecs_disk_attachment: { instance_id: 'alicloud_instance' },
   alicloud_ecs_invocation: { instance_id: 'alicloud_instance' },
@@ -45,14 +45,14 @@ const SPECIAL: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   alicloud_slb_server_group_server_attachment: { server_id: 'alicloud_instance' },
 };
 
-/** Another resource that a resource names. */
+/** A reference from one resource to another. */
 export interface Reference {
   readonly attribute: string;
   readonly type: string;
   readonly id: string;
 }
 
-/** All resources that the values name, those in nested blocks too. */
+/** Returns all references in `values`, including those in nested blocks. */
 export function referencesOf(type: string, values: ObjectValue): Reference[] {
   return Object.entries(values).flatMap(([attribute, value]) => {
     if (isObject(value)) return [];
@@ -71,7 +71,7 @@ export function partsOf(cloud: Cloud, type: string, id: string): readonly Stored
   return cloud.all('alicloud_security_group_rule').filter(({ values }) => values['security_group_id'] === id);
 }
 
-/** Ids of the resources that name this one and are no part of it. */
+/** Returns the ids of the resources that refer to this one, except for those that are deleted with it. */
 export function dependentsOf(cloud: Cloud, type: string, id: string): string[] {
   const parts = partsOf(cloud, type, id);
   return cloud

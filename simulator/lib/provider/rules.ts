@@ -10,7 +10,7 @@ const LARGEST_DEPLOYMENT_SET = 20;
 const MOST_INSTANCES_OF_A_HAVIP = 2;
 const TOO_SMALL = 'InvalidDiskSize.TooSmall: a disk can only become larger';
 
-/** Resources that the cloud keeps while others name them. */
+/** Resource types that cannot be deleted while other resources refer to them. */
 const KEPT_WHILE_NAMED = [
   'alicloud_ecs_deployment_set',
   'alicloud_nlb_server_group',
@@ -21,11 +21,11 @@ const KEPT_WHILE_NAMED = [
   'alicloud_vswitch',
 ];
 
-/** What a request asks of the cloud. */
+/** A request to create or update a resource. */
 interface Request {
   readonly cloud: Cloud;
   readonly values: ObjectValue;
-  /** Of the resource that is updated. */
+  /** The id of the resource, if this is an update. */
   readonly id: string | undefined;
 }
 
@@ -154,7 +154,7 @@ export function configurationProblems(type: string, values: ObjectValue): Proble
   return [...constraintProblems(type, values), ...ruleProblems(type, values)];
 }
 
-/** Why the cloud's API does not create or update the resource. `id`: of the resource that is updated. */
+/** Returns the reasons why the cloud's API rejects a create or update. `id` is set for an update. */
 export function rejectionsOf(cloud: Cloud, type: string, values: ObjectValue, id?: string): string[] {
   const missing = referencesOf(type, values)
     .filter((reference) => cloud.get(reference.type, reference.id) === undefined)
@@ -164,7 +164,7 @@ export function rejectionsOf(cloud: Cloud, type: string, values: ObjectValue, id
   return [...missing, ...constraints, ...rules.filter((rejection) => typeof rejection === 'string')];
 }
 
-/** Why the cloud's API does not delete the resource. */
+/** Returns why the cloud's API rejects deleting the resource, or undefined if it can be deleted. */
 export function deletionError(cloud: Cloud, type: string, id: string): string | undefined {
   const values = cloud.get(type, id)?.values ?? {};
   const guarded =
@@ -182,7 +182,9 @@ export function deletionError(cloud: Cloud, type: string, id: string): string | 
   return dependent === undefined ? undefined : `DependencyViolation: ${id} is still used by ${dependent}`;
 }
 
-/** Also what the provider would take and the cloud then reads in another way than meant. */
+/**
+ * Checks security group rules, including values that the provider accepts but the cloud would misinterpret.
+ */
 function ruleProblems(type: string, values: ObjectValue): Problem[] {
   if (type !== 'alicloud_security_group_rule') return [];
   const problems: Problem[] = [];

@@ -3,10 +3,10 @@ import { Attribute, Block, CtyType, InnerBlock, bindingsSchema } from './schema'
 import { validateBlock } from './validate';
 import { writtenValue } from './written-value';
 
-/** Where a block can stand at the top of a stack. */
+/** The kinds of top-level blocks in a stack. */
 type Kind = 'resource' | 'data' | 'provider';
 
-/** What Terraform itself reads in a resource, a data source or a provider block. */
+/** The meta-arguments that Terraform itself reads in a resource, a data source or a provider block. */
 const META: Record<Kind, ReadonlySet<string>> = {
   resource: new Set([
     '//',
@@ -26,9 +26,9 @@ const NO_META: ReadonlySet<string> = new Set(['//']);
 type Json = Readonly<Record<string, unknown>>;
 
 /**
- * Holds each resource, data source and provider block of Alibaba Cloud in a synthesised stack (the parsed `cdk.tf.json`)
- * against what the provider says of itself. Returns a sentence for each argument that a plan would reject, or that is
- * deprecated; none when all is well. An expression fits every type: its value is not known here.
+ * Checks each Alibaba Cloud resource, data source and provider block in a synthesised stack (the parsed
+ * `cdk.tf.json`) against the provider's schema. Returns a message for each argument that a plan would reject
+ * or that is deprecated. An expression matches every type, because its value is not known here.
  */
 export function checkAgainstSchema(synthesised: object): string[] {
   const stack = synthesised as Partial<Record<Kind, Json>>;
@@ -53,7 +53,10 @@ function named(types: Json = {}): [type: string, name: string, content: unknown]
     );
 }
 
-/** What may stand in a resource or data source of this type, or in the provider; undefined for a type that isn't there. */
+/**
+ * Returns the schema of a resource type, a data source type or the provider, or undefined for an unknown
+ * type.
+ */
 export function blockOf(kind: Kind, type: string): Block | undefined {
   const schema = bindingsSchema();
   if (kind === 'provider') return schema.provider;
@@ -69,7 +72,7 @@ function checkTop(kind: Kind, type: string, place: string, content: unknown): st
   return [
     ...(block.deprecated ? [`${type} is deprecated`] : []),
     ...checkBlock(block, written, ''),
-    // The provider's own rules, which it has beyond the schema that Terraform reads.
+    // The provider's own validation, beyond the schema that Terraform reads.
     ...validateBlock(block, writtenValue(written)).map(({ path, detail }) => `${pathText(path)}: ${detail}`),
     ...(kind === 'resource' ? checkIgnored(block, content['lifecycle']) : []),
   ].map(sentence);
@@ -133,12 +136,12 @@ function nameOf(type: CtyType): string {
   return type[0] === 'object' ? 'object' : `${type[0]} of ${nameOf(type[1])}`;
 }
 
-/** An expression with no text around it: with text, Terraform makes a string of it. */
+/** Returns whether the value is a bare expression. With surrounding text, the result is always a string. */
 function isExpression(value: string): boolean {
   return /^\$\{.*\}$/s.test(value);
 }
 
-/** A plan fails as well when `ignore_changes` names what isn't there. */
+/** A plan also fails when `ignore_changes` lists an attribute that does not exist. */
 function checkIgnored(block: Block, lifecycle: unknown): string[] {
   const ignored = isObject(lifecycle) ? lifecycle['ignore_changes'] : undefined;
   if (!Array.isArray(ignored)) return [];
@@ -165,7 +168,7 @@ function isSet(value: unknown): boolean {
   return value !== undefined && value !== null;
 }
 
-/** One block or a list of them: both are written in JSON. */
+/** Normalises to a list. Terraform's JSON syntax allows a single block or a list of blocks. */
 function listed(value: unknown): unknown[] {
   if (!isSet(value)) return [];
   return Array.isArray(value) ? value : [value];

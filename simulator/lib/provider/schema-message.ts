@@ -2,7 +2,7 @@ import { RawBlock, RawProviderSchema, RawSchema } from './schema';
 
 const NESTING = { single: 1, list: 2, set: 3 } as const;
 
-/** The schema as the message that `GetSchema` answers. */
+/** Converts the schema to the response message of `GetSchema`. */
 export function schemaMessage(raw: RawProviderSchema): object {
   return {
     provider: schema(raw.provider),

@@ -13,7 +13,7 @@ export type CtyType =
 
 export type Nesting = 'single' | 'list' | 'set';
 
-/** What `attributes.json` knows beyond the schema that Terraform sees. */
+/** The information in `attributes.json` that is not in the schema that Terraform sees. */
 export interface Traits {
   readonly type?: 'String' | 'Int' | 'Float' | 'Bool' | 'List' | 'Set' | 'Map';
   readonly default?: string | number | boolean;
@@ -63,16 +63,16 @@ export interface RawProviderSchema {
   readonly data_source_schemas: Readonly<Record<string, RawSchema>>;
 }
 
-/** A block inside of another. */
+/** A nested block. */
 export interface InnerBlock {
   readonly nesting: Nesting;
   readonly block: Block;
   readonly traits: Traits;
-  /** How many of them Terraform takes. */
+  /** How many of these blocks Terraform accepts. */
   readonly items: { readonly least: number; readonly most: number };
 }
 
-/** A block with both sources joined. */
+/** A block that combines the information of `schema.json` and `attributes.json`. */
 export interface Block {
   readonly deprecated: boolean;
   readonly attributes: ReadonlyMap<string, Attribute & { readonly traits: Traits }>;
@@ -93,7 +93,7 @@ interface ResourceTraits {
 
 let ofBindings: ProviderSchema | undefined;
 
-/** What the provider says of itself, as the typed bindings know it. */
+/** Returns the provider schema that the typed bindings are generated from. */
 export function bindingsSchema(): ProviderSchema {
   return (ofBindings ??= loadSchema(join(ROOT, 'providers/alicloud')));
 }
@@ -120,7 +120,10 @@ function loadSchema(folder: string): ProviderSchema {
   };
 }
 
-/** The value with just the attributes of the block, as the protocol wants it: absent ones are null, absent blocks empty. */
+/**
+ * Returns the value with exactly the block's attributes, as the protocol requires. Missing attributes become
+ * null, and missing lists of blocks become empty.
+ */
 export function conform(block: Block, value: ObjectValue): ObjectValue {
   const result: Record<string, Value> = {};
   for (const [name, { type }] of block.attributes) result[name] = fitted(type, value[name] ?? null);
@@ -134,7 +137,7 @@ export function conform(block: Block, value: ObjectValue): ObjectValue {
   return result;
 }
 
-/** What Terraform's SDK takes for the absence of a value of this type. */
+/** Returns the zero value that Terraform's SDK uses for an unset value of this type. */
 export function zeroOf(type: CtyType): Value {
   if (type === 'string') return '';
   if (type === 'number') return 0;
@@ -142,7 +145,7 @@ export function zeroOf(type: CtyType): Value {
   return type[0] === 'map' || type[0] === 'object' ? {} : [];
 }
 
-/** Objects inside get just the attributes of their type. */
+/** Gives nested objects exactly the attributes of their type. */
 function fitted(type: CtyType, value: Value): Value {
   if (typeof type === 'string' || value === null) return value;
   if (type[0] === 'object' && isObject(value)) {

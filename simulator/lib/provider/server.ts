@@ -23,7 +23,7 @@ export interface Listener {
   stop(): void;
 }
 
-/** The service that Terraform calls, from its description. */
+/** Loads the definition of the gRPC service that Terraform calls from `plugin.proto`. */
 export function providerDefinition(): ServiceDefinition {
   const definition = loadSync(join(ROOT, 'simulator/lib/provider/plugin.proto'), {
     keepCase: true,
@@ -38,8 +38,8 @@ export function providerDefinition(): ServiceDefinition {
 }
 
 /**
- * Serves the plugin protocol at a unix socket. Terraform connects once for each provider block, such as those of two regions,
- * where it would start a process each: so each connection gets a service of its own.
+ * Serves the plugin protocol on a Unix socket. Terraform normally starts one process per provider block, e.g.
+ * one per region. Here it opens one connection per block instead, so each connection gets its own service.
  */
 export async function listen(connected: () => ProviderService, socket: string): Promise<Listener> {
   const definition = providerDefinition();

@@ -47,7 +47,7 @@ export class ProviderService {
     private operations: Operations,
   ) {}
 
-  /** The methods by their names in the protocol. Whatever they throw is answered as a diagnostic. */
+  /** The methods, by their names in the protocol. Errors that they throw are returned as diagnostics. */
   public methods(): Record<string, (request: never) => Promise<Answer>> {
     const message = schemaMessage(this.schema.raw);
     return {

@@ -1,6 +1,6 @@
 import { ObjectValue, Value, textOf } from './values';
 
-/** What the provider looks at before it ignores a difference. `values` are those to be. */
+/** The context in which the provider decides whether to suppress a diff. `values` are the planned values. */
 export interface Suppression {
   readonly type: string;
   readonly values: ObjectValue;
@@ -59,7 +59,7 @@ const RULES: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
   },
 };
 
-/** True when the provider does not see the difference between the two values. */
+/** Returns whether the provider suppresses the diff between the two values. */
 export function isSuppressed(context: Suppression, name: string, before: Value, after: Value): boolean {
   return RULES[context.type]?.[name]?.(context, before, after) ?? false;
 }
@@ -68,7 +68,7 @@ function isLayer4(values: ObjectValue): boolean {
   return values['ip_protocol'] === 'tcp' || values['ip_protocol'] === 'udp';
 }
 
-/** The provider encodes what is not Base64 itself, so both spellings are one. */
+/** The provider encodes a value that is not Base64 itself, so the plain and encoded forms are equal. */
 function decoded(text: string): string {
   const bytes = Buffer.from(text, 'base64');
   return bytes.toString('base64') === text ? bytes.toString('latin1') : Buffer.from(text).toString('latin1');

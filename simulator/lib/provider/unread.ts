@@ -35,7 +35,7 @@ const UNREAD: Readonly<Record<string, string>> = {
 
 /** Returns the values that a refresh keeps from the `state`. After an import, all of them are null. */
 export function unreadOf(type: string, state: ObjectValue | null): ObjectValue {
-  // Timeouts are Terraform's own and never the cloud's.
+  // Timeouts exist only in Terraform, never in the cloud.
   const names = ['timeouts', ...(UNREAD[type]?.split(' ') ?? [])];
   return Object.fromEntries(names.map((name) => [name, state?.[name] ?? null]));
 }

@@ -10,8 +10,8 @@ export interface Problem {
 }
 
 /**
- * Checks a configuration as Terraform's SDK does before a plan. Stricter in one thing: a deprecated attribute
- * is rejected, since the next major version of the provider drops it.
+ * Checks a configuration as Terraform's SDK does before a plan. It is stricter in one respect: a deprecated
+ * attribute is rejected, since the next major version of the provider drops it.
  */
 export function validateBlock(block: Block, config: ObjectValue, path: Path = []): Problem[] {
   const problems: Problem[] = [];
@@ -101,7 +101,7 @@ function retirementProblems(name: string, traits: Traits, path: Path): Problem[]
   return [];
 }
 
-/** The rules that tie attributes together; the SDK looks at them from the attribute that states them. */
+/** Checks the rules between attributes. Like the SDK, reports them on the attribute that declares them. */
 function groupProblems(
   name: string,
   traits: Traits,

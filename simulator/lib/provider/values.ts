@@ -1,6 +1,6 @@
 import { ExtensionCodec, decode, encode } from '@msgpack/msgpack';
 
-/** Stands for a value that Terraform learns only while it applies. */
+/** Represents a value that is known only after apply. */
 export const UNKNOWN: unique symbol = Symbol('unknown');
 
 /** A value of Terraform's type system; sets are arrays. */
@@ -10,7 +10,7 @@ export interface ObjectValue {
   readonly [attribute: string]: Value;
 }
 
-/** As `DynamicValue` of the plugin protocol. */
+/** Mirrors the plugin protocol's `DynamicValue`. */
 export interface DynamicValue {
   readonly msgpack: Uint8Array;
 }
@@ -21,7 +21,7 @@ extensions.register({
   encode: (value) => (value === UNKNOWN ? new Uint8Array([0]) : null),
   decode: () => UNKNOWN,
 });
-// An unknown value of which Terraform knows something, such as "not null".
+// A refined unknown value, for which Terraform knows a constraint such as "not null".
 extensions.register({ type: 12, encode: () => null, decode: () => UNKNOWN });
 
 export function encodeValue(value: Value): DynamicValue {
@@ -52,12 +52,12 @@ export function objectsOf(value: Value | undefined): readonly ObjectValue[] {
   return isList(value) ? value.filter((element) => isObject(element)) : [];
 }
 
-/** The string, or `undefined` when the value is another, empty or unknown. */
+/** Returns the value if it is a non-empty string, and `undefined` otherwise. */
 export function textOf(value: Value | undefined): string | undefined {
   return typeof value === 'string' && value !== '' ? value : undefined;
 }
 
-/** The value as a person writes it; nothing for one that is absent or unknown. */
+/** Formats the value as a string. Returns an empty string for a missing or unknown value. */
 export function spelled(value: Value | undefined): string {
   if (value === undefined || value === null || value === UNKNOWN) return '';
   if (typeof value === 'string') return value;
@@ -76,7 +76,7 @@ export function hasUnknown(value: Value): boolean {
   return isObject(value) && Object.values(value).some(hasUnknown);
 }
 
-/** Equal text for equal values, whatever order their attributes have. */
+/** Serialises a value so that equal values give equal strings, regardless of attribute order. */
 export function canonical(value: Value): string {
   if (value === UNKNOWN) return '(unknown)';
   if (isList(value)) return `[${value.map(canonical).join(',')}]`;
@@ -85,7 +85,7 @@ export function canonical(value: Value): string {
   return `{${members.map(([name, member]) => `${name}:${canonical(member)}`).join(',')}}`;
 }
 
-/** The number, or `otherwise` when the value is another, absent or unknown. */
+/** Returns the value if it is a number, and `otherwise` if not. */
 export function numberOf(value: Value | undefined, otherwise: number): number {
   return typeof value === 'number' ? value : otherwise;
 }

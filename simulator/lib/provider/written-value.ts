@@ -1,6 +1,6 @@
 import { isList, isObject, ObjectValue, UNKNOWN, Value } from './values';
 
-/** Arguments as they are written in a stack (`cdk.tf.json`), as values: what is an expression may be any. */
+/** Converts arguments from `cdk.tf.json` to values. Expressions become unknown values. */
 export function writtenValue(content: Readonly<Record<string, unknown>>): ObjectValue {
   return Object.fromEntries(Object.entries(content).map(([name, value]) => [name, known(value as Value)]));
 }

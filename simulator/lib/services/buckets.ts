@@ -19,23 +19,31 @@ interface Statement {
   readonly Resource: string | readonly string[];
 }
 
-/** OSS, as far as a deploy puts objects there and machines get them. Signatures are not looked at. */
+/**
+ * Simulates enough of OSS for a deploy to upload objects and for machines to download them. Signatures are
+ * not verified.
+ */
 export class Buckets {
-  /** @param roleWith names the role that a security token is of */
+  /** @param roleWith returns the role that a security token belongs to */
   public constructor(
     private readonly cloud: Cloud,
     private readonly folder: string,
     private readonly roleWith: (securityToken: string) => string | undefined,
   ) {}
 
-  /** Lists the host names by which a region reaches the buckets: internal ones for its own. */
+  /**
+   * Lists the buckets' host names as seen from a region. Buckets in that region use the internal endpoint.
+   */
   public hostsIn(region: string): readonly string[] {
     return this.cloud
       .resources(BUCKET)
       .map(({ id, region: own }) => `${id}.oss-${own}${own === region ? '-internal' : ''}.aliyuncs.com`);
   }
 
-  /** Empties a bucket that is to be deleted. @throws Error for one with objects and without `force_destroy` */
+  /**
+   * Empties a bucket before it is deleted.
+   * @throws Error if it contains objects and `force_destroy` is not set
+   */
   public prepareFor({ operation, type, id }: Operation): void {
     if (operation !== 'delete' || type !== BUCKET || !existsSync(join(this.folder, id))) return;
     const bucket = this.cloud.resources(BUCKET).find((each) => each.id === id);
@@ -43,7 +51,7 @@ export class Buckets {
     rmSync(join(this.folder, id), { recursive: true });
   }
 
-  /** Answers a request whose path begins with the bucket. */
+  /** Handles a request from the deploying machine, whose path begins with the bucket name. */
   public serveDeployer(request: IncomingMessage, response: ServerResponse): void {
     const [, bucket = '', ...key] = (request.url ?? '').split('/');
     const { faults } = this.cloud;
@@ -54,7 +62,10 @@ export class Buckets {
     else this.serve(request, response, bucket, key.join('/'), request.headers.authorization !== undefined);
   }
 
-  /** Answers a machine. It may read with the keys of a role with a fitting policy, or what the deployer has signed. */
+  /**
+   * Handles a request from a machine. It can read with the credentials of a role whose policy allows it, or
+   * with a request that the deployer signed.
+   */
   public serveMachine(request: IncomingMessage, response: ServerResponse): void {
     const [bucket = ''] = (request.headers.host ?? '').split('.');
     const key = (request.url ?? '').slice(1);
@@ -114,7 +125,7 @@ function covers(patterns: string | readonly string[], name: string): boolean {
   });
 }
 
-/** Keeps an object with its metadata, once all of it has come and fits its `Content-MD5`. */
+/** Stores an object with its metadata, once it has been fully received and matches its `Content-MD5`. */
 async function store(request: IncomingMessage, response: ServerResponse, file: string): Promise<void> {
   mkdirSync(dirname(file), { recursive: true });
   const part = `${file}.${randomUUID()}`;

@@ -11,10 +11,10 @@ import { answering } from './http';
 import { MetadataService } from './metadata-service';
 import { SecretStores } from './secret-stores';
 
-/** Where every instance finds its metadata service; here the stores of secrets and the buckets as well. */
+/** The address of the instance metadata service. The simulator also serves KMS, OOS and OSS there. */
 const ADDRESS = '100.100.100.200';
 const STORES = ['kms', 'oos'];
-/** Regions whose stores have a certificate. */
+/** The regions that the services' certificate covers. */
 const REGIONS = [
   ...[
     'cn-hangzhou',
@@ -29,12 +29,13 @@ const REGIONS = [
 ];
 const DAYS = 3650;
 
-/** The services that machines ask while they boot: their metadata, KMS, OOS and OSS. */
+/** The services that machines call while they boot: instance metadata, KMS, OOS and OSS. */
 export class CloudServices {
   /**
-   * Starts them on this machine.
-   * @param address by which the simulated machines reach it
-   * @param folder for the objects of buckets, and the certificate, which machines go on trusting after a restart
+   * Starts the services on this machine.
+   * @param address the address at which the simulated machines reach this machine
+   * @param folder stores the buckets' objects, and the certificate so that machines still trust it after a
+   * restart
    */
   public static async start(
     cloud: AlicloudProvider,
@@ -71,12 +72,14 @@ export class CloudServices {
     private readonly servers: Readonly<Record<'metadata' | 'stores' | 'uploads', Server>>,
   ) {}
 
-  /** Variables by which a deploy finds OSS. */
+  /** Environment variables that point a deploy to the simulated OSS. */
   public get environment(): Readonly<Record<string, string>> {
     return { ALIBABA_CLOUD_ENDPOINT_OSS: `http://127.0.0.1:${portOf(this.servers.uploads)}` };
   }
 
-  /** Lets a machine of this region find and trust the stores and the buckets that exist now. */
+  /**
+   * Returns the host entries and CA that let a machine in this region reach KMS, OOS and the current buckets.
+   */
   public machineProps(region: string): Pick<InstanceMachineProps, 'hosts' | 'authority'> {
     const hosts = [
       ...STORES.map((store) => `${store}-vpc.${region}.aliyuncs.com`),
@@ -85,7 +88,7 @@ export class CloudServices {
     return { hosts: Object.fromEntries(hosts.map((host) => [host, ADDRESS])), authority: this.certificate };
   }
 
-  /** A script that leads a machine's requests here. It can be run again. */
+  /** Returns an idempotent script that redirects a machine's requests to these services. */
   public redirection(): string {
     const chain = 'SIMULATOR';
     const table = 'iptables -w -t nat';

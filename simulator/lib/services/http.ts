@@ -6,7 +6,7 @@ export interface HttpRequest {
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
   readonly headers: IncomingHttpHeaders;
-  /** Address of whoever asks. */
+  /** The client's address. */
   readonly from: string;
 }
 
@@ -16,7 +16,7 @@ export interface Answer {
   readonly body: string | object;
 }
 
-/** A listener of a server that answers like this. */
+/** Wraps `answer` as a request listener for an HTTP server. */
 export function answering(answer: (request: HttpRequest) => Answer): RequestListener {
   return (incoming, response) => {
     incoming.resume();

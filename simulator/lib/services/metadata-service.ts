@@ -10,7 +10,7 @@ const KEY_HOURS = 6;
 
 type Cloud = Pick<AlicloudProvider, 'resources'>;
 
-/** Keys that an instance with a RAM role gets. */
+/** The temporary credentials of an instance with a RAM role. */
 export interface RoleKeys {
   readonly AccessKeyId: string;
   readonly AccessKeySecret: string;
@@ -22,18 +22,18 @@ export interface RoleKeys {
  * address.
  */
 export class MetadataService {
-  /** When a token of the hardened mode ends, in milliseconds since 1970. */
+  /** When each token of the security hardening mode expires, in milliseconds since 1970. */
   private readonly tokens = new Map<string, number>();
   private readonly keys = new Map<string, RoleKeys>();
 
   public constructor(private readonly cloud: Cloud) {}
 
-  /** Whether a security token is one that an instance was given. */
+  /** Returns whether this security token was issued to an instance. */
   public knows(securityToken: string): boolean {
     return [...this.keys.values()].some(({ SecurityToken }) => SecurityToken === securityToken);
   }
 
-  /** Names the role of the instance that was given a security token. */
+  /** Returns the role of the instance that this security token was issued to. */
   public roleWith(securityToken: string): string | undefined {
     const instance = this.cloud
       .resources('alicloud_instance')

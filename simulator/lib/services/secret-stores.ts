@@ -5,9 +5,11 @@ import { Answer, HttpRequest } from './http';
 
 type Cloud = Pick<AlicloudProvider, 'resources'>;
 
-/** KMS and OOS, as far as machines fetch secrets from them. Neither signatures nor permissions are looked at. */
+/**
+ * Simulates enough of KMS and OOS for machines to fetch secrets. Signatures and permissions are not checked.
+ */
 export class SecretStores {
-  /** @param isKnown whether a security token is one that an instance was given */
+  /** @param isKnown returns whether a security token was issued to an instance */
   public constructor(
     private readonly cloud: Cloud,
     private readonly isKnown: (securityToken: string) => boolean,

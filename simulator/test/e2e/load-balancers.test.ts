@@ -6,7 +6,7 @@ const CIDR = '172.30.28.0/24';
 const ZONES = { h: '172.30.28.0/26', i: '172.30.28.64/26' };
 const PORT = 8080;
 const HOSTS = { one: '172.30.28.11', two: '172.30.28.12' };
-/** Answers with its name. */
+/** User data that serves a page with the machine's host name. */
 const PAGE = `#!/bin/sh
 mkdir /run/page
 uname --nodename >/run/page/index.html
@@ -24,14 +24,16 @@ const add = (type: string, values: ObjectValue): Promise<string> =>
   cloud.provider.add(`alicloud_${type}`, values);
 const machine = (name: keyof typeof HOSTS) => cloud.instances.machine(name);
 
-/** Lets a network reach the pages of the machines. */
+/** Allows a network to reach the machines' pages. */
 const open = (cidr: string): Promise<string> =>
   add('security_group_rule', {
     ...{ security_group_id: groupId, type: 'ingress', nic_type: 'intranet', ip_protocol: 'tcp' },
     ...{ port_range: `${PORT}/${PORT}`, cidr_ip: cidr },
   });
 
-/** Names of the machines that answer several requests from the machine of this test. */
+/**
+ * Sends several requests from the test's own machine, and returns the names of the machines that responded.
+ */
 async function answering(address: string): Promise<readonly string[]> {
   const names = new Set<string>();
   for (let request = 0; request < 6; request += 1) {
@@ -96,7 +98,7 @@ describe('a classic load balancer', () => {
   it('reaches machines that let in where the cloud forwards from', async () => {
     await expect(answering(address)).rejects.toThrow();
     await open('100.64.0.0/10');
-    // A check that a busy machine answers late takes one out for a moment.
+    // A late health check response from a busy machine briefly takes it out of rotation.
     const names = await eventually('the pages of both', 30, async () => {
       const found = await answering(address);
       return found.length === 2 ? found : undefined;
