@@ -19,13 +19,13 @@ const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 interface Outcome {
   /** The existing resources that are removed or recreated, and the running ones that are interrupted. */
   readonly harm: readonly string[];
-  /** Types of resources of the cloud that are made. */
+  /** Types of the cloud resources that are created. */
   readonly made: readonly string[];
-  /** Types of those that are changed in place. */
+  /** Types of the cloud resources that are updated in place. */
   readonly updated: readonly string[];
   /** Whether the files or settings of a running machine change. */
   readonly text: boolean;
-  /** Machines of which Terraform warns. */
+  /** Machines that Terraform prints a warning about. */
   readonly warned: readonly string[];
 }
 
@@ -34,7 +34,7 @@ const TEXT: Outcome = { ...NOTHING, text: true };
 
 let provider: AlicloudProvider;
 let folder: TerraformFolder;
-/** What Terraform said to the first deploy. */
+/** Terraform's output from the first deploy. */
 let first: string;
 /** Called while a machine is stopped for a change. */
 let whileStopped: () => void;
@@ -58,7 +58,7 @@ afterAll(() => {
   provider.stop();
 });
 
-/** Writes the stack `prod` with single settings changed. */
+/** Writes the stack `prod` with the given settings overridden. */
 function write(changes: object): void {
   const settings = parseSettings('test', {
     ...FILE,
@@ -96,7 +96,7 @@ async function planned(changes: object): Promise<Outcome> {
   };
 }
 
-/** The strings in which a resource shows machines and their services. */
+/** The triggers of a resource that describe machines and their services, as JSON. */
 function textsOf(resource: unknown): string {
   const { triggers_replace: triggers } = Object(resource) as { triggers_replace?: unknown };
   const { services, machines } = Object(triggers) as Record<string, unknown>;
@@ -140,7 +140,7 @@ function addressOf(name: string): string {
   return `alicloud_instance.${address ?? ''}`;
 }
 
-/** What stands in the first column of the page's table, row by row. */
+/** The first column of the table in docs/alicloud.md, one entry per row. */
 function rows(): string[] {
   const section = /\n## What a change does[^]*?(?=\n##)/.exec(PAGE)?.[0] ?? '';
   return [...section.matchAll(/^\| (`.*?|[a-z].*?) *\|/gm)].map(([, cell = '']) => cell).slice(1);
@@ -150,7 +150,7 @@ function rolled(...names: readonly (keyof typeof ROLLED_SETTINGS)[]): object {
   return Object.fromEntries(names.map((name) => [name, ROLLED_SETTINGS[name]]));
 }
 
-/** Each row of the table with settings that are changed so, and what the plan then does. */
+/** Each row of the table, with an example of that settings change and the expected plan. */
 const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome])[] = [
   [
     '`hosts` raised, `zones` appended',
@@ -160,7 +160,7 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
       made: ['ecs_disk', 'ecs_disk_attachment', 'instance', 'slb_server_group_server_attachment', 'vswitch'],
     },
   ],
-  // That each of them is in the text: test/stacks/growth.test.ts. What a roll-out then does: test/e2e/ecs/changes.ts.
+  // test/stacks/growth.test.ts checks that each of these settings shows in the diff.
   ['`queues`, `quorumQueues`, passwords', rolled('queues', 'quorumQueues'), TEXT],
   [
     '`memoryMiB`, `heartbeatSeconds`, `openFiles`, `images`, `registry`, `insecureRegistries`',
@@ -174,7 +174,7 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
   ],
   ['`systemUpdates`', { systemUpdates: '2026-12' }, TEXT],
   ['`image`', rolled('image'), TEXT],
-  // Another system comes with another image.
+  // Changing the operating system also requires another machine image.
   ['`registryUser`, `docker`, `os`', rolled('registryUser', 'docker', 'os', 'image'), TEXT],
   ['`kmsKey`', { kmsKey: 'key-hzz1' }, TEXT],
   ['`dataDiskGiB`', { dataDiskGiB: 200 }, { ...NOTHING, updated: ['ecs_disk'] }],
@@ -195,7 +195,7 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
   ],
 ];
 
-/** Rows that tests of their own show, here and in alicloud-protection.test.ts. */
+/** Rows that have their own tests, here and in alicloud-protection.test.ts. */
 const OTHERS = ['`cidr`, `zoneSpread`, reordered `zones` or groups', '`hosts` lowered', '`frontEnd`'];
 
 describe('the table of changes', () => {

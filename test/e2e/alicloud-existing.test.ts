@@ -22,7 +22,7 @@ import { broker, platformIn } from '../alicloud/ecs-fixture';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
 
-/** Text that Terraform would evaluate, or stumble over. */
+/** A string that Terraform would evaluate or fail to parse unless it is escaped. */
 const TEXT = 'costs ${price} and %{ if } "so" \\n';
 
 const OLD_BROKER = '10.7.0.200';
@@ -34,7 +34,7 @@ interface Settings {
 }
 
 let provider: AlicloudProvider;
-/** The stack of somebody else, which has the network. */
+/** Another team's stack, which owns the network. */
 const theirs = new TerraformFolder();
 const folder = new TerraformFolder();
 let vswitches: readonly [ExistingVswitch, ExistingVswitch, ExistingVswitch];
@@ -92,7 +92,9 @@ afterAll(() => {
   provider.stop();
 });
 
-/** Three brokers with TLS only behind a load balancer, in the network that exists. Nothing protects them. */
+/**
+ * Writes three TLS-only brokers behind a load balancer in the existing network, without deletion protection.
+ */
 function write({ inOffice = false, instance = {}, balancer = {} }: Settings): void {
   const stack = newStack('ours');
   const [first, ...others] = vswitches;
@@ -128,7 +130,7 @@ function write({ inOffice = false, instance = {}, balancer = {} }: Settings): vo
   folder.write(resourcesAlone(stack));
 }
 
-/** Applies, and returns Terraform's output on one line. The journal then has this apply alone. */
+/** Applies, and returns Terraform's output on one line. Afterwards the journal contains only this apply. */
 async function apply(settings: Settings, ...options: readonly string[]): Promise<string> {
   write(settings);
   provider.journal.length = 0;

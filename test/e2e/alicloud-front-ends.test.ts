@@ -28,7 +28,7 @@ interface Size {
 
 let provider: AlicloudProvider;
 let folder: TerraformFolder;
-/** Called after each operation of the cloud. */
+/** Called after each operation of the simulated cloud. */
 let look: () => void;
 
 beforeEach(async () => {
@@ -46,7 +46,7 @@ afterEach(() => {
   provider.stop();
 });
 
-/** Everything that can stand in front of brokers, in one stack. */
+/** Synthesises one stack with every kind of front end for brokers. */
 function synthesised({ zones, nodes: count, clients = '10.2.0.0/16' }: Size): object {
   const stack = new TerraformStack(new App(), 'brokers');
   new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
@@ -104,7 +104,7 @@ async function apply(size: Size): Promise<void> {
   expect(result.code, result.output).toBe(0);
 }
 
-/** What was done to resources of one type, in the order in which it ended. */
+/** The operations on resources of one type, in the order in which they finished. */
 function done(type: string): string[] {
   return provider.journal.filter((entry) => entry.type === type).map(({ operation }) => operation);
 }

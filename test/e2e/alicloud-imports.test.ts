@@ -86,7 +86,7 @@ describe('the import blocks of a lost state', () => {
     writeFileSync(path('imports.tf'), filledIn(importBlocks(resourcesIn(folder.directory)), state));
     provider.journal.length = 0;
     await apply();
-    // An update only writes the arguments into the state that the provider does not read.
+    // Updates are harmless here: they only store arguments in the state that the provider does not read back.
     const disturbing = provider.journal.filter(
       ({ operation, interruption }) => operation !== 'update' || interruption !== undefined,
     );

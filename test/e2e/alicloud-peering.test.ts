@@ -53,7 +53,7 @@ it('two sites of two regions are connected and let each other in, settle, and go
   const letIn = provider
     .resources('alicloud_security_group_rule')
     .filter(({ values }) => values['port_range'] === '5672/5672')
-    // Those of members name a security group.
+    // Rules between cluster members name a security group instead of a CIDR block, and are skipped.
     .flatMap(({ values: { cidr_ip: network } }) =>
       typeof network === 'string' && network !== '' ? [network] : [],
     );

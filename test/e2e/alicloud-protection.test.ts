@@ -17,7 +17,7 @@ const GUARD = 'terraform_data.deletionProtection';
 
 let provider: AlicloudProvider;
 let folder: TerraformFolder;
-/** Types of resources that the cloud does not make now. */
+/** Resource types whose operations currently fail in the simulated cloud. */
 let failing: RegExp | undefined;
 
 beforeEach(async () => {
@@ -46,7 +46,7 @@ async function apply(configuration: object, ...options: readonly string[]): Prom
   expect(result.code, result.output).toBe(0);
 }
 
-/** The configuration with the guard under the name that it had in earlier releases. */
+/** The configuration with the deletion protection resource under the name that it had in earlier releases. */
 function previously(configuration: object): object {
   const { resource, ...rest } = configuration as { resource: Record<string, Record<string, object>> };
   const { deletionProtection = {}, ...others } = resource['terraform_data'] ?? {};
@@ -67,7 +67,7 @@ function idsOf(name: string): string[] {
     .flatMap(({ instances }) => instances.map(({ attributes }) => attributes.id));
 }
 
-/** What Terraform says of a change that it does not make. Nothing is touched. */
+/** Expects the apply to fail without touching any resource, and returns Terraform's output. */
 async function rejection(configuration: object, ...options: readonly string[]): Promise<string> {
   provider.journal.length = 0;
   folder.write(configuration);
@@ -77,14 +77,17 @@ async function rejection(configuration: object, ...options: readonly string[]): 
   return result.output.replace(/[\s│]+/g, ' ');
 }
 
-/** Types and operations of what was done, in the order in which it ended, without what surrounds the load balancers. */
+/**
+ * The operations on the load balancers themselves (not on listeners or server groups), in the order in which
+ * they finished.
+ */
 function balancersDone(): string[] {
   return provider.journal
     .filter(({ type }) => type.endsWith('_load_balancer'))
     .map(({ operation, type }) => `${operation} ${type}`);
 }
 
-/** Address of the one resource of `type` whose address has `part`. */
+/** Address of the first resource of `type` whose name contains `part`. */
 function addressOf(type: string, part: string): string {
   const { resources } = JSON.parse(folder.state()) as { resources: { type: string; name: string }[] };
   const found = resources.find((resource) => resource.type === type && resource.name.includes(part));
@@ -125,7 +128,8 @@ describe('deletion protection', () => {
       const told = await rejection(prod(), `-replace=${address}`);
       expect(told).toContain(`${address} has lifecycle.prevent_destroy set`);
     }
-    // Both at once would take the disk first, and then be rejected by the cloud.
+    // Removing hosts and turning off the protection in one deploy must be rejected: it would detach the disk
+    // first, and the cloud would then reject deleting the machine.
     expect(await rejection(prod({ nodes: 1, deletionProtection: false }))).toContain(
       'prod-rabbitmq-2 (machine)',
     );

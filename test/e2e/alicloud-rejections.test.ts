@@ -16,7 +16,7 @@ afterEach(() => {
   provider.stop();
 });
 
-/** What Terraform says of a configuration that it does not take. */
+/** Expects validation to fail, and returns Terraform's output. */
 async function rejection(configuration: object): Promise<string> {
   folder.write(configuration);
   const result = await folder.validate(provider.environment);
@@ -31,7 +31,7 @@ describe('a configuration is rejected', () => {
   test('when it sets two attributes that exclude each other', async () => {
     const group = '${alicloud_security_group.brokers.id}';
     expect(await rejection(rule({ source_security_group_id: 'sg-1' }))).toContain('conflicts with cidr_ip');
-    // An id that is not known yet excludes the other no less.
+    // The conflict is also detected when the id is not known until apply.
     expect(await rejection(rule({ source_security_group_id: group }))).toContain('conflicts with cidr_ip');
   });
 

@@ -22,7 +22,7 @@ afterEach(() => {
   provider.stop();
 });
 
-/** A RabbitMQ cluster behind a pair of proxies, as the library synthesises it. */
+/** A RabbitMQ cluster behind an HAProxy pair, as the library synthesises it. */
 function synthesised(nodes: number): object {
   const stack = new TerraformStack(new App(), 'brokers');
   new ProviderBlock(stack, 'provider', { region: 'cn-hangzhou' });
@@ -69,7 +69,7 @@ describe('Kafka on ECS', () => {
     expect(applied.code, applied.output).toBe(0);
     const name = provider.resources('alicloud_nlb_load_balancer')[0]?.values['dns_name'] as string;
     expect(applied.output).toContain(`bootstrap_servers = "${name}:19091,${name}:19092,${name}:19093"`);
-    // The roll-out keeps the files that it delivers as text.
+    // The state contains the text of the files that the roll-out delivers.
     const told = new Set(folder.state().match(/(?<=FORWARDED:\/\/)[a-z][\w.-]+:\d+/g));
     expect([...told].sort()).toEqual([19_091, 19_092, 19_093].map((port) => `${name}:${port}`));
     const second = await folder.plan(provider.environment);

@@ -1,4 +1,5 @@
-// The app of end-to-end tests. Its argument names a stack of `apps`, which gets the content of `settings.json`.
+// The app for end-to-end tests. Its argument names a stack in `apps`, which receives the contents of
+// `settings.json`.
 import { App } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { declare as local } from './apps/local';

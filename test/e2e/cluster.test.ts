@@ -107,7 +107,8 @@ describe('a three-node cluster behind a proxy pair', () => {
     const connection = await reset();
     const leader = (await local.queue('orders')).leader.replace('rabbit@', '');
     const proxy = await local.holder();
-    // It dies with the leader's node, and never says what it did with the messages that it has.
+    // This consumer's connection dies with the leader's node, and it never acknowledges the messages it
+    // holds.
     const busy = connect({ ...outputs, amqp_endpoint: `${await addressOf(leader)}:5672` });
     const held = hold(busy, 'orders', 100);
     const published = await publish(
@@ -206,7 +207,7 @@ describe('a configuration that brokers do not take', () => {
       '/etc/rabbitmq/conf.d/zz-90-user.conf',
     );
     expect(conf).not.toContain('consle');
-    // The next deploy takes it back.
+    // The next deploy reverts the bad line.
     deployment.change({ userLines: undefined as never });
   });
 });
@@ -272,7 +273,7 @@ describe('a cluster whose nodes were all stopped', () => {
     const channel = await connection.acquire();
     const message = { routingKey: 'unconfirmed', durable: true };
     for (let id = 0; id < MESSAGES; id++) await channel.basicPublish(message, { id });
-    // The queue may be on another node, which counts some later than it answers.
+    // The queue may be on another node, where some messages are counted only after it has replied.
     await eventually('the queue has all messages', 20, async () => {
       const { messageCount } = await channel.queueDeclare({ queue: 'unconfirmed', passive: true });
       return messageCount === MESSAGES ? true : undefined;

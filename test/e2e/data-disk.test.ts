@@ -26,7 +26,7 @@ beforeAll(async () => {
     }),
   });
   await machine.waitForCloudInit(90);
-  // Links by label come when a test says so.
+  // The links in /dev/disk/by-label are created only when a test asks for them.
   await machine.must('systemctl stop simulator-labels.path');
 });
 
@@ -40,12 +40,12 @@ afterEach(async () => {
   await machine.must('wipefs --all --quiet /dev/vd? 2> /dev/null || :; rm -f /dev/disk/by-label/*');
 });
 
-/** A blank disk that is attached to the machine, and its device there. */
+/** Attaches a blank disk to the machine, and returns its device path. */
 async function attached(id: string): Promise<string> {
   return machine.attach(await DataDisk.create(network, id, 16));
 }
 
-/** Runs the script as that of a machine whose own disk has the serial number `serial`. */
+/** Runs the data disk script, configured for a disk with the serial number `serial`. */
 async function mountData(serial: string, timeoutSeconds = 1): Promise<CommandResult> {
   const settings = `DISK_SERIAL='${serial}'\nDISK_TIMEOUT_SECONDS='${timeoutSeconds}'\n`;
   await machine.put({ '/opt/brokers/host/settings': settings });
@@ -131,7 +131,8 @@ describe('the disk of the data', () => {
   it('that grows is detected within a minute, and a failure to grow its file system is reported', async () => {
     const disk = await DataDisk.create(network, 'bp1grown', 16);
     const device = await machine.attach(disk);
-    // The timer of the tests before may have met a disk that they took away.
+    // Read the journal only from now on: the timer may have logged errors about disks that earlier tests
+    // removed.
     const begin = await machine.must('date +%s.%N');
     const told = `journalctl --quiet --no-pager --output=cat --since=@${begin} --unit=brokers-data-grow.service`;
     expect(await mountData('bp1grown')).toMatchObject({ code: 0, output: '' });
@@ -141,7 +142,8 @@ describe('the disk of the data', () => {
 
     await disk.grow(64);
     expect(await machine.must(`blockdev --getsize64 ${device}`)).toBe(String(64 * 2 ** 20));
-    // The kernel grows none for a machine without CAP_SYS_RESOURCE, which is kept back from these here; the cloud's have it.
+    // Growing a mounted file system needs CAP_SYS_RESOURCE. Real cloud machines have it, but simulated ones
+    // do not, so the resize fails here.
     const lines = await eventually(
       'the timer has run',
       90,

@@ -6,15 +6,17 @@ import { CommandResult, must, run } from '../../scripts/command';
 
 const PREFIX = 'e2e-demo-';
 const LEFT_OUT = ['node_modules', '.setup', '.git', 'cdktf.out', 'coverage'];
-/** Of what set-up made: images and provider, so that only the demo itself is run. */
+/** The images and the provider that are copied from the setup, so that the test runs only the demo itself. */
 const SET_UP = ['images.json', 'providers', 'provider-in-use'];
 const folder = mkdtempSync(join(tmpdir(), 'demo-'));
 
-/** A copy of the checkout whose hosts and network have names of their own, beside a demo that somebody looks at. */
+/**
+ * Copies the checkout and renames its hosts and network, so that the test can run next to a user's own demo.
+ */
 function copyCheckout(): void {
   cpSync(ROOT, folder, {
     recursive: true,
-    // Compiled files stay younger than their sources.
+    // Keeps the compiled files newer than their sources.
     preserveTimestamps: true,
     filter: (path) => !LEFT_OUT.includes(basename(path)) && !/^terraform\..*tfstate/.test(basename(path)),
   });
@@ -40,7 +42,10 @@ function replace(file: string, from: string, to: string): void {
   writeFileSync(path, text.replace(from, to));
 }
 
-/** Ignores what the test set-up has found. Terraform's provider cache does not support concurrent use. */
+/**
+ * An environment without the variables of the test setup. The provider cache is off, because it does not
+ * support concurrent use.
+ */
 const newcomer = {
   ...process.env,
   TF_CLI_CONFIG_FILE: undefined,
@@ -72,7 +77,7 @@ describe('npm run demo', () => {
 
   beforeAll(async () => {
     copyCheckout();
-    // Takes away what a run that was killed has left.
+    // Removes what a killed earlier run may have left behind.
     await demo('--down');
     first = await demo();
     containers = await must('docker', 'ps', '--quiet', '--no-trunc', '--filter', `name=${PREFIX}`);

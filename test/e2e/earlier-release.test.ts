@@ -7,7 +7,7 @@ import { connect, drain, publish } from './support/traffic';
 import { containers } from './support/containers';
 import { frugalImages } from './support/test-images';
 
-/** The first one whose containers are made by the agent. */
+/** The first commit in which the agent creates the containers. */
 const COMMIT = 'cba69cf';
 /** Declared without a type, as frameworks do. */
 const OWN_QUEUE = { queue: 'own', durable: true };

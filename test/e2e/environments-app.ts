@@ -1,4 +1,7 @@
-/** The environments of this folder without the stacks on Docker, whose synthesis takes most of the time. */
+/**
+ * An app with the environments of the current folder only. It leaves out the Docker stacks, which take most
+ * of the synth time.
+ */
 import { App } from 'cdktf';
 import { restoreCutOffStates } from '../../lib/environments/cut-off-state';
 import { readEnvironments } from '../../lib/environments/environments';

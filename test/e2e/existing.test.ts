@@ -16,7 +16,7 @@ const NAME = 'e2e-existing-broker';
 const SUBNET = '172.27.20.0/24';
 /** Only the second node runs. */
 const [GONE, ADDRESS] = ['172.27.20.11', '172.27.20.12'];
-/** Everything that URLs, JSON, Terraform and shells treat in a special way. */
+/** Names and passwords with all the characters that are special in URLs, JSON, Terraform and shells. */
 const VHOST = 'shop/%2F "ü" ${x}';
 const QUEUE = 'orders?#/\\ %{y}';
 const PASSWORD = 'p@ss:w/o\\rd "ü€" $& ${x} @@secret-json:user-generated@@';
@@ -72,7 +72,7 @@ describe('a broker that something else runs', () => {
     return connection;
   }
 
-  /** Runs the agent as Terraform does, but without the time that Terraform takes. */
+  /** Calls the agent directly, as Terraform would, to save the time of a Terraform run. */
   function declareNow(definitions: object, changes: Partial<ManagementRequest> = {}): Promise<void> {
     const request = {
       name: 'managed',

@@ -9,7 +9,7 @@ const SUBNET = '172.30.27.0/24';
 const deployment = new Deployment({ prefix: PREFIX, subnet: SUBNET });
 const project = new EmptyProject();
 
-/** The README's application with one broker, and names and addresses of its own. */
+/** The README's application, with one broker and with names and addresses that are unique to this test. */
 function application(): string {
   return readmeProgramIn(SUBNET)
     .replace("'orders'", `'${PREFIX}-orders'`)
@@ -23,7 +23,7 @@ afterAll(async () => {
   project.remove();
 });
 
-// The same from a tarball: test/package/package.test.ts.
+// test/package/package.test.ts tests installing from a tarball.
 describe('a project that installs the package from a git URL', () => {
   beforeAll(async () => {
     await project.installFromGit();

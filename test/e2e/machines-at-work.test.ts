@@ -29,7 +29,7 @@ const reached = new AgentMachine(new Assistant(instanceApi()), 'kafka-4', 'i-4')
 beforeAll(async () => {
   network = await MachineNetwork.create('e2e-cloud-at-work', '172.31.60.0/24');
   const files = Object.entries({
-    // A roll-out has yet to bring the unit of the controller.
+    // The controller is listed, but no roll-out has installed its unit yet.
     '/opt/brokers/host/settings': "SERVICE='controller.service broker.service'\n",
     '/etc/systemd/system/broker.service': UNIT,
   }).map(([path, content]) => ({ path, permissions: '0644', content }));

@@ -3,7 +3,7 @@ import { EcsProd } from './ecs/prod';
 import { BROKERS } from './support/prod-settings';
 import { connect, drain, publish } from './support/traffic';
 
-/** `base64` of the cloud's limit is larger: this is what an instance gets after decoding. */
+/** The cloud's limit on user data, after Base64 decoding. The encoded form may be larger. */
 const MOST_BYTES = 16 * 1024;
 const MESSAGES = 100;
 
@@ -17,7 +17,7 @@ afterAll(async () => {
   await prod.remove();
 });
 
-// ecs.test.ts goes on from here, with faults and repairs.
+// ecs/rabbitmq.test.ts continues from here, with faults and repairs.
 describe('an environment', () => {
   it('is healthy when its deploy ends, and has no changes after it', async () => {
     const { environments, instances } = prod;

@@ -11,7 +11,7 @@ import { POLICIES } from './support/scan/policies';
 
 const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
 const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived'];
-/** What the settings can add to a stack. */
+/** Optional settings that add resources to a stack. */
 const MORE = {
   natGateway: true,
   operators: ['10.9.0.0/16'],
@@ -24,10 +24,13 @@ const MORE = {
   registryUser: 'puller',
   queues: ['orders'],
 };
-/** Rules of checkov itself that know a resource of ours. */
+/** The built-in checkov rules that apply to a resource of these stacks. */
 const OWN_RULES = ['CKV_ALI_2', 'CKV_ALI_3'];
 
-/** Without what is about Terraform and its state alone, which checkov 3.3 cannot read in JSON. */
+/**
+ * Synthesises `prod` without `required_version`, `removed` and `moved`, which checkov 3.3 cannot read in
+ * JSON.
+ */
 function prod(changes: object): string {
   const settings = parseSettings('test', { ...FILE, ...changes });
   const synthesised = JSON.parse(Testing.synth(new ProdStack(new App(), 'prod', settings), true)) as {
@@ -37,7 +40,7 @@ function prod(changes: object): string {
   return JSON.stringify({ ...synthesised, terraform, removed: undefined, moved: undefined }, undefined, 2);
 }
 
-/** A stack with one resource for each rule that breaks it. */
+/** A stack that has, for each rule, one resource that violates it. */
 function wrong(): string {
   const resource: Record<string, Record<string, object>> = {};
   for (const { id, violation } of POLICIES) {

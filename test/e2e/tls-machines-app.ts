@@ -3,14 +3,14 @@ import { readFileSync } from 'node:fs';
 import { Images, Peer, RabbitMqCluster, Secret } from '../../lib';
 import * as alicloud from '../../lib/alicloud';
 
-/** What a test varies of it. */
+/** Settings that a test varies. */
 export interface TlsMachinesSettings {
   readonly cidr: string;
   /** Address of the load balancer, which the certificate names. */
   readonly address: string;
   readonly registry: string;
   readonly image: string;
-  /** Version of the pair in KMS. */
+  /** Version of the KMS secret with the certificate and key. */
   readonly versionId: string;
 }
 

@@ -24,7 +24,7 @@ function viewOf({ declare }: RuleCases): ClusterView {
   return clusterViews(groups.map(({ metrics }) => metrics()))[0] as ClusterView;
 }
 
-/** Leaves out the rules of other alerts, which would only take time. */
+/** Keeps only the rules that one alert needs, which makes the tests faster. */
 function groupFor(group: RuleGroup, name: string): RuleGroup {
   const rules = group.rules.filter((rule) =>
     'alert' in rule ? rule.alert === name : rule.record === OBSERVED || rule.labels['alert'] === name,
@@ -70,14 +70,14 @@ describe.each(NAMES)('the rules of %s', (name) => {
       const [first] = [cases].flat();
       if (rule === undefined || first === undefined) throw new Error(`${alert} has no rule, or no case`);
       const rule_files = [save(`${alert}.json`, { groups: [own] })];
-      // Each evaluation takes time, and only the count of a flapping condition depends on the real interval.
+      // Longer intervals make the tests faster. Only the flapping test depends on the real interval.
       return [
         { evaluation_interval: '10s', tests: [cases].flat().flatMap((each) => plainTests(rule, each)) },
         { evaluation_interval: '30s', tests: [vanishingTest(rule, first)] },
         { evaluation_interval: group.interval, tests: [flappingTest(rule, first)] },
       ].map((file, index) => save(`${alert}.${index}.json`, { rule_files, ...file }));
     });
-    // The expressions of panels are parsed along.
+    // The dashboard panels' expressions are parsed too, as recording rules.
     const panels = view.rows.flatMap((row) => row.panels).flatMap(({ queries }) => queries);
     const records = panels.map(({ expression }, index) => ({ record: `panel_${index}`, expr: expression }));
     for (const words of [

@@ -12,7 +12,7 @@ import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 const HOST = 'broker-1';
 const VERSION = RabbitMqVersion.of(engineImages().rabbitmqVersion);
 
-/** What is declared, for an administrator with the password `test` in place of its marker. */
+/** Renders the declared definitions, with the password `test` in place of the administrator's placeholder. */
 function definitions(declare: (builder: DefinitionsBuilder) => void): string {
   const builder = new DefinitionsBuilder(VERSION, { nodes: 3, plugins: ['rabbitmq_shovel'] });
   declare(builder);
@@ -22,7 +22,7 @@ function definitions(declare: (builder: DefinitionsBuilder) => void): string {
   return text.replaceAll('@@secret-json:password@@', 'test');
 }
 
-// Each of these lines alone moves, closes or changes what a client of the management API needs.
+// Each of the extra lines below would, on its own, break a script that relied on the management API.
 describe('a broker whose management API is elsewhere, and lets nobody in', () => {
   let broker: Broker;
 
@@ -54,7 +54,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
   });
   afterAll(() => broker.remove());
 
-  /** Delivers `text` and has it read. */
+  /** Copies `text` into the broker as its definitions file, and runs the reload script. */
   async function reload(text: string): Promise<{ readonly code: number; readonly stderr: string }> {
     broker.copy({ [DEFINITIONS_PATH]: text });
     return broker.exec('bash', '/opt/brokers/bin/rabbitmq-reload');
@@ -90,7 +90,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     expect(await login('test')).toBe('ok');
     expect(await reload(declared.replace('"test"', '"new"'))).toMatchObject({ code: 0 });
     expect([await login('test'), await login('new')]).toEqual(['refused', 'ok']);
-    // Nothing on a node logs in with it.
+    // The readiness check still passes, because nothing on a node logs in with this password.
     expect(await broker.exec('/opt/brokers/bin/rabbitmq-ready')).toMatchObject({ code: 0, stderr: '' });
     expect(await reload(declared)).toMatchObject({ code: 0 });
   });

@@ -41,7 +41,7 @@ function ofYears(years: readonly [number, number]): Given {
   return pair;
 }
 
-/** Delivers a pair that no synth has seen below `root`. */
+/** Delivers a certificate and key below `root`, without the checks at synth time. */
 async function deliver({ cert, key, ...served }: Given, root = ''): Promise<void> {
   const secrets = { certificate: Secret.fromKms('certificate'), key: Secret.fromKms('key') };
   const pair = { option: 'tls', path: PATH, onChange: 'reload', ports: [], ...secrets, ...served } as const;
@@ -61,7 +61,7 @@ async function shell(script: string): Promise<string> {
   return `${output.trim()}${code === 0 ? '' : ' (fails)'}`;
 }
 
-/** Puts a pair into service unchecked, as a release without this check has. */
+/** Installs a certificate and key without checking them, as releases before this check did. */
 async function serve(given: Given): Promise<void> {
   await deliver(given);
   expect(
@@ -69,7 +69,7 @@ async function serve(given: Given): Promise<void> {
   ).toBe('');
 }
 
-/** Resolves to what a deploy of `given` would say. */
+/** Resolves to what the check would print in a deploy of `given`. */
 async function checked(given: Given): Promise<string> {
   await deliver(given, '/staged');
   const bin = '/staged/opt/brokers/bin';

@@ -13,7 +13,7 @@ import { frugalImages } from '../e2e/support/test-images';
 const BIN = '/opt/brokers/bin';
 const CHECKED = '/tmp/checked';
 
-/** No broker runs in the container: the script needs none. */
+/** No broker runs in the container, because the script does not need one. */
 describe('community plugins on a node', () => {
   const version = RabbitMqVersion.V4_3;
   const name = `e2e-plug-check-${process.pid}`;

@@ -17,7 +17,7 @@ const OWN_LINES = '/etc/rabbitmq/conf.d/zz-10-cdktf-brokers.conf';
 const USER_LINES = '/etc/rabbitmq/conf.d/zz-90-user.conf';
 const ADVANCED = '/etc/rabbitmq/advanced.config';
 
-/** No broker runs in the container: the check needs none. */
+/** No broker runs in the container, because the check does not need one. */
 describe.each([
   { version: RabbitMqVersion.V4_3, provide: () => Promise.resolve(engineImages().rabbitmq) },
   { version: RabbitMqVersion.V3_10, provide: () => provideSeries('3.10') },
@@ -33,9 +33,9 @@ describe.each([
       memoryMiB: 1024,
     }).map(({ path, text }) => [path, text] as const),
   );
-  // As a delivery brings it: it is not in its place yet.
+  // A file that is delivered with the configuration, but is not installed yet.
   const brought = { [DEFINITIONS_PATH]: '{}\n' };
-  /** Where the image has Erlang. */
+  /** Path of `erl` in the image. */
   let erl: string;
 
   async function put(files: Readonly<Record<string, string>>): Promise<void> {
@@ -51,7 +51,7 @@ describe.each([
     }
   }
 
-  /** What the check says of the files that a node has, with `changed` in the place of some. */
+  /** Runs the check on a node's files, with `changed` overriding some of them. */
   async function check(
     changed: Readonly<Record<string, string>>,
     declared = version.line,

@@ -7,14 +7,14 @@ const MACHINE = 'cdktf-brokers-simulator/machine:trixie';
 /** A mirror within the container itself. */
 const MIRROR: DockerSource = { kind: 'mirror', url: 'http://127.0.0.1:8000' };
 
-/** In the container, with the script as standard input of a shell. */
+/** Runs a shell script in the container. It must succeed. */
 async function shell(script: string): Promise<string> {
   const { code, stdout, output } = await run('docker', ['exec', NAME, 'sh', '-euc', script]);
   if (code !== 0) throw new Error(`${script} failed:\n${output}`);
   return stdout.trim();
 }
 
-/** Two keys, and a repository of Docker's packages, without anything in them, for each that signs it. */
+/** Creates two keys and a repository of stub Docker packages, with a signature by each key. */
 const MAKE_MIRROR = `
   mkdir -p /mirror/debian /signed && cd /signed
   export GNUPGHOME=/keys
@@ -42,7 +42,10 @@ const MAKE_MIRROR = `
   done
   gpg --with-colons --list-keys docker@example.test | awk -F: '$1 == "fpr" { print $10; exit }'`;
 
-/** Lets the repository be signed by `who`, and installs from it. Docker's own key cannot sign a test's packages. */
+/**
+ * Installs from the repository as signed by `who`. The script trusts `fingerprint` instead of Docker's real
+ * key, which cannot sign test packages.
+ */
 async function install(
   who: 'docker' | 'stranger',
   fingerprint: string,
@@ -67,7 +70,7 @@ describe('the installation of Docker from a mirror', () => {
     );
     fingerprint = await shell(MAKE_MIRROR);
     await must('docker', 'exec', '--detach', NAME, 'python3', '-m', 'http.server', '--directory', '/mirror');
-    // The distribution's own packages are not what this is about.
+    // Remove the distribution's own package sources, which are not under test.
     await shell('rm -f /etc/apt/sources.list.d/* && : >/etc/apt/sources.list');
   });
 

@@ -113,7 +113,7 @@ describe('files of a service that runs', () => {
       scripts: { asks: '#!/bin/sh\necho asked\n' },
     };
     await rolledOut(quiet);
-    // Also where something else is still to be taken notice of.
+    // This also holds while another change is still waiting to be applied.
     await declared({ ...quiet, files: { ...quiet.files, ...conf('second') } }).put();
     const changed: Declared = {
       files: { ...conf('first'), '/etc/brokers/cluster': { text: 'a\nb\n', effect: 'none' } },
@@ -148,7 +148,7 @@ describe('files of a service that runs', () => {
     expect(await content('/etc/brokers/secrets/word')).toBeUndefined();
     const left = await run('docker', ['exec', NAME, 'ls', '/etc/brokers/staged', '/run/brokers/staged']);
     expect(left.stdout).toBe('');
-    // A machine fetches this secret itself, so no request has it.
+    // A machine fetches this secret itself, so it is not part of any request.
     await inside('sh', '-c', 'mkdir -p /etc/brokers/secrets; printf fetched >/etc/brokers/secrets/from-kms');
     await expect(declared(of('@@secret:from-kms@@')).check()).resolves.toBe('');
     expect(await content('/tmp/checked')).toMatch(/\nfetched$/);
@@ -384,7 +384,7 @@ describe('several services of a host', () => {
     for (const service of ['app', 'other'])
       expect(await declared(both, service).inspect()).toMatchObject({ presence: 'down' });
     await declared(both, 'app').replace();
-    // As after a deploy that was killed here.
+    // The state after a deploy that was killed at this point.
     expect(await declared(both, 'other').inspect()).toMatchObject({ presence: 'down' });
     expect(await declared(both, 'app').inspect()).toMatchObject({ presence: 'running', current: true });
   });

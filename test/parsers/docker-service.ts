@@ -13,10 +13,10 @@ import { FIRST_ALERT } from '../../lib/proxy/proxy-service';
 
 export const NAME = `e2e-service-${process.pid}`;
 const ADDRESS = '172.31.82.2';
-/** Of which no test needs the software. */
+/** Any image will do, because no test needs its software. */
 export const { proxy: IMAGE } = engineImages();
 
-/** The first process of a container, as short as it can be. */
+/** A minimal entry point for the containers. */
 const START = [
   '#!/bin/sh',
   'set -e',
@@ -39,11 +39,11 @@ export interface DeclaredFile {
   readonly effect: 'none' | 'reload' | 'restart';
 }
 
-/** What is declared of a service, where it differs from the first one. */
+/** The declaration of a service. Anything omitted has the default of these tests. */
 export interface Declared {
   readonly files?: Readonly<Record<string, DeclaredFile>>;
   readonly scripts?: Readonly<Record<string, string>>;
-  /** Values and what a change of them asks for. */
+  /** The value of each secret, and the action that a change of it requires. */
   readonly secrets?: Readonly<
     Record<string, { readonly value: string; readonly effect: DeclaredSecret['onChange'] }>
   >;
@@ -58,7 +58,7 @@ export const conf = (text: string): Readonly<Record<string, DeclaredFile>> => ({
   '/etc/app.conf': { text: `${text}\n`, effect: 'reload' },
 });
 
-/** The service as one run of the agent has it, which knows nothing of an earlier one. */
+/** Returns the service as a new run of the agent sees it, with no knowledge of earlier runs. */
 export function declared(what: Declared = {}, name = 'app'): DockerService {
   const request = requestOf(what);
   const [host] = request.hosts;
@@ -67,7 +67,7 @@ export function declared(what: Declared = {}, name = 'app'): DockerService {
   return new DockerService(new DockerCommand(), request, host, service, new SerialQueue());
 }
 
-/** Makes what is declared, and waits until its files are in place. */
+/** Creates the declared containers, and waits until their files are in place. */
 export async function started(what: Declared = {}): Promise<void> {
   await createMissing(new DockerCommand(), requestOf(what));
   for (const name of what.services ?? ['app']) await declared(what, name).inspect();
@@ -96,13 +96,13 @@ export function inside(...command: readonly string[]): Promise<string> {
   return must('docker', 'exec', NAME, ...command);
 }
 
-/** What a file of the container has; undefined where there is none. */
+/** Returns the contents of a file in the container, or `undefined` if it does not exist. */
 export async function content(path: string): Promise<string | undefined> {
   const { code, stdout } = await run('docker', ['exec', NAME, 'cat', path]);
   return code === 0 ? stdout.trim() : undefined;
 }
 
-/** Makes the network that all containers are in, until `removeAll`. */
+/** Creates the network for all containers. `removeNetwork` removes it. */
 export async function createNetwork(): Promise<void> {
   await must('docker', 'network', 'create', '--subnet', '172.31.82.0/28', NAME);
 }
@@ -111,7 +111,7 @@ export async function removeNetwork(): Promise<void> {
   await must('docker', 'network', 'rm', NAME);
 }
 
-/** Removes containers and volumes, those of several services as well. */
+/** Removes the containers and volumes, including those of hosts with several services. */
 export async function removeContainers(): Promise<void> {
   const ids = async (...listing: readonly string[]): Promise<string[]> =>
     (await must('docker', ...listing)).split('\n').filter((id) => id !== '');
@@ -126,7 +126,7 @@ export function inspected(format: string, container = NAME): Promise<string> {
   return must('docker', 'inspect', '--format', format, container);
 }
 
-/** Puts `text` into the container. */
+/** Writes `text` to a file in the container. */
 export function write(path: string, text: string): Promise<CommandResult> {
   return new DockerCommand().exec(NAME, ['sh', '-c', `cat >${path}`], { input: text });
 }

@@ -9,7 +9,7 @@ import { until } from './proxy-container';
 const NAME = `e2e-entry-point-${process.pid}`;
 const BIN = '/opt/brokers/bin';
 const { rabbitmq: IMAGE } = engineImages();
-/** As the cluster's own containers have them. */
+/** The same capabilities as a real cluster's containers have. */
 const CAPABILITIES = ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'];
 
 /** Stands in for the broker: prints a last line, and exits as instructed. */
@@ -20,11 +20,11 @@ sleep infinity &
 wait
 exit 7
 `;
-/** What copies the log is late with every line. */
+/** A `sed` that delays every line, to simulate a slow log filter. */
 const SLOW_SED = `#!/bin/bash
 /usr/bin/sed "$@" | while IFS= read -r line; do sleep 0.3; printf '%s\\n' "$line"; done
 `;
-/** Another broker has the store. */
+/** Holds the lock on the store, as another broker would. */
 const HOLD = `#!/bin/bash
 mkdir -p /var/lib/rabbitmq/mnesia
 flock /var/lib/rabbitmq/mnesia/.lock sleep infinity &
@@ -87,7 +87,7 @@ const inspect = (what: string): Promise<string> => must('docker', 'inspect', '--
 const SHOVEL = 'shovel = @@secret-uri:far@@\n';
 const SECRET = { '/etc/brokers/secrets/far': 'hidden\n' };
 
-/** Stops it within its time; returns its exit code. */
+/** Stops the container gracefully, and returns its exit code. */
 async function stop(): Promise<string> {
   await must('docker', 'stop', '--time', '20', NAME);
   return inspect('{{.State.ExitCode}}');

@@ -31,7 +31,7 @@ async function deliver(files: Record<string, string>): Promise<void> {
   }
 }
 
-/** As a platform does once the software has read its files. */
+/** Clears the list of unapplied changes, as a platform does once the software has read its files. */
 const acknowledge = (): Promise<string> => must('docker', 'exec', NAME, 'rm', '-f', '/run/brokers/unapplied');
 const install = (): ReturnType<typeof run> => run('docker', ['exec', NAME, '/opt/brokers/bin/install-files']);
 const read = (path: string): Promise<string> => must('docker', 'exec', NAME, 'cat', path);
@@ -177,7 +177,7 @@ describe('install-files', () => {
       await deliver({
         '/etc/brokers/manifest': MANIFEST.replace('0644 root reload', '0440 rabbitmq reload'),
       });
-      // The file of the test before is not declared any more.
+      // The file from the previous test is no longer declared.
       expect(await changes()).toEqual(['reload /etc/app/plain.conf', 'none /etc/app/uri']);
       const listing = await must('docker', 'exec', NAME, 'stat', '-c', '%U %G %a', '/etc/app/plain.conf');
       expect(listing).toBe('rabbitmq rabbitmq 440');
@@ -218,12 +218,12 @@ describe('install-files', () => {
       expect(await changes()).toEqual(['reload /etc/brokers/secrets/page']);
       expect(await changes()).toEqual([]);
       await deliver({ '/etc/brokers/secrets/page': 'other password', '/etc/brokers/secrets/user-app': 'x' });
-      // The second one counts by the file that it stands in.
+      // The second secret is reported through the file that contains it.
       expect(await changes()).toEqual(['restart /etc/app/secret.json', 'reload /etc/brokers/secrets/page']);
       expect(await must('docker', 'exec', NAME, 'stat', '-c', '%U %a', '/etc/brokers/digests')).toBe(
         'root 600',
       );
-      // Of a container that an earlier version made it is not known what it had.
+      // A container that an earlier version created has no digests, so its previous secrets are unknown.
       await must('docker', 'exec', NAME, 'rm', '/etc/brokers/digests');
       await deliver({ '/etc/brokers/secrets/page': 'third password' });
       expect(await changes()).toEqual([]);

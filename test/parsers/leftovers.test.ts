@@ -13,7 +13,7 @@ const MINE = 'e2e-left-mine';
 const OTHER = 'e2e-left-other';
 const { proxy: image } = engineImages();
 
-/** A network, a volume and a container in both, labelled as a deployment labels them. */
+/** Creates a network, a volume and a container that uses both, with the labels of a deployment. */
 async function create(network: string): Promise<void> {
   const labels = ['--label=cdktf-brokers.stack=left', `--label=cdktf-brokers.network=${network}`];
   await must('docker', 'network', 'create', ...labels, network);
@@ -75,7 +75,7 @@ describe('what the demo leaves', () => {
     const volume = (await resourcesOf({ stack: 'left', network: OTHER })).filter(
       ({ kind }) => kind === 'volume',
     );
-    // A container still has it.
+    // The volume cannot be removed, because a container still uses it.
     expect(volume).toHaveLength(1);
     expect(await removeResources(volume)).toEqual(volume);
   });

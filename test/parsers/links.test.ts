@@ -15,14 +15,14 @@ import { engineImages } from '../../scripts/engine-images';
 import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 
 const HOST = 'solo-1';
-/** Everything that URIs, JSON, Erlang and shells treat in a special way. */
+/** All the characters that are special in URIs, JSON, Erlang and shells. */
 const PASSWORD = 'p@ss:w/o\\rd "ü€😀" %25 \' $ ${x} # ?&=';
 const USER = 'li:nk@ü';
 const VHOST = 'shop/%2F "ü"';
 const BETWEEN_EXCHANGES = `parameters/shovel/%2F/${encodeURIComponent('between exchanges ü')}`;
 const { rabbitmqVersion } = engineImages();
 
-/** Certificates of the broker and of a link, which one CA has signed. */
+/** Certificates of the broker and of a link, both signed by the same CA. */
 type Certificates = Readonly<
   Record<'authority' | 'certificate' | 'key' | 'linkCertificate' | 'linkKey', string>
 >;
@@ -45,7 +45,7 @@ function certificates(): Certificates {
   }
 }
 
-/** A cluster of one node with links of every kind, all to itself over the network. */
+/** Declares a one-node cluster with links of every kind, which all connect back to it over the network. */
 function declare({ authority, linkCertificate }: Certificates): Readonly<Record<string, string>> {
   const s = stack();
   const solo = new RabbitMqCluster(s, 'solo', {
@@ -121,7 +121,7 @@ function declare({ authority, linkCertificate }: Certificates): Readonly<Record<
   return delivered({ stack: s, north: solo, south: solo }, HOST);
 }
 
-/** What `install-files` makes of the placeholders. */
+/** Replaces the secret placeholders, as `install-files` does. */
 function withSecrets(text: string, { linkKey }: Certificates): string {
   const inner = (password: string): string => JSON.stringify(password).slice(1, -1);
   return text
@@ -159,7 +159,8 @@ describe('a real broker with links to itself', () => {
   }
 
   it('runs every shovel, dynamic and static, plain and with TLS', async () => {
-    // It deletes itself after its work: RabbitMQ does not try it again when it starts before the listeners do.
+    // Recreate the shovel with `deleteAfter`: RabbitMQ does not retry such a shovel if it starts before the
+    // listeners do.
     expect((await broker.api('DELETE', BETWEEN_EXCHANGES)).status).toBe(204);
     expect(await broker.importComplaint(definitions)).toBe('');
     await until(

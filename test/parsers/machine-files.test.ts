@@ -61,7 +61,7 @@ describe('cloud-init', () => {
 });
 
 describe('systemd', () => {
-  /** Writes the unit as that of its container's name and starts it. */
+  /** Installs the unit under the name of its container, and starts it. */
   async function start(unit: ContainerUnit): Promise<void> {
     await machine.put({ [`/etc/systemd/system/${unit.name}.service`]: renderContainerUnit(unit) });
     await machine.must(`rm -f /run/called-*; systemctl daemon-reload; systemctl restart ${unit.name}`);
@@ -114,7 +114,7 @@ describe('systemd', () => {
       '\n',
       '\t\r',
     ];
-    // An argument has no NUL, and systemd takes a line with a noncharacter of Unicode for broken.
+    // An argument cannot contain NUL, and systemd rejects a line with a Unicode noncharacter.
     const word = fc
       .string({ unit: 'binary', maxLength: 20 })
       .map((text) => text.replace(/\0|\p{Noncharacter_Code_Point}/gu, ''));

@@ -11,7 +11,7 @@ import { provideImages } from '../e2e/support/test-images';
 const NAME = `e2e-waits-${process.pid}`;
 const TOOLS = 'cdktf-brokers-test/network-tools:trixie';
 const BIN = '/opt/brokers/bin';
-/** Of TEST-NET-1; what goes there is dropped, as on the way to a machine that is gone. */
+/** An address in TEST-NET-1. Packets to it are dropped, to simulate a machine that is gone. */
 const GONE = '192.0.2.1';
 
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { CommandResult, run } from '../../scripts/command';
 
-/** The set-up of the tests builds it. */
+/** The test setup builds this image. */
 const IMAGE = 'cdktf-brokers-test/promtool:forky';
 
 /** Runs Prometheus's `promtool` in `folder`. */

@@ -8,14 +8,14 @@ import { engineImages } from '../../scripts/engine-images';
 
 const run = promisify(execFile);
 
-/** What a command gave. */
+/** The result of a command. */
 export interface Outcome {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs `docker` with `args`; a failure is an outcome as well. */
+/** Runs `docker` with `args`. A failure is returned, not thrown. */
 export async function docker(...args: string[]): Promise<Outcome> {
   try {
     return { code: 0, ...(await run('docker', args, { maxBuffer: 1 << 26 })) };
@@ -35,9 +35,9 @@ async function must(...args: string[]): Promise<string> {
 export class ProxyContainer {
   /**
    * Creates and starts a container.
-   * @param options of `docker create`
-   * @param command replaces the image's own
-   * @param files by absolute path, executable those under /opt, there before it starts
+   * @param options options for `docker create`
+   * @param command replaces the image's own command
+   * @param files files to copy in before the start, by absolute path; those under /opt are executable
    */
   public static async start(
     options: readonly string[],
@@ -59,7 +59,7 @@ export class ProxyContainer {
     return docker('exec', this.id, ...command);
   }
 
-  /** Puts files into the container; their folders must exist or are made below `/opt` and `/etc`. */
+  /** Copies files into the container. Their folders must exist, except below `/opt` and `/etc`. */
   public async copy(files: Readonly<Record<string, string>>): Promise<void> {
     const root = mkdtempSync(join(tmpdir(), 'proxy-container-'));
     try {
@@ -85,7 +85,7 @@ export class ProxyContainer {
   }
 }
 
-/** Polls until `condition` holds; an error with `what` after `seconds`. */
+/** Polls until `condition` holds. Fails after `seconds`, with `what` in the error message. */
 export async function until(what: string, seconds: number, condition: () => Promise<boolean>): Promise<void> {
   await eventually(what, seconds, async () => ((await condition()) ? true : undefined));
 }

@@ -8,7 +8,7 @@ import { anyKeepalivedConfig } from '../proxy/config/keepalived-configs';
 import { ProxyContainer } from './proxy-container';
 
 const GOLDEN = join(__dirname, '../golden');
-/** Warnings count: a file that HAProxy complains about is not right. */
+/** `-dW` treats warnings as errors, because a rendered file must not cause any. */
 const HAPROXY = 'STATISTICS_PASSWORD=x haproxy -dW -c -f';
 const KEEPALIVED = 'keepalived -t -f';
 const BATCH = 80;
@@ -28,7 +28,7 @@ describe('the real parsers', () => {
   });
   afterAll(() => container.remove());
 
-  /** What `parser` says about each of `texts`; empty for an accepted one. */
+  /** Runs `parser` on `texts`. Returns its error for the first one that it rejects, or an empty list. */
   async function complaints(parser: string, texts: readonly string[]): Promise<readonly string[]> {
     batches += 1;
     const folder = `/tmp/batch-${batches}`;
@@ -59,7 +59,7 @@ describe('the real parsers', () => {
     ]);
   });
 
-  /** Many files in one call, since starting a program in the container costs more than parsing. */
+  /** Checks many files in one call, because starting a program in the container takes longer than parsing. */
   async function expectAccepted<T>(
     parser: string,
     any: fc.Arbitrary<T>,

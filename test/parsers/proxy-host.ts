@@ -18,14 +18,14 @@ const SCRIPTS = [
   'proxy-secrets',
 ];
 
-/** Where a proxy is. */
+/** The network and the addresses of a proxy. */
 export interface ProxyPlace {
   /** Name of a Docker network. */
   readonly network: string;
-  /** Own address in it. */
+  /** The proxy's own address in that network. */
   readonly own: string;
   readonly floating: string;
-  /** Address of the other proxy, where nobody is. */
+  /** Address of the other proxy, which does not exist. */
   readonly other: string;
 }
 
@@ -44,7 +44,7 @@ export function keepalivedText({ own, floating, other }: ProxyPlace): string {
   });
 }
 
-/** Starts a proxy as a platform does, alone in its pair. */
+/** Starts a proxy as a platform does, but without its peer. */
 export function startProxy(
   place: ProxyPlace,
   haproxy: string,

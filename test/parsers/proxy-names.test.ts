@@ -15,7 +15,7 @@ const NAME = 'mq-a.brokers.test';
 const WAIT = { timeout: stretched(30_000), interval: 300 };
 const containers: ProxyContainer[] = [];
 
-/** Starts a web server that answers with its address. The engine's DNS knows it as `NAME`. */
+/** Starts a web server that answers with its own address. Docker's DNS resolves `NAME` to it. */
 async function serve(address: string): Promise<ProxyContainer> {
   const server = await ProxyContainer.start(
     ['--network', NETWORK, '--ip', address, '--network-alias', NAME],
@@ -49,7 +49,7 @@ it('starts before the names of its servers resolve, and follows a name to anothe
   ];
   const listener = HaproxyListener.tcp({ nodes }, { name: 'web', targetPort: 8080, maxConnections: 100 });
   const text = renderHaproxy({ listeners: [listener.config()], health: { port: 8405, allowFrom: [] } });
-  // The engine passes unknown names on to a DNS server, here to one that is not there.
+  // Docker forwards unknown names to a DNS server, here to one that does not exist.
   const proxy = await startProxy(PLACE, text, {}, ['--dns', '127.0.0.1']);
   containers.push(proxy);
   await expect

@@ -13,7 +13,7 @@ import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 
 const NETWORK = `proxy-protocol-${process.pid}`;
 const SUBNET = '172.31.80.0/24';
-/** The network's first address: that of this machine, where the clients are. */
+/** The network's first address, which belongs to the test machine, where the clients run. */
 const MACHINE = '172.31.80.1';
 const BROKER = { name: 'broker-1', address: '172.31.80.11' };
 const PLACE: ProxyPlace = {
@@ -22,12 +22,12 @@ const PLACE: ProxyPlace = {
   floating: '172.31.80.20',
   other: '172.31.80.22',
 };
-/** Of the user that probes: characters that HAProxy, shells and HTTP treat in a special way. */
+/** Password of the health check's user, with characters that are special in HAProxy, shells and HTTP. */
 const PASSWORD = 'p"a\'s$s %[w]:\\#@';
 const TARGET: IRabbitMqTarget = { nodes: [BROKER], managementPort: 15_672, proxyProtocol: true };
 
 const login = { user: 'monitor', password: { value: '${unused}' } };
-/** Port of the proxy by the name of a listener; each asks in another way whether the broker lives. */
+/** The proxy's port for each listener. Each listener uses a different kind of health check. */
 const PORTS = { amqp: 5672, api: 5673, handshake: 5674, tcp: 5675 };
 const LISTENERS = [
   HaproxyListener.amqp(TARGET),
@@ -44,7 +44,7 @@ const LISTENERS = [
   }),
   HaproxyListener.amqp(TARGET, { name: 'tcp', port: PORTS.tcp, check: { probe: { kind: 'tcp' } } }),
 ];
-/** Asks the same API and does not say who asks. */
+/** A listener whose health check calls the same API without credentials. */
 const UNKNOWN = HaproxyListener.management(TARGET, {
   name: 'unknown',
   port: 15_673,
@@ -53,7 +53,7 @@ const UNKNOWN = HaproxyListener.management(TARGET, {
 
 function haproxyText(listeners: readonly HaproxyListener[]): string {
   return renderHaproxy({
-    // Fewer files than an engine may allow.
+    // Keeps HAProxy below the limit on open files, which may be low on the Docker engine.
     listeners: listeners.map((listener) => ({ ...listener.config(), maxConnections: 100 })),
     health: { port: 8405, allowFrom: [PLACE.own, PLACE.floating] },
   });
@@ -70,7 +70,7 @@ function definitions(): string {
   });
 }
 
-/** Opens a connection, calls `use`, and closes it; fails when the broker does not take it. */
+/** Opens a connection, calls `use`, and closes it. Fails if the broker does not accept the connection. */
 async function connected(host: string, port: number, use: () => Promise<void>): Promise<void> {
   const connection = new Connection({
     hostname: host,
@@ -128,7 +128,7 @@ describe('a pair in front of a broker that expects the PROXY protocol', () => {
 
   it('says how the broker answered the probe of a listener without a living server', async () => {
     const said = async (): Promise<string> => (await proxy.exec('/opt/brokers/bin/proxy-ready')).stderr;
-    // An answer without a status, as the first one was once, has the number 0.
+    // Poll, because the first health check may get a response without a status, which is reported as 0.
     await expect
       .poll(said, { timeout: stretched(30_000) })
       .toBe('listener unknown has no healthy server: broker-1 L7STS 401\n');

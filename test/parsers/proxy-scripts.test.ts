@@ -8,15 +8,15 @@ import { HAPROXY, KEEPALIVED, keepalivedText, ProxyPlace, startProxy } from './p
 
 const NETWORK = `proxy-scripts-${process.pid}`;
 const SUBNET = '172.31.78.0/24';
-/** The network's first address, which this machine has. */
+/** The network's first address, which belongs to the test machine. */
 const MACHINE = '172.31.78.1';
 const OWN = '172.31.78.21';
 const FLOATING = '172.31.78.20';
 const PLACE: ProxyPlace = { network: NETWORK, own: OWN, floating: FLOATING, other: '172.31.78.22' };
-/** All printable characters: none is special on the way to the browser. */
+/** All printable ASCII characters, none of which may be treated specially on the way to the login page. */
 const PASSWORD = Array.from({ length: 95 }, (_, i) => String.fromCharCode(0x20 + i)).join('');
 
-/** The proxy stands in front of its own statistics page, or of a port where nobody listens. */
+/** Renders a proxy whose only server is its own statistics page, or a port that nothing listens on. */
 function haproxyConfig(serverPort: number, reloadDrainSeconds?: number): string {
   const config: HaproxyConfig = {
     listeners: [
@@ -226,14 +226,14 @@ describe('a proxy container', () => {
 
     it('does not take the old worker for the new one when it answered late', async () => {
       const before = await worker();
-      // Its first answer comes after the second that a reload gives it.
+      // This `wget` delays its first answer beyond the one second that a reload waits for it.
       const late = `#!/bin/sh
         case "$*" in */worker) ! rm /run/late 2>/dev/null || sleep 2 ;; esac
         PATH=/usr/bin:/bin exec wget "$@"`;
       await proxy.copy({ '/usr/local/bin/wget': late });
       const prepare = 'chmod 0755 /usr/local/bin/wget && touch /run/late';
       expect((await proxy.exec('sh', '-c', prepare)).code).toBe(0);
-      // Nobody has the address: that shows only when HAProxy loads the file.
+      // No interface has this address, which HAProxy notices only when it loads the file.
       await deliver({ [HAPROXY]: `${SERVING}listen elsewhere\n  mode tcp\n  bind 192.0.2.1:5999\n` });
       expect(await reload()).toEqual({
         code: 1,
@@ -265,13 +265,13 @@ describe('a proxy container', () => {
       ['Keepalived', '"$(cat /run/brokers/keepalived.pid)"'],
       ["Keepalived's child", '"$(cat /run/brokers/keepalived-vrrp.pid)"'],
     ])('ends with a failure when %s is killed', async (_, pid) => {
-      // Workers belong to another user: the killer needs the same right as HAProxy's master.
+      // Workers run as another user, so killing one needs the same capability as HAProxy's master has.
       expect(await proxy.exec('sh', '-c', `kill -KILL ${pid}`)).toMatchObject({ code: 0 });
       expect(await exitCode()).toBe(1);
       expect(await proxy.logs()).toMatch(/proxy: (?:haproxy|keepalived) ended/);
     });
 
-    // The second is what HAProxy's own image has an engine send.
+    // SIGUSR1 is the stop signal of the official HAProxy image.
     it.each(['TERM', 'USR1'])(
       'ends without a failure when it is stopped by SIG%s, Keepalived first',
       async (signal) => {
@@ -284,7 +284,7 @@ describe('a proxy container', () => {
     );
 
     it('starts again after it was killed, whatever the killed programs left behind', async () => {
-      // A process id that belongs to another program by now.
+      // Simulates stale PID files, whose process id now belongs to another program.
       const stale = 'for file in /run/brokers/*.pid; do echo 1 >"$file"; done';
       expect((await proxy.exec('sh', '-c', stale)).code).toBe(0);
       expect((await docker('kill', proxy.id)).code).toBe(0);

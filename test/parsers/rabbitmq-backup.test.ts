@@ -35,7 +35,7 @@ async function program(words: string): Promise<string> {
   return stdout;
 }
 
-/** Returns the broker's own export, with each list in one order. */
+/** Returns the broker's own definitions export, with each list sorted. */
 async function definitions(): Promise<object> {
   const all = (await api('GET', 'definitions')) as Readonly<Record<string, unknown>>;
   const sorted = (items: readonly unknown[]) => items.map((item) => JSON.stringify(item)).sort();

@@ -15,7 +15,7 @@ export const SCRIPT_FILES: Readonly<Record<string, string>> = Object.fromEntries
   brokerScripts().map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
 );
 
-/** The image's own wrapper would swallow signals and output. */
+/** Starts the server directly, because the image's own wrapper would swallow signals and output. */
 const START = `set -eu
 chown -R rabbitmq: /var/lib/rabbitmq
 export HOME=/var/lib/rabbitmq
@@ -27,9 +27,9 @@ exec setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$server"`;
 /** One broker in a container. */
 export class Broker {
   /**
-   * @param files by absolute path, there before the broker starts, besides `SCRIPT_FILES`
-   * @param options of `docker create`
-   * @param image another one than the tests have otherwise
+   * @param files files to copy in before the broker starts, by absolute path, in addition to `SCRIPT_FILES`
+   * @param options options for `docker create`
+   * @param image an image to use instead of the tests' default
    */
   public static async start(
     hostName: string,
@@ -82,7 +82,9 @@ export class Broker {
     return { status: response.status, text: await response.text() };
   }
 
-  /** Its overview in JSON, as soon as there is one: its figures start after the listener for clients. */
+  /**
+   * Waits for the broker's overview and returns it as JSON. Statistics start later than the client listener.
+   */
   public overview(): Promise<string> {
     return eventually('the overview', 30, async () => {
       const { status, text } = await this.api('GET', 'overview');
@@ -91,7 +93,7 @@ export class Broker {
     });
   }
 
-  /** What the broker says against importing `definitions`; empty when it took them. */
+  /** Imports `definitions`. Returns the broker's error, or an empty string if it accepted them. */
   public async importComplaint(definitions: string): Promise<string> {
     const { status, text } = await this.api('POST', 'definitions', definitions);
     return status < 300 ? '' : `${status} ${text}`;
@@ -99,8 +101,8 @@ export class Broker {
 
   /**
    * Evaluates an Erlang function of one argument on the broker.
-   * @param source of the function; it gets the folder with `files` and returns a string
-   * @param files by relative path
+   * @param source the function, which gets the folder that contains `files` and returns a string
+   * @param files file contents by relative path
    */
   public async evaluate(source: string, files: Readonly<Record<string, string>> = {}): Promise<string> {
     this.runs += 1;
@@ -115,7 +117,7 @@ export class Broker {
     return must('exec', this.id, 'cat', `${folder}.out`);
   }
 
-  /** What the broker has written so far. */
+  /** The broker's log so far. */
   public async logs(): Promise<string> {
     const { stdout, stderr } = await docker('logs', this.id);
     return stdout + stderr;
@@ -130,7 +132,7 @@ export class Broker {
     await must('rm', '--force', '--volumes', this.id);
   }
 
-  /** Puts `files` into the container by absolute path; those below /opt are programs. */
+  /** Copies `files` into the container by absolute path. Those below /opt are executable. */
   public copy(files: Readonly<Record<string, string>>): void {
     const root = mkdtempSync(join(tmpdir(), 'broker-'));
     try {
@@ -139,7 +141,8 @@ export class Broker {
         mkdirSync(dirname(target), { recursive: true });
         writeFileSync(target, text, { mode: path.startsWith('/opt/') ? 0o755 : 0o644 });
       }
-      // Files only: folders in the archive would take the owner and mode of those that exist.
+      // Archive only files, because folders in the archive would overwrite the owner and mode of existing
+      // ones.
       const archive = 'cd "$0" && find . -type f -print0 | tar --null --owner=0 --group=0 -T - -c';
       const pipe = `${archive} | docker cp - "$1":/`;
       execFileSync('sh', ['-c', pipe, root, this.id], { stdio: ['ignore', 'ignore', 'pipe'] });
@@ -152,7 +155,7 @@ export class Broker {
     if ((await must('inspect', '--format', '{{.State.Running}}', this.id)).trim() !== 'true') {
       throw new Error('the container has ended');
     }
-    // The management API may be elsewhere; this listener opens after it.
+    // Probe the AMQP listener, which opens after the management API. A test may have moved the API elsewhere.
     const connects = ['bash', '-c', 'exec 3<>/dev/tcp/127.0.0.1/5672'];
     return (await this.exec(...connects)).code === 0;
   }

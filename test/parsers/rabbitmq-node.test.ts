@@ -18,10 +18,10 @@ const queue = (type: string, fields: string): string => `#{name => <<"q">>, type
 const queues = (...all: string[]): string => `(list, []) -> [${all.join()}]`;
 const quorum = (...members: number[]): string => queue('quorum', `members => ${nodes(...members)}`);
 const STREAM = queue('stream', `members => ${ALL}, online => ${nodes(1, 2)}`);
-/** Members of a stream that has committed offset 5, by the offsets that they have. */
+/** The status of a stream whose committed offset is 5, and whose members are at the given offsets. */
 const offsets = (...all: number[]): string =>
   `(status, _) -> [[{node, N}, {role, replica}, {offset, O}, {committed_offset, 5}] || {N, O} <- lists:zip(${ALL}, [${all.join()}])]`;
-/** Lets `erl_call` show the other nodes a cookie that they reject. */
+/** Makes `erl_call` present a wrong cookie to the other nodes. */
 const ANOTHER_COOKIE = '[[ $* == *@n-3* ]] || set -- "$@" -c another';
 const DOWN = '(is_running, _) -> false';
 
@@ -229,7 +229,7 @@ describe('ready', () => {
     ['4.0.6', 'runs RabbitMQ 4.0.5, declared is 4.0.6: change the image or the version'],
     ['4.0.5', ''],
     ['4.0', ''],
-    // A container of an earlier release of this library.
+    // A container from an earlier release of this library, which declares no version.
     ['', ''],
   ])('holds the node to the version of its container, %j', async (version, output) => {
     expect(await act('ready', [], { version })).toMatchObject({ code: output === '' ? 0 : 1, output });

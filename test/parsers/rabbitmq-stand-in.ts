@@ -11,13 +11,16 @@ export const BIN = '/opt/brokers/bin';
 
 /** How the stand-in differs from a healthy cluster. */
 export interface Situation {
-  /** Erlang clauses of a function's name and its arguments, e.g. `(is_running, _) -> false`. */
+  /**
+   * Erlang clauses that match a function's name and arguments and override its result, e.g.
+   * `(is_running, _) -> false`.
+   */
   readonly answers?: readonly string[];
-  /** Shell code in the place of the tools. */
+  /** Shell code that runs instead of RabbitMQ's CLI tools. */
   readonly tool?: string;
-  /** Shell code in the place of `erl_call`. */
+  /** Shell code that runs before `erl_call`, and can change or replace the call. */
   readonly transport?: string;
-  /** Shell condition in the place of `rabbitmq-health`. */
+  /** Shell condition that replaces `rabbitmq-health`. */
   readonly accepts?: string;
   readonly version?: string;
 }
@@ -38,8 +41,8 @@ const START =
   'erlc -Werror stand_in.erl && exec erl -noinput +sbwt none -kernel dist_auto_connect never -sname rabbit -s stand_in';
 
 /**
- * The scripts of a broker with stand_in.erl as `rabbit@n-3`, one of three declared nodes.
- * From Erlang, n-1 accepts AMQP connections and n-2 does not.
+ * Runs a broker's scripts against stand_in.erl, which acts as `rabbit@n-3`, one of three declared nodes. Seen
+ * from Erlang, n-1 accepts AMQP connections and n-2 does not.
  */
 export class StandIn {
   private readonly name = `e2e-rabbitmq-node-${process.pid}`;
@@ -55,7 +58,7 @@ export class StandIn {
       ...hosts,
     ];
     await must('docker', 'create', '--name', this.name, ...options, engineImages().rabbitmq, '-c', START);
-    // Shortens the waits that tests sit out.
+    // Shortens the timeouts that tests have to wait for.
     const hurried = Object.entries(SCRIPT_FILES).map(
       ([path, text]) => [path, text.replace(/(?<=\(second\) ?\+ ?)60|(?<=--timeout )900/, '2')] as const,
     );
@@ -63,7 +66,7 @@ export class StandIn {
     await this.put({
       ...Object.fromEntries(hurried),
       [streams]: SCRIPT_FILES[streams]?.replace('120', '0') ?? '',
-      // Real brokers test the import; see test/e2e/rabbitmq/declared.test.ts.
+      // The import is tested on real brokers; see soak/rabbitmq/declared.test.ts.
       [`${BIN}/rabbitmq_declare`]:
         '-module(rabbitmq_declare).\n-export([declare/2]).\ndeclare(_, _) -> ok.\n',
       [`${BIN}/rabbitmq-cli`]: CLI,
@@ -77,7 +80,7 @@ export class StandIn {
     await until('the stand-in runs', 60, async () => (await this.shell('test -e started')).code === 0);
   }
 
-  /** Runs shell code, which finds the scripts on its path. */
+  /** Runs shell code with the scripts on its `PATH`. */
   public async shell(code: string, situation: Situation = {}): Promise<Told> {
     const { answers = [], tool = '', transport = '', accepts = '', version = '' } = situation;
     const variables = Object.entries({

@@ -21,7 +21,7 @@ import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
 import { engineImages } from '../../scripts/engine-images';
 
 const HOST = 'broker-1';
-/** Everything that JSON, shells and configuration files treat in a special way. */
+/** All the characters that are special in JSON, shells and configuration files. */
 const ODD_PASSWORD = 'q"uo\\te ü€😀 \' $ ${x} %{y} #';
 const { rabbitmqVersion } = engineImages();
 const VERSION = RabbitMqVersion.of(rabbitmqVersion);
@@ -49,7 +49,7 @@ const EXTRA = [
   'web_stomp.tcp.port = 15600',
 ];
 
-/** From an exchange that a plugin makes, where a line says. */
+/** A binding from the exchange that a plugin creates, in the vhost that a line of `EXTRA` configures. */
 const EVENTS = {
   vhost: 'shop',
   source: 'amq.rabbitmq.event',
@@ -57,7 +57,7 @@ const EVENTS = {
   routingKey: 'user.#',
 };
 
-/** What `install-files` makes of the placeholders. */
+/** Replaces the secret placeholders, as `install-files` does. */
 function withPasswords(definitions: string): string {
   const inner = (password: string): string => JSON.stringify(password).slice(1, -1);
   return definitions
@@ -65,7 +65,7 @@ function withPasswords(definitions: string): string {
     .replaceAll(/@@secret-json:[a-z0-9-]+@@/g, () => inner(ODD_PASSWORD));
 }
 
-/** Says for each file in the folder, in the order of the names, what `check` says about it. */
+/** An Erlang function that prints the result of `check` for each file in a folder, sorted by name. */
 const forEachFile = (check: string): string => `fun(Folder) ->
   Check = ${check},
   lists:map(fun(Path) -> [Check(Path), $\\n] end, lists:sort(filelib:wildcard(Folder ++ "/*")))
@@ -138,7 +138,7 @@ describe('a real broker', () => {
     expect(JSON.parse(await broker.overview())).toHaveProperty('queue_totals');
   });
 
-  /** One answer for each of `texts`. */
+  /** Runs `check` on the broker, and returns its result for each of `texts`. */
   async function ask(check: string, texts: readonly string[]): Promise<readonly string[]> {
     const files = texts.map((text, index) => [String(index).padStart(5, '0'), text]);
     const out = await broker.evaluate(
@@ -288,7 +288,7 @@ describe('a real broker', () => {
       );
       const lines = fc
         .sample(anyLine, 700)
-        // A backslash in a key lets the broker take a dot for a letter; we know no such key.
+        // A backslash in a key escapes a dot for the broker. No known key has one, so such lines are skipped.
         .filter((line) => line.trim() !== '' && !/^[^=]*\\/.test(line));
       const answers = await ask(
         LINE,

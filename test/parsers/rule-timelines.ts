@@ -4,13 +4,13 @@ import { RuleCase } from '../monitoring/rule-cases/rule-cases';
 
 type Samples = RuleCase['faulty'];
 type Phase = readonly [seconds: number, samples: Samples];
-/** How many alerts must fire at a time, in seconds. */
+/** A time in seconds, and how many alerts must be firing then. */
 type Expectation = readonly [seconds: number, alerts: number];
 
 const STEP_SECONDS = 10;
-/** A target of another host, which shows whether the whole cluster is being measured. */
+/** A target on another host, which shows whether the whole cluster is being scraped. */
 const OTHER = 'up{host="other",service="other"}';
-/** Longer than any window of an expression, and than Prometheus looks back. */
+/** Longer than any range in an expression, and than Prometheus's lookback period. */
 const LONG_SECONDS = 1500;
 
 /** The rule is silent for the healthy samples, and fires once for the faulty ones. */
@@ -28,7 +28,7 @@ export function plainTests(rule: RenderedRule, { healthy, faulty }: RuleCase): r
   ];
 }
 
-/** A firing alert stays while its series are gone, and ends when good values are measured. */
+/** A firing alert keeps firing while its series are missing, and resolves when healthy values return. */
 export function vanishingTest(rule: RenderedRule, { healthy, faulty }: RuleCase): object {
   const [fault, gap] = [Math.ceil(durationOf(rule) / 60) * 60 + 300, 600];
   const samples = timeline([
@@ -42,7 +42,10 @@ export function vanishingTest(rule: RenderedRule, { healthy, faulty }: RuleCase)
   ]);
 }
 
-/** A fault that never lasts for the rule's duration fires when it keeps coming back, and then stays firing. */
+/**
+ * A fault that is always shorter than the rule's duration still fires if it keeps recurring, and keeps
+ * firing.
+ */
 export function flappingTest(rule: RenderedRule, { healthy, faulty, delaySeconds = 0 }: RuleCase): object {
   const steps = Math.floor(durationOf(rule) / STEP_SECONDS);
   // A rule without a duration reads a counter, which needs some samples to rise.
@@ -51,7 +54,7 @@ export function flappingTest(rule: RenderedRule, { healthy, faulty, delaySeconds
     [delaySeconds + short, { ...healthy, ...faulty, [OTHER]: 1 }],
     [2 * STEP_SECONDS, { ...healthy, [OTHER]: 1 }],
   ];
-  // The rule needs three times its duration in all.
+  // The fault must be present for three times the rule's duration in total.
   const rounds = Math.ceil((3 * durationOf(rule)) / short) + 3;
   const end = rounds * (delaySeconds + short + 2 * STEP_SECONDS);
   const samples = timeline(Array.from({ length: rounds }, () => round).flat());
@@ -81,7 +84,7 @@ function timeline(phases: readonly Phase[]): Samples {
   return Object.fromEntries([...names].map((name) => [name, valuesOf(name)]));
 }
 
-/** Expects alerts that have all labels that their messages show. */
+/** Builds a promtool test. An alert counts as firing only if it has every label that its message uses. */
 function testOf(
   rule: RenderedRule,
   title: string,

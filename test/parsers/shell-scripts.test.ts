@@ -9,10 +9,13 @@ const IMAGE = 'cdktf-brokers-test/shellcheck:trixie';
 const NAME = `e2e-shellcheck-${process.pid}`;
 const FOLDER = '/scripts';
 
-/** What ShellCheck has something to say about, and no shell can read. */
+/** A negative control: a script that ShellCheck warns about and that no shell can parse. */
 const CONTROL = { path: 'control.sh', text: '#!/bin/sh\necho $1\nif\n' };
 
-/** Every script of the project, the rendered ones as golden files; each says in its first line which shell it is for. */
+/**
+ * Every shell script of the project, including rendered ones from the golden files. The shebang names the
+ * shell.
+ */
 const scripts = [...textFiles(), CONTROL].flatMap(({ path, text }) => {
   const shell = /^#!.*\b(sh|bash)\n/.exec(text)?.[1];
   return shell === undefined ? [] : [{ path, text, parser: shell === 'sh' ? 'dash' : shell }];
@@ -40,7 +43,7 @@ beforeAll(async () => {
     rmSync(root, { recursive: true });
   }
   await must('docker', 'start', NAME);
-  // SC1091: what a script sources is on the node only.
+  // SC1091: the files that a script sources exist only on the node.
   const check = ['shellcheck', '--format=json', '--exclude=SC1091', ...scripts.map(({ path }) => path)];
   const { stdout } = await run('docker', ['exec', '--workdir', FOLDER, NAME, ...check]);
   comments = JSON.parse(stdout) as Comment[];

@@ -20,7 +20,7 @@ async function output(code: string): Promise<string> {
   return told.stdout.trim();
 }
 
-/** Declares a `maxmemory` that is a share of what the dump's server has used. */
+/** Sets `maxmemory` to a percentage of the memory that the server used when it wrote the dump. */
 const limited = (percent: number, policy: string): string =>
   `echo "$(($(</used) * ${percent} / 100)) 16 no" >/etc/valkey/limits
   echo 'maxmemory-policy ${policy}' >/etc/valkey/valkey.conf;`;
@@ -71,7 +71,7 @@ describe('the backup of a Valkey server', () => {
   it('has the same counts after a restore, although a key has expired', async () => {
     const recorded = /^100 lasting keys\n2 keys with an expiry\n/;
     expect(await output('valkey-backup count')).toMatch(recorded);
-    // The entry point makes the dump the base of the append-only file.
+    // As the entry point would, use the dump as the base of the append-only file.
     await output(`valkey-cli shutdown nosave; cd /var/lib/valkey; echo kept >cluster-id; cp /dump.rdb staged
       valkey-backup restore staged 0; mkdir appendonlydir; mv dump.rdb appendonlydir/base.rdb
       echo 'file base.rdb seq 1 type b' >appendonlydir/appendonly.aof.manifest; ${SERVER}`);

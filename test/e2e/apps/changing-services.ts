@@ -10,9 +10,9 @@ import {
 import { PAGE_PORT, TWO_IMAGES, TwoServices, TwoServicesProps } from '../support/two-services';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds the settings that a test varies. */
+/** Settings that a test varies. */
 export interface ChangingSettings extends Place, Required<Pick<TwoServicesProps, 'store'>> {
-  /** Has the images for machines. @default the hosts are on Docker */
+  /** The registry from which ECS machines pull the images. @default the hosts run on Docker */
   readonly registry?: { readonly endpoint: string; readonly images: Readonly<Record<string, string>> };
 }
 

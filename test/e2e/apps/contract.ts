@@ -6,20 +6,20 @@ import { Declared, Wanted } from '../contract/row';
 import { Product, ROWS } from '../contract/rows';
 import { addOutputs, dockerStack, Place, ServersPlace, serversStack, unreadPair } from './stack';
 
-/** Holds what the life cycles vary. */
+/** Settings that the life cycle tests vary. */
 export interface ContractSettings
   extends Place, Pick<Wanted, 'front' | 'series' | 'hasExtras' | 'flushed' | 'confirmsAlone'> {
   readonly product: Product;
   /** @default the product runs on Docker */
   readonly servers?: ServersPlace;
-  /** @default those of the package */
+  /** @default the package's images */
   readonly images?: ImageNames;
   readonly users: readonly string[];
-  /** Value of the row's setting. */
+  /** Value for the setting that the product's contract row changes. */
   readonly value: number;
-  /** Replaces props of the product. @default none */
+  /** Overrides props of the product. @default none */
   readonly props?: object;
-  /** Only the nodes see the certificates. @default none */
+  /** The certificates are not read at synth time, so only the nodes check them. @default none */
   readonly tls?:
     | {
         readonly authority: string;
@@ -28,22 +28,22 @@ export interface ContractSettings
         readonly plain?: boolean;
       }
     | undefined;
-  /** Folder of a `Backup`. @default there is none */
+  /** Target folder of a `Backup`. @default no backups */
   readonly backupTo?: string;
-  /** Whether a `Monitoring` watches the product, whose logs are JSON then. @default false */
+  /** Whether a `Monitoring` watches the product. If so, the product logs in JSON. @default false */
   readonly isWatched?: boolean;
-  /** Whether alerts go to the variable `webhook_url`. @default false */
+  /** Whether alerts are sent to the URL in the variable `webhook_url`. @default false */
   readonly notifies?: boolean;
-  /** Whether alerts take as long as they do for users. @default they take a tenth */
+  /** Whether alerts keep their real `for` durations. @default they fire after a tenth of the duration */
   readonly hasRealDurations?: boolean;
 }
 
-/** Describes the outputs of the stack. */
+/** The outputs of the stack. */
 export interface ContractOutputs {
   readonly endpoint: string;
   readonly administrator: string;
   readonly addresses: readonly string[];
-  /** By user, the administrator too. */
+  /** Passwords by user name, including the administrator's. */
   readonly passwords: Readonly<Record<string, string>>;
 }
 
@@ -64,7 +64,7 @@ class QuickMonitoring extends Monitoring {
   }
 }
 
-/** Declares the product of a row with its users and outputs. */
+/** Declares the product of a contract row, with its users and outputs. */
 export async function declare(app: App, settings: ContractSettings): Promise<void> {
   const { ROW } = await ROWS[settings.product]();
   const { prefix, servers, isWatched = false, props = {}, tls, ...others } = settings;

@@ -10,7 +10,7 @@ export function declare(app: App, { prefix, subnet }: Place): void {
     images: Images.onEngine({ rabbitmq, proxy }),
     subnet,
     name: prefix,
-    // The first node boots without its queues, and with the shovel that would make them.
+    // The first node boots before its queues exist, but already has the shovel that would declare them.
     hosts: 3,
   });
   const { cluster } = stack;

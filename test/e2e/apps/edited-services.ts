@@ -1,7 +1,7 @@
 import { DockerPlatform } from '../../../lib';
 import { GroupSpec, ServiceSpec } from '../../../lib/extend';
 
-/** Changes each service on its way to any Docker platform, in ways that no construct offers. */
+/** Modifies each service before any Docker platform places it, in ways that no construct offers. */
 export function editServices(
   edit: (service: ServiceSpec, host: string) => ServiceSpec,
   placing: (platform: DockerPlatform) => void = () => undefined,
@@ -22,7 +22,7 @@ export function editServices(
   };
 }
 
-/** Rewrites the file with a user's own lines of `rabbitmq.conf`, past the checks of synth. */
+/** Rewrites the file that holds the user's own `rabbitmq.conf` lines, bypassing the checks at synth time. */
 export function editUserLines(edit: (text: string) => string): void {
   editServices((service) => ({
     ...service,

@@ -10,14 +10,16 @@ export interface EnsembleSettings
   readonly image: string;
   /** Users besides `app`. Each has the output `NAME_password`. */
   readonly users?: readonly string[];
-  /** Password of a further user, `guest`. */
+  /** Password of an additional user, `guest`. */
   readonly guestPassword?: string | undefined;
-  /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
+  /**
+   * Paths of the certificate and its key. Terraform reads both at apply time, so only the nodes check them.
+   */
   readonly pair?: { readonly certificate: string; readonly key: string } | undefined;
   readonly allowPlaintext?: boolean;
-  /** @default false: members have the least memory */
+  /** @default false: members get the minimum amount of memory */
   readonly defaultMemory?: boolean;
-  /** Size of each volume, which is then in memory. */
+  /** If set, each volume is a tmpfs of this size. */
   readonly diskMiB?: number;
 }
 

@@ -3,7 +3,7 @@ import { Definitions, RabbitMqCluster, RabbitMqVersion, Secret } from '../../../
 import { engineImages } from '../../../scripts/engine-images';
 import { addOutputs } from './stack';
 
-/** Holds the settings that `existing.test.ts` gives its app. */
+/** Settings that `existing.test.ts` passes to its app. */
 export interface ExistingSettings {
   readonly prefix: string;
   readonly nodes: readonly string[];

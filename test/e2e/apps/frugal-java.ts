@@ -4,10 +4,16 @@ import { isAdded } from '../../../lib/core/model/sidecar';
 import { ServiceSpec } from '../../../lib/core/model/service';
 import { FRUGAL_JAVA_OPTIONS } from '../support/frugal-java-options';
 
-/** Lets the kernel wake a sleeping thread 10 ms late. Threads of RocketMQ poll every millisecond. */
+/**
+ * Lets the kernel wake a sleeping thread up to 10 ms late, which saves CPU: RocketMQ has threads that poll
+ * every millisecond.
+ */
 const SLACK = ['/bin/sh', '-c', 'echo 10000000 >/proc/self/timerslack_ns; exec "$@"', 'sh'];
 
-/** Gives the servers of a group a Java that compiles and polls less, on the package's own image. */
+/**
+ * Reduces the CPU use of a group's JVMs, with less JIT compilation and fewer timer wake-ups. The servers
+ * still run the package's own image.
+ */
 export function frugalJava(group: GroupSpec): GroupSpec {
   return { ...group, hosts: group.hosts.map((host) => ({ ...host, services: host.services.map(frugal) })) };
 }

@@ -15,7 +15,7 @@ export interface ImageBucketSettings {
   readonly version: 'V8_1' | 'V9_1';
 }
 
-/** Declares Valkey on machines, and says nothing about images. */
+/** Declares Valkey on ECS machines, without any image settings. */
 export function declare(app: App, { cidr, version }: ImageBucketSettings): void {
   const stack = new TerraformStack(app, 'local');
   new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });

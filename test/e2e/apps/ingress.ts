@@ -4,11 +4,11 @@ import * as alicloud from '../../../lib/alicloud';
 
 type FrontEnd = 'classic' | 'network';
 
-/** What a test varies of it. */
+/** Settings that a test varies. */
 export interface IngressSettings {
   /** Kafka clusters, by name. */
   readonly kafka: Readonly<Record<string, { readonly hosts: number; readonly frontEnd: FrontEnd }>>;
-  /** Whether the stack has the four other products too, each with another front end. */
+  /** Whether the stack also has the four other products, each with a different front end. */
   readonly others?: boolean;
   readonly deletionProtection?: boolean;
   readonly instanceType?: string;
@@ -26,7 +26,7 @@ interface Site {
   readonly dns: alicloud.PrivateDns;
 }
 
-/** Declares brokers on ECS behind all kinds of front ends, with a role and with names. */
+/** Declares brokers on ECS behind every kind of front end, with a RAM role and DNS names. */
 export function declare(app: App, settings: IngressSettings): void {
   const { deletionProtection = false, instanceType = 'ecs.g8i.large', instance = {} } = settings;
   const stack = new TerraformStack(app, 'local');
@@ -75,7 +75,7 @@ function declareOthers(site: Site): void {
   new brokers.HaproxyPair(stack, 'proxy', { platform, listeners: [valkey.primaryListener()] });
 }
 
-/** Creates a load balancer, and returns its name in the zone. */
+/** Creates a load balancer, and returns its name in the private DNS zone. */
 function balance(
   { stack, network, platform, dns }: Site,
   name: string,
@@ -84,7 +84,7 @@ function balance(
 ): string {
   const props = { network, servers: platform, listeners, allowFrom: [CLIENTS], deletionProtection: false };
   const id = `${name}-front`;
-  // The cloud's choice could be the address of a later machine.
+  // If the cloud chose the address, it could take one that a machine added later needs.
   const addresses = platform.reserveBalancerAddresses(name);
   if (frontEnd === 'network') {
     const { dnsName } = new alicloud.NetworkLoadBalancer(stack, id, { ...props, addresses });

@@ -30,15 +30,20 @@ export interface KafkaDayTwoSettings
   readonly images: Readonly<Record<string, string>>;
   readonly version?: string;
   readonly metadataVersion?: string;
-  /** The user `app` may use them all. */
+  /** The user `app` has access to all of these topics. */
   readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
-  /** Quota of a further user, `guest`, who exists only with it. */
+  /** Quota of an additional user, `guest`, who exists only if this is set. */
   readonly guest?: KafkaQuota | undefined;
-  /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
+  /**
+   * Paths of the certificate and its key. Terraform reads both at apply time, so only the nodes check them.
+   */
   readonly pair?: { readonly certificate: string; readonly key: string };
-  /** Broker N is published on the loopback address, N ports above this one. */
+  /** Broker N is published on the loopback address, at this port plus N. */
   readonly publishedAbove?: number;
-  /** Has a folder N/ROLE for the volume of each server on host N. @default the engine's disk */
+  /**
+   * A folder with a subfolder N/ROLE for the volume of each server on host N.
+   * @default ordinary Docker volumes
+   */
   readonly disks?: string;
 }
 
@@ -63,7 +68,7 @@ export function declare(app: App, all: KafkaDayTwoSettings): void {
     name: `${prefix}-kafka`,
     readyTimeoutSeconds: 900,
     memoryMiB: { broker: 512, controller: 256 },
-    // A busy machine must neither fence brokers nor depose controllers.
+    // Longer timeouts, so that a busy test machine does not cause broker fencing or controller elections.
     controllerProperties: { 'broker.session.timeout.ms': 9000, 'controller.quorum.fetch.timeout.ms': 4000 },
     ...defined({
       version: versionOf(version),

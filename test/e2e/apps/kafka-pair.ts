@@ -3,7 +3,7 @@ import { HaproxyListener, HaproxyPair, ImageNames, Images, KafkaCluster } from '
 import { FEW_PARTITIONS } from '../kafka/frugal-servers';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds what a test varies of brokers behind a pair, with a dedicated controller. */
+/** Settings that a test varies, for brokers behind an HAProxy pair with a dedicated controller. */
 export interface KafkaPairSettings extends Place {
   readonly images: ImageNames;
   readonly hosts: number;
@@ -31,7 +31,7 @@ export function declare(app: App, settings: KafkaPairSettings): void {
   });
   orders.grantProduce(user);
   orders.grantConsume(user, { groups: ['app'] });
-  // A test engine may allow few open files.
+  // The Docker engine that runs the tests may have a low limit on open files.
   const listeners = kafka.listeners().map((each) => HaproxyListener.from(each, { maxConnections: 500 }));
   new HaproxyPair(stack, 'proxy', { platform, name: `${settings.prefix}-proxy`, listeners });
   addOutputs(stack, {

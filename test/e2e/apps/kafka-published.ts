@@ -3,10 +3,10 @@ import { ImageNames, Images, KafkaCluster, Secret } from '../../../lib';
 import { ROW } from '../contract/kafka';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds what a test varies of three brokers with published ports. */
+/** Settings that a test varies, for three brokers with published ports. */
 export interface PublishedKafkaSettings extends Place {
   readonly images?: ImageNames;
-  /** Address and port of the machine for each broker. */
+  /** For each broker, the address and port at which it is published on the Docker host. */
   readonly published: readonly string[];
 }
 

@@ -3,14 +3,14 @@ import { Images, KafkaCluster, KafkaClusterProps, KafkaTopicOptions } from '../.
 import { defined } from '../../../lib/core/model/options';
 import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 
-/** Holds what the tests of Kafka's settings change from deploy to deploy. */
+/** What the tests of Kafka's settings change from deploy to deploy. */
 export interface KafkaSettingsApp
   extends Place, Pick<KafkaClusterProps, 'addresses' | 'settings' | 'extraLines'> {
   readonly image: string;
   readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
-  /** Names the users who may use `orders`, and says of each whether it has `saslPlain`. */
+  /** The users who may use `orders`, each mapped to its `saslPlain` option. */
   readonly users: Readonly<Record<string, boolean>>;
-  /** Has the paths of the certificate and its key. */
+  /** Paths of the certificate and its key. */
   readonly pair?: { readonly certificate: string; readonly key: string };
 }
 

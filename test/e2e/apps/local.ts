@@ -13,7 +13,8 @@ export function declare(app: App, all: Settings): void {
   if (strangerHost !== undefined) giveOwnCookie(strangerHost);
   if (userLines !== undefined) editUserLines(() => `${userLines.join('\n')}\n`);
   if (rabbitmqVersion !== undefined) {
-    // The stacks run what their architecture says; a stack of one's own names the series that its data is of.
+    // The bundled stacks take the RabbitMQ version from their architecture. Override it, as a user's own
+    // stack would, to name the release series that wrote the data.
     const create: Architecture['create'] = (scope, id, { queues, quorumQueues = [], ...props }) => {
       const version = RabbitMqVersion.of(rabbitmqVersion);
       const cluster = new RabbitMqCluster(scope, id, { ...props, version });
@@ -39,7 +40,7 @@ export function declare(app: App, all: Settings): void {
   if (shop === true) declareShop(stack.brokers);
 }
 
-/** Gives one node a cookie of its own, as a copied shell command does. */
+/** Gives one node a different Erlang cookie, as can happen with a copied shell command. */
 function giveOwnCookie(name: string): void {
   let cookie: Secret | undefined;
   editServices(

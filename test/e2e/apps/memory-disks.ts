@@ -1,7 +1,7 @@
 import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { TerraformStack } from 'cdktf';
 
-/** Makes every volume of `stack` a file system of this size in memory, which a test may fill. */
+/** Turns every volume of `stack` into a tmpfs of this size, so that a test can fill it. */
 export function useMemoryDisks(stack: TerraformStack, sizeMiB: number | undefined): void {
   if (sizeMiB === undefined) return;
   for (const volume of stack.node.findAll()) {

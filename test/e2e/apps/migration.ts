@@ -24,7 +24,7 @@ export function declare(app: App, { prefix, subnet, phase }: MigrationSettings):
     old.addShovel('orders', { source: { queue: 'orders' }, destination: { queue: SUCCESSOR } });
   }
   if (phase === 'before') return;
-  // One node of RabbitMQ 4 is enough to see what a shovel brings.
+  // A single RabbitMQ 4 node is enough to check what the shovel delivers.
   const fresh = new RabbitMqCluster(stack, 'new', {
     platform: stack.platform,
     name: `${prefix}-new`,

@@ -5,11 +5,11 @@ import { addOutputs, Place } from './stack';
 
 /** Settings of the app `mirrored-kafka`. */
 export interface MirroredSettings extends Place {
-  /** A broker outside the stack, which the cluster `new` copies. @default none */
+  /** A broker outside the stack, which the cluster `new` mirrors. @default none */
   readonly old?: string | undefined;
   /** Whether the mirror authenticates to that broker. @default false */
   readonly hasLogin?: boolean;
-  /** Whether a cluster `far` copies `new`. @default false */
+  /** Whether a second cluster, `far`, mirrors `new`. @default false */
   readonly hasSecond?: boolean;
 }
 

@@ -5,11 +5,11 @@ import { HaproxyListener, HaproxyPair, Notify, RabbitMqCluster, Secret } from '.
 import { MonitoredPlace, monitoredStack } from './monitored-stack';
 import { addOutputs } from './stack';
 
-/** Settings of RabbitMQ behind a pair, whose alerts go to two robots. */
+/** Settings for RabbitMQ behind an HAProxy pair, with alerts that go to two chat robots. */
 export interface MonitoredHosts extends MonitoredPlace {
-  /** Another value replaces each broker's container. */
+  /** Changing this value replaces each broker's container. */
   readonly memoryMiB?: number;
-  /** Paths of a certificate and its key, for a further listener of the pair. */
+  /** Paths of a certificate and its key, for an additional TLS listener of the HAProxy pair. */
   readonly pair?: { readonly certificate: string; readonly key: string };
 }
 
@@ -27,7 +27,7 @@ export function declare(app: App, settings: MonitoredHosts): void {
     platform,
     name: `${prefix}-front`,
     memoryMiB: 1024,
-    // A holder that a busy machine keeps waiting keeps the address.
+    // Tolerate many missed adverts, so that the VIP does not move when the test machine is busy.
     vrrp: { missedAdverts: 30 },
     listeners: [HaproxyListener.amqp(orders), ...(tls ? [HaproxyListener.amqps(orders, { tls })] : [])],
   });
@@ -45,7 +45,7 @@ export function declare(app: App, settings: MonitoredHosts): void {
     ],
     heartbeat: secret('heartbeat_url'),
   });
-  // A test may fill this one.
+  // The relay's volume is a small tmpfs, so that a test can fill it.
   for (const volume of stack.node.findAll())
     if (volume instanceof Volume && volume.node.id.includes('-relay-'))
       volume.driverOpts = { type: 'tmpfs', device: 'tmpfs', o: 'size=16m' };

@@ -2,7 +2,7 @@ import { App, TerraformStack } from 'cdktf';
 import { DockerPlatform, IWatchable, Monitoring, MonitoringProps } from '../../../lib';
 import { addOutputs, Place } from './stack';
 
-/** Settings of a stack whose clusters may be watched. */
+/** Settings of a stack whose clusters may be monitored. */
 export interface MonitoredPlace extends Place {
   /** Whether the stack has its `Monitoring`. @default true */
   readonly isWatched?: boolean;
@@ -12,7 +12,9 @@ export interface MonitoredPlace extends Place {
 export interface MonitoredStack {
   readonly stack: TerraformStack;
   readonly platform: DockerPlatform;
-  /** Adds the `Monitoring` that `Watched` asks, if the settings want one. Call it last. */
+  /**
+   * Adds the `Monitoring` that the `Watched` helper queries, unless the settings turn it off. Call it last.
+   */
   readonly watch: (groups: readonly IWatchable[], props?: Partial<MonitoringProps>) => void;
 }
 

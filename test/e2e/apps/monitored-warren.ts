@@ -10,8 +10,8 @@ export interface MonitoredWarren extends MonitoredPlace {
 }
 
 /**
- * Declares a warren that makes its metrics hard to find: no plugin, TLS only, another port and path, and
- * authentication.
+ * Declares a warren whose metrics are hard to scrape: it has no default plugins, and uses TLS only, a
+ * non-default port and path, and authentication.
  */
 export function declare(app: App, settings: MonitoredWarren): void {
   const { stack, platform, watch } = monitoredStack(app, settings);

@@ -4,9 +4,9 @@ import { HaproxyListener, HaproxyPair, LinkEndpoint, RabbitMqVersion, Secret } f
 import { localImages } from '../../../stacks/images';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds the settings that `move.test.ts` gives its app. */
+/** Settings that `soak/releases/move.test.ts` passes to its app. */
 export interface MoveSettings extends Place {
-  /** The old cluster while its messages move. */
+  /** The old cluster. Set only while its messages are being moved. */
   readonly old?: { readonly nodes: readonly string[]; readonly url: string } | undefined;
 }
 
@@ -28,11 +28,11 @@ export function declare(app: App, { prefix, subnet, old }: MoveSettings): void {
     without: { users: ['guest'] },
     ...(from && { from }),
   });
-  // The first upstream of a cluster restarts its nodes. This one is there in every step.
+  // Adding the first federation upstream restarts a cluster's nodes, so this one is declared in every step.
   move.cluster.addUpstream('shop', { endpoint: LinkEndpoint.local('shop') });
   move.cluster.addPolicy('unused', { pattern: '^unused$', definition: { 'federation-upstream': 'shop' } });
   if (move.old !== undefined) {
-    // Besides the example: proxies in front of the old cluster, and a federation through them.
+    // In addition to the example: proxies in front of the old cluster, and a federation link through them.
     const listeners = [HaproxyListener.amqp(move.old)];
     const pair = new HaproxyPair(stack, 'front', { platform, name: `${prefix}-front`, listeners });
     const own = '^federation: ';

@@ -2,13 +2,15 @@ import { App } from 'cdktf';
 import { CommunityPlugin, Images, RabbitMqCluster, RabbitMqPlugin, RabbitMqVersion } from '../../../lib';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds the settings that a test varies. */
+/** Settings that a test varies. */
 export interface PluginSettings extends Place {
   readonly image: string;
   readonly plugins: readonly RabbitMqPlugin[];
-  /** Paths of files of the plugin `tiny_exchange`. */
+  /** Paths of the archives of the plugin `tiny_exchange`. */
   readonly files: readonly string[];
-  /** Types of exchanges. Each names an exchange that the queue `orders` is bound to. */
+  /**
+   * Exchange types. For each, an exchange of the same name is declared and the queue `orders` is bound to it.
+   */
   readonly types: readonly `x-${string}`[];
 }
 

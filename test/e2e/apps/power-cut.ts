@@ -2,7 +2,7 @@ import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { App } from 'cdktf';
 import { ContractSettings, declare as declareRow } from './contract';
 
-/** Puts each volume of a row on a block device with ext4. The variable `DEVICES` lists these. */
+/** Puts each volume of a contract row on an ext4 block device. The variable `DEVICES` lists the devices. */
 export async function declare(app: App, settings: ContractSettings): Promise<void> {
   await declareRow(app, settings);
   const devices = process.env['DEVICES']?.split(' ') ?? [];

@@ -13,32 +13,35 @@ import { declareWaiting } from './rocketmq-waiting';
 import { addOutputs, Place } from './stack';
 
 interface Common extends Place {
-  /** On this engine. @default those that set-up has made */
+  /** Names of images on the local Docker engine. @default the images that the setup has built */
   readonly images?: ImageNames;
 }
 
-/** Holds the props of a bundled stack that JSON can carry. */
+/** The props of a bundled stack that can be written as JSON. */
 type SettingsOf<Props> = Omit<Props, 'images' | 'tls' | 'version'> & Common;
 
 export type ValkeySettings = SettingsOf<ValkeyStackProps>;
 
 export type KafkaSettings = SettingsOf<KafkaStackProps> & {
-  /** More users, with the topics that each may produce to and consume from. @default none */
+  /** Additional users, with the topics that each may produce to and consume from. @default none */
   readonly users?: Readonly<Record<string, readonly string[]>>;
-  /** A volume that is a small file system in memory, so that a test can fill it. @default none */
+  /** Id of a volume that becomes a small tmpfs, so that a test can fill it. @default none */
   readonly smallVolume?: string;
 };
 
 export type RocketMqSettings = SettingsOf<RocketMqStackProps> & {
-  /** Types of more topics, each of which is called like its type and has a consumer group of its name. @default none */
+  /**
+   * Types of additional topics. Each topic is named after its type and has a consumer group of the same name.
+   * @default none
+   */
   readonly types?: readonly RocketMqTopicType[];
-  /** Whether it has the topic and the groups of `waitingClient`. @default false */
+  /** Whether to declare the topic and the consumer groups that `waitingClient` uses. @default false */
   readonly waiting?: boolean;
   /** Folder with `tls.crt` and `tls.key` for the proxies. @default none */
   readonly certificate?: string;
 };
 
-/** Declares the bundled stack of each product but RabbitMQ, whose stack is `local`. */
+/** Declares the bundled stack of each product except RabbitMQ, whose stack is `local`. */
 export const PRODUCT_STACKS = {
   kafka,
   rocketmq,
@@ -92,7 +95,7 @@ function rocketmq(
     stack.cluster.addConsumerGroup(type, { ordered: type === 'FIFO' });
   }
   if (waiting) declareWaiting(stack.cluster);
-  // May receive, and not send.
+  // This user may consume, but not produce.
   const password = Secret.generate(stack, 'reader-password');
   stack.cluster.addUser('reader', { password });
   stack.cluster.addAcl('reader', { topics: ['*'], consumerGroups: ['*'], actions: ['Sub', 'Get'] });

@@ -2,11 +2,11 @@ import { App, TerraformStack } from 'cdktf';
 import { DockerPlatform, ImageNames, Images, ValkeyReplication } from '../../../lib';
 import { Place } from './stack';
 
-/** Holds what a test varies of a platform with lasting data. */
+/** Settings that a test varies, for a platform with persistent data. */
 export interface ProtectedSettings extends Place {
   readonly images: ImageNames;
   readonly deletionProtection: boolean;
-  /** Ends the names of the clusters. */
+  /** Suffixes of the cluster names. */
   readonly names: readonly string[];
   readonly network: string;
 }

@@ -40,16 +40,16 @@ export function declare(app: App, settings: ProxiesSettings): void {
     tls: { ...served, amqpPort: SERVERS.strict, only: true, clientCertificates: 'required' },
   };
   const tls = { certificate, key: Secret.fromVariable(stack, 'key'), serverName: PROXY_NAME };
-  /** Fewer files than an engine may allow. */
+  /** Keeps HAProxy below the limit on open files, which may be low on the Docker engine. */
   const few = { maxConnections: 100 };
 
   new HaproxyPair(stack, 'proxy', {
     platform,
     name: `${prefix}-proxy`,
     readyTimeoutSeconds,
-    // A holder that a busy machine keeps waiting keeps the address.
+    // Tolerate many missed adverts, so that the VIP does not move when the test machine is busy.
     vrrp: { missedAdverts: 30 },
-    // A reload would show as a cut connection.
+    // With such a short drain time, a reload would show up as a closed connection.
     reloadDrainSeconds: 0.1,
     listeners: [
       HaproxyListener.amqp(only, few),

@@ -2,7 +2,7 @@ import { App } from 'cdktf';
 import { HaproxyListener, HaproxyPair, Images } from '../../../lib';
 import { dockerStack } from './stack';
 
-/** Holds the settings that `test/e2e/proxy-hosts.test.ts` varies. */
+/** Settings that `soak/products/proxy-hosts.test.ts` varies. */
 export interface ProxyHostsSettings {
   readonly prefix: string;
   readonly image: string;
@@ -27,7 +27,7 @@ export function declare(app: App, settings: ProxyHostsSettings): void {
     hosts,
     floatingAddress,
     readyTimeoutSeconds: 240,
-    // A holder that a busy machine keeps waiting keeps the address.
+    // Tolerate many missed adverts, so that the VIP does not move when the test machine is busy.
     ...(floatingAddress === false ? {} : { vrrp: { missedAdverts: 30 } }),
     listeners: [HaproxyListener.tcp(target, { name: 'echo', targetPort: server.port, maxConnections: 100 })],
   });

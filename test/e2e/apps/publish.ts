@@ -9,7 +9,7 @@ import {
 } from '../../../lib';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds the settings that a test varies of one broker behind a pair. */
+/** Settings that a test varies, for one broker behind an HAProxy pair. */
 export interface PublishSettings extends Place {
   readonly images: { readonly rabbitmq: string; readonly proxy: string; readonly rabbitmqVersion: string };
   readonly ofFront: PublishedPorts;

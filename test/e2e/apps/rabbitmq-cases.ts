@@ -16,20 +16,20 @@ import { engineImages } from '../../../scripts/engine-images';
 import { frugalImages } from '../support/test-images';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds what the tests of `test/e2e/rabbitmq` vary. */
+/** Settings that the RabbitMQ tests vary. */
 export interface CaseSettings extends Place {
   /** @default a cluster */
   readonly warren?: WarrenStore;
-  /** @default the frugal image */
+  /** @default the test image that uses less CPU */
   readonly image?: string;
-  /** Series of `image`. */
+  /** RabbitMQ release series of `image`. */
   readonly series?: string;
   readonly options?: Partial<
     Pick<RabbitMqClusterOptions, 'hosts' | 'memoryMiB' | 'diskFreeLimit' | 'extraLines'>
   >;
   /** Definitions files in the deployment's folder. */
   readonly files?: Readonly<Record<string, AddDefinitionsOptions>>;
-  /** Size of a tmpfs in the place of each disk. @default the engine's disk */
+  /** If set, each volume is a tmpfs of this size. @default ordinary Docker volumes */
   readonly diskMiB?: number;
   readonly queues?: Readonly<Record<string, QueueOptions>>;
   readonly policies?: Readonly<Record<string, PolicyOptions>>;

@@ -2,9 +2,9 @@ import { App } from 'cdktf';
 import { Notify, Secret } from '../../../lib';
 import { MonitoredPlace, monitoredStack } from './monitored-stack';
 
-/** Settings of a monitoring host that watches only itself. */
+/** Settings of a monitoring host that monitors only itself. */
 export interface ReceiverSettings extends MonitoredPlace {
-  /** Each has its URL in the variable of its name. */
+  /** The URL of each robot is in the Terraform variable of the same name. */
   readonly robots: readonly ('dingTalk' | 'feishu')[];
 }
 

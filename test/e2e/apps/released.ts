@@ -1,4 +1,5 @@
-// A program that 8d32646 could run. It stands alone, so that a test can compile it with that release.
+// A program that is valid for release 8d32646. It is self-contained, so that a test can compile it against
+// that release.
 import { App, TerraformOutput, TerraformStack } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import {
@@ -15,13 +16,13 @@ import {
   ZooKeeperEnsemble,
 } from '../../../lib';
 
-/** Holds what the test gives to the program. */
+/** Settings that the test passes to the program. */
 export interface ReleasedSettings {
   readonly prefix: string;
   readonly subnet: string;
   readonly product: keyof typeof PRODUCTS;
   readonly images: Readonly<Record<string, string>>;
-  /** Lists the users besides `app`. They have its password and its permissions. */
+  /** Users besides `app`. They have the same password and permissions as `app`. */
   readonly others: readonly string[];
 }
 
@@ -31,7 +32,7 @@ interface Common {
   readonly readyTimeoutSeconds: number;
 }
 
-/** Declares `orders` and `USERS`, and returns the endpoint for the client of the contract's row. */
+/** Declares `orders` and `USERS`, and returns the endpoint that the contract row's client connects to. */
 type Declare = (stack: TerraformStack, common: Common, password: Secret) => string;
 
 function pairBefore(stack: TerraformStack, common: Common, listener: HaproxyListener): string {

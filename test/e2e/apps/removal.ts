@@ -13,21 +13,23 @@ import { ServerGroup } from '../../../lib/extend';
 import { FEW_PARTITIONS } from '../kafka/frugal-servers';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds what the tests of removals vary. */
+/** Settings that the removal tests vary. */
 export interface RemovalSettings extends Place {
   readonly product: keyof typeof PRODUCTS;
   readonly images: ImageNames;
-  /** Whether the user `leaver`, the things `kept` and `doomed`, and what goes with them are declared. */
+  /**
+   * Whether to declare the user `leaver`, the objects `kept` and `doomed`, and the objects related to them.
+   */
   readonly whole: boolean;
   /** @default 'delete' */
   readonly doomed?: RemovalPolicy;
   /** @default 1 */
   readonly hosts?: number;
-  /** Series of RabbitMQ. */
+  /** RabbitMQ release series. */
   readonly series?: string;
-  /** Of RabbitMQ's queue `orders`. @default 5 */
+  /** Maximum length of the RabbitMQ queue `orders`. @default 5 */
   readonly maxLength?: number;
-  /** Of Kafka's brokers. @default none */
+  /** Settings of the Kafka brokers. @default none */
   readonly settings?: Readonly<Record<string, string | number>>;
 }
 

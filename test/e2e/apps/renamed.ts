@@ -2,7 +2,7 @@ import { App, TerraformStack } from 'cdktf';
 import * as brokers from '../../../lib';
 import { addOutputs } from './stack';
 
-/** Holds the construct ids that the test of renames varies. */
+/** The construct ids that the rename test varies. */
 export interface RenamedSettings {
   readonly prefix: string;
   readonly servers: Pick<brokers.SshPlatformProps, 'machines' | 'sshConfig'>;

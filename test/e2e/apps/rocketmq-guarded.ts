@@ -26,15 +26,15 @@ export interface GuardedRocketMqSettings extends Place {
     | 'remotingPort'
     | 'settings'
   >;
-  /** Topics beside `orders`. @default none */
+  /** Topics besides `orders`. @default none */
   readonly topics?: Readonly<Record<string, RocketMqTopicOptions>>;
   /** @default none */
   readonly consumerGroups?: Readonly<Record<string, RocketMqConsumerGroupOptions>>;
-  /** A user who may use the topics and groups that begin with its name, and reply. @default none */
+  /** A user who may use the topics and groups that begin with its name, and send replies. @default none */
   readonly user?: string;
-  /** Whether it has the topic and the groups of `waitingClient`. @default false */
+  /** Whether to declare the topic and the consumer groups that `waitingClient` uses. @default false */
   readonly waiting?: boolean;
-  /** Volumes that are small file systems in memory, with their MiB. @default none */
+  /** Volumes that become a small tmpfs, by id, with their size in MiB. @default none */
   readonly smallVolumes?: Readonly<Record<string, number>>;
 }
 

@@ -11,7 +11,10 @@ export interface MovedRocketMqSettings
   readonly image: string;
   /** Paths of the proxy's certificate and key. Terraform reads both as secrets. */
   readonly pair: { readonly certificate: string; readonly key: string };
-  /** Address and port of the engine's machine for remoting clients. @default nothing is published */
+  /**
+   * Address and port at which the remoting port is published on the Docker host.
+   * @default nothing is published
+   */
   readonly published?: string;
 }
 

@@ -10,7 +10,7 @@ export function declare(app: App, settings: RollOutSettings): void {
   const { prefix, subnet, images, version, uncheckedLines } = settings;
   if (uncheckedLines !== undefined) editUserLines((text) => `${text}${uncheckedLines.join('\n')}\n`);
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine(images), 'brokers');
-  /** Another generation is another secret: one that has been rotated. */
+  /** Each generation is a separate secret, so raising the generation rotates the password. */
   const password = (name: string, generation: number): Secret =>
     Secret.generate(stack, `${name}-${generation}`);
   const administrator = password('administrator', settings.administrator);
@@ -28,7 +28,7 @@ export function declare(app: App, settings: RollOutSettings): void {
       : { diskFreeLimit: { absoluteMiB: settings.diskFreeLimitMiB } }),
     ...(settings.lines === undefined ? {} : { extraLines: settings.lines }),
   });
-  // One for each broker to lead.
+  // Three queues, so that each broker can lead one.
   for (const queue of ['orders', 'returns', 'stock']) cluster.addQueue(queue);
   const passwords = Object.entries(settings.users).map(([name, generation]) => {
     const secret = password(name, generation);

@@ -6,13 +6,13 @@ import { addOutputs, Place } from './stack';
 
 /** Settings of the app `saved-machines`. */
 export interface SavedMachinesSettings extends Place {
-  /** Stands in for OSS. */
+  /** URL of the service that stands in for OSS. */
   readonly endpoint: string;
   /** Instance type of a `SharedEcsPlatform`, which has no snapshots. @default an `EcsPlatform` */
   readonly sharedType?: string;
 }
 
-/** Declares Valkey on machines, with backups by their role and with snapshots of their disks. */
+/** Declares Valkey on ECS machines, with disk snapshots and with backups that use the machines' RAM role. */
 export function declare(app: App, { subnet, endpoint, sharedType }: SavedMachinesSettings): void {
   const stack = new TerraformStack(app, 'local');
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });

@@ -2,29 +2,29 @@ import { App, TerraformStack } from 'cdktf';
 import * as brokers from '../../../lib';
 import { addOutputs, Place } from './stack';
 
-/** Holds what the tests of backups vary. */
+/** Settings that the backup tests vary. */
 export interface SavedSettings extends Place {
-  /** The app of the previous release reads this. */
+  /** Read by the app of the previous release. */
   readonly product: 'valkey';
-  /** Follows the prefix in the name of the cluster. */
+  /** The cluster's name without the prefix. */
   readonly name: string;
   readonly hosts: number;
   /** A folder, or the URL of an S3 service with the bucket `backups`. @default there is no `Backup` */
   readonly target?: string;
   readonly keep?: number;
-  /** Whether the variable `backup_key` has the key. @default it is generated */
+  /** Whether the key comes from the variable `backup_key`. @default the key is generated */
   readonly hasKey?: boolean;
 }
 
-/** Describes the outputs of the stack. */
+/** The outputs of the stack. */
 export interface SavedOutputs {
   readonly addresses: readonly string[];
   readonly administrator: string;
-  /** Is the password of the user `app`. */
+  /** Password of the user `app`. */
   readonly password: string;
 }
 
-/** Describes a folder, or the bucket `backups` of the S3 service at a URL. */
+/** Returns the backup target for a folder, or for the bucket `backups` of the S3 service at a URL. */
 export function targetOf(stack: TerraformStack, target: string): brokers.BackupTarget {
   const variable = (id: string): brokers.Secret => brokers.Secret.fromVariable(stack, id);
   return target.startsWith('/')

@@ -3,11 +3,11 @@ import { Images } from '../../../lib';
 import { TWO_IMAGES, TwoServices } from '../support/two-services';
 import { addOutputs, dockerStack } from './stack';
 
-/** Holds the settings that a test varies. */
+/** Settings that a test varies. */
 export interface ServicesSettings {
   readonly prefix: string;
   readonly greeting: string;
-  /** Name of the group after the prefix. */
+  /** The group's name without the prefix. */
   readonly group: string;
 }
 

@@ -8,17 +8,20 @@ import { addOutputs, Place } from './stack';
 export interface SharedMachinesSettings extends Place {
   readonly registry: string;
   readonly images: brokers.ImageNames;
-  /** Counts the machines, and the hosts of RabbitMQ. @default 3 */
+  /** Number of machines, and of RabbitMQ hosts. @default 3 */
   readonly count?: number;
   readonly name?: string;
 }
 
-/** Has the address of the load balancer, and the connect string of ZooKeeper. */
+/** The outputs: `address` is the load balancer's, and `servers` is the ZooKeeper connect string. */
 export type SharedMachinesOutputs = Readonly<Record<'password' | 'address' | 'servers', string>>;
 
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
-/** Declares three products on the same machines. A load balancer leads to RabbitMQ, and by a pair to Valkey. */
+/**
+ * Declares three products on the same machines. A load balancer forwards to RabbitMQ directly, and to Valkey
+ * through an HAProxy pair.
+ */
 export function declare(app: App, settings: SharedMachinesSettings): void {
   const { subnet, count = 3, name = 'shared' } = settings;
   const stack = new TerraformStack(app, 'local');

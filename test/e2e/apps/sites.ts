@@ -14,7 +14,10 @@ export function declare(app: App, { prefix, kind, ...settings }: SitesSettings):
   );
 }
 
-/** An exchange that each site fetches from the one before it only: two that fetch from each other, or a ring. */
+/**
+ * Adds an exchange that each site federates only from the previous site. Two sites thus federate from each
+ * other, and more sites form a ring.
+ */
 function addRing(clusters: readonly RabbitMqCluster[]): void {
   clusters.forEach((cluster, index) => {
     const upstream = clusters.at(index - 1) ?? cluster;

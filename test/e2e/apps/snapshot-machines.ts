@@ -14,7 +14,7 @@ export function declare(app: App, { subnet }: Place): void {
     docker: alicloud.DockerInstallation.fromDistribution(),
     deletionProtection: false,
   });
-  // RabbitMQ keeps as much disk free as it sees memory. A simulated disk has 8 GiB.
+  // RabbitMQ's free disk space limit equals the memory that it sees, and a simulated disk has only 8 GiB.
   const cluster = new RabbitMqCluster(stack, 'mq', { platform, memoryMiB: 1024, readyTimeoutSeconds: 300 });
   cluster.addQueue('orders');
   cluster.connections.allowFrom(Peer.ipv4(subnet), Port.tcp(5672));

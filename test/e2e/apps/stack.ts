@@ -4,14 +4,14 @@ import { Secret } from '../../../lib/core/secret';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { SshPlatform } from '../../../lib/ssh/ssh-platform';
 
-/** Says where a stack of a test runs. */
+/** The name prefix and the subnet of a test's stack. */
 export interface Place {
-  /** Prefix of all host names, so that tests never meet each other's containers. */
+  /** Prefix of all host names, so that the containers of different tests never collide. */
   readonly prefix: string;
   readonly subnet: string;
 }
 
-/** Makes the stack `local` with a Docker platform. */
+/** Creates the stack `local` with a Docker platform. */
 export function dockerStack(
   app: App,
   { prefix, subnet }: Place,
@@ -27,13 +27,13 @@ export function dockerStack(
   return { stack, platform };
 }
 
-/** Says how simulated servers are reached. */
+/** How to reach the simulated servers. */
 export interface ServersPlace {
   readonly machines: readonly string[];
   readonly sshConfig: string;
 }
 
-/** Makes the stack `local` with an SSH platform. */
+/** Creates the stack `local` with an SSH platform. */
 export function serversStack(
   app: App,
   { machines, sshConfig }: ServersPlace,
@@ -52,7 +52,7 @@ export function addOutputs(stack: TerraformStack, outputs: Readonly<Record<strin
     new TerraformOutput(stack, name, { value, sensitive: true, staticId: true });
 }
 
-/** Has Terraform read a certificate and its key, so that only the nodes can check them. */
+/** Lets Terraform read a certificate and its key at apply time, so that only the nodes check them. */
 export function unreadPair(paths: { readonly certificate: string; readonly key: string }): {
   certificate: Secret;
   key: Secret;

@@ -4,15 +4,15 @@ import { Images, Secret } from '../../../lib';
 import { engineImages } from '../../../scripts/engine-images';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds the settings that a test varies. */
+/** Settings that a test varies. */
 export interface TelemetrySettings extends Place {
   readonly serverName: string;
-  /** Text of a file that the broker needs no restart for. */
+  /** Contents of a file that can change without a broker restart. */
   readonly note: string;
 }
 
 export function declare(app: App, { prefix, subnet, serverName, note }: TelemetrySettings): void {
-  // The cheaper image of other tests has no MQTT plugin.
+  // The lighter image that other tests use has no MQTT plugin.
   const { rabbitmq } = engineImages();
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine({ rabbitmq }));
   const { cluster, analytics } = new Telemetry(stack, 'example', {

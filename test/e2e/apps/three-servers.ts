@@ -3,22 +3,22 @@ import * as brokers from '../../../lib';
 import { engineImages } from '../../../scripts/engine-images';
 import { addOutputs } from './stack';
 
-/** Holds what the tests of `SshPlatform` vary. A group that has no hosts is left out. */
+/** Settings that the tests of `SshPlatform` vary. A group without hosts is left out. */
 export interface ThreeServersSettings {
   readonly prefix: string;
   readonly platform: Omit<brokers.SshPlatformProps, 'images'>;
   readonly images: brokers.ImageNames;
   readonly brokers?: number;
   readonly caches?: number;
-  /** Leads to the clusters, or without one to its own health port. */
+  /** An HAProxy pair that forwards to the clusters, or to its own health port if there is no cluster. */
   readonly pair?:
     | Partial<Pick<brokers.HaproxyPairProps, 'floatingAddress' | 'addresses' | 'memoryMiB'>>
     | undefined;
-  /** The network that may reach the pair. */
+  /** The network that may connect to the HAProxy pair. */
   readonly clients?: string | undefined;
 }
 
-/** Has the endpoints of the pair, by listener. */
+/** The outputs: the password, and the HAProxy pair's endpoint for each listener. */
 export type ThreeServersOutputs = Readonly<Record<'password' | 'amqp' | 'primary', string>>;
 
 export function declare(app: App, settings: ThreeServersSettings): void {

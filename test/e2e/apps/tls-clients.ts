@@ -4,15 +4,15 @@ import { CertificateFiles } from '../../../lib/certificates/certificate-folder';
 import { frugalImages } from '../support/test-images';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds the settings that a test varies. */
+/** Settings that a test varies. */
 export interface TlsClientsSettings extends Place {
   readonly authority: string;
-  /** Names `*.example.test` alone. */
+  /** The server certificate. Its only name is `*.example.test`. */
   readonly shown: CertificateFiles;
   readonly clientAuthority: string;
 }
 
-/** Declares the broker `far`, and `near`, which links to it and wants the PROXY protocol. */
+/** Declares two brokers: `far`, and `near`, which links to `far` and expects the PROXY protocol. */
 export function declare(app: App, settings: TlsClientsSettings): void {
   const { prefix, authority, shown, clientAuthority } = settings;
   const { stack, platform } = dockerStack(

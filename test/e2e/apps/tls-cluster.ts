@@ -5,13 +5,13 @@ import { Images, RabbitMqCluster, Secret } from '../../../lib';
 import { frugalImages } from '../support/test-images';
 import { addOutputs, dockerStack, Place } from './stack';
 
-/** Holds the settings that a test varies. */
+/** Settings that a test varies. */
 export interface TlsClusterSettings extends Place {
-  /** Whether clients have TLS only. */
+  /** Whether clients must use TLS. */
   readonly tls: boolean;
-  /** Folder of the certificates between nodes. @default the traffic is plain */
+  /** Folder of the certificates for inter-node TLS. @default inter-node traffic is not encrypted */
   readonly betweenNodes?: string | undefined;
-  /** Plain port on each node's own address. @default 5672 on all addresses */
+  /** Port of the plaintext listener, bound to each node's own address. @default 5672 on all addresses */
   readonly port?: number | undefined;
 }
 
@@ -22,7 +22,7 @@ export function declare(app: App, { prefix, subnet, tls, betweenNodes, port }: T
     Images.onEngine({ rabbitmq: frugalImages().rabbitmq }),
   );
   const pairIn = (folder: string): { certificate: Secret; key: Secret; authority: string } => ({
-    // Hidden from the synth, so that the nodes check it.
+    // Not read at synth time, so that the nodes are the ones to check it.
     certificate: Secret.of(Fn.file(resolve(folder, 'servers/mq/certificate.pem'))),
     key: Secret.fromFile(`${folder}/servers/mq/key.pem`),
     authority: readFileSync(`${folder}/authority/certificate.pem`, 'utf8'),

@@ -14,13 +14,15 @@ import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 export interface ValkeyAppSettings
   extends Place, Pick<ValkeyReplicationProps, 'hosts' | 'memoryMiB' | 'settings' | 'downAfterMilliseconds'> {
   readonly images: Readonly<Record<string, string>>;
-  /** Permissions of an additional user, `guest`, who exists only with them. */
+  /** Permissions of an additional user, `guest`, who exists only if this is set. */
   readonly guest?: ValkeyUserOptions | undefined;
-  /** Further users by name. Each has the output `NAME_password`. */
+  /** Additional users by name. Each has the output `NAME_password`. */
   readonly users?: Readonly<Record<string, ValkeyUserOptions>>;
-  /** Size of each volume, which is then in memory. */
+  /** If set, each volume is a tmpfs of this size. */
   readonly diskMiB?: number;
-  /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
+  /**
+   * Paths of the certificate and its key. Terraform reads both at apply time, so only the nodes check them.
+   */
   readonly pair?: { readonly certificate: string; readonly key: string } | undefined;
 }
 

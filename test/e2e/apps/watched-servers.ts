@@ -4,7 +4,7 @@ import { MonitoredPlace } from './monitored-stack';
 import { targetOf } from './saved';
 import { addOutputs } from './stack';
 
-/** Holds what the test of monitoring and backups on `SshPlatform` varies. */
+/** Settings that the test of monitoring and backups on `SshPlatform` varies. */
 export interface WatchedServersSettings extends MonitoredPlace {
   readonly platform: Pick<brokers.SshPlatformProps, 'machines' | 'sshConfig'>;
   readonly floatingAddress: string;

@@ -11,7 +11,7 @@ const VERSION = '1.73.3';
 
 /** `rclone serve s3` with the bucket `backups`. */
 export class S3Service {
-  /** @param asksForKeys whether it accepts only its own keys */
+  /** @param asksForKeys whether the service requires its access keys */
   public static async create(address: string, asksForKeys = true): Promise<S3Service> {
     const service = new S3Service(address, asksForKeys);
     const { unpack } = await load<{
@@ -26,7 +26,7 @@ export class S3Service {
   public readonly accessKeyId = randomBytes(8).toString('hex');
   public readonly secretAccessKey = randomBytes(16).toString('hex');
   public readonly url: string;
-  /** Holds the files of the bucket. */
+  /** The folder that holds the files of the bucket. */
   public readonly bucket: string;
   private readonly folder = mkdtempSync(join(tmpdir(), 'brokers-s3-'));
   private server: ChildProcess | undefined;

@@ -7,9 +7,9 @@ import { must, run } from '../../../scripts/command';
 import { SavedOutputs, SavedSettings } from '../apps/saved';
 import { Deployment } from '../support/deployment';
 
-/** A deployment of the app `saved`, and the commands of the bad day. */
+/** A deployment of the app `saved`, with helpers for the backup and restore commands. */
 export class Saved extends Deployment<SavedSettings> {
-  /** Makes a folder for `Backup.folder`. */
+  /** Creates a folder for `Backup.folder`. */
   public static folder(): string {
     return mkdtempSync(join(tmpdir(), 'brokers-backups-'));
   }
@@ -25,7 +25,7 @@ export class Saved extends Deployment<SavedSettings> {
     return this.outputs<SavedOutputs>();
   }
 
-  /** Types a command of `cdktf-brokers`, with `GROUP` for the cluster. Expects it to succeed. */
+  /** Runs a `cdktf-brokers` command and expects it to succeed. `GROUP` stands for the cluster's name. */
   public type(line: string, ...more: readonly string[]): Promise<string> {
     return this.succeeds(...this.wordsOf(line), ...more);
   }
@@ -46,7 +46,8 @@ export class Saved extends Deployment<SavedSettings> {
   }
 
   /**
-   * Destroys the cluster with its state, and deploys one of another name that knows only the key.
+   * Destroys the cluster and its state, then deploys a cluster with another name that has only the backup
+   * key.
    * @param changes how the new cluster differs
    */
   public async successor(changes: Partial<SavedSettings> = {}): Promise<Saved> {
@@ -58,7 +59,10 @@ export class Saved extends Deployment<SavedSettings> {
     return next;
   }
 
-  /** Looks for `secrets` in what the commands have printed, the stack, and the logs and processes of the hosts. */
+  /**
+   * Expects none of `secrets` in the command output, the synthesised stack, or the hosts' logs and process
+   * lists.
+   */
   public async expectUntold(...secrets: readonly string[]): Promise<void> {
     const names = (await must('docker', 'ps', '--format={{.Names}}', `--filter=name=^${this.group}-`)).split(
       '\n',
@@ -87,7 +91,7 @@ export async function backupsOf(deployment: Pick<Deployment, 'succeeds'>): Promi
   return (JSON.parse(listed) as { backups: StoredBackup[] }).backups;
 }
 
-/** Deletes the state of a deployment, and all that Terraform keeps beside it. */
+/** Deletes the Terraform state of a deployment, the files next to it, and `cdktf.out`. */
 export function loseState({ directory }: { readonly directory: string }): void {
   for (const name of readdirSync(directory).filter((each) => /^terraform\.|^cdktf\.out$/.test(each)))
     rmSync(join(directory, name), { recursive: true });

@@ -26,11 +26,14 @@ const SETTINGS = {
   ...{ repositories: '/mounted', options: [], variables: {}, byRole: false },
 };
 
-/** Runs the backup sidecar's scripts and restic in one container without a network, beside a server of files. */
+/**
+ * Runs the backup sidecar's scripts and restic in one container without a network, next to a fake server that
+ * keeps its data in a file.
+ */
 export class Sidecar {
   public static readonly COURIER = [`${BIN}/backup-courier`, '/var/lib/files/restore'];
 
-  /** @param commit whose scripts it starts with */
+  /** @param commit the commit whose scripts the sidecar starts with */
   public static async start(name: string, commit: string): Promise<Sidecar> {
     const props = { recipes: RECIPES_FOLDER, mirrors: {}, print: () => undefined };
     const image = await new ImageBuilder(new DockerCommand(), props).provide(
@@ -72,7 +75,7 @@ export class Sidecar {
 
   private constructor(private readonly name: string) {}
 
-  /** Delivers today's scripts and settings without a restart, as a deploy does. */
+  /** Installs the current scripts and settings without a restart, as a deploy does. */
   public async upgrade(): Promise<void> {
     const paths = readdirSync(join(ROOT, SCRIPTS)).filter((file) => /\.(?:py|sh)$/.test(file));
     await this.install(
@@ -103,13 +106,13 @@ export class Sidecar {
     await must('docker', 'exec', '--detach', this.name, `${BIN}/backup-node`, 'serve');
   }
 
-  /** Runs a line of shell in which restic opens the repository. */
+  /** Runs a shell command, with restic's repository and password set in the environment. */
   public shell(line: string): Promise<string> {
     const variables = ['--env=RESTIC_REPOSITORY=/mounted/cache', '--env=RESTIC_PASSWORD=key'];
     return must('docker', 'exec', ...variables, this.name, 'bash', '-c', line);
   }
 
-  /** Gives the server new data, which no earlier backup shares. */
+  /** Gives the server new random data, so that nothing is deduplicated against an earlier backup. */
   public fill(keys: number): Promise<void> {
     return this.put('/var/lib/files/data', `${keys}\n${randomBytes(keys * 100).toString('hex')}`);
   }

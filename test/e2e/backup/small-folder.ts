@@ -1,7 +1,7 @@
 import { must } from '../../../scripts/command';
 import { TOOLS_IMAGE } from '../checker/network-cut';
 
-/** A folder of the engine's machine that can become full. A container keeps it mounted. */
+/** A small tmpfs folder on the Docker host that a test can fill. A container keeps it mounted. */
 export class SmallFolder {
   public static async create(name: string): Promise<SmallFolder> {
     await must('docker', 'rm', '--force', name);
@@ -30,7 +30,7 @@ export class SmallFolder {
     public readonly path: string,
   ) {}
 
-  /** Runs `work` while the folder has room for a lock, and for little more. */
+  /** Runs `work` while the folder is almost full: a lock file still fits, but little else. */
   public async whileFull<Result>(work: () => Promise<Result>): Promise<Result> {
     const fill = 'cat /dev/zero >/folder/filler; truncate --size=-8K /folder/filler';
     await must('docker', 'exec', this.name, 'sh', '-c', fill);

@@ -8,31 +8,40 @@ import { Outcome, outcomeAsJson, outcomeAsText } from './report';
 import { run, RunProps } from './run';
 import { boundedWaits } from './wait-bounds';
 
-/** An architecture under the checker. */
+/** Describes a checker run for one architecture. */
 export interface CheckProps extends Omit<RunProps, 'seconds' | 'seed' | 'say'> {
-  /** Names it as its page does. Its row of `WAIT_BOUNDS` counts besides `promises`. */
+  /** The architecture's name in the docs. Its row in `WAIT_BOUNDS` is checked in addition to `promises`. */
   readonly architecture: string;
-  /** Programs that run, with versions, e.g. `RabbitMQ 4.3.6`. */
+  /** The programs under test, with versions, e.g. `RabbitMQ 4.3.6`. */
   readonly programs: readonly string[];
-  /** Faults of `npm run check` alone: another architecture shows in the other tests what they do. @default none */
+  /**
+   * Faults that only `npm run check` injects. The regular tests cover them with another architecture.
+   * @default none
+   */
   readonly moreFaults?: readonly Fault[];
-  /** What is promised; where that depends on what happened, e.g. so much for each cut, worked out from the findings. */
+  /**
+   * The guarantees to check. Use a function of the findings when a bound depends on what happened, e.g. on
+   * the number of network partitions.
+   */
   readonly promises: Promises | ((findings: Findings) => Promises);
-  /** @default the option of `npm run check`, or 0 without it: each fault comes once */
+  /** @default the option of `npm run check`, or else 0, which injects each fault once */
   readonly seconds?: number;
-  /** @default the option of `npm run check`, or 1 without it */
+  /** @default the option of `npm run check`, or else 1 */
   readonly seed?: number;
 }
 
 const SECONDS = Number(process.env['BROKERS_CHECK_SECONDS'] ?? 0);
 const SEED = Number(process.env['BROKERS_CHECK_SEED'] ?? 1);
-/** Where the outcome goes as JSON. */
+/** The file to which the outcome is written as JSON. */
 const JSON_FILE = process.env['BROKERS_CHECK_JSON'];
 const WRITES_FIGURES = process.env['BROKERS_CHECK_WRITE'] === '1';
-/** Healing after each fault takes its time besides; five minutes and three cuts are for the start and the end, or for each fault once. */
+/**
+ * Three times the run time, because recovery after each fault takes extra time. Five minutes and the time of
+ * three network partitions are added for startup and shutdown, or for a run that injects each fault once.
+ */
 export const CHECK_TIMEOUT_MILLISECONDS = (3 * SECONDS + 300 + 3 * CUT_SECONDS) * 1000;
 
-/** Runs the checker, prints the report and keeps it where `npm run check` asks for it. */
+/** Runs the checker, prints the report, and saves it if `npm run check` asks for that. */
 export async function check(props: CheckProps): Promise<Outcome> {
   const { architecture, programs, promises, moreFaults = [], seconds = SECONDS, seed = SEED } = props;
   const left = seconds > 0 ? [] : moreFaults;
@@ -64,7 +73,7 @@ export async function check(props: CheckProps): Promise<Outcome> {
   return outcome;
 }
 
-/** The promises without the waits in faults that a run leaves out. */
+/** Removes the wait bounds of the faults that this run leaves out. */
 function withoutWaits({ waits = {}, ...others }: Promises, left: readonly Fault[]): Promises {
   const had = Object.entries(waits).filter(([fault]) => left.every(({ name }) => name !== fault));
   return { ...others, waits: Object.fromEntries(had) };

@@ -3,7 +3,7 @@ import { MessageId } from './message-id';
 
 /** Where clients connect. */
 export interface Site {
-  /** `host:port`, e.g. one virtual IP or several brokers. A client goes on to the next when one fails. */
+  /** `host:port`, e.g. one virtual IP or several brokers. A client tries the next one when one fails. */
   readonly endpoints: readonly string[];
   readonly username: string;
   readonly password: string;
@@ -11,7 +11,7 @@ export interface Site {
   readonly vhost?: string;
 }
 
-/** Publishers that do the same. */
+/** A group of identical publishers. */
 export interface PublisherGroup {
   readonly group: string;
   readonly site: Site;
@@ -20,7 +20,7 @@ export interface PublisherGroup {
   readonly exchange?: string;
   /** Name of the queue when the exchange is the default one. */
   readonly routingKey: string;
-  /** Of each publisher. @default 50 */
+  /** Rate of each publisher. @default 50 */
   readonly messagesPerSecond?: number;
   /** The only host behind the endpoints of the site. @default there are several */
   readonly pinnedTo?: string;
@@ -28,23 +28,26 @@ export interface PublisherGroup {
   readonly persistent?: boolean;
 }
 
-/** Consumers that do the same. */
+/** A group of identical consumers. */
 export interface ConsumerGroup {
   readonly group: string;
   readonly site: Site;
   readonly count: number;
   readonly queue: string;
-  /** Every audience has to receive every message. @default 'all' */
+  /**
+   * Consumers with the same audience share the messages. Each audience must receive every message.
+   * @default 'all'
+   */
   readonly audience?: string;
-  /** Unacknowledged messages that a consumer may have. @default 100 */
+  /** Maximum number of unacknowledged messages per consumer. @default 100 */
   readonly prefetch?: number;
   /**
-   * How long a consumer of RabbitMQ leaves each message unacknowledged. A message counts as received only then, so
-   * the broker has to deliver again all that a consumer held when its connection ended.
+   * How long a RabbitMQ consumer waits before it acknowledges each message. A message counts as received only
+   * then, so the broker must redeliver everything that a consumer held when its connection ended.
    * @default it acknowledges at once
    */
   readonly holdSeconds?: number;
-  /** `after publishing`: a backlog grows first. @default 'at once' */
+  /** With `after publishing`, a backlog builds up before the consumers start. @default 'at once' */
   readonly start?: 'at once' | 'after publishing';
 }
 
@@ -55,44 +58,45 @@ export interface Observer {
   readonly delivered: (consumer: number, id: MessageId, redelivered: boolean) => void;
 }
 
-/** A publisher, whatever it speaks. */
+/** A publisher for any protocol. */
 export interface IPublisher {
   /** Publishes until it is stopped. */
   publish(): Promise<void>;
-  /** Sends nothing new, but what has no confirm yet. */
+  /** Stops sending new messages, but keeps resending unconfirmed ones. */
   finish(): void;
-  /** Whether all that was sent is confirmed. */
+  /** Whether all sent messages are confirmed. */
   readonly finished: boolean;
   stop(): void;
 }
 
-/** A consumer, whatever it speaks. */
+/** A consumer for any protocol. */
 export interface IConsumer {
   /** Consumes until it is stopped. */
   consume(): Promise<void>;
   stop(): void;
 }
 
-/** Makes the clients of a run. Their numbers are those of the roster. */
+/** Creates the clients of a run. A client's number is its index in the roster. */
 export interface IClientMaker {
   publisher(run: string, number: number, group: PublisherGroup, observer: Observer): IPublisher;
   consumer(run: string, number: number, group: ConsumerGroup, observer: Observer): IConsumer;
 }
 
 /**
- * Half of it after a server went silent, a client writes and learns that the connection is gone; after twice of it, it
- * gives up a connection that still takes what is written. The broker's own default of 60 would take minutes.
+ * When a server goes silent, a client sends a heartbeat after half of this time, which may reveal that the
+ * connection is gone. After twice this time it closes a connection even if writes still succeed. With the
+ * broker's default of 60, this would take minutes.
  */
 const HEARTBEAT_SECONDS = 5;
 const CONNECT_MILLISECONDS = 2000;
 const BETWEEN_SESSIONS_MILLISECONDS = 50;
 
-/** A connection with one channel, from its start to its end. */
+/** Uses one connection with one channel, for as long as they last. */
 export type Session = (connection: Connection, channel: Channel) => Promise<void>;
 
 /**
- * Opens sessions one after the other until `stopped`, each on a connection of its own. A session ends when it returns or
- * throws.
+ * Runs one session after another until `stopped` returns true, each on a new connection. A session ends when
+ * it returns or throws.
  */
 export async function sessions(
   name: string,
@@ -115,7 +119,7 @@ export async function sessions(
       retryLow: 50,
       retryHigh: 200,
     });
-    // What is wrong shows in what does not come.
+    // Errors are ignored here: a failure shows up as missing confirms or deliveries.
     connection.on('error', () => undefined);
     try {
       const channel = await within(CONNECT_MILLISECONDS, connection.acquire());
@@ -130,7 +134,7 @@ export async function sessions(
   }
 }
 
-/** @throws Error when `promise` has no result after so long */
+/** @throws Error if `promise` has not settled within `milliseconds` */
 export async function within<T>(milliseconds: number, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {

@@ -33,7 +33,7 @@ export class Consumer implements IConsumer {
     this.stopped = true;
   }
 
-  /** Resolves once messages can arrive, to a value that signals when no more will. */
+  /** Resolves once the subscription is active, to a function that returns whether it has ended. */
   private async subscribe(channel: Channel): Promise<() => boolean> {
     const { queue, prefetch = 100, holdSeconds } = this.group;
     const broker = { cancelled: false };
@@ -42,7 +42,8 @@ export class Consumer implements IConsumer {
     await channel.basicQos({ prefetchCount: prefetch });
     await channel.basicConsume({ queue }, ({ deliveryTag, messageId, redelivered }) => {
       const acknowledge = (): void => {
-        // What comes after the end cannot be acknowledged, so it has not come: the broker will deliver it again.
+        // After the subscription has ended, a message cannot be acknowledged. It does not count as received,
+        // because the broker will redeliver it.
         if (ended()) return;
         const id = parseId(this.run, messageId);
         if (id !== undefined) this.observer.delivered(this.number, id, redelivered);

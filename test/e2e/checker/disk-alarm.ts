@@ -3,10 +3,10 @@ import { Fault, Step } from './fault';
 import { Target } from './host-faults';
 
 const EVALUATE = '/opt/brokers/bin/rabbitmq-eval';
-/** Bytes; no disk has as much free. */
+/** A limit in bytes that is higher than the free space of any disk. */
 const ABOVE_ANY = 1e15;
 
-/** The broker looks at its disk every 0.1 to 10 s. */
+/** Waits for the alarm, because the broker checks its free disk space only every 0.1 to 10 s. */
 const AWAIT_ALARM = [
   'Raised = fun() -> lists:any(fun({{resource_limit, disk, N}, _}) -> N =:= node(); (_) -> false end,',
   'rabbit_alarm:get_alarms()) end,',
@@ -16,9 +16,10 @@ const AWAIT_ALARM = [
 ].join(' ');
 
 /**
- * A broker's disk has less free than its limit, so that its alarm blocks all publishers of the cluster. The limit rises
- * above what is free, instead of a file that grows: a broker compares the two and sees no difference, and what other
- * programs do on the same disk cannot take the alarm away.
+ * Raises a disk alarm on one broker, which blocks all publishers of the cluster.
+ *
+ * The fault raises the free space limit instead of filling the disk. The broker only compares the two values,
+ * so the effect is the same, and other programs that use the same disk cannot clear the alarm.
  */
 export function diskAlarm(target: Target, holdSeconds: Fault['holdSeconds'] = [2, 5]): Fault {
   return {
@@ -39,7 +40,7 @@ export function diskAlarm(target: Target, holdSeconds: Fault['holdSeconds'] = [2
 
 const limitTo = (bytes: number): string => `rabbit_disk_monitor:set_disk_free_limit(${bytes})`;
 
-/** In bytes. */
+/** Returns the broker's free disk space limit in bytes. */
 async function limitOf(host: string): Promise<number> {
   const expression = 'rabbit_disk_monitor:get_disk_free_limit().';
   const output = await must('docker', 'exec', host, EVALUATE, expression);

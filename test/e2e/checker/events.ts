@@ -1,4 +1,4 @@
-/** What happens in a run, in the order in which it happens. Times are milliseconds since the run began. */
+/** An event of a run. Events are recorded in order, and times are milliseconds since the run began. */
 export type CheckerEvent =
   | Sent
   | Confirmed
@@ -10,13 +10,13 @@ export type CheckerEvent =
   | FaultNotHealed
   | PublishingEnds;
 
-/** A publisher hands a message to its connection; more than once when no confirm came. */
+/** A publisher sends a message. This happens more than once for a message that was not confirmed. */
 export interface Sent {
   readonly kind: 'sent';
   readonly at: number;
   /** Number of the publisher in the roster. */
   readonly publisher: number;
-  /** Counts the messages of a publisher from 0. */
+  /** Sequence number of the message, counted per publisher from 0. */
   readonly sequence: number;
 }
 
@@ -36,7 +36,7 @@ export interface Delivered {
   readonly consumer: number;
   readonly publisher: number;
   readonly sequence: number;
-  /** What the broker said of it. */
+  /** The redelivered flag that the broker set. */
   readonly redelivered: boolean;
 }
 
@@ -45,19 +45,19 @@ export interface FaultBegins {
   readonly kind: 'fault begins';
   readonly at: number;
   readonly fault: string;
-  /** What is hit, e.g. the name of a host. */
+  /** The target of the fault, e.g. the name of a host. */
   readonly target: string;
-  /** Hosts that cannot reach a majority while the fault holds. */
+  /** Hosts that cannot reach a majority while the fault is active. */
   readonly isolated: readonly string[];
 }
 
-/** The fault is in force from now on. */
+/** The fault is active from now on. */
 export interface FaultHolds {
   readonly kind: 'fault holds';
   readonly at: number;
 }
 
-/** The fault is about to be taken away. */
+/** The fault is about to be reverted. */
 export interface FaultEnds {
   readonly kind: 'fault ends';
   readonly at: number;
@@ -69,20 +69,20 @@ export interface FaultHealed {
   readonly at: number;
 }
 
-/** The hosts or the clients did not come back by themselves in time. */
+/** The hosts or the clients did not recover by themselves in time. */
 export interface FaultNotHealed {
   readonly kind: 'fault not healed';
-  /** What was missing at last, for a person. */
+  /** Human-readable reason why the last recovery check failed. */
   readonly why: string;
 }
 
-/** No publisher sends from now on; consumers take what is left. */
+/** Publishers send no new messages from now on, and consumers drain what is left. */
 export interface PublishingEnds {
   readonly kind: 'publishing ends';
   readonly at: number;
 }
 
-/** Who takes part in a run. The number of a client is its place. */
+/** The clients of a run. A client's number is its index in the list. */
 export interface Roster {
   readonly publishers: readonly PublisherEntry[];
   readonly consumers: readonly ConsumerEntry[];
@@ -90,7 +90,7 @@ export interface Roster {
 
 /** A publisher of a run. */
 export interface PublisherEntry {
-  /** Clients that see the same of a fault. */
+  /** Name of its group. A fault affects all clients of a group in the same way. */
   readonly group: string;
   /** The only host that it connects to. @default it may connect to any */
   readonly pinnedTo?: string;
@@ -99,6 +99,6 @@ export interface PublisherEntry {
 /** A consumer of a run. */
 export interface ConsumerEntry {
   readonly group: string;
-  /** Each audience has to receive every message, whichever of its consumers gets it. */
+  /** Each audience must receive every message, through any one of its consumers. */
   readonly audience: string;
 }

@@ -90,7 +90,7 @@ describe('a fault', () => {
   });
 });
 
-/** Makes a program of a module, for a process without vitest. */
+/** Compiles a module to JavaScript, so that a process without vitest can load it. */
 function compile(name: string): void {
   const source = readFileSync(join(ROOT, `${name}.ts`), 'utf8');
   const options = { module: ModuleKind.CommonJS, target: ScriptTarget.ES2022 };

@@ -1,43 +1,43 @@
 import { spawnSync } from 'node:child_process';
 import { run } from '../../../scripts/command';
 
-/** Enough for 5 s at least: a broker that writes much is hard to freeze. */
+/** Enough attempts for at least 5 s, because pausing a broker that writes a lot often fails. */
 const ATTEMPTS = 25;
 const PAUSE_MILLISECONDS = 200;
 
-/** A command with its arguments, which may be repeated, and what it says when there is nothing left to do. */
+/** A command with its arguments. It must be safe to repeat. */
 export interface Step {
   readonly command: readonly [program: string, ...args: string[]];
-  /** Output that makes a failure count as done. @default none */
+  /** If the output matches, a failed command counts as successful. @default none */
   readonly doneAlready?: RegExp;
 }
 
-/** What a fault is about to do, as data: it can be healed also when its injection stops half-way. */
+/** The steps of a fault, as data, so that it can be reverted even if the injection stops halfway. */
 export interface Injection {
-  /** For a person, e.g. the name of the host. */
+  /** Human-readable target, e.g. the name of the host. */
   readonly target: string;
-  /** Hosts that cannot reach a majority while it holds. @default none */
+  /** Hosts that cannot reach a majority while the fault is active. @default none */
   readonly isolated?: readonly string[];
   readonly inject: readonly Step[];
-  /** Each is tried, whatever becomes of the others, and does no harm when nothing was injected. */
+  /** Steps that revert the fault. Each runs even if others fail, and is harmless if nothing was injected. */
   readonly heal: readonly Step[];
 }
 
-/** Something that goes wrong. */
+/** A fault that the checker can inject. */
 export interface Fault {
   readonly name: string;
-  /** The least and the most that it holds. The least is long enough for what the fault is there to show. */
+  /** Minimum and maximum duration. The minimum is long enough to show the effect that the fault tests. */
   readonly holdSeconds: readonly [number, number];
-  /** Chooses what is hit; `draw` is from 0 to less than 1. */
+  /** Chooses the target. `draw` is a random number in [0, 1). */
   readonly aim: (draw: number) => Promise<Injection>;
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Faults that hold right now; the end of this process heals them as well. */
+/** The faults that are currently active. They are also reverted when this process exits. */
 const holding = new Set<Injection>();
 
-/** Injects; on failure heals and throws. */
+/** Injects a fault. If that fails, reverts it and rethrows the error. */
 export async function begin(injection: Injection): Promise<void> {
   if (holding.size === 0) watchTheEnd(true);
   holding.add(injection);
@@ -49,7 +49,7 @@ export async function begin(injection: Injection): Promise<void> {
   }
 }
 
-/** Heals. @throws Error with what could not be healed, after all has been tried */
+/** Reverts a fault. @throws Error that lists the failed steps, after all steps have been tried */
 export async function end(injection: Injection): Promise<void> {
   const failures: string[] = [];
   for (const step of injection.heal) {
@@ -60,7 +60,10 @@ export async function end(injection: Injection): Promise<void> {
   if (failures.length > 0) throw new Error(failures.join('\n'));
 }
 
-/** A busy engine fails now and then, e.g. to freeze a container while a health check starts in it. */
+/**
+ * Runs a step with retries. A busy Docker engine sometimes fails, e.g. to pause a container while a health
+ * check is starting in it.
+ */
 export async function repeatedly(step: Step): Promise<void> {
   for (let attempt = 1; attempt < ATTEMPTS; attempt++) {
     try {
@@ -85,7 +88,9 @@ function watchTheEnd(watched: boolean): void {
   for (const signal of SIGNALS) process[change](signal, healAndEnd);
 }
 
-/** An ending process waits for nothing that is asynchronous. */
+/**
+ * Reverts all active faults synchronously, because an exiting process does not wait for asynchronous work.
+ */
 function healAtOnce(): void {
   for (const { heal } of holding) {
     for (const { command } of heal) {
@@ -99,6 +104,6 @@ function healAtOnce(): void {
 function healAndEnd(signal: NodeJS.Signals): void {
   healAtOnce();
   watchTheEnd(false);
-  // By the signal itself, as if nobody had listened.
+  // Raise the signal again, so that the process ends as it would without a handler.
   process.kill(process.pid, signal);
 }

@@ -5,13 +5,13 @@ const HEADING = '## Checker';
 const INTRODUCTION = `[The checker](checker.md) explains the columns.
 \`npm run check -- --only NAME --minutes N --write\` writes a row.`;
 
-/** Puts the row of an outcome into the pages of measurements and figures. */
+/** Writes the table row of an outcome to the measurements and figures pages. */
 export function keepRow(outcome: Outcome): void {
   const row = outcomeAsRow(outcome, new Date().toISOString().slice(0, 10));
   writeMeasurements((page) => withRow(page, row));
 }
 
-/** `page` with `row` in the place of the row that begins with the same cell, or after the last one. */
+/** Returns `page` with `row` replacing the row that has the same first cell, or appended if there is none. */
 export function withRow(page: string, row: readonly string[]): string {
   const sections = page.split(/^(?=## )/m);
   const index = sections.findIndex((section) => section.startsWith(`${HEADING}\n`));

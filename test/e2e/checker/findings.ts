@@ -1,51 +1,51 @@
-/** What a run showed, before anybody judges it. */
+/** The measurements of a run, before they are checked against the guarantees. */
 export interface Findings {
   /** Messages that were confirmed. */
   readonly confirmed: number;
   /** Messages that were sent and never confirmed. */
   readonly unconfirmed: number;
-  /** Messages that were sent more than once, since no confirm came. */
+  /** Messages that were sent more than once because no confirm arrived. */
   readonly resent: number;
   /** Confirmed messages that an audience did not get, summed over the audiences. */
   readonly lost: number;
   readonly duplicates: Duplicates;
   /**
-   * Messages that a consumer got for the first time after a later one of the same publisher. Left out are those that were
-   * marked as redelivered and those that were sent more than once.
+   * Messages that a consumer first received after a later message of the same publisher. Messages that were
+   * marked as redelivered or sent more than once are not counted.
    */
   readonly reordered: number;
   /** Confirms that a publisher got from a host while that host could not reach a majority. */
   readonly acceptedWhileIsolated: number;
   readonly faults: readonly FaultFindings[];
-  /** Longest wait outside of any fault, in milliseconds by group of clients. */
+  /** Longest wait outside any fault, in milliseconds, per client group. */
   readonly calm: ReadonlyMap<string, number>;
-  /** The first few of each kind, for a person who looks for the cause. */
+  /** The first few affected messages of each kind, to help with debugging. */
   readonly examples: readonly string[];
 }
 
-/** Deliveries of a message to an audience that had it already. */
+/** Deliveries of a message to an audience that had already received it. */
 export interface Duplicates {
-  /** The broker said that it may be one. */
+  /** The broker marked the message as redelivered. */
   readonly redelivered: number;
   /** The publisher had sent the message more than once. */
   readonly resent: number;
-  /** Neither: the consumer could not have known. */
+  /** Neither of the above, so the consumer had no hint that it was a duplicate. */
   readonly unmarked: number;
 }
 
-/** What one fault did. Times are milliseconds since the run began. */
+/** The effects of one fault. Times are milliseconds since the run began. */
 export interface FaultFindings {
   readonly fault: string;
   readonly target: string;
-  /** Hosts that could not reach a majority while it held. */
+  /** Hosts that could not reach a majority while the fault was active. */
   readonly isolated: readonly string[];
   readonly beganAt: number;
   readonly heldAt?: number;
   readonly endedAt?: number;
-  /** Absent when the hosts or the clients did not come back by themselves. */
+  /** Absent if the hosts or the clients did not recover by themselves. */
   readonly healedAt?: number;
-  /** What was missing at last when they did not. */
+  /** If they did not recover, the reason why the last recovery check failed. */
   readonly notHealed?: string;
-  /** Longest time that one client of a group had to wait, in milliseconds by group. */
+  /** Longest wait of any single client, in milliseconds, per client group. */
   readonly waits: ReadonlyMap<string, number>;
 }

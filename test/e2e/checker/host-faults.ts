@@ -1,20 +1,20 @@
 import { Fault, Injection, repeatedly, Step } from './fault';
 import { pick } from './schedule';
 
-/** Chooses a host when the fault is about to happen; `draw` is from 0 to less than 1. */
+/** Chooses a host just before the fault is injected. `draw` is a random number in [0, 1). */
 export type Target = (draw: number) => Promise<string>;
 
-/** Any of `hosts`. */
+/** Chooses one of `hosts` at random. */
 export function anyOf(hosts: readonly string[]): Target {
   return (draw) => Promise.resolve(pick(hosts, draw));
 }
 
-/** `docker kill` with SIGKILL, as a machine that loses its power. */
+/** Runs `docker kill` with SIGKILL, to simulate a power loss. */
 export function kill(name: string, target: Target, holdSeconds: Fault['holdSeconds'] = [1, 4]): Fault {
   return onHosts(name, holdSeconds, (draw) => target(draw).then((host) => [host]), killHosts);
 }
 
-/** Kills several containers in one moment, e.g. all services of a host. */
+/** Kills several containers at the same moment, e.g. all services of a host. */
 export function killTogether(
   name: string,
   choose: (draw: number) => Promise<readonly string[]>,
@@ -23,12 +23,12 @@ export function killTogether(
   return onHosts(name, holdSeconds, choose, killHosts);
 }
 
-/** An orderly stop by SIGTERM. */
+/** Stops a host gracefully with SIGTERM. */
 export function stop(name: string, target: Target, holdSeconds: Fault['holdSeconds'] = [1, 4]): Fault {
   return onHosts(name, holdSeconds, (draw) => target(draw).then((host) => [host]), stopHosts);
 }
 
-/** A host that stands still and keeps its connections open, for longer than a publisher waits for a confirm. */
+/** Pauses a host with its connections still open, for longer than a publisher waits for a confirm. */
 export function pause(name: string, target: Target, holdSeconds: Fault['holdSeconds'] = [6, 12]): Fault {
   return onHosts(
     name,
@@ -41,7 +41,7 @@ export function pause(name: string, target: Target, holdSeconds: Fault['holdSeco
   );
 }
 
-/** Lets a host stand still, until somebody else ends that. */
+/** Pauses a host. The caller has to unpause or kill it. */
 export function freeze(host: string): Promise<void> {
   return repeatedly(freezing(host));
 }
@@ -50,12 +50,12 @@ function freezing(host: string): Step {
   return { command: ['docker', 'pause', host], doneAlready: /is already paused/ };
 }
 
-/** All of `hosts` are stopped in an orderly way and started again, all at once. */
+/** Stops all of `hosts` gracefully and starts them again, all at once. */
 export function restartAll(hosts: readonly string[], holdSeconds: Fault['holdSeconds'] = [0, 2]): Fault {
   return onHosts('restart all', holdSeconds, () => Promise.resolve(hosts), stopHosts);
 }
 
-/** All of `hosts` lose their power at once. */
+/** Kills all of `hosts` at once, to simulate a power loss. */
 export function killAll(hosts: readonly string[], holdSeconds: Fault['holdSeconds'] = [0, 2]): Fault {
   return onHosts('kill all', holdSeconds, () => Promise.resolve(hosts), killHosts);
 }
@@ -89,7 +89,7 @@ function stopHosts(hosts: readonly string[]): Steps {
   return { inject: [{ command: ['docker', 'stop', '--time', '60', ...hosts] }], heal: [start(hosts)] };
 }
 
-/** Nothing happens to hosts that run. */
+/** Has no effect on hosts that are already running. */
 function start(hosts: readonly string[]): Step {
   return { command: ['docker', 'start', ...hosts] };
 }

@@ -2,8 +2,8 @@ import { JavaProcess, Words } from '../support/java-process';
 import { ConsumerGroup, IClientMaker, IConsumer, IPublisher, Observer, PublisherGroup } from './clients';
 
 /**
- * Passes to `observer` a line `sent PUBLISHER SEQUENCE`, `confirmed …` or `delivered CONSUMER PUBLISHER
- * SEQUENCE [TIMES]`.
+ * Parses a line and passes the event to `observer`. A line is `sent PUBLISHER SEQUENCE`, `confirmed …` or
+ * `delivered CONSUMER PUBLISHER SEQUENCE [TIMES]`.
  */
 export function passOn(line: string, observer: Observer): void {
   const [what, ...words] = line.split(' ');
@@ -13,14 +13,17 @@ export function passOn(line: string, observer: Observer): void {
     observer.delivered(first, { publisher: second, sequence: third }, timesBefore > 0);
 }
 
-/** Runs all clients of a run in one Java process, since one for each would take the cores from the servers. */
+/**
+ * Runs all clients of a run in one Java process, because one process per client would starve the servers of
+ * CPU.
+ */
 export abstract class JavaClients implements IClientMaker {
   private process: JavaProcess | undefined;
   private working = 0;
   /** Publishers that wait for a confirm. */
   private readonly waiting = new Set<number>();
 
-  /** The end of what the clients have logged. */
+  /** The tail of the clients' log. */
   public get log(): string {
     return this.process?.log ?? '';
   }

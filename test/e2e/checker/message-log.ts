@@ -9,8 +9,8 @@ type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 type OpenFault = Mutable<FaultFindings>;
 
 /**
- * Takes the events of a run one at a time and keeps only what a verdict needs: two bytes a message and one more for each
- * audience, and a few numbers for each client and fault. Equal events give equal findings.
+ * Records the events of a run one at a time, and keeps only what the findings need: two bytes per message
+ * plus one per audience, and a few numbers per client and fault. The same events give the same findings.
  */
 export class MessageLog {
   private readonly sent: readonly MessageTable[];
@@ -18,7 +18,7 @@ export class MessageLog {
   private readonly received = new Map<string, readonly MessageTable[]>();
   private readonly publishers: WaitClock;
   private readonly consumers: WaitClock;
-  /** Highest sequence that came in order, by consumer and publisher. */
+  /** Highest sequence number received in order, by consumer and publisher. */
   private readonly highest: readonly Int32Array[];
   private readonly faults: OpenFault[] = [];
   private readonly duplicates = { redelivered: 0, resent: 0, unmarked: 0 };
@@ -86,7 +86,7 @@ export class MessageLog {
     return this.consumers.last;
   }
 
-  /** Confirmed messages that an audience has not got so far, summed over the audiences. */
+  /** Confirmed messages that an audience has not received yet, summed over the audiences. */
   public get missing(): number {
     return [...this.missingIds()].length;
   }

@@ -1,12 +1,12 @@
 const FIRST_CAPACITY = 1024;
 const MAX_COUNT = 255;
 
-/** A counter up to 255 for each message of a publisher, in one byte a message. */
+/** A counter for each message of a publisher. It takes one byte and stops at 255. */
 export class MessageTable {
   private counts = new Uint8Array(FIRST_CAPACITY);
   private used = 0;
 
-  /** One more than the highest sequence that was counted. */
+  /** The highest sequence number that was counted, plus one. */
   public get length(): number {
     return this.used;
   }
@@ -15,7 +15,7 @@ export class MessageTable {
     return this.counts[sequence] ?? 0;
   }
 
-  /** Counts one more and returns what there were before. */
+  /** Increments the counter of a message and returns its previous value. */
   public increment(sequence: number): number {
     this.makeRoom(sequence);
     const before = this.get(sequence);

@@ -3,30 +3,31 @@ import { must } from '../../../scripts/command';
 import { Fault, Step } from './fault';
 import { Target } from './host-faults';
 
-/** Has `iptables`, which an image of a broker has no reason to have. */
+/** An image with `iptables`, which the broker images do not need and do not have. */
 export const TOOLS_IMAGE = 'cdktf-brokers-test/network-tools:trixie';
 const CHAIN = 'CHECKER-CUT';
 
-/** Which hosts reach each other no longer. */
+/** Describes a network partition. */
 export interface Cut {
-  /** The hosts on whose side packets are dropped, both those that come and those that go. */
+  /** The hosts on which both incoming and outgoing packets are dropped. */
   readonly hosts: readonly string[];
-  /** IPv4 addresses that these hosts reach no longer. */
+  /** IPv4 addresses that these hosts can no longer reach. */
   readonly from: readonly string[];
-  /** Those of the hosts that cannot reach a majority. @default none */
+  /** The hosts among them that cannot reach a majority. @default none */
   readonly isolated?: readonly string[];
 }
 
 /**
- * Outlasts every timeout, so that a wait shows when a product recovers and not when the cut ends. The longest take 120 s: two
- * AMQP heartbeats, Kafka's delivery timeout, and the route of a silent RocketMQ broker.
+ * Longer than every timeout, so that a measured wait shows when the product recovers and not when the
+ * partition ends. The longest timeouts are 120 s: two AMQP heartbeats, Kafka's delivery timeout, and the
+ * expiry of a silent RocketMQ broker's route.
  */
 export const CUT_SECONDS = 130;
 const HOLD_SECONDS: Fault['holdSeconds'] = [CUT_SECONDS, CUT_SECONDS];
 
 /**
- * Cuts a network inside of the network namespaces of `hosts`, so that everybody else still reaches both sides. Packets
- * vanish without an answer, as in a switch that fails.
+ * Partitions the network inside the network namespaces of `hosts`, so that everyone else still reaches both
+ * sides. Packets are dropped silently, as by a failed switch.
  */
 export function cut(
   name: string,
@@ -42,7 +43,7 @@ export function cut(
         target: `${hosts.join(', ')} from ${from.join(', ')}`,
         isolated,
         inject: hosts.map((host) => inNetworkOf(host, dropRules(from))),
-        // A host that was started again meanwhile has a new namespace, without the rules.
+        // A host that has restarted in the meantime has a new namespace, without the rules.
         heal: hosts.map((host) => inNetworkOf(host, REMOVAL, /not running|No such container/)),
       };
     },
@@ -73,11 +74,11 @@ const REMOVAL = [
   `iptables -w -D OUTPUT -j ${CHAIN}`,
   `iptables -w -F ${CHAIN}`,
   `iptables -w -X ${CHAIN}`,
-  // Fails while the chain is there.
+  // Fails if the chain still exists.
   `! iptables -w -S ${CHAIN} >&2`,
 ].join('\n');
 
-/** Address of a container. @param network is needed when it has several */
+/** Returns the address of a container. @param network required if the container is in several networks */
 export async function addressOf(host: string, network?: string): Promise<string> {
   const format = '{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{.IPAddress}}\n{{end}}';
   const listing = (await must('docker', 'inspect', '--format', format, host)).split('\n');
@@ -91,7 +92,7 @@ export async function addressOf(host: string, network?: string): Promise<string>
   return address;
 }
 
-/** Beside a main service with the host's name, another container holds the address. */
+/** Returns the address of a host. If its main container has none, the container `HOST.network` holds it. */
 export function addressOfHost(host: string): Promise<string> {
   return addressOf(host).catch(() => addressOf(`${host}.network`));
 }
@@ -105,7 +106,7 @@ function dropRules(addresses: readonly string[]): string {
       `iptables -w -A ${CHAIN} -s ${address} -j DROP`,
       `iptables -w -A ${CHAIN} -d ${address} -j DROP`,
     ]),
-    // The chain is complete before it takes effect, so that the cut happens in one moment for all addresses.
+    // The chain is complete before it is hooked in, so that all addresses are cut off at the same moment.
     `iptables -w -I INPUT -j ${CHAIN}`,
     `iptables -w -I OUTPUT -j ${CHAIN}`,
   ].join('\n');

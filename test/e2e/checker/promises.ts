@@ -1,28 +1,28 @@
 import { FaultFindings, Findings } from './findings';
 
-/** The least or the most that a figure may be. */
+/** An upper or lower bound for a measured value. */
 export type Bound = { readonly atMost: number } | { readonly atLeast: number };
 
-/** What of a run is held against what an architecture promises. */
+/** A measurement of a run that is checked against the architecture's guarantees. */
 export type Metric =
-  /** Confirmed messages that did not come. */
+  /** Confirmed messages that were never delivered. */
   | 'lost'
-  /** Deliveries a second time that neither the broker nor the publisher knew of. */
+  /** Duplicate deliveries that were neither marked as redelivered nor resent by the publisher. */
   | 'duplicated'
   | 'reordered'
   | 'acceptedWhileIsolated'
-  /** Faults after which the hosts or the clients did not come back by themselves. */
+  /** Faults after which the hosts or the clients did not recover by themselves. */
   | 'unhealed';
 
 /**
- * What an architecture promises. `waits` has the longest time in seconds that a client of a group may have to wait, by
- * fault and group. What is left out is measured and not judged.
+ * The guarantees of an architecture. `waits` bounds how many seconds a client may have to wait, by fault and
+ * client group. Anything omitted is measured but not checked.
  */
 export type Promises = Partial<Readonly<Record<Metric, Bound>>> & {
   readonly waits?: Readonly<Record<string, Readonly<Record<string, Bound>>>>;
 };
 
-/** A promise beside what came of it. */
+/** A guarantee, with the measured value and whether it was met. */
 export interface Judgement {
   readonly what: string;
   readonly value: number;
@@ -44,8 +44,8 @@ export function measure(metric: Metric, findings: Findings): number {
 }
 
 /**
- * Holds findings against promises, in a fixed order.
- * @throws Error for a promise about a fault or a group that the run did not have: it would be kept whatever happens
+ * Checks the findings against the guarantees, in a fixed order.
+ * @throws Error for a guarantee about a fault or group that was not in the run, because it could never fail
  */
 export function judge(findings: Findings, promises: Promises): readonly Judgement[] {
   const { waits = {}, ...metrics } = promises;

@@ -2,22 +2,25 @@ import { Channel, Connection } from 'rabbitmq-client';
 import { IPublisher, Observer, PublisherGroup, sessions, within } from './clients';
 import { formatId } from './message-id';
 
-/** Most messages of one publisher that wait for their confirm. */
+/** Maximum number of unconfirmed messages per publisher. */
 export const WINDOW = 100;
 const TICK_MILLISECONDS = 10;
-/** After this time a publisher takes the connection for dead, unless the broker has said that it is blocked. */
+/**
+ * A publisher that gets no confirm for this long considers the connection dead, unless the broker has
+ * reported that the connection is blocked.
+ */
 const CONFIRM_SECONDS = 5;
 const PAYLOAD = Buffer.alloc(64, 'x');
 
 /**
- * Sends messages in the order of their sequence and at its rate, each until it is confirmed: what has no confirm when a
- * connection ends comes first on the next one, in its order and under its old id.
+ * Sends messages in sequence at the group's rate, and resends each until it is confirmed. Messages that are
+ * unconfirmed when a connection ends are sent first on the next one, in order and with the same ids.
  */
 export class Publisher implements IPublisher {
   private next = 0;
-  /** When each message that waits for its confirm was sent last, by sequence and in its order. */
+  /** When each unconfirmed message was last sent, by sequence number, in sending order. */
   private readonly waiting = new Map<number, number>();
-  /** What the last connection left without a confirm. */
+  /** Messages to resend, such as those that were unconfirmed when the last connection ended. */
   private again: number[] = [];
   private allowance = 0;
   private state: 'sending' | 'finishing' | 'stopped' = 'sending';
@@ -103,7 +106,7 @@ export class Publisher implements IPublisher {
       .basicPublish({ exchange, routingKey, durable: persistent, mandatory: true, messageId }, PAYLOAD)
       .then(
         () => {
-          // A return comes before its confirm, but the client announces it one event loop tick later.
+          // A return arrives before its confirm, but the client library emits it one event loop tick later.
           setImmediate(() => {
             if (!channel.active || !this.waiting.delete(sequence)) return;
             if (returned.delete(messageId)) this.again.push(sequence);

@@ -1,10 +1,10 @@
 import { Findings, FaultFindings } from './findings';
 import { Bound, Judgement } from './promises';
 
-/** A run with all that its report says. */
+/** Everything that the report of a run contains. */
 export interface Outcome {
   readonly architecture: string;
-  /** Programs that run, with versions. */
+  /** The programs under test, with versions. */
   readonly programs: readonly string[];
   readonly seed: number;
   readonly seconds: number;
@@ -15,7 +15,7 @@ export interface Outcome {
   readonly judgements: readonly Judgement[];
 }
 
-/** The promises that were broken, one sentence each, and what was missing after each fault that did not heal. */
+/** Returns one sentence for each violated guarantee, and the reason for each fault without recovery. */
 export function broken(outcome: Outcome): string[] {
   const promises = brokenPromises(outcome);
   if (promises.length === 0) return [];
@@ -25,7 +25,7 @@ export function broken(outcome: Outcome): string[] {
   return [...promises, ...causes];
 }
 
-/** For a terminal. */
+/** Formats the report for a terminal. */
 export function outcomeAsText(outcome: Outcome): string {
   const { architecture, seed, seconds, findings, judgements, programs } = outcome;
   const { confirmed, unconfirmed, lost, duplicates, reordered, acceptedWhileIsolated, resent } = findings;
@@ -43,7 +43,7 @@ export function outcomeAsText(outcome: Outcome): string {
   ].join('\n');
 }
 
-/** Heads of the columns of `outcomeAsRow`. */
+/** Column headings for `outcomeAsRow`. */
 export const COLUMNS = [
   'architecture',
   'run',
@@ -82,7 +82,7 @@ export function outcomeAsRow(outcome: Outcome, date: string): readonly string[] 
   ];
 }
 
-/** All of it, for programs. */
+/** Formats the whole outcome as JSON. */
 export function outcomeAsJson(outcome: Outcome): string {
   return JSON.stringify(
     outcome,
@@ -91,7 +91,7 @@ export function outcomeAsJson(outcome: Outcome): string {
   );
 }
 
-/** The longest by fault, the worst fault first. */
+/** Lists the longest time for each fault, worst first. */
 function longest(
   faults: readonly FaultFindings[],
   value: (fault: FaultFindings) => number | undefined,

@@ -11,7 +11,7 @@ import { Publisher } from './publisher';
 import { PlannedFault, schedule } from './schedule';
 
 const QUIET_SECONDS = 10;
-/** After the last missing message, for duplicates that still come. */
+/** How long to wait for late duplicates after the last missing message has arrived. */
 const SETTLED_SECONDS = 1;
 const DRAIN_SECONDS = 180;
 const HEAL_SECONDS = 90;
@@ -21,9 +21,9 @@ const RABBITMQ: IClientMaker = {
   consumer: (...properties) => new Consumer(...properties),
 };
 
-/** Who works on an architecture, and what is done to it. */
+/** The clients and the faults of a run. */
 export interface RunProps {
-  /** @default clients of RabbitMQ */
+  /** @default RabbitMQ clients */
   readonly clients?: IClientMaker;
   readonly publishers: readonly PublisherGroup[];
   readonly consumers: readonly ConsumerGroup[];
@@ -33,25 +33,31 @@ export interface RunProps {
    */
   readonly whole: () => Promise<true | undefined>;
   /**
-   * Answers when all messages are where consumers are, once publishing has ended. Only then can one be missing. The run fails
-   * when that takes longer than a fault may take to heal.
-   * @default they always are
+   * Resolves once publishing has ended and all messages have reached the site of the consumers. Only then can
+   * a message count as lost. The run fails if this takes longer than `healSeconds`.
+   * @default messages are there immediately
    */
   readonly settled?: () => Promise<true | undefined>;
-  /** What a person has to do where an architecture does not heal by itself. It still counts as unhealed. @default nothing */
+  /**
+   * The manual repair for an architecture that does not recover by itself. The fault still counts as
+   * unhealed.
+   * @default none
+   */
   readonly repair?: () => Promise<unknown>;
-  /** How long clients may take to begin, and hosts and clients to work again after a fault. @default 90 */
+  /** How long clients may take to start, and hosts and clients to recover after a fault. @default 90 */
   readonly healSeconds?: number;
-  /** Consumers that got nothing for so long are taken to have all that there is. @default 10 */
+  /** Consumers that have received nothing for this long are assumed to have drained the queue. @default 10 */
   readonly quietSeconds?: number;
-  /** Each fault comes once at least, also when that takes longer. */
+  /** Duration of the run. Each fault is injected at least once, even if that takes longer. */
   readonly seconds: number;
   readonly seed: number;
-  /** Hears of every fault. @default nobody */
+  /** Receives a progress line for every fault. @default nothing is printed */
   readonly say?: (line: string) => void;
 }
 
-/** Publishes, injects one fault after the other, takes what is left, and returns what was found. */
+/**
+ * Publishes while injecting one fault after another, drains the remaining messages, and returns the findings.
+ */
 export async function run(props: RunProps): Promise<Findings> {
   return new Run(props).toItsEnd();
 }
@@ -144,7 +150,7 @@ class Run {
       say(`  ${(this.now() / 1000).toFixed(1)} s: ${String(error)}`);
       if (repair === undefined) return;
       await repair();
-      // It has counted as unhealed already: this ends a run that hangs.
+      // The fault already counts as unhealed. This timeout only keeps the run from hanging.
       await eventually(`${name} repaired`, HEAL_SECONDS, healed);
     }
   }
@@ -152,7 +158,7 @@ class Run {
   private async finishPublishing(): Promise<void> {
     this.record({ kind: 'publishing ends', at: this.now() });
     for (const publisher of this.publishers) publisher.finish();
-    // What cannot be confirmed any more shows in the findings.
+    // A timeout is no error here: messages that are never confirmed show up in the findings.
     await eventually('the last confirms', QUIET_SECONDS, () =>
       Promise.resolve(this.publishers.every(({ finished }) => finished) ? true : undefined),
     ).catch(() => undefined);
@@ -178,13 +184,13 @@ class Run {
     }
   }
 
-  /** Rejects with who does not work, for the message of `eventually`. */
+  /** Rejects with a list of the idle clients, which `eventually` puts into its error message. */
   private allWorkSince(time: number): Promise<true> {
     const idle = this.idleSince(time);
     return idle.length === 0 ? Promise.resolve(true) : Promise.reject(new Error(idle.join(', ')));
   }
 
-  /** Publishers without a confirm and groups of consumers without a message since then. */
+  /** Lists the publishers without a confirm and the consumer groups without a message since `time`. */
   private idleSince(time: number): string[] {
     const { lastConfirms, lastDeliveries } = this.ledger;
     const publishers = this.roster.publishers.flatMap(({ group }, publisher) =>

@@ -3,20 +3,21 @@ import { Fault } from './fault';
 /** A fault that is going to be injected. */
 export interface PlannedFault {
   readonly fault: string;
-  /** Time without a fault before it. */
+  /** Fault-free time before this fault. */
   readonly calmSeconds: number;
-  /** How long it holds. */
+  /** How long the fault stays active. */
   readonly holdSeconds: number;
-  /** Chooses what is hit where the fault leaves a choice, from 0 to less than 1. */
+  /** A random number in [0, 1) that chooses the target, if the fault has several. */
   readonly draw: number;
 }
 
 const CALM_SECONDS: readonly [number, number] = [0.5, 2];
 
 /**
- * Faults without end, in rounds of all in a new order each. The first round is as short as the faults allow, so that each
- * comes in a short run. The same seed and the same faults give the same schedule.
- * @throws Error when there is no fault
+ * Yields faults endlessly, in rounds that each contain every fault in a new order. The first round uses the
+ * minimum durations, so that even a short run includes every fault. The same seed and the same faults give
+ * the same schedule.
+ * @throws Error if there are no faults
  */
 export function* schedule(seed: number, faults: readonly Fault[]): Generator<PlannedFault, never> {
   if (faults.length === 0) throw new Error('a schedule needs a fault');
@@ -35,7 +36,7 @@ export function* schedule(seed: number, faults: readonly Fault[]): Generator<Pla
   }
 }
 
-/** One of `choices` by a number from 0 to less than 1. @throws Error when there is none */
+/** Picks one of `choices` with a number in [0, 1). @throws Error if there are no choices */
 export function pick<T>(choices: readonly T[], draw: number): T {
   const choice = choices[Math.floor(draw * choices.length)];
   if (choice === undefined) throw new Error(`nothing to choose from with ${draw}`);
@@ -49,7 +50,7 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
     .map(({ item }) => item);
 }
 
-/** Numbers from 0 to less than 1 that depend on the seed alone: splitmix32, since `Math.random` takes no seed. */
+/** A seeded generator of numbers in [0, 1). It uses splitmix32, because `Math.random` takes no seed. */
 function generator(seed: number): () => number {
   let state = seed | 0;
   return () => {

@@ -2,12 +2,14 @@ import { Findings } from './findings';
 import { CUT_SECONDS } from './network-cut';
 import { Promises } from './promises';
 
-/** Limits in seconds how long any publisher of an architecture waits. */
+/** Upper bounds, in seconds, for how long any publisher of an architecture waits. */
 export interface WaitBounds {
-  /** Holds for every fault that `faults` does not name. */
+  /** Applies to every fault that is not listed in `faults`. */
   readonly any: number;
   readonly faults?: Readonly<Record<string, number>>;
-  /** Names a cut of the only host that has the messages. Its bound counts from the end of the cut. */
+  /**
+   * The fault that cuts off the only host with the messages. Its bound counts from the end of the partition.
+   */
   readonly stoppedBy?: string;
 }
 
@@ -24,8 +26,9 @@ const VALKEY: WaitBounds = {
 };
 
 /**
- * Bounds each wait that README and the figures state, at about twice the figure. A short wait gets room for one time-out
- * of its client. `test/checker/wait-bounds.test.ts` holds the bounds against the figures.
+ * A bound for each wait that the README and the figures page state, at about twice the stated figure. Short
+ * waits get room for one client timeout. `test/checker/wait-bounds.test.ts` compares the bounds with the
+ * figures.
  */
 export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   // A channel that opens during the election waits 7 s for the dead node.
@@ -37,7 +40,7 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   mirrored: { any: 60 },
   ordinary: { any: 30, stoppedBy: 'cut home off' },
   single: { any: 30, stoppedBy: 'cut off' },
-  // A node that Mnesia keeps out is restarted after 45 s.
+  // A node that Mnesia does not let rejoin is restarted after 45 s.
   'ram-nodes': { any: 90, stoppedBy: 'cut RAM node off' },
   rocketmq: { any: 160, faults: { 'kill master': 30, 'lose disk of the master': 45 } },
   'rocketmq-2m-2s': { any: 130, faults: { 'kill master': 50, 'lose disk of the master': 45 } },
@@ -70,7 +73,10 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   'valkey-wait': VALKEY,
 };
 
-/** Limits in seconds how long a publisher on another node waits when a quorum queue's leader is killed. */
+/**
+ * Upper bound, in seconds, for how long a publisher on another node waits when a quorum queue's leader is
+ * killed.
+ */
 export const ELECTION_BOUND = 2;
 
 /** Finds the bound of a fault. @throws Error for an architecture without bounds */
@@ -80,7 +86,7 @@ export function boundOf(architecture: string, fault: string): number {
   return bounds.faults?.[fault] ?? bounds.any;
 }
 
-/** Promises the bounds to the `publishers` of a run, for each fault that it had. */
+/** Turns the bounds into guarantees for the `publishers` of a run, for each fault that occurred in it. */
 export function boundedWaits(
   architecture: string,
   publishers: readonly string[],
@@ -90,7 +96,7 @@ export function boundedWaits(
   for (const { fault, waits: waited } of faults) {
     const stopped = WAIT_BOUNDS[architecture]?.stoppedBy === fault ? CUT_SECONDS : 0;
     const atMost = stopped + boundOf(architecture, fault);
-    // A wait is charged to the fault in which it ends.
+    // A wait is attributed to the fault during which it ends.
     for (const group of publishers.filter((each) => waited.has(each)))
       (waits[fault] ??= {})[group] = { atMost };
   }

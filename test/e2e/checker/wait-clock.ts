@@ -1,4 +1,4 @@
-/** The longest time between two successes of one client, by group of clients and by the fault that it belongs to. */
+/** Tracks the longest time between two successes of the same client, per client group and per fault. */
 export class WaitClock {
   /** Time of each client's last success; -1 for none. */
   public readonly last: number[];
@@ -8,7 +8,7 @@ export class WaitClock {
   private waits = this.calm;
   private stopped = false;
 
-  /** @param groups of each client */
+  /** @param groups the group of each client */
   public constructor(private readonly groups: readonly string[]) {
     this.last = groups.map(() => -1);
     this.since = groups.map(() => undefined);
@@ -19,7 +19,7 @@ export class WaitClock {
     this.waits = waits;
   }
 
-  /** The client waits from now on, unless it does so already. */
+  /** Starts the client's wait, unless it is already waiting. */
   public start(client: number, at: number): void {
     this.since[client] ??= at;
   }

@@ -6,7 +6,7 @@ import { eventually, must } from '../../../scripts/command';
 import { careless, Flow, inBatches, oneByOne, withOutstanding } from './flows';
 import { kill, Shop } from './shop';
 
-/** Messages that each publisher gets rid of before and after the broker dies. */
+/** Number of messages that each publisher sends before and after the broker is killed. */
 const BEFORE = 60;
 const AFTER = 60;
 const PUBLISHERS = { oneByOne, inBatches, withOutstanding, careless };
@@ -14,7 +14,7 @@ type Way = keyof typeof PUBLISHERS;
 const STRATEGIES = ['at-least-once', 'at-most-once'] as const;
 const DEAD_LETTERS = ['1', '2', '3'];
 
-/** A broker dies that publishers are connected to, and that leads queues with dead letters. */
+/** Tests killing a broker that has publishers connected and leads queues with pending dead letters. */
 export function brokerKilled(shop: () => Shop): void {
   describe('a broker is killed', () => {
     const flows = new Map<Way, Flow>();
@@ -25,7 +25,9 @@ export function brokerKilled(shop: () => Shop): void {
       if (found === undefined) throw new Error(`nothing was published ${way}`);
       return found;
     };
-    /** Copies of what was sent again are no gap and no disorder: the first of each counts. */
+    /**
+     * Duplicates from resending are neither loss nor reordering, so only the first delivery of each counts.
+     */
     const distinct = (way: Way): readonly string[] => [...new Set(stored.get(way))];
     const missing = (way: Way): readonly string[] => {
       const there = new Set(stored.get(way));
@@ -42,7 +44,8 @@ export function brokerKilled(shop: () => Shop): void {
         flows.set(way, PUBLISHERS[way](connection, queue));
       }
       await progress([...flows.values()], BEFORE);
-      // It hangs first, as a broker without power does to others: what was only sent is then nowhere.
+      // Pause the broker first: to others, a broker that loses power appears to hang. Messages that are sent
+      // without confirms during that time are lost.
       await freeze(broker);
       await progress([flow('careless')], BEFORE);
       await kill(broker);
@@ -125,7 +128,7 @@ async function expireUnrouted(connection: Connection, strategy: string): Promise
   await connection.queueBind({ exchange, queue: target });
 }
 
-/** Waits until each flow has `count` safe messages more. */
+/** Waits until each flow has `count` more messages that it considers safe. */
 function progress(flows: readonly Flow[], count: number): Promise<true> {
   const goals = flows.map((flow) => ({ flow, length: flow.safe.length + count }));
   return eventually(`${count} more messages of each`, 60, () =>

@@ -1,4 +1,4 @@
-// What not to do: messages are acknowledged on arrival, so what is not done when the process dies is lost.
+// A counterexample: messages are acknowledged on arrival, so unfinished work is lost when the process dies.
 import { setTimeout as pause } from 'node:timers/promises';
 import { connect, setting } from '../../../examples/clients/connection';
 

@@ -1,5 +1,5 @@
-// What not to do: an id is marked before the work and for good, so the message of a worker that dies in between counts as
-// done for ever.
+// A counterexample: the id is marked as done permanently and before the work, so if the worker dies in
+// between, its message is never processed.
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connect, setting } from '../../../examples/clients/connection';

@@ -24,7 +24,7 @@ async function empty(connection: Connection, queue: string): Promise<void> {
   );
 }
 
-/** Copies of messages: who works on them once, who twice, and who never. */
+/** Tests of duplicate messages: which consumers process a message once, twice or not at all. */
 export function copies(shop: () => Shop): void {
   describe('copies of a message', () => {
     let redis: Redis;
@@ -124,7 +124,7 @@ export function copies(shop: () => Shop): void {
       await until('the first', () => worked.length === 1);
       await shop().redis.stop();
       await publish(connection, ORDERS, ['during', 'before']);
-      await empty(connection, ORDERS); // fetched, and not acknowledged
+      await empty(connection, ORDERS); // delivered, but not acknowledged
       expect(worked).toEqual(['before']);
       await shop().redis.startAgain();
       await until('the second', () => worked.length > 1);

@@ -22,9 +22,9 @@ function nextLease(queue: DelayQueue): Promise<Lease> {
 }
 
 /**
- * What a delay queue promises while its server runs.
- * @param login of a user who may configure the server
- * @param replicas how many the server has
+ * Tests the guarantees of a delay queue while its server is running.
+ * @param login credentials of a user who may configure the server
+ * @param replicas the number of replicas that the server has
  */
 export function delayRules(login: () => RedisLogin, replicas: number): void {
   describe('a delay queue', () => {

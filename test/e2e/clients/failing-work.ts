@@ -8,7 +8,7 @@ import { Program, Shop } from './shop';
 
 const ORDERS = 'shop.orders';
 const DEAD = 'shop.dead';
-/** What `examples/clients/redelivery` fetches ahead. */
+/** The prefetch count of `examples/clients/redelivery`. */
 const PREFETCH = 10;
 
 async function publish(connection: Connection, queue: string, ids: readonly string[]): Promise<void> {
@@ -21,7 +21,7 @@ function until(what: string, condition: () => boolean): Promise<true> {
   return eventually(what, 30, () => Promise.resolve(condition() || undefined));
 }
 
-/** The dead letters, with the reason of each; the queue is empty afterwards. */
+/** Consumes the dead letters and returns the reason for each. The queue is empty afterwards. */
 async function deadLetters(connection: Connection, count: number): Promise<ReadonlyMap<string, string>> {
   const reasons = new Map<string, string>();
   const consumer = consumeReliably(connection, DEAD, { prefetch: 10 }, (message) => {
@@ -32,12 +32,12 @@ async function deadLetters(connection: Connection, count: number): Promise<Reado
   return reasons;
 }
 
-/** Ids that a program said it began with. */
+/** Ids of the messages that a program has reported starting work on. */
 function begun({ lines }: Program): readonly string[] {
   return lines.flatMap((line) => /^began (\S+)$/.exec(line)?.[1] ?? []);
 }
 
-/** Consumers that fail, and consumers that die half-way. */
+/** Tests of consumers that fail, and of consumers that die in the middle of their work. */
 export function failingWork(shop: () => Shop): void {
   describe('work fails', () => {
     it('is tried again later, and parked after the last attempt', async () => {
@@ -85,7 +85,7 @@ export function failingWork(shop: () => Shop): void {
   });
 
   describe('a message that kills its consumers', () => {
-    /** Lets `count` consumers die one after the other, each with the message in its hands. */
+    /** Kills `count` consumers one after another, each while it holds the unacknowledged message. */
     async function die(queue: string, count: number): Promise<void> {
       for (let dead = 0; dead < count; dead += 1) {
         const dying = shop().connect('dying');

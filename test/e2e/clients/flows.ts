@@ -8,13 +8,13 @@ import { Message } from '../../../examples/clients/connection';
 const BATCH = 20;
 const WINDOW = 100;
 
-/** A publisher that goes on until it is stopped. Ids are `0`, `1`, … */
+/** A publisher that keeps publishing until it is stopped. Ids are `0`, `1`, … */
 export class Flow {
-  /** Ids of which the client said that they are safe, in that order. */
+  /** Ids that the client has reported as safe, in the order of the reports. */
   public readonly safe: string[] = [];
-  /** Longest time between two of them, in milliseconds. */
+  /** Longest time between two such reports, in milliseconds. */
   public silence = 0;
-  /** Ends when the last message is settled. */
+  /** Resolves when the last message is settled. */
   public readonly ended: Promise<void>;
   private stopped = false;
   private last = performance.now();
@@ -30,7 +30,7 @@ export class Flow {
     });
   }
 
-  /** Publishes nothing further and waits for what is under way. */
+  /** Stops publishing and waits for the messages in flight. */
   public stop(): Promise<void> {
     this.stopped = true;
     return this.ended;
@@ -39,7 +39,7 @@ export class Flow {
   private async *messages(): AsyncGenerator<Message> {
     for (let id = 0; !this.stopped; id += 1) {
       yield { id: String(id), body: { id } };
-      // The flows share a process and brokers: none may take all of them.
+      // The flows share one process and the brokers, so yield to keep one flow from starving the others.
       if (id % BATCH === 0) await pause(10);
     }
   }
@@ -70,7 +70,7 @@ export function withOutstanding(connection: Connection, queue: string): Flow {
   });
 }
 
-/** What a client without confirms believes: the message is safe when the socket took it. */
+/** Publishes without confirms, and so treats a message as safe once it is written to the socket. */
 export function careless(connection: Connection, queue: string): Flow {
   return new Flow(queue, async (messages, safe) => {
     const publisher = connection.createPublisher();
@@ -79,9 +79,10 @@ export function careless(connection: Connection, queue: string): Flow {
         await publisher.send({ routingKey: queue, messageId: id, durable: true }, body);
         safe(id);
       } catch {
-        // The client says that this one was not sent.
+        // The client reported that this message was not sent.
       }
-      // No confirm holds it back. A backlog at slow brokers would starve the other flows of its connection.
+      // Without confirms nothing throttles this flow, and a backlog at slow brokers would starve the other
+      // flows on the same connection.
       await pause(20);
     }
     await publisher.close();

@@ -10,12 +10,12 @@ const QUEUE = 'killed';
 const MESSAGES = 100_000;
 const MESSAGES_A_CALL = 1000;
 const BATCH_SIZE = 100;
-/** So many workers run side by side, and each place sees one die in every phase. */
+/** Number of worker slots that run in parallel. In each slot, one worker is killed in every phase. */
 const PLACES = 2;
-/** Small enough that messages are left for the last worker that is to die. */
+/** Small enough that there are still messages left for the last worker that is to be killed. */
 const MOST_BATCHES = 60;
 
-/** Worker processes of a delay queue that die by SIGKILL. `BROKERS_TEST_SEED` chooses the points. */
+/** Tests killing the workers of a delay queue with SIGKILL. `BROKERS_TEST_SEED` determines when they die. */
 export function killedWorkers(login: () => RedisLogin, replicas: number): void {
   describe('workers of a delay queue', () => {
     const clients = clientsOfEachTest(login);

@@ -4,19 +4,22 @@ import { setImmediate as turn, setTimeout as pause } from 'node:timers/promises'
 import { DelayQueue, DelayQueueOptions, Lease } from '../../../examples/clients/delay-queue';
 import { redisOfEnvironment } from '../../../examples/clients/redis';
 
-/** The points of a batch. While `taking` and `finishing`, the script is sent and its answer is not read. */
+/**
+ * The phases of a batch. During `taking` and `finishing`, the script has been sent to the server but its
+ * reply has not been read.
+ */
 export const PHASES = ['taking', 'taken', 'working', 'prolonged', 'worked', 'finishing', 'finished'] as const;
 
 /** The worker's only argument, as JSON. */
 export interface WorkerPlan {
   readonly queue: string;
   readonly options: DelayQueueOptions & { readonly leaseMilliseconds: number };
-  /** @default the worker lives until SIGTERM */
+  /** When the worker kills itself. @default it runs until SIGTERM */
   readonly death?: {
     readonly phase: (typeof PHASES)[number];
-    /** How many batches it finishes before. */
+    /** How many batches the worker finishes before it kills itself. */
     readonly batches: number;
-    /** How much of the batch is done when it dies at work, from 0 to 99. */
+    /** Percentage of the batch that is done if the worker dies while working, from 0 to 99. */
     readonly percent: number;
   };
 }
@@ -32,7 +35,7 @@ async function main({ queue, options, death }: WorkerPlan): Promise<void> {
   const reach = (phase: (typeof PHASES)[number]): void => {
     if (isDue(phase)) process.kill(process.pid, 'SIGKILL');
   };
-  /** The client writes to its socket in the next turn of the event loop. */
+  /** Waits one event loop turn first, because only then does the client write to its socket. */
   const sent = async <T>(phase: (typeof PHASES)[number], answer: Promise<T>): Promise<T> => {
     await turn();
     reach(phase);

@@ -14,7 +14,7 @@ const HOUR_MILLISECONDS = 3_600_000;
 const STEP_MILLISECONDS = 20;
 const BATCH_SIZE = 10;
 
-/** A writer that goes on until it is stopped. */
+/** A writer that keeps writing until it is stopped. */
 interface Stream {
   /** The ids whose step has succeeded. */
   readonly confirmed: readonly string[];
@@ -74,14 +74,17 @@ function primaryAmong(hosts: readonly string[]): Promise<string> {
 }
 
 /**
- * The clients of Valkey through a fail-over, behind the proxies.
+ * Tests the Valkey clients during a failover, connected through the proxies.
  * @param hosts the names of the three hosts
  */
 export function primaryLost(login: () => RedisLogin, hosts: readonly string[]): void {
   describe('a fail-over', () => {
     const clients = clientsOfEachTest(login);
 
-    /** Holds a fault of the primary until another has taken over, and ends the streams once they use that. */
+    /**
+     * Keeps a fault on the primary active until another server has taken over, and stops the streams once
+     * they write to the new primary.
+     */
     async function failOver(
       streams: readonly Stream[],
       faultOf: (primary: () => Promise<string>) => Fault,

@@ -5,7 +5,7 @@ import { kill, Shop } from './shop';
 
 const AFTER = 200;
 
-/** The proxy dies that everybody is connected through. */
+/** Tests killing the proxy that all clients are connected through. */
 export function proxyKilled(shop: () => Shop): void {
   describe('the proxy that holds the virtual IP is killed', () => {
     const holder = async (): Promise<string> => {

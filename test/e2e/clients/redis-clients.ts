@@ -9,18 +9,18 @@ import { eventually } from '../../../scripts/command';
 
 const COMPILED = resolve(__dirname, '../../../dist');
 
-/** Where a Valkey or Redis is, and who asks. */
+/** The endpoint and credentials of a Valkey or Redis server. */
 export interface RedisLogin {
   readonly endpoint: string;
   readonly user: string;
   readonly password: string;
 }
 
-/** A client that runs as a process of its own. */
+/** A client that runs in its own process. */
 export interface ClientProcess {
   /** Resolves to the signal that ended it, or to its exit code. */
   readonly ended: Promise<string | number | null>;
-  /** Whole lines that it has printed. They go to a file, so SIGKILL loses none. */
+  /** The complete lines that it has printed. They go to a file, so none is lost on SIGKILL. */
   readonly lines: () => string[];
   readonly stop: () => ClientProcess['ended'];
 }
@@ -44,7 +44,7 @@ export class RedisClients {
     return redis;
   }
 
-  /** Starts a worker in this process. Returns what it has been handed so far. */
+  /** Starts a worker in this process. Returns a live list of the deliveries that it receives. */
   public consume(
     queue: DelayQueue,
     work?: (delivery: Delivery) => Promise<void> | void,

@@ -8,7 +8,7 @@ const IMAGE = 'cdktf-brokers-test/redis:trixie';
 
 /** A real Redis in a container. */
 export class RedisServer {
-  /** Starts it in a Docker network; its data survives a restart. */
+  /** Starts Redis in a Docker network. Its data survives a restart. */
   public static async start(container: string, network: string, password: string): Promise<RedisServer> {
     await run('docker', ['rm', '--force', '--volumes', container]);
     await must('docker', 'create', `--name=${container}`, `--network=${network}`, IMAGE);

@@ -17,7 +17,7 @@ const PREFIX = 'e2e-x';
 const COMPILED = resolve(__dirname, '../../../dist');
 const END = 'end';
 
-/** A client that runs as a process of its own. */
+/** A client that runs in its own process. */
 export interface Program {
   /** Lines that it printed so far. */
   readonly lines: readonly string[];
@@ -25,7 +25,7 @@ export interface Program {
   readonly kill: () => Promise<void>;
 }
 
-/** The local stack with what the reference clients use, and a Redis beside it. */
+/** The local stack with the topology that the example clients use, plus a Redis server. */
 export class Shop {
   /** Deploys, and starts Redis in the network of the brokers. */
   public static async open(): Promise<Shop> {
@@ -68,12 +68,12 @@ export class Shop {
     return [1, 2].map((number) => `${PREFIX}-proxy-${number}`);
   }
 
-  /** The address that floats between the proxies. */
+  /** The virtual IP (VIP) of the proxies. */
   public get floatingAddress(): string {
     return this.login.endpoint.split(':')[0] ?? '';
   }
 
-  /** Ends what the tests left open, and takes everything away. */
+  /** Closes the clients that the tests left open, and removes Redis and the deployment. */
   public async close(): Promise<void> {
     await this.endClients();
     await this.redis.remove();
@@ -87,14 +87,14 @@ export class Shop {
     for (const connection of this.connections.splice(0)) connection.unsafeDestroy();
   }
 
-  /** A connection through the virtual IP, as the clients make it. */
+  /** Connects through the virtual IP, as the example clients do. */
   public connect(name = 'test'): Connection {
     const connection = connect(name, this.login);
     this.connections.push(connection);
     return connection;
   }
 
-  /** A connection that the proxies give to this broker. */
+  /** Reconnects until the proxies route the connection to `broker`. */
   public async connectTo(broker: string, name: string): Promise<Connection> {
     for (let attempt = 0; attempt < 10; attempt += 1) {
       const connection = this.connect(`${name}-${attempt}`);
@@ -136,7 +136,10 @@ export class Shop {
     return started;
   }
 
-  /** Bytes that a queue has in all, of them in memory, and what memory the queue itself takes. */
+  /**
+   * Returns a queue's total message bytes, how many of them are in memory, and the memory of the queue
+   * process.
+   */
   public async memoryOf(queue: string): Promise<Record<'size' | 'inMemory' | 'memory', number>> {
     const columns = ['name', 'message_bytes', 'message_bytes_ram', 'memory'];
     const [broker = ''] = this.brokers;
@@ -166,7 +169,7 @@ export class Shop {
     });
   }
 
-  /** The ids in a queue, in their order, with copies; the queue is empty afterwards. */
+  /** Empties a queue and returns its message ids in order, including duplicates. */
   public async drain(queue: string): Promise<readonly string[]> {
     const connection = this.connect();
     const publisher = new FailoverPublisher(connection);
@@ -178,7 +181,7 @@ export class Shop {
         { queue, queueOptions: { passive: true }, qos: { prefetchCount: 500 } },
         ({ messageId = '' }) => {
           if (messageId !== END) ids.push(messageId);
-          // The last acknowledgement must leave first: the handler is still in its call.
+          // Close only after this handler has returned, so that the last acknowledgement is sent first.
           else setImmediate(() => void consumer.close().then(resolve));
         },
       );
@@ -188,7 +191,7 @@ export class Shop {
     return ids;
   }
 
-  /** Empties queues of the topology, left as other tests left them. */
+  /** Purges queues of the topology, which may still hold messages from other tests. */
   public async purge(...queues: readonly string[]): Promise<void> {
     const connection = this.connect();
     for (const queue of queues) await connection.queuePurge(queue);

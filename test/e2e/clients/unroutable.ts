@@ -11,7 +11,7 @@ const BACKUP = 'shop.unroutable.backup';
 const WARNING = 'shop.unroutable.warning';
 const ORDERS = 'shop.orders';
 
-/** An exchange without an alternate one, and a queue that is bound to it. */
+/** Declares an exchange without an alternate exchange, and a queue that is bound to it. */
 async function plainExchange(connection: Connection): Promise<{ exchange: string; queue: string }> {
   const exchange = 'unroutable.plain';
   const queue = 'unroutable.plain';
@@ -21,7 +21,7 @@ async function plainExchange(connection: Connection): Promise<{ exchange: string
   return { exchange, queue };
 }
 
-/** Exchanges and queues are not there: who notices, and what stays. */
+/** Tests of missing exchanges and bindings: which publishers notice, and which messages are kept. */
 export function unroutable(shop: () => Shop): void {
   describe('an exchange is missing', () => {
     it('is an error for who waits for confirms, also for messages behind it, and for nobody else', async () => {

@@ -14,7 +14,7 @@ const PRIORITY = 'shop.priority';
 const BACKLOG = 'shop.backlog';
 const ARCHIVE = 'shop.archive';
 
-/** Declares a queue of the tests' own. */
+/** Declares a queue that only these tests use. */
 async function queueWith(
   connection: Connection,
   queue: string,
@@ -28,7 +28,7 @@ async function queueWith(
   return queue;
 }
 
-/** Messages that wait in queues: for room, for their turn, for their time. */
+/** Tests of messages that wait in queues: length limits, long queues, priorities and delays. */
 export function waiting(shop: () => Shop): void {
   describe('a queue is full', () => {
     it('drops the oldest by default, though they were confirmed', async () => {
@@ -57,7 +57,7 @@ export function waiting(shop: () => Shop): void {
       for (const { reason } of refused) expect(reason).toBeInstanceOf(RefusedError);
       expect(await backlog(connection, BACKLOG)).toBe(1500 - refused.length);
 
-      // With room again, the same publisher goes on.
+      // Once the queue has room again, the same publisher can continue.
       await shop().purge(BACKLOG);
       await eventually('room', 20, () =>
         publishUnlessFull(publisher, BACKLOG, { id: 'later', body: 1 }).then(() => true),
@@ -77,7 +77,7 @@ export function waiting(shop: () => Shop): void {
       const { inMemory, size } = await shop().memoryOf(ARCHIVE);
       expect(size).toBe(5_000_000);
       expect(inMemory).toBeLessThan(size / 100);
-      // The process of a queue gives its garbage back when nobody has asked it anything for some seconds.
+      // A queue process is garbage-collected only after it has had no requests for a few seconds.
       const little = async (): Promise<true | undefined> =>
         (await shop().memoryOf(ARCHIVE)).memory < size / 10 ? true : undefined;
       await eventually('a queue that needs little memory', 30, little, 3000);

@@ -2,7 +2,7 @@ import { DelayedMessage } from '../../../examples/clients/delay-queue';
 import { FINISHED, WorkerPlan } from './mortal-worker';
 import { ClientProcess, RedisClients } from './redis-clients';
 
-/** One piece of work that a worker process did. */
+/** One delivery that a worker process has handled. */
 export interface Handling {
   readonly id: string;
   readonly attempt: number;
@@ -15,12 +15,12 @@ export function startWorker(clients: RedisClients, plan: WorkerPlan): ClientProc
   return clients.start('test/e2e/clients/mortal-worker', [JSON.stringify(plan)]);
 }
 
-/** Makes a message whose body is the earliest time at which it may come. */
+/** Creates a message whose body is the earliest time at which it may be delivered. */
 export function timed(id: string, delayMilliseconds: number): DelayedMessage {
   return { id, body: String(Date.now() + delayMilliseconds), delayMilliseconds };
 }
 
-/** Collects the work of all workers by id, each in the order of its attempts. */
+/** Collects the deliveries of all workers by message id, in the order of the attempts. */
 export function ledgerOf(workers: readonly ClientProcess[]): Map<string, Handling[]> {
   const handlings = workers.flatMap((worker) => {
     const lines = worker.lines();
@@ -42,7 +42,7 @@ export function ledgerOf(workers: readonly ClientProcess[]): Map<string, Handlin
   return ledger;
 }
 
-/** The work that was done again later. */
+/** The deliveries that were repeated later. */
 export function repeatedIn(ledger: ReadonlyMap<string, readonly Handling[]>): Handling[] {
   return [...ledger.values()].flatMap((handlings) => handlings.slice(0, -1));
 }

@@ -11,7 +11,7 @@ import { CommandLines, generatedSecrets, shows, synthesisedText } from './secret
 import { containerNames, ISite } from './site';
 import { smokeStep, soakStep, step } from './step';
 
-/** Is filled before the first step runs. */
+/** The state that the steps share. It is filled in before the first step runs. */
 export interface LifeCycle<Site = ISite> {
   readonly site: Site;
   readonly cluster: DeployedRow;
@@ -20,8 +20,9 @@ export interface LifeCycle<Site = ISite> {
 const commandLines = new CommandLines();
 
 /**
- * Takes one cluster from its deploy to its destroy, through what every product must do on each platform.
- * @param moreSteps declares the steps that come before the destroy
+ * Declares the life cycle of one cluster, from deploy to destroy, with the steps that every product must pass
+ * on every platform.
+ * @param moreSteps declares additional steps, which run before the destroy
  */
 export function describeLifeCycle<Site extends ISite>(
   product: Product,
@@ -48,7 +49,7 @@ export function describeLifeCycle<Site extends ISite>(
       await life.cluster.remove();
     });
 
-    // A step that has failed must not leave its bad settings to the others.
+    // Revert the settings after a failed step, so that they do not break later steps.
     afterEach(async ({ task }) => {
       if (task.result?.state !== 'fail') return;
       life.cluster.change({ tls: life.cluster.tls, props: {} });
@@ -89,14 +90,14 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
   step('adds and removes users as its diff says, with nothing lost', async () => {
     const { cluster } = life;
     const leaver = await cluster.loginOf('leaver');
-    // A server may now have the user in its cache.
+    // Log in once, so that a server may have the user in its cache when the user is removed.
     expect(await cluster.row.errorOf(leaver)).toBeUndefined();
     await cluster.underTraffic('other users', () => expectAsAnnounced(life, { users: ['app', 'late'] }));
     expect(await cluster.row.errorOf(leaver)).toMatch(cluster.row.wrongPassword);
     await cluster.expectRoundTrip('late');
   });
 
-  // The step that adds monitoring changes the setting too.
+  // With monitoring this is only a soak step, because the step that adds monitoring also changes the setting.
   const rollStep = hasMonitoring ? soakStep : step;
   rollStep('restarts one by one for a setting, with nothing lost', async () => {
     const { site, cluster } = life;
@@ -155,7 +156,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const status = await cluster.brokers('status', '--verbose');
     for (const line of cluster.row.drifted) expect(status.output).toMatch(line);
     expect(status.code, status.output).toBe(3);
-    // The command compares again before it says this.
+    // The command compares the servers with the code again before it prints this.
     expect(await commandLines.during(cluster.succeeds('repair'))).toContain('matches the code again');
     expect((await cluster.plan()).output).toContain('No changes.');
   });
@@ -180,7 +181,7 @@ function secretsStep(life: LifeCycle): void {
   });
 }
 
-/** Describes for a row where the servers run. */
+/** Describes the running servers for the functions of a contract row. */
 export async function described({ site, cluster }: LifeCycle): Promise<Deployed> {
   const servers = await Promise.all(cluster.servers.map((name) => site.serverOf(name)));
   return { administrator: await cluster.loginOf(), servers };

@@ -6,7 +6,7 @@ import { Traffic } from '../traffic/traffic';
 import { Login, Row } from './row';
 import { Product, ROWS } from './rows';
 
-/** The product of a row with TLS, whose first certificate has the name `first`. */
+/** A deployment of a contract row's product with TLS. Its initial certificate is named `first`. */
 export class DeployedRow extends Deployment<ContractSettings> {
   /** The name of the cluster. */
   public readonly group: string;
@@ -27,7 +27,7 @@ export class DeployedRow extends Deployment<ContractSettings> {
     this.change({ tls: this.tls });
   }
 
-  /** Deploys nothing. The product has the user `app`, unless `settings` list others. */
+  /** Creates the deployment without deploying it. The only user is `app`, unless `settings` list others. */
   public static async of(
     product: Product,
     settings: Pick<ContractSettings, 'prefix' | 'subnet'> & Partial<ContractSettings>,
@@ -37,7 +37,7 @@ export class DeployedRow extends Deployment<ContractSettings> {
     return new DeployedRow(row, { product, users: ['app'], value: row.values[0], ...settings }, app);
   }
 
-  /** Names hosts or containers, e.g. for `1` or `1-broker`. */
+  /** Returns the full names of hosts or containers, for suffixes such as `1` or `1-broker`. */
   public names(...suffixes: readonly (string | number)[]): string[] {
     return suffixes.map((suffix) => `${this.group}-${suffix}`);
   }
@@ -53,19 +53,19 @@ export class DeployedRow extends Deployment<ContractSettings> {
     return (await this.outputs<ContractOutputs>()).addresses;
   }
 
-  /** Lists the names of the certificates that the hosts show at `ports`. */
+  /** Lists the names of the certificates that the hosts present on `ports`. */
   public async shown(ports = this.row.tlsPorts): Promise<readonly string[]> {
     return this.pairs.shownAt(await this.addresses(), ports);
   }
 
-  /** Runs `change` beside the traffic of the user `app`, and expects that nothing is lost. */
+  /** Runs `change` while the user `app` sends traffic, and expects that no message is lost. */
   public async underTraffic<Result>(
     what: string,
     change: (traffic: Traffic) => Promise<Result>,
   ): Promise<Result> {
     const traffic = await Traffic.start(this.row.client(await this.loginOf('app')));
     const changed = change(traffic);
-    // A failed change explains lost traffic, so its error comes first.
+    // If the change failed, report that error, because it explains any lost traffic.
     await Promise.allSettled([changed])
       .then(() => expectNoLoss(what, traffic))
       .finally(() => changed);

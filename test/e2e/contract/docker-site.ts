@@ -5,13 +5,13 @@ import { Product } from './rows';
 import { logsOf } from './secrets';
 import { ISite } from './site';
 
-/** The services and sidecars of a host share the network of one container. */
+/** Finds the container whose network namespace the services and sidecars of a host share. */
 async function networkOwnerOf(container: string): Promise<string> {
   const mode = await must('docker', 'inspect', '--format={{.HostConfig.NetworkMode}}', container);
   return /^container:(.+)/.exec(mode)?.[1] ?? container;
 }
 
-/** Describes the place of a product on this machine's Docker engine. */
+/** The test site for a product on the local Docker engine. */
 export function dockerSite(product: Product, subnet: string, series?: string): ISite {
   const prefix = `e2e-contract-${product}`;
   return {

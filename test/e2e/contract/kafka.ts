@@ -14,7 +14,8 @@ export const ROW: Row = {
     const product = new FrugalKafka(stack, 'kafka', {
       ...common,
       memoryMiB: { broker: 512, controller: 256 },
-      // Starts sooner with quick heartbeats. A busy machine must not fence a broker.
+      // Fast heartbeats shorten the startup. The session timeout stays long, so that a busy machine does not
+      // get a broker fenced.
       timeouts: 'fast',
       controllerProperties: { 'broker.session.timeout.ms': 9000 },
       settings: { ...FEW_PARTITIONS, 'queued.max.requests': value },

@@ -13,9 +13,9 @@ export const ROW: Row = {
       copies: 3,
       settings: {
         maxTransferCountOnMessageInMemory: value,
-        // A flush costs CPU time, and a broker that stops waits for the next one.
+        // Each flush costs CPU time, but a stopping broker waits for the next one.
         timerFlushIntervalMs: 20_000,
-        // A name server that has missed a broker's start learns of it sooner.
+        // Register more often, so that a name server that missed a broker's start learns of it sooner.
         registerNameServerPeriod: 10_000,
         minInSyncReplicas: confirmsAlone === true ? undefined : 2,
         flushDiskType: flushed === true ? 'SYNC_FLUSH' : undefined,
@@ -37,7 +37,7 @@ export const ROW: Row = {
       orders.grantProduce(user);
       orders.grantConsume(user, { groups: [group] });
     }
-    // The client takes one proxy alone: that of the host which dies last in a recovery.
+    // The client accepts only one proxy, so use the one on the host that is killed last in the recovery test.
     return { product, endpoint: product.endpoints.at(-1) ?? '' };
   },
   servers: ['1-broker-a', '2-broker-a', '3-broker-a'],
@@ -63,6 +63,6 @@ export const ROW: Row = {
   tlsPorts: [8080, 8081],
   client: (login, recovered) => rocketMqClient(login, 'orders', recovered),
   errorOf: (login) => reasonOf(logIn(login)),
-  // The client does not say why a proxy rejects it.
+  // The client does not report why a proxy rejected it.
   wrongPassword: /Failed to fetch topic routes/,
 };

@@ -3,39 +3,49 @@ import { HaproxyPair, IPlatform, ISecret, ServerTlsOptions } from '../../../lib'
 import { ServerGroup } from '../../../lib/extend';
 import { ITrafficClient } from '../traffic/traffic';
 
-/** Holds what the contract gives to a product. */
+/** The options that the contract test passes to a product. */
 export interface Wanted {
-  /** Goes into the product's props. */
+  /** Props for the product. */
   readonly common: {
     readonly platform: IPlatform;
     readonly name: string;
     readonly readyTimeoutSeconds: number;
     readonly logFormat?: 'json';
   };
-  /** Goes into the props of a pair of proxies. @default none */
+  /** Props for the HAProxy pair. @default none */
   readonly front?: { readonly floatingAddress: string } | { readonly hosts: number };
   /** Passwords by name. Each user may write and read `orders`. */
   readonly users: readonly (readonly [string, ISecret])[];
-  /** Value of the row's setting. */
+  /** Value for the setting that the row changes. */
   readonly value: number;
-  /** Replaces props of the product. */
+  /** Overrides props of the product. */
   readonly props: { readonly tls?: ServerTlsOptions; readonly [other: string]: unknown };
-  /** Release series, if the row knows others than the default. */
+  /** Release series, if the row supports more than the default. */
   readonly series?: string;
-  /** Whether things named `kept` and `doomed` are declared. Only `doomed` may be deleted. @default false */
+  /** Whether to declare objects named `kept` and `doomed`. Only `doomed` may be deleted. @default false */
   readonly hasExtras?: boolean;
-  /** Whether each message of `orders` is flushed before it is acknowledged. @default the product's way */
+  /**
+   * Whether each message of `orders` is flushed to disk before it is acknowledged.
+   * @default the product's default
+   */
   readonly flushed?: boolean;
-  /** Whether a new master may confirm before a copy has found it, where that is the product's way. @default false */
+  /**
+   * Whether a new master may confirm messages before a replica has connected to it, for products that do so
+   * by default.
+   * @default false
+   */
   readonly confirmsAlone?: boolean;
 }
 
-/** Says where a client connects, and as whom. */
+/** The endpoint and credentials of a client. */
 export interface Login {
   readonly endpoint: string;
   readonly user: string;
   readonly password: string;
-  /** Verifies the servers, for a client that must speak TLS to them. @default the product has no TLS */
+  /**
+   * The CA certificate that verifies the servers, for a client that must use TLS.
+   * @default the product has no TLS
+   */
   readonly authority?: string;
 }
 
@@ -64,30 +74,31 @@ export interface Declared {
 export interface Row {
   /** Declares the product on three hosts, each of which has a replica of `orders`. */
   readonly declare: (stack: TerraformStack, wanted: Wanted) => Declared;
-  /** Containers that a change of the setting restarts, each without the product's name before it. */
+  /** The containers that restart when the setting changes, without the cluster name as prefix. */
   readonly servers: readonly string[];
   /** Values of the setting before and after the change. */
   readonly values: readonly [number, number];
   /** Asks each running server for its value of the setting. */
   readonly valuesOf: (deployed: Deployed) => Promise<readonly number[]>;
-  /** Changes something declared by hand, as somebody might in the night. */
+  /** Causes drift: changes a declared object by hand, as an operator might. */
   readonly drift: (deployed: Deployed) => Promise<unknown>;
-  /** Lists the lines in which `status` reports that. */
+  /** The lines in which `status` reports that drift. */
   readonly drifted: readonly RegExp[];
-  /** Lists the ports of each host that show the certificate. */
+  /** The ports on which each host presents the certificate. */
   readonly tlsPorts: readonly number[];
   /**
-   * Makes a real client for `orders`.
-   * @param recovered if given, a message counts only when two hosts have it, and stays there until this is fulfilled
+   * Creates a real client for `orders`.
+   * @param recovered if given, a message counts as acknowledged only when two hosts have it, and is not
+   * consumed until this promise is fulfilled
    */
   readonly client: (login: Login, recovered?: Promise<unknown>) => ITrafficClient;
-  /** Logs in with a real client. Resolves to the reason of a rejection. */
+  /** Logs in with a real client. Resolves to the error message if the login is rejected. */
   readonly errorOf: (login: Login) => Promise<string | undefined>;
-  /** Matches the reason for a wrong password. */
+  /** Matches the error message for a wrong password. */
   readonly wrongPassword: RegExp;
 }
 
-/** Resolves to the text of a rejection, and otherwise to nothing. */
+/** Resolves to the error message if `attempt` rejects, and otherwise to `undefined`. */
 export function reasonOf(attempt: Promise<unknown>): Promise<string | undefined> {
   return attempt.then(() => undefined, String);
 }

@@ -3,7 +3,7 @@ import type { Row } from './row';
 
 export type Product = keyof typeof PRODUCTS;
 
-/** Loads a row only when asked, so that a synthesis does not load the clients of all products. */
+/** Loads each row lazily, so that synthesising one product does not load the clients of all products. */
 export const ROWS: Readonly<Record<Product, () => Promise<{ readonly ROW: Row }>>> = {
   valkey: () => import('./valkey.js'),
   zookeeper: () => import('./zookeeper.js'),

@@ -4,7 +4,7 @@ import { run } from '../../../scripts/command';
 
 const LOOK_MILLISECONDS = 500;
 
-/** Describes what is read of Terraform's files. */
+/** The parts of the synthesised stack and of the state that are read here. */
 interface Generated {
   readonly triggers_replace?: unknown;
 }
@@ -13,7 +13,10 @@ interface StateResource {
   readonly instances: readonly { readonly attributes: { readonly triggers_replace?: { value: string } } }[];
 }
 
-/** Lists the values of all secrets that the stack `local` in `directory` has generated, the servers' own too. */
+/**
+ * Lists the values of all secrets that the stack `local` in `directory` has generated, including those that
+ * only the servers use.
+ */
 export function generatedSecrets(directory: string): string[] {
   const read = (path: string): unknown => JSON.parse(readFileSync(join(directory, path), 'utf8'));
   const { resource } = read('cdktf.out/stacks/local/cdk.tf.json') as {
@@ -27,14 +30,14 @@ export function generatedSecrets(directory: string): string[] {
     .map(({ instances }) => instances[0]?.attributes.triggers_replace?.value ?? '');
 }
 
-/** Returns whether `text` has a secret, plainly or within a longer Base64 string. */
+/** Returns whether `text` contains a secret, as plain text or within a longer Base64 string. */
 export function shows(text: string, secret: string): boolean {
   // The last group of four characters depends on what follows.
   const encoded = [0, 1, 2].map((from) => Buffer.from(secret.slice(from)).toString('base64').slice(0, -4));
   return [secret, ...encoded].some((form) => text.includes(form));
 }
 
-/** Reads all that a synthesis has written into `directory`. */
+/** Returns the contents of all files that synth has written in `directory`. */
 export function synthesisedText(directory: string): string {
   return readdirSync(join(directory, 'cdktf.out'), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && !entry.parentPath.includes('/.terraform'))
@@ -42,7 +45,7 @@ export function synthesisedText(directory: string): string {
     .join('\n');
 }
 
-/** Reads both streams of the logs of `containers`. */
+/** Returns the standard output and standard error logs of `containers`. */
 export async function logsOf(containers: readonly string[]): Promise<string> {
   const logs = await Promise.all(containers.map((name) => run('docker', ['logs', name])));
   const failed = logs.find(({ code }) => code !== 0);
@@ -58,7 +61,7 @@ export class CommandLines {
     return [...this.seen].join('\n');
   }
 
-  /** Looks twice a second while `work` runs, and once after it. */
+  /** Samples the process list twice a second while `work` runs, and once afterwards. */
   public async during<Result>(work: Promise<Result>): Promise<Result> {
     const timer = setInterval(() => {
       this.look();
@@ -70,7 +73,7 @@ export class CommandLines {
     return result;
   }
 
-  /** Reads what `ps` reads. Starting that twice a second would take a tenth of the CPU. */
+  /** Reads `/proc` directly, because starting `ps` twice a second would use a tenth of the CPU. */
   private look(): void {
     for (const id of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
       try {

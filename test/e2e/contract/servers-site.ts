@@ -6,9 +6,12 @@ import { ISite, PublicText, Restart } from './site';
 const DATA = '/var/lib/brokers/data';
 const FLOATING_ADDRESS = 50;
 const CONTAINERS = "docker ps --all --format '{{.Names}}'";
-/** A destroy keeps the data. All deployments share the key for sealing, which is in memory until a reboot. */
+/**
+ * Paths that remain after a destroy: the data, and the key for sealing, which all deployments share and which
+ * stays in memory until a reboot.
+ */
 const KEPT = ['/var/lib/brokers', DATA, '/run/brokers-agent', '/run/brokers-agent/key'];
-/** Lists all else that a deploy may leave on a machine. */
+/** A script that lists everything else that a deploy could leave on a machine. */
 const INVENTORY = `${CONTAINERS}
   docker images --all --format 'image {{.Repository}} {{.ID}}'
   docker volume ls --quiet
@@ -17,7 +20,7 @@ const INVENTORY = `${CONTAINERS}
   find /etc /opt /usr/local ~root /home /tmp /var/tmp
   find /run /var/lib -maxdepth 2 -path '*brokers*' ${KEPT.map((path) => `! -path ${path}`).join(' ')}`;
 
-/** The place of a product on three simulated servers. */
+/** The test site for a product on three simulated servers. */
 export class ServersSite implements ISite {
   public static async start(
     name: string,
@@ -40,7 +43,7 @@ export class ServersSite implements ISite {
   ) {
     const { logins: machines, sshConfig, network } = servers;
     this.place = {
-      // A deployment sweeps away what has its prefix, so the machines have another.
+      // A deployment removes all containers with its prefix, so the machines use a different one.
       prefix: `e2e-ssh-${name}`,
       subnet: network.subnet,
       servers: { machines, sshConfig },
@@ -56,7 +59,7 @@ export class ServersSite implements ISite {
     };
   }
 
-  /** Asks the units, since each start makes a new container. */
+  /** Asks the systemd units, because each start creates a new container. */
   public restartsOf(names: readonly string[]): Promise<Restart[]> {
     return Promise.all(
       names.map(async (name) => {
@@ -76,7 +79,7 @@ export class ServersSite implements ISite {
   public async publicTexts(_: readonly string[], commandLines: string): Promise<readonly PublicText[]> {
     const own = `local.${this.place.prefix}-`;
     const places = [
-      // Sudo logs each command, also those that are too brief for a look at the processes.
+      // sudo logs every command, including those that end too quickly to be seen in the process list.
       { place: 'log of sudo', script: 'journalctl --all --identifier=sudo', sign: 'COMMAND=' },
       { place: 'journals', script: 'journalctl --all --output=export', sign: `_SYSTEMD_UNIT=${own}` },
       { place: 'docker inspect', script: `${CONTAINERS} | xargs -r docker inspect`, sign: '"Env"' },
@@ -124,7 +127,7 @@ export class ServersSite implements ISite {
   }
 }
 
-/** Lists the names by which a row may know the container `local.HOST.SERVICE`. */
+/** Lists the names that a contract row may use for the container `local.HOST.SERVICE`. */
 function namesOf(container: string): string[] {
   const [, host, service] = /^local\.([\w-]+)\.([\w-]+)$/.exec(container) ?? [];
   return host === undefined ? [] : [host, `${host}-${service}`];

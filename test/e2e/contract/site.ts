@@ -3,15 +3,15 @@ import { Container } from '../support/containers';
 import { Deployment } from '../support/deployment';
 import { RunningServer } from './row';
 
-/** Holds a string that must contain no secret. */
+/** Text that must not contain any secret. */
 export interface PublicText {
   readonly place: string;
   readonly text: string;
-  /** Proves that the right text was read. */
+  /** A substring that must be present, to prove that the right text was read. */
   readonly sign: string;
 }
 
-/** Returns when a server last stopped and started. */
+/** When a server last stopped and started. */
 export type Restart = Pick<Container, 'stoppedAt' | 'startedAt'>;
 
 /**
@@ -21,17 +21,19 @@ export interface ISite {
   readonly place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'front' | 'series'>;
   serverOf(name: string): Promise<RunningServer>;
   restartsOf(names: readonly string[]): Promise<Restart[]>;
-  /** Reads what the platform shows of the deployment, whose `servers` run. */
+  /**
+   * Collects the logs, process lists and other text that the platform exposes while `servers` are running.
+   */
   publicTexts(servers: readonly string[], commandLines: string): Promise<readonly PublicText[]>;
-  /** Names what a destroy must remove. The servers are among that. */
+  /** Lists everything that a destroy must remove, including the servers. */
   leftovers(deployment: Deployment<ContractSettings>): Promise<readonly string[]>;
-  /** Names the servers that have files on a disk. @default a destroy keeps no data */
+  /** Lists the servers that have files on a disk. @default a destroy keeps no data */
   withData?(): Promise<readonly string[]>;
-  /** Takes away what stands below the deployment. */
+  /** Removes the infrastructure that the deployment runs on. */
   remove?(): Promise<void>;
 }
 
-/** Names services as an `ISite` does. `services` must have all of each host. */
+/** Returns the names that an `ISite` uses for services. `services` must include all services of each host. */
 export function containerNames(services: readonly { host: string; service: string }[]): readonly string[] {
   return services.map(({ host, service }) =>
     services.filter((each) => each.host === host).length === 1 ? host : `${host}-${service}`,

@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 /** `npm test` sets these for `--step` and for CI. */
 const { BROKERS_TEST_STEP: WANTED, BROKERS_TEST_SMOKE: SMOKE } = process.env;
 const IS_SOAK = /\/soak\/more-steps\/[^/]+$/.test(expect.getState().testPath ?? '');
-/** Against a step that hangs: ten servers of RocketMQ restart for many minutes beside another cluster. */
+/**
+ * A timeout for a step that hangs. It is long because restarting ten RocketMQ servers takes many minutes
+ * while another cluster is running.
+ */
 const LIMIT_MILLISECONDS = 1_800_000;
 
 /** Declares a step of a life cycle. It must also pass when it is the only step after the first deploy. */

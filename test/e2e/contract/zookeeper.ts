@@ -32,7 +32,7 @@ export const ROW: Row = {
     ),
   drift: async ({ servers: [first, second] }) => {
     assert(first && second);
-    // A leader that loses its vote ends every connection before it has answered.
+    // Remove a follower, because a leader that is removed closes all connections before it has replied.
     const follower = (await answerOf(second, 'srvr')).includes('Mode: leader') ? '3' : '2';
     await first.exec(NODE, 'client', 'reconfig', '-remove', follower);
   },

@@ -2,8 +2,9 @@ import { expect } from 'vitest';
 import { Machine } from '../../../simulator/lib';
 
 /**
- * Stops the engine of a machine and starts it again, as an upgrade of its package does, and expects its service to end in order.
- * @returns reads what the service has said
+ * Stops and starts the Docker engine of a machine, as a package upgrade does, and expects the service to shut
+ * down cleanly.
+ * @returns a function that reads the service's log
  */
 export async function stoppedWithEngine(machine: Machine, service: string): Promise<() => Promise<string>> {
   const state = `systemctl show --property=ActiveState,Result,ExecMainStatus ${service} | sort`;

@@ -7,7 +7,9 @@ import { publishRelease } from './release';
 const RELEASE = 'rabbitmq:4.3.8';
 const [FIRST = '', SECOND = '', LAST = ''] = BROKERS;
 
-/** Tests of deploys that cannot work for a reason outside of the stack: they end in time, with that reason. */
+/**
+ * Tests of deploys that fail for a reason outside the stack. They must end in time and report that reason.
+ */
 export function describeFailingDeploys(prod: () => EcsProd): void {
   const named = (): { readonly images: object } => simulatedSettings(prod().registry, prod().images);
   const onMachine = (name: string, script: string): Promise<string> => prod().machine(name).must(script);
@@ -66,7 +68,7 @@ export function describeFailingDeploys(prod: () => EcsProd): void {
       prod().provider.change('alicloud_instance', id, { status: 'Stopped' });
       const { output } = await prod().environments.status('prod');
       expect(output).toMatch(new RegExp(`${LAST} +unhealthy: its machine is stopped: deploy`));
-      // The rules that drop packets are gone with the next boot.
+      // The reboot removes the rules that drop packets.
       await prod().deploy({ heartbeatSeconds: 60, readyTimeoutSeconds: 600 });
       await prod().expectNoChanges();
     });

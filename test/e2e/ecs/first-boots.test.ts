@@ -1,4 +1,4 @@
-// Boots each product once on ECS. RabbitMQ and ZooKeeper have whole life cycles there.
+// Boots each product once on ECS. RabbitMQ and ZooKeeper have their own full life cycle tests on ECS.
 import { expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../scripts/command';
 import { loginOf as valkeyLogin } from '../contract/valkey';

@@ -10,7 +10,7 @@ import { stoppedWithEngine } from './engine-stop';
 
 const MESSAGES = 10_000;
 
-/** Tests of what happens to machines of `prod`, without a deploy. */
+/** Tests of events on the machines of `prod` that involve no deploy. */
 export function describeMachines(prod: () => EcsProd): void {
   let instances: BootingInstances;
   let opened: Connection | undefined;
@@ -29,7 +29,7 @@ export function describeMachines(prod: () => EcsProd): void {
       return undefined;
     });
 
-  /** The management pages hear of a member up to 5 s late. */
+  /** The management API can take up to 5 s to show that a member is online. */
   const allMembersOnline = async (): Promise<void> => {
     await eventually('three members of the queue online', 60, async () =>
       (await queue()).online.length === 3 ? true : undefined,
@@ -79,7 +79,7 @@ export function describeMachines(prod: () => EcsProd): void {
       expect((await drain(connection(), 'orders', 100)).size).toBe(100);
     });
 
-    // More than a minute before the next deploy, which then must not take it for a reason any more.
+    // This runs more than a minute before the next deploy, which must no longer report the crash as a cause.
     it('keep what a broker said and was when it crashed', async () => {
       const [name = ''] = BROKERS;
       await machine(name).must('docker exec rabbitmq pkill -USR1 beam.smp');

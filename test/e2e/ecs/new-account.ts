@@ -32,7 +32,7 @@ export class NewAccount {
     return new NewAccount(cloud, folder, await CloudServices.start(cloud.provider, '127.0.0.1', folder));
   }
 
-  /** More variables of all commands. */
+  /** Additional environment variables for all commands. */
   public variables: Readonly<Record<string, string>> = {};
 
   private constructor(

@@ -2,7 +2,9 @@ import { BROKERS } from '../support/prod-settings';
 import { EcsProd, KillPoint } from './prod';
 import { publishRelease } from './release';
 
-/** Of which the page on upgrades takes another build. */
+/**
+ * The image that the manual's section on upgrades names. The test publishes another build under this name.
+ */
 const RELEASE = 'rabbitmq:4.3.7';
 const [, , LAST = ''] = BROKERS;
 
@@ -11,13 +13,16 @@ export interface Operation {
   readonly tasks: readonly string[];
   readonly containers: readonly string[];
   readonly machines: readonly string[];
-  /** Done by hand before. */
+  /** Manual preparation that runs before the tasks. */
   readonly before?: (prod: EcsProd) => Promise<void>;
-  /** Points at which a deploy is killed before it is made, for each deploy of the tasks. @default none is killed */
+  /**
+   * For each deploy of the tasks, the points at which attempts are killed before it runs to completion.
+   * @default no deploy is killed
+   */
   readonly kills?: readonly (readonly KillPoint[])[];
 }
 
-/** As soon as a command with `part` in its name has run so often. */
+/** Matches as soon as commands with `part` in their name have run `times` times. */
 function ran(part: string, times = 1): KillPoint['when'] {
   return ({ commands }) => commands.filter((name) => name.includes(part)).length >= times;
 }

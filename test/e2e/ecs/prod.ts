@@ -21,7 +21,7 @@ import { ask, membersOf, QueueDescription } from '../support/management';
 import { SteadyTraffic } from '../support/steady-traffic';
 import { frugalImages } from '../support/test-images';
 
-/** Settings of an environment, as far as tests read them. */
+/** The settings of an environment that the tests read. */
 interface Settings {
   readonly hosts?: number;
 }
@@ -29,9 +29,12 @@ interface Settings {
 /** A point of a deploy at which it is killed. */
 export interface KillPoint {
   readonly where: string;
-  /** Whether Terraform writes its state at that moment. */
+  /** Whether to simulate that Terraform was writing its state at that moment. */
   readonly writing?: boolean;
-  /** Whether it is there, by the commands that the cloud ran since the deploy began, and what became of resources. */
+  /**
+   * Returns whether the point is reached, given the commands that the cloud has run and the resource
+   * operations since the deploy began.
+   */
   readonly when: (seen: {
     readonly commands: readonly string[];
     readonly journal: readonly string[];
@@ -41,7 +44,10 @@ export interface KillPoint {
 /** When machines and the containers on them were started. */
 export type Uptimes = Readonly<Record<string, { readonly machine: string; readonly container: string }>>;
 
-/** The environment `prod` with three brokers behind a load balancer, on machines that boot here, which its tests share. */
+/**
+ * The environment `prod` that the ECS tests share: three brokers behind a load balancer, on simulated
+ * machines.
+ */
 export class EcsProd {
   /** Starts the cloud and a registry. */
   public static async start(name: string, cidr: string, images = frugalImages()): Promise<EcsProd> {
@@ -82,7 +88,7 @@ export class EcsProd {
     return this.instances.machine(name);
   }
 
-  /** Settings of the next deploys, besides those that there were. */
+  /** Merges `changes` into the settings for the next deploys. */
   public change(changes: object): void {
     this.settings = { ...this.settings, ...changes };
     this.environments.write('prod', this.settings);
@@ -104,8 +110,8 @@ export class EcsProd {
   /**
    * Follows sections of `docs/operations.md`: writes their settings into the environment, and runs their
    * commands. Several tasks share one deploy.
-   * @param kills points at which each deploy is killed before it is made
-   * @param check is called after each deploy with the settings that hold now
+   * @param kills for each deploy, the points at which attempts are killed before it runs to completion
+   * @param check is called after each deploy with the current settings
    */
   public async follow(
     tasks: readonly string[],
@@ -113,7 +119,7 @@ export class EcsProd {
     check: (settings: Settings) => Promise<void>,
   ): Promise<void> {
     const blocks = tasks.flatMap(stepsOf);
-    // Settings first, where there are several tasks.
+    // With several tasks, apply all settings before running any command.
     if (tasks.length > 1) blocks.sort((one, other) => other.language.localeCompare(one.language));
     const typed = new Set<string>();
     const deploys = [...kills];
@@ -140,7 +146,7 @@ export class EcsProd {
     console.log([`${commands}: ${seconds} s`, ...agentLines(output)].join('\n  '));
   }
 
-  /** Begins a deploy, and ends all of it at `point`. */
+  /** Starts a deploy, and kills it and its child processes at the given point. */
   private async kill({ where, when, writing = false }: KillPoint): Promise<void> {
     const { executions, journal } = this.provider;
     const [started, commands, operations] = [performance.now(), executions.length, journal.length];
@@ -164,7 +170,7 @@ export class EcsProd {
     );
   }
 
-  /** Deploys what cannot work, and returns what was printed on one line, since Terraform wraps its errors. */
+  /** Runs a deploy that must fail. Returns its output on one line, because Terraform wraps its errors. */
   public async failingDeploy(changes: object): Promise<string> {
     this.change(changes);
     const { code, output } = await this.environments.apply('prod');
@@ -181,7 +187,7 @@ export class EcsProd {
     return this.environments.apply('prod', ...hosts.map((host) => `-replace=${addressIn(stack, host)}`));
   }
 
-  /** Clients that publish and consume all the time, through the load balancer. */
+  /** Starts clients that publish and consume continuously through the load balancer. */
   public traffic(): SteadyTraffic {
     return new SteadyTraffic(this.outputs, 'orders');
   }
@@ -190,7 +196,7 @@ export class EcsProd {
     expect((await this.environments.plan('prod')).output).toContain('No changes.');
   }
 
-  /** Of the machines of the first deploy. */
+  /** Returns the start times of the machines of the first deploy, and of their containers. */
   public async uptimes(): Promise<Uptimes> {
     const entries = this.hosts.map(async (name) => {
       const container = 'docker inspect --format={{.State.StartedAt}} rabbitmq 2>/dev/null || echo none';
@@ -208,12 +214,12 @@ export class EcsProd {
   }
 }
 
-/** Names of the machines whose `part` was started between two looks. */
+/** Names of the hosts whose `part` was restarted between `before` and `after`. */
 export function startedAnew(before: Uptimes, after: Uptimes, part: 'machine' | 'container'): string[] {
   return Object.keys(before).filter((name) => before[name]?.[part] !== after[name]?.[part]);
 }
 
-/** An address of a network of 4,096 that no machine gets: the fifth of its last 256. */
+/** Returns an address in a /20 network that no machine gets: `.5` in its last /24. */
 function fifthOfLast(cidr: string): string {
   return cidr.replace(/(\d+)\.0\/20$/, (_, third: string) => `${Number(third) + 15}.5`);
 }

@@ -13,7 +13,7 @@ afterAll(async () => {
   await prod.remove();
 });
 
-// prod.test.ts looks closer at this first deploy.
+// prod.test.ts checks this first deploy in more detail.
 describe('an environment', () => {
   it('is healthy when its deploy ends', async () => {
     const deployed = await prod.environments.deploy('prod');

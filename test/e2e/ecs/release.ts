@@ -3,8 +3,8 @@ import { anotherBuild } from '../support/another-build';
 import { EcsProd } from './prod';
 
 /**
- * Puts another build of the RabbitMQ image into the registry as `release`, e.g. `rabbitmq:4.3.8`.
- * @param instructions more lines of its Dockerfile
+ * Pushes another build of the RabbitMQ image to the registry as `release`, e.g. `rabbitmq:4.3.8`.
+ * @param instructions additional Dockerfile lines
  */
 export async function publishRelease(
   { images, registry }: EcsProd,

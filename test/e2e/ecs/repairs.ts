@@ -7,7 +7,10 @@ import { EcsProd, startedAnew } from './prod';
 
 const [FIRST = '', , LAST = ''] = BROKERS;
 
-/** Tests of deploys over machines of `prod` that something has happened to; the ordinary ones are those of the pages. */
+/**
+ * Tests of deploys that repair damaged machines of `prod`. Routine deploys are tested by following the
+ * manual.
+ */
 export function describeRepairs(prod: () => EcsProd): void {
   describe('a deploy over machines that run', () => {
     it('is not needed for a queue that was deleted by hand: status reports it, and repair creates it', async () => {
@@ -27,7 +30,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       const connection = connect(prod().outputs);
       expect((await publish(connection, 'orders', 100)).confirmed).toHaveLength(100);
       await instances.lose(LAST, 'lost');
-      // A stream chooses another leader first.
+      // A stream has to elect a new leader first.
       const status = await eventually(`${FIRST} serves without ${LAST}`, 60, async () => {
         const told = await prod().environments.status('prod');
         if (!new RegExp(`${FIRST} +healthy since .* RabbitMQ 4`).test(told.output))
@@ -59,7 +62,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       const before = await prod()
         .machine(FIRST)
         .must('docker inspect --format={{.State.StartedAt}} rabbitmq');
-      // Another image is for machines to come, and stops none that runs.
+      // A new machine image applies only to new machines, and does not stop running ones.
       await prod().deploy({ image: 'ubuntu_24_04_x64_20G_alibase_20261115.vhd' });
       expect(await prod().machine(FIRST).must('docker inspect --format={{.State.StartedAt}} rabbitmq')).toBe(
         before,
@@ -87,7 +90,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       expect(status.output).toMatch(new RegExp(`${FIRST} +unhealthy: .*rlimit`));
       const traffic = prod().traffic();
       await traffic.goesOn();
-      // Deleted in the console, as a disk for nothing.
+      // Delete the disk as if in the console, mistaken for an unused one.
       await prod().instances.loseDisk(FIRST, 'lost');
       expect((await prod().environments.plan('prod')).output).toMatch(/alicloud_ecs_disk\S+ will be created/);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
@@ -95,7 +98,8 @@ export function describeRepairs(prod: () => EcsProd): void {
       await expectNoLoss('a setting taken back', traffic);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
       expect(await prod().membersOf('orders')).toEqual(BROKERS);
-      // Its coordinator would not have outlived the second disk, had it not got a member on the first machine at once.
+      // The stream coordinator survives the loss of the second disk only because it got a new member on the
+      // first replaced machine right away.
       expect(await prod().membersOf('log')).toEqual(BROKERS);
     });
   });

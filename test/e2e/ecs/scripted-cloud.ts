@@ -15,10 +15,10 @@ const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export
 }) as string;
 /** Finds the command within the script that the agent sends. */
 const COMMAND = /^set -- \d+ (.*) (?:plain|sealed)(?: \S+)*\n#!/ms;
-/** Finds the action, the data folder and the id in a command about the cluster's id. */
+/** Extracts the action, the data folder and the id from a command that reads or writes the cluster id. */
 const CLUSTER_ID = /# rollout-cluster-id\nset -- (inspect|store|record) (\S+) \S+ \W*(\w+ \w+\n[^']*)?/;
 
-/** Makes the events that match fail. */
+/** A rule that fails the events that match it. */
 export interface Rejection {
   readonly of: RegExp;
   /** Exit code of a command. @default 1 */
@@ -31,11 +31,12 @@ export interface Rejection {
  */
 export class ScriptedCloud {
   /**
-   * What the last deploy did, in order. A command reads `HOST: COMMAND`, and a stop `HOST: power off`.
-   * A finished operation reads `OPERATION TYPE VALUES`, with the values as JSON and hosts for instance ids.
+   * The events of the last deploy, in order. A command is recorded as `HOST: COMMAND`, and a stop as
+   * `HOST: power off`. A finished resource operation is recorded as `OPERATION TYPE VALUES`, with the values
+   * as JSON and host names in place of instance ids.
    */
   public events: string[] = [];
-  /** Also matches an operation before the cloud begins it. */
+  /** The events to fail. A resource operation is matched before the cloud starts it. */
   public rejections: readonly Rejection[] = [];
   public app = join(ROOT, 'dist/test/e2e/app.js');
   private readonly folder = new TerraformFolder();

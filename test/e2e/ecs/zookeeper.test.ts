@@ -48,7 +48,7 @@ describe('ZooKeeper on machines', () => {
       console.log(await machines.whole());
     };
     const [changed] = await Promise.allSettled([cut()]);
-    // The member that was away must have every write.
+    // Read from the member that was down, which must have every write.
     if (changed.status === 'fulfilled') readFrom = `${leader.address}:2181`;
     const written = await traffic.stop();
     if (changed.status === 'rejected') throw changed.reason;

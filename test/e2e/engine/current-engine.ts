@@ -11,9 +11,12 @@ import { frugalImages, provideImages } from '../support/test-images';
 const PORT = 2376;
 const CONTEXT = 'current';
 
-/** A current Docker under systemd, inside a machine container. It takes clients by a context with certificates. */
+/**
+ * A current Docker release under systemd, inside a machine container. Clients connect through a Docker
+ * context with TLS certificates.
+ */
 export class CurrentEngine {
-  /** Boots the machine, and makes its engine the current context of a Docker configuration of its own. */
+  /** Boots the machine, and makes its engine the current context in a separate Docker configuration. */
   public static async start(network: MachineNetwork, address: string): Promise<CurrentEngine> {
     await provideImages();
     const props = { name: 'engine', address, userData: '', image: 'current-docker' } as const;
@@ -27,7 +30,7 @@ export class CurrentEngine {
 
   private constructor(public readonly machine: Machine) {}
 
-  /** Variables with which `docker` talks to this engine. No `DOCKER_HOST` names it. */
+  /** Environment variables that point `docker` at this engine through its context, without `DOCKER_HOST`. */
   public get environment(): NodeJS.ProcessEnv {
     return { DOCKER_CONFIG: this.configuration, DOCKER_HOST: undefined, DOCKER_CONTEXT: undefined };
   }
@@ -41,18 +44,21 @@ export class CurrentEngine {
     return stdout.trim();
   }
 
-  /** Copies images from the engine of this machine. */
+  /** Copies images from the local Docker engine. */
   public async load(...images: readonly string[]): Promise<void> {
     const copy = 'docker save "$@" | docker exec --interactive "$0" docker load';
     await must('sh', '-c', copy, this.machine.container, ...images);
   }
 
-  /** Gives the engine the default images of RabbitMQ and of the proxy, and its machine the program of `clients`. */
+  /**
+   * Loads the default RabbitMQ and proxy images into the engine, and copies the program that `clients` runs
+   * to its machine.
+   */
   public async provideRabbitMq(): Promise<void> {
     const { rabbitmq, proxy } = frugalImages();
     await this.load(rabbitmq, proxy);
     await this.docker('tag', rabbitmq, 'rabbitmq:4.3.5');
-    // Saves the build, which newcomer.test.ts has.
+    // Tag the image to skip its build, which newcomer.test.ts covers.
     await this.docker('tag', proxy, buildSpecFor('test', { kind: 'proxy', version: '3.2' }).name);
     await this.machine.must('mkdir /opt/node_modules');
     for (const [from, to] of [
@@ -63,7 +69,10 @@ export class CurrentEngine {
       await must('docker', 'cp', '--follow-link', from, `${this.machine.container}:/opt/${to}`);
   }
 
-  /** Connects `count` clients to `url` from the engine's machine, and has one more send and receive a message. */
+  /**
+   * Opens `count` connections to `url` from the engine's machine, then sends and receives a message on one
+   * more.
+   */
   public async clients(url: string, count: number): Promise<string> {
     const command = ['/opt/node', '/opt/many-connections.js', String(count)];
     const words = ['exec', '--interactive', this.machine.container, ...command];
@@ -74,7 +83,7 @@ export class CurrentEngine {
     await this.machine.must('systemctl restart docker');
   }
 
-  /** Removes the configuration. The machine goes with its network. */
+  /** Removes the Docker configuration. The machine is removed together with its network. */
   public remove(): void {
     rmSync(this.configuration, { recursive: true });
   }

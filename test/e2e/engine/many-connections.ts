@@ -1,7 +1,7 @@
 /**
- * Runs on the machine of an engine: `node many-connections.js COUNT`, with the URL of a broker on standard input.
- * Opens COUNT connections. Sends a message through a new quorum queue while they are open.
- * Prints the number of connections that are still open then, and the message.
+ * Runs on the machine of an engine: `node many-connections.js COUNT`, with the URL of a broker on standard
+ * input. Opens COUNT connections. Sends a message through a new quorum queue while they are open. Prints the
+ * number of connections that are still open then, and the message.
  */
 import { readFileSync } from 'node:fs';
 import { Connection } from 'rabbitmq-client';

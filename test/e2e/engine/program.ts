@@ -4,7 +4,10 @@ import ts from 'typescript';
 import { ROOT } from '../../docs/repository';
 import { Deployment } from '../support/deployment';
 
-/** Has the next command of `deployment` run the TypeScript program `text`, with this checkout as the package. */
+/**
+ * Makes the next command of `deployment` run the TypeScript program `text`, with this checkout as the
+ * package.
+ */
 export function useProgram(deployment: Deployment, text: string): void {
   const modules = join(deployment.directory, 'node_modules');
   if (!existsSync(modules)) {

@@ -17,7 +17,7 @@ export async function expectBackAfterRestart(engine: CurrentEngine, deployment: 
     if (code !== 0) throw new Error(output);
     return true;
   };
-  // Each probe costs the starting servers seconds of CPU time.
+  // Poll rarely, because each check takes seconds of CPU time from the starting servers.
   await eventually('every host serves', 180, serves, 15_000);
   expect(await runningOn(engine)).toEqual(before);
 }

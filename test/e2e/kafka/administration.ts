@@ -1,6 +1,6 @@
 import { ClientProcess, KafkaLogin, serversOf } from './client-process';
 
-/** A follower fetches twice a second. One that has not caught up for this long is out of step. */
+/** A follower fetches twice a second. One that has not caught up for this long counts as lagging. */
 const CAUGHT_UP_MILLISECONDS = 2000;
 
 /** A partition, with the ids of its brokers. */
@@ -13,17 +13,17 @@ export interface PartitionState {
   readonly inSync: readonly number[];
 }
 
-/** A controller that votes. */
+/** A voter of the controller quorum. */
 export interface VoterState {
   readonly id: number;
   readonly leads: boolean;
-  /** Time since it last had the leader's whole log. */
+  /** Time since it was last caught up with the leader's log. */
   readonly behindMilliseconds: number;
 }
 
-/** Holds what a cluster says of itself. */
+/** The state that a cluster reports. */
 export interface ClusterState {
-  /** Those of Kafka's own topics too. */
+  /** Includes the partitions of Kafka's internal topics. */
   readonly partitions: readonly PartitionState[];
   readonly voters: readonly VoterState[];
 }
@@ -49,7 +49,7 @@ export async function kafkaTool(
   return lines.join('\n');
 }
 
-/** Kafka's admin client in a process that stays, so that a question takes milliseconds. */
+/** Kafka's admin client in a long-running process, so that a query takes only milliseconds. */
 export class KafkaAdmin {
   private readonly clients: ClientProcess;
 
@@ -67,7 +67,10 @@ export class KafkaAdmin {
     return { partitions: all('partition') as PartitionState[], voters: all('voter') as VoterState[] };
   }
 
-  /** Checks that all replicas are in sync and that `controllers` voters have caught up. Rejects with what is missing. */
+  /**
+   * Checks that all replicas are in sync and that `controllers` voters have caught up. Rejects with what is
+   * missing.
+   */
   public async whole(controllers = 3): Promise<true> {
     const { partitions, voters } = await this.state();
     const short = partitions.find(({ replicas, inSync }) => inSync.length < replicas.length);
@@ -78,7 +81,7 @@ export class KafkaAdmin {
     return true;
   }
 
-  /** Lets the preferred replica of each partition lead, as Kafka does by itself every five minutes. */
+  /** Triggers a preferred leader election, as Kafka does by itself every five minutes. */
   public async electPreferredLeaders(): Promise<void> {
     await this.clients.mustDo('elect');
   }

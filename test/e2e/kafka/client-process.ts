@@ -1,23 +1,25 @@
 import { JavaProcess, JavaProcessOptions } from '../support/java-process';
 
-/** Image of the clients, which set-up builds for tests. */
+/** The client image, which the setup builds for tests. */
 const CLIENT_IMAGE = 'cdktf-brokers-test/kafka-client:4.4';
 
-/** Lets a client leave a silent broker in seconds. By default it waits 30 s for an answer. */
+/**
+ * Settings with which a client gives up on an unresponsive broker within seconds. By default it waits 30 s.
+ */
 export const FAIL_OVER_SETTINGS: Readonly<Record<string, string>> = {
   acks: 'all',
   'request.timeout.ms': '3000',
   'delivery.timeout.ms': '60000',
-  // A client tries the silent broker once more before it asks another one.
+  // A client tries the unresponsive broker once more before it asks another one.
   'socket.connection.setup.timeout.ms': '500',
   'socket.connection.setup.timeout.max.ms': '1000',
-  // A client asks for the new leader this often. By default its pauses grow to a second.
+  // How often a client asks for the new leader. By default the backoff grows to one second.
   'retry.backoff.max.ms': '100',
   // After an outage a client knows only the first broker that came back, by default for 5 minutes.
   'metadata.max.age.ms': '5000',
 };
 
-/** Says who connects to a cluster, and from where. */
+/** The credentials of a client, and how it reaches the cluster. */
 export interface KafkaLogin {
   /** `address:port` of brokers, as a list or with commas. */
   readonly servers: string | readonly string[];
@@ -27,7 +29,7 @@ export interface KafkaLogin {
   readonly authority?: string;
   /** Docker network that the client joins. @default 'host' */
   readonly network?: string;
-  /** Addresses of DNS names that no server here resolves. @default none */
+  /** Addresses for DNS names that the test machine cannot resolve. @default none */
   readonly names?: Readonly<Record<string, string>>;
   /** More settings of the client. @default none */
   readonly settings?: Readonly<Record<string, string>>;

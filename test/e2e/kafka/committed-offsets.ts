@@ -2,7 +2,7 @@
 export class CommittedOffsets {
   /** Fetches that returned less than a confirmed commit. */
   public readonly rewound: string[] = [];
-  /** How many confirmed commits were fetched again. */
+  /** Number of confirmed commits that a later fetch returned. */
   public kept = 0;
   private readonly confirmed = new Map<string, number>();
 

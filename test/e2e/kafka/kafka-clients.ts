@@ -7,19 +7,25 @@ import { CommittedOffsets } from './committed-offsets';
 import { Transactions } from './transactions';
 
 const MESSAGES_PER_SECOND = 50;
-/** Names that differ in their last digit go to consecutive partitions, and so to different coordinators. */
+/**
+ * Group names that differ only in their last digit map to consecutive partitions, and so to different
+ * coordinators.
+ */
 const COMMITTING_GROUPS = [0, 1, 2, 3, 4, 5];
 
 /** The publishers of this group send transactions. Each transaction counts as one message. */
 export const TRANSACTIONS = 'transactions';
 
-/** Lets each publisher keep to one partition. Consumers read committed messages, and each audience is a consumer group. */
+/**
+ * The checker's Kafka clients. Each publisher sticks to one partition, consumers read only committed
+ * messages, and each audience is a consumer group.
+ */
 export class KafkaClients extends JavaClients {
   public readonly transactions = new Transactions();
   public readonly offsets = new CommittedOffsets();
   private readonly audiences = new Map<number, string>();
 
-  /** @param topic for which further groups commit offsets all along, and fetch them again */
+  /** @param topic the topic for which additional groups keep committing offsets and fetching them again */
   public constructor(
     private readonly login: KafkaLogin,
     private readonly topic: string,
@@ -65,7 +71,9 @@ export class KafkaClients extends JavaClients {
   }
 }
 
-/** Passes a line to `observer`, where a delivery reads `delivered CONSUMER AGAIN PARTITION BODY`. */
+/**
+ * Parses a line and passes the event to `observer`. A delivery is `delivered CONSUMER AGAIN PARTITION BODY`.
+ */
 export function passOnKafka(line: string, observer: Observer): void {
   const [what, consumer, again, , body = ''] = line.split(' ');
   const [publisher = 0, sequence = 0] = body.split('.').map(Number);

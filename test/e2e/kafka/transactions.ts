@@ -1,4 +1,4 @@
-/** A message of a transaction, which has one in each partition. */
+/** One message of a transaction. A transaction has one message in each partition. */
 export interface TransactionPart {
   /** Names the transaction, and the consumer group that read the part. */
   readonly transaction: string;
@@ -9,7 +9,7 @@ export interface TransactionPart {
   readonly aborted: boolean;
 }
 
-/** Puts the parts that consumers read together again. */
+/** Reassembles transactions from the parts that consumers have read. */
 export class Transactions {
   private readonly open = new Map<string, Set<number>>();
   private readonly complete = new Set<string>();
@@ -27,12 +27,12 @@ export class Transactions {
     return true;
   }
 
-  /** How many transactions were read whole. */
+  /** Number of transactions that were read completely. */
   public get whole(): number {
     return this.complete.size;
   }
 
-  /** Transactions that were read in part, or although they were aborted. */
+  /** Transactions that were read only in part, or were read although they were aborted. */
   public get broken(): readonly string[] {
     return [
       ...[...this.open].map(

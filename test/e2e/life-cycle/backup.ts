@@ -5,9 +5,9 @@ import { LifeCycle } from '../contract/contract';
 import { soakStep, step } from '../contract/step';
 import { expectStartOnlyWhenTold } from '../recovery/scenario';
 
-/** Runs the command `restore` on the backup of the steps. */
+/** Runs the command `restore` on the backup that the steps have taken. */
 export interface Restore {
-  /** Expects that it asks for `--yes`. Resolves to what it prints, as the other two do. */
+  /** Runs it without `--yes` and expects it to fail. All three functions resolve to the command's output. */
   readonly asks: () => Promise<string>;
   readonly run: (...options: readonly string[]) => Promise<string>;
   /** Restores the safety backup of the last restore. */
@@ -16,18 +16,18 @@ export interface Restore {
 
 /** Describes what the backups of a product hold. */
 export interface BackupCase {
-  /** Makes by hand what the backup must bring back. */
+  /** Creates, by hand, the objects that the backup must restore. */
   readonly fill: () => Promise<unknown>;
   /** Matches the counts that `backup verify` prints. */
   readonly verified: RegExp;
   /** Whether `backup verify` and the restore after a mistake run outside the soak tests. @default false */
   readonly isCheap?: boolean;
-  /** Changes those things, and restores them. */
+  /** Changes or deletes those objects, then restores them. */
   readonly restoreAfterMistake: (restore: Restore) => Promise<void>;
   readonly restoreIntoEmptyCluster: (restore: Restore) => Promise<void>;
 }
 
-/** Declares the steps that add a `Backup`. Returns a function by which later steps get its folder. */
+/** Declares the steps that add a `Backup`. Returns a function that gives later steps the backup folder. */
 export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise<SmallFolder | undefined> {
   let folder: SmallFolder | undefined;
   afterAll(() => folder?.remove());
@@ -42,7 +42,7 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
     folder = await SmallFolder.create(cluster.group.replace('e2e-', 'e2e-backups-'));
     await cluster.toldOf({ backupTo: folder.path });
     await cluster.succeeds('backup', 'now');
-    // The schedule takes a backup too, at a time of its own.
+    // Select the backup by id, because the schedule also takes one at an unpredictable time.
     const words = ['restore', cluster.group, '--at', await last('command')];
     return {
       asks: () => cluster.fails(...words),

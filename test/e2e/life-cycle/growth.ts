@@ -6,9 +6,9 @@ import { step } from '../contract/step';
 export interface Growth {
   /** The props of the larger cluster. */
   readonly props: object;
-  /** Matches the containers and volumes that it has more. */
+  /** Matches the additional containers and volumes of the larger cluster. */
   readonly added: RegExp;
-  /** These two get what the deploy has printed. */
+  /** Both callbacks receive the output of the deploy. */
   readonly whenGrown: (told: string) => Promise<void>;
   readonly whenShrunk?: (told: string) => Promise<void>;
 }

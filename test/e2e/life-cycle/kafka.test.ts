@@ -72,7 +72,7 @@ describeLifeCycle(
     const watched = monitoringSteps(life, {
       servers: SERVERS,
       absent: /^brokers_kafka_consumer_offset$/,
-      // The group has a topic of its own, so that no traffic leaves it behind.
+      // The group reads a topic of its own, so that other traffic does not cause consumer lag.
       fillPanels: async () => {
         await tool('TopicCommand', '--create --topic read --partitions 1');
         await roundTrip(await login(), 'read', { group: 'readers' });

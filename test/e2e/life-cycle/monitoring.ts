@@ -9,25 +9,34 @@ import { restartsDuring, startsAmong } from '../support/containers';
 import { Traffic } from '../traffic/traffic';
 import { expectOutageAnnounced } from './outage';
 
-/** Exist only for a standby, a memory limit, backups, a planned stop, a failed report, and an alert. */
+/**
+ * Series that exist only with a standby, a memory limit, backups, a planned stop, a failed report or an
+ * alert.
+ */
 const OPTIONAL =
   /^(ALERTS|brokers_(service_standby|memory_limit_bytes|backup_\w+|planned_stop_\w+|report_failed|alert_condition))$/;
 
-/** Describes what is special about watching a product. */
+/** The product-specific options of the monitoring steps. */
 export interface MonitoringCase {
-  /** The containers that restart for `watch`, without the name of the cluster. @default the row's servers */
+  /**
+   * The containers that restart when monitoring is added, without the cluster name as prefix.
+   * @default the row's servers
+   */
   readonly servers?: readonly string[];
-  /** The groups with a dashboard, as what follows the name of the cluster. @default the cluster alone */
+  /** The groups that have a dashboard, as suffixes of the cluster name. @default only the cluster */
   readonly groups?: readonly string[];
   /** Matches the series that rules read, and that a healthy cluster does not have. @default none */
   readonly absent?: RegExp;
-  /** Makes what a panel shows besides the row's traffic. @default nothing */
+  /** Creates the data that panels need in addition to the row's traffic. @default nothing */
   readonly fillPanels?: () => Promise<unknown>;
-  /** Whether a browser looks at the dashboards during the outage. @default false */
+  /** Whether to open the dashboards in a browser during the outage. @default false */
   readonly opensDashboard?: boolean;
 }
 
-/** Declares the steps that add a `Monitoring`. Returns a function by which later steps get it, with shorter durations of alerts. */
+/**
+ * Declares the steps that add a `Monitoring`. Returns a function that gives later steps the monitoring host,
+ * with shortened alert durations.
+ */
 export function monitoringSteps(
   life: LifeCycle,
   product: MonitoringCase = {},
@@ -62,7 +71,8 @@ export function monitoringSteps(
     for (const server of servers) {
       const { objects, texts } = await logOf(server);
       expect(objects, server).not.toEqual([]);
-      // A server logs a few lines before it has read its settings. Banners and stack traces have no time.
+      // A server logs a few plain lines before it has read its settings. Banners and stack traces have no
+      // timestamp, and are not counted.
       const others = texts.filter((line) => /\d\d:\d\d:\d\d/.test(line));
       expect(others.length, `${server}: ${others.join('\n')}`).toBeLessThan(10);
     }

@@ -52,7 +52,7 @@ export async function expectOutageAnnounced(
   ]);
 }
 
-/** Takes the arguments of the command at the end of `text`. */
+/** Extracts the arguments of the command at the end of `text`. */
 function argumentsIn(text = ''): readonly string[] {
   return /npx cdktf-brokers (.*)$/.exec(text.trimEnd())?.[1]?.split(' ') ?? [];
 }

@@ -30,7 +30,7 @@ const get = async <Answer>(path: string): Promise<Answer> =>
   ask<Answer>(await administrator(), await urlOfApi(), `/api/${path}`);
 const change = async (method: 'PUT' | 'POST' | 'DELETE', path: string, body?: object): Promise<void> =>
   tell(await administrator(), await urlOfApi(), method, `/api/${path}`, body);
-/** Without the figures of a moment ago, which have the members of then. */
+/** Disables statistics, because they are slightly stale and would list the previous members. */
 const queue = (name: string): Promise<QueueDescription> => get(`queues/%2F/${name}?disable_stats=true`);
 const connectTo = async (host: string) =>
   open({ ...(await administrator()), amqp_endpoint: await endpointOf(host) });
@@ -59,7 +59,8 @@ describeLifeCycle(
         const remembered = await evaluate(life.cluster.servers[0] ?? '', 'rabbit_nodes:all().');
         expect(remembered.match(/rabbit@[\w-]+/g)?.sort()).toEqual(nodes);
         expect(membersOf(await queue('orders'))).toEqual(nodes);
-        // The nodes remember the size at which they booted.
+        // The nodes remember the cluster size at which they booted, so check that a new queue gets the right
+        // members.
         await life.cluster.toldOf({ hasExtras: true });
         expect(membersOf(await queue('doomed'))).toEqual(nodes);
       },
@@ -75,7 +76,7 @@ function narrowQueueStep(): void {
     const narrow = { 'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1 };
     await change('PUT', 'queues/%2F/narrow', { durable: true, arguments: narrow });
     const leader = (await queue('narrow')).leader.replace('rabbit@', '');
-    // While the log is not written, the first new member keeps the other one out.
+    // While the write-ahead log is suspended, adding the first new member blocks adding the second.
     const suspend =
       'ok = sys:suspend(ra_log_wal), {ok, _} = timer:apply_after(6000, sys, resume, [ra_log_wal])';
     await evaluate(leader, `${suspend}, ok.`);
@@ -92,7 +93,7 @@ async function expectStaysForLateMessage(last: string): Promise<void> {
   await local.queueDeclare({ queue: 'beside', durable: true, arguments: { 'x-queue-type': 'classic' } });
   await local.close();
   const other = await connectTo(first);
-  // The last step before the node drains waits until the message is there.
+  // Patch the script, so that its last step before the drain waits until the message has arrived.
   const wait = 'os:cmd("touch /tmp/leaving; until [ -e /tmp/go ]; do sleep 0.1; done"),';
   const halted = `cd ${BIN} && cp -p rabbitmq_leave whole && sed -i 's#change(shrink#${wait}&#' rabbitmq_leave`;
   await must('docker', 'exec', first, 'bash', '-c', halted);
@@ -262,7 +263,8 @@ function alertSteps(): void {
     await hold(apart([first], [second, third]));
     await hold(apart(proxies, cluster.servers));
     expect((await monitoring.fires('NetworkPartition')).labels).toMatchObject({ cluster: cluster.group });
-    // The alarms explain a pair without servers for two more minutes.
+    // The earlier alarms suppress this alert for two more minutes, because they explain a listener without
+    // servers.
     await monitoring.fires('ListenerWithoutServer', 240);
     expect((await monitoring.fires('FloatingAddressNotHeld')).labels).toMatchObject({ role: 'outage' });
   });

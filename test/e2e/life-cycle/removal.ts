@@ -2,13 +2,13 @@ import { expect } from 'vitest';
 import { LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
 
-/** Ends the line about something that was removed from the code, and is kept. */
+/** The end of the message about an object that was removed from the code but is kept. */
 export const STAYS =
   "was removed from the code, but is kept: to delete it, deploy it with removalPolicy: 'delete'";
 
 /**
- * @param kinds what the row declares as `kept` and `doomed`, e.g. `topic`
- * @param list asks the servers for the names of these things
+ * @param kinds the kinds of object that the row declares as `kept` and `doomed`, e.g. `topic`
+ * @param list asks the servers for the names of these objects
  */
 export function removalStep(life: LifeCycle, kinds: readonly string[], list: () => Promise<string>): void {
   step('deletes what is removed from the code only if its removalPolicy says so', async () => {

@@ -5,7 +5,7 @@ import { ServersSite } from '../contract/servers-site';
 import { step } from '../contract/step';
 import { unconsumedTraffic } from '../recovery/scenario';
 
-// Valkey is the cheapest product. One proxy without a virtual IP spares three containers.
+// Valkey is the lightest product. Using one proxy without a virtual IP saves three containers.
 describeLifeCycle(
   'valkey',
   () => ServersSite.start('valkey', '172.25.21.0/24', ['docker', 'current-docker'], { hosts: 1 }),

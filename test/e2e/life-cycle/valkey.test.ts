@@ -24,7 +24,7 @@ async function at(host: number, port = SERVER, user?: string): Promise<Login> {
 }
 const tell = async (host: number, line: string, port = SERVER): Promise<unknown> =>
   ask(await at(host, port), ...line.split(' '));
-/** Sends a command through the pair. */
+/** Sends a command to the primary through the HAProxy pair. */
 const tellPrimary = (...command: string[]): Promise<unknown> =>
   eventually('the primary', 60, async () => ask(loginOf(await life.cluster.loginOf()), ...command));
 const container = (host: number, service = 'server'): string => `${life.cluster.group}-${host}-${service}`;
@@ -39,7 +39,7 @@ function roles(): Promise<readonly [number, number, number]> {
   });
 }
 
-/** Reads a field of what each sentinel knows of the primary. */
+/** Reads one field of `SENTINEL MASTER` from each sentinel. */
 async function sentinelsTell(field: string): Promise<unknown[]> {
   const asked = (await life.cluster.addresses()).map((_, index) =>
     tell(index + 1, `SENTINEL MASTER ${life.cluster.group}`, SENTINEL),
@@ -49,7 +49,8 @@ async function sentinelsTell(field: string): Promise<unknown[]> {
 
 describeLifeCycle(
   'valkey',
-  // The default series has no JSON logs. It runs in the life cycle on servers.
+  // Use 9.1, because the default series has no JSON logs. The life cycle on servers covers the default
+  // series.
   () => dockerSite('valkey', `${NETWORK}.0/24`, '9.1'),
   (given) => {
     life = given;

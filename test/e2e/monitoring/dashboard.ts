@@ -8,7 +8,7 @@ export interface ShownPanel {
   readonly legend: readonly string[];
 }
 
-/** Says where a dashboard is, and who may see it. */
+/** The URL and credentials of a dashboard. */
 export interface DashboardAccess {
   readonly url: string;
   readonly username: string;
@@ -16,8 +16,8 @@ export interface DashboardAccess {
 }
 
 /**
- * Opens the dashboard of `cluster` in headless Chromium, and saves an image of it as `screenshot`. Reads
- * `most` panels.
+ * Opens the dashboard of `cluster` in headless Chromium, and saves a screenshot to the path `screenshot`.
+ * Reads at most `most` panels.
  */
 export async function openDashboard(
   { url, ...httpCredentials }: DashboardAccess,
@@ -46,7 +46,7 @@ export async function openDashboard(
     const shown: ShownPanel[] = [];
     for (const panel of panels.slice(0, most)) {
       const lines = panel.locator('.vm-legend-item');
-      // A panel without data stays without a legend.
+      // A panel without data never gets a legend.
       await lines
         .first()
         .waitFor({ timeout: 30_000 })

@@ -3,7 +3,7 @@ import { run } from '../../../scripts/command';
 import { begin, end, Fault } from '../checker/fault';
 import { addressOfHost, cut } from '../checker/network-cut';
 
-/** Injects `fault`, and heals it at the end of the test. Resolves to a function that heals it sooner. */
+/** Injects `fault`, and reverts it at the end of the test. Resolves to a function that reverts it sooner. */
 export async function hold(fault: Fault): Promise<() => Promise<void>> {
   const injection = await fault.aim(0);
   await begin(injection);
@@ -25,7 +25,7 @@ export async function logOf(container: string): Promise<{ objects: object[]; tex
   };
 }
 
-/** Lists the files of a container, and of its data, that look like a log and have text. */
+/** Lists the non-empty files in a container, including its data folders, that look like logs. */
 export async function logFilesOf(container: string): Promise<string> {
   const find = [
     'find',

@@ -27,13 +27,15 @@ interface Dashboard {
   }[];
 }
 
-/** Asks the monitoring host of a deployment that has the outputs `dashboard_url` and `monitoring_password`. */
+/**
+ * Queries the monitoring host of a deployment that has the outputs `dashboard_url` and `monitoring_password`.
+ */
 export class MonitoringHost {
   public constructor(
     private readonly deployment: Pick<Deployment, 'outputs' | 'leftovers' | 'transcript' | 'directory'>,
   ) {}
 
-  /** Asks for the present value of a PromQL expression. */
+  /** Returns the current value of a PromQL expression. */
   public async query(expression: string): Promise<readonly Sample[]> {
     const { data } = await this.json<{ data: { result: { metric: Sample['labels']; value: string[] }[] } }>(
       `/api/v1/query?query=${encodeURIComponent(expression)}`,
@@ -84,7 +86,7 @@ export class MonitoringHost {
     });
   }
 
-  /** Lists the series that a rule reads, and that no target has given. */
+  /** Lists the series that a rule reads but no target has exported. */
   public async missingSeries(): Promise<readonly string[]> {
     const { data } = await this.json<{ data: { groups: { rules: { query: string }[] }[] } }>(
       '/vmalert/api/v1/rules',
@@ -106,7 +108,7 @@ export class MonitoringHost {
       .flatMap(({ rows }) => rows.flatMap((row) => row.panels));
     expect(panels).not.toEqual([]);
     for (const { title, expr } of panels)
-      // Of the queries for the states, only the one that holds has data.
+      // Of a panel's queries for states, only the one for the current state has data.
       for (const expression of expr.some((each) => each.includes('@ end()'))
         ? [expr.map((each) => `(${each})`).join(' or ')]
         : expr)
@@ -118,7 +120,7 @@ export class MonitoringHost {
     return panels.map(({ title }) => title);
   }
 
-  /** Also expects lines in every panel that Chromium shows. */
+  /** Like `expectPanelData`, and also expects Chromium to draw lines in every panel. */
   public async expectDashboard(cluster: string): Promise<void> {
     const titles = await this.expectPanelData(cluster);
     const screenshot = join(tmpdir(), `dashboard-${cluster}.png`);
@@ -128,7 +130,10 @@ export class MonitoringHost {
     expect(shown.filter(({ legend }) => legend.length === 0)).toEqual([]);
   }
 
-  /** Expects that the overview and the dashboard of `cluster` begin with its outage, and name the hosts that are down. */
+  /**
+   * Expects that the overview and the dashboard of `cluster` begin with its outage, and name the hosts that
+   * are down.
+   */
   public async expectOutageShown(cluster: string, down: readonly string[]): Promise<void> {
     for (const name of ['Overview', cluster]) {
       const screenshot = join(tmpdir(), `outage-${name}.png`);
@@ -140,7 +145,7 @@ export class MonitoringHost {
     }
   }
 
-  /** Looks for the secrets that the hosts have in all logs, process lists, metrics and alerts, and in `more`. */
+  /** Expects that none of the hosts' secrets appears in logs, process lists, metrics, alerts or `more`. */
   public async expectNoSecrets(...more: readonly string[]): Promise<void> {
     const running = (await must('docker', 'ps', '--format={{.Names}}')).split('\n');
     const containers = (await this.deployment.leftovers()).filter((name) => running.includes(name));
@@ -175,7 +180,7 @@ export class MonitoringHost {
     expect(telling.map(([place]) => place)).toEqual([]);
   }
 
-  /** Says where the pages are, and who may see them. */
+  /** Returns the URL and credentials of the dashboards. */
   public async access(): Promise<DashboardAccess> {
     const outputs = await this.deployment.outputs<{ dashboard_url: string; monitoring_password: string }>();
     return { url: outputs.dashboard_url, username: 'administrator', password: outputs.monitoring_password };

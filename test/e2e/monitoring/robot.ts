@@ -17,7 +17,7 @@ export interface RobotMessage {
   readonly at: number;
   readonly text: string;
   readonly body: Readonly<Record<string, unknown>>;
-  /** Is absent if the message was taken. */
+  /** Why the message was rejected. Absent if it was accepted. */
   readonly refusal?: string;
 }
 
@@ -36,7 +36,7 @@ const LIMITS: Partial<Record<RobotKind, { readonly perMinute: number; readonly b
   slack: { perMinute: 60, bytes: 40_000 },
 };
 
-/** One server with a URL for each kind. DingTalk and Feishu take only messages signed with `secret`. */
+/** One server with a URL for each kind. DingTalk and Feishu accept only messages signed with `secret`. */
 export class Robots {
   /** @param address the loopback address, or the gateway of the containers' network */
   public static async listen(address: string, port = 0): Promise<Robots> {
@@ -46,10 +46,12 @@ export class Robots {
   }
 
   public readonly secret = `SEC${randomBytes(32).toString('hex')}`;
-  /** Is part of each URL. */
+  /** The access token in each URL. */
   public readonly token = randomBytes(16).toString('hex');
   public readonly requests: RobotMessage[] = [];
-  /** These reject every message. Their answers repeat the URL, as the error pages of many servers do. */
+  /**
+   * The robots that reject every message. Their responses repeat the URL, as many servers' error pages do.
+   */
   public readonly refusing = new Set<RobotKind>();
   private readonly server: Server = createServer((request, response) => {
     void this.answer(request).then(([status, body]) => response.writeHead(status).end(body));
@@ -61,7 +63,7 @@ export class Robots {
     return `http://${address}:${port}/${kind}${rest}${this.token}`;
   }
 
-  /** Lists the messages that the robot of `kind` has taken. */
+  /** Lists the messages that the robot of `kind` has accepted. */
   public taken(kind: RobotKind): readonly RobotMessage[] {
     return this.requests.filter((each) => each.kind === kind && each.refusal === undefined);
   }

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { execFileSync } from 'node:child_process';
 import { zipOf } from '../../rabbitmq/community/zip-writer';
 
-/** How a build differs from the plain one. */
+/** How a build of the plugin differs from the default one. */
 export interface Build {
   /** @default '1.0.0' */
   readonly version?: string;
-  /** Erlang list of the releases that it is for. @default all */
+  /** Erlang list of the RabbitMQ releases that the plugin supports. @default all */
   readonly releases?: string;
   /** Erlang list of the applications that it needs. @default the broker */
   readonly needs?: string;
@@ -18,7 +18,7 @@ export interface Build {
 
 const SCHEMA = '{mapping, "tiny.size", "tiny_exchange.size", [{datatype, integer}]}.\n';
 
-/** The plugin of `tiny_exchange.erl`, compiled by the Erlang of an image. */
+/** The plugin in `tiny_exchange.erl`, compiled with the Erlang release of an image. */
 export class TinyPlugin {
   private readonly folder = mkdtempSync(join(tmpdir(), 'tiny-plugin-'));
   private readonly code: Buffer;

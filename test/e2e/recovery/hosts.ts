@@ -14,15 +14,17 @@ const ASK_EVERY_MILLISECONDS = 3000;
 /** A service with the name of its container. */
 type Service = HostStatus & { readonly container: string };
 
-/** Does to the hosts of a deployed group what a bad night and an obedient operator do. */
+/**
+ * Simulates failures on the hosts of a deployed group, and an operator who follows the advice of `status`.
+ */
 export class Hosts {
-  /** @param directory of the deployment */
+  /** @param directory the folder of the deployment */
   public static async of(directory: string, group: string): Promise<Hosts> {
     const status = (): Promise<readonly Service[]> => servicesOf(directory, group);
     return new Hosts(status, await status());
   }
 
-  /** Has each advised command that was run, with its container and output. */
+  /** Each advised command that was run, with its container and output. */
   public readonly followed: string[] = [];
 
   private constructor(
@@ -35,13 +37,13 @@ export class Hosts {
     return [...new Set(this.services.map(({ host }) => host))];
   }
 
-  /** Lets all services stand still. A kill ends that. */
+  /** Pauses all services, until they are killed. */
   public freeze(): Promise<void> {
     const containers = this.containersOf(this.names);
     return repeatedly({ command: ['docker', 'pause', ...containers], doneAlready: /is already paused/ });
   }
 
-  /** Kills all services of `hosts` in one moment. */
+  /** Kills all services of `hosts` at the same moment. */
   public kill(...hosts: readonly string[]): Promise<void> {
     const containers = this.containersOf(hosts);
     return repeatedly({ command: ['docker', 'kill', ...containers], doneAlready: /is not running/ });
@@ -63,7 +65,7 @@ export class Hosts {
     await must('docker', 'run', ...options, image, '/disk', '-mindepth', '2', '-delete');
   }
 
-  /** Lists the different ids that the services have in their data. @throws Error if one has none */
+  /** Lists the distinct cluster ids in the services' data folders. @throws Error if a service has none */
   public async clusterIds(): Promise<readonly string[]> {
     const read = ['sh', '-c', 'head -n 1 /var/lib/*/cluster-id'];
     const servers = this.services.filter(({ service }) => service !== 'sentinel' && !isAdded(service));

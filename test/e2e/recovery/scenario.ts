@@ -7,13 +7,16 @@ import { DeployedRow } from '../contract/deployed-row';
 import { Traffic } from '../traffic/traffic';
 import { Hosts } from './hosts';
 
-/** Lets the last host notice that it is alone. */
+/** Time for the last host to notice that it is alone. */
 const ALONE_MILLISECONDS = 8000;
-/** Gives an empty host and a stale one the time to find each other. */
+/** Time for an empty host and a stale host to find each other. */
 const LATE_MILLISECONDS = 20_000;
 export const RECOVERY_SECONDS = 240;
 
-/** Hosts die in their declared order. So host 1 is stale, and hosts 2 and 3 have all that was acknowledged. */
+/**
+ * One recovery scenario. Hosts are killed in their declared order, so host 1 is stale, and hosts 2 and 3 have
+ * every acknowledged message.
+ */
 export interface Round {
   /** The host that loses its disk. */
   readonly emptied: number;
@@ -21,7 +24,7 @@ export interface Round {
   readonly late?: number;
 }
 
-/** Starts traffic whose messages stay on the servers until the function in the result is called. */
+/** Starts traffic whose messages are not consumed until the returned function is called. */
 export async function unconsumedTraffic(cluster: DeployedRow): Promise<readonly [Traffic, () => void]> {
   const events = new EventEmitter();
   const client = cluster.row.client(await cluster.loginOf('app'), once(events, 'recovered'));

@@ -4,21 +4,30 @@ import { engineImages } from '../../../scripts/engine-images';
 import { anotherBuild } from '../support/another-build';
 import { BRIEF_JAVA } from '../support/java-process';
 
-/** Has a broker flush its wheel of delayed messages less often. By default it compares the whole wheel with its file every second. */
+/**
+ * Makes a broker flush its timer wheel of delayed messages less often. By default it compares the whole wheel
+ * with its file every second.
+ */
 export const RARE_TIMER_FLUSH = 'timerFlushIntervalMs=20000';
 
-/** How late the kernel may wake a sleeping thread. Controllers and brokers have threads that poll every millisecond. */
+/**
+ * How late the kernel may wake a sleeping thread. Controllers and brokers have threads that poll every
+ * millisecond.
+ */
 const TIMER_SLACK_NANOSECONDS = 10_000_000;
 
-/** Holds the port of a proxy on any host but `except`, and costs nothing. */
+/**
+ * Replaces the proxy on every host but `except` with a stub that only listens on its port and uses no CPU.
+ */
 const idleProxy = (except: string): string =>
   `[ "$ROLE" != proxy ] || [ "$HOST_NAME" = "${except}" ] || exec python3 -c ` +
   '"import socket\\ns = socket.create_server((str(), 8081))\\nwhile True: s.accept()"';
 
 /**
- * Builds the image of RocketMQ as `name`, with a Java that compiles and polls less.
- * @param idleProxies for tests that talk to the brokers alone
- * @param except names a host whose proxy works all the same
+ * Builds the RocketMQ image as `name`, with a JVM that uses less CPU: less JIT compilation and fewer timer
+ * wake-ups.
+ * @param idleProxies replaces the proxies with stubs, for tests that talk only to the brokers
+ * @param except a host that keeps its real proxy
  */
 export async function buildFrugalImage(
   name: string,

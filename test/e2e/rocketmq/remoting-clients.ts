@@ -3,18 +3,18 @@ import { ConsumerGroup, PublisherGroup } from '../checker/clients';
 import { JavaClients } from '../checker/java-clients';
 import { JavaProcess, Words } from '../support/java-process';
 
-/** Image of the clients, which set-up builds for tests. */
+/** The client image, which the setup builds for tests. */
 export const CLIENT_IMAGE = 'cdktf-brokers-test/rocketmq-client:5.5';
 const MESSAGES_PER_SECOND = 50;
 
-/** Starts RocketMQ's `Clients.java`. An empty user does not log in. */
+/** Starts RocketMQ's `Clients.java`. With an empty user name it does not authenticate. */
 function logIn({ endpoint, user, password }: Login, hear: (line: string) => void): JavaProcess {
   const clients = new JavaProcess(CLIENT_IMAGE, { hear });
   clients.write(`as ${endpoint} ${user} ${password}`);
   return clients;
 }
 
-/** Has the clients do one `work` and end. Returns the lines that they print. */
+/** Runs the single command `work` in a new client process. Returns the lines that it prints. */
 export async function remotingJob(login: Login, work: string): Promise<string[]> {
   const lines: string[] = [];
   const clients = logIn(login, (line) => lines.push(line));
@@ -24,7 +24,10 @@ export async function remotingJob(login: Login, work: string): Promise<string[]>
   return lines;
 }
 
-/** Speaks the remoting protocol. Each publisher sends to one queue, and a topic has a consumer group of its name. */
+/**
+ * The checker's clients for the remoting protocol. Each publisher sends to one queue, and each topic has a
+ * consumer group of the same name.
+ */
 export class RemotingClients extends JavaClients {
   public constructor(private readonly login: Login) {
     super();

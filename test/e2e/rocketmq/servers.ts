@@ -4,18 +4,18 @@ import type { RunningServer } from '../contract/row';
 
 export const NODE = '/opt/brokers/bin/rocketmq-node';
 
-/** Answer of `rocketmq-node` in the container of a server, e.g. to `ready`. */
+/** Runs an action of `rocketmq-node`, e.g. `ready`, in the container of a server. */
 export function ask(container: string, action: string): Promise<CommandResult> {
   return run('docker', ['exec', container, NODE, action]);
 }
 
-/** Role of the server in a container, as it says itself, e.g. `master of broker-a`. */
+/** Returns the role that the server in a container reports, e.g. `master of broker-a`. */
 export async function roleOf(container: string): Promise<string> {
   const told = await must('docker', 'exec', container, NODE, 'describe');
   return told.trim().replace(/^RocketMQ [\d.]+, /, '');
 }
 
-/** The one of `containers` that says so of itself, e.g. `master of`. */
+/** Targets the one of `containers` whose reported role contains `says`, e.g. `master of`. */
 export function whichever(containers: readonly string[], says: string): Target {
   return () =>
     eventually(`one of ${containers.join(', ')} ${says}`, 60, async () => {
@@ -24,16 +24,19 @@ export function whichever(containers: readonly string[], says: string): Target {
     });
 }
 
-/** Header of an answer. */
+/** Header of a response. */
 interface Answer {
-  /** 0 where the request was carried out. */
+  /** 0 if the request succeeded. */
   readonly code: number;
   /** Why a request was rejected. */
   readonly remark?: string;
   readonly extFields?: Readonly<Record<string, string>>;
 }
 
-/** Header and body of the answer of the broker in a container to a request of the remoting protocol that is signed by its own user. */
+/**
+ * Sends a remoting protocol request to the broker in a container, signed as the broker's own user. Returns
+ * the header and body of the response.
+ */
 export async function request(
   container: string | RunningServer,
   code: number,
@@ -64,15 +67,18 @@ export async function storedIn(container: string, topic: string, queues: number)
   return answers.reduce((sum, [{ extFields }]) => sum + Number(extFields?.['offset']), 0);
 }
 
-/** Names of users with `filter` in them, as the broker in a container has them; those by which servers know each other begin with `inner-`. */
+/**
+ * Lists the users on the broker in a container whose names contain `filter`. The users with which the servers
+ * authenticate to each other begin with `inner-`.
+ */
 export async function usersOf(container: string, filter: string): Promise<readonly string[]> {
   const [, body] = await request(container, 3005, { filter });
   return (JSON.parse(body) as { readonly username: string }[]).map(({ username }) => username);
 }
 
 /**
- * Header of the answer that a producer gets from the broker in a container to a message for `topic`.
- * @param delayLevel one of RocketMQ 4, e.g. 9 for five minutes
+ * Sends a message for `topic` to the broker in a container, as a producer would. Returns the response header.
+ * @param delayLevel a delay level of RocketMQ 4, e.g. 9 for five minutes
  */
 export async function sendTo(container: string, topic: string, delayLevel = 0): Promise<Answer> {
   const [header] = await request(container, 10, {
@@ -93,8 +99,8 @@ export async function sendTo(container: string, topic: string, delayLevel = 0): 
 }
 
 /**
- * Whether the servers in all `containers` are healthy, with the brokers in sync. Otherwise rejects with one
- * server's reason.
+ * Resolves if the servers in all `containers` are healthy and the brokers are in sync. Otherwise rejects with
+ * one server's reason.
  */
 export async function allServe(containers: readonly string[]): Promise<true> {
   const answers = await Promise.all(containers.map((name) => ask(name, 'ready')));

@@ -1,4 +1,4 @@
-// Boots each product once on as few servers as it takes. Valkey has a whole life cycle there.
+// Boots each product once on as few servers as possible. Valkey has its own full life cycle test on servers.
 import { expect, it, onTestFinished } from 'vitest';
 import { Servers } from '../../../simulator/lib';
 import { DeployedRow } from '../contract/deployed-row';

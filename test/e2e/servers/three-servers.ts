@@ -18,13 +18,13 @@ export class ThreeServers extends Deployment<ThreeServersSettings> {
     },
   ) {
     const images = { ...imagesWith(engineImages().valkey), rabbitmq: frugalImages().rabbitmq };
-    // The prefix names nothing on this engine, so no machine is swept away.
+    // No container on the local engine has this prefix, so the cleanup does not remove the machines.
     super({ prefix: 'e2e-elsewhere', platform, images, ...settings }, 'three-servers');
     // The marker files of one deployment must not reach another on the same machines.
     this.environment = { HOME: this.directory };
   }
 
-  /** The next command sees these options of the platform. */
+  /** Changes options of the platform for all following commands. */
   public place(options: Partial<PlatformSettings>): void {
     this.platform = { ...this.platform, ...options };
     this.change({ platform: this.platform });
@@ -37,14 +37,14 @@ export class ThreeServers extends Deployment<ThreeServersSettings> {
     return machine;
   }
 
-  /** Runs a script on each machine that is on. */
+  /** Runs a script on each running machine. */
   public onEach(script: string): Promise<string[]> {
     return Promise.all(
       this.servers.machines.filter(({ isRunning }) => isRunning).map((each) => each.must(script)),
     );
   }
 
-  /** Cuts all connections of SSH. */
+  /** Kills all SSH sessions on the machines. */
   public async hangUp(): Promise<void> {
     await this.onEach("pkill -KILL -f '^sshd(-session)?: ops' || :");
   }

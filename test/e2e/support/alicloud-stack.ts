@@ -14,7 +14,7 @@ export const INSTANCE = {
   user_data: '${base64encode("echo ${terraform_data.cookie.output}")}',
   tags: { role: 'broker' },
 };
-/** The least that a broker's machine needs around it. */
+/** The minimal resources for one broker's machine. */
 export const RESOURCES: Resources = {
   terraform_data: { cookie: { input: 'a-secret-cookie' } },
   alicloud_vpc: { network: { vpc_name: 'brokers', cidr_block: '10.0.0.0/16' } },
@@ -37,7 +37,7 @@ export const RESOURCES: Resources = {
   alicloud_instance: { rabbit: INSTANCE },
 };
 
-/** A configuration of those resources, with attributes of single resources changed and resources added. */
+/** Returns a configuration of `RESOURCES`, with `changes` overriding attributes or adding resources. */
 export function stack(changes: Resources = {}, rest: object = {}): object {
   const resource: Record<string, Record<string, object>> = { ...RESOURCES };
   for (const [type, named] of Object.entries(changes)) {

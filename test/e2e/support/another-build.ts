@@ -1,8 +1,8 @@
 import { must } from '../../../scripts/command';
 
 /**
- * Makes another build of an image, called `name`: what it holds is the same, its id is not.
- * @param instructions more lines of its Dockerfile
+ * Builds a copy of an image as `name`, with the same contents but a different id.
+ * @param instructions additional Dockerfile lines
  */
 export async function anotherBuild(image: string, name: string, instructions = ''): Promise<void> {
   const dockerfile = `FROM ${image}\nLABEL cdktf-brokers.test-build=${name}\n${instructions}\n`;

@@ -5,7 +5,10 @@ import { Outputs } from './deployment';
 import { ask } from './management';
 import { Access } from './traffic';
 
-/** Where clients of a local stack connect: by default where its outputs say, which may be several addresses. */
+/**
+ * Where the clients of a local stack connect. The default is the endpoint in its outputs, which may list
+ * several addresses.
+ */
 export function siteOf(outputs: Access, endpoints = outputs.amqp_endpoint.split(',')): Site {
   return {
     endpoints,
@@ -19,7 +22,10 @@ export async function endpointOf(host: string): Promise<string> {
   return `${await addressOfHost(host)}:5672`;
 }
 
-/** A slow publisher on each broker that goes nowhere else: what is confirmed to it there while the broker is alone shows. */
+/**
+ * Returns one slow publisher per broker that connects only to that broker. This reveals messages that a
+ * broker confirms while it is isolated.
+ */
 export function pinnedPublishers(
   outputs: Access,
   brokers: readonly string[],
@@ -41,16 +47,18 @@ export async function accepts(host: string): Promise<boolean> {
   return (await run('docker', ['exec', host, '/opt/brokers/bin/rabbitmq-health'])).code === 0;
 }
 
-/** Client connections of the broker with this management page. */
+/** Counts the client connections of the broker with this management URL. */
 export async function connectionsOf(outputs: Outputs, url = ''): Promise<number> {
   const path = '/api/overview?columns=object_totals.connections';
   const { object_totals } = await ask<{ object_totals: { connections: number } }>(outputs, url, path);
   return object_totals.connections;
 }
 
-/** Messages in all queues of one broker that are not on their way to a consumer. */
+/**
+ * Counts the ready messages in all queues of one broker, without those delivered but not yet acknowledged.
+ */
 export async function messagesOf(host: string): Promise<number> {
-  // The figures of a quorum queue, which `list_queues` has, are up to 5 s old.
+  // Ask the queues directly, because the counts of `list_queues` are up to 5 s old for quorum queues.
   const ready = '[Ready || Queue <- rabbit_amqqueue:list(), {ok, Ready, _} <- [rabbit_amqqueue:stat(Queue)]]';
   return Number(await evaluate(host, `lists:sum(${ready}).`));
 }

@@ -1,18 +1,21 @@
 import { spawn } from 'node:child_process';
 import { must } from '../../../scripts/command';
 
-/** A container as it is on the engine: another id is another container, another start a restart. */
+/**
+ * A container on the Docker engine. A new id means that it was replaced, and a new start time that it
+ * restarted.
+ */
 export interface Container {
   readonly id: string;
   /** Id of its image. */
   readonly image: string;
   /** Milliseconds since 1970. */
   readonly startedAt: number;
-  /** Its last end, likewise. Negative when it has never ended. */
+  /** When it last stopped, in the same unit. Negative if it has never stopped. */
   readonly stoppedAt: number;
 }
 
-/** Containers of these names, in their order. */
+/** Inspects the containers with these names, and returns them in the same order. */
 export async function containers(names: readonly string[]): Promise<Container[]> {
   const format = '{{.Id}} {{.Image}} {{.State.StartedAt}} {{.State.FinishedAt}}';
   const lines = (await must('docker', 'inspect', '--format', format, ...names)).split('\n');
@@ -35,7 +38,9 @@ export async function restartsDuring(
   return lines.split('\n').filter((line) => containers.includes(line.replace(/^\w+ /, '')));
 }
 
-/** Lists the starts of `containers` during `work`, sorted. The engine keeps too few past events to ask later. */
+/**
+ * Lists the starts of `containers` during `work`, sorted. The engine keeps too few past events to ask later.
+ */
 export async function startsDuring(
   containers: readonly string[],
   work: () => Promise<unknown>,
@@ -43,7 +48,7 @@ export async function startsDuring(
   return startsAmong(await restartsDuring(containers, work)).sort();
 }
 
-/** Lists the names of a list of `restartsDuring`, once for each start. */
+/** Extracts the container name of each start from a result of `restartsDuring`. */
 export function startsAmong(restarts: readonly string[]): string[] {
   return restarts.flatMap((line) => /(?<=^start ).*/.exec(line) ?? []);
 }

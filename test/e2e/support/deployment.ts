@@ -11,16 +11,16 @@ import { haltChildren, killTree } from './process-tree';
 const ROOT = resolve(__dirname, '../../..');
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
 
-/** What a deployment leaves on an engine, in the order in which it can be removed. */
+/** The kinds of Docker object that a deployment creates, in the order in which they can be removed. */
 const KINDS = [
   { list: ['ps', '--all', '--format', '{{.Names}}'], remove: ['rm', '--force', '--volumes'] },
   { list: ['network', 'ls', '--format', '{{.Name}}'], remove: ['network', 'rm'] },
   { list: ['volume', 'ls', '--format', '{{.Name}}'], remove: ['volume', 'rm'] },
 ] as const;
 
-/** Holds what a test varies of the local stack; see `test/e2e/apps/local.ts`. */
+/** Settings of the local stack that a test varies; see `test/e2e/apps/local.ts`. */
 export interface Settings {
-  /** Prefix of all host names, so that tests never meet the demo's containers. */
+  /** Prefix of all host names, so that tests never collide with the demo's containers. */
   readonly prefix: string;
   readonly subnet: string;
   readonly architecture?: ArchitectureName;
@@ -31,14 +31,17 @@ export interface Settings {
   readonly idleTimeoutSeconds?: number;
   readonly readyTimeoutSeconds?: number;
   readonly rabbitmqImage?: string;
-  /** Series that `rabbitmqImage` has, of a cluster with quorum queues. @default what the architecture says */
+  /**
+   * Release series of `rabbitmqImage`, for a cluster with quorum queues.
+   * @default the architecture's series
+   */
   readonly rabbitmqVersion?: string;
   readonly engine?: string;
-  /** Lines of every broker's own configuration, checked by nobody. @default none */
+  /** Extra `rabbitmq.conf` lines for every broker, which bypass the checks at synth time. @default none */
   readonly userLines?: readonly string[];
-  /** Host that gets a cookie of its own. */
+  /** A host that gets a different Erlang cookie than the others. */
   readonly strangerHost?: string;
-  /** Whether the cluster has what the reference clients use. */
+  /** Whether to declare the topology that the example clients use. */
   readonly shop?: boolean;
 }
 
@@ -53,22 +56,22 @@ export interface Outputs {
   readonly statistics_password: string;
 }
 
-/** What every app of the tests must know. */
+/** The settings that every test app has. */
 interface CommonSettings {
   readonly prefix: string;
 }
 
-/** Options of Terraform for programs that read what it prints. */
+/** Terraform options for non-interactive runs with plain output. */
 const PLAIN = ['-input=false', '-no-color'];
 
-/** A folder of its own from which the real `cdktf` command deploys the stack `local` of an app. */
+/** A temporary folder from which the real `cdktf` command deploys the stack `local` of an app. */
 export class Deployment<S extends CommonSettings = Settings> {
   public readonly directory = mkdtempSync(join(tmpdir(), 'brokers-e2e-'));
   public readonly stateFile = join(this.directory, 'terraform.local.tfstate');
   private readonly stack = join(this.directory, 'cdktf.out/stacks/local');
   /** Everything that `cdktf` and Terraform printed in this deployment. */
   public transcript = '';
-  /** More variables for `cdktf` and Terraform. */
+  /** Additional environment variables for `cdktf` and Terraform. */
   public environment: NodeJS.ProcessEnv = {};
   /** File and arguments of the app. */
   private app: readonly string[] = [];
@@ -82,7 +85,7 @@ export class Deployment<S extends CommonSettings = Settings> {
     this.change({});
   }
 
-  /** The next command runs the app in this file. */
+  /** Uses the app in this file for all following commands. */
   public use(file: string, ...words: readonly string[]): void {
     this.app = [file, ...words];
     writeFileSync(
@@ -96,7 +99,7 @@ export class Deployment<S extends CommonSettings = Settings> {
     );
   }
 
-  /** The next command sees these settings. */
+  /** Changes settings for all following commands. */
   public change(settings: Partial<S>): void {
     this.settings = { ...this.settings, ...settings };
     writeFileSync(join(this.directory, 'settings.json'), JSON.stringify(this.settings));
@@ -151,26 +154,29 @@ export class Deployment<S extends CommonSettings = Settings> {
   }
 
   /**
-   * Deploys what `deploy` would, by Terraform itself: each run of the `cdktf` command costs a busy machine seconds of its own.
-   * @returns what the first command that failed said, or the last one
+   * Like `deploy`, but runs Terraform directly, because each `cdktf` run adds seconds on a busy machine.
+   * @returns the result of the first command that failed, or else of the last one
    */
   public async apply(): Promise<CommandResult> {
     if (!existsSync(this.stateFile)) await this.sweep();
     return this.applyBesideLeftovers();
   }
 
-  /** Deploys as `apply` does. Keeps the containers of a lost state. */
+  /** Like `apply`, but keeps existing containers even if there is no state. */
   public applyBesideLeftovers(): Promise<CommandResult> {
     return this.terraform('apply', '-auto-approve');
   }
 
-  /** As `apply`. @throws Error with the whole log when it fails */
+  /** Like `apply`, but must succeed. @throws Error with the whole log if it fails */
   public async mustApply(): Promise<void> {
     const { code, output } = await this.apply();
     if (code !== 0) throw new Error(output);
   }
 
-  /** Deploys with `settings` changed. Resolves to Terraform's error on one line. @throws Error for a success */
+  /**
+   * Deploys with `settings` changed, and expects a failure. Resolves to Terraform's error on one line.
+   * @throws Error if the deploy succeeds
+   */
   public async errorOf(settings: Partial<S>): Promise<string> {
     this.change(settings);
     const { code, output } = await this.apply();
@@ -178,7 +184,10 @@ export class Deployment<S extends CommonSettings = Settings> {
     return output.replace(/^[^]*?^Error: /m, '').replace(/\s+/g, ' ');
   }
 
-  /** Deploys with `settings` changed. Resolves to the lines of the agents. @throws Error when it fails */
+  /**
+   * Deploys with `settings` changed. Resolves to the lines that the agents printed.
+   * @throws Error if the deploy fails
+   */
   public async toldOf(settings: Partial<S>): Promise<string> {
     const before = this.transcript.length;
     this.change(settings);
@@ -198,31 +207,37 @@ export class Deployment<S extends CommonSettings = Settings> {
     return this.run(process.execPath, join(ROOT, 'dist/lib/command/main.js'), ...words);
   }
 
-  /** Resolves to the output of `cdktf-brokers`. @throws Error with that when it fails */
+  /**
+   * Runs `cdktf-brokers`, which must succeed, and resolves to its output.
+   * @throws Error with the output if it fails
+   */
   public async succeeds(...words: readonly string[]): Promise<string> {
     const { code, output } = await this.brokers(...words);
     if (code !== 0) throw new Error(`${words.join(' ')} has ended with ${code}:\n${output}`);
     return output;
   }
 
-  /** Resolves to the output of `cdktf-brokers`. @throws Error with that when it succeeds */
+  /**
+   * Runs `cdktf-brokers`, which must fail, and resolves to its output.
+   * @throws Error with the output if it succeeds
+   */
   public async fails(...words: readonly string[]): Promise<string> {
     const { code, output } = await this.brokers(...words);
     if (code === 0) throw new Error(`${words.join(' ')} has succeeded:\n${output}`);
     return output;
   }
 
-  /** Takes away what `destroy` would, by Terraform itself. */
+  /** Like `destroy`, but runs Terraform directly. */
   public applyDestroy(): Promise<CommandResult> {
     return this.terraform('apply', '-destroy', '-auto-approve');
   }
 
-  /** Shows what `diff` would, by Terraform itself. */
+  /** Like `diff`, but runs Terraform directly. */
   public plan(): Promise<CommandResult> {
     return this.terraform('plan');
   }
 
-  /** Creates the next command regenerate the secret with `id`. */
+  /** Taints the secret with `id`, so that the next deploy generates it again. */
   public async renew(id: string): Promise<void> {
     const state = await must('terraform', `-chdir=${this.stack}`, 'state', 'list');
     const [address, ...others] = state.split('\n').filter((each) => each.includes(id));
@@ -230,7 +245,7 @@ export class Deployment<S extends CommonSettings = Settings> {
     await must('terraform', `-chdir=${this.stack}`, 'taint', address);
   }
 
-  /** The outputs as the state has them, secrets among them. */
+  /** Reads the outputs from the state, including the sensitive ones. */
   public async outputs<O = Outputs>(): Promise<O> {
     const { outputs } = JSON.parse(await readFile(this.stateFile, 'utf8')) as {
       outputs: Record<string, { value: unknown }>;
@@ -256,19 +271,19 @@ export class Deployment<S extends CommonSettings = Settings> {
     return this.cdktf('destroy', 'local', '--auto-approve');
   }
 
-  /** Takes everything away, whatever state the deployment is in, and sooner than `destroy`. */
+  /** Removes everything, whatever state the deployment is in. Faster than `destroy`. */
   public async remove(): Promise<void> {
     await this.sweep();
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  /** Names of what the engine still has of this deployment. */
+  /** Names of this deployment's containers, networks and volumes that still exist. */
   public async leftovers(prefix = `${this.settings.prefix}-`): Promise<string[]> {
     const listings = KINDS.map(({ list }) => must('docker', ...list).then((names) => names.split('\n')));
     return (await Promise.all(listings)).flat().filter((name) => name.startsWith(prefix));
   }
 
-  /** Removes all that has the prefix, e.g. what a run that was killed left behind, with no state to destroy it by. */
+  /** Removes every Docker object with the prefix, e.g. the leftovers of a killed run that has no state. */
   private async sweep(): Promise<void> {
     for (const { list, remove } of KINDS) {
       const names = (await must('docker', ...list)).split('\n');
@@ -281,7 +296,10 @@ export class Deployment<S extends CommonSettings = Settings> {
     return (await this.prepare()) ?? this.run('terraform', `-chdir=${this.stack}`, ...args, ...PLAIN);
   }
 
-  /** Synthesises the stack for Terraform. @returns what the command said that failed */
+  /**
+   * Synthesises the stack, and initialises Terraform if needed.
+   * @returns the result of the command that failed, if any
+   */
   private async prepare(): Promise<CommandResult | undefined> {
     const synthesised = await this.run(process.execPath, ...this.app);
     if (synthesised.code !== 0) return synthesised;
@@ -311,7 +329,7 @@ export class Deployment<S extends CommonSettings = Settings> {
   }
 }
 
-/** Set-up says with this variable that the provider comes from a folder, where lock hashes cannot be asked for. */
+/** The setup sets this variable when the provider comes from a local folder, which offers no lock hashes. */
 function skipLock(): string[] {
   return process.env['BROKERS_SKIP_PROVIDER_LOCK'] === '1' ? ['--skip-provider-lock'] : [];
 }

@@ -7,7 +7,7 @@ import { Outputs } from './deployment';
 
 const FILE = 'devices';
 
-/** Has the app in `directory` declare so many users, each with a password of its own. */
+/** Makes the app in `directory` declare `count` users, each with its own password. */
 export function declareDevices(directory: string, count: number): void {
   writeFileSync(join(directory, FILE), String(count));
 }

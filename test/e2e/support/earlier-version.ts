@@ -7,21 +7,23 @@ import { must, run } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { Deployment, Outputs } from './deployment';
 
-/** Compiles one app and what it stands on. Types were checked then. */
+/**
+ * Compiles only one app and its dependencies, without the type check, which that commit has already passed.
+ */
 const APP_ONLY = {
   include: ['lib', 'stacks', 'test/e2e/app.ts'],
   options: { noCheck: true, declaration: false },
 };
 
-/** This library as it was at a commit, compiled in a folder of its own with the packages of today. */
+/** This library at an earlier commit, compiled in a temporary folder with the current `node_modules`. */
 export class EarlierVersion {
   private constructor(private readonly directory: string) {}
 
   /**
-   * @param onEngine whether its apps take the images of this engine, and not those of a registry
-   * @param program a file of today that is compiled with that version too
-   * @param apps files of its `test/e2e/apps` that its app loads by name
-   * @throws Error where the commit is not in the history
+   * @param onEngine whether its apps use the images on the local Docker engine instead of a registry
+   * @param program a file of the current checkout to compile against that version
+   * @param apps files in its `test/e2e/apps` that its app loads by name
+   * @throws Error if the commit is not in the history
    */
   public static async at(
     commit: string,
@@ -65,7 +67,7 @@ export class EarlierVersion {
     return this.compiled('stacks/main');
   }
 
-  /** @param source path in the repository, without its ending */
+  /** @param source path in the repository, without the file extension */
   public compiled(source: string): string {
     return join(this.directory, 'dist', `${source}.js`);
   }
@@ -76,9 +78,9 @@ export class EarlierVersion {
 }
 
 /**
- * Has `deployment` made by this library as it was at `commit` before the tests of a file, and removed after them.
- * @param prepare comes before the deploy
- * @returns its outputs, from the first test on
+ * Deploys `deployment` with the library at `commit` before the tests of a file, and removes it after them.
+ * @param prepare runs before the deploy
+ * @returns a function that gives the outputs, once the tests are running
  */
 export function deployedAt(
   commit: string,

@@ -14,18 +14,18 @@ const COMMAND = join(ROOT, 'dist/lib/command/main.js');
 const LOOK_MILLISECONDS = 20;
 
 /**
- * A folder of its own with environments in it, from which the real `cdktf` command deploys them. What comes after may be left to
- * Terraform itself: each run of that command costs a busy machine seconds of its own.
+ * A temporary folder with environment files, from which the real `cdktf` command deploys them. Later steps
+ * may run Terraform directly, because each `cdktf` run adds seconds on a busy machine.
  */
 export class Environments {
   public readonly directory = mkdtempSync(join(tmpdir(), 'environments-e2e-'));
-  /** Everything that commands printed here, but for a deploy that was killed. */
+  /** Everything that commands printed here, except for deploys that were killed. */
   public transcript = '';
   private app = APP;
 
   /**
-   * @param environment process environment of `cdktf`, besides this process's own
-   * @param settings of each environment, by its name
+   * @param environment environment variables for `cdktf`, in addition to those of this process
+   * @param settings the settings of each environment, by name
    */
   public constructor(
     private readonly environment: NodeJS.ProcessEnv,
@@ -36,7 +36,7 @@ export class Environments {
     for (const [name, values] of Object.entries(settings)) this.write(name, values);
   }
 
-  /** The next command runs the app in this file, today's by default. */
+  /** Uses the app in this file for all following commands. The default is the app of the current code. */
   public use(app = APP): void {
     this.app = app;
     writeFileSync(
@@ -50,7 +50,7 @@ export class Environments {
     );
   }
 
-  /** The settings of an environment from now on. */
+  /** Writes the settings file of an environment. */
   public write(name: string, settings: object): void {
     writeFileSync(join(this.directory, 'environments', `${name}.yaml`), stringify(settings));
   }
@@ -63,20 +63,20 @@ export class Environments {
     return this.cdktf('diff', name, '--skip-provider-lock');
   }
 
-  /** Shows what `diff` would, of an environment that was deployed. */
+  /** Like `diff`, but runs Terraform directly. The environment must have been deployed before. */
   public plan(name: string): Promise<CommandResult> {
     return this.terraform(name, 'plan');
   }
 
-  /** Does what `deploy` would to an environment that was deployed. */
+  /** Like `deploy`, but runs Terraform directly. The environment must have been deployed before. */
   public apply(name: string, ...options: readonly string[]): Promise<CommandResult> {
     return this.terraform(name, 'apply', '-auto-approve', ...options);
   }
 
   /**
-   * Begins what `apply` does, and ends it by SIGKILL, with all that it has started, as soon as `when` holds.
-   * @returns the commands that were ended
-   * @throws Error with its log when it ends before
+   * Starts an `apply`, and kills it and all its child processes with SIGKILL as soon as `when` returns true.
+   * @returns the commands that were killed
+   * @throws Error with the log if the deploy ends before that
    */
   public async applyUntil(name: string, when: () => boolean): Promise<readonly string[]> {
     await this.synthesise();
@@ -99,7 +99,9 @@ export class Environments {
     return ended;
   }
 
-  /** Leaves the state as Terraform does when it is killed before it writes: it has emptied the file by then. */
+  /**
+   * Empties the state file, as happens when Terraform is killed after truncating it and before writing it.
+   */
   public cutState(name: string): void {
     writeFileSync(join(this.directory, `terraform.${name}.tfstate`), '');
   }
@@ -113,7 +115,7 @@ export class Environments {
     return this.run(process.execPath, COMMAND, 'status', name, '--verbose');
   }
 
-  /** Runs a script as somebody types it in a checkout; its deploys ask nothing. */
+  /** Runs a shell script as a user would type it in a checkout. Its deploys are approved automatically. */
   public type(script: string): Promise<CommandResult> {
     const words = { deploy: '--auto-approve --skip-provider-lock', diff: '--skip-provider-lock' };
     const options = Object.entries(words).map(([command, more]) => `${command}) set -- "$@" ${more} ;;`);
@@ -126,12 +128,12 @@ export class Environments {
     return this.run('sh', '-euc', `${npx}\n${script}`);
   }
 
-  /** Takes away what was deployed. */
+  /** Destroys an environment. */
   public destroy(name: string): Promise<CommandResult> {
     return this.terraform(name, 'apply', '-destroy', '-auto-approve');
   }
 
-  /** Takes resources out of the state and leaves them where they are. */
+  /** Removes resources from the state without destroying them. */
   public forget(name: string, ...addresses: readonly string[]): Promise<CommandResult> {
     const stack = join(this.directory, 'cdktf.out/stacks', name);
     return this.run('terraform', `-chdir=${stack}`, 'state', 'rm', ...addresses);
@@ -145,7 +147,7 @@ export class Environments {
     return Object.fromEntries(Object.entries(outputs).map(([key, { value }]) => [key, value]));
   }
 
-  /** What `cdktf synth` and the commands after it left, without the state. */
+  /** Returns the synthesised `cdk.tf.json` of an environment. */
   public synthesised(name: string): string {
     return readFileSync(join(this.directory, 'cdktf.out/stacks', name, 'cdk.tf.json'), 'utf8');
   }

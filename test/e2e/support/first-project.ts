@@ -19,7 +19,7 @@ export function toolsOf(prefix: string): readonly ProductTool[] {
   ];
 }
 
-/** Resolves to the output of a command, which must end with 0. */
+/** Resolves to the output of a command, which must exit with code 0. */
 export async function succeeding(ending: Promise<CommandResult>): Promise<string> {
   const { code, output } = await ending;
   expect(code, output).toBe(0);
@@ -32,9 +32,9 @@ export function loginIn(uri: string): Login {
   return { endpoint: host, user: username, password };
 }
 
-/** A folder in which somebody with only the installed package types its commands. */
+/** A project folder in which commands run as they would for a user who has only the installed package. */
 export class FirstProject {
-  /** More variables for every command. */
+  /** Additional environment variables for every command. */
   public environment: NodeJS.ProcessEnv = {};
   public readonly directory: string;
 

@@ -10,25 +10,25 @@ export const BRIEF_JAVA = `${FRUGAL_JAVA_OPTIONS} -XX:+UseSerialGC`;
 /** Limits how much of the clients' log an error quotes. */
 const LOG_CHARACTERS = 4000;
 
-/** Makes up one command of a `Clients.java`. */
+/** The arguments of one command for a `Clients.java`. */
 export type Words = readonly (string | number)[];
 
-/** Holds the output of a job. */
+/** The output of a job. */
 export interface JobResult {
   readonly lines: readonly string[];
   /** The client's exception with its causes. Absent when the job succeeded. */
   readonly error?: string;
 }
 
-/** Says how a process of clients runs. */
+/** Options for a Java client process. */
 export interface JavaProcessOptions {
-  /** Hears each line of standard output. @default nobody */
+  /** Receives each line of standard output. @default none */
   readonly hear?: (line: string) => void;
-  /** Options of Java. @default those that save CPU time */
+  /** JVM options. @default those that save CPU time */
   readonly java?: string;
   /** Docker network that the client joins. @default 'host' */
   readonly network?: string | undefined;
-  /** Addresses of DNS names that no server here resolves. @default none */
+  /** Addresses for DNS names that the test machine cannot resolve. @default none */
   readonly names?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface JavaProcessOptions {
 export class JavaProcess {
   /** Resolves to the exit code. */
   public readonly ended: Promise<number>;
-  /** The end of standard error. */
+  /** The tail of standard error. */
   public log = '';
   private readonly program: ChildProcessWithoutNullStreams;
   /** Jobs without an answer, the oldest first. */
@@ -73,7 +73,10 @@ export class JavaProcess {
     this.program.stdin.write(`${line}\n`);
   }
 
-  /** Runs a command that ends with `done` or `failed`. A process that ends meanwhile fails it, unless its exit code is 0. */
+  /**
+   * Runs a command whose output ends with `done` or `failed`. If the process exits first, the job fails
+   * unless the exit code is 0.
+   */
   public job(...words: Words): Promise<JobResult> {
     const lines: string[] = [];
     const answered = new Promise<JobResult>((answer) => this.jobs.push({ lines, answer }));

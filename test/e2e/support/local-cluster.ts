@@ -12,7 +12,7 @@ export function proxiesOf(prefix: string): string[] {
   return [1, 2].map((number) => `${prefix}-proxy-${number}`);
 }
 
-/** The running hosts of a local stack, asked from outside. */
+/** Queries the running hosts of a local stack from outside. */
 export class LocalCluster {
   public readonly brokers: readonly string[];
   public readonly proxies: readonly string[];
@@ -25,7 +25,7 @@ export class LocalCluster {
     this.proxies = proxiesOf(prefix);
   }
 
-  /** A queue as the first management page describes it that answers. */
+  /** Describes a queue, using the first management API that answers. */
   public async queue<Q = QueueDescription>(name: string, query = ''): Promise<Q> {
     for (const url of this.outputs.management_urls) {
       const path = `/api/queues/%2F/${name}${query}`;
@@ -35,7 +35,7 @@ export class LocalCluster {
     throw new Error('no management page answers');
   }
 
-  /** Host of a classic queue, of its leader where it is mirrored. */
+  /** Returns the host of a classic queue, or of its leader if the queue is mirrored. */
   public async home(queue: string): Promise<string> {
     return (await this.queue(queue)).node.replace('rabbit@', '');
   }
@@ -50,7 +50,10 @@ export class LocalCluster {
     return (await this.unseen()) === undefined;
   }
 
-  /** Who does not see all nodes run, and whom it sees, as a sentence; undefined when every node sees all. */
+  /**
+   * Returns a sentence that names a node that does not see all nodes running, and the nodes that it does see.
+   * Returns `undefined` if every node sees all of them.
+   */
   public async unseen(): Promise<string | undefined> {
     for (const url of this.outputs.management_urls) {
       const nodes = await ask<NodeDescription[]>(this.outputs, url, '/api/nodes');
@@ -64,7 +67,8 @@ export class LocalCluster {
   /** Whether every node sees all nodes run, and all members of the quorum queue are online. */
   public async isWhole(queue: string): Promise<boolean> {
     if (!(await this.allRun())) return false;
-    // Among the figures is a second `online`, which a leader that was cut off leaves as it was for up to minutes.
+    // Disable statistics: they contain a second `online` list, which stays stale for up to minutes after a
+    // leader was cut off.
     return (await this.queue(queue, '?disable_stats=true')).online.length === this.brokers.length;
   }
 
@@ -87,7 +91,7 @@ export class LocalCluster {
     return answers.flat();
   }
 
-  /** Waits until exactly one has it. */
+  /** Waits until exactly one proxy has the virtual IP, and returns it. */
   public async holder(): Promise<string> {
     return eventually('one holder of the floating address', 30, async () => {
       const [first, ...others] = await this.holders();

@@ -14,7 +14,7 @@ export interface NodeDescription {
 export interface QueueDescription {
   readonly name: string;
   readonly messages: number;
-  /** Where it is, for a quorum queue its leader. */
+  /** The node that hosts the queue, or the leader of a quorum queue. */
   readonly node: string;
   readonly leader: string;
   readonly members: readonly string[];
@@ -22,8 +22,9 @@ export interface QueueDescription {
 }
 
 /**
- * The nodes with a member of this queue, in order. RabbitMQ may list one twice for up to 5 s: where its tick finds a new
- * member before the call that added it has recorded it, both do (seen on 4.0.5).
+ * The nodes with a member of this queue, sorted and without duplicates. RabbitMQ may list a node twice for up
+ * to 5 s: if its periodic tick finds a new member before the call that added it has recorded it, both record
+ * it (seen on 4.0.5).
  */
 export function membersOf({ members }: QueueDescription): string[] {
   return [...new Set(members)].sort();
@@ -34,7 +35,7 @@ export async function statusFor(url: string, user: string, password: string): Pr
   return (await request(url, '/api/whoami', user, password)).status;
 }
 
-/** Who may do everything. */
+/** The administrator's credentials. */
 export type Administrator = Pick<Outputs, 'administrator_name' | 'administrator_password'>;
 
 /** Asks the management API of one node as the administrator. */

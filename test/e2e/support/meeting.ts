@@ -1,4 +1,7 @@
-/** Lets nobody go on until as many have arrived as are expected: what never works side by side waits here for good. */
+/**
+ * A barrier: callers wait until the expected number has arrived. Code that never runs concurrently blocks
+ * here forever.
+ */
 export class Meeting {
   private arrived = 0;
   private open: () => void = () => undefined;

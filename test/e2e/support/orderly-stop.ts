@@ -4,7 +4,10 @@ import { must } from '../../../scripts/command';
 /** File that a broker writes once all messages are on its disk, and removes when it starts. */
 const CLEAN = /\/msg_store_persistent\/clean\.dot$/m;
 
-/** Stops brokers at once, each in the time that its container asks for: all end without a failure, with their messages on disk. */
+/**
+ * Stops all brokers at once, each within its container's stop timeout. Expects them to exit cleanly, with
+ * their messages on disk.
+ */
 export async function stopInOrder(hosts: readonly string[]): Promise<void> {
   const started = performance.now();
   await must('docker', 'stop', ...hosts);
@@ -16,7 +19,7 @@ export async function stopInOrder(hosts: readonly string[]): Promise<void> {
   }
 }
 
-/** With what a container that does not run has ended. */
+/** Returns the exit code of a stopped container. */
 export function exitCode(host: string): Promise<string> {
   return must('docker', 'inspect', '--format', '{{.State.ExitCode}}', host);
 }

@@ -1,11 +1,13 @@
 import { createConnection } from 'node:net';
 
 const EVERY_MILLISECONDS = 10;
-/** An attempt that needs longer met an address that had nobody: the kernel repeats its first packet after 1 s. */
+/**
+ * A slower attempt means that no host had the address, because the kernel resends its first packet after 1 s.
+ */
 const PROMPT_MILLISECONDS = 250;
 const GIVE_UP_MILLISECONDS = 3000;
 
-/** What a stream of connection attempts met. */
+/** The results of a series of connection attempts. */
 export interface Reachability {
   /** Attempts that were refused, cut, or not answered within 3 s. */
   readonly failed: number;

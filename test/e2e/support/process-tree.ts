@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 /**
- * Ends process `root` and all that it has started by SIGKILL, and returns their commands. They stand still first, so that none
- * hears of the end of another, such as Terraform of the terminal that it runs in, and none starts one more.
+ * Kills process `root` and all its descendants with SIGKILL, and returns their command lines. All are stopped
+ * with SIGSTOP first, so that none can start another process or react to the death of another one (as
+ * Terraform would to that of its terminal).
  */
 export function killTree(root: number): readonly string[] {
   const found = new Map<number, string>();
@@ -16,13 +17,13 @@ export function killTree(root: number): readonly string[] {
   return [...found.values()];
 }
 
-/** Has the children of `parent` stand still whose command has `name` in it. */
+/** Sends SIGSTOP to the children of `parent` whose command line contains `name`. */
 export function haltChildren(parent: number, name: string): void {
   for (const pid of childrenOf(new Map([[parent, '']])))
     if (commandOf(pid).includes(name)) signal(pid, 'SIGSTOP');
 }
 
-/** Children of `parents` that are none of them. */
+/** Children of `parents` that are not themselves in `parents`. */
 function childrenOf(parents: ReadonlyMap<number, string>): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -32,7 +33,7 @@ function childrenOf(parents: ReadonlyMap<number, string>): number[] {
 
 /** Process id of the parent; 0 when `pid` has ended. */
 function parentOf(pid: number): number {
-  // The second field is the name of the program in brackets, which may have spaces and brackets.
+  // The second field is the program name in parentheses, and may itself contain spaces and parentheses.
   return Number(/^.*\) \S (\d+)/s.exec(read(pid, 'stat'))?.[1] ?? 0);
 }
 
@@ -48,7 +49,7 @@ function read(pid: number, file: string): string {
   }
 }
 
-/** A process that has ended meanwhile needs none. */
+/** Sends a signal, and ignores a process that has already exited. */
 function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);

@@ -5,7 +5,10 @@ import { Registry, simulatedSettings } from '../../../simulator/lib';
 export const BROKERS = [1, 2, 3].map((number) => `prod-rabbitmq-${number}`);
 export const PROXIES = [1, 2].map((number) => `prod-proxy-${number}`);
 
-/** Settings of an environment whose machines boot here: three brokers behind two proxies, Docker in the image. */
+/**
+ * Settings of an environment on simulated machines: three brokers behind two proxies, with Docker
+ * preinstalled in the machine image.
+ */
 export function prodSettings(registry: Registry, images: EngineImages, cidr: string): object {
   return {
     ...simulatedSettings(registry, images),

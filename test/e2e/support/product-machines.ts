@@ -10,11 +10,14 @@ import { prodSettings } from './prod-settings';
 export interface ProductMachinesProps {
   readonly architecture: 'zookeeper' | 'valkey' | 'kafka' | 'rocketmq';
   readonly frontEnd: 'haproxy-keepalived' | 'slb' | 'none';
-  /** @default the package's */
+  /** @default the package's image */
   readonly image?: string;
   readonly cidr: string;
   readonly registryAddress: string;
-  /** Gives the cloud OSS and a metadata service, which keep their files there. @default it has neither */
+  /**
+   * If set, the simulated cloud also has OSS and a metadata service, which keep their files in this folder.
+   * @default it has neither
+   */
   readonly servicesFolder?: string;
   /** More settings of the environment. @default none */
   readonly settings?: object;
@@ -57,7 +60,7 @@ export class ProductMachines {
     public readonly environments: Environments,
   ) {}
 
-  /** Finds the machine whose container `service` leads. */
+  /** Finds the machine whose container `service` is the leader. */
   public leader(service: string): Promise<Machine> {
     const leads = `docker exec ${service} /opt/brokers/bin/${this.architecture}-node leads`;
     return eventually('a leader', 60, async () => {

@@ -1,8 +1,8 @@
-/** Holds the settings that the test of proxies varies; see `test/e2e/apps/proxies.ts`. */
+/** Settings that the proxy test varies; see `test/e2e/apps/proxies.ts`. */
 export interface ProxiesSettings {
   readonly prefix: string;
   readonly image: string;
-  /** Certificate of the listeners that end TLS. */
+  /** Certificate of the listeners that terminate TLS. */
   readonly certificate: string;
   readonly clientAuthority: string;
   readonly serverAuthority: string;
@@ -10,12 +10,12 @@ export interface ProxiesSettings {
 }
 
 export const SUBNET = '172.27.40.0/24';
-/** The network's first address, which this machine has. The servers listen there. */
+/** The network's first address, which belongs to the test machine. The servers listen there. */
 export const MACHINE = '172.27.40.1';
 export const FLOATING = '172.27.40.10';
 export const PROXY_NAME = 'front.example.com';
 export const SERVER_NAME = 'mq.example.com';
-/** Ports of the servers. `strict` requires a certificate of its clients. */
+/** Ports of the servers. `strict` requires client certificates. */
 export const SERVERS = { plain: 25_101, tls: 25_102, strict: 25_103, https: 25_104 } as const;
 /** Ports of the proxies by the names of their listeners. */
 export const LISTENERS = {

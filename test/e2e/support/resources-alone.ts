@@ -4,12 +4,12 @@ interface Configuration {
   readonly resource?: Readonly<Record<string, Readonly<Record<string, object>>>>;
 }
 
-/** The configuration of a stack for tests of its resources alone, in a cloud without machines. */
+/** Synthesises a stack without provisioners, for tests of its resources in a cloud that boots no machines. */
 export function resourcesAlone(stack: TerraformStack): object {
   return withoutCommands(JSON.parse(Testing.synth(stack, true)) as Configuration);
 }
 
-/** `configuration` without the commands that Terraform would run, which reach machines. */
+/** Returns `configuration` without its provisioners, which would connect to machines. */
 export function withoutCommands<Type extends Configuration>(configuration: Type): Type {
   const resource = Object.entries(configuration.resource ?? {}).map(([type, byName]) => [
     type,

@@ -1,7 +1,7 @@
 import { Deployment, Outputs } from './deployment';
 import { engineImages } from '../../../scripts/engine-images';
 
-/** Holds what a test varies of the stack in `test/e2e/apps/roll-out.ts`. */
+/** Settings that a test varies for the stack in `test/e2e/apps/roll-out.ts`. */
 export interface RollOutSettings {
   /** Prefix of all host names. */
   readonly prefix: string;
@@ -15,20 +15,20 @@ export interface RollOutSettings {
   readonly diskFreeLimitMiB?: number | undefined;
   /** Lines of `rabbitmq.conf`. */
   readonly lines?: readonly string[] | undefined;
-  /** Lines of it that synth would reject. */
+  /** Lines of `rabbitmq.conf` that bypass the checks at synth time. */
   readonly uncheckedLines?: readonly string[] | undefined;
-  /** Generations of secrets: a higher one is another value. */
+  /** Generations of the secrets. Raising a generation rotates that secret. */
   readonly administrator: number;
   readonly cookie: number;
   readonly users: Readonly<Record<string, number>>;
-  /** Generation of a part of the stack that has nothing to do with the hosts, and is made in 1 s. */
+  /** Generation of a resource that is unrelated to the hosts, and takes 1 s to create. */
   readonly beside?: number;
 }
 
 /** The stack's outputs. */
 export type RollOutOutputs = Outputs & { readonly user_passwords: Readonly<Record<string, string>> };
 
-/** A cluster on the images of this machine, which `settings` vary. */
+/** A deployment of a cluster on the local images, with `settings` overriding the defaults. */
 export function rollOutDeployment(
   settings: Pick<RollOutSettings, 'prefix' | 'subnet'> & Partial<RollOutSettings>,
 ): Deployment<RollOutSettings> {

@@ -6,14 +6,14 @@ import { must } from '../../../scripts/command';
 import { ask, NodeDescription, tell } from './management';
 import { Access } from './traffic';
 
-/** Holds what a test varies of the stacks with several sites; see `test/e2e/apps/sites.ts`. */
+/** Settings that a test varies for the stacks with several sites; see `test/e2e/apps/sites.ts`. */
 export interface SitesSettings {
   readonly prefix: string;
   readonly subnet: string;
   readonly kind: 'shovel' | 'federation';
   readonly staticQueues?: readonly string[];
   readonly sites?: readonly string[];
-  /** Brokers by the name of the site. @default 1 each */
+  /** Number of brokers, by site name. @default 1 each */
   readonly nodes?: Readonly<Record<string, number>>;
   readonly reconnectDelaySeconds?: number;
 }
@@ -39,9 +39,9 @@ interface FederationLinkDescription {
 /** The brokers of one site, seen from outside. */
 export class RunningSite {
   public readonly hosts: readonly string[];
-  /** For the clients of the checker. */
+  /** Connection details for the checker's clients. */
   public readonly clients: Site;
-  /** The first broker, for clients that meet no failure. */
+  /** Connection details of the first broker, for clients that need no failover. */
   public readonly access: Access;
   private readonly urls: readonly string[];
 
@@ -74,7 +74,10 @@ export class RunningSite {
     return Promise.all(this.hosts.map((host) => addressOf(host)));
   }
 
-  /** Messages in queues, in their order. The node of a quorum queue's leader counts, every 5 s; the management API is 5 s behind it. */
+  /**
+   * Returns the message count of each queue. Asks the node of a quorum queue's leader, which updates the
+   * count every 5 s, because the management API lags a further 5 s behind.
+   */
   public async messages(...queues: readonly string[]): Promise<number[]> {
     const listing = await evaluate(
       this.host,
@@ -89,7 +92,7 @@ export class RunningSite {
     });
   }
 
-  /** Sets a parameter by hand, as no construct would. */
+  /** Sets a runtime parameter by hand, with a value that no construct would produce. */
   public async setParameter(component: string, name: string, value: object): Promise<void> {
     await tell(this.access, this.urls[0] ?? '', 'PUT', parameterPath(component, name), { value });
   }
@@ -110,13 +113,16 @@ export class RunningSite {
     return shovel.node.replace('rabbit@', '');
   }
 
-  /** How many links of a federation run here. */
+  /** How many federation links are running here. */
   public async federationLinksRunning(): Promise<number> {
     const links = await this.ask<readonly FederationLinkDescription[]>('/api/federation-links');
     return links.filter(({ status }) => status === 'running').length;
   }
 
-  /** Answers when `count` links of a federation run here, and no other; rejects with what there is instead. */
+  /**
+   * Resolves if there are exactly `count` federation links and all are running. Otherwise rejects with the
+   * links that it found.
+   */
   public async runsLinks(count: number): Promise<true> {
     const links = await this.ask<readonly FederationLinkDescription[]>('/api/federation-links');
     if (links.length === count && links.every(({ status }) => status === 'running')) return true;
@@ -126,7 +132,7 @@ export class RunningSite {
     throw new Error(`${this.name} has the links ${found.join(', ')}`);
   }
 
-  /** How often a queue has delivered messages again, so far. */
+  /** How many redeliveries a queue has made so far. */
   public async redeliveries(queue: string): Promise<number> {
     const { message_stats: stats } = await this.ask<{ readonly message_stats?: { redeliver?: number } }>(
       `/api/queues/%2F/${queue}`,
@@ -134,7 +140,7 @@ export class RunningSite {
     return stats?.redeliver ?? 0;
   }
 
-  /** Answers when every broker sees all brokers of the site, and rejects with what one sees instead. */
+  /** Resolves if every broker sees all brokers of the site. Otherwise rejects with what one of them sees. */
   public async isWhole(): Promise<true> {
     for (const url of this.urls) {
       const nodes = await ask<readonly NodeDescription[]>(this.access, url, '/api/nodes');
@@ -145,7 +151,10 @@ export class RunningSite {
     return true;
   }
 
-  /** Answers when these shovels run, once each, and no other; rejects with those that there are instead. */
+  /**
+   * Resolves if exactly these shovels are running, once each. Otherwise rejects with the shovels that it
+   * found.
+   */
   public async runsShovels(...names: readonly string[]): Promise<true> {
     const shovels = await this.shovels();
     const running = shovels.filter(({ state }) => state === 'running').map(({ name }) => name);
@@ -172,7 +181,9 @@ function parameterPath(component: string, name: string): string {
   return `/api/parameters/${component}/%2F/${encodeURIComponent(name)}`;
 }
 
-/** Cuts a site off from others while `act` runs: packets vanish without an answer, as on a line that is broken. */
+/**
+ * Cuts a site off from others while `act` runs. Packets are dropped silently, as on a broken network link.
+ */
 export async function whileCut(
   site: RunningSite,
   others: readonly RunningSite[],
@@ -187,14 +198,15 @@ export async function whileCut(
   }
 }
 
-/** What is between a site and others. */
+/** Describes a network partition between a site and others. */
 export async function between(site: RunningSite, others: readonly RunningSite[]): Promise<Cut> {
   const from = await Promise.all(others.map((other) => other.addresses()));
   return { hosts: site.hosts, from: from.flat() };
 }
 
 /**
- * Everything about the hosts of `sites` that people and programs can see: logs, settings, process lists, environments.
+ * Collects everything that the hosts of `sites` expose: logs, container settings, process lists and
+ * environment variables.
  */
 export async function visible(sites: readonly RunningSite[]): Promise<string[]> {
   const processes = 'cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr "\\0" "\\n"';

@@ -18,22 +18,22 @@ export class SteadyTraffic extends Traffic {
     onTestFailed(() => client.close());
   }
 
-  /** Counts the connections that were cut and made again. */
+  /** Counts the reconnections, which are all connections after the first two. */
   public get reconnected(): number {
     return this.connections.made - 2;
   }
 }
 
 /**
- * Ends `traffic`, prints what it saw of `change`, and expects that nothing acknowledged is lost.
- * @param mostSeconds bounds the longest wait, where the figures state one
+ * Stops `traffic`, prints its statistics for `change`, and expects that no acknowledged message is lost.
+ * @param mostSeconds upper bound for the longest wait, where the figures page states one
  */
 export async function expectNoLoss(
   change: string,
   traffic: Traffic,
   mostSeconds = Infinity,
 ): Promise<TrafficReport> {
-  // A quick change ends before so many are sent.
+  // A quick change can end before the minimum number of messages has been sent.
   await traffic.goesOn(paced(LEAST_ACKNOWLEDGED) - traffic.count);
   const report = await traffic.stop();
   const { acknowledged, lost, retried, longestWaitSeconds } = report;

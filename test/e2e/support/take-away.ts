@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { Deployment } from './deployment';
 
-/** Destroys what a deployment made at the end of a file: nothing of it may be left. */
+/** Destroys a deployment at the end of a test file, and expects that nothing is left. */
 export async function takeAway(
   deployment: Pick<Deployment, 'applyDestroy' | 'leftovers' | 'remove'>,
 ): Promise<void> {

@@ -9,17 +9,20 @@ export interface PlannedChange {
   readonly change: {
     readonly actions: readonly string[];
     readonly replace_paths?: readonly unknown[];
-    /** What it is and is to be; null when there is none, without what is not known yet. */
+    /**
+     * The attributes before and after the change, without unknown values. `null` if the resource does not
+     * exist.
+     */
     readonly before: Readonly<Record<string, unknown>> | null;
     readonly after: Readonly<Record<string, unknown>> | null;
   };
 }
 
-/** A folder of its own in which the real `terraform` works on a configuration in JSON. */
+/** A temporary folder in which the real `terraform` runs on a JSON configuration. */
 export class TerraformFolder {
   public readonly directory = mkdtempSync(join(tmpdir(), 'terraform-e2e-'));
 
-  /** The next command sees this configuration. */
+  /** Writes the configuration for all following commands. */
   public write(configuration: object): void {
     writeFileSync(join(this.directory, 'main.tf.json'), JSON.stringify(configuration, undefined, 2));
   }
@@ -41,12 +44,15 @@ export class TerraformFolder {
     return this.run(environment, 'destroy', '-auto-approve');
   }
 
-  /** All that a plan wants to change. @throws Error with Terraform's output when there is no plan */
+  /** Returns all changes of a plan. @throws Error with Terraform's output if the plan fails */
   public async plannedChanges(environment: NodeJS.ProcessEnv = {}): Promise<PlannedChange[]> {
     return (await this.planned(environment)).changes;
   }
 
-  /** The same, with Terraform's messages. @throws Error with Terraform's output when there is no plan */
+  /**
+   * Like `plannedChanges`, and also returns Terraform's output.
+   * @throws Error with Terraform's output if the plan fails
+   */
   public async planned(
     environment: NodeJS.ProcessEnv = {},
     ...options: readonly string[]
@@ -58,17 +64,20 @@ export class TerraformFolder {
     return { changes: changes.filter(({ change }) => change.actions.join() !== 'no-op'), output };
   }
 
-  /** Takes what exists into the state. */
+  /** Imports an existing resource into the state. */
   public import(environment: NodeJS.ProcessEnv, address: string, id: string): Promise<CommandResult> {
     return this.run(environment, 'import', address, id);
   }
 
-  /** Takes a resource out of the state and leaves it where it is, as when a deploy is killed before it is written down. */
+  /**
+   * Removes a resource from the state without destroying it, as if a deploy had been killed before recording
+   * it.
+   */
   public forget(environment: NodeJS.ProcessEnv, address: string): Promise<CommandResult> {
     return this.run(environment, 'state', 'rm', address);
   }
 
-  /** The state that Terraform keeps. */
+  /** Returns the contents of the state file. */
   public state(): string {
     return readFileSync(join(this.directory, 'terraform.tfstate'), 'utf8');
   }

@@ -2,20 +2,24 @@ import { load } from '../../../scripts/load';
 import { EngineImages, engineImages } from '../../../scripts/engine-images';
 
 /**
- * Names the images for tests that boot many brokers. The broker's is built from `frugal-broker-image` in
- * the runs of CI. Scenarios and the checker's figures get the image that users run.
+ * Returns the images for tests that boot many brokers. When the test setup has built a lighter broker image
+ * from `frugal-broker-image`, that one is used. Scenarios and the checker's published figures use the image
+ * that users run.
  */
 export function frugalImages(): EngineImages {
   const images = engineImages();
   return { ...images, rabbitmq: process.env['BROKERS_FRUGAL_IMAGE'] ?? images.rabbitmq };
 }
 
-/** Builds the tests' own images. Set-up has done so before `npm test`; a test that is run by hand may be the first to need them. */
+/**
+ * Builds the test images. The setup does this before `npm test`, but a test that is run by hand may be the
+ * first to need them.
+ */
 export async function provideImages(): Promise<void> {
   await (await load<{ provideTestImages(): Promise<void> }>('test-images')).provideTestImages();
 }
 
-/** Puts the image of another release series on the engine, and resolves to its name. */
+/** Makes the image of another release series available on the Docker engine, and resolves to its name. */
 export async function provideSeries(series: string, kind = 'rabbitmq'): Promise<string> {
   const images = await load<{ provideSeries(kind: string, series: string): Promise<string> }>('images');
   return images.provideSeries(kind, series);

@@ -1,6 +1,6 @@
 import { connect, ConnectionOptions } from 'node:tls';
 
-/** Shakes hands with a port. Resolves to the fingerprint of the certificate that it shows. */
+/** Performs a TLS handshake. Resolves to the fingerprint of the certificate that the server presents. */
 export function shownCertificate(options: ConnectionOptions): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(options, () => {

@@ -5,26 +5,27 @@ import { Access, open } from '../traffic/rabbitmq';
 
 export { type Access, open };
 
-/** How many unconfirmed messages a publisher keeps under way. */
+/** Maximum number of unconfirmed messages that a publisher has in flight. */
 const WINDOW = 100;
 
 /** What a publisher saw. */
 export interface Published {
   /** Ids that the broker confirmed, in that order. */
   readonly confirmed: readonly number[];
-  /** Longest time without a confirm from `since(mark)` on, by mark. */
+  /** For each mark, the longest time without a confirm after that mark's action began. */
   readonly outages: ReadonlyMap<string, number>;
-  /** Attempts that failed and were made again. */
+  /** Number of attempts that failed and were retried. */
   readonly retried: number;
 }
 
 /**
- * As `open`, in a test that closes the connection in the end; when it fails, it is closed as well. Otherwise the client would go on
- * trying, and once its network is gone the address may lead out of this machine.
+ * Like `open`, for a test that closes the connection itself, but also closes it if the test fails. Otherwise
+ * the client would keep reconnecting, and once its Docker network is gone the address could be routed to
+ * another machine.
  */
 export function connect(outputs: Access): Connection {
   const connection = open(outputs);
-  // `close` would wait for publishers and consumers, which nobody ends any more.
+  // `close` would wait for publishers and consumers that the failed test will never stop.
   onTestFailed(() => {
     connection.unsafeDestroy();
   });
@@ -32,8 +33,9 @@ export function connect(outputs: Access): Connection {
 }
 
 /**
- * Publishes `count` persistent messages with the ids 0 to count - 1 and waits for each confirm; what fails is sent again
- * under the same id. `at` holds what to do once that many are confirmed; the longest silence after it is measured.
+ * Publishes `count` persistent messages with the ids 0 to count - 1, and waits for each confirm. A failed
+ * message is resent with the same id. `at` maps a number of confirms to an action to run at that point. The
+ * longest gap between confirms after each action is measured.
  */
 export async function publish(
   connection: Connection,
@@ -81,7 +83,9 @@ export async function publish(
   return { confirmed, outages, retried };
 }
 
-/** Publishes messages with the ids `from` to `from + count - 1` to an exchange, and waits for every confirm. */
+/**
+ * Publishes messages with the ids `from` to `from + count - 1` to an exchange, and waits for every confirm.
+ */
 export async function announce(
   connection: Connection,
   exchange: string,
@@ -98,7 +102,10 @@ export async function announce(
   }
 }
 
-/** Takes `count` messages and answers none of them, until its connection is gone; returns the ids that it has. */
+/**
+ * Consumes `count` messages without acknowledging them, and holds them until the connection closes. Returns a
+ * live set of their ids.
+ */
 export function hold(connection: Connection, queue: string, count: number): ReadonlySet<number> {
   const held = new Set<number>();
   const options = { queue, queueOptions: { passive: true, durable: true }, qos: { prefetchCount: count } };
@@ -111,8 +118,8 @@ export function hold(connection: Connection, queue: string, count: number): Read
 }
 
 /**
- * Consumes until `expected` different ids have come and then nothing for half a second, at most `seconds` long, and
- * returns how often each id was delivered.
+ * Consumes until `expected` distinct ids have arrived and half a second has passed without a message, or for
+ * at most `seconds`. Returns how often each id was delivered.
  */
 export async function drain(
   connection: Connection,

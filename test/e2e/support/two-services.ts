@@ -8,7 +8,7 @@ import { SoftwareVersion } from '../../../lib/core/model/software-version';
 import { nodeScript } from '../../../lib/core/node/script';
 import { ServerGroup, ServerGroupProps } from '../../../lib/core/server-group';
 
-/** Images of both kinds of software, which the tests build themselves. */
+/** The images of the two services, which the tests build themselves. */
 export const TWO_IMAGES = {
   page: 'cdktf-brokers-test/network-tools:trixie',
   store: 'cdktf-brokers-test/redis:trixie',
@@ -43,16 +43,19 @@ const TWO: Product = {
 export interface TwoServicesProps extends ServerGroupProps {
   /** @default 1 */
   readonly hosts?: number;
-  /** What the page says before its password. @default 'hello' */
+  /** The text that the page sends before its password. @default 'hello' */
   readonly greeting?: string;
-  /** Puts the store first, with this `isMain`, and leaves the page out unless wanted. @default both, no main */
+  /**
+   * Puts the store first, with this `isMain`, and includes the page only if `withPage` is set.
+   * @default both services, and neither is the main one
+   */
   readonly store?: { readonly isMain?: boolean; readonly withPage: boolean };
 }
 
 /**
- * A sixth product. Its hosts have two unrelated services that use the same names for their private resources:
+ * A test product. Its hosts have two unrelated services that use the same names for their private resources:
  * each has a secret `password` and a volume `data`. `page` sends its text to every client, and `store` is a
- * Redis. Each records its starts in the file `starts` on its volume.
+ * Redis server. Each records its starts in the file `starts` on its volume.
  */
 export class TwoServices extends ServerGroup {
   public readonly nodes: readonly HostAlias[];
@@ -131,11 +134,11 @@ function store(password: ISecret): ServiceSpec {
   });
 }
 
-/** What the two differ in. */
+/** How the two services differ. */
 interface Difference extends Pick<ServiceSpec, 'ports'> {
-  /** Lines of a shell that become the server. */
+  /** Shell code that starts the server with `exec`. */
   readonly serves: string;
-  /** A command of bash that succeeds when the server answers. */
+  /** A bash command that succeeds when the server answers. */
   readonly answers: string;
   readonly file: FileSpec;
 }

@@ -2,16 +2,16 @@ import { Observer } from '../checker/clients';
 import { JavaProcess, Words } from '../support/java-process';
 import { ITrafficClient } from './traffic';
 
-/** Says how the `Clients.java` of a product makes traffic. */
+/** Describes how to generate traffic with the `Clients.java` of a product. */
 export interface JavaProgram {
   /** Starts the process, and logs in. */
   readonly open: (observer: Observer) => JavaProcess;
   readonly publish: (run: string, number: number) => Words;
-  /** Names the job that delivers all messages. */
+  /** Returns the command that reads back all messages. */
   readonly read: (run: string) => Words | Promise<Words>;
 }
 
-/** Sends messages through a product's own Java client, and reads them back in the end. */
+/** Sends messages through a product's own Java client, and reads them back at the end. */
 export class JavaClient implements ITrafficClient {
   private process: JavaProcess | undefined;
   private run = '';

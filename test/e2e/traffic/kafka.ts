@@ -6,7 +6,10 @@ import { paced } from './pace';
 
 const MESSAGES_PER_SECOND = 10;
 
-/** Lets publisher N keep to partition N. The user must be allowed to write and read the topic. */
+/**
+ * Creates a client whose publisher N sticks to partition N. The user must be allowed to write and read the
+ * topic.
+ */
 export function kafkaClient(login: KafkaLogin, topic: string, publishers = 3): JavaClient {
   return new JavaClient(publishers, {
     open: (observer) =>
@@ -28,7 +31,7 @@ export interface RoundTrip {
   readonly error?: string;
 }
 
-/** Sets how many messages make a round trip, and who reads them. */
+/** Options of a round trip: the number of messages, and the consumer group. */
 export interface RoundTripOptions {
   /** @default 6 */
   readonly count?: number;

@@ -4,17 +4,19 @@ import { formatId, parseId } from '../checker/message-id';
 import { ITrafficClient } from './traffic';
 import { paced } from './pace';
 
-/** Each message costs the servers some milliseconds of CPU time that the change needs. */
+/**
+ * A low rate, because each message takes a few milliseconds of server CPU time from the change under test.
+ */
 const MESSAGES_PER_SECOND = 20;
 const LOGGED_FAILURES = 10;
 
-/** Stands for a client library that reconnects by itself. */
+/** A session of a client library that reconnects by itself. */
 export interface Session {
-  /** Resolves with the acknowledgement. */
+  /** Resolves when the message is acknowledged. */
   readonly send: (id: string) => Promise<unknown>;
-  /** Lists the messages that the servers hold. @default the session consumes all along */
+  /** Lists the messages that the servers hold. @default the session consumes continuously instead */
   readonly readBack?: () => Promise<readonly string[]>;
-  /** Never waits for servers that are gone. */
+  /** Closes the session without waiting for servers that are down. */
   readonly close: () => Promise<unknown>;
 }
 
@@ -26,7 +28,7 @@ export class NodeClient implements ITrafficClient {
   private session: Session | undefined;
   private take: (id: string | undefined) => void = () => undefined;
 
-  /** @param open connects, and gives each message that it consumes to `take` */
+  /** @param open connects, and passes each message that it consumes to `take` */
   public constructor(private readonly open: (take: (id: string | undefined) => void) => Promise<Session>) {}
 
   public get log(): string {

@@ -1,9 +1,9 @@
 let slowdown = 1;
 
-/** Lets all traffic of this process send fewer messages, which leaves the CPU to the change under test. */
+/** Reduces the message rate of all traffic in this process, to leave CPU for the change under test. */
 export function slowDownTraffic(factor: number): void {
   slowdown = factor;
 }
 
-/** Scales a number of messages to the pace of this process. */
+/** Scales a number of messages down by the factor of `slowDownTraffic`. */
 export const paced = (messages: number): number => Math.ceil(messages / slowdown);

@@ -4,12 +4,12 @@ import { within } from '../checker/clients';
 import type { Outputs } from '../support/deployment';
 import { NodeClient } from './node-client';
 
-/** Says where a test connects, and as whom. */
+/** The endpoint and credentials with which a test connects. */
 export type Access = Pick<Outputs, 'amqp_endpoint' | 'administrator_name' | 'administrator_password'>;
 
 /**
- * Connects through the virtual IP, or to the first that answers of several addresses. Errors show in what
- * fails, so the event itself is of no interest. Whoever opens it closes it.
+ * Connects through the virtual IP, or to the first of several addresses that answers. Error events are
+ * ignored, because errors show up as failed operations. The caller must close the connection.
  */
 export function open(outputs: Access, connectMilliseconds = 500): Connection {
   const connection = new Connection({
@@ -25,15 +25,15 @@ export function open(outputs: Access, connectMilliseconds = 500): Connection {
   return connection;
 }
 
-/** Varies a client. */
+/** Options of a client. */
 export interface ClientOptions {
-  /** Hears of each connection that is made. */
+  /** Called each time a connection is established. */
   readonly connected?: () => unknown;
   /** The consumer begins once this is fulfilled. @default at once */
   readonly consumeAfter?: Promise<unknown>;
 }
 
-/** Publishes with confirms and consumes, each on a connection of its own. */
+/** Publishes with confirms and consumes, on two separate connections. */
 export function rabbitMqClient(
   access: Access,
   queue: string,
@@ -54,7 +54,7 @@ export function rabbitMqClient(
     return Promise.resolve({
       send: (messageId) => publisher.send({ routingKey: queue, durable: true, messageId }, messageId),
       close: async () => {
-        // An orderly end leaves no message unacknowledged in the queue.
+        // A clean shutdown leaves no message unacknowledged in the queue.
         const orderly = Promise.all([consumer?.close(), publisher.close()]).then(() =>
           Promise.all([publishing.close(), consuming.close()]),
         );

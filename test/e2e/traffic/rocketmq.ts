@@ -5,7 +5,7 @@ import { consume, consumerOptionsOf, Login, optionsOf } from '../../../examples/
 import { DEAD_LETTER_READERS, WAITING } from '../apps/rocketmq-waiting';
 import { NodeClient } from './node-client';
 
-/** Where a test connects, and as whom. */
+/** The endpoints and credentials with which a test connects. */
 export interface RocketMqAccess {
   readonly grpc_endpoint: string;
   readonly remoting_endpoint: string;
@@ -16,9 +16,9 @@ export interface RocketMqAccess {
 const silence = (): undefined => undefined;
 /** The client logs every attempt. A test reports only the outcome. */
 export const SILENT = { info: silence, warn: silence, error: silence, debug: silence };
-/** A consumer asks one queue at a time, and waits there for seconds when that is empty. */
+/** Many parallel receivers, because each polls one queue at a time and waits for seconds if it is empty. */
 const RECEIVERS = 16;
-/** Ways in which a message waits inside a broker. Messages take them in turn, by their number. */
+/** The ways in which a message can wait inside a broker. Messages cycle through them by sequence number. */
 const KINDS = ['delayed', 'unacknowledged', 'retried', 'committed', 'left open', 'dead letter'] as const;
 /** The shortest invisible time that a proxy accepts. */
 const WAIT_MILLISECONDS = 10_000;
@@ -28,7 +28,7 @@ export function loginOf({ grpc_endpoint, app_name, app_password }: RocketMqAcces
   return { endpoint: grpc_endpoint, user: app_name, password: app_password };
 }
 
-/** Connects a producer of `orders`, and ends it. Rejects when a proxy rejects it. */
+/** Starts a producer for `orders` and shuts it down again. Rejects if a proxy rejects the login. */
 export async function logIn(login: Login): Promise<void> {
   const producer = new Producer({ ...optionsOf(login, 'orders'), logger: SILENT, maxAttempts: 1 });
   await producer.startup();
@@ -36,8 +36,8 @@ export async function logIn(login: Login): Promise<void> {
 }
 
 /**
- * Publishes and consumes through the proxies. The topic has a consumer group of its name.
- * @param consumeAfter the consumer begins once this is fulfilled
+ * Publishes and consumes through the proxies. The topic must have a consumer group of the same name.
+ * @param consumeAfter the consumer starts once this is fulfilled
  */
 export function rocketMqClient(
   login: Login,

@@ -6,8 +6,8 @@ import { paced } from './pace';
 
 const TIMEOUT_SECONDS = 120;
 /**
- * From 4.3 on a quorum queue keeps what a consumer had that is cut off for a minute before others get it; see
- * "consumer_disconnected_timeout" in its documentation.
+ * Since RabbitMQ 4.3, a quorum queue waits a minute before it redelivers the messages of a consumer that was
+ * cut off; see "consumer_disconnected_timeout" in its documentation.
  */
 const DELIVERY_SECONDS = 90;
 /** A retry that takes longer than this does not count as successful. */
@@ -18,11 +18,14 @@ export interface ITrafficClient {
   readonly publishers: number;
   /** Describes the last error, for a failure message. */
   readonly log: string;
-  /** Connects and begins. Rejects when the servers reject the connection. */
+  /** Connects and starts sending. Rejects if the servers reject the connection. */
   start(run: string, observer: Observer): Promise<void>;
-  /** Sends nothing new. */
+  /** Stops sending new messages. */
   finish(): void;
-  /** Delivers all that the servers hold, and returns true. A client that consumes all along returns false. */
+  /**
+   * Reads back everything that the servers hold, and returns true. A client that consumes continuously
+   * returns false.
+   */
   readBack(): Promise<boolean>;
   close(): Promise<void>;
 }
@@ -32,17 +35,17 @@ export interface TrafficReport {
   readonly acknowledged: number;
   /** Acknowledged, and never delivered. */
   readonly lost: readonly string[];
-  /** Further deliveries of messages. */
+  /** Number of duplicate deliveries. */
   readonly duplicates: number;
   /** Messages that needed more than one try. */
   readonly retried: number;
-  /** Messages that one retry within 5 s did not bring through. */
+  /** Messages that did not succeed with a single retry within 5 s. */
   readonly uncured: readonly string[];
-  /** From the first try of a message to its acknowledgement. */
+  /** Longest time from the first attempt to send a message to its acknowledgement. */
   readonly longestWaitSeconds: number;
 }
 
-/** Holds the history of a message. Times are milliseconds since 1970. */
+/** The history of a message. Times are milliseconds since 1970. */
 interface Entry {
   readonly key: string;
   readonly publisher: number;
@@ -51,7 +54,9 @@ interface Entry {
   deliveries: number;
 }
 
-/** Records the messages that flow while a test changes servers. They flow from construction until `stop`. */
+/**
+ * Records the messages that flow while a test changes servers. Traffic runs from construction until `stop`.
+ */
 export class Traffic {
   /** Resolves once each publisher has an acknowledgement. @throws Error with the client's log */
   public static async start(client: ITrafficClient): Promise<Traffic> {
@@ -65,7 +70,7 @@ export class Traffic {
 
   private readonly run = randomUUID().slice(0, 8);
   private readonly entries = new Map<string, Entry>();
-  /** Acknowledged messages, in that order. */
+  /** Acknowledged messages, in the order of their acknowledgements. */
   private readonly acknowledged: Entry[] = [];
   private readonly started: Promise<void>;
 
@@ -89,7 +94,7 @@ export class Traffic {
     return this.acknowledged.length;
   }
 
-  /** Lists the messages that are acknowledged so far, as `lost` names them. */
+  /** Lists the messages acknowledged so far, by the same keys that `lost` uses. */
   public get keys(): readonly string[] {
     return this.acknowledged.map(({ key }) => key);
   }
@@ -99,7 +104,7 @@ export class Traffic {
     return this.acknowledged.filter(({ acknowledgedAt: at = 0 }) => at > from && at < to).length;
   }
 
-  /** Waits for so many more acknowledgements, and for one to each publisher. */
+  /** Waits for `messages` more acknowledgements, including at least one for each publisher. */
   public async goesOn(messages = paced(20)): Promise<void> {
     const before = this.count;
     await this.started;
@@ -117,16 +122,17 @@ export class Traffic {
     );
   }
 
-  /** Waits until the servers acknowledge again, receives what is left, and ends the client. */
+  /** Waits until the servers acknowledge again, receives the remaining messages, and closes the client. */
   public async stop(): Promise<TrafficReport> {
     try {
-      // One acknowledgement may have been under way.
+      // Wait for two, because one acknowledgement may already have been in flight.
       await this.goesOn(2);
       this.client.finish();
       await this.until('the last acknowledgements', TIMEOUT_SECONDS, () => this.count === this.entries.size);
-      // A client in another process may send one more, which the reading can miss.
+      // Fix the count now: a client in another process may send one more message, which the read-back can
+      // miss.
       const { count } = this;
-      // What does not come shows in the report.
+      // A timeout is no error here: undelivered messages are reported as lost.
       if (!(await this.client.readBack())) await this.delivers(count).catch(() => undefined);
       return reportOf(this.acknowledged.slice(0, count));
     } finally {

@@ -7,7 +7,7 @@ import { NodeClient } from './node-client';
 
 const WAIT_MILLISECONDS = 1000;
 
-/** Adds numbers to a set, as a client that knows one address and has no time limit. */
+/** Adds message ids to a set, as a client that knows only one address and has no timeout. */
 export function valkeyClient(login: Login, confirmation: Confirmation = 'primary'): NodeClient {
   const key = `orders:${randomUUID()}`;
   const { host, port, ca, ...user } = login;
@@ -21,7 +21,8 @@ export function valkeyClient(login: Login, confirmation: Confirmation = 'primary
     return {
       send: async (id) => {
         if (confirmation === 'primary') return client.sAdd(key, id);
-        // `WAIT` covers only the writes of its connection. The removal makes a repetition a write too.
+        // `WAIT` covers only the writes of its connection. Removing the id first makes a retry a real write
+        // too.
         const pipeline = client.multi().sRem(key, id).sAdd(key, id).wait(1, WAIT_MILLISECONDS);
         const [, , replicas] = await pipeline.execAsPipelineTyped();
         return replicas > 0 || Promise.reject(new Error('no replica has it'));

@@ -25,7 +25,9 @@ export function zooKeeperClient(
   });
 }
 
-/** Logs in, and creates, reads and deletes a node. An error is the client's, e.g. `AuthFailedException: …`. */
+/**
+ * Logs in, and creates, reads and deletes a node. An error is the client's, e.g. `AuthFailedException: …`.
+ */
 export async function roundTrip(login: ZooKeeperLogin): Promise<{ readonly error?: string }> {
   const clients = new ClientProcess(login);
   const { error } = await clients.job('exchange', login.servers);

@@ -12,34 +12,43 @@ import {
 } from '../checker/clients';
 import { formatId, parseId } from '../checker/message-id';
 
-/** The publishers of this group ask the sentinels for the primary. The endpoints of their site are the sentinels. */
+/**
+ * The publishers of this group ask the sentinels for the primary. The endpoints of their site are the
+ * sentinels.
+ */
 export const SENTINEL_CLIENTS = 'sentinel clients';
 export const WRITES_PER_SECOND = 50;
 
-/** After this time a client takes its server for gone. */
+/** After this time a client considers its server dead. */
 const ANSWER_MILLISECONDS = 1000;
-/** A client with sentinels follows a fail-over by itself. It is replaced only after this time without a confirm. */
+/**
+ * A Sentinel client follows a failover by itself, so it is replaced only after this long without a confirm.
+ */
 const TIMEOUT_MILLISECONDS = 5000;
 const WAIT_MILLISECONDS = 700;
 const RETRY_MILLISECONDS = 100;
 
-/** `createClient` would build the class of all commands again for most connections. */
+/** Builds the client class once. `createClient` would rebuild it, with all commands, for most connections. */
 const newClient = RedisClient.factory();
 
-/** When a write counts as confirmed: when the primary answers, or when `WAIT` says that a replica has it too. */
+/**
+ * When a write counts as confirmed: when the primary answers, or when `WAIT` says that a replica has it too.
+ */
 export type Confirmation = 'primary' | 'replica';
 
 /** A client of the library, with or without sentinels. */
 interface Connection {
   readonly connect: () => Promise<unknown>;
-  /** Sends commands in one pipeline. The library repeats a pipeline only as a whole. */
+  /** Sends commands in one pipeline. The library retries a pipeline only as a whole. */
   readonly send: (commands: readonly string[][]) => Promise<readonly unknown[]>;
   readonly destroy: () => unknown;
   /** Returns `host:port` of the sentinel that the client listens to now. */
   readonly sentinel?: () => string | undefined;
 }
 
-/** Clients of a run of the checker. A message is an entry of a list, and a consumer reads the whole list once. */
+/**
+ * The checker's Valkey clients. A message is an entry in a list, and a consumer reads the whole list once.
+ */
 export class ValkeyClients implements IClientMaker {
   public constructor(
     private readonly primaryName: string,
@@ -74,9 +83,10 @@ export class ValkeyClients implements IClientMaker {
       publish: async () => {
         for (let first = 0; !state.stopped;) {
           const connection = knowsSentinels ? viaSentinels(site, this.primaryName, first) : direct(site);
-          // Leaves the failure to the confirm that does not come.
+          // Errors are ignored here: a failure shows up as a missing confirm.
           await write(connection).catch(() => undefined);
-          // The library may have gone on to another sentinel than the first.
+          // Try the next sentinel after the last one used, which may not be the one that the library started
+          // with.
           const last = site.endpoints.indexOf(connection.sentinel?.() ?? '');
           first = ((last < 0 ? first : last) + 1) % site.endpoints.length;
           drop(connection);
@@ -117,7 +127,7 @@ export class ValkeyClients implements IClientMaker {
   }
 }
 
-/** Sends one command to the first endpoint of a site, on a connection of its own. */
+/** Sends one command to the first endpoint of a site, on a new connection. */
 export async function ask(site: Site, ...command: string[]): Promise<unknown> {
   const connection = direct(site);
   try {
@@ -145,7 +155,10 @@ function direct({ endpoints: [endpoint = ''], username, password }: Site): Conne
   };
 }
 
-/** Begins with the sentinel at `first`. One that is cut off with the old primary still names that. */
+/**
+ * Starts with the sentinel at `first`. The choice matters, because a sentinel that is cut off together with
+ * the old primary still reports that primary.
+ */
 function viaSentinels({ endpoints, username, password }: Site, name: string, first: number): Connection {
   const options = { username, password, socket: { connectTimeout: ANSWER_MILLISECONDS } };
   const client = createSentinel({
@@ -169,7 +182,10 @@ function viaSentinels({ endpoints, username, password }: Site, name: string, fir
   };
 }
 
-/** Waits for nothing, since the server may be frozen. A connection that has ended already rejects this. */
+/**
+ * Destroys a connection without waiting, because the server may be frozen. Ignores the error of a connection
+ * that is already closed.
+ */
 function drop(connection: Connection): void {
   Promise.resolve()
     .then(connection.destroy)

@@ -13,17 +13,20 @@ interface Outputs {
   readonly [password: `${string}_password`]: string;
 }
 
-/** Where and as whom a client logs in. */
+/** The address and credentials of a client. */
 export interface Login {
   readonly host: string;
   readonly port: number;
   readonly username?: string;
   readonly password?: string;
-  /** PEM that verifies the server. @default no TLS */
+  /** PEM of the CA that verifies the server. @default no TLS */
   readonly ca?: string;
 }
 
-/** Sends one command on a new connection. @throws Error with the server's error, and after 5 s */
+/**
+ * Sends one command on a new connection.
+ * @throws Error if the server returns an error, or does not answer within 5 s
+ */
 export async function ask({ host, port, ca, ...user }: Login, ...command: string[]): Promise<unknown> {
   const limit = stretched(5000);
   const socket = {
@@ -65,7 +68,10 @@ export class Replication extends Deployment<ValkeyAppSettings> {
     return output;
   }
 
-  /** Deploys with `settings` changed, and returns why that fails. @throws Error when the deploy succeeds */
+  /**
+   * Deploys with `settings` changed, expects a failure, and returns the output.
+   * @throws Error if the deploy succeeds
+   */
   public async refused(settings: Partial<ValkeyAppSettings>): Promise<string> {
     this.change(settings);
     const { code, output } = await this.apply();
@@ -73,7 +79,10 @@ export class Replication extends Deployment<ValkeyAppSettings> {
     return output.replace(/\s+/g, ' ');
   }
 
-  /** Describes a connection through the pair, or at the server of `host`. */
+  /**
+   * Returns the address and credentials for a connection through the HAProxy pair, or to the server of
+   * `host`.
+   */
   public async login(username: string, host?: number): Promise<Login> {
     const outputs = await this.outputs<Outputs>();
     const address = host === undefined ? outputs.floating_address : outputs.addresses.split(',')[host - 1];
@@ -84,12 +93,12 @@ export class Replication extends Deployment<ValkeyAppSettings> {
     return (await this.outputs<Outputs>()).addresses.split(',').map((_, index) => index + 1);
   }
 
-  /** Names the containers of `hosts`, by default both of each. */
+  /** Returns the container names of `hosts`, by default of both the server and the sentinel. */
   public containers(hosts: readonly number[], roles: readonly string[] = ['server', 'sentinel']): string[] {
     return hosts.flatMap((host) => roles.map((role) => `${this.name}-${host}-${role}`));
   }
 
-  /** Asks the script of a container. Returns its answer, or its reason. */
+  /** Runs `valkey-node` in a container. Returns its output or error message. */
   public async tell(host: number, role: string, ...words: readonly string[]): Promise<string> {
     const command = ['/opt/brokers/bin/valkey-node', ...words];
     return (await run('docker', ['exec', ...this.containers([host], [role]), ...command])).output.trim();
@@ -104,7 +113,7 @@ export class Replication extends Deployment<ValkeyAppSettings> {
     });
   }
 
-  /** Lists the hosts whose servers call themselves the primary. */
+  /** Lists the hosts whose servers report that they are the primary. */
   public async primaries(): Promise<number[]> {
     const found = await Promise.all(
       (await this.hosts()).map(async (host) => {

@@ -1,10 +1,10 @@
 import { defined } from '../../../lib/core/model/options';
 import { JavaProcess } from '../support/java-process';
 
-/** Image of the clients, which set-up builds for tests. */
+/** The client image, which the setup builds for tests. */
 const CLIENT_IMAGE = 'cdktf-brokers-test/zookeeper-client:3.9';
 
-/** Who connects to an ensemble, and from where. */
+/** The credentials of a client, and how it reaches the ensemble. */
 export interface ZooKeeperLogin {
   /** The connect string. */
   readonly servers: string;

@@ -8,10 +8,10 @@ import type { EnsembleSettings } from '../apps/ensemble';
 
 const IMAGE = engineImages().zookeeper;
 const NODE = '/opt/brokers/bin/zookeeper-node';
-/** Keeps a busy machine from causing elections. The checker runs the defaults. */
+/** A longer timeout, so that a busy machine does not cause elections. The checker uses the defaults. */
 export const PATIENT = { syncLimit: 20 };
 
-/** Builds the image of ZooKeeper as `name`, with a Java that compiles less. */
+/** Builds the ZooKeeper image as `name`, with JVM options that reduce JIT compilation. */
 export function buildFrugalImage(name: string): Promise<void> {
   return anotherBuild(IMAGE, name, `ENV JAVA_TOOL_OPTIONS="${FRUGAL_JAVA_OPTIONS}"`);
 }
@@ -38,7 +38,10 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
     return output;
   }
 
-  /** Deploys with `settings` changed, and returns why that fails. @throws Error when the deploy succeeds */
+  /**
+   * Deploys with `settings` changed, expects a failure, and returns the output.
+   * @throws Error if the deploy succeeds
+   */
   public async refused(settings: Partial<EnsembleSettings>): Promise<string> {
     this.change(settings);
     const { code, output } = await this.apply();
@@ -51,7 +54,7 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
     return { servers: outputs['connect_string'] ?? '', user, password: outputs[`${user}_password`] ?? '' };
   }
 
-  /** Runs `zookeeper-node` on a member. Returns its answer, or its reason. */
+  /** Runs `zookeeper-node` on a member. Returns its output or error message. */
   public async ask(id: number, ...words: readonly string[]): Promise<string> {
     return (await run('docker', ['exec', ...this.names(id), NODE, ...words])).output.trim();
   }

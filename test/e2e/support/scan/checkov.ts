@@ -5,7 +5,7 @@ import { load } from '../../../../scripts/load';
 import { run } from '../../../../scripts/command';
 import { POLICIES } from './policies';
 
-/** What the scanner says of one resource by one rule. */
+/** The scanner's result for one resource and one rule. */
 export interface ScanResult {
   /** Name of the stack. */
   readonly stack: string;
@@ -31,9 +31,9 @@ interface Report {
 }
 
 /**
- * Scans synthesised stacks with checkov, by its own rules and those of this project. Nothing is fetched.
- * @param stacks JSON texts by name
- * @throws Error when checkov cannot read one, or fails
+ * Scans synthesised stacks with checkov, using its built-in rules and this project's. It downloads nothing.
+ * @param stacks the JSON of each stack, by name
+ * @throws Error if checkov fails or cannot read a stack
  */
 export async function scan(stacks: Readonly<Record<string, string>>): Promise<ScanResult[]> {
   const { provideCheckov } = await load<{ provideCheckov: () => Promise<string> }>('python-tools');
@@ -60,7 +60,7 @@ export async function scan(stacks: Readonly<Record<string, string>>): Promise<Sc
       ],
       { env: { ...process.env, LOG_LEVEL: 'WARNING' } },
     );
-    // 1: there are findings.
+    // Exit code 1 only means that there are findings.
     if (code > 1) throw new Error(`checkov failed:\n${output}`);
     return resultsOf(stdout, stacks);
   } finally {
@@ -73,7 +73,9 @@ function write(directory: string, files: Readonly<Record<string, string>>): void
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
 }
 
-/** One report a framework that found a file for itself; a single one stands alone. */
+/**
+ * checkov prints one report for each framework that found a file: an array, or a bare object if there is one.
+ */
 function resultsOf(stdout: string, stacks: Readonly<Record<string, string>>): ScanResult[] {
   const lines = new Map(Object.entries(stacks).map(([name, text]) => [name, text.split('\n')]));
   const resultOf = (check: Check, passed: boolean): ScanResult => {

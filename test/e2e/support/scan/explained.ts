@@ -1,6 +1,6 @@
 import { ScanResult } from './checkov';
 
-/** A finding of the scanner that stays, and why. */
+/** A scanner finding that is accepted, with the reason. */
 export interface ExplainedFinding {
   /** The id of the rule. */
   readonly rule: string;

@@ -4,11 +4,11 @@ export interface Policy {
   readonly name: string;
   readonly category: string;
   readonly definition: object;
-  /** A resource that breaks this rule, so that a test can see that it is one. */
+  /** A resource that violates this rule, so that a test can check that the rule works. */
   readonly violation: { readonly type: string; readonly arguments: object };
 }
 
-/** An argument that each resource of a type must have, with that value. */
+/** A rule that each resource of a type has an argument with a certain value. */
 function argument(
   id: string,
   name: string,
@@ -27,7 +27,7 @@ function argument(
   };
 }
 
-/** An argument that each resource of a type must have. */
+/** A rule that each resource of a type sets an argument. */
 function present(id: string, name: string, type: string, attribute: string, category: string): Policy {
   return {
     id,
@@ -38,7 +38,7 @@ function present(id: string, name: string, type: string, attribute: string, cate
   };
 }
 
-/** A resource of another type that must refer to each resource of a type, or be referred to by it. */
+/** A rule that each resource of `type` refers to, or is referred to by, a resource of the type `to`. */
 function connected(id: string, name: string, type: string, to: string, category: string): Policy {
   return {
     id,
@@ -60,8 +60,8 @@ function connected(id: string, name: string, type: string, to: string, category:
 }
 
 /**
- * What checkov asks of the clouds that it knows well, for the resources that stacks here are made of: of these its own
- * rules know only `alicloud_security_group_rule`, and only the ports 22 and 3389.
+ * The rules that checkov has for better supported clouds, adapted to the resources of these stacks. Of those
+ * resources, its built-in rules cover only `alicloud_security_group_rule`, and only ports 22 and 3389.
  */
 export const POLICIES: readonly Policy[] = [
   argument(
