@@ -1,6 +1,7 @@
 /**
- * What `action` is refused with, to be held against what it must not say: `not.toThrow('text')` is content with no refusal.
- * @throws Error when it is not refused
+ * Returns the error that `action` throws, for checking what the message must not contain.
+ * `not.toThrow('text')` is not enough for that, because it also passes when nothing is thrown.
+ * @throws Error when `action` does not throw
  */
 export function errorOf(action: () => unknown): string {
   try {

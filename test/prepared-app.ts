@@ -1,6 +1,6 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 
-/** The stacks of an app by their ids, with references from one to another as `App.synth` makes them. */
+/** Returns the stacks of an app by id, with cross-stack references resolved as in `App.synth`. */
 export function preparedApp(app: App): Readonly<Record<string, string>> {
   const stacks = app.node.findAll().filter((construct) => TerraformStack.isStack(construct));
   for (const stack of stacks) stack.prepareStack();

@@ -1,4 +1,4 @@
-// Gives property tests the same values in every run. BROKERS_TEST_SEED chooses others.
+// Gives property tests the same values in every run. Set BROKERS_TEST_SEED to get other values.
 import fc from 'fast-check';
 
 const text = process.env['BROKERS_TEST_SEED'] ?? '1';

@@ -1,12 +1,15 @@
 /** A test file of a run, with times in seconds. */
 export interface FileProgress {
   readonly expected: number;
-  /** Undefined before it begins. */
+  /** Undefined until the file has started. */
   readonly spent: number | undefined;
   readonly ended: boolean;
 }
 
-/** Estimates how long a run still takes. Machines differ, so files that have ended or are overdue set the pace. */
+/**
+ * Estimates the remaining time of a run. Machines differ in speed, so the estimate is scaled by the files
+ * that have finished or are overdue.
+ */
 export function secondsLeft(files: readonly FileProgress[]): number {
   const pace = Math.max(
     paceOf(files.filter(({ ended }) => ended)),

@@ -22,9 +22,11 @@ import { announce, connect, drain, publish } from '../../test/e2e/support/traffi
 
 const PREFIX = 'e2e-lf';
 const NAMES = ['north', 'south', 'west'] as const;
-/** Each site fetches an exchange and a queue from two others, and the exchange of the ring from one. */
+/** Each site federates an exchange and a queue from two other sites, and the ring's exchange from one. */
 const LINKS_OF_A_SITE = 2 + 2 + 1;
-/** Of clients at a site where nothing is wrong: measured was 0.5, and 1.7 on cores that were busy. */
+/**
+ * The longest wait allowed for clients at a site without a fault. Measured: 0.5 s, and 1.7 s with busy CPUs.
+ */
 const LOCAL_WAIT_SECONDS = 5;
 const deployment = new Deployment<SitesSettings>(
   { prefix: PREFIX, subnet: '172.30.51.0/24', kind: 'federation' },
@@ -41,7 +43,7 @@ async function linksRun(count = LINKS_OF_A_SITE): Promise<true> {
   return true;
 }
 
-/** How often each id is in a queue of each site, once `count` different ones have come. */
+/** Counts how often each id is in the queue of each site, once `count` distinct ids have arrived. */
 function drainAll(
   connections: readonly Connection[],
   queue: string,
@@ -91,7 +93,7 @@ describe('three sites that are all active', () => {
     const moved = drain(to, 'jobs', 300, 90);
     let healed = 0;
     await whileCut(south, [north, west], async () => {
-      // Confirms of a site, and deliveries within it, need no other site.
+      // Publisher confirms and deliveries within a site do not depend on any other site.
       await Promise.all(
         connections.map((connection, site) => announce(connection, 'events', site * 500, 500)),
       );
@@ -104,10 +106,10 @@ describe('three sites that are all active', () => {
       await Promise.all(ids.map((id) => publisher.send({ routingKey: 'jobs', durable: true }, { id })));
       confirmed.push(...ids);
       await publisher.close();
-      // A link that waits for an answer of its upstream is one that RabbitMQ does not start again by itself.
+      // RabbitMQ does not automatically restart a link that is waiting for a response from its upstream.
       await to.queueDeclare({ queue: 'late', exclusive: true });
       await to.queueBind({ queue: 'late', exchange: 'events', routingKey: 'late' });
-      // Every link of the south has noticed, not only those that had something to send.
+      // Wait until every link of the south site has noticed, not only those that had something to send.
       await eventually('no link of the south runs', 60, async () =>
         (await south.federationLinksRunning()) === 0 ? true : undefined,
       );
@@ -216,7 +218,10 @@ describe('a federated exchange under the checker', () => {
 const publishersAt = (site: string): string => `publishers ${site}`;
 const consumersAt = (site: string): string => `consumers ${site}`;
 
-/** What clients of sites at which nothing is wrong may wait, whatever happens to the others. */
+/**
+ * Returns the wait limits for clients of sites without a fault. They apply whatever happens to the other
+ * sites.
+ */
 function localWaits(...untouched: readonly RunningSite[]): Readonly<Record<string, Bound>> {
   const groups = untouched.flatMap(({ name }) => [publishersAt(name), consumersAt(name)]);
   return Object.fromEntries(groups.map((group) => [group, { atMost: LOCAL_WAIT_SECONDS }]));

@@ -38,7 +38,7 @@ beforeAll(async () => {
 
 afterAll(() => takeAway(deployment));
 
-/** Does what the TCP health check of a front end does. */
+/** Opens a TCP connection, as the health check of a front end does. */
 function accepts(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: 1000 });
@@ -73,7 +73,7 @@ describe('Kafka under the checker', () => {
       });
       const { leader, activeController, brokers, controllers, clients } = kafka;
       const outcome = await check({
-        // More messages would keep two cores busy, and the waits would measure those.
+        // A higher message rate would saturate two CPU cores, and the waits would then measure the CPU load.
         ...kafka.workload(15),
         architecture: 'kafka',
         faults: [

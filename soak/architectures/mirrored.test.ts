@@ -19,12 +19,15 @@ import { connect, drain, publish } from '../../test/e2e/support/traffic';
 const PREFIX = 'e2e-m';
 const BROKERS = brokersOf(PREFIX);
 const [HOME = '', ...OTHERS] = BROKERS;
-/** The queue of the checker. */
+/** The queue that the checker uses. */
 const CHECKED = 'checked';
 const PUBLISHERS = 4;
-/** All of those, if chance has it so, and the one that knows no other host. */
+/** The most publishers on one host: all of `PUBLISHERS` by chance, plus the one that connects only to it. */
 const PUBLISHERS_OF_A_HOST = PUBLISHERS + 1;
-/** Messages of one publisher that a cut may cost: all that wait for a confirm, and those of two seconds until a busy node pauses. */
+/**
+ * The most messages that one publisher may lose in a network partition: all that are waiting for a confirm,
+ * plus those of the two seconds that a busy node takes to pause.
+ */
 const MESSAGES_OF_A_CUT = WINDOW + 2 * 50;
 const MESSAGES = 10_000;
 const BACKLOG = 1000;
@@ -45,7 +48,7 @@ interface MirroredQueue extends QueueDescription {
   readonly synchronised_slave_nodes?: readonly string[];
 }
 
-/** The queue, once all nodes run and `ready` says so of it. */
+/** Returns the queue, provided that all nodes are running and `ready` returns true for it. */
 async function settled(
   name: string,
   ready: (queue: MirroredQueue) => boolean = inSync,
@@ -55,7 +58,10 @@ async function settled(
   return ready(queue) ? queue : undefined;
 }
 
-/** Answers when all nodes run and the queue of the checker has a mirror in step; rejects with what is missing. */
+/**
+ * Resolves when all nodes are running and the checker's queue has a synchronised mirror. Otherwise rejects
+ * with an error that names what is missing.
+ */
 async function checkedIsWhole(): Promise<true> {
   if ((await settled(CHECKED)) !== undefined) return true;
   throw new Error((await cluster.unseen()) ?? `${CHECKED} has no mirror in step`);
@@ -131,7 +137,7 @@ describe('a mirrored queue', () => {
   it('loses unsynchronised messages when such mirrors may be promoted, and otherwise waits for its node', async () => {
     const direct = connect({ ...outputs, amqp_endpoint: await endpointOf(HOME) });
     for (const name of ['careless', 'careful']) {
-      // A policy wins by its priority: the queues have no mirror while they fill.
+      // This policy has a higher priority, so the queues have no mirror while they are filled.
       await setPolicy(name, { 'max-length': 1_000_000 });
       await direct.queueDeclare({ queue: name, durable: true, arguments: { 'x-queue-type': 'classic' } });
       await publish(direct, name, BACKLOG);
@@ -187,12 +193,13 @@ describe('mirrored queues under the checker', () => {
           killAll(BROKERS),
         ],
         whole: checkedIsWhole,
-        // Mnesia may keep a node that was cut off out of the cluster for good: a person restarts it.
+        // Mnesia may never let a node rejoin after a network partition. An operator then has to restart it.
         repair: async () => {
           if (cut !== '') await must('docker', 'restart', '--time', '60', cut);
         },
         healSeconds: 45,
-        // A leader that is cut off confirms what it could not copy when it takes its mirrors for dead, and then pauses.
+        // An isolated leader treats its mirrors as dead, confirms messages that it could not replicate, and
+        // only then pauses.
         promises: ({ faults }) => {
           const cuts = faults.filter(({ isolated }) => isolated.length > 0).length;
           return {

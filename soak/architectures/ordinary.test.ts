@@ -16,13 +16,13 @@ import { drain, open, publish } from '../../test/e2e/support/traffic';
 const PREFIX = 'e2e-o';
 const BROKERS = brokersOf(PREFIX);
 const QUEUE = 'orders';
-/** The queue of the checker. */
+/** The queue that the checker uses. */
 const CHECKED = 'checked';
 const BACKLOG = 1000;
 const UNANSWERED_MILLISECONDS = 3000;
-/** A node tries for up to 7 s to reach the one that is gone before it rejects a message for it. */
+/** A node tries to reach the missing node for up to 7 s before it rejects a message addressed to it. */
 const REFUSED_MILLISECONDS = 30_000;
-/** As the architecture declares it. */
+/** The same queue declaration as in the architecture. */
 const DECLARATION = {
   queue: QUEUE,
   durable: true,
@@ -54,7 +54,7 @@ describe('an ordinary cluster whose queue lost its home node', () => {
   let published: readonly number[];
   const connections: Connection[] = [];
 
-  /** A connection to the nodes that are left. */
+  /** Opens a connection to the remaining nodes. */
   async function elsewhere(): Promise<Connection> {
     const others = await Promise.all(BROKERS.filter((host) => host !== home).map(endpointOf));
     const connection = open({ ...outputs, amqp_endpoint: others.join(',') });
@@ -73,7 +73,7 @@ describe('an ordinary cluster whose queue lost its home node', () => {
   });
 
   afterAll(() => {
-    // Those that wait for an answer could not be closed in an orderly way.
+    // Connections that are still waiting for a response cannot be closed gracefully.
     for (const connection of connections) connection.unsafeDestroy();
   });
 
@@ -142,7 +142,7 @@ describe('an ordinary cluster under the checker', () => {
           killAll(BROKERS),
         ],
         whole: async () => ((await cluster.allRun()) ? true : undefined),
-        // Nobody takes the queue over: publishers wait for a boot of its home.
+        // The queue does not fail over, so publishers wait until its home node has restarted.
         promises: {
           lost: { atMost: 0 },
           unhealed: { atMost: 0 },

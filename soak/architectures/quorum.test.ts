@@ -125,7 +125,10 @@ describe('a broker that is cut off from its peers', () => {
 });
 
 describe('messages that wait inside the brokers', () => {
-  /** Lets messages expire into a second queue, whose consumers hold each for a while, and kills brokers meanwhile. */
+  /**
+   * Lets messages expire into a second queue, whose consumers hold each message for a while. Kills brokers in
+   * the meantime.
+   */
   async function expiringUnderFaults(strategy: 'at-least-once' | 'at-most-once'): Promise<Findings> {
     const [waiting, due] = [`waiting-${strategy}`, `due-${strategy}`];
     const connection = connect(outputs);
@@ -155,7 +158,7 @@ describe('messages that wait inside the brokers', () => {
       ],
       whole: async () =>
         (await cluster.isWhole(waiting)) && (await cluster.isWhole(due)) ? true : undefined,
-      // A queue sends an unconfirmed dead letter again after three minutes, and holds back the later ones.
+      // A queue resends an unconfirmed dead letter after three minutes, and holds back later ones until then.
       healSeconds: 240,
       quietSeconds: strategy === 'at-least-once' ? 200 : 10,
       seconds: 0,

@@ -18,7 +18,7 @@ const [DISC, RAM, OTHER_DISC] = [1, 2, 3].map((number) => `${PREFIX}-rabbitmq-${
   string,
 ];
 const MESSAGES = 500;
-/** An entry point that did not wait for another node would have started the broker long before. */
+/** An entry point that did not wait for another node would have started the broker well within this time. */
 const ALONE_MILLISECONDS = 2000;
 
 const deployment = new Deployment({
@@ -41,7 +41,7 @@ async function runs(host: string, program: string): Promise<boolean> {
   return (await run('docker', ['exec', host, 'pgrep', '-x', program])).code === 0;
 }
 
-/** Whether each node sees three that run. */
+/** Whether each node sees three running nodes. */
 async function isWhole(): Promise<true | undefined> {
   for (const url of outputs.management_urls) {
     const nodes = await nodesAt(url);
@@ -56,7 +56,7 @@ async function whole(): Promise<void> {
 
 beforeAll(async () => {
   await provideImages();
-  // By the command that prints warnings.
+  // Use the deploy command that prints warnings.
   const { code, output } = await deployment.deploy();
   expect(code, output).toBe(0);
   outputs = await deployment.outputs();
@@ -133,7 +133,7 @@ describe('a cluster with a RAM node under the checker', () => {
           killAll(brokers),
         ],
         whole: isWhole,
-        // Mnesia may keep a node that was cut off out of the cluster for good: a person restarts it.
+        // Mnesia may never let a node rejoin after a network partition. An operator then has to restart it.
         repair: () => must('docker', 'restart', '--time', '60', RAM),
         healSeconds: 45,
         promises: ({ faults }) => ({

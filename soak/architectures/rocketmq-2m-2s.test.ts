@@ -16,14 +16,20 @@ import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
 
 const PREFIX = 'e2e-mq2';
-/** Containers that hold the addresses of the hosts. */
+/** The containers that hold the hosts' IP addresses. */
 const HOSTS = [1, 2].map((host) => `${PREFIX}-rocketmq-${host}`);
 const SERVERS = ['name-server', 'broker-a', 'broker-b', 'proxy'];
 /** Containers of the second host, which has the master of `broker-b` and the slave of `broker-a`. */
 const SECOND = SERVERS.map((service) => `${PREFIX}-rocketmq-2-${service}`);
-/** More than four publishers get confirmed in the time that a copy takes. */
+/**
+ * The most messages that a lost disk may cost. Four publishers get fewer confirms than this in the time that
+ * replication takes.
+ */
 const MESSAGES_OF_A_DISK = 20;
-/** Every fault stops the one group of the publishers. So only the seconds between faults are sure to confirm. */
+/**
+ * Every fault stops the only broker group that the publishers use, so confirms are certain only in the
+ * seconds between faults.
+ */
 const LEAST_CONFIRMED = 100;
 /** The most messages that a consumer takes at once. */
 const BATCH = 32;
@@ -32,18 +38,18 @@ const deployment = new Deployment<RocketMqSettings>(
   'rocketmq',
 );
 let access: RocketMqAccess;
-/** Messages of finished cases, which may come once more. */
+/** Messages of completed test cases, which may be redelivered. */
 const finished = new Set<string>();
 
 const broker = (host: 1 | 2, group: string): string => `${PREFIX}-rocketmq-${host}-${group}`;
-/** The publishers of the checker keep to its group. */
+/** The checker's publishers send only to this master's broker group. */
 const master: Target = () => Promise.resolve(broker(1, 'broker-a'));
 const slave: Target = () => Promise.resolve(broker(2, 'broker-a'));
 
 const BROKERS = ([1, 2] as const).flatMap((host) =>
   ['broker-a', 'broker-b'].map((group) => broker(host, group)),
 );
-/** They would take too long for `npm test`. */
+/** These faults would take too long for `npm test`. */
 const MORE_FAULTS = [
   stop('stop master', master),
   pause('pause master', master, [20, 25]),
@@ -81,7 +87,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
       await must('docker', 'stop', '--time=60', dead);
       const options = consumerOptionsOf(loginOf(access), 'orders', 'orders');
       const consumer = new SimpleConsumer({ ...options, logger: SILENT });
-      /** Receives until it has all messages. Acknowledges those that come again. */
+      /** Receives until all messages have arrived. Acknowledges redelivered messages. */
       const take = (): Promise<Set<string>> => {
         const ids = new Set<string>();
         return eventually(`${BATCH} messages come`, 150, async () => {
@@ -153,7 +159,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
     await traffic.goesOn();
-    // The master of its group rejects messages now; that of the other one has its slave.
+    // The master of this broker's group now rejects messages. The other group's master still has its slave.
     await must('docker', 'kill', broker(1, 'broker-b'));
     await eventually('the master without a slave refuses messages', 30, async () => {
       const { remark } = await sendTo(broker(2, 'broker-b'), 'orders');
@@ -167,7 +173,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
   it(
     'loses nothing under the checker, where two brokers confirm',
     async () => {
-      // Changes nothing after the test before, which `npm run check` leaves out.
+      // The previous test has already made this change, unless it was skipped, as in `npm run check`.
       deployment.change({ replication: 'sync' });
       await deployment.mustApply();
       const outcome = await check({
@@ -197,7 +203,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     deployment.change({ groups: 1 });
     const refused = await deployment.apply();
     expect(refused.code).not.toBe(0);
-    // Messages whose acknowledgement was lost in an earlier fault may wait for a retry besides.
+    // Messages whose acknowledgement was lost in an earlier fault may also be waiting for a retry.
     expect(refused.output.replace(/[\s│]+/g, ' ')).toMatch(
       /cannot remove .*: broker-b takes no more messages, and has (?:[^:]*, )?\d+ of topic orders for consumer group orders: consume them/,
     );

@@ -14,7 +14,7 @@ import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
 
 const PREFIX = 'e2e-mq4';
-/** Containers that hold the addresses of the hosts. */
+/** The containers that hold the hosts' IP addresses. */
 const HOSTS = [1, 2, 3].map((host) => `${PREFIX}-rocketmq-${host}`);
 const BROKERS = HOSTS.slice(0, 2).map((host) => `${host}-broker-a`);
 const NAME_SERVERS = HOSTS.map((host) => `${host}-name-server`);
@@ -57,7 +57,7 @@ describe('one group of RocketMQ under the checker', () => {
         promises: {
           lost: { atMost: 0 },
           unhealed: { atMost: 0 },
-          // The controllers miss a broker after 10 s, and clients ask for its successor.
+          // The controllers detect a missing broker after 10 s. Clients then have to look up the new master.
           waits: { 'stop master': { publishers: { atMost: 30 } } },
         },
       });

@@ -24,14 +24,18 @@ import { provideImages } from '../../test/e2e/support/test-images';
 import { announce, connect, drain, publish } from '../../test/e2e/support/traffic';
 
 const PREFIX = 'e2e-l';
-/** Emptied by a dynamic and by a static shovel. */
+/** One queue is emptied by a dynamic shovel, and one by a static shovel. */
 const QUEUES = ['orders', 'invoices'];
-/** Of clients at the near site while something is wrong elsewhere: measured was 0.5, and 1.7 on cores that were busy. */
+/**
+ * The longest wait allowed for clients at the near site during a fault elsewhere. Measured: 0.5 s, and 1.7 s
+ * with busy CPUs.
+ */
 const LOCAL_WAIT_SECONDS = 5;
 /**
- * Until a shovel, and the queue that it empties, go on on another node: measured was 7.4 to 8.1 with 4.3.6. When the node led the
- * metadata as well, the one that takes over waits so long for its first write to them, though a new leader is there after 0.3.
- * The node is away for 15 and more.
+ * The time allowed for a shovel and its source queue to resume on another node. Measured with 4.3.6: 7.4 to
+ * 8.1 s. If the failed node was also the leader of the metadata store, the first metadata write of the node
+ * that takes over blocks for that long, although a new leader is elected after 0.3 s. The failed node stays
+ * down for at least 15 s.
  */
 const TAKEOVER_SECONDS = 12;
 const deployment = new Deployment<SitesSettings>(
@@ -40,7 +44,7 @@ const deployment = new Deployment<SitesSettings>(
     subnet: '172.30.50.0/24',
     kind: 'shovel',
     staticQueues: ['invoices'],
-    // A shovel has somewhere else to go on.
+    // Gives the shovels other nodes to fail over to.
     nodes: { near: 3 },
   },
   'sites',
@@ -54,7 +58,7 @@ async function shovelsRun(count = QUEUES.length): Promise<void> {
   );
 }
 
-/** A shovel that somebody sets up by hand at the near site, with the far administrator's password. */
+/** Creates a shovel manually at the near site, with the password of the far site's administrator. */
 async function byHand(name: string, settings: Record<string, unknown>): Promise<void> {
   const { administrator_name: user, administrator_password: password, amqp_endpoint } = far.access;
   await near.setParameter('shovel', name, {
@@ -63,11 +67,11 @@ async function byHand(name: string, settings: Record<string, unknown>): Promise<
     'reconnect-delay': 1,
     ...settings,
   });
-  // Unless the test has done so.
+  // The test may have removed the shovel already.
   onTestFinished(() => near.clearParameter('shovel', name).catch(() => undefined));
 }
 
-/** The passwords of the links, as they stand on the node. */
+/** Reads the passwords of the links as they are stored on the node. */
 async function linkPasswords(): Promise<string[]> {
   const names = await must('docker', 'exec', near.host, 'ls', '/etc/brokers/secrets');
   const links = names.split('\n').filter((name) => name.includes('shovel'));
@@ -129,13 +133,13 @@ describe('shovels', () => {
           confirmed.set(queue, (await publish(from, queue, 1000)).confirmed);
         }),
       );
-      // Each has noticed that the link is dead, and given back what was under way.
+      // Wait until each shovel has noticed that its link is dead and has requeued its messages in flight.
       await eventually('no shovel runs', 60, async () =>
         (await near.shovelsRunning()) === 0 ? true : undefined,
       );
       const publisher = from.createPublisher({ confirm: true });
       for (let id = 0; id < 100; id++) {
-        // It is rejected as long as the queue that a shovel has at the exchange is about to go.
+        // The message is rejected while the queue that a shovel has bound to the exchange is being deleted.
         await eventually('the exchange takes a message', 30, async () => {
           await publisher.send({ exchange: 'amq.fanout', durable: true }, { id });
           return true;
@@ -159,7 +163,7 @@ describe('shovels', () => {
       expect(lost).toEqual([]);
     };
     await Promise.all(QUEUES.map(arrive));
-    // A message is received before the source hears of its confirm.
+    // A message is received before its confirm reaches the source.
     await eventually('nothing is left at the near site', 30, async () =>
       (await near.messages(...QUEUES)).every((left) => left === 0) ? true : undefined,
     );
@@ -178,7 +182,7 @@ describe('shovels', () => {
     const full = { ...quorum, 'x-max-length': 5, 'x-overflow': 'reject-publish' } as const;
     await to.queueDeclare({ queue: 'full', durable: true, arguments: full });
     const filler = to.createPublisher({ confirm: true, maxAttempts: 1 });
-    // It takes more than its limit before it rejects.
+    // The queue accepts more messages than its limit before it rejects any.
     await eventually('the destination rejects', 30, () =>
       filler.send({ routingKey: 'full', durable: true }, { id: -1 }).then(
         () => undefined,
@@ -189,7 +193,7 @@ describe('shovels', () => {
     await from.queueDeclare({ queue: 'counting', durable: true, arguments: quorum });
     await publish(from, 'counting', 200);
     await byHand('counting', { 'src-queue': 'counting', 'dest-queue': 'full', 'ack-mode': 'on-confirm' });
-    // Far more often than the limit of deliveries, which is 20.
+    // Far more redeliveries than the delivery limit, which is 20.
     await eventually('all came back many times', 60, async () =>
       (await near.redeliveries('counting')) > 200 * 40 ? true : undefined,
     );
@@ -239,7 +243,7 @@ describe('shovels under the checker', () => {
           queue,
         })),
         faults: [
-          // Away for longer than it takes a shovel to go on on another one.
+          // The broker stays down for longer than a shovel takes to resume on another node.
           kill('kill a near broker with a shovel', (draw) => near.hostOfShovel(pick(QUEUES, draw)), [8, 9]),
           kill('kill the far site', farHost),
           diskAlarm(farHost),
@@ -277,7 +281,7 @@ describe('shovels under the checker', () => {
   );
 });
 
-/** What the clients of every queue may wait. */
+/** Returns the same wait limit for the clients of every queue. */
 function atMost(role: 'publishers' | 'consumers', seconds: number): Readonly<Record<string, Bound>> {
   return Object.fromEntries(QUEUES.map((queue) => [`${role} of ${queue}`, { atMost: seconds }]));
 }

@@ -26,7 +26,7 @@ const crash: Fault = {
   aim: () =>
     Promise.resolve({
       target: BROKER,
-      // The broker has no permissions over processes of others, so its own user has to end it.
+      // The broker's container may not signal other users' processes, so the kill runs as the broker's user.
       inject: [
         {
           command: ['docker', 'exec', '--user', 'rabbitmq', BROKER, 'bash', '-c', 'kill -KILL -1 || true'],

@@ -11,10 +11,10 @@ import { CheckedValkey, PAIR_CLIENTS, PUBLISHERS, serverOn, servicesOf } from '.
 import { WRITES_PER_SECOND } from '../../test/e2e/valkey/checked-clients';
 
 const PREFIX = 'e2e-check-val';
-/** Longer than any bound, so that the old primary's return keeps none. */
+/** Longer than any wait limit, so that a limit is met by the failover and not by the old primary's return. */
 const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [9, 11];
 const CUT = 'cut primary off';
-/** A primary takes writes until its replicas have been silent for so long, at most. */
+/** The longest time for which a primary accepts writes after its replicas have stopped responding. */
 const SECONDS_ALONE = 4;
 const IN_TIME = { [PAIR_CLIENTS]: { atMost: 6 } };
 const ALWAYS: Promises = {
@@ -38,9 +38,9 @@ function faults(): Fault[] {
     killTogether('kill primary', (draw) => primary(draw).then(servicesOf), UNTIL_FAIL_OVER),
     stop('stop primary', serverOn(primary), UNTIL_FAIL_OVER),
     pause('pause primary', serverOn(primary), UNTIL_FAIL_OVER),
-    // The pair and the clients still reach the primary and its sentinel.
+    // The HAProxy pair and the clients can still reach the primary and its sentinel.
     cutOff(CUT, primary, hosts),
-    // Its container starts again at once.
+    // The container restarts immediately.
     kill('crash primary', serverOn(primary), [0, 0]),
     killTogether('kill replica', (draw) => replica(draw).then(servicesOf)),
     killAll(hosts.flatMap(servicesOf)),

@@ -24,7 +24,7 @@ const deployment = new Deployment({
 let outputs: Outputs;
 let publishing: Publishing;
 
-/** The host whose broker has the store, and the other one. */
+/** Returns the host whose broker holds the message store, and the standby host. */
 async function roles(): Promise<{ readonly active: string; readonly standby: string }> {
   return eventually('one broker that accepts connections', 60, async () => {
     const [first, second] = await Promise.all(HOSTS.map((host) => accepts(host)));
@@ -38,13 +38,13 @@ async function holdsStore(host: string): Promise<boolean> {
   return (await run('docker', ['exec', host, 'test', '-e', '/run/brokers/holds-store'])).code === 0;
 }
 
-/** Whether `host` runs and has nothing to do. */
+/** Whether `host` is running as the standby. */
 async function standsBy(host: string): Promise<true | undefined> {
   const ready = ['/opt/brokers/bin/warren-if-active', 'false'];
   return (await run('docker', ['exec', host, ...ready])).code === 0 ? true : undefined;
 }
 
-/** Waits until `active` is healthy and `standby` stands by. */
+/** Waits until `active` is healthy and `standby` is running as the standby. */
 async function haveRoles(active: string, standby: string): Promise<void> {
   await eventually(`${active} serves and ${standby} stands by`, 60, async () =>
     (await accepts(active)) ? standsBy(standby) : undefined,
@@ -81,7 +81,7 @@ describe('a warren whose store moves', () => {
     const waited = await publishing.longestWait(() => must('docker', 'kill', '--signal', 'KILL', active));
     await publishing.finish();
     console.log(`killed ${active}: publishers waited ${seconds(waited)}`);
-    // Nothing is away with the dead broker, which does not run here.
+    // The killed broker is still down here, and no message is unavailable because of that.
     expect(await messagesOf(standby)).toBeGreaterThanOrEqual(publishing.confirmed.size);
     const came = await publishing.consume();
     const lost = [...publishing.confirmed].filter((id) => !came.has(id));
@@ -101,7 +101,7 @@ describe('a warren whose store moves', () => {
 
   it('gives the store away when the broker dies and its container does not', async () => {
     const { active, standby } = await roles();
-    // What it answers may get lost when the container starts again at once.
+    // The command's result may be lost, because the container restarts immediately.
     await run('docker', ['exec', '--user', 'rabbitmq', active, 'pkill', '-KILL', 'beam.smp']);
     await expect(haveRoles(standby, active)).resolves.toBeUndefined();
   });
@@ -144,7 +144,7 @@ describe('a warren whose store moves under the checker', () => {
           waits: {
             'kill active': publishers,
             'stop active': publishers,
-            // It keeps the lock on the store.
+            // A paused or isolated broker keeps its lock on the store.
             'pause active': { publishers: { atLeast: 8 } },
             'cut active off': { publishers: { atLeast: 8 } },
           },

@@ -43,7 +43,7 @@ async function whole(): Promise<true | undefined> {
   return both.every(Boolean) && (await connectionsOfStandby()) === 0 ? true : undefined;
 }
 
-/** Whether nothing is left on the standby, besides. */
+/** Whether, in addition, no message is left on the standby. */
 async function handedBack(): Promise<true | undefined> {
   return (await whole()) === true && (await messagesOf(STANDBY)) === 0 ? true : undefined;
 }
@@ -64,7 +64,7 @@ describe('a warren with independent stores', () => {
   it('gives all clients to the active broker', async () => {
     publishing = new Publishing(siteOf(outputs), QUEUE);
     await publishing.start(500);
-    // The management API counts connections a moment after they are there.
+    // The management API reports new connections after a short delay.
     await eventually('all connections count on the active broker', 30, async () =>
       (await connectionsOf(outputs, outputs.management_urls[0])) === 3 ? true : undefined,
     );
@@ -147,7 +147,7 @@ describe('a warren with independent stores under the checker', () => {
         ],
         moreFaults: [
           kill('kill active', active),
-          // Longer than clients may wait: they go on with the standby and not when the fault ends.
+          // Longer than clients may wait, which shows that they resume on the standby before the fault ends.
           pause('pause active', active, [9, 14]),
           diskAlarm(active),
           killAll(HOSTS),
@@ -156,7 +156,7 @@ describe('a warren with independent stores under the checker', () => {
         settled: handedBack,
         promises: ({ faults }) => ({
           lost: { atMost: 0 },
-          // What consumers had not acknowledged when they were sent back to the active broker.
+          // Messages that consumers had not acknowledged when they were moved back to the active broker.
           duplicated: { atMost: CONSUMERS * PREFETCH * faults.length },
           unhealed: { atMost: 0 },
           waits: {

@@ -10,7 +10,7 @@ import { CheckedZooKeeper } from '../zookeeper/checked';
 import { PROBES } from '../zookeeper/checked-clients';
 
 const PREFIX = 'e2e-check-zoo';
-/** Longer than any bound, so that the old leader's return keeps none. */
+/** Longer than any wait limit, so that a limit is met by the failover and not by the old leader's return. */
 const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [9, 10];
 /**
  * The probe shows when the ensemble is available again. `WAIT_BOUNDS` gives a session 4 s more: the library

@@ -19,7 +19,7 @@ let s3: S3Service;
 let saved: Saved;
 let password: string;
 
-/** Asks the primary as the user `app`, with the password of the first deploy unless another is given. */
+/** Sends a command to the primary as the user `app`. The password defaults to that of the first deploy. */
 async function tell(command: readonly string[], secret = password): Promise<unknown> {
   const logins = (await saved.access()).addresses.map((host) => ({
     host,

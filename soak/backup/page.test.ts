@@ -1,4 +1,4 @@
-// Types the commands of docs/backup.md in a folder that has only the installed package.
+// Runs the commands of docs/backup.md in a folder that has only the installed package.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -21,7 +21,7 @@ const untyped = new Set(PAGE.split(/^#+ /m).filter((section) => section.includes
 /** Values that replace the page's example arguments. */
 const own: Record<string, string> = { cache: FIRST, orders: SECOND, 'old-cache': FIRST };
 
-/** Returns the page's program with the names of this test, and with more options of its `Backup`. */
+/** Returns the page's program, with this test's names and with additional options for its `Backup`. */
 function program(options = ''): string {
   return (/```ts\n([^`]+)/.exec(PAGE)?.[1] ?? '')
     .replace("'local'", "'e2e-page-stack'")
@@ -30,14 +30,14 @@ function program(options = ''): string {
     .replace('keep: 28,', `$&${options}`);
 }
 
-/** Returns a section with commands, which then counts as typed. */
+/** Returns a section that has commands, and marks it as tested. */
 function sectionOf(heading: string): string {
   const section = [...untyped].find((each) => each.startsWith(`${heading}\n`)) ?? '';
   expect(untyped.delete(section)).toBe(true);
   return section;
 }
 
-/** Types the commands of a section. Calls `after` with the output of each. */
+/** Runs the commands of a section. Calls `after` with the output of each. */
 async function type(heading: string, after?: (output: string) => Promise<void>): Promise<string> {
   const section = sectionOf(heading);
   let all = '';
@@ -65,14 +65,14 @@ const valkey = async (...words: readonly string[]): Promise<string> =>
 const docker = async (...words: readonly string[]): Promise<readonly string[]> =>
   (await must('docker', ...words, '--quiet', `--filter=name=${FIRST}`)).split('\n');
 
-/** Types a command that must end with `code`. */
+/** Runs a command that must exit with `code`. */
 async function failing(code: number, ...words: readonly string[]): Promise<string> {
   const result = await project.brokers(...words);
   expect(result.code, result.output).toBe(code);
   return result.output;
 }
 
-/** Runs a script as root where restic, the key and the page's folder are. */
+/** Runs a script as root in a container that has restic, the key and the page's backup folder. */
 function withRestic(script: string): Promise<string> {
   const options = ['--rm', '--network=none', `--volume=${join(target, FIRST)}:/var/backups/brokers/cache`];
   const key = `--env=RESTIC_PASSWORD=${project.environment['TF_VAR_key'] ?? ''}`;

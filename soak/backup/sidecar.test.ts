@@ -1,11 +1,12 @@
-// Follows one repository from the previous release over a collapse, a lost cluster and damage, with real restic.
+// Tests one repository with real restic: from the previous release through a sudden drop in the amount of
+// data, a lost cluster and corruption.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../scripts/command';
 import { Sidecar } from '../../test/e2e/backup/sidecar';
 
 const [UPGRADED, EMPTY] = ['a'.repeat(32), 'b'.repeat(32)];
 const ID_FILE = '/var/lib/files/cluster-id';
-/** Names the pack that has the data of the last backup, unless a prune has followed. */
+/** The pack file with the data of the last backup, unless the repository has been pruned since. */
 const NEWEST_PACK = '$(ls -t $(find /mounted/cache/data -type f -size +20k) | head -n 1)';
 const DAMAGE = `printf damage | dd of=${NEWEST_PACK} bs=1 seek=1000 conv=notrunc`;
 

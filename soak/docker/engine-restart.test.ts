@@ -14,7 +14,7 @@ import { AGENT_GROUP, AGENT_SETTINGS } from '../../test/docker/fake-engine';
 const SERVICES = ['one', 'two', 'three', 'four'];
 const { proxy: image } = engineImages();
 
-/** The engine inside a machine: the one of this machine is never stopped. */
+/** The Docker engine inside a test machine. The local engine is never stopped. */
 class InnerEngine extends Engine {
   public constructor(private readonly container: string) {
     super();
@@ -82,7 +82,7 @@ describe('services that share the address of a host', () => {
     const all = group.hosts.length * (SERVICES.length + 1) + 1;
     expect(await running()).toBe(all);
     for (let restart = 1; restart <= 3; restart += 1) {
-      // More often than systemd lets a service fail.
+      // The test restarts Docker more often than systemd's start limit allows.
       await machine.must('systemctl reset-failed docker.service docker.socket; systemctl restart docker');
       const seen = await eventually('all services run', 60, async () =>
         (await running()) === all ? all : undefined,

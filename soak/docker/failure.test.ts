@@ -22,7 +22,7 @@ function prepare(settings: Partial<Settings>): Deployment {
   return prepared;
 }
 
-/** Fails the deploy and returns what was printed on one line, since Terraform wraps its errors. */
+/** Runs a deploy that must fail. Returns its output on one line, because Terraform wraps its errors. */
 async function failingDeploy(settings: Partial<Settings>, prepared = prepare(settings)): Promise<string> {
   const result = await prepared.apply();
   expect(result.code).not.toBe(0);
@@ -30,7 +30,7 @@ async function failingDeploy(settings: Partial<Settings>, prepared = prepare(set
   return result.output.replace(/[\s│]+/g, ' ');
 }
 
-/** Destroys `prepared` and expects the engine to have nothing of it. */
+/** Destroys `prepared` and expects that none of its resources remain on the engine. */
 async function destroyed(prepared: Deployment): Promise<void> {
   const { code, output } = await prepared.applyDestroy();
   expect(code, output).toBe(0);
@@ -46,7 +46,7 @@ describe('a first deploy that is killed', () => {
   it('leaves nothing that a destroy does not remove, and else is gone on with by the next one', async () => {
     const prepared = prepare({ nodes: 1 });
     const made = (name: string): RegExp => new RegExp(`${PREFIX}-${name}: create\n`);
-    // The engine has the network, and Terraform does not know of it.
+    // The network exists on the engine, but is not in the Terraform state.
     await prepared.deployUntil(made('rabbitmq-1'), made('brokers'));
     expect(prepared.transcript).not.toMatch(/docker_network\.\S+: Creation complete/);
     expect(await prepared.leftovers()).toEqual(
@@ -83,7 +83,8 @@ describe('a deploy that cannot work fails with a sentence', () => {
     const [name, label] = [`${PREFIX}-proxy-1`, 'cdktf-brokers.stack=messaging'];
     const { proxy } = engineImages();
     const prepared = prepare({});
-    // Terraform takes it for none; without one, all of this name would be swept away.
+    // Terraform treats an empty file as no state. Without the file, the test's deploy would first remove
+    // everything that has this prefix.
     writeFileSync(prepared.stateFile, '');
     await must('docker', 'create', '--name', name, '--label', label, proxy);
     try {

@@ -31,7 +31,7 @@ afterAll(() => deployment.remove());
 describe('a broker that an earlier release has started with 1,024 open files', () => {
   it('does not count as ready once it has run out of them', async () => {
     const reason = await eventually('the memory monitor ends', 60, async () => {
-      // Leaves no file free. Clients that use them up would free one now and then.
+      // Leaves no file descriptor free. Clients that exhaust them instead would occasionally release one.
       await prlimit('--nofile=3:');
       await sleep(5000);
       await prlimit('--nofile=1024:');

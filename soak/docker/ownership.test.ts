@@ -10,7 +10,7 @@ const PREFIX = 'e2e-own';
 const BROKER = `${PREFIX}-rabbitmq-1`;
 const MESSAGES = 100;
 
-/** The same stack from a checkout of its own. */
+/** Creates the same stack in a separate checkout. */
 function checkout(): Deployment {
   const made = new Deployment({
     prefix: PREFIX,
@@ -19,7 +19,7 @@ function checkout(): Deployment {
     frontEnd: 'none',
     rabbitmqImage: frugalImages().rabbitmq,
   });
-  // Without a state, a deployment of the tests begins by removing whatever has its prefix.
+  // Without a state file, a test deployment first removes everything that has its prefix.
   writeFileSync(made.stateFile, '');
   return made;
 }

@@ -12,7 +12,7 @@ import { takeAway } from '../../test/e2e/support/take-away';
 import { frugalImages } from '../../test/e2e/support/test-images';
 import { open } from '../../test/e2e/support/traffic';
 
-// One broker behind a pair. Each test goes on from the one before.
+// One broker behind an HAProxy pair. Each test continues from the state that the previous one left.
 const PREFIX = 'e2e-publish';
 const BROKER = `${PREFIX}-mq-1`;
 const PROXIES = [`${PREFIX}-front-1`, `${PREFIX}-front-2`];
@@ -36,7 +36,7 @@ function listening(): Promise<Server> {
 
 const portOf = (server: Server): number => (server.address() as AddressInfo).port;
 
-/** Waits until a message passes `port`, and returns the address that the broker sees as the client's. */
+/** Waits until a message gets through `port`. Returns the client's address as the broker sees it. */
 function clientAddressAt(port: number): Promise<string> {
   return eventually(`a message passes port ${port}`, 30, async () => {
     const connection = open({ ...login, amqp_endpoint: local(port) });
@@ -99,7 +99,7 @@ it.each([
   ['container', () => ['kill', forwarder()]],
 ])('a port follows the virtual IP after its %s was killed', async (_, kill) => {
   const [before] = await containers([forwarder()]);
-  // The command in the container may end with the container.
+  // The command may fail, because the container that it runs in exits.
   await run('docker', kill());
   await eventually('the forwarder has started again', 30, async () => {
     const [now] = await containers([forwarder()]);

@@ -15,7 +15,7 @@ const deployment = new Deployment<ServicesSettings>(
 );
 let addresses: readonly string[];
 
-/** What the page of a host says to whoever connects. */
+/** Returns what the `page` service of a host sends to a client that connects. */
 function page(host: number): Promise<string> {
   return text(createConnection({ host: addresses[host] ?? '', port: PAGE_PORT, timeout: 5000 }));
 }
@@ -50,7 +50,7 @@ describe('a host with two services on an engine', () => {
       );
       const holder = await must('docker', 'inspect', '--format', '{{.Id}}', host);
       expect(mode.split('\n')).toEqual([`container:${holder}`, `container:${holder}`]);
-      // From the store's container to the page, by the host's own address, as on a machine.
+      // Connect from the store's container to the page through the loopback address, as on a machine.
       const asked = 'exec 3<>/dev/tcp/127.0.0.1/8000 && head -n 1 <&3';
       expect(await must('docker', 'exec', `${host}-store`, 'bash', '-c', asked)).toMatch(/^hello /);
       expect(await must('docker', 'exec', `${host}-store`, 'getent', 'hosts', NEIGHBOUR.name)).toContain(

@@ -18,7 +18,7 @@ const PORT = 19_001;
 const HOSTS = [1, 2, 3].map((number) => `cache-${number}`);
 
 const services = mkdtempSync(join(tmpdir(), 'services-'));
-/** The tokens of roles that have reached the bucket. */
+/** The role tokens with which the bucket has been accessed. */
 const tokens = new Set<unknown>();
 let network: MachineNetwork;
 let cloud: MachineCloud;
@@ -42,7 +42,7 @@ async function type(line: string): Promise<{ readonly stdout: string; readonly o
 
 async function tell(...command: readonly string[]): Promise<unknown> {
   const { addresses, password } = await deployment.outputs<SavedOutputs>();
-  // Only the primary takes a write.
+  // Only the primary accepts writes.
   return eventually('the primary', 60, () =>
     Promise.any(addresses.map((host) => ask({ host, port: 6379, username: 'app', password }, ...command))),
   );

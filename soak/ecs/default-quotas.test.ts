@@ -15,7 +15,7 @@ afterAll(() => {
   installed.remove();
 });
 
-// first-project.test.ts deploys RabbitMQ's, with real brokers.
+// first-project.test.ts deploys the RabbitMQ program, with real brokers.
 it.for(['valkey', 'zookeeper', 'kafka', 'rocketmq'] as const)(
   "%s's first program deploys on an account without a quota for a HaVip",
   async (product, { onTestFinished }) => {

@@ -16,7 +16,9 @@ beforeAll(async () => {
 
 afterAll(() => prod.remove());
 
-/** Types of machines and attachments of disks that were deleted since `from`, in the order in which that ended. */
+/**
+ * Lists the resource types of the machines and disk attachments deleted since `from`, in order of completion.
+ */
 function takenSince(from: number): string[] {
   return prod.provider.journal
     .slice(from)
@@ -55,7 +57,7 @@ describe('a growth that the cloud has no machine for', () => {
       .map(({ values }) => values['instance_name'] as string)
       .filter((name) => name !== 'prod-rabbitmq-1');
 
-    // By its first boot, which nobody waits for.
+    // The new machine joins during its first boot, which the deploy does not wait for.
     const [url = ''] = prod.outputs.management_urls;
     await eventually(`${made} joins`, 90, async () => {
       const nodes = await ask<{ name: string }[]>(prod.outputs, url, '/api/nodes?columns=name');
@@ -84,7 +86,7 @@ describe('a machine that another one is to replace', () => {
     const { journal, executions } = prod.provider;
     const [before, asked] = [journal.length, executions.length];
     const [machine] = prod.provider.resources('alicloud_instance');
-    // Too many for the user data of the new machine.
+    // Too many declarations to fit into the user data of the new machine.
     declareDevices(prod.environments.directory, 200);
     const { code, output } = await prod.replace('prod-rabbitmq-1');
     expect(code, output).toBe(0);
@@ -117,7 +119,7 @@ describe('a group that was never healthy', () => {
     const { resource } = JSON.parse(prod.environments.synthesised('prod')) as {
       resource: { terraform_data: object };
     };
-    // As after a first deploy that failed before its roll-out.
+    // Reproduces the state after a first deploy that failed before its roll-out.
     const rolledOut = Object.keys(resource.terraform_data).filter((name) => name.includes('roll-out_hosts'));
     await prod.environments.forget('prod', ...rolledOut.map((name) => `terraform_data.${name}`));
     const before = prod.provider.executions.length;

@@ -9,13 +9,13 @@ import { nightCommands } from '../support/night-commands';
 const CIDR = '172.26.80.0/22';
 const installed = new EmptyProject([]);
 
-/** Changes the little that the simulator needs in a first program. */
+/** Makes the few changes that the simulator needs in a program written by `init`. */
 function simulated(program: string): string {
   return (
     program
-      // This machine may be in that network itself.
+      // The computer that runs the test may itself be in that network.
       .replaceAll('10.0.0.0/16', CIDR)
-      // RabbitMQ keeps as much disk free as it sees memory. A simulated disk has 8 GiB.
+      // RabbitMQ keeps as much disk space free as it has memory. A simulated disk has only 8 GiB.
       .replace('{ platform, version }', '{ platform, version, memoryMiB: 1024 }')
   );
 }
@@ -26,7 +26,7 @@ afterAll(() => {
   installed.remove();
 });
 
-// The other products have a first boot in test/e2e/ecs.
+// The first boot of the other products is tested in test/e2e/ecs.
 describe.each(toolsOf('').filter(([group]) => group === 'rabbitmq'))(
   '%s in an empty folder, on machines without a registry',
   (group, tool, told) => {

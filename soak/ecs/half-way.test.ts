@@ -17,7 +17,7 @@ beforeAll(async () => {
 afterEach(() => vi.unstubAllEnvs());
 afterAll(() => prod.remove());
 
-/** Expects that `problem` ends with a whole cluster, which has the messages from before. */
+/** Expects that after `problem` the cluster is healthy and still has the earlier messages. */
 async function expectHealed(problem: () => Promise<void>): Promise<void> {
   const before = connect(prod.outputs);
   expect((await publish(before, 'orders', MESSAGES)).confirmed).toHaveLength(MESSAGES);
@@ -30,7 +30,7 @@ async function expectHealed(problem: () => Promise<void>): Promise<void> {
   await prod.expectNoChanges();
 }
 
-/** Deploys while so many new machines never boot. Returns what the deploy printed. */
+/** Deploys while the next `times` new machines fail to boot. Returns the output of the deploy. */
 async function deployWithoutBoot(times: number, changes: object): Promise<string> {
   prod.provider.faults.add({ kind: 'no-boot', times });
   vi.stubEnv('BROKERS_BOOT_SECONDS', '5');

@@ -71,7 +71,7 @@ describe('machines without a registry', () => {
   it('boot with an image from the bucket, become healthy, and have no changes after it', async () => {
     expect(await deploy('V8_1')).toMatch(/valkey:8\.1-\w+-a\w+64: uploading \d+ MB/);
     for (const host of HOSTS) expect(await cloud.instances.stages(host)).toContain('image is there');
-    // Only the primary takes a write.
+    // Only the primary accepts writes.
     await Promise.any(HOSTS.map((host) => askHost(host, 'SET', 'greeting', 'hello')));
     await expectGreeting(LAST);
     await expectNoChanges();

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { IngressSettings } from '../../test/e2e/apps/ingress';
 import { ScriptedCloud } from '../../test/e2e/ecs/scripted-cloud';
 
-/** Any operation of the cloud. */
+/** Matches any operation on a cloud resource. */
 const OPERATION = /^(create|update|delete) /;
 const STAYS = 3;
 
@@ -71,7 +71,7 @@ describe('the port of a Kafka broker', () => {
   ])(
     'is there before the broker gets its disk and partitions: a rejected %s holds both back',
     async (_, of) => {
-      // Each case begins without the port.
+      // Scale back first, so that the port does not exist at the start of each case.
       if (cloud.provider.resources('alicloud_instance').length > 6) await cloud.deploy(kafka(3));
       cloud.rejections = [{ of }];
       expect(await cloud.failingDeploy(kafka(4))).toContain('ServiceIsConfiguring');
@@ -107,7 +107,7 @@ describe('the port of a Kafka broker', () => {
   test('of another front end is there, with its name, before brokers advertise it', async () => {
     const changed = kafka(3, 'network');
     for (const of of [/^create alicloud_nlb_listener /, /^create alicloud_pvtz_zone_record /]) {
-      // The attempt before may have made the record.
+      // The previous attempt may have created the DNS record.
       for (const { type, id, values } of cloud.provider.resources('alicloud_pvtz_zone_record'))
         if (values['rr'] === 'first-nlb') cloud.provider.remove(type, id);
       cloud.rejections = [{ of }];

@@ -11,7 +11,7 @@ const CIDR = '172.26.146.0/24';
 const HOSTS = [1, 2, 3].map((number) => `prod-valkey-${number}`);
 const [FIRST, SECOND, LAST] = HOSTS as [string, string, string];
 const WATCHER = 'prod-monitoring-1';
-/** The images come through a bucket. */
+/** The images are delivered through a bucket. */
 const UNWATCHED = {
   region: 'cn-hangzhou',
   zones: ['cn-hangzhou-h'],
@@ -57,7 +57,7 @@ beforeAll(async () => {
   environments = new Environments({ ...cloud.environment, ...secrets }, { prod: UNWATCHED });
   const { code, output } = await environments.deploy('prod');
   expect(code, output.slice(-6000)).toBe(0);
-  // Only the primary takes a write.
+  // Only the primary accepts writes.
   await Promise.any(HOSTS.map((host) => askHost(host, 'SET', 'greeting', 'hello')));
   for (const host of HOSTS) await cloud.instances.machine(host).must('echo mine >/var/lib/brokers/data/mark');
 });
@@ -94,7 +94,7 @@ function askHost(host: string, ...command: string[]): Promise<unknown> {
   return ask({ host: cloud.instances.instance(host).address, port: 6379, ...login }, ...command);
 }
 
-/** Lists one label of each series that a PromQL expression has now. */
+/** Lists the values of one label for all series that a PromQL expression currently returns. */
 async function labelsOf(expression: string, label: string): Promise<string[]> {
   const { monitoring_url: url, monitoring_administrator_password: password } = environments.outputs('prod');
   const response = await fetch(
@@ -108,7 +108,7 @@ async function labelsOf(expression: string, label: string): Promise<string[]> {
   return [...new Set(data.result.map(({ metric }) => metric[label] ?? ''))].sort();
 }
 
-/** Waits until all hosts report, all targets answer, and no roll-out silences an alert. */
+/** Waits until all hosts report metrics, all scrape targets are up, and no roll-out silences an alert. */
 async function calm(): Promise<void> {
   await eventually('a calm cluster', 400, async () => {
     expect(await labelsOf('brokers_service_running == 1', 'host')).toEqual([WATCHER, ...HOSTS]);

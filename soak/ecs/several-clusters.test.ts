@@ -20,7 +20,7 @@ const SHARED = {
   clients: [CIDR],
   deletionProtection: false,
 };
-/** Machines get the limit of the engine below, which may be 20,000. */
+/** Machines inherit the open file limit of the Docker engine that runs them, which may be 20,000. */
 const SMALL = { openFiles: 16_384, readyTimeoutSeconds: 600 };
 const orders = {
   ...{ product: 'rabbitmq', slot: 1, frontEnd: 'slb', hosts: 1, memoryMiB: 1024, ...SMALL },

@@ -34,7 +34,7 @@ afterAll(async () => {
   await Promise.all([s3.remove(), network.remove(), deployment.remove()]);
 });
 
-/** Sends a write to all servers, of which only the primary takes it. */
+/** Sends a write to all servers. Only the primary accepts it. */
 async function tell(...command: readonly string[]): Promise<unknown> {
   const { addresses, password } = await deployment.outputs<SavedOutputs>();
   return Promise.any(

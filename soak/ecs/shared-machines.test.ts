@@ -50,7 +50,7 @@ async function type(...words: readonly string[]): Promise<string> {
   return output;
 }
 
-/** Runs `change` while all three products take writes, and expects them to keep each confirmed one. */
+/** Runs `change` while clients write to all three products, and expects that no confirmed write is lost. */
 async function underTraffic(change: () => Promise<string>): Promise<string> {
   const { address, password, servers } = await deployment.outputs<SharedMachinesOutputs>();
   const access = {

@@ -13,7 +13,10 @@ const { proxy } = engineImages();
 let network: MachineNetwork;
 let loopsBefore: readonly string[];
 
-/** Loop devices whose file is gone, as a disk leaves them that is removed without being released. Other tests have disks too. */
+/**
+ * Lists the loop devices whose backing file is deleted, which happens when a disk is removed without being
+ * released. The list may include disks of other tests.
+ */
 function lostLoops(): string[] {
   return readdirSync('/sys/block').filter((name) => {
     try {
@@ -174,7 +177,7 @@ describe('two machines', () => {
           name: 'one',
           address: PAIR[0],
           image: 'docker',
-          disks: [await DataDisk.create(network, 'bp1left', 64)], // goes away with the network
+          disks: [await DataDisk.create(network, 'bp1left', 64)], // removed with the network
           userData: userData(0, plain.nameOf(proxy), insecure),
         }),
         Machine.start(network, {
@@ -218,7 +221,8 @@ describe('two machines', () => {
 });
 
 /**
- * Waits until this machine answers at the virtual IP, asked from outside of all machines; returns seconds.
+ * Waits until `machine` answers at the virtual IP, as seen from outside all machines. Returns the seconds
+ * that this took.
  */
 async function answering(machine: Machine): Promise<string> {
   const started = performance.now();
@@ -229,7 +233,10 @@ async function answering(machine: Machine): Promise<string> {
   return ((performance.now() - started) / 1000).toFixed(1);
 }
 
-/** A pair with Keepalived on each machine's own network, in a container that comes back by itself. */
+/**
+ * Returns the user data for one host of a pair. Keepalived runs on the machine's host network, in a container
+ * that restarts automatically.
+ */
 function userData(index: 0 | 1, image: string, file: object): string {
   const keepalived = `global_defs {
   vrrp_version 3
@@ -269,7 +276,7 @@ ExecStart=python3 -m http.server 8000
     runcmd: [
       'hostname > /srv/name',
       'systemctl enable --now name',
-      // It has started before its settings were there.
+      // Docker was started before its settings were written.
       'systemctl restart docker',
       `docker pull --quiet ${image}`,
       run,

@@ -17,7 +17,7 @@ let cloud: MachineCloud;
 let deployment: Deployment<Place>;
 let confirmed = 0;
 
-/** Publishes a batch, and waits until the queue counts all that were ever confirmed. */
+/** Publishes a batch, and waits until the queue has all messages that were confirmed so far. */
 async function publishAndCount(): Promise<void> {
   const connection = open(await deployment.outputs(), 5000);
   try {
@@ -35,7 +35,7 @@ async function publishAndCount(): Promise<void> {
   }
 }
 
-/** Takes snapshots, confirms more messages, and then does what somebody does in the console. */
+/** Takes snapshots, publishes more messages, and then rolls the disks back as a user would in the console. */
 async function rollBack(...hosts: readonly string[]): Promise<void> {
   const disks = await Promise.all(hosts.map((host) => cloud.instances.dataDisk(host)));
   for (const disk of disks) await disk.snapshot();
@@ -52,7 +52,8 @@ async function rollBack(...hosts: readonly string[]): Promise<void> {
 
 beforeAll(async () => {
   network = await MachineNetwork.create('e2e-snapshots', SUBNET);
-  // This scenario runs the scripts of the boot, the data disk and Cloud Assistant, so it tries them without GNU.
+  // This scenario runs the boot, data disk and Cloud Assistant scripts, so it also tests them without GNU
+  // coreutils.
   cloud = await startMachineCloud(network, () => ({ image: 'rust-coreutils' }), { servicesFolder: services });
   deployment = new Deployment({ prefix: 'e2e-snp', subnet: SUBNET }, 'snapshot-machines');
   deployment.environment = { ...cloud.environment };

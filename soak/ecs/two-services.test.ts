@@ -26,7 +26,7 @@ import { NEIGHBOUR, PAGE_PORT, TWO_IMAGES, TwoServices } from '../../test/e2e/su
 
 const CIDR = '172.30.26.0/24';
 const SERVICES = ['page', 'store'] as const;
-/** No script that the host has under the machine's own paths. */
+/** The text of the script, because it is not installed on the machine. */
 const FIRST_BOOT = nodeScript('host-first-boot').text;
 
 const folder = new TerraformFolder();
@@ -55,7 +55,7 @@ afterAll(async () => {
   provider.stop();
 });
 
-/** One machine with both services, which the network of the tests may use. */
+/** Synthesises one machine with both services, open to the test network. */
 function synthesised(registry: Registry): object {
   const stack = new TerraformStack(new App(), 'services');
   new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
@@ -93,18 +93,18 @@ async function serve(): Promise<void> {
   }
 }
 
-/** What the page says to whoever connects from outside of the machine. */
+/** Returns what the `page` service sends to a client that connects from outside the machine. */
 function page(): Promise<string> {
   return text(createConnection({ host: machine.address, port: PAGE_PORT, timeout: 5000 }));
 }
 
-/** What the store answers, asked in its container with the password of a service. */
+/** Runs a command against the store in its container, with the password of a service. Returns the reply. */
 function store(command: string, passwordOf: (typeof SERVICES)[number] = 'store'): Promise<string> {
   const password = `"$(cat /etc/brokers/services/${passwordOf}/secrets/password)"`;
   return machine.must(`docker exec store redis-cli --no-auth-warning -a ${password} ${command} 2>&1`);
 }
 
-/** How often each service started on its volume. */
+/** Returns how often each service has started, as recorded on its volume. */
 function starts(): Promise<string> {
   return machine.must('cd /var/lib/brokers/data; grep -c started page/data/starts store/data/starts');
 }

@@ -1,4 +1,4 @@
-// Boots machines whose scripts do not fit into the user data, and which no roll-out reaches.
+// Boots machines whose scripts do not fit into the user data, with no roll-out to deliver them.
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -58,7 +58,7 @@ it('RocketMQ starts with scripts from a bucket in another region', async () => {
     hosts: 2,
     groups: 1,
     replication: 'sync',
-    // The smallest cluster fits into the user data, but not with these.
+    // The smallest cluster fits into the user data, but not with these topics.
     topics: createHash('shake256', { outputLength: 4000 })
       .digest('hex')
       .replace(/.{40}/g, 't$& ')

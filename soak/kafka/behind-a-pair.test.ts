@@ -10,7 +10,7 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 import { KafkaLogin } from '../../test/e2e/kafka/client-process';
 import { buildFrugalImage } from '../../test/e2e/kafka/frugal-servers';
 
-// Each test goes on from the one before.
+// Each test continues from the state that the previous one left.
 const PREFIX = 'e2e-kafka-pair';
 const IMAGE = `${PREFIX}:brief`;
 const FIRST = { hosts: 3, controllerThreads: 4, segmentMilliseconds: '86400000' };

@@ -18,19 +18,24 @@ const CONTROLLER_IDS = 100;
 const NUMBERS = [1, 2, 3];
 const CALM_SHARE = 0.4;
 
-/** Longer than the controllers need to miss a broker, and than a client waits for an answer. */
+/**
+ * Longer than the controllers take to detect a missing broker, and longer than a client's request timeout.
+ */
 export const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [7, 9];
 
-/** Bounds the waits of plain publishers. The controllers miss a broker after 2.5 s, and a client leaves a silent one after 3 s. */
+/**
+ * Wait limits for publishers without transactions. The controllers detect a missing broker after 2.5 s, and a
+ * client gives up on an unresponsive broker after 3 s.
+ */
 export const PLAIN_WAITS = {
   'kill leader': { publishers: { atMost: 4 } },
-  // The session restarts after an election, which a split vote may repeat.
+  // The broker's session restarts after an election, and a split vote may cause a second election.
   'cut leader and active controller off': { publishers: { atMost: 8 } },
 };
 
 /**
- * Begins `fault` once the cores have room, or after a minute. Servers that have just started keep them busy with
- * compiling, and all hosts share them.
+ * Delays `fault` until the CPUs have spare capacity, for at most a minute. Servers that have just started use
+ * a lot of CPU time for JIT compilation, and all hosts share the same CPUs.
  */
 export function whenCalm(fault: Fault): Fault {
   return {
@@ -44,7 +49,7 @@ export function whenCalm(fault: Fault): Fault {
   };
 }
 
-/** Measures for two seconds how much of their time the cores are idle. */
+/** Measures the share of idle CPU time over two seconds. */
 async function idleShare(): Promise<number> {
   const idle = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0) / cpus().length;
   const before = idle();
@@ -52,16 +57,16 @@ async function idleShare(): Promise<number> {
   return (idle() - before) / 2000;
 }
 
-/** The stack `kafka` with three hosts, as the checker sees it. */
+/** Adapts the stack `kafka` with three hosts to the checker. */
 export class CheckedKafka {
-  /** Containers that hold the addresses of the hosts. */
+  /** The containers that hold the hosts' IP addresses. */
   public readonly hosts: readonly string[];
   public readonly brokers: readonly string[];
   public readonly controllers: readonly string[];
   public readonly clients: KafkaClients;
   public readonly admin: KafkaAdmin;
 
-  /** @param name of the cluster */
+  /** @param name the name of the cluster */
   public constructor(
     private readonly name: string,
     access: KafkaAccess,
@@ -74,8 +79,8 @@ export class CheckedKafka {
   }
 
   /**
-   * Describes the clients of a check: a publisher for each partition, one of transactions, and two consumer groups.
-   * The second group starts after the last fault, so it shows what the brokers have kept.
+   * Describes the clients of a check: a publisher for each partition, one of transactions, and two consumer
+   * groups. The second group starts after the last fault, so it shows what the brokers have kept.
    */
   public workload(
     messagesPerSecond: number,
@@ -103,14 +108,14 @@ export class CheckedKafka {
     };
   }
 
-  /** A broker that leads a partition of the publishers. */
+  /** Selects a broker that leads one of the publishers' partitions. */
   public readonly leader: Target = async (draw) =>
     `${this.name}-${pick(leadersIn(await this.state()), draw)}-broker`;
 
   public readonly activeController: Target = async () =>
     `${this.name}-${activeIn(await this.state())}-controller`;
 
-  /** Cuts a host off from the other hosts and by default from the clients. Its broker leads a partition. */
+  /** Isolates a host whose broker leads a partition from the other hosts, and by default from the clients. */
   public cutOff(name: string, controller: 'active' | 'standby', { keepsClients = false } = {}): Fault {
     return cut(name, async (draw) => {
       const active = activeIn(await this.state());
@@ -126,7 +131,7 @@ export class CheckedKafka {
       const others = await Promise.all(
         this.hosts.filter((each) => each !== host).map((each) => addressOf(each)),
       );
-      // Clients on the engine's machine come from the gateway.
+      // Clients on the Docker host connect from the gateway address.
       const format = '--format={{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}';
       return {
         hosts: [host],
@@ -137,8 +142,8 @@ export class CheckedKafka {
   }
 
   /**
-   * Fills the disk of a broker that leads a partition. Writes only to a file system in memory, never to a shared disk.
-   * Needs the container of `holdDisk`.
+   * Fills the disk of a broker that leads a partition. Writes only to a file system in memory, never to a
+   * shared disk. Needs the container of `holdDisk`.
    */
   public fillDisk(name: string, number: number): Fault {
     const broker = `${this.name}-${number}-broker`;
@@ -157,7 +162,10 @@ export class CheckedKafka {
     };
   }
 
-  /** Waits until a broker leads a partition of the publishers. Leaders gather on the brokers that ran the longest. */
+  /**
+   * Waits until a broker leads one of the publishers' partitions. Leaders accumulate on the brokers that have
+   * been running the longest.
+   */
   private async letLead(number: number): Promise<void> {
     await eventually(`broker ${number} leads`, 60, async () => {
       if (leadersIn(await this.admin.state()).includes(number)) return true;
@@ -171,7 +179,10 @@ export class CheckedKafka {
   }
 }
 
-/** Keeps a broker's volume mounted, since one in memory is emptied when its last container stops. Returns the way to end that. */
+/**
+ * Keeps a broker's volume mounted, because an in-memory volume is emptied when its last container stops.
+ * Returns a function that releases the volume.
+ */
 export async function holdDisk(broker: string): Promise<() => Promise<string>> {
   const name = `${broker}-disk`;
   const options = [`--name=${name}`, '--network=none', `--volume=${broker}-data:${DISK}`];
@@ -179,7 +190,7 @@ export async function holdDisk(broker: string): Promise<() => Promise<string>> {
   return () => must('docker', 'rm', '--force', name);
 }
 
-/** Kills a server and empties its disk. It comes back with a new one. */
+/** Kills a server and empties its disk, so that it restarts as if on a new disk. */
 export function loseDisk(name: string, target: Target): Fault {
   return {
     name,

@@ -27,7 +27,10 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
     return output;
   }
 
-  /** Deploys with `settings` changed, and returns why that fails. @throws Error when the deploy succeeds */
+  /**
+   * Deploys with `settings` changed, and returns the error message.
+   * @throws Error when the deploy succeeds
+   */
   public async refused(settings: Partial<KafkaDayTwoSettings>): Promise<string> {
     this.change(settings);
     const { code, output } = await this.apply();
@@ -35,7 +38,7 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
     return output.replace(/\s+/g, ' ');
   }
 
-  /** Counts the messages that each partition of `topic` has ever got. */
+  /** Counts the messages that were ever written to each partition of `topic`. */
   public async countsOf(topic: string): Promise<readonly number[]> {
     const offsets = await kafkaTool(await this.login('administrator'), 'GetOffsetShell', '--topic', topic);
     return [...offsets.matchAll(/:(\d+)$/gm)].map(([, offset]) => Number(offset));
@@ -50,12 +53,14 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
   }
 }
 
-/** Asks the server in `container`. Returns its answer, or its reason. */
+/** Runs `kafka-node` in `container`. Returns its output, which is the result or the reason for a failure. */
 export async function askNode(container: string, ...words: readonly string[]): Promise<string> {
   return (await run('docker', ['exec', container, '/opt/brokers/bin/kafka-node', ...words])).output.trim();
 }
 
-/** Waits until what `status` says of the server in `container` matches `reason`, and returns it. */
+/**
+ * Waits until the reason that `status` prints for the server in `container` matches `reason`, and returns it.
+ */
 export function complaintOf(container: string, reason: RegExp): Promise<string> {
   const ask = async (): Promise<string> => {
     const said = await askNode(container, 'ready', '--explain');
@@ -70,7 +75,7 @@ export async function formatCommand(container: string, action: string): Promise<
   return (await run('docker', ['exec', container, '/opt/brokers/bin/kafka-format', action])).output.trim();
 }
 
-/** Runs a line of shell in the data folder of a server that does not run. */
+/** Runs a shell command in the data folder of a stopped server. */
 export async function changeDisk(image: string, container: string, line: string): Promise<void> {
   const options = ['--rm', '--network=none', `--volumes-from=${container}`, '--workdir=/var/lib/kafka/data'];
   await must('docker', 'run', ...options, '--entrypoint=sh', image, '-ec', line);

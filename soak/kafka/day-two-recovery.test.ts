@@ -28,7 +28,9 @@ const whole = (): Promise<true> => eventually('a whole cluster', 120, () => admi
 const startTraffic = async (): Promise<Traffic> =>
   Traffic.start(kafkaClient(await cluster.login('app'), 'orders'));
 
-/** Takes brokers down in turn, each once the previous one is fenced. Only the last two have all messages. */
+/**
+ * Takes brokers down one by one, each after the previous one is fenced. Only the last two have all messages.
+ */
 async function takeDown(
   traffic: Traffic,
   [first, second, last]: readonly [number, number, number],
@@ -108,7 +110,7 @@ it('recovers the quorum from a stale survivor, with what only the brokers know',
   );
   await roundTrip(login, 'later', { count: 30 });
   await loseDisks(IMAGE, [controller(1)]);
-  // A controller that has kept its ids, but not its log, has lost as much.
+  // A controller that has kept its ids but lost its log has lost as much as one with an empty disk.
   await must('docker', 'kill', controller(2));
   await changeDisk(IMAGE, controller(2), 'rm -r __cluster_metadata-0');
   await must('docker', 'start', ...CONTROLLERS);

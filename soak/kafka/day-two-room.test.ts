@@ -16,7 +16,7 @@ const MIB = 1024 * 1024;
 const disks = mkdtempSync(join(tmpdir(), 'brokers-disks-'));
 const DISKS = [96, 32, 32].map((sizeMiB, index) => ({ sizeMiB, path: join(disks, String(index + 1)) }));
 const DISK = join(disks, '1');
-/** Begins a move as a deploy does, at 1,000 bytes a second. */
+/** Starts a partition reassignment as a deploy does, throttled to 1,000 bytes a second. */
 const SLOW_MOVE = `
 import kafka_cluster, kafka_moves
 kafka_moves.MIB = 1000
@@ -30,7 +30,7 @@ const cluster = new DayTwoCluster({
   images: { kafka: IMAGE },
   hosts: 1,
   disks,
-  // Shortens the minutes that Kafka takes to delete what has expired.
+  // By default, Kafka takes minutes to delete expired segments.
   settings: {
     ...FEW_PARTITIONS,
     'log.retention.check.interval.ms': 2000,

@@ -10,13 +10,13 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 import { KafkaLogin } from '../../test/e2e/kafka/client-process';
 import { buildFrugalImage } from '../../test/e2e/kafka/frugal-servers';
 
-// Each test goes on from the one before.
+// Each test continues from the state that the previous one left.
 const PREFIX = 'e2e-moved-ports';
 const SUBNET = '172.31.90.0/24';
 const IMAGE = `${PREFIX}:brief`;
 const PORTS = [29_291, 29_292, 29_293];
 const BROKERS = [1, 2, 3].map((number) => `${PREFIX}-it-${number}`);
-/** A port that opens after the roll-out keeps clients waiting for more than two restarts. */
+/** If a port opened only after the roll-out, clients would wait for longer than two restarts. */
 const MOST_WAIT_SECONDS = 10;
 
 const on = (address: string): string[] => PORTS.map((port) => `${address}:${port}`);

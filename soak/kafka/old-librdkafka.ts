@@ -5,7 +5,7 @@ import { anotherBuild } from '../../test/e2e/support/another-build';
 
 const INSTALL =
   'RUN apt-get update && apt-get install -y --no-install-recommends kcat python3-confluent-kafka';
-/** Defines what the programs of `python` may use. Its first line of input has the client's settings. */
+/** Definitions for the programs that `python` runs. The first line of input has the client's settings. */
 const PRELUDE = `
 import json, sys, time
 from confluent_kafka import Consumer, Producer, TopicPartition
@@ -15,12 +15,12 @@ admin = AdminClient(login)
 def done(futures): return [each.result(120) for each in futures.values()]
 `;
 
-/** Holds settings under the names of librdkafka. */
+/** Settings under their librdkafka names. */
 export type ClientSettings = Readonly<Record<string, string>>;
 
 /** Builds an image with both clients, and runs each call in a container of its own. */
 export class OldLibrdkafka {
-  /** @param folder is visible to the clients under the same path, e.g. for a certificate */
+  /** @param folder a folder that the clients see under the same path, e.g. for a certificate */
   public constructor(
     private readonly image: string,
     private readonly folder: string,
@@ -30,7 +30,7 @@ export class OldLibrdkafka {
     await anotherBuild(await provideBase('bookworm'), this.image, INSTALL);
   }
 
-  /** Runs kcat with `words`, and gives it `input`. */
+  /** Runs kcat with the arguments `words` and the standard input `input`. */
   public kcat(settings: ClientSettings, words: string, input = ''): Promise<CommandResult> {
     const file = Object.entries(settings)
       .map(([name, value]) => `${name}=${value}\n`)

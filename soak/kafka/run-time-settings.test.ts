@@ -12,7 +12,7 @@ async function tool(name: string, ...words: readonly string[]): Promise<string> 
   return kafkaTool({ servers, ...user }, name, ...words);
 }
 
-/** Resolves to the values that the broker runs with, or only to those that beat its file. */
+/** Resolves to the broker's effective settings, or only to the dynamic ones that override its file. */
 async function configs(...all: readonly string[]): Promise<Readonly<Record<string, string | undefined>>> {
   const told = await tool('ConfigCommand', '--describe', ...all, '--entity-type=brokers', '--entity-name=1');
   return Object.fromEntries(

@@ -45,7 +45,7 @@ const pair = issueServerCertificate({ folder, name: 'kafka', hosts: [ADDRESS] })
 const old = new OldLibrdkafka(CLIENTS, folder);
 let passwords: Readonly<Record<string, string>>;
 
-/** Has the manual's settings for librdkafka. */
+/** The librdkafka settings from the manual. */
 const MANUAL = Object.fromEntries(
   (/^```ini\n(.*?)\n```/ms.exec(readFileSync(join(__dirname, '../../docs/kafka.md'), 'utf8'))?.[1] ?? '')
     .split('\n')
@@ -55,7 +55,7 @@ const loginOf = (user: string, mechanism = 'PLAIN'): ClientSettings => ({
   'bootstrap.servers': `${ADDRESS}:9092`,
   'security.protocol': 'SASL_SSL',
   'ssl.ca.location': pair.authority.certificate,
-  // That release compares only DNS names.
+  // This librdkafka release compares only DNS names, not IP addresses.
   'ssl.endpoint.identification.algorithm': 'none',
   'sasl.mechanism': mechanism,
   'sasl.username': user,

@@ -9,17 +9,17 @@ import { fetchArtifacts } from '../support/maven';
 const ARTIFACTS = ['org.apache.kafka:kafka_2.13:3.9.1', 'org.slf4j:slf4j-simple:1.7.36'];
 const STORAGE = 'kafka.tools.StorageTool';
 
-/** Kafka 3.9 with ZooKeeper, as processes of this machine. Needs Java and Maven. */
+/** Runs Kafka 3.9 with ZooKeeper as local processes. Needs Java and Maven. */
 export class ZooKeeperMode {
   private readonly folder = mkdtempSync(join(tmpdir(), 'old-kafka-'));
   private readonly servers = new Map<string, { readonly process: ChildProcess; log: string }>();
 
-  /** Fetches the archives. */
+  /** Downloads the JAR files. */
   public async install(): Promise<void> {
     await fetchArtifacts(this.folder, ARTIFACTS);
   }
 
-  /** Runs a class to its end, and returns what it prints. */
+  /** Runs a Java class until it exits, and returns its output. */
   public tool(...words: readonly string[]): Promise<string> {
     return must('java', ...this.java(), ...words);
   }
@@ -39,7 +39,10 @@ export class ZooKeeperMode {
     );
   }
 
-  /** Restarts a server with these lines, on the data that it has. @param clusterId formats its disk */
+  /**
+   * Restarts a server with these configuration lines, on its existing data.
+   * @param clusterId if given, the disk is formatted with this id first
+   */
   public async startKafka(name: string, own: readonly string[], clusterId?: string): Promise<void> {
     const lines = [`log.dirs=${join(this.folder, name)}`, ...own];
     if (clusterId !== undefined)

@@ -7,7 +7,10 @@ import { Deployment } from '../../test/e2e/support/deployment';
 
 const PREFIX = 'e2e-current-services';
 const SUBNET = '172.31.113.0/24';
-/** The services of these hosts share the network of another container, which the engine may start after them. */
+/**
+ * The services of these hosts share another container's network, and the engine may start that container
+ * after them.
+ */
 const PROGRAM = `
   import { App, TerraformStack } from 'cdktf';
   import { DockerPlatform, Images, ValkeyReplication } from 'cdktf-brokers';

@@ -62,7 +62,9 @@ function save(architecture: string): Promise<Record<string, string>> {
   return new EngineStore(docker, { recipes, print }).save(CARRIED, architecture, archive);
 }
 
-/** Loads the archive on this machine's engine, and lists the architectures of the images and of their files. */
+/**
+ * Loads the archive on this machine's engine, and lists the architectures of the images and of their files.
+ */
 async function loaded(names: readonly string[]): Promise<readonly string[]> {
   const script = `unset DOCKER_CONFIG DOCKER_DEFAULT_PLATFORM DOCKER_CONTENT_TRUST
     export DOCKER_HOST="$1" && docker load --quiet --input "$0" >&2 && shift
@@ -93,7 +95,10 @@ async function upload(order: BuildSpec): Promise<string> {
   return name;
 }
 
-/** Sets what users have in their shells and in `config.json`, for the library's commands in this test. */
+/**
+ * Applies settings that users may have in their shells and in `config.json` to the library's commands in this
+ * test.
+ */
 function useClientSettings(): void {
   const variables = { DOCKER_DEFAULT_PLATFORM: `linux/${OTHER}`, BUILDX_BUILDER: 'missing' };
   for (const [name, value] of Object.entries({ ...laptop.engine.environment, ...variables }))

@@ -28,7 +28,7 @@ const STAND_INS = {
   [EMPTY]: 'RUN rm /bin/sh',
 };
 
-/** Has the next command deploy the constructs of `text`, which may use `stack`, `platform` and `name`. */
+/** Makes the next command deploy the constructs in `text`, which may use `stack`, `platform` and `name`. */
 function declare(images: Readonly<Record<string, string>>, text: string): void {
   useProgram(
     deployment,
@@ -44,7 +44,7 @@ function declare(images: Readonly<Record<string, string>>, text: string): void {
   );
 }
 
-/** Returns proxies that lead to their own health port. */
+/** Returns the code for proxies that forward to their own health port. */
 const proxies = (more: string): string =>
   `new brokers.HaproxyPair(stack, 'front', { platform, name, ${more} listeners: [
     brokers.HaproxyListener.tcp({ nodes: [{ name: 'own', address: '172.30.79.11' }] }, { name: 'web', port: 8080, targetPort: 8405 }),

@@ -4,11 +4,14 @@ import { must } from '../../scripts/command';
 import { MachineNetwork } from '../../simulator/lib';
 import { CurrentEngine } from '../../test/e2e/engine/current-engine';
 
-/** Is on the loopback of the engine's machine. */
+/** Listens on the loopback interface of the engine's machine. */
 export const REGISTRY = '127.0.0.1:5001';
 const BUILDX = '/usr/libexec/docker/cli-plugins/docker-buildx';
 
-/** A current Docker as laptops have it: with BuildKit, either image store, and a registry to pull from. */
+/**
+ * A current Docker engine as found on laptops: with BuildKit, either image store, and a registry to pull
+ * from.
+ */
 export class LaptopEngine {
   public static async start(network: MachineNetwork, address: string): Promise<LaptopEngine> {
     const outerHost = await must('docker', 'context', 'inspect', '--format={{.Endpoints.docker.Host}}');
@@ -40,8 +43,9 @@ export class LaptopEngine {
   }
 
   /**
-   * Puts images below `library` of the registry, each an index of two architectures with attestations.
-   * `/architecture` tells the two apart. Both have this machine's shell, so that builds need no emulation.
+   * Pushes images to `library` in the registry, each as an index of two architectures with attestations. The
+   * file `/architecture` distinguishes the two. Both contain this machine's shell, so that builds need no
+   * emulation.
    */
   public async publish(...names: readonly string[]): Promise<void> {
     await this.useStore('containerd');

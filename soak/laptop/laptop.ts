@@ -9,7 +9,7 @@ import { load } from '../../scripts/load';
 import { stretched } from '../../scripts/time-limit';
 import { commitRepository } from '../../test/package/empty-project';
 
-/** Major versions. */
+/** The major versions of Node.js and npm. */
 export interface Tools {
   readonly node: number;
   readonly npm: number;
@@ -19,7 +19,7 @@ export const NEWEST: Tools = { node: 26, npm: 12 };
 
 /** All other programs on the PATH. There is no compiler, make or Python among them. */
 const PROGRAMS = ['sh', 'env', 'git', 'basename', 'sed', 'uname', 'docker', 'script', 'stty'];
-/** How this machine reaches the registries. */
+/** Matches the environment variables that this machine needs to reach the registries. */
 const NETWORK = /^(?:(?:https?|no)_proxy|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR))$/i;
 const NOBODY = 65_534;
 const IS_ROOT = process.getuid?.() === 0;
@@ -35,7 +35,7 @@ export class Laptop {
     return laptop;
   }
 
-  /** Root's temporary folder may be closed to other users, as that of a test run is. */
+  /** Other users may have no access to root's temporary folder, as is the case in a test run. */
   public readonly home = mkdtempSync(join(IS_ROOT ? '/tmp' : tmpdir(), 'brokers-laptop-'));
   public readonly repository = join(this.home, 'repository');
   public readonly environment: NodeJS.ProcessEnv = {
@@ -43,7 +43,7 @@ export class Laptop {
     ...{ HOME: this.home, PATH: join(this.home, 'bin'), TERM: 'xterm', CHECKPOINT_DISABLE: '1' },
   };
 
-  /** Makes a folder below the home folder, with `files` in it. Resolves to its path. */
+  /** Creates a folder with `files` in the home folder. Resolves to its path. */
   public async folder(name: string, files: Readonly<Record<string, string>> = {}): Promise<string> {
     const folder = join(this.home, name);
     mkdirSync(folder, { recursive: true });
@@ -52,7 +52,7 @@ export class Laptop {
     return folder;
   }
 
-  /** Gives the user a copy of `source`, whose own parents may be closed to others. Resolves to its path. */
+  /** Gives the user a copy of `source`, whose parent folders may not be accessible. Resolves to its path. */
   public async copy(source: string, name: string): Promise<string> {
     const target = join(this.home, name);
     await must('cp', '-RH', source, target);
@@ -60,7 +60,7 @@ export class Laptop {
     return target;
   }
 
-  /** Runs a line of the shell, with this repository in the place that the manual leaves for its URL. */
+  /** Runs a shell command, with this repository's URL in place of the manual's placeholder. */
   public run(cwd: string, line: string): Promise<CommandResult> {
     const command = line.replace('URL-OF-THIS-REPOSITORY', `file://${this.repository}`);
     return run('sh', ['-c', command], this.processIn(cwd));
@@ -81,7 +81,7 @@ export class Laptop {
       screen += text;
       if (hasAsked || !stripVTControlCharacters(screen).includes(QUESTION)) return;
       hasAsked = true;
-      // The menu reads keys only after it is drawn, and takes each read for one key.
+      // The menu reads keys only after it is drawn, and treats each read as one key.
       for (const [index, key] of KEYS[answer].entries())
         setTimeout(() => child.stdin.write(key), stretched(2000) * (index + 1));
     });
@@ -118,7 +118,7 @@ export class Laptop {
     await this.copy(await which(process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform'), 'bin/terraform');
   }
 
-  /** Takes over this machine's npm registry, and its provider mirror if it has one. */
+  /** Copies this machine's npm registry setting, and its provider mirror if it has one. */
   private async configure(): Promise<void> {
     const registry = await must('npm', 'config', 'get', 'registry');
     writeFileSync(join(this.home, '.npmrc'), `registry=${registry}\naudit=false\nupdate-notifier=false\n`);

@@ -46,7 +46,7 @@ describe.each(toolsOf('e2e-new-'))('%s in an empty folder, from a git URL', (kin
   afterAll(() => leftovers.remove());
 
   it('is deployed as init writes it, and has an empty second diff', async () => {
-    // Only the names change, so that the demo may run beside this.
+    // Only the names change, so that the demo can run at the same time as this test.
     const printed = await project.init((program) =>
       program.replace(/'(messaging|front|\w+(?=', \{ platform))'/g, "'e2e-new-$1'"),
     );

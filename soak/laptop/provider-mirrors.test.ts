@@ -45,7 +45,7 @@ const server = createServer(authority.issue('mirror', 'IP:127.0.0.1'), ({ url = 
   response.end(readFileSync(path));
 });
 
-/** Gets the provider as this machine does, and lays it out for both kinds of mirror. */
+/** Downloads the provider with this machine's settings, and lays it out for both kinds of mirror. */
 async function fillMirror(): Promise<void> {
   writeFileSync(join(work, 'main.tf.json'), JSON.stringify(REQUIRED));
   await must('terraform', `-chdir=${work}`, 'init');

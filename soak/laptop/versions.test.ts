@@ -11,7 +11,10 @@ const app = new App();
 new TerraformResource(new TerraformStack(app, 'small'), 'data', { terraformResourceType: 'terraform_data' });
 app.synth();
 `;
-/** What `init` ran before it had an override. Without scripts, the CLI has no node-pty on Node.js 24. */
+/**
+ * The command that `init` ran before it added an npm override. Without install scripts, the CLI has no
+ * node-pty on Node.js 24.
+ */
 const EARLIER_INSTALL = 'npm install --save-dev --ignore-scripts cdktf-cli@0.21 tsx@4';
 
 async function laptopWith(tools: Tools): Promise<Laptop> {
@@ -38,7 +41,7 @@ async function expectCliToWork(laptop: Laptop, folder: string): Promise<void> {
   }
 }
 
-// The newest of both: readme.test.ts.
+// readme.test.ts tests the newest Node.js and npm.
 describe("the README's install and init, without a compiler", () => {
   it('work on Node.js 20 with npm 10, in an empty folder below another project', async () => {
     const laptop = await laptopWith({ node: 20, npm: 10 });

@@ -1,4 +1,4 @@
-/** Runs Alertmanager and the relay as a platform would, and takes the place of vmalert. */
+/** Runs Alertmanager and the relay as a platform would, and sends alerts in place of vmalert. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -32,13 +32,13 @@ print(urlopen(request).read().decode())`;
 
 export class AlertingHost {
   private readonly values = new Map<ISecret, string>();
-  /** Has the time at which each began. */
+  /** The firing alerts, each with its start time. */
   private readonly firing = new Map<Labels, Date>();
   private resending: NodeJS.Timeout | undefined;
 
   public constructor(private readonly name: string) {}
 
-  /** Makes the network of the containers. Resolves to the address at which they reach this process. */
+  /** Creates the network of the containers. Resolves to the address at which they reach this process. */
   public async connect(subnet: string): Promise<string> {
     await this.remove();
     const gateway = subnet.replace(/0\/24$/, '1');
@@ -46,7 +46,7 @@ export class AlertingHost {
     return gateway;
   }
 
-  /** Makes a secret that the containers get `value` for. */
+  /** Creates a secret that has the value `value` in the containers. */
   public secret(value: string): ISecret {
     const secret = { value: `\${var.secret_${this.values.size}}` };
     this.values.set(secret, value);
@@ -62,7 +62,7 @@ export class AlertingHost {
     const image = await builder.provide(
       buildSpecFor('test', { kind: 'monitoring', version: SETTINGS.version.line }),
     );
-    // Containers of a host share the network of an idle one.
+    // The containers of a host share the network of an idle container.
     await must(
       'docker',
       'run',
@@ -89,7 +89,7 @@ export class AlertingHost {
     this.resending = setInterval(() => void this.send([]).catch(() => undefined), RESEND_MILLISECONDS);
   }
 
-  /** Installs other receivers in the running relay. */
+  /** Changes the receivers of the running relay. */
   public async change(alerting: Alerting): Promise<void> {
     for (const service of alertingServices('test', SETTINGS, alerting)) {
       await this.deliver(service);
@@ -97,7 +97,7 @@ export class AlertingHost {
     }
   }
 
-  /** Lets alerts fire until `end`. The label `queue` becomes part of the summary. */
+  /** Fires alerts until `end` is called. The label `queue` becomes part of the summary. */
   public async fire(alerts: readonly Labels[]): Promise<void> {
     for (const labels of alerts) this.firing.set(labels, new Date());
     await this.send([]);
@@ -118,7 +118,7 @@ export class AlertingHost {
     return run('docker', ['exec', `${this.name}-alertmanager`, ...(alertingTools()[name] ?? []), ...words]);
   }
 
-  /** Gets a page on the host's loopback interface, or posts `input` to it. */
+  /** Sends a GET request on the host's loopback interface, or a POST request if there is `input`. */
   public async page(url: string, input = ''): Promise<string> {
     const { code, output } = await run('docker', ['exec', '-i', this.name, 'python3', '-c', REQUEST, url], {
       input,

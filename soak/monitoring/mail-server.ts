@@ -4,7 +4,7 @@ import { AddressInfo, createServer, Server, Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { TLSSocket } from 'node:tls';
 
-/** A mail that the server has taken. */
+/** An email that the server has accepted. */
 export interface Mail {
   readonly to: readonly string[];
   readonly head: string;

@@ -1,4 +1,4 @@
-// Deploys a monitoring host, changes its receivers, and asks it with `cdktf-brokers alerts`.
+// Deploys a monitoring host, changes its receivers, and queries it with `cdktf-brokers alerts`.
 import { join } from 'node:path';
 import { CommandResult, eventually, must, run } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';

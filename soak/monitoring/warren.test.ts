@@ -33,7 +33,7 @@ describe('a warren whose metrics are hard to find', () => {
     );
     expect(scraped.labels).toMatchObject({ queue: 'orders' });
     await monitoring.awake();
-    // Services get two minutes after their host has appeared.
+    // Services have a grace period of two minutes after their host has appeared.
     await eventually(
       'three minutes of scrapes',
       300,

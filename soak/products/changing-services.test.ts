@@ -16,7 +16,7 @@ describe.each([
 ])('a host on $platform whose store has isMain $isMain', ({ platform, isMain }) => {
   const [prefix, subnet] = ['e2e-changing', '172.31.110.0/24'];
   const both = { isMain, withPage: true };
-  // Each begins as a program that knows nothing of `isMain`.
+  // Each case starts with a program that does not use `isMain`.
   const deployment = new Deployment<ChangingSettings>(
     { prefix, subnet, store: isMain ? ALONE : { withPage: true } },
     'changing-services',

@@ -35,7 +35,7 @@ const deployment = new Deployment<ProxiesSettings>(
   'proxies',
 );
 
-/** Answers each question with `name`. */
+/** Responds to each request with `name`. */
 const answering = (name: string) => (socket: net.Socket) => {
   socket.on('error', () => socket.destroy()).on('data', () => socket.write(name));
 };
@@ -48,7 +48,7 @@ const servers = {
   }),
 };
 
-/** Starts the servers, as soon as a deploy has made the network. */
+/** Starts the servers as soon as a deploy has created the network. */
 async function listen(): Promise<void> {
   for (const name of ['plain', 'tls', 'strict', 'https'] as const) {
     await eventually(`${MACHINE} is there`, 120, () =>
@@ -68,7 +68,7 @@ async function mustDeploy(...what: Parameters<typeof deploy>): Promise<void> {
   expect(code, output).toBe(0);
 }
 
-/** Opens a connection that verifies the certificate which the listener should show. */
+/** Opens a connection that verifies the certificate that the listener should present. */
 async function connect(listener: keyof typeof LISTENERS, pair?: Pair): Promise<tls.TLSSocket> {
   const servername = ['ended', 'verified', 'pages'].includes(listener) ? PROXY_NAME : SERVER_NAME;
   const socket = tls.connect({ host: FLOATING, port: LISTENERS[listener], servername, ca, ...pair });
@@ -91,7 +91,7 @@ function ask(socket: net.Socket): Promise<string> {
   });
 }
 
-/** Returns whose certificate a new connection sees, and who answers. */
+/** Returns the name in the certificate that a new connection sees, and the server that responds. */
 async function seen(listener: keyof typeof LISTENERS, pair?: Pair): Promise<string> {
   const socket = await connect(listener, pair);
   const shown = String(socket.getPeerCertificate().subject.CN);
@@ -163,10 +163,10 @@ describe('proxies and TLS', () => {
 
   it('keep connections when the certificate of the servers expires, and say that they cannot verify it', async () => {
     const open = [await connect('verified', stranger), await connect('amqps')];
-    // The proxy's own handshake follows that of its client.
+    // The proxy's handshake with the server happens only after the client's handshake.
     expect(await Promise.all(open.map(ask))).toEqual(['tls', 'tls']);
     servers.tls.setSecureContext(authority.issue('old', `DNS:${SERVER_NAME}`, [2020, 2021]));
-    // Spares the minute until the next verification.
+    // Avoids waiting a minute for the next certificate check.
     const command = 'set server verified/mq-1.trust health down\n';
     const send =
       'print { IO::Socket::UNIX->new(Peer => "/run/brokers/haproxy/admin.sock") } $ARGV[0]; sleep 1';
@@ -177,7 +177,7 @@ describe('proxies and TLS', () => {
     expect(await seen('verified', stranger)).toBe('second: closed');
     expect(await Promise.all(open.map(ask))).toEqual(['tls', 'tls']);
 
-    // A server that stops answering loses its connections all the same.
+    // A server that stops responding still has its connections closed.
     servers.tls.close();
     await expect
       .poll(() => open.map(({ destroyed }) => destroyed), { timeout: stretched(20_000) })

@@ -23,7 +23,7 @@ const deployment = new Deployment<ProxyHostsSettings>(
   },
   'proxy-hosts',
 );
-/** Answers with the address of the proxy that asks. */
+/** Responds with the address of the proxy that connects. */
 const server = createServer((socket) => {
   socket.on('error', () => socket.destroy()).on('data', () => socket.write(String(socket.remoteAddress)));
 });
@@ -80,7 +80,7 @@ describe('one to four proxies', () => {
 
   it('hand the address on until the last host has it', async () => {
     await must('docker', 'kill', hostName(1), hostName(2));
-    // Priority decides only between hosts that are on time.
+    // Priority decides only between hosts that respond in time, so either host may get the VIP.
     const holder = await eventually('another host serves', 30, async () => {
       const address = await proxyAt(FLOATING);
       return [3, 4].find((number) => addressOf(number) === address);

@@ -38,7 +38,7 @@ describe('the stack shop', () => {
 
   it('gives events back to the group reports', async () => {
     const settings = project.outputs(STACK)['kafka_properties'] as Record<string, string>;
-    // The output alone logs the client in.
+    // The client logs in with nothing but the settings from the output.
     const login = { servers: [], user: '', password: '', settings };
     expect(await roundTrip(login, 'events', { group: 'reports' })).toEqual({ sent: 6, read: 6 });
   });

@@ -5,7 +5,7 @@ import { DeployedRow } from '../../test/e2e/contract/deployed-row';
 import { Product, ROWS } from '../../test/e2e/contract/rows';
 import { Traffic } from '../../test/e2e/traffic/traffic';
 
-/** Has the port at which hosts reach each other, and the name of the certificate that it shows. */
+/** For each product, the port between its nodes and the name of the certificate that the port presents. */
 const BETWEEN_NODES: Partial<Record<Product, readonly [number, string]>> = {
   kafka: [9091, 'nodes'],
   zookeeper: [3888, 'nodes'],
@@ -13,7 +13,7 @@ const BETWEEN_NODES: Partial<Record<Product, readonly [number, string]>> = {
   rabbitmq: [25_672, 'nodes'],
 };
 
-/** Greets a port as a client of HTTP/2 without TLS. Resolves to the settings that a server answers with. */
+/** Connects to a port with HTTP/2 without TLS. Resolves to the settings that the server responds with. */
 async function plainAnswer(endpoint: string): Promise<string> {
   const session = connect(`http://${endpoint}`);
   const answered = once(session, 'remoteSettings', { signal: AbortSignal.timeout(10_000) });

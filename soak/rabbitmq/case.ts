@@ -8,7 +8,7 @@ import { evaluate } from '../../test/e2e/support/broker';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { open } from '../../test/e2e/traffic/rabbitmq';
 
-/** A deployment of the app `rabbitmq-cases`, and the questions that its tests share. */
+/** A deployment of the app `rabbitmq-cases`, with the queries that its tests share. */
 export class Case extends Deployment<CaseSettings> {
   private readonly group: string;
 
@@ -17,7 +17,7 @@ export class Case extends Deployment<CaseSettings> {
     this.group = `${settings.prefix}-it`;
   }
 
-  /** Names the container of a host. */
+  /** Returns the name of a host's container. */
   public host(number = 1): string {
     return `${this.group}-${number}`;
   }
@@ -30,14 +30,14 @@ export class Case extends Deployment<CaseSettings> {
     writeFileSync(join(this.directory, name), JSON.stringify(definitions));
   }
 
-  /** Deploys with `settings`. Keeps Terraform's error, and joins the lines that it has wrapped. */
+  /** Deploys with `settings`. Keeps only Terraform's error, with its wrapped lines joined. */
   public async applyWith(settings: Partial<CaseSettings>): Promise<CommandResult> {
     this.change(settings);
     const result = await this.apply();
     return { ...result, output: result.output.replace(/^[^]*?^Error: /m, '').replace(/\s+/g, ' ') };
   }
 
-  /** Resolves to the sentence of `status`, or to `serves`. */
+  /** Resolves to the reason that `status` prints for an unhealthy host, or to `serves` for a healthy one. */
   public async state(number = 1): Promise<string> {
     const ready = ['exec', this.host(number), '/opt/brokers/bin/rabbitmq-ready', '--explain'];
     const { code, output } = await run('docker', ready);

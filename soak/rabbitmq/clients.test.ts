@@ -9,7 +9,7 @@ import { unroutable } from '../../test/e2e/clients/unroutable';
 import { waiting } from '../../test/e2e/clients/waiting';
 import { provideImages } from '../../test/e2e/support/test-images';
 
-// Clients under test say on the error stream what went wrong: here it has to.
+// The clients under test log errors to standard error, and these tests cause errors on purpose.
 vi.spyOn(console, 'error').mockImplementation(() => undefined);
 
 let opened: Shop | undefined;

@@ -20,7 +20,7 @@ const [FIRST, SECOND, THIRD] = NODES;
 const BIN = '/opt/brokers/bin';
 
 const { rabbitmq: IMAGE, rabbitmqVersion: SERIES } = frugalImages();
-/** The same image under the name of the series before, from which an upgrade is possible. */
+/** The same image, tagged as the previous series, from which an upgrade is possible. */
 const EARLIER = { image: `${NAME}:4.2`, series: '4.2' };
 
 /** Describes a cluster of this many nodes for the agent, with a local image and fixed secrets. */
@@ -46,7 +46,7 @@ function declared(nodes: number, { image, series } = { image: IMAGE, series: SER
   };
 }
 
-/** Brings the cluster to three nodes. Resolves to what that said. */
+/** Rolls the cluster out to three nodes. Resolves to the output of the roll-out. */
 async function rolledOut(what?: typeof EARLIER): Promise<string> {
   const said: string[] = [];
   const print = (line: string): void => void said.push(line);
@@ -58,10 +58,10 @@ async function rolledOut(what?: typeof EARLIER): Promise<string> {
   return said.join('\n');
 }
 
-/** Takes all but the first node out, as a deploy of one node does. */
+/** Removes all nodes but the first, as a deploy with one node does. */
 const shrink = (engine: Engine = new DockerCommand()): Promise<void> => leave(engine, declared(1), NODES);
 
-/** Ends before containers are removed, as a deploy that is killed. */
+/** Stops before the containers are removed, as if the deploy had been killed. */
 class KilledAfterLeaving extends DockerCommand {
   public override run(
     args: readonly string[],
@@ -79,7 +79,7 @@ const script = (host: string, name: string, ...args: readonly string[]): ReturnT
 const isNoted = async (host: string): Promise<boolean> =>
   (await run('docker', ['exec', host, 'test', '-e', '/run/brokers/unapplied'])).code === 0;
 
-/** A durable queue whose leader is on `host`. */
+/** Declares a durable queue whose leader is on `host`. */
 function declareQueue(host: string, name: string, type: string): Promise<string> {
   const kind = `[{<<"x-queue-type">>, longstr, <<"${type}">>}]`;
   const resource = `{resource, <<"/">>, queue, <<"${name}">>}`;

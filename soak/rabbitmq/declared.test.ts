@@ -8,7 +8,7 @@ import { Case } from './case';
 const SUBNET = '172.31.52.0/24';
 const SALT = Buffer.from('salt');
 const SHA_512 = Buffer.concat([SALT, createHash('sha512').update(SALT).update('example').digest()]);
-/** Passes synth, and no broker takes it. */
+/** Passes synth, but every broker rejects it. */
 const REFUSED = { arguments: { 'x-max-in-memory-length': 'many' } };
 const LINES = ['password_hashing_module = rabbit_password_hashing_sha512', 'default_vhost = main'];
 
@@ -153,7 +153,7 @@ describe('one broker', () => {
 
   it('rejects that too when the broker is down at the deploy', async () => {
     await broker.mustApply();
-    // A quorum queue may take a message over its limit.
+    // A quorum queue may accept a message beyond its limit.
     expect(await broker.offer('orders', 10)).toBeLessThan(10);
     await must('docker', 'stop', broker.host());
     const { output } = await broker.applyWith({ policies: { bounded: BOUNDED } });

@@ -14,7 +14,7 @@ import { ask, statusFor } from '../../test/e2e/support/management';
 const SETTINGS = { prefix: 'e2e-definitions', subnet: '172.27.10.0/24' };
 const deployment = new Deployment<typeof SETTINGS>(SETTINGS, 'definitions');
 const connections: Connection[] = [];
-/** When the service got each order, by its text. */
+/** The times at which the service received each order, by message body. */
 const attempts: Record<string, number[]> = { good: [], bad: [] };
 let outputs: Outputs & Record<'shop_uri' | 'service_uri' | 'support_uri' | 'plain_uri', string>;
 let url = '';
@@ -40,7 +40,7 @@ async function nextOf(uri: string, queue: string): Promise<string> {
   return String(message.body);
 }
 
-/** Saves the file as a shell of Windows does. */
+/** Saves the file as a Windows shell does, with a byte order mark and CRLF line endings. */
 function save(definitions: object): void {
   const text = `\ufeff${JSON.stringify(definitions, null, 2).replaceAll('\n', '\r\n')}`;
   writeFileSync(join(deployment.directory, 'old.json'), Buffer.from(text, 'utf16le'));
@@ -51,7 +51,7 @@ beforeAll(async () => {
   await deployment.mustApply();
   outputs = await deployment.outputs();
   url = outputs.management_urls[0] ?? '';
-  // The waits of the bad order pass while the other tests run.
+  // The retry delays of the bad order elapse while the other tests run.
   serveOrders(connect(outputs.service_uri), ({ body }) => {
     attempts[String(body)]?.push(Date.now());
     if (body === 'bad') throw new Error('the order is bad');
@@ -86,7 +86,7 @@ describe('an imported file', () => {
     ]);
     const [cap, shovel, ...links] = EXPORTED.parameters;
     const isSidecar = ({ name }: { name: string }): boolean => name.startsWith('kept-for-');
-    // The quorum queues and the stream ignored the operator policy for its `ha-mode`.
+    // The quorum queues and the stream ignored the operator policy because it has `ha-mode`.
     expect(file.parameters.filter(isSidecar)).toHaveLength(2);
     same(
       file.parameters.filter((parameter) => !isSidecar(parameter)),

@@ -4,7 +4,7 @@ import { Case } from './case';
 const SUBNET = '172.31.53.0/24';
 const DISK_MIB = 400;
 const MEMORY_MIB = 256;
-/** The largest message that RabbitMQ 4 takes by default. */
+/** The largest message that RabbitMQ 4 accepts by default. */
 const LARGEST_BYTES = 16 * 2 ** 20;
 const QUEUES = { orders: {}, log: { type: 'stream', maxSegmentSizeBytes: 10_000_000 } } as const;
 
@@ -19,7 +19,7 @@ const exec = (...command: string[]): Promise<string> => must('docker', 'exec', b
 const freeMiB = async (): Promise<number> =>
   Number((await exec('df', '--output=avail', '--block-size=1M', '/var/lib/rabbitmq')).split('\n')[1]);
 
-/** Publishes as fast as the broker confirms, until it blocks the connection for its disk. */
+/** Publishes as fast as the broker confirms, until a disk alarm blocks the connection. */
 function fill(queue: string): Promise<void> {
   return broker.connected(async (connection) => {
     const state = { blocked: false };
@@ -36,7 +36,7 @@ function fill(queue: string): Promise<void> {
 
 beforeAll(async () => {
   await broker.mustApply();
-  // A tmpfs counts as memory of whoever writes, and a disk does not.
+  // Unlike a disk, a tmpfs counts towards the memory of the container that writes to it.
   await must('docker', 'update', '--memory=1g', '--memory-swap=1g', broker.host());
 });
 afterAll(() => broker.remove());

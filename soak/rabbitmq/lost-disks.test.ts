@@ -32,7 +32,7 @@ describe.each([
     confirmed += 20;
   }
 
-  /** Leaves the second host stale, and the others with all messages. */
+  /** Kills the hosts one by one, so that the second host is stale and the others have all messages. */
   async function dieInTurn(): Promise<void> {
     await publish();
     await hosts.kill(second);

@@ -23,7 +23,7 @@ const deployment = new Deployment<TlsClientsSettings>(
   'tls-clients',
 );
 
-/** Connects to `far` with a certificate of `issuer`. Resolves once it has logged in. */
+/** Connects to `far` with a certificate from `issuer`. Resolves once the client has logged in. */
 async function logIn(issuer: Pairs): Promise<Connection> {
   const { address, password } = await deployment.outputs<{ address: string; password: string }>();
   const { certificate, key } = issuer.issue('app');

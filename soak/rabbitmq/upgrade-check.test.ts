@@ -9,7 +9,7 @@ const QUEUE =
   'fun(_) -> {new, _} = rabbit_amqqueue:declare({resource, <<"/">>, queue, <<"brief">>}, false, false, [], none, <<"test">>), "" end';
 const MIRRORS = ['rabbitmqctl', 'set_policy', 'copies', '^orders', '{"ha-mode":"all"}'];
 
-/** A client as `amqplib` of Node.js was before 0.10.7. */
+/** A client that behaves like the Node.js library `amqplib` before 0.10.7. */
 const SMALL_FRAMES = `fun(_) -> {ok, _} = amqp_connection:start({amqp_params_network, <<"guest">>, <<"guest">>, <<"/">>, "localhost",
   undefined, 2047, 4096, 10, 60000, none, [fun amqp_auth_mechanisms:plain/3], [], []}), "" end`;
 const LIMIT = ['rabbitmqctl', 'set_policy', 'limit', '^orders', '{"delivery-limit":1000}'];
@@ -34,7 +34,7 @@ function ask(...conditions: readonly UpgradeCondition[]): Promise<Outcome> {
   return broker.exec(`${BIN}/rabbitmq-upgrade-check`, '9.9', `else:${conditions.join(',')}`);
 }
 
-/** Sentence on what is in the way of an upgrade before which `conditions` must hold; undefined when nothing is. */
+/** Returns the message on what blocks an upgrade that requires `conditions`, or undefined if nothing does. */
 async function inTheWay(...conditions: readonly UpgradeCondition[]): Promise<string | undefined> {
   const { code, stderr } = await ask(...conditions);
   return code === 0 ? undefined : stderr.replace(/^RabbitMQ \S+ cannot be upgraded to 9\.9: /, '').trim();
@@ -53,7 +53,7 @@ describe('the check of an upgrade', () => {
     expect(await inTheWay('feature_flags')).toMatch(
       /^enable its stable feature flags first, by rabbitmqctl enable_feature_flag: .*\bstream_queue\b/,
     );
-    // As a deploy does at its end.
+    // A deploy runs this script as its last step.
     const joined = await broker.exec(`${BIN}/rabbitmq-joined`);
     expect(joined).toMatchObject({
       code: 0,

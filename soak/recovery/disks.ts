@@ -11,9 +11,9 @@ interface MachineDisks extends Record<'formatDisk' | 'snapshotDisk' | 'revertDis
   readonly createDisk: (volume: string, sizeMiB: number) => Promise<{ readonly device: string }>;
 }
 
-/** Holds block devices with ext4 that can lose what has not been flushed to them. Their files are sparse. */
+/** Provides ext4 block devices that can lose unflushed writes. Their backing files are sparse. */
 export class Disks {
-  /** Lists the paths of the devices. */
+  /** The paths of the devices. */
   public readonly devices: string[] = [];
   private readonly volumes: string[] = [];
 
@@ -31,8 +31,8 @@ export class Disks {
   }
 
   /**
-   * Loses all that is written but not flushed. The writers must stand still.
-   * @param end ends the writers, upon which the engine unmounts the disks
+   * Discards all writes that have not been flushed. The writing processes must be paused.
+   * @param end stops the writing processes, after which the engine unmounts the disks
    */
   public async cutPower(end: () => Promise<void>): Promise<void> {
     const { snapshotDisk, revertDisk } = await load<MachineDisks>('machine-disks');

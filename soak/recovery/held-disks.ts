@@ -1,6 +1,9 @@
 import { must } from '../../scripts/command';
 
-/** Mounts the volumes of containers in one that stays. A volume in memory would else end with its container. */
+/**
+ * Mounts the volumes of other containers in a container that keeps running. Otherwise an in-memory volume
+ * would be emptied when its container stops.
+ */
 export class HeldDisks {
   /** @param holder a name with the deployment's prefix, so that it is removed with the deployment */
   public static async of(holder: string, containers: readonly string[]): Promise<HeldDisks> {

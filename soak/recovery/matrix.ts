@@ -10,7 +10,10 @@ const ROUNDS: readonly (Round & { readonly title: string })[] = [
   { title: 'the disk of the host that died first', emptied: 1 },
 ];
 
-/** Declares the tests in which hosts die one after another, a disk is emptied, and `status` is obeyed. */
+/**
+ * Declares the tests in which hosts fail one after another, a disk is emptied, and the advice of `status` is
+ * followed.
+ */
 export function testRecovery(product: Product, subnet: string): void {
   let cluster: DeployedRow;
 

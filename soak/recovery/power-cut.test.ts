@@ -7,7 +7,10 @@ import { Hosts } from '../../test/e2e/recovery/hosts';
 import { RECOVERY_SECONDS, unconsumedTraffic } from '../../test/e2e/recovery/scenario';
 
 const PLACE = { prefix: 'e2e-power-cut', subnet: '172.31.85.0/24' };
-/** Linux writes a changed page within 35 s, by `vm.dirty_expire_centisecs` and `vm.dirty_writeback_centisecs`. */
+/**
+ * Linux writes a dirty page within 35 s, according to `vm.dirty_expire_centisecs` and
+ * `vm.dirty_writeback_centisecs`.
+ */
 const WRITE_BACK_MILLISECONDS = 45_000;
 
 /**
@@ -24,8 +27,8 @@ const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 
   ['rocketmq', 'flushed', 'all'],
 ];
 
-// For a product that keeps all, the cut comes right after the first deploy, while files that nobody has flushed
-// are in memory alone.
+// For a product that keeps all messages, the power cut comes right after the first deploy, while unflushed
+// files are still only in memory.
 it.for(PROMISES)(
   '%s, %s, keeps %s and is healthy after a power cut of all replicas',
   async ([product, setting, keeps]) => {
@@ -56,7 +59,8 @@ it.for(PROMISES)(
     console.log(`${product}, ${setting}: ${before.length} acknowledged before the cut, ${lost.length} lost`);
     expect(hosts.followed).toEqual([]);
     expect(keeps === 'all' ? lost : lost.filter((key) => older.includes(key))).toEqual([]);
-    // Proves that the cut loses what is not flushed. RocketMQ may just have flushed.
+    // Proves that the power cut loses unflushed writes. Only Kafka is checked, as RocketMQ may just have
+    // flushed.
     if (product === 'kafka' && keeps !== 'all') expect(lost).not.toEqual([]);
   },
 );

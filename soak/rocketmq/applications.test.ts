@@ -1,4 +1,4 @@
-// What applications rely on, on the smallest cluster that replicates: one 'sync' group on two hosts.
+// Tests what applications rely on, with the smallest replicated cluster: one 'sync' group on two hosts.
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { must } from '../../scripts/command';

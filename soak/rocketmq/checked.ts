@@ -9,14 +9,18 @@ import { loginOf, RocketMqAccess } from '../../test/e2e/traffic/rocketmq';
 
 const IMAGE = engineImages().rocketmq;
 const TOPIC = 'orders';
-/** Some tens of messages. */
+/** A few dozen messages. */
 const UNWRITTEN_BYTES = 16 * 1024;
 const DATA = '/var/lib/rocketmq';
 const LOG = `${DATA}/store/commitlog`;
-/** A broker looks at its disk for the first time a minute after its start, which takes some seconds, and every 10 s from then on. */
+/**
+ * A broker takes a few seconds to start. It first checks its disk usage a minute later, and then every 10 s.
+ */
 const LOOKS_AFTER_SECONDS = 75;
 
-/** Clients of a check: four publishers, each of which keeps to one queue, and two consumers. */
+/**
+ * Describes the clients of a check: four publishers, each of which uses only one queue, and two consumers.
+ */
 export function clientsOf(
   access: RocketMqAccess,
 ): Pick<CheckProps, 'programs' | 'clients' | 'publishers' | 'consumers' | 'healSeconds' | 'quietSeconds'> {
@@ -32,14 +36,14 @@ export function clientsOf(
     consumers: [{ group: 'consumers', site, count: 2, queue: TOPIC }],
     // Two Java processes per host restart, on the same cores as the clients.
     healSeconds: 240,
-    // A consumer asks every 20 s which queues are its own.
+    // A consumer rebalances its queues every 20 s.
     quietSeconds: 45,
   };
 }
 
 /**
- * The disk of a broker is full: a file system of its own, which has no room left, covers the folder whose disk a broker looks at. Nothing is
- * written to the disk itself, which others use as well.
+ * Simulates a full disk by mounting a full file system over the folder whose usage the broker checks. Nothing
+ * is written to the real disk, which is shared.
  */
 export function fillDisk(name: string, target: Target): Fault {
   return {
@@ -61,14 +65,14 @@ export function fillDisk(name: string, target: Target): Fault {
       return {
         target: broker,
         inject: [{ command: inFolders(fill) }],
-        // A broker that was started again meanwhile has its own folder again.
+        // If the broker has restarted in the meantime, the mount is already gone.
         heal: [{ command: inFolders(`umount ${LOG}`), doneAlready: /not mounted|not running/ }],
       };
     },
   };
 }
 
-/** Has a broker lose its power, and with it the end of its log, which was in memory alone. */
+/** Simulates a power cut of a broker, which loses the end of its log that was only in memory. */
 export function cutPower(name: string, target: Target): Fault {
   const forget = [
     'import glob, os',
@@ -83,12 +87,12 @@ export function cutPower(name: string, target: Target): Fault {
   return onDisk(name, target, ['python3', '-c', forget]);
 }
 
-/** Kills a broker and empties its disk. It comes back with a new one. */
+/** Kills a broker and empties its disk, so that it restarts as if on a new disk. */
 export function loseDisk(name: string, target: Target): Fault {
   return onDisk(name, target, ['find', DATA, '-mindepth', '1', '-delete']);
 }
 
-/** Kills a broker and runs `command` on its disk before it comes back. */
+/** Kills a broker and runs `command` on its disk before it restarts. */
 function onDisk(name: string, target: Target, command: readonly string[]): Fault {
   return {
     name,

@@ -7,7 +7,7 @@ const [PROVIDE_TOPIC, TOPIC, CONSUME, CONSUMED] = [17, 351, 15, 14];
 const props = {
   hosts: 2,
   replication: 'sync',
-  // RocketMQ itself then gives a master no offsets back.
+  // Without this option, RocketMQ itself does not restore a master's offsets.
   slaveActingMaster: false,
   settings: { timerFlushIntervalMs: 3000, registerNameServerPeriod: 10_000 },
 } as const;

@@ -9,7 +9,7 @@ import { expectWaitingKept } from './waiting';
 
 /** Empties a disk. */
 export const LOSE_DISK = 'find . -mindepth 1 -delete';
-/** Erases the last tens of messages, as a power cut does. The log is one small file. */
+/** Erases the last few dozen messages, as a power cut does. The log is one small file. */
 export const LOSE_END = `python3 -c "
 import os
 with open('store/commitlog/' + 20 * '0', 'r+b') as file:
@@ -39,7 +39,10 @@ export class GuardedCluster {
   /** Containers of the two brokers of the first group. */
   public readonly brokers: readonly [string, string];
 
-  /** @param firstProxy whether the proxy of the first host works. The others only hold their ports */
+  /**
+   * @param firstProxy whether the first host runs a working proxy. The other proxies only listen on their
+   * ports
+   */
   public constructor(
     private readonly settings: Omit<GuardedRocketMqSettings, 'image'>,
     { firstProxy = false } = {},
@@ -64,7 +67,7 @@ export class GuardedCluster {
     return `${this.settings.prefix}-mq-${host}-${service}`;
   }
 
-  /** Names the containers of the first group's master and of its slave. */
+  /** Returns the container names of the first group's master and slave. */
   public async roles(): Promise<readonly [master: string, slave: string]> {
     const master = await whichever(this.brokers, 'master of')(0);
     return [master, this.brokers.find((broker) => broker !== master) ?? ''];
@@ -75,7 +78,7 @@ export class GuardedCluster {
     return Number(await must('docker', 'exec', broker, 'python3', '-Bc', SEND, `${count}`, `${bytes}`));
   }
 
-  /** Has the master confirm 100 messages, and returns how many the group then has. */
+  /** Sends 100 messages that the master confirms, and returns how many the group then has. */
   public async fill(): Promise<number> {
     const [master] = await this.roles();
     const before = await storedIn(master, 'orders', 1);
@@ -83,7 +86,7 @@ export class GuardedCluster {
     return before + 100;
   }
 
-  /** Runs a shell script in the data folder of a container, which need not run. */
+  /** Runs a shell script in the data folder of a container, which may be stopped. */
   public onDisk(container: string, script: string): Promise<string> {
     const options = ['--rm', '--network=none', `--volumes-from=${container}`, '--entrypoint=sh'];
     return must('docker', 'run', ...options, this.image, '-c', `cd /var/lib/rocketmq && ${script}`);
@@ -112,7 +115,7 @@ export class GuardedCluster {
     return [...followed];
   }
 
-  /** Expects that both brokers have the same log, and hand out `count` messages. */
+  /** Expects that both brokers have the same log, and deliver `count` messages. */
   public async expectKept(count: number): Promise<void> {
     const [master] = await this.roles();
     await expect.poll(() => storedIn(master, 'orders', 1), { timeout: 20_000 }).toBe(count);
@@ -120,7 +123,9 @@ export class GuardedCluster {
     await expectSameLog(this.brokers);
   }
 
-  /** Expects that the messages that wait inside the brokers outlast `work`. Needs `waiting` and `firstProxy`. */
+  /**
+   * Expects that the messages waiting inside the brokers survive `work`. Needs `waiting` and `firstProxy`.
+   */
   public async expectWaitingKept(change: string, work: () => Promise<unknown>): Promise<void> {
     const { endpoint, password } = await this.deployment.outputs<{ endpoint: string; password: string }>();
     await expectWaitingKept(change, { endpoint, user: 'administrator', password }, async () => {
@@ -159,7 +164,7 @@ export class GuardedCluster {
     return printed.replace(/;[\d.]+:\d+$/m, '');
   }
 
-  /** Deploys other settings. The output has no line breaks. */
+  /** Deploys with changed settings. The output has no line breaks. */
   public async deploy(changes: Partial<GuardedRocketMqSettings>): Promise<CommandResult> {
     this.deployment.change(changes);
     const result = await this.deployment.apply();

@@ -17,7 +17,7 @@ const DIRECTLY = {
   'ordered to MIXED': WORKS,
   'ordered to FIFO': WORKS,
   'delay level': WORKS,
-  // The consumer allows three retries, and its group one.
+  // The consumer allows three retries, and its consumer group allows one.
   maxReconsumeTimes: WORKS,
   commit: WORKS,
   'query by key': WORKS,
@@ -45,7 +45,7 @@ const FORMATS = ['spring', 'spring-direct'];
 
 const groupOf = (version: string, format: string): string => `shop-${version.replaceAll('.', '')}-${format}`;
 
-/** What the applications need of a cluster. */
+/** The cluster settings that the applications need. */
 export const FOR_APPLICATIONS = {
   topics: { 'shop-mixed': { type: 'MIXED', queues: 1 }, 'shop-fifo': { type: 'FIFO', queues: 1 } },
   consumerGroups: Object.fromEntries(

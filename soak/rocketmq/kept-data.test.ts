@@ -96,7 +96,7 @@ it('keeps a retention raised by hand, and rejects settings that would revert it 
 });
 
 it('stops writes before the disk of a slave is full, says so, and heals by a shorter retention', async () => {
-  // Keeps the small file systems while their containers restart.
+  // Keeps the small file systems mounted while their containers restart.
   const volumes = SMALL.map(([name]) => `--volume=${PREFIX}-mq-${name}-data:/${name}`);
   const options = ['--detach', `--name=${PREFIX}-holder`, '--network=none', '--entrypoint=sleep'];
   await must('docker', 'run', ...options, ...volumes, cluster.image, '1800');
@@ -116,7 +116,8 @@ it('stops writes before the disk of a slave is full, says so, and heals by a sho
   const first = `test -e store/commitlog/${'0'.repeat(20)} && echo kept`;
   expect(await cluster.onDisk(SLAVE, first)).toContain('kept');
 
-  // On a machine, a controller shares the disk of its brokers. The deploy needs its elections.
+  // On a machine, a controller shares its disk with the brokers. The deploy needs the controllers to hold
+  // elections even then.
   for (const host of [1, 2, 3]) {
     const fill = 'head -c $((92 - $(df -m --output=used . | tail -1)))M /dev/zero >filler';
     await cluster.onDisk(cluster.container(host, 'name-server'), fill);

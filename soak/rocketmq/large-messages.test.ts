@@ -27,7 +27,7 @@ const deployment = new Deployment<GuardedRocketMqSettings>(
 
 afterAll(() => deployment.remove());
 
-// The manual allows 64 MiB of a proxy's memory for each.
+// The manual budgets 64 MiB of a proxy's memory for each such message.
 it.for([
   { proxy: 512, count: 8 },
   { proxy: 2048, count: 32 },
@@ -41,11 +41,11 @@ it.for([
   const consumer = new SimpleConsumer({ ...consumerOptionsOf(login, 'orders', 'orders'), ...options });
   await Promise.all([producer.startup(), consumer.startup()]);
   try {
-    // A broker rejects what has waited 200 ms in its queue.
+    // A broker rejects a request that has waited 200 ms in its queue.
     const send = () => eventually('a confirm', 60, () => producer.send({ topic: 'orders', body: BODY }));
     const sent = await Promise.all(Array.from({ length: count }, send));
     const awaited = new Set(sent.map(({ messageId }) => messageId));
-    // One call takes a message of each of the 8 queues, which is more than the 16 MiB of RocketMQ's own limit.
+    // One call receives a message from each of the 8 queues, which exceeds RocketMQ's own limit of 16 MiB.
     await eventually('all messages', 150, async () => {
       for (const message of await consumer.receive(32, 600_000)) {
         expect(message.body.equals(BODY)).toBe(true);

@@ -17,14 +17,17 @@ for path in sorted(glob.glob('/var/lib/rocketmq/store/commitlog/*')):
       place += len(block)
 `;
 
-/** Where the log of the broker in a container begins and ends. */
+/** Returns the first offset and the end offset of the log of the broker in a container. */
 async function boundsOf(container: string): Promise<readonly [first: number, end: number]> {
   const [, body] = await request(container, STATUS, {});
   const { table } = JSON.parse(body) as { readonly table: Readonly<Record<string, string>> };
   return [Number(table['commitLogMinOffset']), Number(table['commitLogMaxOffset'])];
 }
 
-/** Expects that brokers in sync have the same messages at the same places: what one of them has, any other one may have to hand out. */
+/**
+ * Expects that in-sync brokers have the same messages at the same offsets, because any of them may have to
+ * deliver a message that another one has stored.
+ */
 export async function expectSameLog(brokers: readonly string[]): Promise<void> {
   const bounds = await Promise.all(brokers.map(boundsOf));
   const first = Math.max(...bounds.map(([from]) => from));

@@ -32,7 +32,7 @@ it('loses nothing when all die, two controllers lose their disks, and the master
   const count = await cluster.fill();
   const identities = (): Promise<string[]> =>
     Promise.all(cluster.brokers.map((broker) => cluster.onDisk(broker, 'stat -c %y store/brokerIdentity')));
-  // Controllers without their record would give out new ones.
+  // Controllers that had lost their metadata would assign new broker identities.
   const before = await identities();
   const [master] = await cluster.roles();
   await must('docker', 'kill', ...CONTROLLERS);
@@ -77,7 +77,7 @@ it('readmits running brokers after all controllers have lost their disks, and fi
 it('erases messages that a master continued without, but only on confirmation', async () => {
   const count = await cluster.fill();
   const [master, slave] = await dieInTurn();
-  // With a fresh checkpoint, the master would know of its loss and wait.
+  // With a recent checkpoint, the master would detect that it has lost messages, and wait.
   await cluster.onDisk(master, `${LOSE_END} && rm store/checkpoint`);
   await must('docker', 'start', master);
   await untilAllServe([master], 120);

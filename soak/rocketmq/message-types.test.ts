@@ -21,7 +21,7 @@ const TYPES = ['DELAY', 'FIFO', 'TRANSACTION'] as const;
 const MESSAGES = 20;
 const GROUPS = ['a', 'b', 'c'];
 const DELAY_SECONDS = 45;
-/** A broker asks producers about a transaction that is open every 30 s. */
+/** Every 30 s, a broker asks the producers about each open transaction. */
 const DELIVERY_SECONDS = 150;
 
 const deployment = new Deployment<RocketMqSettings>(
@@ -44,7 +44,7 @@ beforeAll(async () => {
     ...optionsOf(login, ...TYPES),
     logger: SILENT,
     maxAttempts: 1,
-    // A broker that takes over asks about some that have ended as well.
+    // A new master also asks about some transactions that have already ended.
     checker: {
       check: ({ body }) =>
         Promise.resolve(
@@ -74,13 +74,13 @@ afterAll(async () => {
   await takeAway(deployment);
 });
 
-/** Records a message; one whose acknowledgement was lost comes again. */
+/** Records a message once. A message whose acknowledgement was lost is redelivered. */
 function take({ topic, body }: MessageView): void {
   const text = body.toString();
   if (!texts(topic).includes(text)) delivered.get(topic)?.push({ text, at: Date.now() });
 }
 
-/** Sends a message of a transaction, which stays open. Each try has a transaction of its own. */
+/** Sends a message in a transaction, and leaves the transaction open. Each attempt uses a new transaction. */
 function begin(text: string): Promise<Transaction> {
   return eventually(`${text} is confirmed`, 60, async () => {
     const transaction = producer.beginTransaction();
@@ -147,7 +147,7 @@ it('proxies show the certificate that they are given, on both ports', async () =
     expect(await certificateOf('172.30.94.13', port, ca)).toBe('mq.example.com');
 });
 
-/** Makes a certificate, with a key in the form that Java does not read. */
+/** Creates a certificate whose key is in a format that Java cannot read. */
 async function makeCertificate(folder: string): Promise<void> {
   const script = `openssl genrsa -traditional 2048 2>/dev/null | tee /tmp/key
     openssl req -x509 -key /tmp/key -subj /CN=mq.example.com -addext subjectAltName=DNS:mq.example.com`;
@@ -167,7 +167,7 @@ async function makeCertificate(folder: string): Promise<void> {
   writeFileSync(join(folder, 'tls.crt'), made.slice(start));
 }
 
-/** Name in the certificate of a server that `ca` signed. */
+/** Returns the name in a server's certificate, which must be signed by `ca`. */
 function certificateOf(host: string, port: number, ca: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, ca, servername: 'mq.example.com', ALPNProtocols: ['h2'] }, () => {

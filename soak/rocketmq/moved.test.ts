@@ -137,7 +137,7 @@ describe('a new certificate', () => {
   });
 
   it('is rejected before it is installed when it is expired', async () => {
-    // OpenSSL makes a certificate for no days end in the second in which it begins.
+    // With `-days 0`, OpenSSL creates a certificate that expires in the second in which it becomes valid.
     const signed = ['-signkey', pathOf('second.key'), '-days', '0', '-out', pathOf('expired.crt')];
     await must('openssl', 'x509', '-in', pathOf('second.crt'), ...signed);
     const end = Date.parse(new X509Certificate(readFileSync(pathOf('expired.crt'))).validTo);
@@ -184,7 +184,7 @@ function grpc(...topics: string[]): BaseClientOptions {
   return { endpoints: `${ADDRESS}:${GRPC}`, namespace: '', logger: SILENT, requestTimeout: 20_000, topics };
 }
 
-/** Makes a certificate whose subject and file are called `name`. */
+/** Creates a certificate whose subject and file are called `name`. */
 async function certify(name: string, key: string, host = 'mq.example.com'): Promise<void> {
   const names = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=DNS:${host}`];
   const files = ['-key', pathOf(`${key}.key`), '-out', pathOf(`${name}.crt`)];
@@ -216,7 +216,7 @@ function handshake(port: number): Promise<TLSSocket> {
   });
 }
 
-/** Names in the certificates that the two ports of the proxy show. */
+/** Returns the names in the certificates that the proxy's two ports present. */
 async function shown(): Promise<readonly string[]> {
   const sockets = await Promise.all([GRPC, REMOTING].map(handshake));
   const names = sockets.map((socket) => String(socket.getPeerCertificate().subject.CN));

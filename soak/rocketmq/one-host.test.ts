@@ -12,7 +12,7 @@ import { takeAway } from '../../test/e2e/support/take-away';
 import { request, sendTo, untilAllServe } from '../../test/e2e/rocketmq/servers';
 import { loginOf, RocketMqAccess, SILENT } from '../../test/e2e/traffic/rocketmq';
 
-// What a single broker shows: that starts in half a minute.
+// Tests that need only a single broker, which starts in half a minute.
 const PREFIX = 'e2e-mq4';
 const HOST = `${PREFIX}-rocketmq-1`;
 const BROKER = `${HOST}-broker-a`;
@@ -42,7 +42,7 @@ function leave(): Promise<CommandResult> {
   return run('docker', ['exec', `${HOST}-name-server`, '/opt/brokers/bin/rocketmq-leave', HOST]);
 }
 
-/** Restarts the broker with wrong counts of its timer by topic, as a kill leaves them. */
+/** Restarts the broker with wrong per-topic counts of timer messages, as a kill can leave them. */
 async function miscount(timingCount: Record<string, { count: number }>): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'timer-'));
   const file = join(folder, 'timermetrics');

@@ -7,7 +7,7 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 
 /** Longer than a broker takes to notice a fault, plus the time that a message waits. */
 export const FAULT_MILLISECONDS = 35_000;
-/** Enough that some of each kind wait when the change begins. */
+/** Enough messages that some of each kind are waiting when the change begins. */
 const MESSAGES_BEFORE = 120;
 
 /** Runs `work` while messages wait inside the brokers, and expects that each confirmed one arrives. */

@@ -8,7 +8,7 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 import { valkeyClient } from '../../test/e2e/traffic/valkey';
 import { ThreeServers } from '../../test/e2e/servers/three-servers';
 
-/** Returns the credentials of the user `app`, through the pair. */
+/** Returns the credentials of the user `app` for connections through the HAProxy pair. */
 export async function loginsOf(
   deployment: ThreeServers,
 ): Promise<{ orders: ReturnType<typeof accessOf>; cache: ReturnType<typeof loginOf> }> {
@@ -20,8 +20,9 @@ export async function loginsOf(
 }
 
 /**
- * Runs `change` beside clients of RabbitMQ and of Valkey with `WAIT`, and expects that nothing is lost.
- * @param change gets a function that waits for new acknowledgements of both
+ * Runs `change` while a RabbitMQ client and a Valkey client with `WAIT` write, and expects that nothing is
+ * lost.
+ * @param change gets a function that waits for new acknowledgements from both products
  */
 export async function underTraffic(
   deployment: ThreeServers,

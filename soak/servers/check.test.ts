@@ -183,11 +183,11 @@ it('brings pruned images back, upgrades a unit without a restart, and leaves no 
   expect(await machine.must('ls /var/lib/brokers/images/local')).toMatch(/\.tar$/m);
   expect((await deployment.plan()).output).toContain('No changes.');
 
-  // Without a status before it, a changed setting runs only the group's roll-out.
+  // If no `status` has run before, a changed setting runs only the group's roll-out.
   await prune('rm /var/lib/brokers/images/local/*');
   await rollOut();
 
-  // Gives the units the text of the release before the log limit.
+  // Rewrites the units as they were in the release before the log size limit was added.
   await machine.must(`sed -Ei '/^(Unset)?Environment=|docker load/d; s/ --log-\\S+//g' /etc/systemd/system/local.*
     systemctl daemon-reload && systemctl restart ${units}`);
   await serves();

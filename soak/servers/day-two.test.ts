@@ -82,7 +82,7 @@ it('replaces a dead machine by a new address, and loses nothing', () =>
       'front: 2 of 2 healthy',
       'orders: 3 of 3 healthy',
     ]);
-    // The new machine is a part of each majority now.
+    // From here on, every majority must include the new machine.
     await deployment.machine(2).powerOff();
     await goesOn();
     await deployment.machine(2).boot();

@@ -24,7 +24,7 @@ describe('a dead machine', () => {
       let startReading = (): void => undefined;
       const replaced = new Promise<void>((resolve) => (startReading = resolve));
       const { endpoint, user, password } = await deployment.loginOf('app');
-      // ZooKeeper's client would wait for the dead members. It reads from the new one alone.
+      // ZooKeeper's client would wait for the dead members, so it reads only from the new one.
       const client =
         product === 'zookeeper'
           ? zooKeeperClient(

@@ -11,7 +11,7 @@ import { ROOT } from '../../scripts/load';
 import { Machine, Servers } from '../../simulator/lib';
 
 const NOISE = "sh -c 'echo 欢迎; printf start-up-output; printf start-up-error >&2'";
-/** The start file that each shell reads for a command of SSH, and what it gets besides `NOISE`. */
+/** For each shell, the startup file that it reads for an SSH command, and a line to add besides `NOISE`. */
 const SHELLS: Readonly<Record<string, readonly [file: string, line: string] | undefined>> = {
   bash: ['.bashrc', "trap 'echo at-exit' EXIT"],
   zsh: ['.zshenv', 'zshexit() { echo at-exit; }'],

@@ -8,7 +8,7 @@ import { succeeding } from '../../test/e2e/support/first-project';
 
 const project = new EmptyProject();
 let servers: Servers;
-/** Has neither Docker nor Node.js. */
+/** This machine has neither Docker nor Node.js. */
 let deployer: Machine;
 let home: string;
 

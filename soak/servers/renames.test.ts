@@ -15,7 +15,7 @@ let deployment: Deployment<RenamedSettings>;
 
 async function tell(...command: readonly string[]): Promise<unknown> {
   const { password } = await deployment.outputs<{ password: string }>();
-  // Only the primary takes a write.
+  // Only the primary accepts writes.
   return Promise.any(
     [11, 12, 13].map((last) =>
       ask({ host: servers.network.addressAt(last), port: 6379, username: 'app', password }, ...command),
@@ -40,7 +40,7 @@ async function printedKey(): Promise<string> {
 beforeAll(async () => {
   servers = await Servers.start('e2e-renames', '172.25.47.0/24');
   const place = { machines: servers.logins, sshConfig: servers.sshConfig };
-  // The prefix names nothing on this engine, so no machine is swept away.
+  // Nothing on this engine has this prefix, so the cleanup before a deploy removes no machine.
   deployment = new Deployment<RenamedSettings>(
     { prefix: 'e2e-elsewhere', servers: place, ...FIRST },
     'renamed',

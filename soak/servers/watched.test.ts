@@ -14,7 +14,7 @@ const SUBNET = '172.25.10.0/24';
 const FLOATING = '172.25.10.100';
 const HOSTS = ['cache-1', 'cache-2', 'cache-3', 'front-1', 'front-2', 'monitoring-1', 'orders-1'];
 const HOLDERS = `node_network_address_info{cluster="front",address="${FLOATING}"}`;
-/** Does not compress. */
+/** Random data, which does not compress. */
 const LARGE = randomBytes(4_000_000).toString('base64');
 
 let servers: Servers;
@@ -23,7 +23,7 @@ let watched: Deployment<WatchedServersSettings>;
 let monitoring: MonitoringHost;
 let unwatched: readonly string[];
 
-/** Asks the primary through the pair. */
+/** Sends a command to the primary through the HAProxy pair. */
 async function tell(...command: readonly string[]): Promise<unknown> {
   const { password } = await watched.outputs<{ password: string }>();
   const login = { host: FLOATING, port: 7379, username: 'app', password };
@@ -56,7 +56,7 @@ beforeAll(async () => {
   servers = await Servers.start('e2e-watched-servers', SUBNET);
   s3 = await S3Service.create(`${servers.network.addressAt(1)}:19000`);
   const platform = { machines: servers.logins, sshConfig: servers.sshConfig };
-  // The prefix names nothing on this engine, so no machine is swept away.
+  // Nothing on this engine has this prefix, so the cleanup before a deploy removes no machine.
   const place = { prefix: 'e2e-elsewhere', subnet: SUBNET, floatingAddress: FLOATING };
   watched = new Deployment<WatchedServersSettings>(
     { ...place, platform, isWatched: false },
@@ -118,7 +118,7 @@ describe('groups that share three servers', () => {
   });
 
   it("are verified on the deployer's engine", async () => {
-    // The newest backup has the state before the restore.
+    // The newest backup has the data from before the restore.
     expect(await type('backup verify --only=cache')).toContain('lasting keys: 3 restored, 3 recorded');
   });
 

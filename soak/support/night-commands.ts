@@ -3,18 +3,18 @@ import { ROWS } from '../../test/e2e/contract/rows';
 import { Traffic } from '../../test/e2e/traffic/traffic';
 import { FirstProject, ProductTool, succeeding } from '../../test/e2e/support/first-project';
 
-/** A deployed first project, and what differs between its platforms. */
+/** A deployed project as written by `init`, and the details that differ between platforms. */
 export interface Night {
   readonly project: FirstProject;
   readonly group: string;
   readonly tool: ProductTool;
   /** Matches the address that `connect` prints. */
   readonly endpoint: RegExp;
-  /** Ends all services of a host. */
+  /** Stops all services of a host. */
   readonly stop: (host: string) => Promise<unknown>;
 }
 
-/** Declares the tests of the commands for the night. */
+/** Declares the tests of the commands that on-call operators use. */
 export function nightCommands({ project, group, tool: [kind, tool, told], endpoint, stop }: Night): void {
   const brokers = (...words: string[]): Promise<string> => succeeding(project.brokers(...words));
   const last = `${group}-3`;

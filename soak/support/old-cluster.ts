@@ -28,7 +28,7 @@ export async function startOldCluster(network: string, hosts: readonly OldHost[]
     '/etc/rabbitmq/rabbitmq.conf': `${settings.join('\n')}\n`,
     '/etc/rabbitmq/enabled_plugins': '[rabbitmq_federation, rabbitmq_management].\n',
   };
-  // All brokers of an engine would otherwise bind their first scheduler to one core.
+  // Otherwise all brokers on an engine would bind their first scheduler to the same CPU core.
   const environment = [`--env=RABBITMQ_ERLANG_COOKIE=${network}`, '--env=RABBITMQ_SCHEDULER_BIND_TYPE=u'];
   return Promise.all(
     hosts.map(({ name, address }) => {
@@ -38,7 +38,7 @@ export async function startOldCluster(network: string, hosts: readonly OldHost[]
   );
 }
 
-/** Takes the official image where a registry answers. Builds one otherwise, which needs `micromamba`. */
+/** Uses the official image if a registry is reachable. Otherwise builds one, which needs `micromamba`. */
 async function provideOldImage(): Promise<string> {
   if ((await run('docker', ['image', 'inspect', BUILT])).code === 0) return BUILT;
   if ((await run('docker', ['pull', `rabbitmq:${RELEASE}`])).code === 0) return `rabbitmq:${RELEASE}`;

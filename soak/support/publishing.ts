@@ -9,7 +9,7 @@ const PUBLISHERS = 3;
 const MESSAGES_PER_SECOND = 100;
 const SECONDS = 60;
 
-/** Publishers of numbered messages that go on through whatever happens, and what became of their messages. */
+/** Publishes numbered messages continuously through any fault, and tracks what happens to them. */
 export class Publishing {
   /** Ids that a broker confirmed. */
   public readonly confirmed = new Set<string>();
@@ -25,7 +25,9 @@ export class Publishing {
     private readonly queue: string,
   ) {}
 
-  /** Begins, or begins again after `finish`, and waits until so many messages more are confirmed. */
+  /**
+   * Starts publishing, or restarts it after `finish`, and waits until `more` further messages are confirmed.
+   */
   public async start(more: number): Promise<void> {
     const group = {
       group: 'publishers',
@@ -54,7 +56,10 @@ export class Publishing {
     );
   }
 
-  /** Does `act`, waits until `over` says that it is over and for confirms after that. Returns the longest silence. */
+  /**
+   * Runs `act`, waits until `over` returns true, and then waits for further confirms. Returns the longest
+   * time without a confirm.
+   */
   public async longestWait(
     act: () => Promise<unknown>,
     over: () => Promise<true | undefined> = () => Promise.resolve(true),
@@ -63,14 +68,14 @@ export class Publishing {
     await act();
     await eventually('its end', SECONDS, over);
     const confirmed = this.confirmed.size;
-    // More than what was under way.
+    // More confirms than there were messages in flight.
     await eventually('confirms after it', SECONDS, () =>
       Promise.resolve(this.confirmed.size > confirmed + 100 ? true : undefined),
     );
     return this.longest;
   }
 
-  /** Ends, once all that was sent is confirmed. */
+  /** Stops publishing, and waits until all sent messages are confirmed. */
   public async finish(): Promise<void> {
     for (const publisher of this.publishers) publisher.finish();
     await eventually('the last confirms', SECONDS, () =>
@@ -80,7 +85,10 @@ export class Publishing {
     await this.working;
   }
 
-  /** Consumes until every confirmed message has come, or nothing more comes; returns how often each id came. */
+  /**
+   * Consumes until every confirmed message has arrived, or until no more arrive. Returns how often each id
+   * was received.
+   */
   public async consume(): Promise<ReadonlyMap<string, number>> {
     const came = new Map<string, number>();
     let last = performance.now();

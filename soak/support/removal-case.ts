@@ -23,13 +23,13 @@ export class RemovalCase extends Deployment<RemovalSettings> {
     this.group = `${first.prefix}-it`;
   }
 
-  /** Deploys the whole declarations. */
+  /** Deploys with all declarations. */
   public async begin(images?: RemovalSettings['images']): Promise<void> {
     if (this.first.product === 'kafka') await buildFrugalImage(this.image);
     await this.toldOf({ images: { kafka: this.image, rabbitmq: frugalImages().rabbitmq, ...images } });
   }
 
-  /** Names a container, e.g. for `1` or `1-broker`. */
+  /** Returns the name of a container, e.g. for the suffix `1` or `1-broker`. */
   public container(suffix: string): string {
     return `${this.group}-${suffix}`;
   }

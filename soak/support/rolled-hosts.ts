@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 
-/** Finds the lines that the agent printed of hosts with this prefix, in their order. */
+/** Returns the lines that the agent printed about hosts with this prefix, in order. */
 export function linesOfHosts(output: string, prefix: string): readonly string[] {
   return [...output.matchAll(/\(local-exec\): *(\S+: .*)/g)]
     .map(([, line = '']) => line.trim())
@@ -8,8 +8,8 @@ export function linesOfHosts(output: string, prefix: string): readonly string[] 
 }
 
 /**
- * Expects that each host was stopped only after the one before was healthy again. `doing` matches what the
- * agent prints of a stop.
+ * Expects that each host was stopped only after the previous one was healthy again. `doing` matches the line
+ * that the agent prints for a stop.
  */
 export function expectOneAfterTheOther(
   lines: readonly string[],

@@ -1,4 +1,4 @@
-// Follows alerts from the real Alertmanager through the relay to stand-ins of all receivers.
+// Tests the delivery of alerts from the real Alertmanager through the relay to mocks of all receivers.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -135,7 +135,7 @@ it('notifies once when a host dies, and once when it is back', async () => {
   const behind = { alertname: 'NoSpareCopy', cluster: 'orders', severity: 'warning', role: 'consequence' };
   const first = Date.now();
   await host.fire([...others, behind]);
-  // The host's own page is scraped later than that of its service.
+  // The host's own metrics are scraped later than those of its service.
   await sleep(Math.max(0, first + 8000 - Date.now()));
   const fired = Date.now();
   await host.fire([down]);
@@ -146,7 +146,7 @@ it('notifies once when a host dies, and once when it is back', async () => {
   expect(listed).toMatch(/^HostDown \(critical\): cluster orders, host orders-2, since .* UTC$/m);
   expect(listed).toMatch(/^MemoryLow \(inhibited by HostDown\)/m);
 
-  // The copy is still missing at Alertmanager's next look.
+  // The replica is still missing when Alertmanager next evaluates the group.
   await host.end([down, ...others]);
   await sleep(first + 100_000 - Date.now());
   await host.end([behind]);

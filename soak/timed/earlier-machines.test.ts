@@ -21,7 +21,7 @@ it.each([
       earlier.remove();
     });
     prod.environments.use(earlier.stacks);
-    // Environments of f50f43c have no time limit.
+    // Environments of f50f43c have no timeout setting.
     prod.change({ deletionProtection: true, readyTimeoutSeconds: undefined });
     const { code, output } = await prod.environments.deploy('prod');
     expect(code, output).toBe(0);

@@ -9,7 +9,7 @@ import { expectOneAfterTheOther, linesOfHosts } from '../support/rolled-hosts';
 import { expectServed, SteadyTraffic } from '../../test/e2e/support/steady-traffic';
 import { provideSeries } from '../../test/e2e/support/test-images';
 
-/** The last one in which Terraform had the containers, one resource each. */
+/** The last commit in which Terraform managed each container as a resource of its own. */
 const COMMIT = 'f50f43c';
 const PREFIX = 'e2e-earlier';
 const HOSTS = ['rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3', 'proxy-1', 'proxy-2'].map(

@@ -47,7 +47,7 @@ async function under(fault: Fault, seconds: number): Promise<{ wait: number; fen
   await begin(injection);
   await setTimeout(seconds * 1000);
   await end(injection);
-  // A session that began with an election in a short fault ends within this time.
+  // A broker session that an election restarted during a short fault expires within this time.
   await setTimeout(Math.max(0, 13 - seconds) * 1000);
   const { lost, longestWaitSeconds: wait } = await traffic.stop();
   const logs = await Promise.all(kafka.controllers.map((name) => run('docker', ['logs', since, name])));

@@ -142,7 +142,7 @@ describe('a Monitoring', () => {
     robots.refusing.add('wecom');
     const fill = 'head -c 16300000 /dev/zero >/var/lib/monitoring/ballast';
     await must('docker', 'exec', `${PREFIX}-monitoring-1-relay`, 'sh', '-c', fill);
-    // Takes memory until the container has 96 % of its 1 GiB.
+    // Allocates memory until the container uses 96% of its 1 GiB.
     const hog = String.raw`sub used { open my $f, '-|', 'cat /sys/fs/cgroup/memory.stat /sys/fs/cgroup/memory/memory.stat 2>/dev/null';
       /^(?:anon|total_rss) (\d+)/ and return $1 while <$f> }
       push @taken, 'x' x (2 ** 21 + @taken) while used() < 0.96 * 2 ** 30; sleep 400`;

@@ -6,10 +6,7 @@ import { expectServed } from '../../test/e2e/support/steady-traffic';
 import { connect, drain, publish } from '../../test/e2e/support/traffic';
 
 const [FIRST = ''] = BROKERS;
-/**
- * Some tasks have several deploys, or restart each of five machines: a busy engine takes ten minutes for
- * that.
- */
+/** Some tasks run several deploys or restart all five machines, which takes ten minutes on a busy engine. */
 const LIMIT_MILLISECONDS = 1_800_000;
 
 let prod: EcsProd;
@@ -23,7 +20,8 @@ afterAll(async () => {
   await prod.remove();
 });
 
-// Empty nodes found a cluster only when all of them answer, since a silent one may have the data.
+// Empty nodes bootstrap a cluster only when all of them respond, because an unreachable one may have the
+// data.
 it('a first deploy fails for a machine that cannot be had, and the next one goes on', async () => {
   const sold = await prod.environments.deploy('prod');
   expect(sold.code).not.toBe(0);
@@ -95,7 +93,7 @@ it('neither what the cloud keeps of all that nor what was printed has a secret',
 it('nothing is left when it is destroyed', async () => {
   const { code, output } = await prod.environments.destroy('prod');
   expect(code, output).toBe(0);
-  // Those of the nodes that left: nothing has asked for their end.
+  // The disks of the removed nodes remain, because their deletion was never requested.
   expect(prod.provider.resources('alicloud_ecs_disk')).toHaveLength(2);
   expect(prod.provider.size()).toBe(2);
 });

@@ -13,7 +13,7 @@ import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
 import { loginOf, RocketMqAccess, rocketMqClient } from '../../test/e2e/traffic/rocketmq';
 import { Traffic } from '../../test/e2e/traffic/traffic';
 
-/** A log of several files with a few hundred messages, where a file has 1 GiB otherwise. */
+/** Lets a few hundred messages fill several log files. By default, a file has 1 GiB. */
 const SMALL_FILES = `mappedFileSizeCommitLog=${64 * 1024}`;
 
 /** Roles of the brokers that a deployment has, by host and group, e.g. `1-broker-a`. */
@@ -28,7 +28,7 @@ async function rolesIn(
   );
 }
 
-/** Expects that the brokers of each group that a deployment has have the same messages. */
+/** Expects that the brokers within each group of a deployment have the same messages. */
 async function expectSameLogs(deployment: Deployment<RocketMqSettings>): Promise<void> {
   const containers = (await deployment.leftovers()).filter((name) => /-broker-\w$/.test(name));
   for (const group of new Set(containers.map((name) => name.slice(-'broker-a'.length))))
@@ -40,7 +40,7 @@ describe.each([
     what: 'fixed masters, and a group less with the host of its master',
     prefix: 'e2e-mqf',
     subnet: '172.30.96.0/24',
-    // As much as machines of 2 GB have.
+    // The memory that a broker gets on a machine with 2 GB.
     before: { hosts: 3, groups: 3, replication: 'async', memoryMiB: { broker: 400 } },
     after: { hosts: 2, groups: 2 },
     roles: {
@@ -66,7 +66,7 @@ describe.each([
     },
   },
 ] as const)('a host less with $what', ({ prefix, subnet, before, after, roles }) => {
-  // Up to 14 unchanged servers would leave a proxy too little of two cores to start.
+  // With the normal image, up to 14 servers would leave a proxy too little CPU time to start on two cores.
   const images = { proxy: engineImages().proxy, rocketmq: `${prefix}:brief` };
   const deployment = new Deployment<RocketMqSettings>(
     {
@@ -137,9 +137,10 @@ describe.each([
         new Promise<void>((done) => (lost = done)),
       ),
     );
-    // Some files of each log.
+    // Enough messages for several files in each log.
     await traffic.goesOn(600);
-    // With fixed masters the slave, and then its master, which has nobody else to get its messages from.
+    // With fixed masters, this is the slave and then its master, which can get its messages only from that
+    // slave.
     for (const broker of ['2-broker-a', '1-broker-a']) {
       const container = `${prefix}-rocketmq-${broker}`;
       const mounts = await must(

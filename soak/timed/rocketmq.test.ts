@@ -32,17 +32,17 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 
 const PREFIX = 'e2e-mq';
 const IMAGE = `${PREFIX}:brief`;
-/** Answer of a master to a message that it has, and no copy: `FLUSH_SLAVE_TIMEOUT`. */
+/** A master's response to a message that it has stored but not replicated: `FLUSH_SLAVE_TIMEOUT`. */
 const NOT_COPIED = 12;
-/** Containers that hold the addresses of the hosts. */
+/** The containers that hold the hosts' IP addresses. */
 const HOSTS = [1, 2, 3].map((host) => `${PREFIX}-rocketmq-${host}`);
 const BROKERS = HOSTS.slice(0, 2).map((host) => `${host}-broker-a`);
 const [BROKER = ''] = BROKERS;
-/** Whichever leads at that moment. */
+/** Selects the broker that is the master at the time of the fault. */
 const master = whichever(BROKERS, 'master of');
 const PROXIES = [1, 2, 3].map((host) => `172.30.92.1${host}:8081`);
 const deployment = new Deployment<RocketMqSettings>(
-  // One group, since every broker costs CPU time also when nothing is sent.
+  // Only one group, because every broker uses CPU time even when it is idle.
   {
     prefix: PREFIX,
     subnet: '172.30.92.0/24',
@@ -79,7 +79,7 @@ function letsIn(login: Login): Promise<boolean> {
   );
 }
 
-/** Codes of the answers of a broker to three messages. */
+/** Sends three messages to a broker, and returns its response codes. */
 async function codesOfThree(broker: string): Promise<readonly number[]> {
   const answers = await Promise.all(Array.from({ length: 3 }, () => sendTo(broker, 'orders')));
   return answers.map(({ code }) => code);
@@ -121,7 +121,7 @@ describe('a RocketMQ cluster with controllers', () => {
         lost: { atMost: 0 },
         unhealed: { atMost: 0 },
         waits: {
-          // Longer than publishers wait where nothing happens: the disk was full.
+          // Longer than publishers wait without a fault, which proves that the disk was full.
           'fill disk of the master': { publishers: { atLeast: 5 } },
         },
       },
@@ -179,7 +179,7 @@ describe('a RocketMQ cluster with controllers', () => {
     await deployment.renew('app-password');
     await deployment.mustApply();
     outputs = await deployment.outputs();
-    // Each proxy keeps what it knows of a user for 2 s, and asks again when somebody comes after that.
+    // Each proxy caches a user for 2 s, and reloads it on the first request after that.
     for (const endpoint of PROXIES) {
       await eventually(`${endpoint} refuses the former password`, 60, async () =>
         (await letsIn({ ...loginOf(previous), endpoint })) ? undefined : true,

@@ -21,10 +21,10 @@ const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.17.0/24',
 const BROKERS = brokersOf(PREFIX) as [string, string, string];
 const made: string[] = [];
 let outputs: RollOutOutputs;
-/** Clients that publish and consume all the time that a test takes. */
+/** Clients that publish and consume throughout a test. */
 let traffic: SteadyTraffic;
 
-/** Another build of an image, by its name. */
+/** Builds a new variant of an image, and returns its name. */
 async function built(image: string): Promise<string> {
   const name = `cdktf-brokers-test/another-build:${PREFIX}-${made.length}`;
   await anotherBuild(image, name);
@@ -32,14 +32,14 @@ async function built(image: string): Promise<string> {
   return name;
 }
 
-/** Deploys, and returns what the agent printed, in its order. */
+/** Deploys, and returns the lines that the agent printed, in order. */
 async function deploy(): Promise<readonly string[]> {
   const { code, output } = await deployment.apply();
   expect(code, output).toBe(0);
   return linesOfHosts(output, PREFIX);
 }
 
-/** Deploys what cannot work, and returns what was printed on one line, since Terraform wraps its errors. */
+/** Runs a deploy that must fail. Returns its output on one line, because Terraform wraps its errors. */
 async function failingDeploy(): Promise<string> {
   const { code, output } = await deployment.apply();
   expect(code).not.toBe(0);
@@ -112,7 +112,7 @@ describe('a setting that makes a node unready', () => {
       ),
     );
     expect((await containers(BROKERS)).slice(1)).toEqual(before.slice(1));
-    // An alarm is the whole cluster's.
+    // An alarm applies to the whole cluster.
     const { count } = traffic;
     const others = await Promise.all(BROKERS.slice(1).map(endpointOf));
     for (const amqp_endpoint of [outputs.amqp_endpoint, ...others]) {

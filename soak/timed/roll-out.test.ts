@@ -18,11 +18,11 @@ const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.13.0/24',
 const BROKERS = brokersOf(PREFIX) as [string, string, string];
 const PROXIES = proxiesOf(PREFIX);
 
-/** A line that asks for a restart. */
+/** A configuration line that requires a restart. */
 const LINE = 'channel_max = 1023';
 /** Long enough for a broker to restart on a busy machine, because only then is its own error reported. */
 const FAILING_SECONDS = 45;
-/** Six deploys, some of them whole. */
+/** The test runs six deploys, some of them to completion. */
 const KILLS_TIMEOUT_MILLISECONDS = 900_000;
 
 /** Whether credentials work directly on a broker. */
@@ -101,7 +101,7 @@ describe('a deploy that is killed', () => {
         new RegExp(`${PREFIX}-rabbitmq-\\d: exec_start: /opt/brokers/bin/${name}`);
       const points: readonly [string, RegExp, Partial<RollOutSettings>?][] = [
         ['files are in place, and nothing has read them', script('rabbitmq-may-stop'), { lines: [LINE] }],
-        // Once another part is finished, the state has the roll-out as if that were done.
+        // Once another resource is complete, the state records the roll-out as if it were complete too.
         ['a node drains', script('rabbitmq-drain'), { beside: 1 }],
         ['a host boots', new RegExp(`${PREFIX}-rabbitmq-\\d: start\n`)],
         ['a container is gone', new RegExp(`${PREFIX}-rabbitmq-\\d: destroy\n`), { memoryMiB: 1100 }],
@@ -137,7 +137,7 @@ describe('a setting with which a node does not start', () => {
   it('fails at the first node if no check catches it; the others stay healthy, and a deploy reverts it', async () => {
     const traffic = new SteadyTraffic(await deployment.outputs<RollOutOutputs>(), 'orders');
     const before = await containers(BROKERS);
-    // An address that no host has: only the broker itself finds out.
+    // No host has this address, which only the broker itself can detect.
     const uncheckedLines = ['listeners.tcp.elsewhere = 192.0.2.1:5673'];
     deployment.change({ uncheckedLines, readyTimeoutSeconds: FAILING_SECONDS });
     const { code, output } = await deployment.apply();

@@ -8,9 +8,9 @@ import { ask, Confirmation, SENTINEL_CLIENTS, ValkeyClients } from '../../test/e
 const KEYS = 'orders';
 const PORT = 6379;
 
-/** The publishers of this group know the virtual IP of the pair, and no sentinel. */
+/** The publishers of this group connect to the HAProxy pair's virtual IP, and do not use the sentinels. */
 export const PAIR_CLIENTS = 'pair clients';
-/** Only one of them asks the sentinels: its search for a primary takes CPU time from the others. */
+/** Only one of them uses the sentinels, because its search for a primary takes CPU time from the others. */
 export const PUBLISHERS = 4;
 
 /** Outputs of the stack `valkey`. */
@@ -24,14 +24,14 @@ export interface ValkeyAccess {
   readonly administrator_password: string;
 }
 
-/** The stack `valkey`, as the checker sees it. */
+/** Adapts the stack `valkey` to the checker. */
 export class CheckedValkey {
-  /** Containers that hold the addresses of the hosts. */
+  /** The containers that hold the hosts' IP addresses. */
   public readonly hosts: readonly string[];
   private readonly sentinels: readonly string[];
   private readonly servers: readonly string[];
 
-  /** @param name of the replication */
+  /** @param name the name of the `ValkeyReplication` */
   public constructor(
     name: string,
     private readonly access: ValkeyAccess,
@@ -42,8 +42,9 @@ export class CheckedValkey {
   }
 
   /**
-   * Describes the clients of a check: publishers through the pair, and publishers that ask the sentinels.
-   * Nobody reads before the last fault has healed, since an old primary also shows what it is about to lose.
+   * Describes the clients of a check: publishers that use the HAProxy pair, and publishers that use the
+   * sentinels. Nothing is read until the last fault is over, because an old primary also returns writes that
+   * it is about to lose.
    */
   public workload(
     confirmation: Confirmation,
@@ -77,7 +78,10 @@ export class CheckedValkey {
     return eventually('a primary', 60, () => this.primaryIndex());
   }
 
-  /** @throws Error unless one server feeds all others, and each sentinel knows that and sees everybody */
+  /**
+   * @throws Error unless all other servers replicate from one primary, and each sentinel knows that primary
+   * and sees all servers and sentinels
+   */
   private async primaryIndex(): Promise<number> {
     const states = await Promise.all(this.servers.map((server) => this.ask(server, 'INFO', 'replication')));
     const index = states.findIndex((state) => state.match(/state=online/g)?.length === states.length - 1);
@@ -100,7 +104,7 @@ export class CheckedValkey {
     }
   }
 
-  /** Asks as the administrator, and returns the answer as JSON. */
+  /** Sends a command as the administrator, and returns the reply as JSON. */
   private async ask(endpoint: string, ...command: string[]): Promise<string> {
     const { administrator_name: username, administrator_password: password } = this.access;
     return JSON.stringify(await ask({ endpoints: [endpoint], username, password }, ...command));

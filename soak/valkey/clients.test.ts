@@ -7,7 +7,7 @@ import { Deployment } from '../../test/e2e/support/deployment';
 import { provideImages } from '../../test/e2e/support/test-images';
 import type { ValkeySettings } from '../../test/e2e/apps/products';
 
-// Clients under test say on the error stream what went wrong: here it has to.
+// The clients under test log errors to standard error, and these tests cause errors on purpose.
 vi.spyOn(console, 'error').mockImplementation(() => undefined);
 
 const PREFIX = 'e2e-recipes';

@@ -16,7 +16,7 @@ const valkey = new Replication({
   subnet: '172.26.46.0/24',
   downAfterMilliseconds: 5000,
 });
-/** Valkey takes the second only at its start. */
+/** Valkey applies `tcp-backlog` only at startup. */
 const SETTINGS = { maxclients: 500, 'tcp-backlog': 600 };
 const HOSTS = [1, 2, 3];
 const servers = () => containers(valkey.containers(HOSTS, ['server']));
@@ -28,7 +28,7 @@ async function issue(name: string) {
   return issueServerCertificate({ folder: join(valkey.directory, 'certificates'), name, hosts });
 }
 
-/** Reads a field of what each sentinel knows of the primary. */
+/** Reads one field of each sentinel's information about the primary. */
 async function sentinelsTell(field: string): Promise<unknown[]> {
   return Promise.all(
     (await valkey.hosts()).map(async (host) => {

@@ -29,7 +29,7 @@ let value = '';
 const onDisks = (hosts: readonly number[], script: string): Promise<string> =>
   disks.run(valkey.containers(hosts, ['server']), script);
 
-/** Sets `key` on the primary, and waits until so many replicas have it on their disks. */
+/** Sets `key` on the primary, and waits until `replicas` replicas have written it to disk. */
 async function write(key: string, replicas = 2): Promise<void> {
   await ask(await valkey.login('app', primary), 'SET', key, value);
   await eventually('copies', 30, async () => {

@@ -27,7 +27,7 @@ const BULLMQ = `const { Queue, QueueEvents, Worker } = require('bullmq');
   });`;
 let python = '';
 
-/** Runs a program that finds the pair in the variable `BROKER`, and returns what it prints. */
+/** Runs a program that reads the HAProxy pair's URL from the variable `BROKER`, and returns its output. */
 async function printedBy(user: string, ...command: readonly string[]): Promise<string> {
   const { host, password = '' } = await valkey.login(user);
   const login = `${user === 'default' ? '' : user}:${encodeURIComponent(password)}`;

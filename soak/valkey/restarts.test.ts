@@ -16,7 +16,7 @@ let primary = 0;
 let fresh = 0;
 let stale = 0;
 
-/** Kills one replica, and writes on until its disk is seconds behind. */
+/** Kills one replica, and keeps writing until its disk is several seconds behind. */
 async function leaveOneBehind(): Promise<Traffic> {
   const traffic = await Traffic.start(valkeyClient(await valkey.login('app')));
   await docker('kill', stale);

@@ -5,10 +5,13 @@ import { ClientProcess, ZooKeeperLogin } from '../../test/e2e/zookeeper/client-p
 
 const WRITES_PER_SECOND = 25;
 
-/** The publishers of this group open a session on the next server after each failure, without the library's pauses. */
+/**
+ * The publishers of this group open a session on the next server after each failure, without the library's
+ * pauses.
+ */
 export const PROBES = 'probes';
 
-/** Writes each message as a node. A consumer reads them all once. */
+/** Writes each message as a znode. A consumer reads them all once. */
 export class ZooKeeperClients extends JavaClients {
   public constructor(private readonly login: ZooKeeperLogin) {
     super();

@@ -16,13 +16,13 @@ export interface ZooKeeperAccess {
   readonly app_password: string;
 }
 
-/** The stack `zookeeper`, as the checker sees it. */
+/** Adapts the stack `zookeeper` to the checker. */
 export class CheckedZooKeeper {
   /** Containers of the servers. */
   public readonly hosts: readonly string[];
   private readonly servers: readonly { readonly host: string; readonly endpoint: string }[];
 
-  /** @param name of the ensemble */
+  /** @param name the name of the ensemble */
   public constructor(
     name: string,
     private readonly access: ZooKeeperAccess,
@@ -34,8 +34,9 @@ export class CheckedZooKeeper {
   }
 
   /**
-   * Describes the clients of a check: writers that keep their sessions, a probe, and a writer on each server alone.
-   * After the last fault each server is read by itself, so each must have every acknowledged write.
+   * Describes the clients of a check: writers that keep their sessions, a probe, and for each server a writer
+   * that uses only that server. After the last fault each server is read separately, so each must have every
+   * acknowledged write.
    */
   public workload(): Pick<CheckProps, 'programs' | 'clients' | 'publishers' | 'consumers' | 'whole'> {
     const { connect_string: servers, app_name: username, app_password: password } = this.access;
@@ -87,7 +88,7 @@ export class CheckedZooKeeper {
     return true;
   }
 
-  /** A server names its mode only while it is in a quorum. */
+  /** A server reports its mode only while it is in a quorum. */
   private modes(): Promise<string[]> {
     return Promise.all(
       this.servers.map(async ({ endpoint }) => {

@@ -59,7 +59,7 @@ async function underTraffic(
   return output;
 }
 
-/** Lists the ids of the members that `output` says this of, in its order. */
+/** Lists the ids of the members for which `output` reports `what`, in order. */
 function idsIn(output: string, what: string): number[] {
   return [...output.matchAll(new RegExp(`zookeeper-(\\d): ${what}`, 'g'))].map(([, id]) => Number(id));
 }

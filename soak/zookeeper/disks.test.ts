@@ -21,7 +21,7 @@ const docker = (action: string, ...ids: number[]) => must('docker', action, ...e
 let disks: HeldDisks;
 let kazoo: Kazoo;
 
-/** Waits until all are healthy, and returns how often each member has seen `/state` written. */
+/** Waits until all members are healthy, and returns how many writes to `/state` each has seen. */
 async function versions(): Promise<readonly number[]> {
   await ensemble.leaderOf(...IDS);
   const told = await Promise.all(IDS.map((id) => ensemble.ask(id, 'client', 'stat', '/state')));

@@ -6,7 +6,7 @@ import { installKazoo, Kazoo } from '../../test/e2e/zookeeper/kazoo';
 
 const PREFIX = 'e2e-zoo-limits';
 const IMAGE = `${PREFIX}:brief`;
-/** A deploy waits so long for a member; see `test/e2e/apps/ensemble.ts`. */
+/** How long a deploy waits for a member; see `test/e2e/apps/ensemble.ts`. */
 const READY_SECONDS = 300;
 const IDS = [1, 2, 3];
 const ensemble = new DeployedEnsemble({
@@ -66,7 +66,7 @@ describe('a ZooKeeper ensemble with the default limits', () => {
     const seconds = (Date.now() - began) / 1000;
     console.log(`repaired in ${seconds} s`);
     expect(seconds).toBeLessThan(READY_SECONDS);
-    // The member that starts last sets its data aside if the others are healthy by then.
+    // The member that starts last moves its data to `set-aside` if the others are healthy by then.
     for (const name of ensemble.names(...IDS))
       await must('docker', 'exec', name, 'rm', '-rf', '/var/lib/zookeeper/set-aside');
     await eventually('the end of the session', 60, async () =>

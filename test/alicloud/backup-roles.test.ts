@@ -23,9 +23,7 @@ function saved(props: Partial<EcsPlatformProps> = {}): TerraformStack {
   });
 }
 
-/**
- * Returns a function that returns whether the role of a host may use an action on an object of the bucket.
- */
+/** Returns a function that checks whether a host's role may perform an action on an object in the bucket. */
 function permissionsIn(stack: TerraformStack): (host: string, action: string, key: string) => boolean {
   const { resource } = JSON.parse(Testing.synth(stack, true)) as { resource: Blocks };
   const all = (type: string): Record<string, string>[] => Object.values(resource[`alicloud_${type}`] ?? {});

@@ -14,7 +14,7 @@ import { TerraformData } from '../../lib/core/terraform/terraform-data';
 
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
-/** A network that exists, with vSwitches `vsw-1` to `vsw-<count>`, each in its zone. */
+/** An existing network with the vSwitches `vsw-1` to `vsw-<count>`, each in its own zone. */
 export function networkOf(count: number): INetwork {
   const vswitches = ZONES.slice(0, count).map((zone, index) => ({
     vswitchId: `vsw-${index + 1}`,
@@ -24,7 +24,10 @@ export function networkOf(count: number): INetwork {
   return Network.fromAttributes({ vpcId: 'vpc-1', cidr: '10.0.0.0/16', vswitches });
 }
 
-/** Brokers `rabbit-1` to `rabbit-<count>` on instances of the same names, and the firewall `brokers` around them. */
+/**
+ * Brokers `rabbit-1` to `rabbit-<count>` on instances of the same names, and the firewall `brokers` around
+ * them.
+ */
 function brokersOf(
   stack: TerraformStack,
   count = 3,
@@ -64,7 +67,7 @@ function brokersOf(
   };
 }
 
-/** What stands behind a load balancer, and who may use it. */
+/** The backends of a load balancer, and the clients that may use it. */
 export interface FrontOptions {
   /** Number of nodes. @default 3 */
   readonly count?: number | undefined;
@@ -72,7 +75,7 @@ export interface FrontOptions {
   readonly of?: ((target: IRabbitMqTarget) => readonly LoadBalancerListener[]) | undefined;
 }
 
-/** What both kinds of load balancers need, with clients in 10.2.0.0/16. */
+/** Returns the props that both kinds of load balancer need, with clients in 10.2.0.0/16. */
 export function frontOf(
   stack: TerraformStack,
   {

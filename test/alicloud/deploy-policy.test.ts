@@ -13,7 +13,9 @@ import { blocksIn } from '../../lib/rollout/status/stack-resources';
 import { ProdStack } from '../../stacks/prod';
 import { ROOT } from '../docs/repository';
 
-/** What provider 1.289 and the agent were recorded to call for `prod`, from its first deploy to its destroy. */
+/**
+ * The recorded API calls of provider 1.289 and the agent for `prod`, from its first deploy to its destroy.
+ */
 const RECORDED = {
   ecs: `AttachDisk AttachInstanceRamRole AuthorizeSecurityGroup CreateDeploymentSet CreateDisk CreateSecurityGroup
     DeleteDeploymentSet DeleteDisk DeleteInstance DeleteSecurityGroup DescribeCloudAssistantStatus

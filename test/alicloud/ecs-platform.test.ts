@@ -66,7 +66,7 @@ describe('a broker', () => {
             ),
             error_message: 'the user data of rabbitmq-1 is larger than the 32 KiB that ECS allows',
           },
-          // What becomes of them: test/e2e/alicloud-changes.test.ts.
+          // test/e2e/alicloud-changes.test.ts tests the effect of these disk size conditions.
           ...[40, 100].map(
             (size) => expect.objectContaining({ condition: expression(`max.* <= ${size}`) }) as object,
           ),
@@ -127,7 +127,7 @@ describe('a broker', () => {
     const hosts = made['terraform_data.ecs/rabbitmq/roll-out/hosts'];
     expect(hosts?.['triggers_replace']).toEqual({ hosts: ['rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3'] });
     const after = (hosts?.['depends_on'] as readonly string[]).map((address) => address.split('.')[0]);
-    // A departing host talks to the others until it has left, so its rules are deleted after it.
+    // A host that is being removed talks to the others until it has left, so its rules are deleted after it.
     expect(new Set(after)).toEqual(
       new Set([
         'alicloud_security_group_rule',

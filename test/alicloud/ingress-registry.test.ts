@@ -13,7 +13,7 @@ import { Port } from '../../lib/core/connections/port';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { Resources, resourcesOf, stackOf } from './synthesis';
 
-// How Terraform applies these dependencies: soak/ecs/ingress.test.ts.
+// soak/ecs/ingress.test.ts tests how Terraform applies these dependencies.
 const DISK = 'alicloud_ecs_disk_attachment.ecs/rabbitmq/rabbitmq-2-data-attachment';
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
@@ -25,7 +25,7 @@ function site(stack: TerraformStack, more: (network: Network) => Partial<EcsPlat
   return { platform, cluster, pair, front: { network, listeners, allowFrom: [Peer.ipv4('10.2.0.0/16')] } };
 }
 
-/** Lists the dependencies of a resource that match, without their types' prefix and their hashes. */
+/** Lists the dependencies of a resource that match `pattern`, without type prefixes and hashes. */
 function before(made: Resources, name: string, pattern: RegExp): readonly string[] {
   const all = (made[name]?.['depends_on'] ?? []) as readonly string[];
   return all

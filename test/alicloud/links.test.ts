@@ -32,7 +32,9 @@ function regions(stack: TerraformStack): {
   return { here, there };
 }
 
-/** Who may use AMQP of whom, by construct path and network, except for members of one group. */
+/**
+ * Lists the AMQP rules by construct path and source network, except for those between members of one group.
+ */
 function amqpRules(resources: ReturnType<typeof resourcesOf>): string[] {
   return Object.entries(ofType(resources, 'alicloud_security_group_rule'))
     .filter(([, rule]) => rule['port_range'] === '5672/5672')
@@ -109,7 +111,7 @@ describe('links between two regions', () => {
   });
 });
 
-/** Two stacks, `near` and `far`, with a cluster each, and a shovel from one to the other by a user with `password`. */
+/** Two stacks, `near` and `far`, with one cluster each. A shovel between them logs in with `password`. */
 function linkedStacks(password: (far: TerraformStack) => Secret): App {
   const app = new App();
   const [near, far] = ['near', 'far'].map((id, index) => {

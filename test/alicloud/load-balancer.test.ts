@@ -32,7 +32,8 @@ describe('a load balancer', () => {
       instance_charge_type: 'PayByCLCU',
       delete_protection: 'on',
       depends_on: [expect.stringMatching(/^terraform_data\.lb_kind_\w+$/)],
-      // A second zone of the network would replace it, unless the cloud happens to have chosen that one.
+      // Adding a second zone to the network would replace the load balancer, unless the cloud happens to have
+      // chosen that zone.
       lifecycle: { prevent_destroy: true, ignore_changes: ['slave_zone_id'] },
     });
   });

@@ -3,7 +3,7 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { platformIn } from './ecs-fixture';
 import { resourcesOf } from './synthesis';
 
-// How Terraform applies these arguments: test/e2e/alicloud-payment.test.ts.
+// soak/ecs/payment.test.ts tests how Terraform applies these arguments.
 const SUBSCRIPTION = { instance_charge_type: 'PrePaid', period: 12 };
 
 function machine(overrides: ResourceArguments, deletionProtection = true) {

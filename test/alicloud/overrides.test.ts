@@ -94,7 +94,7 @@ function machines(props: Partial<EcsPlatformProps>): Resources {
   return resourcesOf((stack) => topology(stack, platformIn(stack, props), 1));
 }
 
-/** Builds machines as a program without a compiler would. */
+/** Builds machines as a program without type checking would. */
 function withOverrides(overrides: unknown): () => unknown {
   return () => stackOf((stack) => topology(stack, platformIn(stack, { overrides } as EcsPlatformProps), 1));
 }
@@ -241,12 +241,12 @@ describe('overrides', () => {
         ),
     );
     expect([...new Set(swallowed)]).toEqual([
-      // This one stops a machine, and so has a warning too.
+      // This argument stops a machine, so it also has a warning.
       'enable_high_density_mode',
       // These two are ignored only without an override.
       'renewal_status',
       'auto_renew_period',
-      // This one counts only when Terraform may stop the machine.
+      // This argument matters only when Terraform may stop the machine.
       'stopped_mode',
     ]);
   });

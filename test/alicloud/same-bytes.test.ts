@@ -34,7 +34,7 @@ function build(stack: TerraformStack, platform: IPlatform): void {
   });
 }
 
-/** What a machine starts its containers with. The other scripts come with the roll-out. */
+/** The scripts that a machine needs to start its containers. The roll-out delivers the others. */
 const FIRST =
   /^(install-files|rabbitmq(-admission|-boot-import|-eval|-peers|_dismiss)|\w+-(cli|declared|entrypoint|health|redact|get|check|interface|leads|secrets))$/;
 

@@ -14,7 +14,7 @@ const NETWORK = Network.fromAttributes({
 });
 const OWN = expect.stringMatching(/^\$\{alicloud_security_group\.brokers_group_\w+\.id\}$/) as string;
 
-/** A group `brokers` with what `open` opens. */
+/** A security group `brokers` with the rules that `open` adds. */
 function group(
   open: (brokers: SecurityGroup, stack: TerraformStack) => void = () => undefined,
   props: Partial<SecurityGroupProps> = {},

@@ -29,7 +29,9 @@ interface CloudConfig {
   readonly runcmd: readonly (readonly string[])[];
 }
 
-/** Reads back what the instance of host `host` gets, through the expressions that Terraform would evaluate. */
+/**
+ * Reconstructs the user data of the instance of `host` from the expressions that Terraform would evaluate.
+ */
 export function userDataOf(stack: TerraformStack, host: string): UserDataDocument {
   const { locals } = JSON.parse(Testing.synth(stack, true)) as {
     readonly locals: Readonly<Record<string, string>>;

@@ -19,7 +19,9 @@ import { userDataOf, userDataSizes } from './user-data-document';
 
 const SCRAPER = Peer.ipv4('10.0.0.5');
 
-/** Its images come through a bucket, and it has no machines for the kind `exporter`. */
+/**
+ * Creates a platform whose images are delivered through a bucket, with no machines for the kind `exporter`.
+ */
 function platformOf(stack: TerraformStack, props: Partial<EcsPlatformProps> = {}): EcsPlatform {
   const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
   return new EcsPlatform(stack, 'ecs', {

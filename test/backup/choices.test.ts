@@ -14,7 +14,7 @@ function backup(time: number, others: Partial<StoredBackup> = {}): StoredBackup 
   return { id: idOf(time), time, bytes: 1, ...own, ...others };
 }
 
-/** As a host of an earlier release lists it. */
+/** Returns a backup as a host of an earlier release lists it, without a cluster id. */
 function unidentified(time: number, others: Partial<StoredBackup> = {}): StoredBackup {
   const { cluster: _, ...rest } = backup(time, others);
   return rest;

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 
-/** Its place in a case is its id, and a tenth of its time unless it has one. */
+/** A snapshot's id is its index in the case. Its time defaults to 10 times its position, counted from 1. */
 interface Snapshot {
   readonly tags: Readonly<Record<string, string>>;
   readonly keys?: number;
@@ -23,7 +23,7 @@ interface Decisions {
   readonly superseded: readonly string[];
 }
 
-/** Keeps 2 and takes one every 100 s, on a host that has started at 500. It is 1000 now. */
+/** Keeps 2 backups and takes one every 100 s. The host started at time 500, and the current time is 1000. */
 const PROGRAM = `
 import json, sys
 import backup_history as history

@@ -18,7 +18,7 @@ function saved(id = 'backup', more: (stack: TerraformStack) => Partial<BackupPro
 
 const givenKey = (): Partial<BackupProps> => ({ key: Secret.fromFile('.gitignore').derive('key') });
 
-/** What the release before the guard has synthesised. */
+/** Returns the configuration that the release before the guard synthesised. */
 function unguarded(): object {
   const configuration = configurationOf(
     (stack) => new TerraformData(saved()(stack), 'key-notice', {}),

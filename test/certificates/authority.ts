@@ -55,7 +55,7 @@ export class Authority {
 
   /**
    * @param alternatives e.g. `DNS:mq.example.com,IP:10.0.0.1`; empty for none
-   * @param years the first and the last, each from its first of January
+   * @param years the validity period, from 1 January of the first year to 1 January of the second
    */
   public issue(name: string, alternatives: string, years: readonly [number, number] = [2020, 2120]): Pair {
     const names = alternatives === '' ? [] : ['-addext', `subjectAltName=${alternatives}`];

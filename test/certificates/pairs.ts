@@ -15,13 +15,13 @@ export interface Flaws {
   readonly digest?: string;
   /** @default the root */
   readonly issuer?: CertificateFiles;
-  /** @default those of a server and client that has all names */
+  /** @default the extensions of a server and client certificate with all names */
   readonly extensions?: string;
 }
 
 const curve = (name: string): readonly string[] => ['ec', '-pkeyopt', `ec_paramgen_curve:${name}`];
 export const RSA_1024: Flaws = { key: ['rsa:1024'] };
-/** Passes every check of the files, and no client offers its curve. */
+/** A certificate that passes every file check, but whose curve no client supports. */
 export const ODD_CURVE: Flaws = { key: curve('secp256k1') };
 export const INTERMEDIATE: Flaws = { extensions: 'basicConstraints=critical,CA:TRUE' };
 
@@ -51,7 +51,7 @@ export class Pairs {
     this.authority = readFileSync(certificate, 'utf8');
   }
 
-  /** Names all addresses of a subnet such as `10.0.0.0/24`, and `hosts`. */
+  /** Issues certificates for the first 64 addresses of a subnet such as `10.0.0.0/24`, and for `hosts`. */
   public static within(subnet: string, hosts: readonly string[] = []): Pairs {
     const addresses = Array.from({ length: 64 }, (_, last) => `IP:${subnet.replace(/0\/24$/, String(last))}`);
     return new Pairs([...addresses, ...hosts.map((host) => `DNS:${host}`)]);
@@ -83,14 +83,16 @@ export class Pairs {
     return files;
   }
 
-  /** Puts a certificate and its key into one file, as HAProxy's users have them. */
+  /** Puts a certificate and its key into one file, as is usual for HAProxy. */
   public joined({ certificate, key }: CertificateFiles): CertificateFiles {
     const both = `${certificate}.both`;
     writeFileSync(both, readFileSync(certificate, 'utf8') + readFileSync(key, 'utf8'));
     return { certificate: both, key: both };
   }
 
-  /** Makes a verified handshake at each port of each address. Resolves to the distinct common names shown. */
+  /**
+   * Performs a verified TLS handshake on each port of each address. Resolves to the distinct common names.
+   */
   public async shownAt(addresses: readonly string[], ports: readonly number[]): Promise<readonly string[]> {
     const { certificate, key } = this.issue('client');
     const client = { cert: readFileSync(certificate), key: readFileSync(key) };

@@ -82,7 +82,7 @@ describe('a schedule of faults', () => {
         .map(({ fault }) => fault)
         .join(),
     );
-    // There are 24.
+    // Four faults have 24 possible orders.
     expect(new Set(orders).size).toBeGreaterThan(18);
     expect(new Set(planned.map(({ draw }) => pick(NAMES, draw))).size).toBe(4);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { NodeClient, Session } from '../e2e/traffic/node-client';
 import { Traffic, TrafficReport } from '../e2e/traffic/traffic';
 
-/** Runs some messages through a store that keeps of each try what `keep` returns. */
+/** Sends some messages to a fake store. For each attempt, `keep` returns the ids that are stored. */
 async function reportOf(keep: (id: string, attempt: number) => readonly string[]): Promise<TrafficReport> {
   const held: string[] = [];
   let attempts = 0;

@@ -15,7 +15,7 @@ const MEASURED = new Map(
   ]),
 );
 
-/** Returns whether the bound of a wait such as `1.2 s kill leader` allows it, and not much more. */
+/** Returns whether the limit for a wait such as `1.2 s kill leader` allows that wait, but not much more. */
 function isHeld(architecture: string, wait: string): boolean {
   const seconds = Number.parseFloat(wait);
   const bound = boundOf(architecture, wait.replace(/^\S+ s /, ''));

@@ -18,7 +18,7 @@ import { codeOf, ROOT, sectionsOf } from '../docs/repository';
 const PTY = '@cdktf/node-pty-prebuilt-multiarch';
 const REPLACEMENT = 'npm:@lydell/node-pty@1.1.0';
 const NPM = execFileSync('sh', ['-c', 'command -v npm'], { encoding: 'utf8' }).trim();
-/** Records an install instead of running it. Passes other commands on. */
+/** Records `npm install` instead of running it. Passes other commands to the real npm. */
 const FAKE_NPM = `#!/bin/sh
 [ "$1" = install ] || exec '${NPM}' "$@"
 echo "$*" >>"$HOME/installs"

@@ -35,7 +35,7 @@ describe('the programs of init', () => {
         docker: /^none$/,
       };
       expect(notices).toMatch(told[platform]);
-      // A new account has no quota for it.
+      // A new account has no quota for a HaVip.
       expect(resource).not.toHaveProperty('alicloud_vpc_ha_vip');
     },
   );

@@ -25,7 +25,10 @@ const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.30.0
 new brokers.ValkeyReplication(stack, process.env.CLUSTER ?? require('../name.json'), { platform });
 app.synth();`;
 
-/** Names a host that does not exist. Returns the error, which lists the hosts, and whether the program ran. */
+/**
+ * Runs a command for a host that does not exist. Returns the error, which lists the hosts, and whether the
+ * program ran.
+ */
 function ask(command: string, variables = {}): readonly [error: string, hasRun: boolean] {
   writeFileSync(RUNS, '');
   const words = [join(ROOT, 'dist/lib/command/main.js'), command, 'nothing'];

@@ -22,7 +22,7 @@ const platform: IPlatform = {
   place: () => ({ ready: { fqn: 'nothing' }, connections: new Connections([]) }),
 };
 
-/** Has Terraform evaluate an output. */
+/** Evaluates an output with Terraform. */
 function evaluated(valueOf: (stack: TerraformStack, password: Secret) => unknown, sensitive = true): unknown {
   const stack = new TerraformStack(new App(), 'stack');
   const given = new TerraformVariable(stack, 'given', { type: 'string', default: PASSWORD });

@@ -34,7 +34,7 @@ interface Row {
   /** Port of `endpoints`. */
   readonly port: number;
   readonly listeners: Readonly<Record<string, number>>;
-  /** Holds a setting, and its line in a file of the servers. */
+  /** A setting, and the line that it produces in a server's configuration file. */
   readonly setting: readonly [object, string];
 }
 

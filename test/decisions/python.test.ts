@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Describes what decision_table.py prints. */
+/** The output of decision_table.py. */
 interface Outcome {
-  /** Has the title of each case, and what is wrong with its result. */
+  /** The title of each case, and what is wrong with its result. */
   readonly cases: readonly (readonly [string, string])[];
-  /** Reports for each inverted condition whether a case has failed. */
+  /** For each inverted condition, whether any case failed. */
   readonly noticed: Readonly<Record<string, boolean>>;
 }
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { nodeScript } from '../../lib/core/node/script';
 
-/** Has a title, the facts as the shell reads them, and the decision. */
+/** A title, the facts as the shell script reads them, and the expected decision. */
 type Case = readonly [string, string, string];
 
 const REPLICA = 'role=slave priority=0';

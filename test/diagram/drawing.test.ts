@@ -40,7 +40,7 @@ function overlap(one: Rectangle, other: Rectangle): boolean {
   );
 }
 
-/** Elements that are not closed in their order, in an SVG document. */
+/** Lists the elements of an SVG document that are not closed in the right order. */
 function unclosed(svg: string): string[] {
   const open: string[] = [];
   for (const [, close = '', name = '', alone = ''] of svg.matchAll(/<(\/?)([a-z]+)[^<>]*?(\/?)>/g)) {

@@ -19,9 +19,9 @@ export interface Provisioner {
 /** What the agent knows of a service of a host when a roll-out begins. */
 export interface AgentView extends DeclaredService {
   readonly host: DeclaredHost;
-  /** Texts by where they are delivered to. */
+  /** The file contents, by the path that they are delivered to. */
   readonly delivered: Readonly<Record<string, string>>;
-  /** Texts of its scripts by name. */
+  /** The contents of its scripts, by name. */
   readonly scriptTexts: Readonly<Record<string, string>>;
   /** Terraform's expressions of the secrets by name. */
   readonly secretValues: Readonly<Record<string, string>>;
@@ -31,7 +31,10 @@ export interface AgentView extends DeclaredService {
 export interface CreatedContainer {
   /** Arguments of `docker create`. */
   readonly arguments: readonly string[];
-  /** Arguments of `docker run` of the container that holds its host's address, where that has several services. */
+  /**
+   * Arguments of `docker run` for the container that holds the host's address, if the host has several
+   * services.
+   */
   readonly holder: readonly string[];
   /** What is copied into it before it starts, by path. */
   readonly files: Readonly<Record<string, { readonly text: string; readonly mode: string }>>;

@@ -52,7 +52,7 @@ describe('DockerPlatform', () => {
       '--memory-swap=512m',
       '--env=A=b c',
       '--volume=app-1-data:/data',
-      // The engine hands it to a shell.
+      // The engine runs the health command in a shell.
       "--health-cmd=check 'it'\\''s' '$HOME'",
       '--health-interval=5s',
       '--health-timeout=2s',
@@ -191,7 +191,7 @@ describe('DockerPlatform', () => {
         .filter((type) => type.startsWith('docker_'))
         .sort(),
     ).toEqual([
-      'docker_image', // which is on the engine already, and stays there
+      'docker_image', // the image is already on the engine, and stays there
       'docker_network',
       'docker_volume',
     ]);
@@ -261,7 +261,7 @@ describe('DockerPlatform', () => {
       .flatMap((all) => Object.entries(all))
       .filter(([, content]) => JSON.stringify(content).includes('terraform_data.cookie.'))
       .map(([id]) => id.replace(/_[0-9A-F]{8}$/, ''));
-    // The hash says when there is something to roll out.
+    // A change of the hash triggers a roll-out.
     expect(having.sort()).toEqual([
       'docker_app_first-start',
       'docker_app_roll-out',

@@ -5,7 +5,8 @@ import { AGENT_GROUP as GROUP, FakeEngine } from './fake-engine';
 const DECLARED = ['app', 'other'];
 
 /**
- * An engine with `containers`. Its first network listing has another state's network, and later ones ours.
+ * An engine with `containers`. The first network listing assigns the network to another state, and later
+ * listings assign it to this state.
  */
 function engineWith(
   containers: string,

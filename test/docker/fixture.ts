@@ -14,7 +14,7 @@ export function platformIn(stack: TerraformStack, subnet = '172.29.0.0/24'): Doc
   return new DockerPlatform(stack, 'docker', { subnet, images: Images.onEngine(IMAGES) });
 }
 
-/** The platform that `platformIn` made in `stack`. */
+/** The platform that `platformIn` created in `stack`. */
 export function platformOf(stack: TerraformStack): DockerPlatform {
   const found = stack.node.findChild('docker');
   if (!(found instanceof DockerPlatform)) throw new Error('the stack has no platform');

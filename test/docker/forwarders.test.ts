@@ -22,7 +22,7 @@ const PORTS: AgentPorts = {
   advertised: [],
 };
 
-/** Answers a command with the first of `answers` whose key begins it. */
+/** Returns an engine that responds with the first of `answers` whose key is a prefix of the command. */
 function engineWith(answers: Readonly<Record<string, Partial<CommandResult>>>): FakeEngine {
   return new FakeEngine((line) => Object.entries(answers).find(([start]) => line.startsWith(start))?.[1]);
 }
@@ -103,7 +103,7 @@ describe('before the hosts change', () => {
   const ON_ONE = { ...AMQP, at: '127.0.0.1:5672' };
   const ON_TWO = { ...AMQP, at: '127.0.0.2:5672' };
 
-  /** Has one running forwarder on port 5672 of `address`. */
+  /** Returns an engine with one running forwarder on port 5672 of `address`. */
   function engineHaving(name: string, address: string): FakeEngine {
     return engineWith({
       'ps --all --filter=label': { stdout: `${name}\n` },

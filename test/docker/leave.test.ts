@@ -10,7 +10,9 @@ const TAKEN_BACK = /^exec (\S+) sh -c sed -i '\$d' \/run\/brokers\/unapplied/;
 /** Responds to a query for the labels of a service or of an address holder. */
 const [OF_SERVICE, OF_HOLDER] = [{ stdout: 'app\n{}\n' }, { stdout: 'app\n\n' }];
 
-/** An engine on which all containers run but `down`, and that answers a leave of `host` with `answer`. */
+/**
+ * An engine on which all containers but `down` are running. The leave command for `host` returns `answer`.
+ */
 function engineWith(host = '', answer: Partial<CommandResult> = {}, down = ''): FakeEngine {
   return new FakeEngine((line) => {
     if (line.startsWith(`exec app-1 leave ${host} `)) return answer;

@@ -28,7 +28,7 @@ function configure(folder: string, currentContext?: string): void {
   writeFileSync(join(folder, 'config.json'), JSON.stringify({ currentContext }));
 }
 
-/** Synthesises a platform, and returns where its provider and its agent go. */
+/** Synthesises a platform, and returns the engines that its provider and its agent connect to. */
 function engines(props: Pick<DockerPlatformProps, 'engine'> = {}, own?: DockerProviderConfig): object {
   const of = stack();
   const given = own === undefined ? {} : { provider: new DockerProvider(of, 'own', own) };

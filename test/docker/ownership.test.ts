@@ -4,7 +4,7 @@ import { FakeEngine } from './fake-engine';
 const LABELS = { 'cdktf-brokers.stack': 'local', 'cdktf-brokers.network': 'brokers' };
 const REQUEST = { labels: LABELS, network: 'brokers' };
 
-/** An engine with what a deployment of the stack leaves when its state is lost. */
+/** An engine with the resources that a deployment of the stack leaves behind when its state is lost. */
 const used = (): FakeEngine =>
   new FakeEngine((line) => {
     if (line.startsWith('ps ')) return { stdout: 'rabbitmq-1 rabbitmq-1 rabbitmq\nproxy-1 proxy-1 proxy\n' };

@@ -23,7 +23,7 @@ function layerOf(path: string): Layer | undefined {
     .sort((a, b) => b.path.length - a.path.length)[0];
 }
 
-/** What `from` imports by `name`: a source of this project, or a package. */
+/** Resolves the import `name` in the file `from` to a source file of this project, or to a package. */
 function target(from: string, name: string): string {
   if (name.startsWith('.')) return `${join(dirname(from), name)}.ts`;
   return name

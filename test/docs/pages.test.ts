@@ -5,7 +5,7 @@ import { createApp } from '../../stacks/app';
 import { OPERATIONS } from '../e2e/ecs/operations';
 import { codeOf, having, linksOf, pages, ROOT, sectionsOf, TextFile, textFiles } from './repository';
 
-/** What npm itself knows. */
+/** The built-in commands of npm. */
 const NPM_COMMANDS = ['ci', 'init', 'install', 'pack', 'pkg', 'publish'];
 const CDKTF_COMMANDS = ['list', 'synth', 'diff', 'deploy', 'output', 'destroy'];
 
@@ -17,7 +17,7 @@ interface Package {
 const packages = ['.', 'providers/alicloud', 'simulator'].map(
   (folder) => JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8')) as Package,
 );
-/** The commands of a workspace by its name, or those of the project. */
+/** Returns the npm scripts of the named workspace, or those of the project. */
 const scriptsOf = (workspace?: string): Record<string, string> =>
   packages.find(({ name }, index) => (workspace === undefined ? index === 0 : name === workspace))?.scripts ??
   {};
@@ -29,7 +29,7 @@ const sources = textFiles()
 
 const stacks = createApp({ BROKERS_DEPRECATED: '1' }).node.children.map(({ node }) => node.id);
 
-/** The anchors of a page's headings, as GitHub makes them. */
+/** The anchors of a page's headings, as GitHub generates them. */
 function anchorsOf(path: string): string[] {
   return [...readFileSync(path, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading
@@ -46,7 +46,7 @@ function leadsSomewhere(page: string, target: string): boolean {
   return existsSync(linked) && (anchor === undefined || anchorsOf(linked).includes(anchor));
 }
 
-/** Files and folders that are named as such. */
+/** Lists the paths of repository files and folders that a page mentions as code. */
 const namedPathsOf = ({ text }: TextFile): string[] =>
   codeOf(text)
     .filter(({ language }) => language === '')
@@ -57,7 +57,7 @@ const namedPathsOf = ({ text }: TextFile): string[] =>
       ),
     );
 
-/** All that `pattern` matches in the code of a page which is not TypeScript. */
+/** Lists the matches of `pattern` in the code of a page, except in TypeScript code. */
 const commandsOf =
   (pattern: RegExp) =>
   ({ text }: TextFile): RegExpExecArray[] =>

@@ -16,7 +16,7 @@ export interface Code {
   readonly text: string;
 }
 
-/** All text files of the project, without what `.gitignore` names. */
+/** All text files of the project, except those that `.gitignore` excludes. */
 export function textFiles(): readonly TextFile[] {
   const ignored = readFileSync(join(ROOT, '.gitignore'), 'utf8').split('\n').filter(Boolean).map(pattern);
   const below = (directory: string): string[] =>
@@ -33,14 +33,14 @@ export function textFiles(): readonly TextFile[] {
     .filter(({ text }) => !text.includes('\0'));
 }
 
-/** The pages that people read. */
+/** The Markdown pages, except those in test/golden. */
 export function pages(): readonly TextFile[] {
   return textFiles().filter(({ path }) => path.endsWith('.md') && !path.startsWith('test/golden/'));
 }
 
 /**
- * Returns the files in which `find` finds something, each with what it found, so that no file passes a test
- * vacuously.
+ * Returns the files in which `find` finds something, each with the results, so that no file passes a test
+ * with nothing to check.
  * @throws Error when no file matches, because the test would then check nothing
  */
 export function having<T>(
@@ -80,7 +80,7 @@ export function sectionsOf(page: string): ReadonlyMap<string, string> {
 }
 
 /**
- * Reads the fenced blocks of one task in the page of operations.
+ * Reads the fenced blocks of one task in docs/operations.md.
  * @throws Error when the page has no such section
  */
 export function stepsOf(task: string): readonly Code[] {
@@ -89,7 +89,7 @@ export function stepsOf(task: string): readonly Code[] {
   return codeOf(section).filter(({ language }) => language !== '');
 }
 
-/** The application that a page shows for composing a stack of one's own. */
+/** Returns the example application with which a page shows how to compose a custom stack. */
 export function composingSnippet(page = 'README.md'): string {
   const blocks = codeOf(readFileSync(join(ROOT, page), 'utf8')).filter(isApplication);
   const [only] = blocks;
@@ -130,7 +130,10 @@ export function isApplication({ language, text }: Code): boolean {
   return language === 'ts' && text.startsWith('import ');
 }
 
-/** A line of `.gitignore` that names a file or folder, wherever it is or by its path from `ROOT`, with `*` within a name. */
+/**
+ * Converts a line of `.gitignore` to a regular expression. The line is a file or folder name, or a path from
+ * `ROOT`, and may have `*` within a name.
+ */
 function pattern(line: string): RegExp {
   const name = line.replace(/\/$/, '').replace(/[.+^${}()|[\]\\]/g, '\\$&');
   return new RegExp(`^${name.replaceAll('*', '[^/]*')}$`);

@@ -1,7 +1,7 @@
 import ts from 'typescript';
 import { textFiles } from './repository';
 
-/** Signs of shell or Perl in a line. */
+/** Patterns that identify a line as shell or Perl code. */
 const CODE = [
   /\s(?:&&|\|\|)(?:\s|$)/,
   /\$\([a-z]|"\$[\w@{]|[<>]\/dev\/|2>&1/,
@@ -26,11 +26,11 @@ function textOf(node: ts.Node): string | undefined {
 function linesOf(node: ts.Node): readonly string[] {
   if (!ts.isArrayLiteralExpression(node)) return textOf(node)?.trim().split('\n') ?? [];
   const texts = node.elements.flatMap((element) => textOf(element) ?? []);
-  // The arguments of `sh -c` are no lines.
+  // The arguments of `sh -c` are not lines of a script.
   return texts.includes('-c') ? [] : texts;
 }
 
-/** Lists the first line of code of each script of several lines in a TypeScript source. */
+/** Lists the first line of code of each multi-line script in a TypeScript source file. */
 function scriptsIn(source: string): readonly string[] {
   const found: string[] = [];
   const visit = (node: ts.Node): void => {

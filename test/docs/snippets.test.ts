@@ -5,7 +5,7 @@ import { problemsOf } from './compiler';
 import { synthesise } from './program';
 import { codeOf, composingSnippet, isApplication, pages, ROOT } from './repository';
 
-/** What the code of the pages takes for granted. */
+/** The declarations that the code snippets in the pages assume. */
 const GIVEN = `
 import { readFileSync } from 'node:fs';
 import { TerraformOutput, TerraformStack } from 'cdktf';
@@ -27,7 +27,7 @@ declare function natsService(): ServiceSpec;
 declare const password: Secret;
 declare const cluster: RabbitMqCluster, near: RabbitMqCluster, far: RabbitMqCluster, north: RabbitMqCluster, south: RabbitMqCluster;
 `;
-/** Whole applications have tests of their own, and the checker is no part of the library. */
+/** Complete applications have their own tests, and the checker is not part of the library. */
 const code = pages()
   .filter(({ path }) => path.startsWith('docs/') && path !== 'docs/contributing/checker.md')
   .flatMap(({ text }) => codeOf(text).filter((code) => code.language === 'ts' && !isApplication(code)))

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './repository';
 
-/** Networks that tests make on the engine which they share, with their first and last address. */
+/** The networks that tests create on their shared engine, with the first and last address of each. */
 const NETWORKS = ['test/e2e', 'test/parsers', 'simulator/test/e2e'].flatMap((folder) =>
   readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.test.ts'))

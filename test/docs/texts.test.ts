@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, textFiles } from './repository';
 
-/** Each with a line that it finds, written in parts so that this file has none. */
+/**
+ * Each pattern has an example that it matches. Examples are built from parts so that this file does not
+ * match.
+ */
 const UNWANTED: readonly (readonly [what: string, found: RegExp, example: string])[] = [
   [
     'a folder of the machine that they were written on',
@@ -36,7 +39,7 @@ describe('text files', () => {
 
   it('name no address of a package', () => {
     const lock = readFileSync(join(ROOT, 'package-lock.json'), 'utf8');
-    expect(lock).toMatch(/"resolved": "providers\//); // a workspace is no address
+    expect(lock).toMatch(/"resolved": "providers\//); // a workspace path is not a URL
     expect(lock).not.toMatch(/"resolved": "(?!providers\/|simulator")/);
   });
 });

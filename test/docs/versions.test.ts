@@ -7,7 +7,7 @@ import { ROOT } from './repository';
 
 const page = readFileSync(join(ROOT, 'docs/versions.md'), 'utf8');
 
-/** Cells of the rows below a heading whose first one is a series. */
+/** Returns the cells of the table rows under a heading, for the rows that begin with a release series. */
 function rowsOf(heading: string): readonly (readonly string[])[] {
   const section = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   return [...section.matchAll(/^\| (\d+\.\d+) +\|(.*)\|$/gm)].map(([, series = '', rest = '']) => [

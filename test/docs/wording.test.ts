@@ -20,7 +20,7 @@ const RETIRED: readonly (readonly [word: RegExp, instead: string])[] = [
   [/\b(?:leaves?|left) the code\b/gi, 'is removed from the code'],
 ];
 
-/** Counts what lies between whitespace and has a letter or a digit, including code. */
+/** Counts the whitespace-separated words that have a letter or a digit, including those in code. */
 const wordsIn = (text: string): number => text.split(/[ \n]+/).filter((word) => /[a-z\d]/i.test(word)).length;
 
 /** Lists the retired words in the prose of a page, each with its replacement. */

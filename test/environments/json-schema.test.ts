@@ -10,7 +10,7 @@ import { about } from '../../lib/environments/values';
 import { ROOT } from '../docs/repository';
 import { yamlReference } from './yaml-reference';
 
-/** Requires no setting of a file, since a site or a variable may supply it. */
+/** No setting is required in a file, because a site or a variable may supply it. */
 const SOME = v.partial(SETTINGS);
 const OF_SERVERS = Object.keys(SERVER_SETTINGS) as (keyof typeof SERVER_SETTINGS)[];
 const FILE = v.strictObject({
@@ -31,7 +31,7 @@ const FILE = v.strictObject({
 });
 
 describe('the JSON Schema of environments', () => {
-  // Functions have no form in JSON Schema. The reader still runs them.
+  // JSON Schema cannot express check functions. They still run when a file is read.
   const schema = toJsonSchema(FILE, {
     ignoreActions: ['check'],
     // A cluster on `machines` has no slot.

@@ -10,7 +10,7 @@ class SavingEngine extends Engine {
   public readonly changes: string[] = [];
   public answers = true;
 
-  /** @param images the CPU of each */
+  /** @param images the CPU architecture of each image, by name */
   public constructor(private readonly images: Record<string, string | undefined>) {
     super();
   }

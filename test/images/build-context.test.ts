@@ -61,7 +61,7 @@ describe('the check of the series', () => {
     const { code, output } = await run('/bin/sh', [CHECK, 'valkey', '9.1'], {
       env: { PATH: join(root, 'bin') },
     });
-    // A build's log also has the text of the script.
+    // A build log also contains the text of the script.
     const log = `${readFileSync(CHECK, 'utf8')}#9 0.2 ${output}`;
     const order = buildSpecFor('test', { kind: 'valkey', version: '9.1' });
     expect([code, seriesMismatch(order, log)]).toEqual([mismatch === undefined ? 0 : 1, mismatch]);

@@ -1,6 +1,9 @@
 import { writeTar } from '../../lib/images/tar-file';
 
-/** Writes an archive as `docker save` does. @param images the architecture of each, by its name */
+/**
+ * Writes an archive as `docker save` does.
+ * @param images the architecture of each image, by name
+ */
 export function writeSaved(
   path: string,
   images: Readonly<Record<string, string | undefined>>,

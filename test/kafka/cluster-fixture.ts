@@ -8,7 +8,7 @@ import { KafkaCluster } from '../../lib/kafka/cluster';
 import { KafkaClusterProps } from '../../lib/kafka/cluster-props';
 import { stack } from '../docker/fixture';
 
-/** Keeps what constructs ask to be placed. */
+/** Records the group specs that constructs place. */
 class KeepingPlatform extends DockerPlatform {
   public readonly specs: (() => GroupSpec)[] = [];
 
@@ -18,7 +18,7 @@ class KeepingPlatform extends DockerPlatform {
   }
 }
 
-/** A cluster, and views of what it places. */
+/** A cluster, with accessors for what it places on the platform. */
 export interface Made {
   readonly scope: TerraformStack;
   readonly platform: DockerPlatform;
@@ -32,7 +32,7 @@ export interface Made {
   readonly warnings: () => readonly unknown[];
 }
 
-/** Makes the cluster `kafka` on Docker. */
+/** Creates the cluster `kafka` on Docker. */
 export function made(props: Partial<KafkaClusterProps> = {}): Made {
   const scope = stack();
   const images = Images.onEngine({ kafka: 'kafka:test', proxy: 'proxy:test', exporter: 'exporter:test' });

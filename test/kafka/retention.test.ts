@@ -4,10 +4,10 @@ import { join } from 'node:path';
 type Values = Readonly<Record<string, string>>;
 
 interface Case {
-  /** Has the configs of the topic `t` in the cluster, and in the code. */
+  /** The configs of the topic `t` in the cluster (`own`) and in the code (`config`). */
   readonly own?: Values;
   readonly config?: Values;
-  /** Has the properties of the running broker, and those in the code. */
+  /** The properties of the running broker (`running`) and in the code (`given`). */
   readonly running?: Values;
   readonly given?: Values;
   readonly byHand?: readonly string[];

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pythonModule } from '../../lib/core/node/python-module';
 
-/** Has a clock that only `run` moves, and a DingTalk bot that gives `answer`. */
+/** Sets up a fake clock that only `run` advances, and a DingTalk bot that responds with `answer`. */
 const PROGRAM = `
 import json, sys, tempfile, time
 from pathlib import Path
@@ -60,7 +60,9 @@ afterAll(() => {
   rmSync(cwd, { recursive: true });
 });
 
-/** Runs lines of Python on the scripts as a host gets them, and returns the value of the last. */
+/**
+ * Runs lines of Python against the scripts as they are installed on a host. Returns the last line's value.
+ */
 function evaluated(...lines: readonly string[]): unknown {
   return JSON.parse(execFileSync('python3', ['-c', PROGRAM, ...lines], { cwd, encoding: 'utf8' }));
 }

@@ -41,7 +41,7 @@ describe('the packed bindings', () => {
       'package.json',
     ]);
     const modules = files.filter((path) => path.endsWith('.js'));
-    // A resource is behind the index of its folder, which has the types.
+    // A resource module is imported through the index of its folder, which has the type declarations.
     const entries = modules.filter((path) => !path.endsWith('/resource.js'));
     expect(entries.length).toBeGreaterThan(80);
     expect(entries.filter((path) => !files.includes(path.replace(/js$/, 'd.ts')))).toEqual([]);

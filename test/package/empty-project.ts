@@ -16,10 +16,10 @@ import { ROOT } from '../docs/repository';
 
 const execute = promisify(execFile);
 const TYPESCRIPT = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-/** What everybody who uses the packages installs with them. */
+/** The peer dependencies that every user installs with the packages. */
 export const PEERS: readonly string[] = ['cdktf', 'constructs'];
 
-/** Someone else's project, with nothing but what is installed from packed packages, and their peers. */
+/** A user's project that has only the packed packages and their peer dependencies installed. */
 export class EmptyProject {
   /** Its folder. */
   public readonly directory = mkdtempSync(join(tmpdir(), 'package-'));
@@ -36,11 +36,11 @@ export class EmptyProject {
   public async install(...folders: readonly string[]): Promise<void> {
     const files = [];
     for (const folder of folders) files.push(await this.pack(join(ROOT, folder)));
-    // Scripts of packages are for checkouts: nothing may need them.
+    // Package scripts are only for checkouts. An installed package must work without them.
     await this.installAll(files, '--ignore-scripts');
   }
 
-  /** Installs the repository, as its files are here, from a git URL, with the peers. */
+  /** Installs the current files of the repository from a git URL, with the peer dependencies. */
   public async installFromGit(): Promise<void> {
     const repository = join(this.directory, 'repository');
     await commitRepository(repository);
@@ -55,7 +55,7 @@ export class EmptyProject {
     );
   }
 
-  /** Where a package lies, or would lie. */
+  /** Returns the folder in which a package is or would be installed. */
   public installed(name: string): string {
     return join(this.directory, 'node_modules', name);
   }
@@ -64,7 +64,7 @@ export class EmptyProject {
     return existsSync(this.installed(name));
   }
 
-  /** @throws Error with what the compiler says */
+  /** @throws Error with the compiler's output */
   public async compile(options: object, files: readonly string[], name: string): Promise<void> {
     const path = join(this.directory, name);
     const compilerOptions = { strict: true, target: 'es2022', ...options };
@@ -94,7 +94,7 @@ export class EmptyProject {
       ['pack', '--silent', '--ignore-scripts', '--pack-destination', this.directory],
       { cwd: folder },
     );
-    // npm 10 runs `prepare` all the same, which may print lines before the name.
+    // npm 10 runs `prepare` anyway, which may print lines before the file name.
     return `./${stdout.trim().split('\n').at(-1) ?? ''}`;
   }
 }
@@ -122,7 +122,7 @@ function lockedPeers(): readonly string[] {
   return PEERS.map((name) => `${name}@${packages[`node_modules/${name}`]?.version ?? 'latest'}`);
 }
 
-/** Files in a folder and its folders, by their path from it. */
+/** Lists the files in a folder and its subfolders, by relative path. */
 export function below(directory: string): string[] {
   return readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((path) =>
     statSync(join(directory, path)).isFile(),

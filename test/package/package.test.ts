@@ -9,7 +9,7 @@ import { composingSnippet, linksOf, ROOT } from '../docs/repository';
 import { below, EmptyProject, PEERS } from './empty-project';
 
 const execute = promisify(execFile);
-/** Besides `dist/lib`, `docs`, `images` and `examples`. */
+/** The files of the package besides `dist/lib`, `docs`, `images` and `examples`. */
 const TOP_FILES = [
   'CHANGELOG.md',
   'CONTRIBUTING.md',
@@ -29,7 +29,7 @@ afterAll(() => {
   project.remove();
 });
 
-/** Names the source of a compiled file. */
+/** Returns the source path of a compiled file. */
 function sourceOf(path: string): string {
   return path.replace(/(?:\.d\.ts|\.js)$/, '.ts');
 }
@@ -67,7 +67,8 @@ describe('the packed files', () => {
     }
   });
 
-  // But for the agents: the folder of each is copied beside a synthesised stack, with all that it needs.
+  // Agents are the exception: each agent's folder, with all its dependencies, is copied next to a synthesised
+  // stack.
   it('have every module once', () => {
     // An agent is a program of its own, which runs beside the synthesised stack.
     const code = below(join(installed, 'dist', 'lib'))

@@ -23,7 +23,9 @@ const { resource_schemas, ...rest } = original.provider_schemas[ADDRESS] ?? {
   data_source_schemas: {},
 };
 
-/** As Terraform prints it: with prose, more resources than are wanted, and other things than resources. */
+/**
+ * A schema as Terraform prints it: with descriptions, unwanted resources, and entries other than resources.
+ */
 const printed = {
   format_version: '1.0',
   provider_schemas: {
@@ -59,7 +61,10 @@ describe('printing the schema anew', () => {
     rmSync(directory, { recursive: true });
   });
 
-  /** Puts a `terraform` on the path that answers each command, or fails with what it says on standard error. */
+  /**
+   * Puts a fake `terraform` on the PATH. For each command it prints the given object, or fails with the given
+   * string on standard error.
+   */
   const terraform = (answers: Record<string, object | string>): void => {
     mkdirSync(join(directory, 'bin'), { recursive: true });
     writeFileSync(join(directory, 'answers.json'), JSON.stringify(answers));

@@ -54,7 +54,7 @@ export class FakePlatform implements IPlatform {
   }
 }
 
-/** Brokers to which tests can add. */
+/** Returns a list of brokers that tests can extend. */
 export function brokers(count: number): {
   nodes: { name: string; address: string }[];
   ready: ITerraformDependable;

@@ -66,7 +66,7 @@ it.each<[object, string]>([
 });
 
 describe('proxies on Alibaba Cloud', () => {
-  /** Returns the resources, by type, of proxies that end TLS. */
+  /** Returns the resources, by type, of proxies that terminate TLS. */
   function resources(
     props: Partial<HaproxyPairProps>,
     zoneSpread: number,

@@ -9,7 +9,7 @@ import { Authority } from '../certificates/authority';
 let folder: string | undefined;
 
 /**
- * Issues a certificate for `hosts` by the one CA of this process. Returns it as the option `tls` takes it.
+ * Issues a certificate for `hosts` from this process's shared CA. Returns it in the form of the `tls` option.
  */
 export function certificateFor(...hosts: readonly string[]): {
   readonly certificate: string;

@@ -43,7 +43,7 @@ describe('nodeConfigurationFiles', () => {
     expect(paths).toEqual(
       ['10-cdktf-brokers', '20-cluster', '90-user'].map((name) => `/etc/rabbitmq/conf.d/zz-${name}.conf`),
     );
-    // Those of the official image, and whatever else it may get.
+    // The files of the official image, and other files that might be added to it.
     for (const name of ['10-defaults', '20-management_agent.disable_metrics_collector', '99-last', 'last']) {
       expect(Buffer.from(paths[0] ?? '').compare(Buffer.from(`/etc/rabbitmq/conf.d/${name}.conf`))).toBe(1);
     }

@@ -5,10 +5,10 @@ import { Secret } from '../../lib/core/secret';
 import { FakePlatform } from '../proxy/fake-platform';
 
 export const OWN_CONF = '/etc/rabbitmq/conf.d/zz-10-cdktf-brokers.conf';
-/** Any secret: no test of these reads its value. */
+/** An arbitrary secret. None of these tests reads its value. */
 export const SECRET = Secret.fromFile(__filename);
 
-/** The cluster `mq` with hosts at 10.0.0.21 to 10.0.0.23, on a platform that only remembers it. */
+/** Creates the cluster `mq` with hosts at 10.0.0.21 to 10.0.0.23, on a platform that only records it. */
 export function placeCluster(options: Partial<RabbitMqClusterOptions> = {}): {
   readonly cluster: RabbitMqCluster;
   readonly platform: FakePlatform;

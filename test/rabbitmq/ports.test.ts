@@ -1,7 +1,7 @@
 import { RabbitMqPlugin, withRequired } from '../../lib/rabbitmq/plugins';
 import { rabbitMqPorts } from '../../lib/rabbitmq/ports';
 
-/** Ports for others than nodes, by name and audience. */
+/** Lists the ports that are not for other nodes, by name and audience. */
 function open(plugins: readonly RabbitMqPlugin[], ...lines: readonly string[]): readonly string[] {
   return rabbitMqPorts(withRequired(plugins), lines)
     .filter(({ audience }) => audience !== 'group')

@@ -42,7 +42,7 @@ describe('values that are known only when the stack is applied', () => {
     const text = declared((cluster, s) => {
       const name = variable(s, 'name');
       const password = Secret.generate(s, 'password');
-      // Each of these is another token.
+      // Each use of `stringValue` creates a different token.
       cluster.addVhost(name.stringValue);
       cluster.addUser('app', { password, permissions: [{ vhost: name.stringValue, read: '.*' }] });
       cluster.addExchange('returned', { alternateExchange: name.stringValue });

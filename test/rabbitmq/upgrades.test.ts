@@ -12,7 +12,10 @@ const OUT_OF_3 = ['feature_flags', 'message_size', 'no_drops', 'no_khepri', 'no_
 const NO_WAY_BACK =
   'RabbitMQ does not support downgrades: use the running release or a later one, or move the messages to a new cluster instead';
 
-/** The series on the way, or what is said of none. A row is where a cluster is, a column where it shall go. */
+/**
+ * The intermediate series that an upgrade needs, or `back` for a downgrade. A row is the current series, and
+ * a column is the target series.
+ */
 const WAYS: Readonly<Record<string, readonly string[]>> = {
   //       3.10    3.11    3.12              3.13                    4.0                     4.1                     4.2                     4.3
   '3.10': [
@@ -61,7 +64,10 @@ function argumentsOf(to: string, setting?: string): readonly string[] {
   return brokerService('orders-1', broker).operations.upgrade?.slice(1) ?? [];
 }
 
-/** Sentence of the script with which a node of `from` is asked, undefined when it may be followed by `to`. */
+/**
+ * Runs the upgrade check on a node of release `from`. Returns its error message, or undefined if the node may
+ * be upgraded to `to`.
+ */
 function rejection(from: string, to: string, setting?: string): string | undefined {
   writeFileSync(asked, '');
   const options = { encoding: 'utf8', env: { ...process.env, RUNNING: from } } as const;
@@ -73,7 +79,7 @@ function rejection(from: string, to: string, setting?: string): string | undefin
   return status === 0 ? undefined : stderr.trim();
 }
 
-/** Conditions of the last hop that was asked about. */
+/** Returns the conditions that the last upgrade check has tested. */
 function conditions(): readonly string[] {
   return readFileSync(asked, 'utf8')
     .trim()
@@ -144,7 +150,7 @@ describe('an upgrade', () => {
     ['4.2.0', '4.3.6'],
     ['3.11.18', '3.12'],
     ['3.13.7', '4.2.9'],
-    // An image that is called something of its own.
+    // An image with a custom tag.
     ['latest', '4.3'],
   ])('from %s to %s is possible', (from, to) => {
     expect(rejection(from, to)).toBeUndefined();

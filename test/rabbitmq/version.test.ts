@@ -1,7 +1,9 @@
 import { ValidationError } from '../../lib/core/model/errors';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 
-/** What a cluster is made from: all getters of `version` but its name and what depends on that alone. */
+/**
+ * Returns the getters of `version` that shape a cluster: all except its name and those derived only from it.
+ */
 function capabilities(version: RabbitMqVersion): Record<string, unknown> {
   const getters = Object.entries(Object.getOwnPropertyDescriptors(RabbitMqVersion.prototype))
     .filter(([, descriptor]) => 'get' in descriptor)

@@ -31,7 +31,7 @@ function file(found: Resources, host: string, path: string): string {
   return text;
 }
 
-/** The AMQP servers as the proxies have them. */
+/** Lists the AMQP servers in the proxies' configuration. */
 function servers(props: Partial<WarrenOptions>): string[] {
   const s = stack();
   const brokers = warren(s, props);

@@ -6,8 +6,8 @@ import { ROOT } from '../docs/repository';
 import { PROGRAMS } from './programs';
 
 /**
- * Machines, disks, networks, volumes, secrets and rules for proxies that a program had at its commit, by their addresses, with arguments
- * whose change makes them anew.
+ * The machines, disks, networks, volumes, secrets and proxy rules that each program had at its commit, by
+ * address, with the arguments whose change would replace them.
  */
 const KEPT = JSON.parse(readFileSync(join(ROOT, 'test/golden/releases.json'), 'utf8')) as Readonly<
   Record<string, Readonly<Record<string, object>>>

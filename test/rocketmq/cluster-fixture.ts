@@ -7,7 +7,7 @@ import { RocketMqClusterProps } from '../../lib/rocketmq/cluster-props';
 import { agentService } from '../docker/agent-view';
 import { resourcesOf, stack } from '../docker/fixture';
 
-/** Makes the cluster `mq` on Docker. */
+/** Creates the cluster `mq` on Docker. */
 export function clusterOf(
   props: Partial<RocketMqClusterProps<string | ISecret>> = {},
   scope = stack(),

@@ -9,7 +9,7 @@ import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { RocketMqClusterProps } from '../../lib/rocketmq/cluster-props';
 import { certificateFor } from '../rabbitmq/certificates';
 
-/** Keeps what a construct asks to be placed. */
+/** Records the group spec that a construct places. */
 class KeepingPlatform extends DockerPlatform {
   private spec: (() => GroupSpec) | undefined;
 
@@ -18,7 +18,7 @@ class KeepingPlatform extends DockerPlatform {
     return super.place(spec);
   }
 
-  /** The group as it is by now. */
+  /** The current spec of the group. */
   public get kept(): GroupSpec {
     if (this.spec === undefined) throw new Error('nothing was placed');
     return this.spec();

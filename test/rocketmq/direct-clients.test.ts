@@ -8,7 +8,10 @@ import { BROKER, platformIn } from '../alicloud/ecs-fixture';
 
 const JOBS = '10.9.0.0/24';
 
-/** Synthesises a cluster with a topic of `type`. Returns its warnings, and the ports that are open to the jobs. */
+/**
+ * Synthesises a cluster with a topic of `type`. Returns its warnings, and the ports that are open to the
+ * jobs.
+ */
 function synthesised(type: RocketMqTopicType, clients: { remoting?: true; direct?: true }): object {
   const stack = new TerraformStack(new App(), 'stack');
   new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });

@@ -3,7 +3,7 @@ import { brokerLines, clusterOf, fileOf, warningsOf } from './cluster-fixture';
 
 type Props = Partial<RocketMqClusterProps>;
 
-/** A file as installation guides have it, with names of RocketMQ 4. */
+/** A file with RocketMQ 4 setting names, as found in installation guides. */
 const OLD_FILE = `
 brokerClusterName=rocketmq-cluster
 brokerName=broker-a

@@ -1,4 +1,4 @@
-/** Reads a diff as its reader does: by the keys below which something differs. */
+/** Interprets a diff as a user does: by the keys under which something has changed. */
 import { isDeepStrictEqual } from 'node:util';
 import { Effect, EFFECTS } from '../../lib/rollout/delivery/effects';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';

@@ -19,7 +19,10 @@ class Store implements ILockStore {
   }
 }
 
-/** Has two hosts, of which the first is down. `other` holds the lock, and lets go after `releasesAfter` pauses. */
+/**
+ * Sets up two hosts, of which the first is down. `other` holds the lock, and releases it after
+ * `releasesAfter` pauses.
+ */
 function setUp(other?: Partial<Holder>, releasesAfter = Infinity) {
   const [down, store] = [new Store(), new Store()];
   down.isDown = true;

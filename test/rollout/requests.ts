@@ -6,7 +6,10 @@ import { RequestFile } from '../../lib/rollout/delivery/request-file';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
 import { rollOutsAmong, Triggers } from './announced';
 
-/** Has the requests of all test files that a worker has run. Find one by its name, which has its digest. */
+/**
+ * The folder with the requests of all test files that a worker has run. Look up a request by its file name,
+ * which contains its digest.
+ */
 export const REQUESTS = mkdtempSync(join(tmpdir(), 'requests-'));
 
 /** Synthesises a stack in memory, and writes its requests to `folder`. */
@@ -19,7 +22,7 @@ export function synthWithRequests(stack: TerraformStack, folder = REQUESTS): str
 /** Values by section and name. */
 export type Shown = Record<string, Record<string, unknown>>;
 
-/** Joins what a roll-out's resource shows for all hosts and for `host`, whatever its effect. */
+/** Merges what a roll-out resource shows for all hosts and for `host`, regardless of the effect. */
 function shownFor(group: Triggers | undefined, byHost: object | undefined, host: string): Shown {
   if (group === undefined || byHost === undefined) throw new Error(`nothing is shown for ${host}`);
   const [, address = ''] =

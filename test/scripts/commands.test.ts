@@ -18,7 +18,7 @@ import { ROOT } from '../../scripts/load';
 let checkout: string;
 
 beforeEach(() => {
-  // A checkout of its own, so that nothing of this one's set-up changes.
+  // A separate checkout, so that the tests do not change the set-up of this one.
   checkout = mkdtempSync(join(tmpdir(), 'brokers-checkout-'));
   for (const name of ['scripts', 'images', 'soak/architectures', 'soak/recovery'])
     cpSync(join(ROOT, name), join(checkout, name), { recursive: true });
@@ -29,7 +29,7 @@ afterEach(() => {
   rmSync(checkout, { recursive: true });
 });
 
-/** Puts a program on the PATH of what `call` runs. */
+/** Puts a program on the PATH of the commands that `call` runs. */
 function program(name: string, script: string): void {
   writeFileSync(join(checkout, 'bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 }
@@ -82,9 +82,8 @@ describe('the demo, taken away', () => {
 
 describe('images', () => {
   /**
-   * Puts a docker command on the PATH that records how it is called, and keeps the names of its images in a
-   * file.
-   * @param pull is what it does for a pull
+   * Puts a fake `docker` on the PATH, which records its calls and keeps the names of its images in a file.
+   * @param pull the shell command that it runs for a pull
    */
   function docker(pull = ':'): void {
     cpSync(join(ROOT, 'test/scripts/image-store.sh'), join(checkout, 'bin/image-store'));

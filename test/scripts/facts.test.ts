@@ -53,7 +53,7 @@ describe('leftovers', () => {
     const network = (id: string): Resource => ({ kind: 'network', id, name: 'brokers' });
     const beside = (id: string): string[] =>
       unknownTo(state, [...resources, network(id)]).map((each) => each.id);
-    // The agent makes the containers of a network that the state has.
+    // The agent creates the containers, so those on a network that is in the state count as known.
     expect(beside('c1')).toEqual(['rabbitmq-1-data']);
     expect(beside('n1')).toEqual(['c2', 'rabbitmq-1-data', 'n1']);
   });
@@ -144,7 +144,7 @@ it('credentials are given by the names that a state in OSS is read by, where the
     ALIBABA_CLOUD_ACCESS_KEY_SECRET: 'x',
     ALIBABA_CLOUD_PROFILE: 'staging',
     ALICLOUD_PROFILE: 'prod',
-    // The provider takes on no role that stands here alone.
+    // The provider does not assume a role that is given only by this variable.
     ALIBABA_CLOUD_ROLE_ARN: 'acs:ram::1:role/other',
   };
   expect(credentialsByOldNames(variables)).toEqual({

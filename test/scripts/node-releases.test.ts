@@ -10,7 +10,10 @@ import { load } from '../../scripts/load';
 
 const NAME = `node-v26.1.0-${process.platform}-${process.arch}`;
 
-/** Downloads Node.js 26 from a mirror that has `sumOf(archive)` in its list. Resolves to the unpacked folder. */
+/**
+ * Downloads Node.js 26 from a mirror that lists `sumOf(archive)` as the checksum. Resolves to the unpacked
+ * folder.
+ */
 async function download(sumOf: (archive: Buffer) => string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'node-release-'));
   mkdirSync(join(folder, NAME, 'bin'), { recursive: true });

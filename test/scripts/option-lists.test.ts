@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Prepares a checkout whose only product has `source`. Returns the product's lists, or the complaint. */
+/** Prepares a checkout whose only product has `source`. Returns the product's lists, or the error message. */
 function listsOf(source: string): string {
   const cwd = mkdtempSync(join(tmpdir(), 'option-lists-'));
   onTestFinished(() => {

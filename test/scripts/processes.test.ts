@@ -73,7 +73,7 @@ describe('a script that runs a program', () => {
     rmSync(folder, { recursive: true });
   });
 
-  /** Starts a script whose program writes its process id to a file and takes its time to end. */
+  /** Starts a script whose child process writes its process id to a file and is slow to exit. */
   async function start(): Promise<{ readonly script: ChildProcess; readonly pid: number }> {
     const file = join(folder, 'pid');
     const shell = `trap 'sleep 0.2; touch ${folder}/ended; exit 0' INT TERM; echo $$ > ${file}.new; mv ${file}.new ${file}; for i in $(seq 400); do sleep 0.05; done`;
@@ -131,7 +131,7 @@ describe('a lock', () => {
     return lock.exclusively(SUBJECT, work);
   }
 
-  /** A process that does `work`, JavaScript, while it has the lock. */
+  /** Starts a process that runs the JavaScript code `work` while it holds the lock. */
   function holder(work: string): ChildProcess {
     const program = `import fs from 'node:fs'; import { setTimeout as sleep } from 'node:timers/promises';
       const { exclusively } = await import(${JSON.stringify(MODULE)});

@@ -26,7 +26,9 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Asks for checkov in `checkout`, with Python in `bin`. Returns how many environments were created so far. */
+/**
+ * Asks for checkov in `checkout`, with Python in `bin`. Returns how many environments were created so far.
+ */
 function provide(checkout = 'checkout', bin = 'bin'): number {
   const module = JSON.stringify(join(folder, checkout, 'scripts/setup/python-tools.mjs'));
   const env = { PATH: `${join(folder, bin)}:/usr/bin:/bin`, CREATED: join(folder, 'created') };

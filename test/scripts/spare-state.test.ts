@@ -22,7 +22,7 @@ afterEach(() => {
   rmSync(project, { recursive: true });
 });
 
-/** Sizes of the file while a command runs, and whether it is there afterwards. */
+/** Returns the size of the file while a command runs, and whether the file exists afterwards. */
 async function during(args: readonly string[], work = () => {}): Promise<[number, boolean]> {
   const { withSpareState } = await load<SpareState>('spare-state');
   const size = await withSpareState(args, project, () => {

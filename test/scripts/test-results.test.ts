@@ -20,7 +20,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** What is counted of a real run of vitest over these files. */
+/** Runs the real vitest on these files, and returns the counted results. */
 async function count(files: Record<string, string>): Promise<Counts> {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   writeFileSync(

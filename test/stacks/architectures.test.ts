@@ -54,7 +54,7 @@ const imagesIn = ({ resource }: Synthesised): unknown[] =>
 
 /** The hosts of this architecture share a volume, which ECS machines cannot do. */
 const ON_ONE_MACHINE: ArchitectureName = 'warren-moving-store';
-/** A load balancer sends clients to all servers. */
+/** The warren needs HAProxy, because a load balancer would send clients to all servers. */
 const FRONT_ENDS: Partial<Record<ArchitectureName, string>> = { warren: 'haproxy-keepalived' };
 
 describe.each(ARCHITECTURE_NAMES)('the architecture %s', (architecture) => {

@@ -49,7 +49,7 @@ describe('a state', () => {
     write('{"serial": 8, "resou');
     const beside = join(folder, 'cdktf.out/stacks/prod');
     mkdirSync(beside, { recursive: true });
-    // From an earlier run, or there to keep room.
+    // This file is left from an earlier run, or was created to reserve disk space.
     writeFileSync(join(beside, 'errored.tfstate'), '{"serial": 0}');
     expect(restoreCutOffStates(folder)).toEqual([expect.stringContaining('was killed')]);
     write('{"serial": 8, "resou');

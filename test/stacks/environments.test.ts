@@ -10,7 +10,7 @@ import { hostsOf } from '../../lib/environments/host-count';
 import { EnvironmentSettings } from '../../lib/environments/settings-schema';
 import { FEWEST } from './fewest-settings';
 
-/** Of an environment of one network. */
+/** Returns the settings of an environment that has a single network. */
 function settingsOf(environment: Environment | undefined): EnvironmentSettings {
   if (environment === undefined || !('settings' in environment))
     throw new Error('no environment of one network');

@@ -10,7 +10,7 @@ import { ROLLED_SETTINGS } from './rolled-settings';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Everything that a stack could show in its plan. */
+/** Settings that enable everything that a stack can show in its plan. */
 const EVERYTHING = {
   ...(parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object),
   registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
@@ -44,12 +44,14 @@ function argumentsOf(settings: object): Values {
 /** Many tests start from the same settings, one after the other. */
 const argumentsBefore = keepingLast((settings: string) => argumentsOf(JSON.parse(settings) as object));
 
-/** What is no longer there, and what is different, when settings change; and the resources that are new. */
+/**
+ * Lists the arguments that are removed or changed when the settings change, and the resources that are added.
+ */
 function changes(before: object, after: object): { readonly changed: string[]; readonly added: string[] } {
   const [old, fresh] = [argumentsBefore(JSON.stringify(before)), argumentsOf(after)];
   return {
     changed: Object.keys(old)
-      // No plan shows a provisioner.
+      // A plan never shows provisioners.
       .filter((name) => !name.endsWith(' provisioner'))
       .filter((name) => JSON.stringify(old[name]) !== JSON.stringify(fresh[name]))
       .sort(),
@@ -63,7 +65,9 @@ function changes(before: object, after: object): { readonly changed: string[]; r
   };
 }
 
-/** The text in the diff and the bundle of new machines; the user data of a running one is ignored. */
+/**
+ * Lists the bundles for new machines and the text in the diff. The user data of a running machine is ignored.
+ */
 function filesOf(group: string, hosts: readonly number[]): string[] {
   return [
     ...hosts.map((number) => `local.ecs_prod-${group}_prod-${group}-${number}-user-data_opt-brokers-bundle`),
@@ -118,7 +122,7 @@ describe('another zone at the end', () => {
       'nlb',
       [
         'alicloud_nlb_load_balancer.load-balancer zone_mappings',
-        // Which rules are declared.
+        // These arguments list the declared firewall rules.
         ...[1, 2, 3].map(
           (host) =>
             `alicloud_ecs_disk_attachment.ecs_prod-rabbitmq_prod-rabbitmq-${host}-data-attachment depends_on`,
@@ -126,7 +130,7 @@ describe('another zone at the end', () => {
         'local.ecs_prod-rabbitmq_rules_undeclared_texts',
         'terraform_data.ecs_prod-rabbitmq_rules_undeclared_changed triggers_replace',
       ],
-      // It sends from an address in each of its vSwitches.
+      // The load balancer connects from an address in each of its vSwitches.
       [15672, 5672].map(
         (port) =>
           `alicloud_security_group_rule.ecs_prod-rabbitmq_firewall_ingress-tcp-${port}-from-10-0-3-0-24`,
@@ -150,7 +154,7 @@ describe('what is on a machine is in the diff as text, and only the roll-out cha
   it.each(Object.entries(ROLLED_SETTINGS))('%s', (setting, value) => {
     const { changed, added } = changes({ queues: [] }, { queues: [], [setting]: value });
     expect(changed).toContain('terraform_data.ecs_prod-rabbitmq_roll-out_hosts-serve triggers_replace');
-    // Terraform is told to ignore another image_id.
+    // A changed image_id is in Terraform's ignore_changes.
     const running = changed.filter((name) => !/^local\.|_roll-out_| image_id$/.test(name));
     expect(running).toEqual([]);
     expect(added).toEqual([]);

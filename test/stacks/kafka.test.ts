@@ -24,7 +24,7 @@ function stackOf(changes: object = {}): ProdStack {
 const prod = (changes: object = {}): Synthesised => synthesised(stackOf(changes));
 const bootstrapOf = ({ output }: Synthesised): string => String(output['bootstrap_servers']?.value);
 
-/** Lists what the brokers tell clients that come through a load balancer. */
+/** Lists the addresses that the brokers advertise to clients that connect through a load balancer. */
 function advertised(stack: Synthesised): string[] {
   return [...new Set(JSON.stringify(stack).match(/(?<=FORWARDED:\/\/)[^:]+:1909\d/g))];
 }

@@ -42,7 +42,7 @@ function synthesise(settings: object): { readonly text: string; readonly stack: 
   return { text, stack: JSON.parse(text) as Synthesised };
 }
 
-/** How many resources of a type each provider makes. */
+/** Counts the resources of a type by provider. */
 function byProvider({ resource }: Synthesised, type: string): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const { provider } of Object.values(resource[type] ?? {})) {

@@ -1,4 +1,7 @@
-/** Settings of what is on a machine, which Terraform itself never changes there, each with another value than in `environments/prod.yaml`. */
+/**
+ * Settings for the software on a machine, which Terraform itself never changes there. Each has a different
+ * value than in `environments/prod.yaml`.
+ */
 export const ROLLED_SETTINGS = {
   queues: ['orders'],
   quorumQueues: ['jobs'],

@@ -2,7 +2,7 @@ import { TerraformStack, Testing } from 'cdktf';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Holds the parts of a stack's JSON that tests read. */
+/** The parts of a stack's JSON that tests read. */
 export interface Synthesised {
   readonly resource: Readonly<Record<string, Readonly<Record<string, Values>>>>;
   readonly output: Readonly<Record<string, { readonly value: unknown; readonly sensitive?: boolean }>>;

@@ -6,10 +6,10 @@ import { blockOf } from '../../simulator/lib';
 import { FEWEST } from './fewest-settings';
 
 const TAGS = { team: 'mq' };
-/** What the settings can add to a stack. */
+/** Settings that add further resources to a stack. */
 const MORE = { natGateway: true, operators: ['10.9.0.0/16'], dnsZone: 'brokers.internal', tags: TAGS };
 
-/** Resources that could have the tags of the settings and do not. */
+/** Lists the resources that support tags but are missing the tags from the settings. */
 function untagged(stack: ProdStack): { readonly tagged: number; readonly others: string[] } {
   const { resource } = JSON.parse(Testing.synth(stack, true)) as {
     resource: Record<string, Record<string, { tags?: object }>>;

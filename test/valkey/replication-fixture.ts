@@ -6,7 +6,7 @@ import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { ValkeyReplication, ValkeyReplicationProps } from '../../lib/valkey';
 import { stack } from '../docker/fixture';
 
-/** Keeps what constructs ask to be placed. */
+/** Records the group specs that constructs place. */
 class KeepingPlatform extends DockerPlatform {
   public readonly specs: (() => GroupSpec)[] = [];
 
@@ -16,7 +16,7 @@ class KeepingPlatform extends DockerPlatform {
   }
 }
 
-/** A replication, and views of what it places. */
+/** A `ValkeyReplication`, with accessors for what it places on the platform. */
 export interface Made {
   readonly scope: TerraformStack;
   readonly platform: DockerPlatform;
@@ -26,7 +26,7 @@ export interface Made {
   readonly file: (service: string, name: string) => string;
 }
 
-/** Makes the replication `valkey` on Docker. */
+/** Creates the `ValkeyReplication` `valkey` on Docker. */
 export function made(props: Partial<ValkeyReplicationProps> = {}): Made {
   const scope = stack();
   const images = Images.onEngine({ valkey: 'valkey:test', proxy: 'proxy:test' });

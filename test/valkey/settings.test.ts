@@ -2,7 +2,7 @@ import { ValkeyReplicationProps } from '../../lib/valkey';
 import { errorOf } from '../error-of';
 import { made } from './replication-fixture';
 
-/** Lines with the names that the replication depends on, and values that say what the library sets. */
+/** Lines for settings that replication depends on, with the same values that the library sets. */
 const AGREEING = [
   'port 6379',
   'bind * -::*',

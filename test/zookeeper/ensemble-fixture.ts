@@ -6,7 +6,7 @@ import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { ZooKeeperEnsemble, ZooKeeperEnsembleProps } from '../../lib/zookeeper';
 import { stack } from '../docker/fixture';
 
-/** An ensemble, and views of what it places. */
+/** An ensemble, with accessors for what it places on the platform. */
 export interface Made {
   readonly scope: TerraformStack;
   readonly ensemble: ZooKeeperEnsemble;
@@ -16,7 +16,7 @@ export interface Made {
   readonly warnings: () => readonly unknown[];
 }
 
-/** Makes the ensemble `zookeeper` on Docker. */
+/** Creates the ensemble `zookeeper` on Docker. */
 export function made(props: Partial<ZooKeeperEnsembleProps> = {}): Made {
   const scope = stack();
   const images = Images.onEngine({ zookeeper: 'zookeeper:test', exporter: 'exporter:test' });

@@ -10,7 +10,7 @@ import {
 const REGION = 'cn-hangzhou';
 const ROLE = 'acs:ram::1234567890123456:role/deploy';
 
-/** As the CLI writes it: keys named after the profile. */
+/** Returns a profile as the CLI writes it, with access keys that are named after the profile. */
 function profile(name: string, mode: string, more: object = {}): object {
   return { name, mode, access_key_id: `LTAI-${name}`, access_key_secret: 'x', sts_token: 'stale', ...more };
 }
@@ -37,7 +37,7 @@ describe('credentials of the agent', () => {
       profile('asked', 'External', { process_command: `cat ${join(folder, 'answer.json')}` }),
     ];
     writeFileSync(file, JSON.stringify({ current: 'session', profiles }));
-    // The one in the home folder is another account's.
+    // The configuration file in the home folder belongs to another account.
     mkdirSync(join(folder, '.aliyun'));
     const other = { current: 'prod', profiles: [profile('prod', 'AK', { access_key_id: 'LTAI-home' })] };
     writeFileSync(join(folder, '.aliyun', 'config.json'), JSON.stringify(other));

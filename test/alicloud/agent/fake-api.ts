@@ -17,7 +17,7 @@ export class FakeApi implements IEcsApi {
 /** Type of the instance of `instanceApi`. */
 export const TYPE = 'ecs.g8i.large';
 
-/** An instance that accepts all requests, except a type change if `refusal` is set. */
+/** An instance that accepts all requests, except a type change if `rejection` is set. */
 export function instanceApi(rejection?: Error, InstanceChargeType = 'PostPaid'): FakeApi {
   const now = {
     Status: 'Running',

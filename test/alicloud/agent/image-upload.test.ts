@@ -61,7 +61,7 @@ class FullEngine extends Engine {
 
 let stored: { body: Buffer; readonly headers: IncomingHttpHeaders } | undefined;
 let asked: IncomingHttpHeaders;
-/** Responses that are sent before the correct ones. */
+/** Error responses that are sent before the successful ones. */
 let rejections: (readonly [method: string, status: number, code: string])[];
 let host: string;
 

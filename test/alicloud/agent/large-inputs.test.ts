@@ -1,7 +1,10 @@
 import { LargeInputs } from '../../../lib/alicloud/agent/large-inputs';
 import { IMachine } from '../../../lib/machine/agent/machine';
 
-/** Sends an input of so many commands to a machine with the setting `BUCKET`. Resolves to what happened. */
+/**
+ * Sends an input that would take `commands` commands to a machine with the setting `BUCKET`. Resolves to the
+ * recorded events.
+ */
 async function sent(commands: number, bucket: string, { variables = {}, code = 0 } = {}): Promise<string> {
   const events: string[] = [];
   const note = (event: string): Promise<void> => Promise.resolve(void events.push(event));

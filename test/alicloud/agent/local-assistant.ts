@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { CloudAssistant, Execution } from '../../../lib/alicloud/agent/cloud-assistant';
 
 const BOX = '/run/brokers-agent';
-/** Bytes of an output that the cloud keeps, its last ones. */
+/** The cloud keeps only this many bytes from the end of a command's output. */
 const KEPT = 24_576;
 
 /** Runs commands on this computer, with its own folder in place of an instance's /run. */

@@ -17,7 +17,10 @@ function offers(statuses: Readonly<Record<string, string>>): object {
 describe('a change that stops machines', () => {
   let printed: string[];
 
-  /** Returns the types that the machines get. @param answer to the follow-up request; by default an error */
+  /**
+   * Returns the instance types that the machines get.
+   * @param answer the response to the follow-up request; by default an error
+   */
   async function change(instance: DeclaredInstance, machines: readonly object[], answer?: object) {
     printed = [];
     const Instance = machines.map((each, index) => ({

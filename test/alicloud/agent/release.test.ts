@@ -17,7 +17,7 @@ const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export
 const STOP = '# systemctl stop';
 const LEAVE = '# systemctl disable --now';
 
-/** Machines that run one container each. `rejects` maps parts of commands that fail to their output. */
+/** Machines that run one container each. `refuses` maps parts of commands that fail to their output. */
 class Machines extends CloudAssistant {
   public readonly asked: string[] = [];
   public readonly off: string[] = [];

@@ -4,7 +4,10 @@ interface Case {
   readonly saved?: object;
   readonly present?: object;
   readonly declared?: object;
-  /** Is the first offset and the end of every partition. @default all are empty */
+  /**
+   * The first offset and the end offset of every partition.
+   * @default all partitions are empty
+   */
   readonly bounds?: readonly [number, number];
   readonly members?: readonly string[];
   readonly flags?: readonly string[];

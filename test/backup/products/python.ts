@@ -1,7 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 
-/** Runs Python that can import the modules of a product's hosts. It has `given`, and calls `answer` once. */
+/**
+ * Runs a Python program that can import the Python modules of a product's hosts. It reads `given`, and calls
+ * `answer` once.
+ */
 export function python(product: string, program: string, given: unknown): unknown {
   const folders = [product, 'core'].map((each) => join(__dirname, '../../../lib', each, 'node'));
   const head = 'import json, sys\ngiven = json.load(sys.stdin)\nanswer = lambda it: print(json.dumps(it))\n';

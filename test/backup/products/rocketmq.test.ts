@@ -4,7 +4,10 @@ interface Case {
   readonly saved?: object;
   readonly present?: object;
   readonly declared?: object;
-  /** Is the number of messages that every queue has from before the backup. @default 0 */
+  /**
+   * The number of messages that every queue has from before the backup.
+   * @default 0
+   */
   readonly stored?: number;
   readonly flags?: readonly string[];
 }

@@ -5,7 +5,7 @@ import { ISavable } from '../../../lib/core/savable';
 
 type Cluster = new (scope: Construct, id: string, props: object) => ISavable;
 
-/** Returns the props with which `verify` deploys a cluster for the backups of this one. */
+/** Returns the props with which `verify` deploys a temporary cluster to test this cluster's backups. */
 function trialPropsOf(name: string, props: object): object {
   const app = new App();
   const stack = new TerraformStack(app, 'local');

@@ -1,13 +1,13 @@
 import { python } from './python';
 
-/** Is a zxid, or a zxid with the type and the session of its transaction. */
+/** A zxid, or a zxid with the type and the session of its transaction. */
 type Entry = number | readonly [zxid: number, type: number, session: number];
-/** Has the sessions of each snapshot, or its bytes in hex, and the entries of each log. */
+/** For each snapshot, its sessions or its bytes in hex. For each log, its entries. */
 type Files = Readonly<Record<string, readonly Entry[] | string>>;
 
 const [CREATE_SESSION, CLOSE_SESSION] = [-10, -11];
 const MINUTE = 1000;
-/** Is what snappy-java makes of a snapshot with the sessions 1 to 3 of server 1. */
+/** A snapshot with the sessions 1 to 3 of server 1, as compressed by snappy-java. */
 const SNAPPY =
   '82534e415050590000000001000000010000002f9c01205a4b534e00000002ff0d0114000000030100050110010000' +
   '75300d0c00021d0c0003010c0078fe01008a0100';

@@ -1,7 +1,7 @@
 /** What a caller without type checking may pass. */
 export type Extra = Readonly<Record<string, unknown>>;
 
-/** A function that takes options, a misspelt option, and the intended name with its parent option. */
+/** A function that takes options, a misspelt option, and the correct name including its parent option. */
 export type Misspelt = readonly [
   name: string,
   take: (extra: Extra) => unknown,
@@ -9,7 +9,7 @@ export type Misspelt = readonly [
   meant: string,
 ];
 
-/** Each rejects the misspelt option, unless its value is undefined. */
+/** Tests that each function rejects the misspelt option, unless its value is undefined. */
 export function rejectsMisspelt(cases: readonly Misspelt[]): void {
   it.each(cases)('of %s is rejected with a suggestion', (_, take, misspelt, meant) => {
     expect(() => take({ [misspelt]: undefined })).not.toThrow();

@@ -7,7 +7,7 @@ import { Secret } from '../../../lib/core/secret';
 import { brokers, placePair } from '../../proxy/fake-platform';
 import { Testing, TerraformStack } from 'cdktf';
 
-/** What a caller may write if its compiler does not distinguish `undefined` from a missing option. */
+/** Returns options that are explicitly `undefined`, which a caller's compiler settings may allow. */
 function unset<Options>(...names: (keyof Options & string)[]): Options {
   return Object.fromEntries(names.map((name) => [name, undefined])) as Options;
 }

@@ -90,7 +90,7 @@ const DECLARATIONS: readonly (readonly [string, string, string, object])[] = [
 
 type Case = readonly [string, string, (site: Site, settings: Members) => unknown];
 
-/** Lists constructs and methods, the names of their settings, and a way to pass one. */
+/** Constructs and methods, the names of their settings, and a function that passes one setting. */
 const CASES: readonly Case[] = [
   [
     'RabbitMqCluster',
@@ -191,7 +191,7 @@ const CASES: readonly Case[] = [
 
 type Product = 'rabbitmq' | 'rocketmq' | 'kafka' | 'zookeeper' | 'valkey';
 
-/** Lists methods of clusters, and the arguments before the last one. */
+/** Methods of clusters, with all their arguments but the last. */
 const METHODS: readonly (readonly [Product, string, readonly string[]])[] = [
   ['rabbitmq', 'addUser', ['u']],
   ['rabbitmq', 'addQueue', ['q']],

@@ -10,7 +10,7 @@ export type PlanResult = 'empty' | 'changes';
 export class TerraformFolder {
   private readonly directory = mkdtempSync(join(tmpdir(), 'brokers-terraform-'));
 
-  /** Writes `configuration` as cdktf does, and makes the folder ready. */
+  /** Writes `configuration` as cdktf does, and runs `terraform init`. */
   public write(configuration: object): void {
     writeFileSync(join(this.directory, 'main.tf.json'), JSON.stringify(configuration, null, 2));
     this.run('init');

@@ -35,12 +35,12 @@ export class GuardedState {
     });
   }
 
-  /** Resolves to Terraform's error on one line, or to nothing. */
+  /** Resolves to Terraform's error on one line, or to an empty string on success. */
   public async apply(configuration: object, ...options: readonly string[]): Promise<string> {
     try {
       this.folder.write(configuration);
       this.folder.apply(...options);
-      // The guards tell plans apart by their times, which are whole seconds. So the next plan must be later.
+      // The guards distinguish plans by their timestamps, which are whole seconds. Wait for the next second.
       await setTimeout(1010 - (Date.now() % 1000));
       return '';
     } catch (error) {

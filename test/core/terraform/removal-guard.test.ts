@@ -8,10 +8,10 @@ interface Synthesised {
   readonly moved?: readonly object[];
 }
 
-/** The block of earlier releases is moved to this one. */
+/** The `moved` block from the address that earlier releases used. */
 const PREVIOUS = { from: 'terraform_data.deletion-protection', to: 'terraform_data.deletionProtection' };
 
-/** A stack of things with their protection, by construct id. */
+/** Builds a stack with the given deletion protection for each construct id. */
 function guarded(things: Readonly<Record<string, boolean>>): Synthesised {
   const stack = new TerraformStack(new App(), 'stack');
   const scope = new Construct(stack, 'place');

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { terraformText } from '../../../lib/core/terraform/text';
 import { applied } from './applied';
 
-/** What Terraform makes of `expressions`, each used as a string in a JSON configuration. */
+/** Evaluates `expressions` with Terraform, each as a string in a JSON configuration. */
 function evaluate(expressions: readonly string[]): string[] {
   return applied({ output: { texts: { value: expressions } } });
 }

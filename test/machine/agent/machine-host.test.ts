@@ -11,9 +11,9 @@ const KERNEL = '/etc/sysctl.d/90-brokers.conf';
 
 /** Records its commands, and reports success. */
 class NotingMachine extends Machine {
-  /** Gives the paths that differ when files are compared. */
+  /** The paths that a file comparison reports as different. */
   public differing: readonly string[] = [];
-  /** Prints this when it is asked whether the data disk has changed. */
+  /** The output of the check for a changed data disk. */
   public disk = '';
   /** Parts of commands that fail. */
   public failing: readonly string[] = [];

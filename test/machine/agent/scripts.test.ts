@@ -23,7 +23,7 @@ function write(files: Readonly<Record<string, string>>): void {
   }
 }
 
-/** Runs a script on the machine in `root`. Its output includes the calls of the programs that are replaced. */
+/** Runs a script on the fake machine in `root`. The output includes the calls to the mocked programs. */
 function run(name: string, ...args: readonly string[]): { status: number | null; stdout: string } {
   const command = scriptCommand(name, ...args).replace(/\/(?:etc|opt|proc)\//g, `${root}$&`);
   const env = { PATH: `${root}/bin:${process.env['PATH'] ?? ''}` };

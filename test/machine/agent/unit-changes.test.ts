@@ -25,7 +25,7 @@ describe('two units differ by', () => {
     [['openFiles'], { openFiles: 4096 }],
     [['command'], { command: ['/opt/brokers/bin/start', 'it'] }],
     [['unit'], {}, { description: 'another app' }],
-    // Another service that starts first is no reason to start this one again.
+    // A change of the start order does not require a restart of this service.
     [[], {}, { after: ['other.service'] }],
   ])('%j', (names, settings, others = {}) => {
     expect(changes(FULL, settings, others)).toEqual(names);

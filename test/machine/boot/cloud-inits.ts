@@ -79,7 +79,7 @@ export const anyCloudInit: fc.Arbitrary<CloudInitDocument> = fc.record({
   commands: fc.array(fc.array(text, { minLength: 1, maxLength: 4 }), { maxLength: 4 }),
 });
 
-/** What a parser makes of the rendered document. */
+/** Returns what a YAML parser should read from the rendered document. */
 export function parsed({ hostname, files, commands }: CloudInitDocument): object {
   return {
     hostname,

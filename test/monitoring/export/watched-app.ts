@@ -9,7 +9,7 @@ import {
   RabbitMqCluster,
 } from '../../../lib';
 
-/** Has all that a template, a variable of Grafana or YAML could read something into. */
+/** A name with characters that are special in templates, Grafana variables and YAML. */
 const ODD_QUEUE = 'a "$datasource" {{ b }} #: c';
 
 /** Adds the stack `name`, with a pair and a cluster whose metrics need credentials. */

@@ -11,7 +11,7 @@ const backup = (time: string): string => of(`backup_${time}_timestamp_seconds`);
 const [NEWEST, FAILURE, OVERDUE] = [backup('newest'), backup('failure'), backup('overdue')];
 const AVAILABLE = 'node_memory_MemAvailable_bytes{host="a-1"}';
 const STOP_ENDS = 'brokers_planned_stop_end_seconds{host="a-2",stopped="a-1",reason="restart"}';
-/** The other host's clock, and a stop of the first host that has not expired. */
+/** The other host's clock, and a planned stop of the first host that has not expired. */
 const PLANNED = { 'node_time_seconds{host="a-2"}': '0+10x120', [STOP_ENDS]: 1300 };
 const UP = { [HOST]: 1, [PAGE]: 1, [RUNS]: 1 };
 
@@ -25,7 +25,7 @@ export const CASES: RuleCases = {
       { healthy: { ...PLANNED, [HOST]: 0 }, faulty: { 'up{host="a-3"}': 0 } },
       // A host that was down before the stop has not recovered.
       { healthy: { ...PLANNED, [HOST]: 0 }, faulty: { [STOP_ENDS]: '_x60 1300x60' } },
-      // One failed scrape is no failure.
+      // A single failed scrape does not fire the alert.
       { healthy: { [HOST]: '1x119 0' }, faulty: { [HOST]: '1x117 0 0 0' } },
     ],
     ServiceDown: [
@@ -33,10 +33,10 @@ export const CASES: RuleCases = {
       { healthy: UP, faulty: { [RUNS]: 0 } },
       { healthy: UP, faulty: { [PAGE]: 0, [RUNS]: 0 } },
       { healthy: { ...UP, ...PLANNED, [RUNS]: 0 }, faulty: { [STOP_ENDS]: 1100 } },
-      // The node exporter of a new host gets five minutes for its first answer.
+      // The node exporter of a new host has five minutes to respond for the first time.
       { healthy: { [HOST]: '_x100 0x19', [PAGE]: 1 }, faulty: { [HOST]: '_x80 0x39' } },
       { healthy: { [HOST]: '_x100 0x19', [PAGE]: 1 }, faulty: { [HOST]: '_x100 1 0x18' } },
-      // A dead host has its own alert, and its services get time when it is back.
+      // A host that is down has its own alert. When it is back, its services have a grace period.
       { healthy: { [HOST]: 0, [PAGE]: 0 }, faulty: { [HOST]: 1 } },
       { healthy: { [HOST]: '0x112 1x7', [PAGE]: 0 }, faulty: { [HOST]: '0x100 1x19' } },
     ],

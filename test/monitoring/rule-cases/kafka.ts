@@ -7,7 +7,7 @@ const broker = (metric: string, host = 1, more = ''): string =>
   `${metric}{host="kafka-${host}",service="broker"${more}}`;
 const lag = (topic: string, host = 1): string =>
   broker('brokers_kafka_consumer_lag', host, `,consumer_group="billing",topic="${topic}"`);
-/** Is 0 on two brokers, and then 2 on both. */
+/** Returns a case in which the metric is 0 on two brokers when healthy, and 2 on both when faulty. */
 const counted = (metric: string) => ({
   healthy: { [broker(metric, 1)]: 0, [broker(metric, 2)]: 0 },
   faulty: { [broker(metric, 1)]: 2, [broker(metric, 2)]: 2 },
@@ -36,7 +36,7 @@ export const CASES: RuleCases = {
     TooFewServers: { healthy: { [up(1)]: 1, [up(2)]: 1, [up(3)]: 0 }, faulty: { [up(2)]: 0 } },
     NoWritablePartition: [
       { healthy: { [LED]: 5, [STALLED]: 4 }, faulty: { [STALLED]: 5 } },
-      // A cluster without topics has nothing to write to.
+      // A cluster without topics has no writable partition either, which is not a fault.
       { healthy: { ...ELECTED, [LED]: 0, [STALLED]: 0, [OFFLINE]: 0 }, faulty: { [OFFLINE]: 3 } },
     ],
     ConsumersStopped: [
@@ -45,11 +45,11 @@ export const CASES: RuleCases = {
     ],
     NoActiveController: [
       { healthy: ELECTED, faulty: { [controller('active', 1)]: undefined } },
-      // An election is no failure.
+      // An election does not fire the alert.
       { healthy: { [controller('active', 1)]: '1x118 0 0' }, faulty: { [controller('active', 1)]: 0 } },
     ],
     PartitionWithoutLeader: {
-      // Only the active controller counts.
+      // Only the active controller's metric is used.
       healthy: {
         ...ELECTED,
         [controller('offline_partitions', 1)]: 0,
@@ -65,7 +65,7 @@ export const CASES: RuleCases = {
         healthy: { ...HEAP, [pool('G1 Old Gen')]: 790, [pool('G1 Eden Space')]: 200 },
         faulty: { [pool('G1 Old Gen')]: 820 },
       },
-      // The collector has reclaimed it within the rule's duration.
+      // The garbage collector has reclaimed the memory within the rule's duration.
       {
         healthy: { ...HEAP, [pool('G1 Old Gen')]: '300x105 850x8 300 850x4' },
         faulty: { [pool('G1 Old Gen')]: 850 },
@@ -74,7 +74,7 @@ export const CASES: RuleCases = {
     ConsumerLag: [
       { healthy: { [lag('orders')]: 99, [lag('logs')]: 1e6 }, faulty: { [lag('orders')]: 100 } },
       { healthy: { [lag('clicks.v1')]: 4999 }, faulty: { [lag('clicks.v1')]: 5000 } },
-      // Two brokers report a group that moves.
+      // Two brokers report the same consumer group while it moves between them.
       {
         healthy: { [lag('orders', 1)]: 60, [lag('orders', 2)]: 60 },
         faulty: { [lag('orders', 1)]: 100, [lag('orders', 2)]: 101 },

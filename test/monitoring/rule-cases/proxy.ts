@@ -56,7 +56,7 @@ export const CASES: RuleCases = {
     },
     FloatingAddressNotHeld: [
       { healthy: HELD, faulty: { [holds(1)]: undefined } },
-      // Nothing is known of hosts that do not answer.
+      // Hosts that do not respond are in an unknown state, and do not fire this alert.
       { healthy: { [up(1)]: 0, [up(2)]: 0 }, faulty: { [up(2)]: 1 } },
     ],
     FloatingAddressHeldTwice: { healthy: HELD, faulty: { [holds(2)]: 1 } },

@@ -38,7 +38,7 @@ export const CASES: RuleCases = {
     QueueWithoutConsumer: [
       { healthy: { ...waiting('jobs'), [consumers('jobs')]: 1 }, faulty: waiting('jobs') },
       { healthy: { ...waiting('jobs'), [messages('jobs')]: 0 }, faulty: waiting('jobs') },
-      // A queue for dead letters and a stream need no consumer.
+      // A dead letter queue and a stream need no consumer.
       {
         healthy: { ...waiting('failed'), ...waiting('jobs'), [on(1, 'brokers_rabbitmq_stream', JOBS)]: 1 },
         faulty: waiting('declared-by-a-client'),
@@ -49,7 +49,7 @@ export const CASES: RuleCases = {
     DiskAlarm: { healthy: { [DISK]: 0 }, faulty: { [DISK]: 1 } },
     NetworkPartition: [
       { healthy: { [peers(1)]: 0, [peers(2)]: 0 }, faulty: { [peers(1)]: 1, [peers(2)]: 2 } },
-      // A broker that is down is no partition, nor is one that has just come back.
+      // A broker that is down, or has just come back, does not count as a network partition.
       { healthy: { [peers(1)]: 1, [on(2, 'up')]: 0 }, faulty: { [on(2, 'up')]: 1 } },
       { healthy: { [peers(1)]: 1, [on(2, 'up')]: '0x117 1x2' }, faulty: { [on(2, 'up')]: '0x110 1x9' } },
     ],
@@ -73,7 +73,7 @@ export const CASES: RuleCases = {
       healthy: { [messages('failed')]: 4, [messages('jobs')]: 50 },
       faulty: { [messages('failed')]: 5 },
     },
-    // The standby of a warren has no page, and gets two minutes to take over.
+    // The standby of a warren has no metrics endpoint, and has two minutes to take over.
     ServiceDown: [
       { healthy: { 'up{host="mq-2"}': 1, ...UP }, faulty: { [on(2, 'up')]: 0 } },
       {

@@ -2,16 +2,17 @@ import { TerraformStack } from 'cdktf';
 import { IPlatform, IWatchable } from '../../../lib';
 
 /**
- * Series, which get the label `cluster` unless they have it. Each has a constant, or values in promtool's notation, 10 s apart.
- * The rule is asked after 20 minutes, so `0+5x120` rises all that time.
+ * Time series, which get the label `cluster` unless they already have it. Each is a constant, or values in
+ * promtool's notation, 10 s apart. The rule is evaluated after 20 minutes, so `0+5x120` rises for the whole
+ * time.
  */
 export type Samples = Readonly<Record<string, number | string>>;
 
-/** Shows when a rule fires, and when not. */
+/** One input for which a rule fires, and one for which it does not. */
 export interface RuleCase {
-  /** Must not fire. */
+  /** The rule must not fire for these series. */
   readonly healthy: Samples;
-  /** Is laid over `healthy`, and must fire once. A series with `undefined` is gone. */
+  /** Overrides series of `healthy`. The rule must then fire once. `undefined` removes a series. */
   readonly faulty: Readonly<Record<string, number | string | undefined>>;
   /** How long the fault must last before the expression of the rule is true. @default 0 */
   readonly delaySeconds?: number;
@@ -22,8 +23,8 @@ export interface RuleCases {
   /** Declares a cluster that has every rule of the product. */
   readonly declare: (stack: TerraformStack, platform: IPlatform) => IWatchable;
   /**
-   * By the name of the alert. A rule with several branches has several cases.
-   * The first one is also run with vanishing series and as a flapping fault, so it has only constants and rates.
+   * The cases by alert name. A rule with several branches has several cases. The first case is also run with
+   * series that disappear and as a flapping fault, so it may have only constants and rates.
    */
   readonly cases: Readonly<Record<string, RuleCase | readonly RuleCase[]>>;
 }

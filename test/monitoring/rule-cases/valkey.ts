@@ -25,7 +25,7 @@ export const CASES: RuleCases = {
   cases: {
     ServiceDown: [
       { healthy: { [HOST]: 1, [SENTINEL]: 1 }, faulty: { [SENTINEL]: 0 } },
-      // The exporter and the missing report report the same fault.
+      // The failed scrape and the stopped service are the same fault, so the alert fires only once.
       {
         healthy: ROLES,
         faulty: { [on(1, 'up')]: 0, 'brokers_service_running{host="kv-1",service="server"}': 0 },

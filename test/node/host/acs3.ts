@@ -12,7 +12,10 @@ export interface SignedRequest {
 const ALGORITHM = 'ACS3-HMAC-SHA256';
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-/** RFC 3986 as "Request syntax and signature method V3" asks: all but unreserved characters as %XX. */
+/**
+ * Encodes as "Request syntax and signature method V3" requires (RFC 3986): every character that is not
+ * unreserved becomes %XX.
+ */
 const encode = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`);
 

@@ -24,7 +24,7 @@ import { stretched } from '../../../scripts/time-limit';
 
 const services = new SecretServices();
 const SCRIPT = join(__dirname, '../../../lib/alicloud/boot/fetch-secrets.py');
-/** What a broken proxy of the environment would make unreachable. */
+/** Unreachable proxies. A request would fail if the script used the proxy variables of its environment. */
 const PROXIES = { http_proxy: 'http://127.0.0.1:9', https_proxy: 'http://127.0.0.1:9' };
 const TRICKY = 'a"b\\c$d&e\'f`g ü表🐇 ${x} %{y} @@secret:cookie@@\nsecond line\t\r';
 
@@ -48,7 +48,7 @@ afterEach(() => {
   services.reset();
 });
 
-/** Runs the script for `references` by the name of their file. */
+/** Runs the script for `references`, which are keyed by file name. */
 function fetchFrom(
   references: Record<string, SecretReference>,
   args: readonly string[] = [],
@@ -71,7 +71,7 @@ function fetchFrom(
   );
 }
 
-/** A reference to the stand-in, which has its own CA. */
+/** Points a reference at the mock service, which has its own CA. */
 const at = <T extends SecretReference>(reference: T): T => ({
   ...reference,
   endpoint: services.endpoint,

@@ -19,7 +19,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Counts the pulls of an image that never comes. */
+/** Counts the attempts to pull an image that is never available. */
 async function pullsOf(image: string): Promise<number> {
   const script = `${FUNCTIONS}\nsleep() { :; }\nretry pull_image "$0"`;
   const env = { PATH: `${folder}:${process.env['PATH'] ?? ''}` };

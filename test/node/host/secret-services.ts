@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { acs3Problem, SignedRequest } from './acs3';
 
-/** Answer of one call. */
+/** The response to one call. */
 interface Answer {
   readonly status: number;
   readonly body: unknown;
@@ -18,32 +18,32 @@ interface Answer {
 export interface StoredSecret {
   /** Value by version; the last one is current. */
   readonly versions: Readonly<Record<string, string>>;
-  /** Of KMS; `binary` values are Base64. */
+  /** The data type in KMS. `binary` values are Base64. */
   readonly type?: 'text' | 'binary';
 }
 
-/** Where the services are. */
+/** The addresses of the services. */
 export interface SecretServicesProps {
   /** Names of the certificate, as in `subjectAltName`. */
   readonly names: string;
   /** @default '127.0.0.1' */
   readonly address?: string;
-  /** @default some free ones */
+  /** @default free ports */
   readonly ports?: { readonly metadata: number; readonly api: number };
 }
 
 const ROLE = 'brokers-node';
 const REGION = 'cn-hangzhou';
 
-/** The metadata service of an instance, in its hardened mode only, with KMS and OOS beside it over TLS. */
+/** Mocks the metadata service of an instance (hardened mode only), and KMS and OOS over TLS. */
 export class SecretServices {
   /** The self-signed certificate of KMS and OOS. */
   public certificate = '';
-  /** Where the certificate is. */
+  /** The path of the certificate file. */
   public certificatePath = '';
   /** `METHOD path` of each metadata request, and each action called, in order. */
   public readonly journal: string[] = [];
-  /** Answers that the next calls of KMS or OOS get, whatever they ask. */
+  /** The responses to the next calls to KMS or OOS, regardless of the request. */
   public readonly failures: Answer[] = [];
   public readonly kms = new Map<string, StoredSecret>();
   public readonly oos = new Map<string, StoredSecret>();
@@ -93,7 +93,7 @@ export class SecretServices {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** Forgets what happened, and all secrets. */
+  /** Clears the recorded calls, the queued failures and all secrets. */
   public reset(): void {
     for (const list of [this.journal, this.failures]) list.length = 0;
     this.kms.clear();
@@ -178,7 +178,7 @@ export class SecretServices {
   }
 }
 
-/** An error as the services answer it. */
+/** Returns an error response in the format of the services. */
 export function rejection(status: number, code: string, message = 'see the documentation'): Answer {
   return { status, body: { Code: code, Message: message, RequestId: '7F14FB7C' } };
 }

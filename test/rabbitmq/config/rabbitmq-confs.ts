@@ -18,7 +18,7 @@ const anyLimit = (max: number): fc.Arbitrary<ResourceLimit> =>
     fc.integer({ min: 16, max: 1_073_741_824 }).map((absoluteMiB) => ({ absoluteMiB })),
   );
 
-/** Any configuration that `renderRabbitMqConf` takes. */
+/** Any configuration that `renderRabbitMqConf` accepts. */
 export const anyRabbitMqConf: fc.Arbitrary<RabbitMqConf> = fc
   .record(
     {
@@ -34,13 +34,13 @@ export const anyRabbitMqConf: fc.Arbitrary<RabbitMqConf> = fc
     },
     { requiredKeys: ['clusterName', 'version', 'plugins'] },
   )
-  // A watermark that the memory never reaches is rejected.
+  // A watermark that is not below the memory limit is rejected.
   .filter(
     ({ memoryMiB = Infinity, memoryWatermark = { relative: 0.6 } }) =>
       'relative' in memoryWatermark || memoryWatermark.absoluteMiB < memoryMiB,
   );
 
-/** Any peers that `renderPeerDiscovery` takes. */
+/** Any peers that `renderPeerDiscovery` accepts. */
 export const anyPeerDiscovery: fc.Arbitrary<PeerDiscovery> = fc.record({
   nodes: fc.uniqueArray(anyHostName, { minLength: 1, maxLength: 7 }),
 });

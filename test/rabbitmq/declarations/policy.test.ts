@@ -33,7 +33,7 @@ describe('policies', () => {
           definition: { expires: 1000 },
         });
       }
-      // Held against each other they would take minutes.
+      // Comparing every policy with every other would take minutes.
       expect(definitions.toDocument(ADMINISTRATOR).policies).toHaveLength(20_000);
     },
   );

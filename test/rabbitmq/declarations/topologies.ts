@@ -68,7 +68,10 @@ export function shop(definitions: DefinitionsBuilder = builder()): DefinitionsBu
   return definitions;
 }
 
-/** Names as people and machines might write them, Terraform's markers and JSON's specials among them. */
+/**
+ * Generates names as people and programs might write them, including Terraform's template markers and JSON's
+ * special characters.
+ */
 const anyName = (kind: string): fc.Arbitrary<string> =>
   fc
     .oneof(
@@ -193,10 +196,10 @@ const anyEntities: fc.Arbitrary<Topology> = fc.record({
   }),
 });
 
-/** Anything that a cluster of three nodes of 4.3 with the default plugins takes. */
+/** Any topology that a three-node 4.3 cluster with the default plugins accepts. */
 export const anyTopology: fc.Arbitrary<Topology> = anyEntities.map((topology) => {
-  // A policy with a key that streams do not have is left out for them, and rejected when it has others that
-  // they know.
+  // A policy with a key that streams do not support does not apply to streams. It is rejected if it also has
+  // keys that they do support.
   if (!topology.queues.some(({ options }) => options.type === 'stream')) return topology;
   const policies = topology.policies.map(({ name, options }) => ({
     name,
@@ -205,7 +208,10 @@ export const anyTopology: fc.Arbitrary<Topology> = anyEntities.map((topology) =>
   return { ...topology, policies };
 });
 
-/** Declares a topology: alternate and dead letter exchanges go round, and what can be bound is. */
+/**
+ * Declares a topology. Each exchange has the next one as its alternate exchange, queues dead-letter to the
+ * first one, and every queue that can be bound is bound.
+ */
 export function declare(definitions: DefinitionsBuilder, vhost: string, topology: Topology): void {
   const { exchanges, queues, policies, users, routingKeys } = topology;
   definitions.addVhost(vhost, topology.vhost);

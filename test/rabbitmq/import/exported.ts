@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** The secrets that the file has, or has the hashes of. */
+/** The secrets that the file contains, as plain text or as hashes. */
 export const PASSWORDS = {
   billing: 'kept from before',
   legacy: 'hashed by md5',
@@ -62,7 +62,7 @@ const policy = (name: string, pattern: string, definition: object, priority: num
 });
 const link = `amqp://relay:${PASSWORDS.link}@127.0.0.1/billing`;
 
-/** Stands for an export of RabbitMQ 3, with every kind of item and each older spelling. */
+/** A sample export of RabbitMQ 3, with every kind of item and every older spelling. */
 export const EXPORTED = {
   rabbit_version: '3.13.7',
   product_name: 'RabbitMQ',
@@ -181,7 +181,7 @@ export const EXPORTED = {
   ],
 };
 
-/** Lists the items of the file that RabbitMQ 4.3 on one node does not get, without the user guest. */
+/** The items of the file that are not imported into a one-node RabbitMQ 4.3, without the user guest. */
 export const LEFT_OUT = [
   'user "guest"',
   'permission of "guest" in vhost "/"',

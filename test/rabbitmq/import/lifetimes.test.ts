@@ -37,7 +37,7 @@ function add(cluster: RabbitMqCluster, content: object, options: AddDefinitionsO
   return cluster.addDefinitions(Definitions.fromFile(path), options);
 }
 
-/** Imports an export of 3.13. `settings` gives what a queue then gets on the brokers. */
+/** Imports an export of 3.13. `settings` returns the effective settings of a queue on the brokers. */
 function imported(content: object, options: AddDefinitionsOptions = {}, cluster = oneNode()) {
   const { leftOut } = add(cluster, content, options);
   const { declarations } = cluster;

@@ -6,7 +6,7 @@ import { agentService } from '../../docker/agent-view';
 import { resourcesOf } from '../../docker/fixture';
 import { another, delivered, parameters, settings, Sites, sites } from './linked-clusters';
 
-/** The south fetches from the north. */
+/** Adds an upstream through which the south cluster federates from the north cluster. */
 function upstream(of: Sites, options: Partial<UpstreamOptions> = {}, name = 'north'): void {
   of.south.addUpstream(name, { endpoint: LinkEndpoint.cluster(of.north, { user: 'link' }), ...options });
 }
@@ -266,7 +266,7 @@ describe('at synth, a federation', () => {
         of.north.addExchange('events');
       }),
     ).toBe('');
-    // Another policy counts for the exchange.
+    // A policy with a higher priority applies to the exchange.
     expect(
       fetched((of) => {
         of.south.addPolicy('other', {

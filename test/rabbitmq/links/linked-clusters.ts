@@ -9,7 +9,10 @@ import { Secret } from '../../../lib/core/secret';
 import { IMAGES, platformIn, resourcesOf, stack } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
 
-/** Two clusters on one engine: `north` with three nodes, and `south` with one, each with a user `link` and a queue. */
+/**
+ * Two clusters on one engine: `north` with three nodes, and `south` with one, each with a user `link` and a
+ * queue.
+ */
 export interface Sites {
   readonly stack: TerraformStack;
   readonly north: RabbitMqCluster;
@@ -54,7 +57,10 @@ export interface Parameter {
   readonly value: Readonly<Record<string, unknown>>;
 }
 
-/** What the nodes of a site get. @throws what synth has against the stack */
+/**
+ * Returns the files that a node of a site gets.
+ * @throws the validation errors of the stack
+ */
 export function delivered({ stack: s }: Sites, node: string): Readonly<Record<string, string>> {
   return shownService(resourcesOf(s)['terraform_data'], node)['files'] as Record<string, string>;
 }

@@ -8,7 +8,7 @@ import { one, resourcesOf } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
 import { another, delivered, parameters, settings, Sites, sites } from './linked-clusters';
 
-/** From `orders` of the north to `orders` of the south. */
+/** Adds a shovel from `orders` in the north cluster to `orders` in the south cluster. */
 function shovel(of: Sites, options: Partial<ShovelOptions> = {}): void {
   of.north.addShovel('s', {
     source: { queue: 'orders' },
@@ -340,7 +340,7 @@ describe('addStaticShovel', () => {
     expect(delivered(of, 'north-1')['/etc/rabbitmq/advanced.config']).toContain(
       '"amqp://link:@@secret-uri:static-shovel-destination-s@@@172.29.0.21:5672/%2F?heartbeat=5&connection_timeout=5000"',
     );
-    // The diff names only permissions other than 0644 root.
+    // The diff shows only permissions other than 0644 root.
     const permissions = ['north-1', 'south-1'].map(
       (node) =>
         shownService(resourcesOf(of.stack)['terraform_data'], node)['file_permissions']?.[

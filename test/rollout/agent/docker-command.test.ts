@@ -1,7 +1,7 @@
 import { DockerCommand } from '../../../lib/rollout/agent/docker-command';
 import { CommandResult } from '../../../lib/rollout/agent/engine';
 
-/** Has the containers `a` and `b`, and fills in the format `{{.Name}}`. */
+/** An engine with the containers `a` and `b`, which supports the format `{{.Name}}`. */
 class TwoContainers extends DockerCommand {
   public commands = 0;
 

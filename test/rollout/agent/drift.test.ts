@@ -13,7 +13,7 @@ const GROUP = {
 } as unknown as DeclaredGroup;
 const SERVES: HostStatus = { host: 'mq-1', service: 'broker', configuration: '3f2a91bc', differing: [] };
 
-/** Has hosts with these statuses, which give `answers` in their order. */
+/** Creates hosts with these statuses, which return `answers` in order. */
 function hosts(changes: readonly Partial<HostStatus>[], ...answers: (string | Error)[]) {
   const asked: string[] = [];
   const statuses = changes.map((change, index) => ({ ...SERVES, host: `mq-${index + 1}`, ...change }));

@@ -85,7 +85,7 @@ function diff(before: Resources, after: Resources): readonly Announcement[] {
   return announced(rollOuts(before), rollOuts(after));
 }
 
-/** Lists each effect once. */
+/** Lists the distinct effects. */
 function effectsOf(announcements: readonly Announcement[]): readonly string[] {
   return [...new Set(announcements.map(({ effect }) => effect))]
     .filter((each) => each !== 'unchanged')
@@ -115,7 +115,7 @@ const withUser: Program = {
   more: (cluster) => cluster.addUser('late', { password: brokers.Secret.generate(cluster, 'late') }),
 };
 
-/** The effects are those that the contract observes on real servers. */
+/** The contract tests observe these effects on real servers. */
 const CHANGES: readonly (readonly [Product, string, Program, Effect])[] = [
   ['rabbitmq', 'a new queue', withQueue, EFFECTS.noRestart],
   ['rabbitmq', 'a new user', withUser, EFFECTS.noRestart],

@@ -23,11 +23,11 @@ export type Command =
   | { readonly run: 'restart'; readonly host?: string }
   | { readonly run: 'repair' | 'restore' };
 
-/** How a command has ended. */
+/** The result of a command. */
 export interface Ending {
   readonly exit: 0 | 1 | 'killed';
   readonly error: string;
-  /** The servers that it has stopped while they held the only working replica. */
+  /** The servers that the command stopped while they held the only working replica. */
   readonly violations: readonly string[];
 }
 
@@ -60,7 +60,7 @@ export async function status(model: Model): Promise<{ readonly code: number; rea
   return { code, advice: advice.at(-1) ?? '' };
 }
 
-/** Finds the commands that a text names, in their order. */
+/** Finds the commands that a message mentions, in order. */
 export function commandsIn(text: string): readonly Command[] {
   const named = text.matchAll(
     /(BROKERS_START_EMPTY=\S+ npx )?cdktf(?: deploy|-brokers (restart|repair|restore)(?: prod (\w+))?)/g,

@@ -1,4 +1,4 @@
-/** Plays faults and commands on a deployed model, then recovers it by the advice of `status`. */
+/** Applies faults and commands to a deployed model, then recovers it by following the advice of `status`. */
 import { Command, commandsIn, execute, status } from './commands';
 import { Model, ModelService, Shape } from './model';
 
@@ -15,13 +15,13 @@ export interface Fault {
     | 'new disk'
     | 'unmounted disk';
   readonly host: string;
-  /** Matters only to the faults of a service. */
+  /** Used only by faults that affect a single service. */
   readonly service: string;
 }
 
 export type Step =
   | Fault
-  | (Command & { /** Kills the command before its change of this number. */ readonly killAt?: number })
+  | (Command & { /** Kills the command before its Nth change. */ readonly killAt?: number })
   /** Changes the code, which the next deploy delivers: the image of all services, or the files of one. */
   | { readonly edit: string };
 
@@ -56,7 +56,7 @@ export class History {
     if (fault === 'killed service') service?.end();
     else if (fault === 'hanging service') Object.assign(service ?? {}, { hangs: true });
     else {
-      // All of these come with a reboot.
+      // All other faults include a reboot.
       for (const each of own) Object.assign(each, { isWanted: true, startedAt: undefined });
       const disk = own[0]?.disk ?? { isMounted: true };
       if (fault === 'host down') this.model.hostsDown.add(host);
@@ -95,7 +95,10 @@ export class History {
     return services.filter(({ host, isWanted }) => !isWanted && isUsable(host) && host === (only ?? host));
   }
 
-  /** Does by hand what no command can, and then only what `status` and the errors name. */
+  /**
+   * Manually repairs what no command can repair, and then runs only the commands that `status` and the errors
+   * recommend.
+   */
   private async recover(): Promise<void> {
     const { model } = this;
     this.log.push('machines and mounts come back');

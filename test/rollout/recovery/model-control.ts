@@ -17,11 +17,11 @@ export const STAGED_DIGEST = 'digest';
 
 /** One process of a deploy or a command. */
 export class Process {
-  /** The servers that it has stopped while they held the only working replica. */
+  /** The servers that the process stopped while they held the only working replica. */
   public readonly violations: string[] = [];
   private changes = 0;
 
-  /** @param killAt it is killed before its change of this number, from 1 */
+  /** @param killAt the process is killed before it makes the change with this number, counted from 1 */
   public constructor(
     public readonly model: Model,
     private readonly killAt = Infinity,
@@ -124,7 +124,10 @@ export class ModelControl implements IServiceControl {
     return ask();
   }
 
-  /** Objects only where the rules cannot know: they must protect a healthy server by themselves. */
+  /**
+   * Rejects a stop only where the roll-out rules cannot detect the risk. They must protect a healthy server
+   * without this check.
+   */
   public mayStop(): Promise<MayStop> {
     return this.process.ask(() =>
       this.isOnlyCopy && !this.model.shape.servesAlone
@@ -211,7 +214,7 @@ function dataControlOf(process: Process, own: ModelService): IDataControl {
       process.ask(() => ({
         folder:
           own.disk?.isMounted === true ? (own.folder === undefined ? 'missing' : 'present') : 'unmounted',
-        // All data is younger than the first deploy.
+        // All data is newer than the first deploy.
         hasOlderFiles: own.folder?.data !== undefined && sinceSeconds > 1,
         ...defined({ stored: own.folder?.stored, record: own.record?.identity, problem: own.diskProblem }),
       })),

@@ -1,12 +1,15 @@
-/** The hosts of one group as they are, apart from any command: machines, disks and the software on them. */
+/**
+ * Models the state of one group's hosts, independent of any command: machines, disks and the software on
+ * them.
+ */
 import { ClusterIdentity } from '../../../lib/rollout/rules/control';
 import { FakeClock } from '../rules/fake-clock';
 
 const BOOT_MILLISECONDS = 3000;
-/** From its start until an empty server has the data of a peer. */
+/** The time from the start of an empty server until it has replicated the data of a peer. */
 const COPY_MILLISECONDS = 6000;
 
-/** What the products differ in, as far as the rules can tell. */
+/** The differences between products that matter to the roll-out rules. */
 export interface Shape {
   readonly hosts: readonly string[];
   /** The first one is the server. */
@@ -34,17 +37,17 @@ export const SHAPES = {
 /** The data disk of a server. */
 export interface Disk {
   isMounted: boolean;
-  /** Is absent where the folder is missing. */
+  /** Undefined if the folder is missing. */
   folder?: {
-    /** Names the messages, e.g. `original` or `restored`. */
+    /** Identifies the set of messages, e.g. `original` or `restored`. */
     data?: string;
     stored?: ClusterIdentity;
-    /** Keeps the software from its next start, during a restore. */
+    /** Prevents the software from starting during a restore. */
     hold?: boolean;
   };
 }
 
-/** A service under a supervisor that starts it again whenever its machine and its disk allow. */
+/** A service whose supervisor restarts it whenever its machine and its disk allow. */
 export class ModelService {
   /** False after a kill, until a command starts it. */
   public isWanted = false;
@@ -55,9 +58,11 @@ export class ModelService {
   public isRestartDue = false;
   public image = 0;
   public files = 0;
-  /** The host's record of the cluster's id, and what an empty server says because of it. */
+  /** The host's record of the cluster id, and the reason that an empty server reports because of it. */
   public record: { readonly identity: ClusterIdentity; readonly reason: string } | undefined;
-  /** Of a service without messages, such as a sentinel, which a restore holds too. */
+  /**
+   * The folder of a service without messages, such as a sentinel. A restore puts such services on hold too.
+   */
   private readonly otherFolder: Disk['folder'] = {};
 
   public constructor(
@@ -114,7 +119,9 @@ export class Model {
     return this.named('server');
   }
 
-  /** Runs what needs no command: starts, replication between servers, and a bootstrap. */
+  /**
+   * Simulates what happens without a command: services start, servers replicate, and a cluster bootstraps.
+   */
   public advance(): void {
     for (const service of this.services) {
       if (this.hostsDown.has(service.host)) service.startedAt = undefined;
@@ -133,7 +140,7 @@ export class Model {
     for (const { folder, record } of empty) {
       if (folder === undefined || data === undefined) continue;
       folder.data = data;
-      // An entry point that admits its server copies the record into the data folder.
+      // When the entry point allows its server to start, it copies the record into the data folder.
       if (record !== undefined) folder.stored ??= record.identity;
     }
   }
@@ -146,12 +153,12 @@ export class Model {
     );
   }
 
-  /** Lists the other services of its name that are up. */
+  /** Lists the other services with the same name that are up. */
   public peersOf(service: ModelService): readonly ModelService[] {
     return this.named(service.name).filter((other) => other !== service && this.isUp(other));
   }
 
-  /** Says why `service` is unhealthy, when the absence of the hosts `without` does not count. */
+  /** Returns why `service` is unhealthy, ignoring the absence of the hosts in `without`. */
   public problemOf(service: ModelService, without: readonly string[]): string | undefined {
     if (service.startedAt === undefined) return service.diskProblem ?? 'has exited';
     if (service.folder?.hold === true) return 'a restore has not finished: repeat cdktf-brokers restore';
@@ -171,7 +178,7 @@ export class Model {
     return missing && `does not see ${missing.label}`;
   }
 
-  /** Lists all that keeps the group from being healthy. */
+  /** Lists all problems that keep the group from being healthy. */
   public get troubles(): readonly string[] {
     this.advance();
     const copies = new Set(this.servers.map(({ folder }) => folder?.data));

@@ -1,4 +1,5 @@
-// A failure prints the seed and the shortest steps that show it. BROKERS_TEST_SEED chooses other histories.
+// A failure prints the seed and the shortest sequence of steps that reproduces it. Set BROKERS_TEST_SEED to
+// get other sequences.
 import fc from 'fast-check';
 import { Command } from './commands';
 import { Fault, History, Step } from './history';
@@ -51,7 +52,7 @@ function historiesOf({ hosts, services, hasData }: Shape): fc.Arbitrary<readonly
 const onServers = (fault: Fault['fault'], ...hosts: readonly string[]): readonly Step[] =>
   hosts.map((host) => ({ fault, host, service: 'server' }));
 
-/** Histories that have failed before, which every seed plays. */
+/** Sequences that have failed in the past. They run with every seed. */
 const examples: [readonly Step[]][] = [
   [[...onServers('killed service', 'a', 'b'), { run: 'restart', host: 'b' }]],
   [onServers('hanging service', 'b', 'c')],

@@ -160,7 +160,8 @@ describe('failure of a roll-out', () => {
       const started = group.clock.now();
       await group.declare({ files: { '/member/x.conf': '', '/a/y.conf': '', '/x.conf': '2' } }).run();
       expect(group.remains).toEqual([]);
-      // Finding the broken hosts takes 5 s. An exporter that was healthy is awaited on each host.
+      // Finding the unhealthy hosts takes 5 s. On each host, the roll-out waits for an exporter that was
+      // healthy.
       expect((group.clock.now() - started) / 1000).toBeLessThan(exporters ? 25 : 12);
       expect(group.printed.join('\n')).toContain('will be checked after the other unhealthy hosts');
     },

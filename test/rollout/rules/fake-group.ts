@@ -5,18 +5,18 @@ import { rollOut } from '../../../lib/rollout/rules/roll-out';
 import { FakeClock } from './fake-clock';
 import { BOOT_MILLISECONDS, Declared, FakeService } from './fake-service';
 
-/** End of a run by a kill. */
+/** Thrown to simulate that a run is killed. */
 export class Killed extends Error {}
 
-/** Calls that ask and change nothing. */
+/** Matches the read-only calls. */
 const QUESTIONS = /^\S+ (inspect|check.*|ready.*|whyDown|mayStop|leads)$/;
 
-/** What a test says of a group. */
+/** Options of a `FakeGroup`. */
 export interface FakeOptions {
   readonly waves?: readonly (readonly string[])[];
-  /** Whether each host has, beside a member of the group, an exporter that stands alone. */
+  /** Whether each host has an independent exporter in addition to its member of the group. */
   readonly exporters?: boolean;
-  /** Whether each host also has a `node-exporter`, which the rules know as a sidecar. */
+  /** Whether each host also has a `node-exporter`, which the rules treat as a sidecar. */
   readonly sidecars?: boolean;
 }
 
@@ -30,13 +30,13 @@ export class FakeGroup {
   /** Unreachable hosts. */
   public unreachable: readonly string[] = [];
   public leader: string | undefined;
-  /** Whether the last run did not come to its end. */
+  /** Whether the last run ended early. */
   private unfinished = false;
   /** Whether a member was stopped since the group was balanced. */
   private uneven = false;
-  /** What `joined` says at its first call. */
+  /** The output of the first call of `joined`. */
   public news = '';
-  /** What a call of the group shall do in place of its work, by the call's name. */
+  /** Replacement implementations for the group's calls, by call name. */
   public readonly instead: Record<string, (() => string) | undefined> = {};
   private readonly readyTimeoutSeconds = 60;
   private services: FakeService[] = [];
@@ -79,16 +79,16 @@ export class FakeGroup {
     return this.forget();
   }
 
-  /** Forgets calls and lines of the past. */
+  /** Clears the recorded calls, output and violations. */
   public forget(): this {
     for (const list of [this.calls, this.printed, this.violations]) list.length = 0;
     return this;
   }
 
   /**
-   * Runs the rules, until it is killed at a point.
-   * @param killAt the number of the point, from 1
-   * @returns false when it was killed
+   * Runs the roll-out rules, optionally killing the run at one point.
+   * @param killAt the number of the point, counted from 1
+   * @returns false when the run was killed
    */
   public async run(killAt = Infinity): Promise<boolean> {
     this.points = 0;
@@ -125,7 +125,7 @@ export class FakeGroup {
     return restartHosts({ group: this.control(), io }, 'prod', only);
   }
 
-  /** What a run fails with. */
+  /** Returns the error message of a run that fails. */
   public async failure(): Promise<string> {
     try {
       await this.run();
@@ -136,14 +136,14 @@ export class FakeGroup {
     return 'nothing failed';
   }
 
-  /** A moment at which the run can end. */
+  /** Marks a point at which the run can be killed. */
   public point(): Promise<void> {
     this.points += 1;
     if (this.points >= this.killAt) return Promise.reject(new Killed());
     return Promise.resolve();
   }
 
-  /** Calls that did something, in their order. */
+  /** The calls that changed something, in order. */
   public get actions(): readonly string[] {
     return this.calls.filter((call) => !QUESTIONS.test(call));
   }
@@ -177,7 +177,10 @@ export class FakeGroup {
       .map(([key]) => `${host} ${name}: ${key}`);
   }
 
-  /** What is declared for `service`. Files of `/HOST/` and `/SERVICE/` are of those alone. */
+  /**
+   * Returns the declarations for `service`. Files under `/HOST/` or `/SERVICE/` apply only to that host or
+   * service.
+   */
   public declaredOf({ host, name }: FakeService): Declared {
     const own = Object.entries(this.declared.files).filter(([path]) => {
       const [, first = '', rest] = path.split('/');

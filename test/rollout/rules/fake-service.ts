@@ -25,16 +25,16 @@ interface Container {
   readonly settings: Readonly<Record<string, string>>;
   readonly cookie: string;
   files: Record<string, string>;
-  /** What the software has read, by path. */
+  /** The file contents that the software has loaded, by path. */
   read: Record<string, string>;
-  /** Effects that are still due, by path. */
+  /** The pending effects, by path. */
   readonly due: Map<string, Effect>;
   running: boolean;
   drained: boolean;
   startedAt: number;
 }
 
-/** By the end of a path: what a change of the file asks for. */
+/** Returns the effect that a change of the file requires, by its extension. */
 function effectOf(path: string): Effect {
   if (path.endsWith('.conf')) return 'restart';
   return path.endsWith('.json') ? 'reload' : 'none';
@@ -47,14 +47,14 @@ function effectOf(path: string): Effect {
  */
 export class FakeService implements IServiceControl {
   public container: Container | undefined;
-  /** What a call shall do in place of its work, by the call's name. */
+  /** Replacement implementations for the service's calls, by call name. */
   public readonly instead: Record<string, (() => unknown) | undefined> = {};
 
   public constructor(
     private readonly group: FakeGroup,
     public readonly host: string,
     public readonly name: string,
-    /** Whether it needs a majority of the group and sees the others; else it stands alone. */
+    /** Whether it is a member that needs a majority of the group. Otherwise it is independent. */
     public readonly member: boolean,
   ) {}
 
@@ -111,7 +111,7 @@ export class FakeService implements IServiceControl {
 
   public restart(): Promise<void> {
     return this.call('restart', async () => {
-      // Both platforms also start a container that has ended.
+      // Both platforms also start a container that has exited.
       const container = this.container ?? this.inContainer();
       if (container.running) this.group.stops(this);
       container.running = false;
@@ -197,14 +197,14 @@ export class FakeService implements IServiceControl {
     );
   }
 
-  /** Whether its software is up by itself, whatever the others do. */
+  /** Whether its own software is up, regardless of the other services. */
   public isUp(): boolean {
     const { container } = this;
     if (container?.running !== true || this.has('hang')) return false;
     return this.group.clock.now() >= container.startedAt + BOOT_MILLISECONDS;
   }
 
-  /** Whether a file that the software has read says `word`. */
+  /** Whether a file that the software has loaded contains `word`. */
   public has(word: string): boolean {
     return Object.values(this.container?.read ?? {}).some((text) => text.includes(word));
   }

@@ -7,12 +7,12 @@ const DISKS = {
   /** A host that has never run, or a machine that was replaced with its disk. */
   new: {},
   kept: { stored: A, record: A },
-  /** The disk of a machine that was replaced, or data that a destroy has left. */
+  /** The disk of a replaced machine, or data that a destroy has left behind. */
   moved: { stored: A },
   emptied: { record: A },
   missing: { record: A, folder: 'missing' },
   unmounted: { record: A, folder: 'unmounted' },
-  /** Data of a release without ids. */
+  /** Data from a release that had no cluster ids. */
   older: { hasOlderFiles: true },
   snapshot: { hasOlderFiles: true, record: A },
   foreign: { stored: B, record: A },

@@ -78,7 +78,10 @@ async function begun(scenario: Scenario): Promise<FakeGroup> {
   return group.forget().grow(grow).declare(change);
 }
 
-/** What is left to do after the run, what it cost, and what one more run does. */
+/**
+ * Runs the roll-out twice. Lists the remaining problems and violations of the first run, and the actions of
+ * the second.
+ */
 async function outcome(group: FakeGroup): Promise<readonly string[]> {
   await group.run();
   const left = [...group.remains, ...group.violations];
@@ -87,8 +90,8 @@ async function outcome(group: FakeGroup): Promise<readonly string[]> {
 }
 
 /**
- * Kills the roll-out of `scenario` at each point, and then does what `after` says.
- * @returns the number of points, and what is wrong after any of them
+ * Kills the roll-out of `scenario` at each point in turn, and calls `after` each time.
+ * @returns the number of points, and the problems found after any of them
  */
 async function killedAtEachPoint(
   scenario: Scenario,

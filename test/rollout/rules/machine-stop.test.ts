@@ -2,7 +2,7 @@ import { IServiceControl, RollOutError } from '../../../lib/rollout/rules/contro
 import { withoutMachine } from '../../../lib/rollout/rules/machine-stop';
 import { FakeClock } from './fake-clock';
 
-/** Stops the machine of `orders-1` and `cache-1`. Resolves to all that was done, and then to the error. */
+/** Stops the machine of `orders-1` and `cache-1`. Resolves to the recorded actions, followed by any error. */
 async function stopped(special: Readonly<Record<string, Partial<IServiceControl>>>): Promise<string[]> {
   const done: string[] = [];
   const note = (text: string) => () => Promise.resolve(void done.push(text));

@@ -6,15 +6,17 @@ import { FakeClock } from './fake-clock';
 const BOOT_MILLISECONDS = 5000;
 
 /**
- * Hosts that are healthy with a majority. `times` has the time of each older disk, and `present` for the
- * others.
+ * Creates hosts that need a majority to be healthy. `times` has the time of each disk that is out of date,
+ * and `present` for a current one.
  */
 function groupWith(times: readonly (number | 'present' | 'broken' | 'away')[]) {
   const clock = new FakeClock();
   const upSince: number[] = times.map((time) => (time === 'present' ? 0 : Infinity));
   const isUp = (since = Infinity): boolean => since <= clock.now();
   const hasMajority = (): boolean => 2 * upSince.filter(isUp).length > times.length;
-  /** Has the number of each admitted host, and whether a majority was healthy before it. */
+  /**
+   * The number of each host that was allowed to start, and whether a majority was healthy before it started.
+   */
   const admitted: [number, boolean][] = [];
   const hosts = times.map((time, index) => ({
     name: `mq-${index + 1}`,

@@ -66,7 +66,7 @@ describe('order of a roll-out', () => {
     const group = await changed({ waves: [['d', 'b'], ['e']] });
     group.leader = 'b';
     await group.run();
-    // The lead of `b` goes to `a`.
+    // The leadership moves from `b` to `a`.
     expect(group.stopped).toEqual(['d', 'b', 'e', 'c', 'a']);
   });
 

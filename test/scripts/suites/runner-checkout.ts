@@ -22,7 +22,7 @@ const test = { fullName: name, status: does('fails') ? 'failed' : 'passed', fail
 const report = process.argv.find((word) => word.startsWith('--outputFile.json=')).split('=')[1];
 writeFileSync(report, JSON.stringify({ testResults: [{ name, assertionResults: [test] }] }));`;
 
-/** Stand in for the programs and for the steps that install or build. */
+/** Stubs for the programs and for the steps that install or build. */
 const STAND_INS = {
   'node_modules/vitest/vitest.mjs': VITEST,
   'node_modules/@typescript/native/bin/tsc': '',
@@ -39,7 +39,7 @@ const STAND_INS = {
     export const provideFrugalBroker = async () => 'frugal';`,
 };
 
-/** A checkout with the real runner and table, whose tests, set-up and engine are stand-ins. */
+/** A checkout with the real runner and suite table, whose tests, set-up and engine are stubs. */
 export class RunnerCheckout extends ScratchRepository {
   /** @param tests paths of the end-to-end files that exist besides those of CI */
   public constructor(tests: readonly string[]) {
@@ -78,8 +78,8 @@ export class RunnerCheckout extends ScratchRepository {
   }
 
   /**
-   * Returns whether the process still runs that a hanging test started. One that has ended has no command
-   * line.
+   * Returns whether the process that a hanging test started is still running. A process that has exited has
+   * no command line.
    */
   public hasWorker(): boolean {
     const pid = readFileSync(join(this.root, '.setup/worker'), 'utf8');

@@ -172,7 +172,7 @@ describe('.ci/run', () => {
     );
     expect(stdout).not.toContain('builds rabbitmq');
     expect(status).toBe(1);
-    // A part of a life cycle is no pass of the whole.
+    // Running only part of a life cycle does not count as a pass of the whole file.
     expect(checkout.test('--all', '--list').stdout).toContain(KAFKA);
   });
 });

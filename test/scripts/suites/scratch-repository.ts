@@ -42,7 +42,7 @@ export class ScratchRepository {
     );
   }
 
-  /** Passes no variable but PATH, since those of a Git hook would lead to another repository. */
+  /** Passes only PATH, because the variables of a Git hook would point to another repository. */
   public git(...args: readonly string[]): void {
     execFileSync('git', args, { cwd: this.root, env: { PATH: process.env['PATH'] } });
   }
