@@ -133,6 +133,10 @@ export interface KafkaClusterProps<
    * Below 3/8 of the limit (at most 96 MiB) the broker shuts down, and producers continue on the other
    * brokers. With 16, a broker that has used up its reserve starts with 3 MiB free. On Docker, the free space
    * is that of the engine's disk.
+   *
+   * By default Kafka limits a topic by age, not by size, and it deletes only whole segments. A lower
+   * retention frees space within `log.retention.check.interval.ms` plus `file.delete.delay.ms`, by default
+   * 6 minutes.
    * @default a tenth of the disk, from 256 to 4096, and at most a third of it
    */
   readonly diskFreeLimitMiB?: number;
@@ -164,7 +168,12 @@ export interface KafkaClusterProps<
   readonly openFiles?: number;
   /**
    * Properties of every broker, e.g. `{ 'log.retention.hours': 72 }`. Those that only controllers read, such
-   * as `delete.topic.enable` and `num.partitions`, go to the controllers.
+   * as `delete.topic.enable` and `num.partitions`, go to the controllers. A property that both roles read,
+   * such as `num.io.threads`, applies only to the brokers; see `controllerProperties`.
+   *
+   * With three or more hosts, Kafka's internal topics have three replicas too. `broker.rack` is the host's
+   * zone, and is unset on Docker. A topic's `config` may override `min.insync.replicas` and
+   * `unclean.leader.election.enable`.
    *
    * - Synth rejects a property that holds a secret, or conflicts with an option or a value that the library
    *   sets. It warns about unknown names.

@@ -43,6 +43,9 @@ export interface RabbitMqBrokersOptions extends ServerGroupProps<RabbitMqVersion
   /**
    * Plugins to enable in addition to `defaultPlugins`. Their ports open with them. Add a plugin before the
    * exchanges and policies that need it. Shovels and upstreams enable their own plugins.
+   *
+   * If a plugin fails to start while a deploy enables it, or is missing from the image, the deploy fails and
+   * the brokers keep running.
    * @default none
    */
   readonly plugins?: readonly (RabbitMqPlugin | CommunityPlugin)[];

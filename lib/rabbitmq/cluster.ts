@@ -90,7 +90,8 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 
   /**
-   * Adds a static shovel to `advanced.config`. Changing it restarts the nodes one at a time.
+   * Adds a static shovel to `advanced.config`. Changing it restarts the nodes one at a time. Removing the
+   * call stops the shovel.
    * @throws ValidationError as `addShovel` does
    */
   public addStaticShovel<Wanted = Link>(name: string, options: StaticShovelOptions): Returned<Link, Wanted>;

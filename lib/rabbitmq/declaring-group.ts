@@ -120,6 +120,10 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
    * such as a missing dead letter exchange, give a warning. Features that the version does not support are
    * skipped with a warning; see `ImportedDefinitions.leftOut`.
    *
+   * - Vhosts keep their metadata, and their `limits` become a parameter.
+   * - Runtime parameters, such as operator policies, and global parameters are passed on.
+   * - Tags may be a list or a string.
+   * - A dead letter exchange that `without` excludes must be declared in the code.
    * - Users keep their password or hash, and their limits. A hash without an algorithm follows
    *   `password_hashing_module`.
    * - A queue without a type gets the default of its vhost, and otherwise becomes a classic queue.

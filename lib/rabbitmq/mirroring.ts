@@ -8,7 +8,12 @@ import { OPTIONS } from './options.generated';
 /** Whether a mirror without all messages may take over. */
 export type Promotion = 'when-synced' | 'always';
 
-/** How classic queues are mirrored. The defaults lose no confirmed message, unlike some of RabbitMQ's. */
+/**
+ * How classic queues are mirrored. The defaults lose no confirmed message, unlike some of RabbitMQ's.
+ *
+ * `copies` sets the policy keys `ha-mode` and `ha-params`. The other options set `ha-sync-mode`,
+ * `ha-sync-batch-size`, `ha-promote-on-shutdown` and `ha-promote-on-failure`.
+ */
 export interface MirroringOptions {
   /** Number of replicas, including the leader. RabbitMQ advises a majority of the nodes. */
   readonly copies: 'all' | number;

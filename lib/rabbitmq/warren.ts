@@ -33,9 +33,11 @@ export interface WarrenOptions extends RabbitMqBrokersOptions {
    * Where the brokers keep their messages.
    * - `independent`: each broker has its own store. The standby takes over with empty queues as soon as the
    *   proxies detect that the active broker is down. The failed broker's messages are unavailable until it
-   *   returns, and clients that can still reach it stay there. Needs the plain AMQP port.
+   *   returns, and clients that can still reach it stay there. Needs the plain AMQP port. Streams are
+   *   rejected, because each broker would have only part of the log.
    * - `moving`: both hosts mount one store, which one broker locks at a time. The standby starts with all
-   *   messages once the lock is free. Needs shared volumes, so it works only on Docker.
+   *   messages once the lock is free. Needs shared volumes, so it works only on Docker. A deploy that needs a
+   *   restart swaps the roles itself.
    * @default 'independent'
    */
   readonly store?: WarrenStore;
@@ -45,7 +47,7 @@ export interface WarrenOptions extends RabbitMqBrokersOptions {
    *
    * After the last client has gone, the standby moves the messages of its durable queues to the active
    * broker, including queues that clients declared. Streams stay behind. Duplicates are not marked as
-   * redelivered, so detect them by message id.
+   * redelivered, so detect them by message id. Transient and auto-delete queues end with their clients.
    * @default 'at-once'
    */
   readonly handBack?: HandBack;

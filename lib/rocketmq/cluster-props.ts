@@ -22,7 +22,10 @@ export type RocketMqReplication = 'controllers' | 'sync' | 'async';
 /** Properties of a RocketMQ server by name, e.g. `{ maxMessageSize: 16_777_216, traceOn: false }`. */
 export type RocketMqProperties = ServerProperties;
 
-/** Memory of each kind of server in MiB, at least 128, not counting the page cache. */
+/**
+ * Memory of each kind of server in MiB, at least 128, not counting the page cache. The default cluster runs
+ * ten Java processes: three name servers, four brokers and three proxies.
+ */
 export interface RocketMqMemory {
   /** @default 256 */
   readonly nameServer?: number;

@@ -58,6 +58,10 @@ export interface KafkaUser extends Login {
   /**
    * Returns the client properties of this user, for a sensitive output or another resource. They include the
    * bootstrap servers, the credentials, and the recommended timeouts and `acks`.
+   *
+   * A client waits `request.timeout.ms` for an unreachable broker, however fast a new leader is elected. It
+   * then tries the same broker once more, for `socket.connection.setup.timeout.ms`. With these short timeouts
+   * a producer resends a batch while a follower lags, so it needs `enable.idempotence`.
    * @throws ValidationError for a bad option, and when Terraform does not know the password
    */
   clientProperties(options?: KafkaClientOptions): Readonly<Record<string, string>>;

@@ -12,7 +12,18 @@ import { assertDeclarableName, assertText } from './entity-name';
 import { QueueAlarm } from './queue-alarm';
 import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
 
-/** Options of a queue. Each one lists the queue types that support it; other types and versions reject it. */
+/**
+ * Options of a queue. Each one lists the queue types that support it; other types and versions reject it.
+ *
+ * Most options are named after their argument, without `x-` and with a unit: `messageTtlMilliseconds` sets
+ * `x-message-ttl`, and `maxLength` sets `x-max-length`. These are named differently:
+ * - `type`: `x-queue-type`
+ * - `lazy`: `x-queue-mode`
+ * - `leaderLocator`: `x-queue-leader-locator`
+ * - `initialGroupSize`: `x-quorum-initial-group-size`, or `x-initial-cluster-size` for a stream
+ * - `maxSegmentSizeBytes`: `x-stream-max-segment-size-bytes`
+ * - `filterSizeBytes`: `x-stream-filter-size-bytes`
+ */
 export interface QueueOptions extends RemovalOptions {
   /** @default '/' */
   readonly vhost?: string;

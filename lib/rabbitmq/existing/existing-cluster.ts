@@ -195,7 +195,11 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
     return this.declarer.addUser(name, options);
   }
 
-  /** Declares a policy, or replaces one of that name. @throws ValidationError for a bad name or option */
+  /**
+   * Declares a policy, or replaces one of that name. The deploy fails if an omitted key would make an
+   * existing queue drop messages sooner.
+   * @throws ValidationError for a bad name or option
+   */
   public addPolicy(name: string, options: PolicyOptions): Policy {
     return this.declarer.addPolicy(name, options);
   }

@@ -12,7 +12,7 @@ import { OPTIONS } from '../options.generated';
 /** How the computer that runs the deploy reaches a management API. */
 export interface ManagementAccess {
   /**
-   * User that makes the declarations. Vhosts and users need the tag `administrator`, and policies
+   * User that makes the declarations. Vhosts, users and parameters need the tag `administrator`, and policies
    * `policymaker`. Exchanges, queues and bindings need `management` and permissions in their vhost.
    */
   readonly user: string;

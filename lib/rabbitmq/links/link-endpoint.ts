@@ -89,7 +89,10 @@ export class LinkEndpoint {
   /**
    * Points at the nodes of another cluster. Each attempt to connect picks one at random. The link opens that
    * cluster's port to its own nodes by address, since rules cannot name another region's security group.
-   * The link uses TLS if the cluster has `tls`.
+   * The link uses TLS if the cluster has `tls`, even while its plain port is open.
+   *
+   * Use `LinkEndpoint.pair` for a `Warren` with independent stores. A direct link would reach the standby
+   * half of the time.
    * @throws ValidationError for a bad option, or a `Warren` with independent stores
    * @throws ValidationError when TLS needs a CA or a client certificate that `options.tls` does not have
    * @throws ValidationError at synth for a user or vhost that the cluster does not declare
