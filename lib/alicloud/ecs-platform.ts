@@ -50,6 +50,10 @@ const GROUP_TYPES = [
  * CloudMonitor alarm are created before it starts or advertises them. They are deleted only after it has
  * handed over its work and stopped. If the first step fails, the second does not run. This order holds within
  * one stack, except for a rule or record that itself depends on the cluster's `ready`.
+ *
+ * The firewall opens the inter-node ports between the hosts of a group. For RabbitMQ, these are the ports of
+ * AMQP, Erlang (4369, 25672), the CLI tools (35672 to 35682) and stream replication (6000 to 6500). A
+ * RabbitMQ cluster's `ports` lists all its ports, including those of plugins and extra lines.
  */
 export class EcsPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */

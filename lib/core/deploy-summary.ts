@@ -13,6 +13,8 @@ const WARNING: string = AnnotationMetadataEntryType.WARN;
  * - `notices`: the synth's warnings and any remaining manual steps, such as firewall ports to open.
  *
  * It covers the whole stack, including constructs that are added later, and creates no resources.
+ * `npx cdktf output` prints the outputs again. They do not include what a deploy finds on the hosts: that is
+ * in the deploy's log, and `status` and `check` report the current state.
  */
 export class DeploySummary extends Construct {
   public constructor(scope: Construct, id: string) {

@@ -57,6 +57,9 @@ export interface MonitoringProps
  * It runs VictoriaMetrics, vmalert and Alertmanager. Its web UI needs the administrator's credentials, and
  * Grafana can use it as a Prometheus data source on port 8428.
  *
+ * Each dashboard begins with the state, the hosts and the firing alerts. In those panels, the lines show the
+ * history, and the legends show the current value.
+ *
  * On shared servers it runs on the first machine, unless `addresses` names another. On ECS with a registry,
  * push the images `monitoring` and `exporter` like the others.
  *
