@@ -20,7 +20,7 @@ export async function sweep(): Promise<void> {
   for (let clean = 0; clean < 2;) {
     clean = (await sweepOnce()) === 0 ? clean + 1 : 0;
     if (performance.now() > deadline) {
-      throw new BenchError(`what is called ${PREFIX}… cannot be removed from the engine: remove it by hand`);
+      throw new BenchError(`cannot remove the Docker objects named ${PREFIX}…: remove them by hand`);
     }
   }
 }

@@ -46,7 +46,7 @@ async function main(args: readonly string[]): Promise<number> {
   for (const [name, measure] of Object.entries(PARTS).filter(([each]) => args.includes(each))) {
     console.log(`\nmeasuring ${name} on ${machine()}, load before ${before.toFixed(1)}`);
     if (before > quietLoad())
-      console.log('  the machine is busy with something else: these figures will say little');
+      console.log('  the machine is busy with something else: these figures will be unreliable');
     const part = await measure(console.log);
     console.log(`\n${partAsText(part)}\n  with ${part.programs.join(', ')}`);
     missed.push(...part.figures.filter((figure) => !isKept(figure)));

@@ -51,7 +51,7 @@ that does nothing else.
   --write       put the result into docs/figures.md as well
   --help        print this
 
-Exit code: 0 all bounds kept, 1 a bound missed or failed, 2 wrong usage, 130 interrupted.`;
+Exit code: 0 all targets met, 1 a target missed or a failure, 2 wrong usage, 130 interrupted.`;
 
 async function bench({ only = PARTS, write }) {
   const environment = await setUp({

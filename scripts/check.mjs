@@ -34,7 +34,7 @@ one fault after the other is injected, and says what was lost, duplicated and re
                   --only then takes ${RECOVERIES.join(', ')}
   --help          print this
 
-Exit code: 0 all promises kept, 1 one was broken, 2 wrong usage, 130 interrupted. What an interrupted run leaves on the
+Exit code: 0 all guarantees held, 1 one was violated, 2 wrong usage, 130 interrupted. What an interrupted run leaves on the
 engine is removed by the next one.`;
 
 const namesFor = (recovery) => (recovery ? RECOVERIES : ARCHITECTURES);

@@ -23,7 +23,7 @@ const NEEDED_GIB = 6;
 const HELP = `Usage: npm run demo:prod [-- OPTION]
 
 Deploys the stack "${STACK}" of Alibaba Cloud on this machine, without an account: starts the simulator, deploys three
-RabbitMQ brokers on machines of their own behind a load balancer, of which the cloud lacks one at first, deploys again, sends
+RabbitMQ brokers on machines of their own behind a load balancer, with one machine out of stock at first, deploys again, sends
 messages through it, and rolls a changed setting over the brokers while messages flow. Run again, it deploys what has changed in its settings and rolls another change.
 
 Needs ${NEEDED_GIB} GiB of free memory and two cores, and takes about 10 minutes the first time, 5 later.
@@ -73,7 +73,7 @@ async function up() {
   await client(
     'demo-client',
     outputs,
-    'The brokers are deployed, but they do not serve, for the reason above.',
+    'The brokers are deployed, but they are not healthy. The reason is printed above.',
   );
   await rollChange(variables, outputs);
   const { loadBalancers, machines } = await simulator.ask(STATE, { ask: 'status' });
@@ -123,7 +123,7 @@ async function deploy(environment, options = []) {
   const args = ['deploy', STACK, '--auto-approve', ...options];
   if (!(await cdktfWithProgress(args, environment, { cwd: FOLDER }))) {
     throw new SetupError(
-      'The deployment failed, for the reason above. Correct it and run this again, or take everything away with `npm run demo:prod -- --down`.',
+      'The deployment failed, for the reason above. Correct it and run this again, or remove everything with `npm run demo:prod -- --down`.',
     );
   }
   say(`deployed in ${secondsSince(started)}`);
@@ -138,7 +138,7 @@ async function deployShortOfOne(simulator, environment) {
   say(`deploying ${STACK} while the cloud has no machine for one of the three brokers, which fails:`);
   await cdktfWithProgress(['deploy', STACK, '--auto-approve'], environment, { cwd: FOLDER });
   await simulator.ask(STATE, { ask: 'clear-faults' });
-  say('the same deploy again goes on where that one ended:');
+  say('repeating the deploy continues where it failed:');
 }
 
 /** Changes a setting that causes a rolling restart of the brokers, while clients publish and consume. */

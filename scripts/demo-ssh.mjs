@@ -30,7 +30,7 @@ export async function up() {
     output: 'inherit',
   });
   if (code !== 0)
-    throw new SetupError('The cluster is deployed, but it does not serve, for the reason above.');
+    throw new SetupError('The cluster is deployed, but it is not healthy. The reason is printed above.');
   say(`
 AMQP          ${outputs.amqp_endpoint} (virtual IP)
 management    ${outputs.management_urls.join('\n              ')}
@@ -78,7 +78,7 @@ async function deploy(environment, options) {
     !(await cdktfWithProgress(['deploy', STACK, '--auto-approve', ...options], environment, { cwd: FOLDER }))
   ) {
     throw new SetupError(
-      `The deployment failed, for the reason above. Correct it and run this again, or take everything away with \`${DOWN}\`.`,
+      `The deployment failed, for the reason above. Correct it and run this again, or remove everything with \`${DOWN}\`.`,
     );
   }
   say(`deployed in ${secondsSince(started)}`);

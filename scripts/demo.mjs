@@ -48,7 +48,7 @@ const DEMOS = {
     }),
   },
   monitoring: {
-    what: 'the first, and a host that watches and draws it',
+    what: 'the same as the first, with monitoring and dashboards',
     network: 'watched-brokers',
     client: 'demo-client',
     needs: {},
@@ -77,7 +77,7 @@ ${Object.entries(DEMOS)
   --monitoring  short for --stack monitoring; ends with the address of a dashboard
   --passwords   print the user names and passwords of the running demo
   --down        take everything away: containers, network, volumes and the messages in them
-  --others      with --down: also what another checkout has started, or a state that is lost
+  --others      with --down: also remove the demo of another checkout, or one whose state is lost
   --help        print this
 
 Environment
@@ -140,7 +140,7 @@ async function up() {
     output: 'inherit',
   });
   if (client.code !== 0)
-    throw new SetupError('The cluster is deployed, but it does not serve, for the reason above.');
+    throw new SetupError('The cluster is deployed, but it is not healthy. The reason is printed above.');
   say(`
 ${listed({ ...demo.addresses(outputs), passwords: command('--passwords'), remove: command('--down') })}
 
@@ -163,7 +163,7 @@ async function deploy(environment, options) {
   writeFileSync(marker, '');
   if (!(await cdktfWithProgress(['deploy', stack, '--auto-approve', ...options], environment))) {
     throw new SetupError(
-      `The deployment failed, for the reason above. Correct it and run this again, or take everything away with \`${command('--down')}\`.`,
+      `The deployment failed, for the reason above. Correct it and run this again, or remove everything with \`${command('--down')}\`.`,
     );
   }
   rmSync(marker);
@@ -244,7 +244,7 @@ async function recover() {
 
 function ofOthers(resources) {
   return new SetupError(
-    `This engine runs the demo of another checkout, or ${stateFile(stack)} is lost (${summary(resources)}): take it away there, or here on purpose, with its messages, by \`${command('--down --others')}\`.`,
+    `This engine runs the demo of another checkout, or ${stateFile(stack)} is lost (${summary(resources)}). Remove it from that checkout, or remove it here, including its messages, with \`${command('--down --others')}\`.`,
   );
 }
 

@@ -58,7 +58,8 @@ const chosen = readArguments(
   HELP,
   { output: { type: 'string' }, docs: { type: 'boolean' } },
   ({ stack, output, docs }) => {
-    if (docs && (stack !== undefined || output !== undefined)) throw new Error('--docs stands alone.');
+    if (docs && (stack !== undefined || output !== undefined))
+      throw new Error('--docs takes no stack and no --output.');
     if (!docs && stack === undefined) throw new Error('Name a stack, e.g. local.');
   },
   ['stack'],

@@ -27,14 +27,14 @@ recipe, e.g. cdktf-brokers/proxy:3.2. RabbitMQ is pulled where a registry answer
 
   --build            build the image of RabbitMQ, although a registry may answer
   --pull             pull the official images, and fail where that can't be done
-  --series 3.10      as well as the image of RabbitMQ of that older release series, ${OLDER_SERIES.join(' or ')}
-  --rocketmq         as well as the image of RocketMQ, which is always built here, from Maven Central
-  --kafka            as well as the image of Kafka, which is always built here, from Maven Central
-  --zookeeper        as well as the image of ZooKeeper, which is always built here, from Maven Central
-  --valkey           as well as the image of Valkey, which is always built here, from Debian's packages
+  --series 3.10      also the image of RabbitMQ of that older release series, ${OLDER_SERIES.join(' or ')}
+  --rocketmq         also the image of RocketMQ, which is always built here, from Maven Central
+  --kafka            also the image of Kafka, which is always built here, from Maven Central
+  --zookeeper        also the image of ZooKeeper, which is always built here, from Maven Central
+  --valkey           also the image of Valkey, which is always built here, from Debian's packages
   --valkey-series 9.1
-                     as well as the image of Valkey of that release series, ${VALKEY_SERIES.join(' or ')}
-  --monitoring       as well as the images of the monitoring host and of the exporters, which are always built here
+                     also the image of Valkey of that release series, ${VALKEY_SERIES.join(' or ')}
+  --monitoring       also the images of the monitoring host and of the exporters, which are always built here
   --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their short names;
                      log in to it before (\`docker login\`), and out after it: Docker keeps the password
   --help             print this

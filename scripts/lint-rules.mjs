@@ -18,15 +18,15 @@ const PROMISES = [
 /** Maps the selector of each kind of weak assertion to the reason why it cannot fail. */
 const WEAK = {
   "CallExpression[callee.property.name='toThrow'][callee.object.property.name='not'][arguments.length>0]":
-    'it passes when nothing is refused: hold refusalOf(action) against what it must not say',
+    'it also passes when nothing is thrown: assert on the message from errorOf(action)',
   "CallExpression[callee.property.name=/^to(Contain|Match|Throw)$/] > Literal[value='']":
-    'every text has the empty one: name what is to be there',
+    'every string contains the empty string: name the expected text',
   'CallExpression > MemberExpression[property.name=/^toBe(Defined|Truthy|Falsy)$/]':
-    'nearly everything is: compare the content',
+    'nearly every value passes: compare the content',
   "CallExpression[callee.object.name='Testing'][callee.property.name='synth'][arguments.length=1]":
-    'it leaves the validations out: pass true',
+    'it skips the validations: pass true',
   "CallExpression[callee.name='expect'] CallExpression[callee.property.name='parse'] > CallExpression[callee.property.name='stringify']":
-    'JSON comes back as it was whatever the code does: compare the value',
+    'a JSON round trip succeeds whatever the code does: compare the value',
   "CallExpression[callee.name='expect'] > CallExpression[callee.property.name='every']":
     'it is true of an empty list: compare what must be the same, or count as well',
   "CallExpression[callee.property.name='toMatchObject'] > ObjectExpression Property > Literal.value[regex]":
@@ -37,9 +37,9 @@ const WEAK = {
   "ExpressionStatement > AwaitExpression > CallExpression[callee.name='expect']":
     'it asserts nothing: add what is expected',
   "CatchClause CallExpression[callee.name='expect']":
-    'it does not run when nothing is thrown: use toThrow, rejects or refusalOf',
+    'it does not run when nothing is thrown: use toThrow, rejects or errorOf',
   [`:matches(${PROMISES}):matches(${STRETCHED}), :matches(${PROMISES}) ${STRETCHED}`]:
-    'load must not relax a promise: stretched is for time-outs only',
+    'load must not relax a guarantee: use stretched only for timeouts',
 };
 
 /** Rejects long comment lines, which the formatter does not wrap. @param {Context} context */

@@ -19,7 +19,7 @@ import { summaryOf, tallied } from './suites/summary.mjs';
 
 const HELP = `Usage: npm test [-- OPTION]
 
-Sets up what is missing on this machine, then runs lint, types, unit tests, and the real programs that read our files.
+Sets up what is missing on this machine, then runs lint, types, unit tests, and checks the generated files with the real programs.
 Ends with the slowest files, the time and the line "N passed, N failed"; a skipped test counts as failed.
 
 Runs instead, with one of these:
@@ -100,7 +100,7 @@ function assertConsistent(options) {
   if (said.length > 1) throw new Error(`${said.join(' and ')} exclude each other: use one of them.`);
   if (options.ref !== undefined && !options.changed)
     throw new Error(
-      `There is no place for ${options.ref}: put --changed before a commit, or --only before a name.`,
+      `Unexpected argument ${options.ref}: put --changed before a commit, or --only before a name.`,
     );
   if (options.fresh && !options.all && !options.soak && !options.changed)
     throw new Error('--fresh goes with --all, --soak or --changed: other runs skip nothing.');

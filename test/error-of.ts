@@ -9,5 +9,5 @@ export function errorOf(action: () => unknown): string {
   } catch (error) {
     return String(error);
   }
-  throw new Error('it was not refused');
+  throw new Error('nothing was thrown');
 }

@@ -149,7 +149,7 @@ export class LoadBalancerListener {
   /**
    * Creates a listener from one of a cluster's `listeners()`, with your own options. A load balancer also
    * accepts those listeners directly. Servers that clients must reach individually advertise the load
-   * load balancer.
+   * balancer.
    * @throws ValidationError for a listener to a leader, and for a port other than the one that a server
    *   advertises
    */

@@ -53,7 +53,7 @@ export interface NetworkLoadBalancerProps<Given = LoadBalancerListener> extends 
   readonly addresses?: Readonly<Record<string, string>>;
   /**
    * Lets brokers see the addresses of their clients. A broker then cannot reach itself through the load
-   * load balancer. Shovels and federation must use the nodes' addresses. Needs `servers`.
+   * balancer. Shovels and federation must use the nodes' addresses. Needs `servers`.
    * @default false, brokers see the addresses of the load balancer
    */
   readonly preserveClientIp?: boolean;

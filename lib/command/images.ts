@@ -4,8 +4,9 @@ import { assertRegistry } from '../images/wanted-image';
 import { Project } from './project';
 import { command } from './usage';
 
-const MORE = `Pulls or builds this package's images for a stack, for the CPU architecture of its machines,
-and prints their names. A deploy does this itself, unless its machines pull from a registry.
+const MORE = `Pulls or builds this package's images for a stack, and prints their names. They are for
+the CPU architecture of the ECS instances, or else for that of the local Docker engine. A
+deploy does this itself, unless its machines pull from a registry.
 
 --push uploads them under the last part of the names that the machines pull. REGISTRY is the
 host and namespace as this computer reaches them; run docker login first. A tag that you set

@@ -42,7 +42,7 @@ export function provideActionlint() {
     const installed = which('actionlint');
     if (installed !== undefined) return installed;
     throw new SetupError(
-      `actionlint ${VERSION} cannot be had here: install micromamba, Go, or actionlint itself.`,
+      `actionlint ${VERSION} is not available: install micromamba, Go, or actionlint itself.`,
     );
   });
 }

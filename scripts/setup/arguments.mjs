@@ -20,7 +20,7 @@ export function readArguments(help, options, check = () => undefined, words = []
       process.exit(0);
     }
     if (positionals.length > words.length)
-      throw new Error(`There is no place for ${positionals[words.length]}.`);
+      throw new Error(`Unexpected argument ${positionals[words.length]}.`);
     const named = positionals.map((word, index) => [words[index], word]);
     const chosen = { ...values, ...Object.fromEntries(named) };
     check(chosen);

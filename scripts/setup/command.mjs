@@ -104,7 +104,7 @@ export async function must(program, args, sentence, options = {}) {
   const result = await run(program, args, options);
   if (result.code === 0) return result.stdout.trim();
   const reason = result.timedOut
-    ? `no end after ${options.timeoutSeconds} s`
+    ? `timed out after ${options.timeoutSeconds} s`
     : lastLine(result, options.output);
   const seeLog = options.output === undefined ? '' : ` [log: ${logFile(options.output)}]`;
   throw new SetupError(`${sentence} (${reason})${seeLog}`);

@@ -116,7 +116,7 @@ export function releaseIn(image) {
   return must(
     'docker',
     ['run', '--rm', '--network=none', '--entrypoint=rabbitmqctl', image, 'version'],
-    `${image} does not tell its version: name an image of RabbitMQ`,
+    `${image} does not report its version: name an image of RabbitMQ`,
   );
 }
 

@@ -63,7 +63,7 @@ export async function provideProvider({ binary }) {
       `The Docker provider can't be built for ${process.arch}: make the Terraform registry reachable.`,
     );
   }
-  if (isThere()) await step('Docker provider', () => 'there, from before');
+  if (isThere()) await step('Docker provider', () => 'already installed');
   else if (!(await packedProvider(architecture))) await buildProvider(architecture);
   writeFileSync(CONFIG, cliConfig(MIRROR));
   forgetOtherBuilds(`made ${statSync(join(MIRROR, 'recipe')).mtimeMs}`);

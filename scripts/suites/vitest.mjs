@@ -74,7 +74,7 @@ async function vitest(title, args, env, timeoutSeconds) {
       timeoutSeconds,
     },
   );
-  if (timedOut) say(`${title}: stopped, no end after ${timeoutSeconds} s`);
+  if (timedOut) say(`${title}: timed out after ${timeoutSeconds} s`);
   const { passed, failed, reasons } = countResults(textOf(report), code);
   say(`${title}: ${passed} passed, ${failed} failed (${secondsSince(started)})`);
   for (const reason of reasons) say(`  ${reason}`);

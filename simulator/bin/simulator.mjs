@@ -13,29 +13,29 @@ import { setUp } from '../../scripts/setup/setup.mjs';
 const HELP = `Usage: npx simulator COMMAND [OPTION...]
 
 Simulates Alibaba Cloud on the Docker engine of this machine, for \`cdktf deploy\` without an account: instances are
-containers that boot like machines, and load balancers carry traffic. simulator/README.md says what is like the cloud and
+containers that boot like machines, and load balancers carry traffic. simulator/README.md says what is simulated and
 what is not.
 
-  up                  start it, or go on with what is there since it was stopped
-  run -- COMMAND...   run a command that takes it for the cloud, e.g. npx simulator run -- npm run cdktf -- deploy prod
+  up                  start it, or resume it after a stop
+  run -- COMMAND...   run a command against the simulator, e.g. npx simulator run -- npm run cdktf -- deploy prod
   status              print machines, load balancers and faults
-  fault KIND          give the cloud trouble:
+  fault KIND          inject a fault:
                         no-stock      no instances, of any or one --instance-type and --zone, for all or the next --times
                         not-sold      no disks of the category, or no image with the id, in --item
                         no-oss        OSS is not activated
-                        no-public-oss OSS refuses uploads to buckets in the Chinese mainland
+                        no-public-oss OSS rejects uploads to buckets in the Chinese mainland
                         unverified    the account has no real-name verification
                         denied        the caller may not use the RAM --action
                         no-boot       the next --times instances count as running, and never boot
                         quota         no more resources of --type than --most
-                        throttling    the next --times requests are too many
+                        throttling    the next --times requests are throttled
                         latency       every request takes --milliseconds longer
-                        lost-answer   the next --times requests are carried out, and nobody hears of it
-                        none          end all trouble
-  power-cut MACHINE   have a machine fail, which then boots again, as the cloud has it
+                        lost-answer   the next --times requests are carried out, but get no response
+                        none          remove all faults
+  power-cut MACHINE   cut a machine's power; it then boots again, as on ECS
   secret STORE NAME   put a secret into kms or oos, from standard input
-  stop                end its process; machines go on, and the next \`up\` finds them
-  down                take everything away: machines, disks and the state
+  stop                stop the simulator; machines keep running, and the next \`up\` finds them
+  down                remove everything: machines, disks and the state
 
   --folder PATH       where its state is (default .simulator)
   --name NAME         name of its network (default simulator)

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, extname, join } from 'node:path';
 import { parse } from 'yaml';
 import { SimulatedSettings } from './environment-settings';
 
@@ -18,9 +18,9 @@ export function environmentVariables(
   settings: SimulatedSettings,
   subnet: string,
 ): Readonly<Record<string, string>> {
-  const files = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith('.yaml')) : [];
+  const files = existsSync(folder) ? readdirSync(folder).filter((file) => /\.ya?ml$/.test(file)) : [];
   const environments = files.sort().map((file) => {
-    const name = basename(file, '.yaml');
+    const name = basename(file, extname(file));
     const { sites } = (parse(readFileSync(join(folder, file), 'utf8')) ?? {}) as { readonly sites?: object };
     return {
       name,
@@ -30,7 +30,7 @@ export function environmentVariables(
   const networks = environments.flatMap((environment) => environment.networks);
   if (networks.length > MOST_NETWORKS)
     throw new Error(
-      `the simulator has ${MOST_NETWORKS} networks, and the environments in ${folder} need ${networks.length}: move some away`,
+      `the simulator has ${MOST_NETWORKS} networks, and the environments in ${folder} need ${networks.length}: move some of them to another folder`,
     );
   const [first = '', second = ''] = subnet.split('.');
   return Object.fromEntries([

@@ -34,7 +34,7 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
   public async refused(settings: Partial<KafkaDayTwoSettings>): Promise<string> {
     this.change(settings);
     const { code, output } = await this.apply();
-    if (code === 0) throw new Error(`the deploy was not refused:\n${output}`);
+    if (code === 0) throw new Error(`the deploy did not fail:\n${output}`);
     return output.replace(/\s+/g, ' ');
   }
 

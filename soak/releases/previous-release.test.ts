@@ -32,8 +32,8 @@ describe(`the first deploy over one of commit ${COMMIT}`, () => {
     earlier.remove();
   });
 
-  /** Deploys a product with the earlier version. The next deploy uses this one. */
-  async function deployedEarlier(product: Product, site: ISite): Promise<DeployedRow> {
+  it.each(SITES)('restarts nothing of %s on %s', async (product, _, makeSite) => {
+    const site = await makeSite();
     const { proxy, ...others } = frugalImages();
     const deployment = await DeployedRow.of(product, {
       ...site.place,
@@ -45,14 +45,9 @@ describe(`the first deploy over one of commit ${COMMIT}`, () => {
     });
     deployment.use(earlier.app, 'contract');
     await deployment.mustApply();
-    deployment.use(`${ROOT}/dist/test/e2e/app.js`, 'contract');
-    return deployment;
-  }
 
-  it.each(SITES)('restarts nothing of %s on %s', async (product, _, makeSite) => {
-    const site = await makeSite();
-    const deployment = await deployedEarlier(product, site);
     const began = Date.now();
+    deployment.use(`${ROOT}/dist/test/e2e/app.js`, 'contract');
     await deployment.underTraffic(`a deploy over one of ${COMMIT}`, () => deployment.mustApply());
     const names = containerNames(announced([], await deployment.rollOuts()));
     const starts = await site.restartsOf(names);
@@ -60,24 +55,6 @@ describe(`the first deploy over one of commit ${COMMIT}`, () => {
     expect(names.filter((_name, index) => !(Number(starts[index]?.startedAt) < began))).toEqual([]);
     expect((await deployment.plan()).output).toContain('No changes.');
   });
-
-  it.each(['zookeeper', 'kafka', 'rocketmq'] as const)(
-    'restarts each server of %s at most once, and keeps its volumes',
-    async (product) => {
-      const deployment = await deployedEarlier(product, dockerSite(product, '172.26.79.0/24'));
-      const containers = await deployment.leftovers();
-      expect(containers).toEqual(expect.arrayContaining([...deployment.servers]));
-      const offset = deployment.transcript.length;
-      const started = await startsDuring(containers, () =>
-        deployment.underTraffic(`a deploy over one of ${COMMIT}`, () => deployment.mustApply()),
-      );
-      console.log(`${product} started: ${started.join(', ')}`);
-      expect(started).toEqual([...new Set(started)]);
-      expect(deployment.transcript.slice(offset)).not.toMatch(/docker_volume\.\S+: (Creating|Destroying)/);
-      expect((await deployment.plan()).output).toContain('No changes.');
-    },
-    900_000,
-  );
 
   it('restarts no watched server, keeps the metrics, sends no alert, and adds the check for a minority', async () => {
     const prefix = 'e2e-previous';

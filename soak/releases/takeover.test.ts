@@ -11,22 +11,28 @@ import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
 import { Traffic } from '../../test/e2e/traffic/traffic';
 
-/** The first release with five products. */
-const COMMIT = '8d32646';
+/** The releases that have all five products. */
+const COMMITS = ['8d32646', 'a9ac1bb9'];
 const PROGRAM = 'test/e2e/apps/released';
 // The products run one after the other, so they share a subnet.
 const SUBNET = '172.31.96.0/24';
-let earlier: EarlierVersion;
+const CASES = COMMITS.flatMap((commit) =>
+  (Object.keys(ROWS) as Product[]).map((each) => [each, commit] as const),
+);
+const versions = new Map<string, EarlierVersion>();
 
-beforeAll(async () => {
-  earlier = await EarlierVersion.at(COMMIT, { program: `${PROGRAM}.ts` });
-});
+/** Builds each release only once. */
+async function versionAt(commit: string): Promise<EarlierVersion> {
+  const version = versions.get(commit) ?? (await EarlierVersion.at(commit, { program: `${PROGRAM}.ts` }));
+  versions.set(commit, version);
+  return version;
+}
 
 afterAll(() => {
-  earlier.remove();
+  for (const version of versions.values()) version.remove();
 });
 
-describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (product) => {
+describe.each(CASES)('%s that %s deployed', (product, commit) => {
   const prefix = `e2e-takeover-${product}`;
   let row: Row;
   let deployment: Deployment<ReleasedSettings>;
@@ -41,13 +47,13 @@ describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (pro
       images,
       others: ['leaver'],
     });
-    deployment.use(earlier.compiled(PROGRAM));
+    deployment.use((await versionAt(commit)).compiled(PROGRAM));
     await deployment.mustApply();
   });
 
   afterAll(() => deployment.remove());
 
-  it('is taken over under traffic, with nothing lost, at most one restart a server, and a user less', async () => {
+  it('is upgraded under traffic without loss, restarts each server at most once, and removes a user', async () => {
     const outputs = await deployment.outputs<{ endpoint: string; password: string }>();
     const leaver = { ...outputs, user: 'leaver' };
     expect(await row.errorOf(leaver)).toBeUndefined();

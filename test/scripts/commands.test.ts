@@ -182,9 +182,9 @@ describe('images', () => {
 describe('the diagram command', () => {
   it.each([
     [[], 'Name a stack, e.g. local.'],
-    [['local', 'prod'], 'There is no place for prod.'],
-    [['local', '--docs'], '--docs stands alone.'],
-    [['--docs', '--output', 'x.svg'], '--docs stands alone.'],
+    [['local', 'prod'], 'Unexpected argument prod.'],
+    [['local', '--docs'], '--docs takes no stack and no --output.'],
+    [['--docs', '--output', 'x.svg'], '--docs takes no stack and no --output.'],
   ])('rejects %j', (args, sentence) => {
     const { status, stderr } = call(['scripts/diagram.mjs', ...args]);
     expect(status).toBe(2);

@@ -45,7 +45,7 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
   public async refused(settings: Partial<EnsembleSettings>): Promise<string> {
     this.change(settings);
     const { code, output } = await this.apply();
-    if (code === 0) throw new Error(`the deploy was not refused:\n${output}`);
+    if (code === 0) throw new Error(`the deploy did not fail:\n${output}`);
     return output.replace(/\s+/g, ' ');
   }
 

@@ -134,7 +134,7 @@ describe('npm test', () => {
     [['--changed', 'mian'], '--changed needs a commit, got "mian"'],
     [['--only', 'pulsar'], 'No end-to-end file has "pulsar" in its path'],
     [['--changed', '--all'], '--all and --changed exclude each other'],
-    [['--all', 'main'], 'There is no place for main'],
+    [['--all', 'main'], 'Unexpected argument main'],
     [['--fresh'], '--fresh goes with --all, --soak or --changed'],
     [['--step', 'backup'], '--step goes with --only'],
     [['--only', 'first', '--step', 'backup'], `${FIRST} has no steps`],
