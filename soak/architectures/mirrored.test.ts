@@ -105,7 +105,7 @@ afterAll(async () => {
 });
 
 describe('a mirrored queue', () => {
-  it('has a copy in step on a majority of the nodes', async () => {
+  it('has a synchronised mirror on a majority of the nodes', async () => {
     const queue = await whole('orders');
     expect(queue.policy).toBe('mirrored');
     expect(queue.synchronised_slave_nodes).not.toContain(queue.node);

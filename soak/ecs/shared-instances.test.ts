@@ -49,7 +49,7 @@ function replace(...machines: readonly string[]): Promise<string> {
     .filter(({ values }) => machines.some((name) => values['host_name'] === name))
     .map(({ name }) => `-replace=alicloud_instance.${name}`);
   deployment.environment = { ...environment, TF_CLI_ARGS_apply: options.join(' ') };
-  return deployment.toldOf({}).finally(() => (deployment.environment = environment));
+  return deployment.outputOf({}).finally(() => (deployment.environment = environment));
 }
 
 describe('shared machines with images from a bucket', () => {
@@ -60,7 +60,7 @@ describe('shared machines with images from a bucket', () => {
 
   it('get another type one after the other', async () => {
     const sharedType = 'ecs.g8i.xlarge';
-    const told = await deployment.toldOf({ sharedType });
+    const told = await deployment.outputOf({ sharedType });
     expect(told.match(/^\S+: (?:rebooting|is back)/gm)).toEqual(
       MACHINES.flatMap((name) => [`${name}: rebooting`, `${name}: is back`]),
     );

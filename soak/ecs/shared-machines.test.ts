@@ -102,9 +102,9 @@ describe('three products on three shared machines', () => {
 
   it('grow and shrink, and keep the disks of the previous machines', async () => {
     const told = await underTraffic(async () => {
-      await deployment.toldOf({ count: 5 });
+      await deployment.outputOf({ count: 5 });
       expect(await type('status')).toContain('orders-4');
-      return deployment.toldOf({ count: 3 });
+      return deployment.outputOf({ count: 3 });
     });
     expect(told.match(/\S+ leaves$/gm)).toEqual(['orders-5 leaves', 'orders-4 leaves']);
     const [beforeDestroy] = deployment.transcript.split(/^alicloud_\S+-[45]\S+: Destroying/m);

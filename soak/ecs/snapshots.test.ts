@@ -92,7 +92,7 @@ describe('data disks that were rolled back', () => {
 
   it('catch up in a deploy where they are alone', async () => {
     await rollBack('mq-3');
-    expect(await deployment.toldOf({})).toMatch(/mq-3: has the data from \S+, and starts now/);
+    expect(await deployment.outputOf({})).toMatch(/mq-3: has the data from \S+, and starts now/);
     await publishAndCount();
     expect((await deployment.plan()).output).toContain('No changes');
   });

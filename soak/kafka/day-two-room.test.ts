@@ -161,7 +161,7 @@ describe('a single host that grows to three', () => {
     expect(await roundTrip(await cluster.login('app'), 'orders')).toEqual({ sent: 6, read: 6 });
   });
 
-  it('gives every topic three copies at the declared rate, and then a minimum of two', async () => {
+  it('gives every topic three replicas at the declared rate, and then a minimum of two', async () => {
     for (const { path } of DISKS) await must('mount', '-o', 'remount,size=96m', path);
     const rate = 'follower.replication.throttled.rate';
     const own = [

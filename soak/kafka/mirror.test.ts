@@ -76,7 +76,7 @@ describe('a mirror', () => {
   });
 
   it('copies records and offsets of a cluster with ZooKeeper, and writes nothing there', async () => {
-    await deployment.toldOf({ hasLogin: false });
+    await deployment.outputOf({ hasLogin: false });
     await expectOffsets((await logins()).new, 6, 6);
     expect(await tool(WITHOUT_LOGIN, 'TopicCommand', '--list --exclude-internal')).toBe('orders');
     expect((await deployment.command('status')).code).toBe(0);
@@ -90,7 +90,7 @@ describe('a mirror', () => {
   });
 
   it('leaves with its user, and another one fills a second cluster of the stack', async () => {
-    await deployment.toldOf({ old: undefined, hasSecond: true });
+    await deployment.outputOf({ old: undefined, hasSecond: true });
     const { new: near, far } = await logins();
     await expectOffsets(far, 12, 12);
     expect(await tool(near, 'AclCommand', '--list')).not.toContain('mirror-old');

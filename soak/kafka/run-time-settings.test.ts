@@ -28,7 +28,7 @@ afterAll(() => cluster.remove());
 
 it('takes run-time settings, and takes them back, without a restart', async () => {
   const before = await cluster.startsOf(...SERVERS);
-  await cluster.toldOf({ settings: { 'num.io.threads': 12, 'log.retention.ms': 2_000_000_000 } });
+  await cluster.outputOf({ settings: { 'num.io.threads': 12, 'log.retention.ms': 2_000_000_000 } });
   expect(await configs('--all')).toMatchObject({
     'num.io.threads': '12',
     'log.retention.ms': '2000000000',
@@ -38,7 +38,7 @@ it('takes run-time settings, and takes them back, without a restart', async () =
   expect(await cluster.errorOf({ settings: {} })).toContain(
     'removing log.retention.ms=2000000000 would delete data',
   );
-  await cluster.toldOf({ settings: { ...STARTED_WITH, 'log.retention.ms': 600_000_000 } });
+  await cluster.outputOf({ settings: { ...STARTED_WITH, 'log.retention.ms': 600_000_000 } });
   expect(await configs()).toEqual({ 'log.retention.ms': '600000000' });
   expect(await cluster.startsOf(...SERVERS)).toEqual(before);
 });
@@ -60,7 +60,7 @@ it('shows a config that was changed by hand, and sets it back to the declared va
 });
 
 it('restarts for a value that a running broker rejects, and then uses only the file', async () => {
-  const told = await cluster.toldOf({ settings: { 'num.io.threads': 1 } });
+  const told = await cluster.outputOf({ settings: { 'num.io.threads': 1 } });
   expect(told).toMatch(/broker: restarting \(.*num\.io\.threads/);
   await eventually('no config beats the file', 60, async () => Object.keys(await configs()).length === 0);
   expect(await tool('AclCommand', '--list')).not.toContain('Settings:');
@@ -68,14 +68,14 @@ it('restarts for a value that a running broker rejects, and then uses only the f
 
 it('keeps a topic that was removed from the code, unless its last deploy said delete', async () => {
   await tool('TopicCommand', '--create', '--topic=own');
-  const told = await cluster.toldOf({ whole: false });
+  const told = await cluster.outputOf({ whole: false });
   for (const line of ['removed user leaver', 'deleted topic doomed', `topic kept ${STAYS}`])
     expect(told).toContain(line);
   expect((await tool('TopicCommand', '--list')).split('\n').sort()).toEqual(['kept', 'orders', 'own']);
 
-  await cluster.toldOf({ whole: true });
-  await cluster.toldOf({ doomed: 'retain' });
-  expect(await cluster.toldOf({ whole: false })).toContain(`topic doomed ${STAYS}`);
+  await cluster.outputOf({ whole: true });
+  await cluster.outputOf({ doomed: 'retain' });
+  expect(await cluster.outputOf({ whole: false })).toContain(`topic doomed ${STAYS}`);
   expect(await cluster.command('status')).toMatchObject({ code: 0 });
 });
 
@@ -84,6 +84,6 @@ it('has removed its default quota, and leaves one that was set by hand', async (
     tool('ConfigCommand', '--entity-type=users', '--entity-default', ...words);
   expect(await quota('--describe')).not.toContain('request_percentage');
   await quota('--alter', '--add-config=request_percentage=300');
-  await cluster.toldOf({ settings: { 'num.io.threads': 2 } });
+  await cluster.outputOf({ settings: { 'num.io.threads': 2 } });
   expect(await quota('--describe')).toContain('request_percentage=300');
 });

@@ -45,7 +45,7 @@ it('takes new receivers and a new key without a restart', async () => {
   robots = await Robots.listen(await must('docker', 'network', 'inspect', format, `${PREFIX}-network`));
   const urls = { TF_VAR_dingTalk: robots.url('dingtalk'), TF_VAR_feishu: robots.url('feishu') };
   stack.environment = { ...urls, TF_VAR_key: 'SECanother' };
-  await stack.toldOf({ robots: ['dingTalk', 'feishu'] });
+  await stack.outputOf({ robots: ['dingTalk', 'feishu'] });
   const refused = await alerts('local', '--test', '--json');
   expect(JSON.parse(refused.stdout)).toMatchObject({
     receivers: [

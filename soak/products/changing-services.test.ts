@@ -71,11 +71,11 @@ describe.each([
   });
 
   it('gains and loses a service, and keeps its data', async () => {
-    await deployment.toldOf({ store: both });
+    await deployment.outputOf({ store: both });
     await expectState(/^hello /);
-    await deployment.toldOf({ store: isMain ? ALONE : { ...ALONE, isMain } });
+    await deployment.outputOf({ store: isMain ? ALONE : { ...ALONE, isMain } });
     await expectState(/ECONNREFUSED/);
-    await deployment.toldOf({ store: both });
+    await deployment.outputOf({ store: both });
     await expectState(/^hello /);
   });
 });

@@ -20,7 +20,7 @@ afterAll(async () => {
 });
 
 describe('the stack shop', () => {
-  it('serves after one deploy, and has an empty second plan', async () => {
+  it('is healthy after one deploy, and has an empty second plan', async () => {
     project.use(join(ROOT, 'dist/test/e2e/shop-app.js'));
     await succeeding(project.deploy(STACK));
     expect((await succeeding(project.status(STACK))).match(/(\d) of \1 healthy/g)).toHaveLength(4);

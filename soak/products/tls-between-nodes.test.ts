@@ -38,7 +38,7 @@ describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
     it('answers only clients with TLS by tls.plain false', async () => {
       const login = await deployment.loginOf('app');
       expect(await plainAnswer(login.endpoint)).not.toBe('');
-      await deployment.toldOf({ tls: { ...deployment.tls, plain: false } });
+      await deployment.outputOf({ tls: { ...deployment.tls, plain: false } });
       expect(await plainAnswer(login.endpoint)).toBe('');
       expect(await deployment.shown()).toEqual(['first']);
       expect(await deployment.command('status')).toMatchObject({ code: 0 });
@@ -53,14 +53,14 @@ describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
     const tls = { ...deployment.tls, shown: pairs.issue('renewed') };
     const traffic = await Traffic.start(row.client(await deployment.loginOf('app')));
     await traffic.goesOn();
-    const told = await deployment.toldOf({ tls: { ...tls, betweenNodes: pairs.issue('former') } });
+    const told = await deployment.outputOf({ tls: { ...tls, betweenNodes: pairs.issue('former') } });
     expect(told).toContain('stop now, all at the same time');
     await traffic.goesOn();
-    const renewal = await deployment.toldOf({ tls: { ...tls, betweenNodes: pairs.issue('nodes') } });
+    const renewal = await deployment.outputOf({ tls: { ...tls, betweenNodes: pairs.issue('nodes') } });
     expect(renewal).not.toContain('stop now');
     expect(await deployment.shown([port])).toEqual([name]);
     await traffic.goesOn();
-    expect(await deployment.toldOf({ tls })).toContain('stop now, all at the same time');
+    expect(await deployment.outputOf({ tls })).toContain('stop now, all at the same time');
     await traffic.goesOn();
     expect(await traffic.stop()).toMatchObject({ lost: [] });
   });

@@ -55,7 +55,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
         return seen;
       }),
     );
-    const told = await broker.toldOf({ whole: false, maxLength: 5 });
+    const told = await broker.outputOf({ whole: false, maxLength: 5 });
     for (const { connection } of connections) connection.unsafeDestroy();
 
     expect(connections.filter(({ closed }) => closed).map(({ user }) => user)).toEqual(['leaver', 'app']);
@@ -74,7 +74,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
   });
 
   it('revokes a manually granted permission in a repair, and reports what it cannot fix', async () => {
-    await broker.toldOf({ whole: true });
+    await broker.outputOf({ whole: true });
     await evaluate(
       host,
       `rabbit_auth_backend_internal:set_permissions(<<"app">>, <<"doomed">>, <<>>, <<>>, <<".*">>, <<"night">>),
@@ -112,7 +112,7 @@ describe('three brokers', () => {
     );
     expect(await exported(first, 'users')).not.toContain('leaver');
 
-    expect(await cluster.toldOf({})).toContain('removed user leaver');
+    expect(await cluster.outputOf({})).toContain('removed user leaver');
     expect(await exported(third, 'queues')).toEqual(['kept', 'log', 'orders']);
   });
 });

@@ -63,7 +63,7 @@ it('accepts a new client CA immediately, while a client is connected', async () 
   const cuts: unknown[] = [];
   open.on('error', (error) => cuts.push(error));
   expect(await reasonOf(logIn(next))).toMatch(/unknown ca|ECONNRESET/i);
-  await deployment.toldOf({ clientAuthority: next.authority });
+  await deployment.outputOf({ clientAuthority: next.authority });
   expect(await reasonOf(logIn(next))).toBeUndefined();
   expect(await reasonOf(logIn(former))).toMatch(/unknown ca|ECONNRESET/i);
   expect([cuts, open.ready, await containers([FAR])]).toEqual([[], true, before]);
@@ -72,5 +72,5 @@ it('accepts a new client CA immediately, while a client is connected', async () 
 it('proves a pair also on a port that wants the PROXY protocol', async () => {
   const rejection = await deployment.errorOf({ shown: servers.issue('odd', ODD_CURVE) });
   expect(rejection).toMatch(new RegExp(`${NEAR}: tls is rejected: port 5671 fails the TLS handshake`));
-  expect(await deployment.toldOf({ shown: servers.issue('renewed') })).toContain(`${NEAR}: changed`);
+  expect(await deployment.outputOf({ shown: servers.issue('renewed') })).toContain(`${NEAR}: changed`);
 });

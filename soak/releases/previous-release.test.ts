@@ -69,7 +69,7 @@ describe(`the first deploy over one of commit ${COMMIT}`, () => {
     for (const kind of ['dingtalk', 'wecom', 'heartbeat'] as const)
       stack.environment[`TF_VAR_${kind}_url`] = robots.url(kind);
     stack.environment['TF_VAR_dingtalk_secret'] = robots.secret;
-    await stack.toldOf({ isWatched: true });
+    await stack.outputOf({ isWatched: true });
     const monitoring = new MonitoringHost(stack);
     await monitoring.calm();
     const oldest = (): Promise<unknown> => monitoring.query('min(tfirst_over_time(up[1h]))');

@@ -170,7 +170,7 @@ it('brings pruned images back, upgrades a unit without a restart, and leaves no 
   const serves = () => eventually('all serve', 120, () => deployment.succeeds('status'));
   const rollOut = () => deployment.renew('cache_roll-out').then(() => deployment.mustApply());
   deployment.place({ removalPolicy: 'delete' });
-  await deployment.toldOf({ pair: undefined });
+  await deployment.outputOf({ pair: undefined });
   await prune();
   await serves();
   expect((await deployment.plan()).output).toContain('No changes.');

@@ -87,7 +87,7 @@ it('fills the new disk of one server from the others', async () => {
     );
     return true;
   });
-  expect(await deployment.toldOf({})).toContain('cache-3, server: its data folder was missing');
+  expect(await deployment.outputOf({})).toContain('cache-3, server: its data folder was missing');
   await expectData();
   expect(await machine.must(`stat -c %a ${FOLDER}`)).toMatch(/^700/);
   expect((await deployment.plan()).output).toContain('No changes.');

@@ -57,11 +57,11 @@ it('rejects whatever would start a host without its data', async () => {
 it('grows to five machines and shrinks to three, and loses nothing', () =>
   underTraffic(deployment, 'growing and shrinking', async () => {
     use(1, 2, 3, 4, 5);
-    const grown = await deployment.toldOf({ brokers: 5, caches: 5 });
+    const grown = await deployment.outputOf({ brokers: 5, caches: 5 });
     expect(grown.match(/^\S+(?=: gets )/gm)?.sort()).toEqual(servers.logins.slice(3));
     expect(grown).toContain('orders-5: healthy');
     use(1, 2, 3);
-    expect(await deployment.toldOf({ brokers: 3, caches: 3 })).toContain('orders: orders-5 leaves');
+    expect(await deployment.outputOf({ brokers: 3, caches: 3 })).toContain('orders: orders-5 leaves');
     expect(await deployment.machine(5).must(`${CONTAINERS}; docker images --quiet; ls /opt`)).toBe('');
     expect(await deployment.machine(5).must('ls /var/lib/brokers/data/local')).toMatch(
       /^orders-5\.rabbitmq\.left-/m,
@@ -76,7 +76,7 @@ it('replaces a dead machine by a new address, and loses nothing', () =>
       'Machines cannot be rebooted while one of them is unreachable',
     );
     use(4, 2, 3);
-    expect(await deployment.toldOf({})).toContain('ops@172.25.2.11: unreachable, and no longer managed');
+    expect(await deployment.outputOf({})).toContain('ops@172.25.2.11: unreachable, and no longer managed');
     expect((await deployment.succeeds('status')).match(/^\w+: .*/gm)).toEqual([
       'cache: 3 of 3 healthy',
       'front: 2 of 2 healthy',

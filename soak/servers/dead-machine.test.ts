@@ -42,7 +42,7 @@ describe('a dead machine', () => {
       await traffic.goesOn();
       const { address } = await servers.add('old-docker');
       const machines = [...servers.logins.slice(3), ...servers.logins.slice(1, 3)];
-      console.log(await deployment.toldOf({ servers: { ...place.servers, machines } }));
+      console.log(await deployment.outputOf({ servers: { ...place.servers, machines } }));
       expect((await deployment.addresses())[0]).toBe(address);
       const status = await deployment.command('status');
       expect(status.code, status.output).toBe(0);

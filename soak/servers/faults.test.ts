@@ -27,7 +27,7 @@ it('ends a deploy whose connections are cut while images flow, and again while h
     await deployment.hangUp();
   };
   const cuts = cutAt('docker load').then(() => cutAt('docker exec local.orders-1'));
-  const [told] = await Promise.all([deployment.toldOf({}), cuts]);
+  const [told] = await Promise.all([deployment.outputOf({}), cuts]);
   expect(told.match(/\.11: the connection was lost; reconnecting/g)?.length).toBeGreaterThanOrEqual(2);
   expect((await deployment.plan()).output).toContain('No changes.');
 });

@@ -43,7 +43,7 @@ it('leaves the firewalls alone unless configured otherwise, and installs Docker 
   expect(await cache.errorOf({})).toContain('.13 FAILED cannot reach 6379, 26379 on 172.25.4.12');
   expect(await cache.onEach(`${RULES}; ${SETTINGS}`)).toEqual(before);
   cache.place({ openPorts: true });
-  expect(await cache.toldOf({})).toContain('ops@172.25.4.13: installing docker.io, docker-cli');
+  expect(await cache.outputOf({})).toContain('ops@172.25.4.13: installing docker.io, docker-cli');
 });
 
 it('recognises the services of another stack, also stopped ones', async () => {
@@ -58,14 +58,14 @@ it('resumes a killed deploy on a computer that has no marker file for it', async
   front.change({ caches: 0, clients: '10.9.0.0/16' });
   await front.deployUntil(/proxy: created/);
   rmSync(join(front.directory, '.cache'), { recursive: true });
-  expect(await front.toldOf({})).toContain('front-2: healthy');
+  expect(await front.outputOf({})).toContain('front-2: healthy');
   expect((await front.plan()).output).toContain('No changes.');
 });
 
 it('closes a port that was removed from the code', async () => {
   const isOpen = async () => (await front.onEach(RULES)).map((rules) => rules.includes('10.9.0.0/16'));
   expect(await isOpen()).toEqual([true, true, false]);
-  await front.toldOf({ clients: undefined });
+  await front.outputOf({ clients: undefined });
   expect(await isOpen()).toEqual([false, false, false]);
 });
 
@@ -77,7 +77,7 @@ it('makes a removed unit again once status has seen that, over one connection a 
   );
   await front.hangUp();
   const counted = await logins();
-  expect(await front.toldOf({})).toContain('front-2, proxy: created');
+  expect(await front.outputOf({})).toContain('front-2, proxy: created');
   expect(await logins()).toEqual(counted.map((count) => count + 1));
 });
 
@@ -85,7 +85,7 @@ it("updates and reboots a machine only when the other stack's group can do witho
   const boots = await front.onEach(BOOT);
   await front.machine(3).must('systemctl stop local.cache-3.server');
   front.place({ systemUpdates: '2026-12' });
-  const updated = front.toldOf({});
+  const updated = front.outputOf({});
   await eventually(
     'the gates are asked',
     240,

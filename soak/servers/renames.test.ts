@@ -89,9 +89,9 @@ it('prints the key while no host runs the service that has it', async () => {
 it('warns when the key of a renamed Backup does not open the target', async () => {
   expect(await deployment.brokers('backup', 'now')).toMatchObject({ code: 0 });
   setVariables(COPIED);
-  expect(await deployment.toldOf({ backup: 'copies' })).toContain('Warning: the key does not open');
+  expect(await deployment.outputOf({ backup: 'copies' })).toContain('Warning: the key does not open');
   setVariables({ BROKERS_KEY_COPIED: 'copies/key' });
-  await deployment.toldOf({ backup: undefined });
+  await deployment.outputOf({ backup: undefined });
   setVariables();
 });
 
@@ -122,6 +122,6 @@ it('says at the destroy and at the next deploy that the passwords change', async
     0,
     expect.stringContaining('the data of cache stays, but the generated passwords do not'),
   ]);
-  expect(await deployment.toldOf({})).toContain('cache starts on the data of an earlier deployment');
+  expect(await deployment.outputOf({})).toContain('cache starts on the data of an earlier deployment');
   expect(await tell('GET', 'kept')).toBe('yes');
 });

@@ -67,7 +67,7 @@ it('passes the check, which sends the images and warns of the second interface',
 });
 
 it('deploys a healthy broker and pair', async () => {
-  expect(await deployment.toldOf({})).not.toContain('start-up');
+  expect(await deployment.outputOf({})).not.toContain('start-up');
   await expectServing();
   const status = await deployment.succeeds('status', '--verbose');
   expect(status).toMatch(/front: 2 of 2 healthy[^]*orders: 1 of 1 healthy/);
@@ -147,7 +147,7 @@ it('sends a pruned image again when the server has lost its archive too', async 
   await server.must(`systemctl stop ${BROKER} && docker system prune --all --force
     rm -r /var/lib/brokers/images && systemctl start ${BROKER}`);
   expect((await deployment.brokers('status', '--verbose')).output).toContain('is missing on its machine');
-  expect(await deployment.toldOf({})).toMatch(/\.11: receiving /);
+  expect(await deployment.outputOf({})).toMatch(/\.11: receiving /);
   await expectServing();
 });
 

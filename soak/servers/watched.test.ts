@@ -86,7 +86,7 @@ describe('groups that share three servers', () => {
   });
 
   it('get monitoring and backups while they run, and each host reports for itself', async () => {
-    await watched.toldOf({ isWatched: true, target: '/var/backups/brokers' });
+    await watched.outputOf({ isWatched: true, target: '/var/backups/brokers' });
     await eventually('all node exporters', 120, async () => {
       expect(await hostsOf('up{service=""} == 1')).toEqual(HOSTS);
       expect(await hostsOf('brokers_service_running{service="backup"} == 1')).toEqual([
@@ -110,7 +110,7 @@ describe('groups that share three servers', () => {
   });
 
   it('save into a bucket, and restore from it', async () => {
-    await watched.toldOf({ target: s3.url });
+    await watched.outputOf({ target: s3.url });
     expect(await type('backup now')).not.toContain('WARNING');
     await tell('SET', 'later', 'yes');
     await type('restore cache --yes');
@@ -153,7 +153,7 @@ describe('groups that share three servers', () => {
 
   it('lose monitoring and backups again, and keep their data', async () => {
     watched.environment = { ...watched.environment, BROKERS_KEY_COPIED: 'backup/key' };
-    await watched.toldOf({ isWatched: false, target: undefined });
+    await watched.outputOf({ isWatched: false, target: undefined });
     expect(await installed()).toEqual(unwatched);
     expect(await tell('GET', 'kept')).toBe('yes');
     await type('status');

@@ -26,7 +26,7 @@ export class RemovalCase extends Deployment<RemovalSettings> {
   /** Deploys with all declarations. */
   public async begin(images?: RemovalSettings['images']): Promise<void> {
     if (this.first.product === 'kafka') await buildFrugalImage(this.image);
-    await this.toldOf({ images: { kafka: this.image, rabbitmq: frugalImages().rabbitmq, ...images } });
+    await this.outputOf({ images: { kafka: this.image, rabbitmq: frugalImages().rabbitmq, ...images } });
   }
 
   /** Returns the name of a container, e.g. for the suffix `1` or `1-broker`. */

@@ -64,7 +64,7 @@ describe('a Monitoring', () => {
     const servers = ['front-1', 'front-2', 'orders-1', 'orders-2', 'orders-3'].map(
       (host) => `${PREFIX}-${host}`,
     );
-    expect(await startsDuring(servers, () => stack.toldOf({ isWatched: true }))).toEqual(servers);
+    expect(await startsDuring(servers, () => stack.outputOf({ isWatched: true }))).toEqual(servers);
     await expectNoLoss('watch', traffic);
     expect((await stack.plan()).output).toContain('No changes');
   });
@@ -87,7 +87,7 @@ describe('a Monitoring', () => {
       for (const group of ['orders', 'front', 'monitoring'])
         await monitoring.expectDashboard(`${PREFIX}-${group}`);
       await monitoring.awake();
-      await stack.toldOf({ memoryMiB: 1100 });
+      await stack.outputOf({ memoryMiB: 1100 });
       expect(await brokers('restart', `${PREFIX}-front`)).toMatchObject({ code: 0 });
       await expectNoLoss('a rolled deploy', traffic);
       await monitoring.awake();
@@ -137,7 +137,7 @@ describe('a Monitoring', () => {
       hosts: ['front.test'],
       days: 10,
     });
-    await stack.toldOf({ pair: { certificate, key } });
+    await stack.outputOf({ pair: { certificate, key } });
     const count = told().length;
     robots.refusing.add('wecom');
     const fill = 'head -c 16300000 /dev/zero >/var/lib/monitoring/ballast';

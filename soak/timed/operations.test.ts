@@ -22,7 +22,7 @@ afterAll(async () => {
 
 // Empty nodes bootstrap a cluster only when all of them respond, because an unreachable one may have the
 // data.
-it('a first deploy fails for a machine that cannot be had, and the next one goes on', async () => {
+it('a first deploy fails for a machine that is out of stock, and the next one continues', async () => {
   const sold = await prod.environments.deploy('prod');
   expect(sold.code).not.toBe(0);
   expect(sold.output).toContain('OperationDenied.NoStock');

@@ -30,7 +30,7 @@ describe('traffic', () => {
     expect(report).toMatchObject({
       lost: [],
       retried: 2,
-      uncured: [expect.stringMatching(/\.0\.1: 3 tries/)],
+      unrecovered: [expect.stringMatching(/\.0\.1: 3 tries/)],
     });
     expect(report.longestWaitSeconds).toBeGreaterThan(0.09);
   });

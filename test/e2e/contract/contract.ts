@@ -125,7 +125,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const [shown, weak] = [await cluster.shown(), { ...tls, shown: pairs.issue('weak', RSA_1024) }];
     expect(await cluster.errorOf({ tls: weak })).toMatch(/tls is rejected: .*key too weak/);
     expect(await cluster.shown()).toEqual(shown);
-    await cluster.toldOf({ tls });
+    await cluster.outputOf({ tls });
   });
 
   soakStep('reverts a TLS certificate that makes no handshake, with nothing lost', async () => {
@@ -137,7 +137,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
       const rejection = await cluster.errorOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
       expect(rejection).toContain('the previous certificate was restored');
       expect(await seen()).toEqual(before);
-      await cluster.toldOf({ tls });
+      await cluster.outputOf({ tls });
     });
   });
 
@@ -145,7 +145,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     const { site, cluster } = life;
     const { pairs, tls, servers } = cluster;
     const [before, shown] = [await site.restartsOf(servers), pairs.joined(pairs.issue('renewed'))];
-    await cluster.underTraffic('a renewal', () => cluster.toldOf({ tls: { ...tls, shown } }));
+    await cluster.underTraffic('a renewal', () => cluster.outputOf({ tls: { ...tls, shown } }));
     expect(await cluster.shown()).toEqual(['renewed']);
     expect(await site.restartsOf(servers)).toEqual(before);
   });
@@ -193,7 +193,7 @@ async function expectAsAnnounced(
   change: Partial<ContractSettings>,
 ): Promise<void> {
   const [began, before] = [Date.now(), await cluster.rollOuts()];
-  await commandLines.during(cluster.toldOf(change));
+  await commandLines.during(cluster.outputOf(change));
   const services = announced(before, await cluster.rollOuts());
   const names = containerNames(services);
   const restarts = await site.restartsOf(names);

@@ -40,7 +40,7 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
       (await backupsOf(cluster)).filter(({ reason }) => reason === wanted).at(-1)?.id ?? '';
     await product.fill();
     folder = await SmallFolder.create(cluster.group.replace('e2e-', 'e2e-backups-'));
-    await cluster.toldOf({ backupTo: folder.path });
+    await cluster.outputOf({ backupTo: folder.path });
     await cluster.succeeds('backup', 'now');
     // Select the backup by id, because the schedule also takes one at an unpredictable time.
     const words = ['restore', cluster.group, '--at', await last('command')];

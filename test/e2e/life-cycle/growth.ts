@@ -20,10 +20,10 @@ export function growthStep(life: LifeCycle, { props, added, whenGrown, whenShrun
       (await cluster.leftovers()).filter((name) => added.test(name));
     const before = await site.restartsOf(cluster.servers);
     await cluster.underTraffic('growing and shrinking', async (traffic) => {
-      await whenGrown(await cluster.toldOf({ props }));
+      await whenGrown(await cluster.outputOf({ props }));
       expect(await more()).not.toEqual([]);
       await traffic.goesOn();
-      const told = await cluster.toldOf({ props: {} });
+      const told = await cluster.outputOf({ props: {} });
       await whenShrunk?.(told);
     });
     expect(await more()).toEqual([]);

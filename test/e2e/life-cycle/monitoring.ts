@@ -49,7 +49,7 @@ export function monitoringSteps(
     robots ??= await Robots.listen(site.place.subnet.replace(/0\/24$/, '1'));
     cluster.environment['TF_VAR_webhook_url'] = robots.url('webhook');
     if (deployed !== hasRealDurations)
-      await cluster.toldOf({ isWatched: true, notifies: true, hasRealDurations });
+      await cluster.outputOf({ isWatched: true, notifies: true, hasRealDurations });
     deployed = hasRealDurations;
     return new MonitoringHost(cluster);
   };

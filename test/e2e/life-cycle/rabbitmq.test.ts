@@ -61,7 +61,7 @@ describeLifeCycle(
         expect(membersOf(await queue('orders'))).toEqual(nodes);
         // The nodes remember the cluster size at which they booted, so check that a new queue gets the right
         // members.
-        await life.cluster.toldOf({ hasExtras: true });
+        await life.cluster.outputOf({ hasExtras: true });
         expect(membersOf(await queue('doomed'))).toEqual(nodes);
       },
     });
@@ -124,7 +124,7 @@ async function expectDefinitions(): Promise<void> {
 function definitionsBackupSteps(): void {
   const backedUp = backupSteps(life, {
     fill: async () => {
-      await life.cluster.toldOf({ props: { plugins: ['rabbitmq_shovel'] } });
+      await life.cluster.outputOf({ props: { plugins: ['rabbitmq_shovel'] } });
       await change('PUT', 'vhosts/shop');
       await change('PUT', 'users/night', { password: HAND_MADE, tags: 'management' });
       await change('PUT', 'permissions/shop/night', { configure: '.*', write: '.*', read: '.*' });

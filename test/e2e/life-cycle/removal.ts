@@ -14,7 +14,7 @@ export function removalStep(life: LifeCycle, kinds: readonly string[], list: () 
   step('deletes what is removed from the code only if its removalPolicy says so', async () => {
     const { cluster } = life;
     expect(await list()).toContain('doomed');
-    const told = await cluster.toldOf({ hasExtras: false });
+    const told = await cluster.outputOf({ hasExtras: false });
     for (const kind of kinds) {
       expect(told).toContain(`deleted ${kind} doomed`);
       expect(told).toMatch(new RegExp(`${kind} kept .*${STAYS}`));

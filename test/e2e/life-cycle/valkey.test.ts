@@ -160,11 +160,11 @@ function settingsStep(): void {
       "rejects 'maxclient 5' Bad",
     );
     const settings = { maxclients: '400', save: '900 1', 'maxmemory-policy': 'allkeys-lru' };
-    await cluster.toldOf({ props: { ...propsWith(settings), downAfterMilliseconds: 6000 } });
+    await cluster.outputOf({ props: { ...propsWith(settings), downAfterMilliseconds: 6000 } });
     for (const entry of Object.entries(settings))
       expect(await tell(2, `CONFIG GET ${entry[0]}`)).toEqual(entry);
     expect(await sentinelsTell('down-after-milliseconds')).toEqual(['6000', '6000', '6000']);
-    await cluster.toldOf({ props: {} });
+    await cluster.outputOf({ props: {} });
     expect(await tell(2, 'CONFIG GET maxclients')).toEqual(['maxclients', '10000']);
     expect(await site.restartsOf(services)).toEqual(before);
   });
@@ -236,7 +236,7 @@ function alertSteps(): void {
   soakStep('loses its monitoring, the sidecars and their user, with nothing lost', async () => {
     const { cluster } = life;
     await watched();
-    await cluster.underTraffic('no watch', () => cluster.toldOf({ isWatched: false }));
+    await cluster.underTraffic('no watch', () => cluster.outputOf({ isWatched: false }));
     expect(await exporterUsers()).toEqual([]);
     expect((await cluster.leftovers()).filter((name) => /exporter|guard|monitoring/.test(name))).toEqual([]);
   });

@@ -79,7 +79,7 @@ export async function expectStartOnlyWhenTold(cluster: DeployedRow): Promise<voi
   expect(await cluster.errorOf({})).toMatch(new RegExp(`all data of this cluster is gone.*${command}`));
 
   cluster.environment['BROKERS_START_EMPTY'] = cluster.group;
-  expect(await cluster.toldOf({})).toContain('starts empty, with a new id');
+  expect(await cluster.outputOf({})).toContain('starts empty, with a new id');
   cluster.environment['BROKERS_START_EMPTY'] = undefined;
   await cluster.succeeds('status');
   expect((await cluster.plan()).output).toContain('No changes.');

@@ -188,7 +188,7 @@ export class Deployment<S extends CommonSettings = Settings> {
    * Deploys with `settings` changed. Resolves to the lines that the agents printed.
    * @throws Error if the deploy fails
    */
-  public async toldOf(settings: Partial<S>): Promise<string> {
+  public async outputOf(settings: Partial<S>): Promise<string> {
     const before = this.transcript.length;
     this.change(settings);
     await this.mustApply();

@@ -56,6 +56,6 @@ export async function expectServed(
   mostSeconds = Infinity,
 ): Promise<TrafficReport> {
   const report = await expectNoLoss(change, traffic, mostSeconds);
-  expect(report.uncured, traffic.log).toEqual([]);
+  expect(report.unrecovered, traffic.log).toEqual([]);
   return report;
 }

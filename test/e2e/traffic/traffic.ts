@@ -40,7 +40,7 @@ export interface TrafficReport {
   /** Messages that needed more than one try. */
   readonly retried: number;
   /** Messages that did not succeed with a single retry within 5 s. */
-  readonly uncured: readonly string[];
+  readonly unrecovered: readonly string[];
   /** Longest time from the first attempt to send a message to its acknowledgement. */
   readonly longestWaitSeconds: number;
 }
@@ -165,7 +165,7 @@ function reportOf(acknowledged: readonly Entry[]): TrafficReport {
     lost: all.filter(({ deliveries }) => deliveries === 0).map(({ key }) => key),
     duplicates: all.reduce((sum, { deliveries }) => sum + Math.max(deliveries - 1, 0), 0),
     retried: all.filter(({ waits }) => waits.length > 1).length,
-    uncured: all
+    unrecovered: all
       .filter(({ waits: [, retry = 0, ...more] }) => more.length > 0 || retry > CURE_MILLISECONDS)
       .map(({ key, waits }) => `${key}: ${waits.length} tries in ${waits[0]} ms`),
     longestWaitSeconds: all.reduce((most, { waits: [first = 0] }) => Math.max(most, first), 0) / 1000,
