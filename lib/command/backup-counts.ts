@@ -7,6 +7,16 @@ const BUSY_SHARE = 0.1;
 const BUSY_SLACK = 10;
 /** Kafka knows a group only by its offsets. */
 const OF_OFFSETS = 'consumer groups';
+/** Backups store their counts under these names, so the names cannot change. Users see the usual terms. */
+const LABELS: Readonly<Record<string, string>> = {
+  'lasting keys': 'keys without an expiry',
+  'lasting znodes': 'persistent znodes',
+};
+
+/** Returns the name under which a count is printed. */
+export function labelOf(what: string): string {
+  return LABELS[what] ?? what;
+}
 
 /** The counts around one restore. */
 export interface Comparison extends Pick<BackupRecord, 'counts' | 'wasBusy'> {
@@ -24,7 +34,7 @@ export function comparisonLines({ counts, before, after }: Comparison): readonly
       [counts?.[what], 'recorded'],
       [before?.[what], 'before'],
     ].filter(([count]) => count !== undefined);
-    return `  ${what}: ${known.map((pair) => pair.join(' ')).join(', ')}`;
+    return `  ${labelOf(what)}: ${known.map((pair) => pair.join(' ')).join(', ')}`;
   });
 }
 
@@ -34,7 +44,7 @@ export function shortfalls({ counts = {}, wasBusy, after, flags = [] }: Comparis
     if (what === OF_OFFSETS && flags.includes('no-offsets')) return [];
     const missing = count - (after[what] ?? 0);
     const allowed = wasBusy === true ? Math.min(count * BUSY_SHARE + BUSY_SLACK, count / 2) : 0;
-    return missing <= allowed ? [] : `${missing} of ${count} ${what} are missing`;
+    return missing <= allowed ? [] : `${missing} of ${count} ${labelOf(what)} are missing`;
   });
 }
 

@@ -7,7 +7,7 @@ import { BackupRecord, Counts, StoredBackup } from '../rollout/operator/backups'
 import { PreviewOperation } from '../rollout/operator/operation';
 import { Preview } from '../rollout/operator/restore';
 import { askAgent, GroupAgent, runAgent } from '../rollout/status/stack-agents';
-import { Comparison, comparisonLines, shortfalls } from './backup-counts';
+import { Comparison, comparisonLines, labelOf, shortfalls } from './backup-counts';
 import { At } from './backup-time';
 import { atOption, chosenBackup } from './chosen-backup';
 import { confirm } from './confirm';
@@ -137,7 +137,8 @@ function flagsOf({ savedOffsets, offsets, withoutLogs }: Options, isUndo: boolea
 
 function currentLines(present: Counts = {}, recorded: Counts = {}): readonly string[] {
   return Object.entries(present).map(
-    ([what, count]) => `${what}: ${count} now${what in recorded ? `, ${recorded[what]} in the backup` : ''}`,
+    ([what, count]) =>
+      `${labelOf(what)}: ${count} now${what in recorded ? `, ${recorded[what]} in the backup` : ''}`,
   );
 }
 

@@ -2,6 +2,7 @@
 import { isFuture } from '../rollout/operator/backup-status';
 import { Counts, StoredBackup } from '../rollout/operator/backups';
 import { askAgent, GroupAgent } from '../rollout/status/stack-agents';
+import { labelOf } from './backup-counts';
 
 const REASONS: Readonly<Record<string, string>> = {
   schedule: 'by schedule',
@@ -44,7 +45,7 @@ export function backupLines(backups: readonly StoredBackup[], now: number): read
 
 function countsText(counts: Counts): string {
   return Object.entries(counts)
-    .map(([what, count]) => `${count} ${what}`)
+    .map(([what, count]) => `${count} ${labelOf(what)}`)
     .join(', ');
 }
 

@@ -107,10 +107,11 @@ describe('the page of the bad day', () => {
   it('prints the key, and takes a backup that restores', async () => {
     project.environment = { TF_VAR_key: (await type('Backup and restore')).trim() };
     const told = await type('Take and verify backups');
-    expect(told).toContain('lasting keys: 1 restored, 1 recorded');
+    expect(told).toContain('keys without an expiry: 1 restored, 1 recorded');
     const [, time = '', id = ''] =
-      /(\S+Z) +(\w+) .* by command, of this cluster \w{8} in stack e2e-page-stack +1 lasting/.exec(told) ??
-      [];
+      /(\S+Z) +(\w+) .* by command, of this cluster \w{8} in stack e2e-page-stack +1 keys without/.exec(
+        told,
+      ) ?? [];
     Object.assign(own, { '2026-12-24T18:00:00Z': time, '469d3aa9': id });
   });
 
@@ -129,7 +130,7 @@ describe('the page of the bad day', () => {
     await must('docker', 'cp', `${server}:/var/tmp/dump.rdb`, project.directory);
     await valkey('set', 'greeting', 'later');
     await type('Restoring', async (output) => {
-      expect(output).toMatch(/undo the restore: .* --at \w{8}\n[^]*lasting keys: 1 restored/);
+      expect(output).toMatch(/undo the restore: .* --at \w{8}\n[^]*keys without an expiry: 1 restored/);
       expect(output).not.toMatch(/disk was empty|s_down/);
       expect(await valkey('getset', 'greeting', 'later')).toBe('saved');
     });
@@ -142,7 +143,7 @@ describe('the page of the bad day', () => {
       ['restore', FIRST, '--yes'],
       ['backup', 'verify'],
     ])
-      expect(await failing(2, ...words)).toMatch(/less than half.*\n.* 1 lasting keys.*\n.* 0 lasting keys/);
+      expect(await failing(2, ...words)).toMatch(/less than half.*\n.* 1 keys without.*\n.* 0 keys without/);
     const told = await type('Data deleted by mistake');
     expect(told).toMatch(
       /before a collapse[^]*keys: 0 now, 1 in the backup[^]*1 restored, 1 recorded, 0 before/,

@@ -110,7 +110,7 @@ describe('machines with backups', () => {
   });
 
   it('are verified on the engine of this machine', async () => {
-    expect((await type('backup verify')).output).toContain('lasting keys: 2 restored, 2 recorded');
+    expect((await type('backup verify')).output).toContain('keys without an expiry: 2 restored, 2 recorded');
   });
 
   it('are taken into a new state by import blocks, without a restart', async () => {

@@ -69,7 +69,7 @@ describe('a backup of the previous release', () => {
     expect(new Set((await saved.backups()).map(({ cluster, isOwn }) => `${cluster} ${isOwn}`))).toEqual(
       new Set([`${id} true`]),
     );
-    expect(await saved.type('backup verify')).toContain('lasting keys: 1 restored, 1 recorded');
+    expect(await saved.type('backup verify')).toContain('keys without an expiry: 1 restored, 1 recorded');
   });
 
   it('outlives the repair of a later backup', async () => {

@@ -119,7 +119,9 @@ describe('groups that share three servers', () => {
 
   it("are verified on the deployer's engine", async () => {
     // The newest backup has the data from before the restore.
-    expect(await type('backup verify --only=cache')).toContain('lasting keys: 3 restored, 3 recorded');
+    expect(await type('backup verify --only=cache')).toContain(
+      'keys without an expiry: 3 restored, 3 recorded',
+    );
   });
 
   it('restore a file of several MB', async () => {

@@ -16,6 +16,7 @@ describe('the counts after a restore', () => {
     [{ counts: { 'consumer groups': 2 }, after: {} }, ['2 of 2 consumer groups are missing']],
     [{ counts: { 'consumer groups': 2 }, after: {}, flags: ['no-offsets'] }, []],
     [{ after: { keys: 0 } }, []],
+    [{ counts: { 'lasting znodes': 2 }, after: {} }, ['2 of 2 persistent znodes are missing']],
   ])('%j miss %j', (comparison, missing) => {
     expect(shortfalls(comparison)).toEqual(missing);
   });

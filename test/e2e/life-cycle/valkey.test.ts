@@ -80,7 +80,7 @@ describeLifeCycle(
     };
     backupSteps(life, {
       fill: () => tellPrimary('SET', 'saved', 'yes'),
-      verified: /lasting keys: ([1-9]\d*) restored, \1 recorded/,
+      verified: /keys without an expiry: ([1-9]\d*) restored, \1 recorded/,
       isCheap: true,
       restoreAfterMistake: async (restore) => {
         await tellPrimary('RENAME', 'saved', 'later');

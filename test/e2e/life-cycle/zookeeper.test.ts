@@ -86,7 +86,7 @@ function znodeBackupSteps(): void {
       expect(await kazoo([1], 'rewrite', 50, 1000)).toBe('50');
       await must('docker', 'cp', `${member(1)}:/var/lib/zookeeper/data`, inFolder('data'));
     },
-    verified: /lasting znodes: ([1-9]\d*) restored, \1 recorded/,
+    verified: /persistent znodes: ([1-9]\d*) restored, \1 recorded/,
     restoreAfterMistake: async (restore) => {
       expect(await kazoo([2], 'rewrite', 10, 10)).toBe('60');
       await restore.run();
