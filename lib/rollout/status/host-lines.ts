@@ -5,7 +5,7 @@ import { share, table } from './service-lines';
 export const COLUMNS = 100;
 /** Matches a command at the end of a sentence. It stays on one line, so that people can copy it. */
 const COMMAND = /(?:\b[A-Z_]+=\S+ )?(?:npx |\/opt\/brokers\/bin\/)(?!.*(?:npx |[.,] )).*$/;
-const CONTAINER_STATE = /^container \S+ is (.*)/;
+const CONTAINER_STATE = /^container \S+ (?:is|has) (.*)/;
 
 /** Formats one line for each host. Reasons that do not fit into it follow in full. */
 export function hostLines(statuses: readonly HostStatus[]): readonly string[] {

@@ -197,7 +197,7 @@ describe() {
   release=$(field "${brand}_version" "$info")
   if [[ $ROLE == sentinel ]]; then
     primary=$(view 127.0.0.1 master ip)
-    summary="sentinel, names $(name_of "$primary") as the primary"
+    summary="sentinel for $(name_of "$primary")"
   elif [[ $(field role "$info") == master ]]; then
     summary="primary of $(followers "$info" | wc -l) replicas, $(memory_use "$info")"
   else

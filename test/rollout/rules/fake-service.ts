@@ -193,7 +193,7 @@ export class FakeService implements IServiceControl {
     return this.call('whyDown', () =>
       this.container?.running === true
         ? undefined
-        : `container ${this.host} is ${this.container ? 'exited' : 'gone'}`,
+        : `container ${this.host} ${this.container ? 'has exited' : 'is gone'}`,
     );
   }
 
