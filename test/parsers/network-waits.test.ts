@@ -18,7 +18,8 @@ beforeAll(async () => {
   await provideImages();
   const { rabbitmq } = engineImages();
   const options = ['--detach', '--init', '--name', NAME, '--hostname', 'n-1', '--add-host', `n-2:${GONE}`];
-  await must('docker', 'run', ...options, '--entrypoint', 'sleep', rabbitmq, '600');
+  const variables = ['--env', 'RABBITMQ_NODENAME=rabbit@n-1'];
+  await must('docker', 'run', ...options, ...variables, '--entrypoint', 'sleep', rabbitmq, '600');
   const own = ['--rm', '--network', `container:${NAME}`, '--cap-add', 'NET_ADMIN'];
   await must('docker', 'run', ...own, TOOLS, 'iptables', '-w', '-A', 'OUTPUT', '-d', GONE, '-j', 'DROP');
   const root = mkdtempSync(join(tmpdir(), 'brokers-waits-'));

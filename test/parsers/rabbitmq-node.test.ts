@@ -100,7 +100,12 @@ describe('leave', () => {
       /^n-3 does not report the length of its classic queue q/,
     ],
     ['n-3', ['(list, []) -> error(timeout)'], 69, /^Error: timeout$/],
-    ['n-3', [offsets(5, 4, 5), ...WHOLE], 3, /^n-3 stays a member: stream q .* yet: incomplete$/],
+    [
+      'n-3',
+      [offsets(5, 4, 5), ...WHOLE],
+      3,
+      /^n-3 stays a member: stream q .* missing a replica: incomplete$/,
+    ],
   ])('of %s touches nothing at %j', async (hosts, answers, code, output) => {
     const told = await act(`leave ${hosts}`, answers);
     expect(told.output).toMatch(output);
