@@ -114,8 +114,8 @@ function part(small: readonly Cost[], large: readonly Cost[], restic: string): P
     title: 'Backup',
     method: [
       `Valkey on three hosts gets new random values of ${VALUE_BYTES} bytes before each backup, which goes into a folder.`,
-      'The time includes the pruning of the backup before. A writer meanwhile sets one key every 10 ms, and waits for one replica.',
-      'The memory is the most that restic or its script has had.',
+      'The time includes pruning the previous backup. A writer meanwhile sets one key every 10 ms, and waits for one replica.',
+      'The memory is the peak of restic or its script.',
     ],
     programs: ['Valkey 8.1', restic.split(' ').slice(0, 2).join(' ')],
     measurements: [

@@ -60,8 +60,8 @@ export async function measureBoot(say: (line: string) => void): Promise<Part> {
   return {
     title: 'Boot',
     method: [
-      'From the power-on of five machines at once, three brokers and two proxies with the user data that `prod` hands to its instances, Docker in their image and their data disks blank, until every node says that it serves; against the same machines with empty user data until cloud-init is through.',
-      'The machines are containers with systemd, cloud-init and a Docker engine of their own, as in `test/e2e/ecs/rabbitmq.test.ts`; they pull the images from a registry on their network. Stages are those of the machine that comes last, alternating.',
+      'Measures the time from powering on three brokers and two proxies at once until every node is healthy. The machines have the user data of `prod`, Docker preinstalled and blank data disks. The baseline is the same machines with empty user data, until cloud-init has finished.',
+      'The machines are containers with systemd, cloud-init and a Docker engine of their own, as in `test/e2e/ecs/rabbitmq.test.ts`; they pull the images from a registry on their network. The two variants alternate, and the stages are those of the slowest machine.',
     ],
     programs: await deployPrograms(),
     measurements: [
@@ -70,7 +70,7 @@ export async function measureBoot(say: (line: string) => void): Promise<Part> {
       { what: 'empty user data', unit: 's', values: empty },
     ],
     figures: [ratio('boot: to healthy / empty user data', healthy, empty)],
-    remarks: ['All five machines share the cores of one.'],
+    remarks: ['All five machines share the cores of one computer.'],
   };
 }
 

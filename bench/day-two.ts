@@ -73,8 +73,8 @@ export async function measureDayTwo(say: (line: string) => void): Promise<Part> 
   return {
     title: 'Day two',
     method: [
-      'Three brokers of `prod` behind a load balancer on machines of the simulator, whose images are at hand; one deploy after the other, while a client publishes to a quorum queue, one message after the other, and another one consumes.',
-      'A wait is the longest from a message to its confirmation, with all tries that it took.',
+      'Three brokers of `prod` run behind a load balancer on simulated machines, with their images already available. The deploys run in sequence, while one client publishes to a quorum queue, one message at a time, and another consumes.',
+      'The wait is the longest time from publishing a message to its confirmation, including retries.',
     ],
     programs: await deployPrograms(),
     measurements: [...measured].flatMap(([what, changes]): Measurement[] => [

@@ -56,7 +56,7 @@ export async function measureDeploy(say: (line: string) => void): Promise<Part> 
   return {
     title: 'Deploy',
     method: [
-      'From the start of `cdktf deploy local` (compilation of the project included, empty output folder, new state) to its end, which means that the cluster serves, against `bench/docker-run.sh`, which starts the same containers all at once with plain `docker run` and waits until the same scripts on the nodes say that they serve, alternating.',
+      'Measures `cdktf deploy local` until the cluster is healthy, including compilation, with an empty output folder and a new state. It alternates with `bench/docker-run.sh`, which starts the same containers at once with `docker run` and waits for the same health checks.',
       'Stages are counted from the start of the command.',
     ],
     programs: await deployPrograms(),

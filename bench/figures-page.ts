@@ -9,7 +9,7 @@ const FIGURES = join(ROOT, 'docs/figures.md');
 const INTRODUCTION = `# Measurements
 
 The details behind the [figures](../figures.md). Each section is written by its command with \`--write\`.
-Results from a busy machine say little, so each section gives the load before its run.
+Results from a busy machine are unreliable, so each section gives the load before its run.
 `;
 
 /** A row of the speed table: a user's question, and the measurement that answers it. */

@@ -55,7 +55,7 @@ async function part(plain: readonly Times[], watched: readonly Times[]): Promise
     method: [
       'Two clusters of three RabbitMQ hosts run side by side without clients. One has monitoring and a daily backup.',
       `Each round reads the CPU time of all their containers from the cgroups, ${ROUND_SECONDS} s apart. The values are milliseconds per second and host.`,
-      "Our probes are all but the broker's own process: health checks, reports, the node exporter and the backup's sidecar.",
+      'The probes are all processes except the broker: health checks, reports, the node exporter and the backup sidecar.',
     ],
     programs: await brokerPrograms(),
     measurements: Object.entries({

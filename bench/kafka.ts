@@ -37,11 +37,11 @@ export async function measureKafka(say: (line: string) => void): Promise<Part> {
       title: 'Kafka',
       method: [
         'The stack `kafka` has three brokers and three controllers.',
-        'Its deploy is timed from the start of `cdktf deploy` to its end, when all servers serve and the topic exists.',
-        'The cluster by hand runs beside it, with the same image, heaps, SCRAM login, authorizer and three replicas.',
-        `Kafka's \`ProducerPerformance\` sends ${MESSAGES.toLocaleString('en')} messages of ${MESSAGE_BYTES} bytes a run, with \`acks=all\`.`,
-        'Each round runs it against both clusters, the order alternating.',
-        `Rounds count for ${MEASURED_SECONDS} s, after ${WARM_UP_SECONDS} s to warm up.`,
+        'Its deploy is timed from the start of `cdktf deploy` to its end, when all servers are healthy and the topic exists.',
+        'A manually configured cluster runs beside it, with the same image, heaps, SCRAM authentication, authorizer and three replicas.',
+        `Kafka's \`ProducerPerformance\` sends ${MESSAGES.toLocaleString('en')} messages of ${MESSAGE_BYTES} bytes per run, with \`acks=all\`.`,
+        'Each round runs it against both clusters, in alternating order.',
+        `Rounds are measured for ${MEASURED_SECONDS} s, after a warm-up of ${WARM_UP_SECONDS} s.`,
       ],
       programs: ['Kafka 4.4.0'],
       measurements: [

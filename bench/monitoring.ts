@@ -65,8 +65,8 @@ async function part(
     title: 'Monitoring',
     method: [
       `RabbitMQ PerfTest through the proxies against a quorum queue on three brokers: ${LOAD}.`,
-      'Without monitoring, the monitoring host, the exporters and the reporters are frozen. The two take turns in coming first.',
-      `Then the cluster gets ${QUEUES} quorum queues, and VictoriaMetrics tells how much it reads from each broker's pages in one scrape, unpacked.`,
+      'Without monitoring, the monitoring host, the exporters and the reporters are paused. The order of the two variants alternates.',
+      `Then the cluster gets ${QUEUES} quorum queues, and VictoriaMetrics reports the uncompressed size of one scrape of each broker.`,
     ],
     programs: [...(await brokerPrograms()), `PerfTest ${PERF_TEST_VERSION}`],
     measurements: [

@@ -64,8 +64,8 @@ export async function measureNewcomer(say: (line: string) => void): Promise<Part
       title: 'Newcomer',
       method: [
         "Installs the package into empty folders, with npm's cache filled: from a git URL of the last commit, and from a tarball.",
-        'Runs `init` and `cdktf deploy` in the second, once. No registry answers, so the deploy makes Debian and builds the images of RabbitMQ and of the published port.',
-        'Grows that cluster to five hosts and runs `status`, without `npx`. The first one runs the program, and the others reuse its synth.',
+        'Runs `init` and `cdktf deploy` in the second, once. No registry answers, so the deploy builds a Debian base image and the images for RabbitMQ and the published port.',
+        'Grows that cluster to five hosts and runs `status`, without `npx`. The first call runs the program, and the others reuse its output.',
       ],
       programs: await deployPrograms(),
       measurements: [

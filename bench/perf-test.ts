@@ -14,8 +14,8 @@ const COPY_PLUGIN = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
 
 /** Describes PerfTest's workload for the report. */
 export const LOAD =
-  `${CONNECTIONS_A_SIDE} publishers and ${CONNECTIONS_A_SIDE} consumers, persistent messages of 1000 bytes, at most 200 unconfirmed a publisher, prefetch 500, ` +
-  `${MEASURED_SECONDS} s a run after ${WARM_UP_SECONDS} s to warm up`;
+  `${CONNECTIONS_A_SIDE} publishers and ${CONNECTIONS_A_SIDE} consumers, persistent messages of 1000 bytes, at most 200 unconfirmed per publisher, prefetch 500, ` +
+  `${MEASURED_SECONDS} s per run after a warm-up of ${WARM_UP_SECONDS} s`;
 
 /** Where and how PerfTest connects. */
 export interface Target {

@@ -38,7 +38,7 @@ export async function measurePlans(say: (line: string) => void): Promise<Part> {
   return {
     title: 'Plans',
     method: [
-      `\`terraform plan\` of the local stack with three brokers and ${number(FEWER)} or ${number(MORE)} queues, each with a binding, before anything is deployed; and of one queue more, for the files of the three brokers alone, which are all that changes then, in the state that an apply of them leaves.`,
+      `Measures the first \`terraform plan\` of the local stack with three brokers and ${number(FEWER)} or ${number(MORE)} queues, each with a binding. Then only the files of the brokers are applied, because nothing else changes with a queue, and their plan is measured with one more queue.`,
     ],
     programs: [...synthPrograms(), await terraformProgram()],
     measurements: [

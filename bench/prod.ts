@@ -32,9 +32,9 @@ export async function measureProd(): Promise<Part> {
     return {
       title: 'Prod',
       method: [
-        'Whole process of an app with the stack of `environments/prod.yaml` alone (`bench/prod-app.ts`).',
-        'Beside it `node dist/stacks/main.js`, which synthesises every stack whichever one is deployed, with that file and without.',
-        `User data as Terraform hands it to the provider, with a stand-in for the cloud; one value an instance; its bound is half of what an instance takes, ${MOST_BYTES} bytes.`,
+        'Measures the whole process of an app that has only the stack of `environments/prod.yaml` (`bench/prod-app.ts`).',
+        'For comparison, `node dist/stacks/main.js`, which always synthesises every stack, runs with and without that file.',
+        `The user data of each instance is measured as Terraform passes it to the provider, with a simulated cloud. Its target is half of the ECS limit, ${MOST_BYTES} bytes.`,
       ],
       programs: [...synthPrograms(), await terraformProgram()],
       measurements: [

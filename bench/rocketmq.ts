@@ -47,8 +47,8 @@ export async function measureRocketMq(say: (line: string) => void): Promise<Part
     return {
       title: 'RocketMQ',
       method: [
-        `The stack \`rocketmq\`, two groups of two brokers that confirm a message when both have it: one Java client of the remoting protocol with ${THREADS} threads, each sends 1000 bytes at a time, ${MEASURED_SECONDS} s a run after ${WARM_UP_SECONDS} s to warm up; both ways in each round, the order alternating.`,
-        'Deployed from the start of `cdktf deploy` to its end, which means that all copies are in sync and a message went through each group.',
+        `The stack \`rocketmq\` has two groups of two brokers, which confirm a message when both have it. One Java remoting client with ${THREADS} threads sends messages of 1000 bytes, ${MEASURED_SECONDS} s per run after a warm-up of ${WARM_UP_SECONDS} s. Each round measures both routes, in alternating order.`,
+        'The deploy is timed from the start of `cdktf deploy` to its end, when all replicas are in sync and each group has delivered a message.',
       ],
       programs: ['RocketMQ 5.5.0'],
       measurements: [
@@ -61,7 +61,7 @@ export async function measureRocketMq(say: (line: string) => void): Promise<Part
       ],
       figures: [ratio('RocketMQ: through the proxies / direct', through, direct)],
       remarks: [
-        'Client, proxies and brokers share the cores of one machine, and their Java machines still compile: each round is faster than the one before.',
+        'Client, proxies and brokers share the cores of one machine, and their JVMs are still warming up, so each round is faster than the one before.',
       ],
     };
   } finally {
@@ -78,6 +78,6 @@ async function load({ app_name, app_password }: Outputs, endpoints: string): Pro
   });
   const [, stored] = /^stored (\d+)$/m.exec(told) ?? [];
   if (stored === undefined)
-    throw new BenchError(`the client of RocketMQ says nothing of its messages: ${told}`);
+    throw new BenchError(`the RocketMQ client did not report a message count: ${told}`);
   return Number(stored) / MEASURED_SECONDS;
 }

@@ -36,15 +36,15 @@ export async function measureServers(say: (line: string) => void): Promise<Part>
   return {
     title: 'Servers',
     method: [
-      'From three simulated machines with Docker and no image to a RabbitMQ cluster that serves: `cdktf deploy` on `SshPlatform` against `bench/ssh-run.sh`, alternating, each on new machines.',
-      'The script saves the same image once, loads and runs it on all machines side by side with the same plugins, and waits until each node listens and sees the others.',
+      'Measures the time to a healthy RabbitMQ cluster on three simulated machines that have Docker but no image. `cdktf deploy` on `SshPlatform` alternates with `bench/ssh-run.sh`, each time on new machines.',
+      'The script saves the same image once, loads and runs it on all machines in parallel with the same plugins, and waits until each node listens and sees the others.',
       'It checks no machine, and installs no unit.',
       'Stages are counted from the start of the command.',
     ],
     programs: (await deployPrograms()).filter((program) => !program.startsWith('HAProxy')),
     measurements: [...measurements('cdktf deploy', ours), { what: 'script', unit: 's', values: byHand }],
     figures: [ratio('servers: cdktf deploy / script', ours.map(total), byHand, { atMost: 1.3 })],
-    remarks: ['The machines share the processors of the one that deploys, and keep their images in memory.'],
+    remarks: ['The machines share the CPUs of the computer that deploys, and keep their images in memory.'],
   };
 }
 

@@ -29,7 +29,7 @@ export async function measureSynth(): Promise<Part> {
     return {
       title: 'Synth',
       method: [
-        'Clusters of three nodes each, from the first construct to the end of `synth()` in a process of its own, the sizes alternating; its exponent is log(cost of 300 / cost of 30) / log(300 / 30), where cost is the median time less that of 0 nodes.',
+        'Measures the time from the first construct to the end of `synth()`, for clusters of three nodes each. Each run is a new process, and the sizes alternate. The exponent is log(cost of 300 / cost of 30) / log(300 / 30), where cost is the median time minus the time for 0 nodes.',
       ],
       programs: synthPrograms(),
       measurements: NODES.map((nodes, index) => ({

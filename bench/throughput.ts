@@ -77,9 +77,9 @@ async function part(
   return {
     title: 'Throughput',
     method: [
-      `RabbitMQ PerfTest against a quorum queue with a member on each of ${brokers} brokers, its leader on the first: ${LOAD}.`,
+      `RabbitMQ PerfTest uses a quorum queue with replicas on ${brokers} brokers and its leader on the first: ${LOAD}.`,
       'A message counts half when it is confirmed and half when it is received.',
-      'In each round every way is measured once, from another one on in each round, and the containers of the others are stopped; every run has a new queue.',
+      'Each round measures every route once, in rotating order, while the containers of the other routes are stopped. Every run uses a new queue.',
     ],
     programs: [...(await brokerPrograms()), `PerfTest ${PERF_TEST_VERSION}`, await javaVersion()],
     measurements: ways.map(({ name }, index) => ({
@@ -93,7 +93,7 @@ async function part(
       ratio('throughput: minimal HAProxy / direct', plain, direct),
     ],
     remarks: [
-      'Client, proxies and brokers share the cores of one machine, and all are saturated: what a proxy needs is taken from the brokers and the client.',
+      'Client, proxies and brokers share the cores of one machine, and all are saturated, so a proxy takes CPU time from the brokers and the client.',
       ...(moved === 0 ? [] : [`In ${moved} runs the leader of the queue moved to another broker.`]),
     ],
   };
