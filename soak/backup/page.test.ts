@@ -146,7 +146,7 @@ describe('the page of the bad day', () => {
       expect(await failing(2, ...words)).toMatch(/less than half.*\n.* 1 keys without.*\n.* 0 keys without/);
     const told = await type('Data deleted by mistake');
     expect(told).toMatch(
-      /before a collapse[^]*keys: 0 now, 1 in the backup[^]*1 restored, 1 recorded, 0 before/,
+      /before a collapse[^]*keys without an expiry: 0 now, 1 in the backup[^]*1 restored, 1 recorded, 0 before/,
     );
     expect(await valkey('get', 'greeting')).toBe('saved');
   });
