@@ -160,7 +160,7 @@ describe('data of an earlier series', () => {
   it('are left as they are where no upgrade leads from them', async () => {
     await start(
       'rabbitmq-entrypoint',
-      'declare the version that it had',
+      'declare its previous version first',
       of("[quorum_queue,'rabbitmq_4.0.0'].\n"),
     );
     await must('docker', 'wait', NAME);

@@ -2,12 +2,15 @@
 # Disables the import at boot: a host that was down would bring removed users back, and replace policies
 # unchecked.
 # Only a node that bootstraps a cluster imports at boot. The roll-out imports for all others.
+# Before 4.0, it also imports for a cluster with a shovel: a boot would start the shovel first, which would
+# create its queues without their arguments.
 set -euo pipefail
 
-override=/etc/rabbitmq/conf.d/zzz-boot-import.conf nothing=/etc/rabbitmq/no-definitions.json
-if [[ -e /var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME-feature_flags || -e /run/brokers/joins ]]; then
-  [[ -s $nothing ]] || echo '{}' >$nothing
-  [[ -s $override ]] || echo "definitions.local.path = $nothing" >$override
+conf=/etc/rabbitmq/conf.d/zzz-boot-import.conf empty=/etc/rabbitmq/empty.json
+if [[ -e /var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME-feature_flags || -e /run/brokers/joins ||
+  $DECLARED_VERSION == 3* && $(cat /etc/rabbitmq/definitions.json) == *shovel* ]]; then
+  [[ -s $empty ]] || echo '{}' >$empty
+  [[ -s $conf ]] || echo "definitions.local.path = $empty" >$conf
 else
-  rm -f $override
+  rm -f $conf
 fi

@@ -26,7 +26,7 @@ if [[ -e $flags && $(<"$flags") != *"${REQUIRED_FLAG:-}"* &&
   $(cat "$begun" 2>/dev/null) != "$DECLARED_VERSION" ]]; then
   echo "[ALERT] the data of this node is missing feature flag $REQUIRED_FLAG," \
     "without which RabbitMQ $DECLARED_VERSION would damage it:" \
-    'declare the version that it had and upgrade from there' >&2
+    'declare its previous version first' >&2
   exit 1
 fi
 # A power cut soon after a boot leaves this file empty, which would fail every later boot.
