@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, must } from '../../scripts/command';
-import { fetchArtifacts } from '../support/maven';
+import { fetchArtifacts } from '../../test/e2e/support/maven';
 
 const ARTIFACTS = ['org.apache.kafka:kafka_2.13:3.9.1', 'org.slf4j:slf4j-simple:1.7.36'];
 const STORAGE = 'kafka.tools.StorageTool';

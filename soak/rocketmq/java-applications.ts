@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { must } from '../../scripts/command';
 import { BRIEF_JAVA } from '../../test/e2e/support/java-process';
-import { fetchArtifacts } from '../support/maven';
+import { fetchArtifacts } from '../../test/e2e/support/maven';
 import type { GuardedCluster } from './guarded-cluster';
 
 const WORKS = 'works';

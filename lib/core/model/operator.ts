@@ -28,6 +28,19 @@ export interface ClientUser {
   readonly vhost?: string;
 }
 
+/** Finds the queues or topics that only one host has, for a warning in `status` and before a planned stop. */
+export interface SingleReplicas {
+  /**
+   * Prints JSON for the whole cluster, such as `{"HOST": {"count": 7, "names": ["a", "b"]}}`. The first five
+   * names of each host are enough. Prints `{}` for a cluster of one server, which cannot replicate anything.
+   */
+  readonly command: Command;
+  /** What it lists, in the plural, e.g. `classic queues`. */
+  readonly what: string;
+  /** A sentence that says how to replicate them. */
+  readonly advice: string;
+}
+
 /** A product's programs for operators. They run in the group's command service. */
 export interface ProductCommands {
   /** The product's own tools by name, already authenticated. The user's arguments are appended. */
@@ -51,6 +64,13 @@ export interface ProductCommands {
   readonly takesWrites?: Command;
   /** Exits 0 on a host that `switch-over` restarts. @default `ServiceOperations.leads` */
   readonly leads?: Command;
+  /** @default clients cannot create anything with fewer replicas than the code says */
+  readonly singleReplicas?: SingleReplicas;
+  /**
+   * Prints a line for each problem of this host that `status` shows without changing its verdict.
+   * @default there are none
+   */
+  readonly warnings?: Command;
 }
 
 /** What the `cdktf-brokers` commands need to know about a group, besides its hosts. */

@@ -33,6 +33,8 @@ export interface GroupStatus {
   readonly uncompared?: string;
   /** Advice about the missing data that services are waiting for. @default no data is missing */
   readonly missingData?: string;
+  /** Problems that change neither the state nor the exit code. @default none */
+  readonly warnings?: readonly string[];
   /** @default the group has no backups */
   readonly backup?: BackupStatus;
 }

@@ -4,6 +4,7 @@ import { IGroupControl, IHostControl } from '../rules/control';
 import { ASK_SECONDS, ContainerService, WORK_SECONDS } from './container-service';
 import { PlannedStops } from './planned-stops';
 import { DeclaredGroup } from './request';
+import { findSingleReplicas } from './single-replicas';
 
 /** A host and the containers of its services. */
 export interface ContainerHost extends IHostControl {
@@ -45,8 +46,19 @@ export function groupControlOf(
     );
     return [...new Set(output)].flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
   };
+  const unavailableWithout = async (host: string, stopped: readonly string[]): Promise<readonly string[]> => {
+    const singleReplicas = group.operator?.singleReplicas;
+    if (singleReplicas === undefined || !stopped.includes(group.commandService)) return [];
+    const own = hosts.find(({ name }) => name === host)?.services ?? [];
+    return findSingleReplicas(
+      singleReplicas,
+      own.filter((each) => coordinators.includes(each)),
+      [host],
+    );
+  };
   return {
     warnings,
+    unavailableWithout,
     plannedStops: new PlannedStops(hosts),
     commandService: group.commandService,
     check,

@@ -9,19 +9,27 @@ import { Backups } from './backups';
 import { outageOf, stateOf } from './cluster-state';
 import { ReachedGroup } from './reached-group';
 import { stopAnswerOf } from './stop-answer';
+import { collectWarnings } from './warnings';
 
 /** Collects everything that `status` reports about a group. */
 export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   const statuses = await group.statuses();
-  const [status, hosts, backup, outage] = await Promise.all([
+  const [status, hosts, backup, outage, warnings] = await Promise.all([
     groupStatus(group.declared, { reached: group.hosts.reached, statuses }),
     withStopAnswers(group, statuses),
     group.declared.backup && new Backups(group).status(),
     outageOf(group, statuses),
+    collectWarnings(group, statuses),
   ]);
   const isDown = statuses.some(({ problem }) => problem !== undefined);
   const missingData = isDown ? await missingDataOf(group) : undefined;
-  return { ...status, state: stateOf(hosts, outage), hosts, ...defined({ outage, backup, missingData }) };
+  return {
+    ...status,
+    state: stateOf(hosts, outage),
+    hosts,
+    ...defined({ outage, backup, missingData }),
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
 
 /** Says what to do about missing data, and puts the roll-out into the next plan. */

@@ -1,5 +1,5 @@
 import { Effect, PutChange } from './control';
-import { awaitSafetyChecks, handOver } from './safety-checks';
+import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { Found } from './missing-services';
 import { Run, Target, ask, isServer } from './targets';
 
@@ -47,6 +47,7 @@ export async function changeHost(
   const settings = targets.flatMap(({ state }) => state.settings);
   const along = beside.filter(({ state }) => state.settings.some((name) => settings.includes(name)));
   const others = all.filter((target) => target.host !== host && counted(target));
+  await warnOfUnavailable(run, host, [...targets, ...along].filter(counted));
   await awaitSafetyChecks(run, others, host, [...targets, ...along], counted);
   if (stops.length > 0) await run.group.plannedStops?.begin(host);
   for (const target of targets) await handOver(run, target, counted(target));

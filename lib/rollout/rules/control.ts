@@ -246,6 +246,9 @@ export interface IGroupControl {
   /** Throws when the group cannot accept its changes. Runs in `host`, and returns lines to print. */
   check?(host: string): Promise<string>;
 
+  /** Returns lines that name what is unavailable while `services` of `host` are stopped. Never throws. */
+  unavailableWithout?(host: string, services: readonly string[]): Promise<readonly string[]>;
+
   /** Notifies the group that all hosts are healthy. Returns a line for each resulting change. */
   joined?(): Promise<string>;
 

@@ -1,5 +1,5 @@
 import { IGroupControl, RollOutIo } from './control';
-import { awaitSafetyChecks, handOver } from './safety-checks';
+import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { brokenOf } from './order';
 import { awaitHealthy } from './readiness';
 import { settle } from './roll-out';
@@ -44,6 +44,7 @@ export async function prepareMachineStop(residents: readonly Resident[], io: Rol
     const broken = await brokenOf(run, own);
     const isHealthy = (target: Target): boolean => !broken.includes(target);
     const others = all.filter((target) => target.host !== host);
+    await warnOfUnavailable(run, host, own.filter(isHealthy));
     return { run, own, isHealthy, check: () => awaitSafetyChecks(run, others, host, own, isHealthy) };
   });
   await inParallel(parts, ({ check }) => check());

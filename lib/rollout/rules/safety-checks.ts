@@ -15,8 +15,20 @@ export async function passSafetyChecks(
   stops: readonly Target[],
   isHealthy: (target: Target) => boolean,
 ): Promise<void> {
+  await warnOfUnavailable(run, host, stops.filter(isHealthy));
   await awaitSafetyChecks(run, others, host, stops, isHealthy);
   for (const target of stops) await handOver(run, target, isHealthy(target));
+}
+
+/** Prints what clients cannot use while `stops`, services of `host`, are stopped. */
+export async function warnOfUnavailable(
+  { group, io }: Run,
+  host: string,
+  stops: readonly Target[],
+): Promise<void> {
+  const names = stops.map(({ service }) => service.name);
+  const warning = (await group.unavailableWithout?.(host, names)) ?? [];
+  if (warning.length > 0) io.print(`${group.name}: Warning: ${warning.join(' ')}`);
 }
 
 /**

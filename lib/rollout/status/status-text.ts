@@ -19,7 +19,7 @@ export function statusText(
 ): string {
   const fitted = (lines: readonly string[], indent = ''): readonly string[] =>
     lines.flatMap((line) => (isVerbose ? indent + line : wrapped(line, indent)));
-  const sections = groups.map(({ name, hosts, drift = [], uncompared, backup }) => [
+  const sections = groups.map(({ name, hosts, drift = [], uncompared, backup, warnings = [] }) => [
     headline(name, hosts),
     ...(isVerbose ? serviceLines(hosts) : hostLines(hosts)),
     ...fitted(
@@ -27,6 +27,7 @@ export function statusText(
         ...drift.map((line) => `differs: ${line}`),
         ...(uncompared === undefined ? [] : [`cannot be compared with the code: ${uncompared}`]),
         ...(backup === undefined ? [] : [backupLine(backup)]),
+        ...warnings.map((line) => `warning: ${line}`),
       ],
       '  ',
     ),

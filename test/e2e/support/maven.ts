@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { must } from '../../scripts/command';
+import { must } from '../../../scripts/command';
 
 /**
  * Fetches artifacts with their dependencies into `target/dependency` of `folder`. Needs Java and Maven.
