@@ -127,8 +127,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     for (const { precede } of props.listeners) precede?.(this.ready);
     const listeners = this.#listeners.map((listener) => listener.config());
     const address = this.#clientAddresses[0] ?? '';
-    // A listener that terminates or originates TLS needs different client settings from its servers.
-    for (const { port, servers } of listeners.filter(({ tls, serverTls }) => !tls && !serverTls))
+    // A listener that terminates TLS needs different client settings from its servers.
+    for (const { port, servers } of listeners.filter(({ tls }) => !tls))
       for (const server of servers) recordFrontEnd(this, server, { address, port });
     for (const warning of dateWarnings(listeners)) Annotations.of(this).addWarning(warning);
     for (const { servers } of props.listeners) {
