@@ -3,12 +3,12 @@ import { frontEndOf } from './front-ends';
 import { AdvertisedAddresses } from './model/advertised-addresses';
 import { GroupSpec, HostAlias } from './model/host';
 import { Login } from './model/login';
-import { ClientTexts, ClientUser, OperatorSpec, WayIn } from './model/operator';
+import { ClientOutput, ClientUser, OperatorSpec, WayIn } from './model/operator';
 import { isUnresolved } from './model/unresolved';
 
 /** Describes for `connect` how a product's clients connect and authenticate. */
-export interface ClientAccess extends Pick<WayIn, 'endpoints'>, Pick<OperatorSpec, 'formatEndpoints'> {
-  readonly texts: ClientTexts;
+export interface ClientAccess
+  extends Pick<WayIn, 'endpoints'>, Pick<OperatorSpec, 'formatEndpoints' | 'outputsAt'>, ClientOutput {
   /** The separator between endpoints. @default a comma */
   readonly separator?: string;
   /** Whether only Terraform knows the address of a front end. @default false */

@@ -238,7 +238,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
       return {
         ...(commands && { ...commands, drillSender: bashProgram('drill-sender') }),
         ...{ texts, endpoints, separator, hasUnknownFront, users: usersOn(spec, logins ?? this.logins) },
-        ...defined({ formatEndpoints }),
+        ...defined({ formatEndpoints, notes: access.notes, outputsAt: access.outputsAt }),
       };
     };
     setSummaryEntry(this, () => {

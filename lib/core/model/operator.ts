@@ -11,6 +11,13 @@ export type ClientFormat = 'uri' | 'env' | 'java' | 'librdkafka' | 'spring' | 's
  */
 export type ClientTexts = Readonly<Partial<Record<ClientFormat, string | Readonly<Record<string, string>>>>>;
 
+/** What `connect` prints for one kind of endpoint. */
+export interface ClientOutput {
+  readonly texts: ClientTexts;
+  /** What a format cannot express. It goes to standard error. @default none */
+  readonly notes?: Readonly<Partial<Record<ClientFormat, string>>>;
+}
+
 /** Where a client connects. */
 export interface WayIn {
   /** Each is `address:port`. */
@@ -74,11 +81,12 @@ export interface ProductCommands {
 }
 
 /** What the `cdktf-brokers` commands need to know about a group, besides its hosts. */
-export interface OperatorSpec extends Partial<ProductCommands> {
+export interface OperatorSpec extends Partial<ProductCommands>, ClientOutput {
   /** Runs the `send` action of `drill`, and counts the confirmed messages. */
   readonly drillSender?: Command;
   readonly users: readonly ClientUser[];
-  readonly texts: ClientTexts;
+  /** Used with `--at`: the first entry that has its port, or has no port. @default `texts` and `notes` */
+  readonly outputsAt?: readonly (ClientOutput & { readonly port?: number })[];
   readonly endpoints: readonly string[];
   /** The separator between endpoints. */
   readonly separator: string;

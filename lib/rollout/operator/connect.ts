@@ -1,4 +1,4 @@
-import { OperatorSpec } from '../../core/model/operator';
+import { ClientOutput, OperatorSpec } from '../../core/model/operator';
 import { SECRETS_DIRECTORY } from '../../core/model/service';
 import { shellQuote } from '../../core/node/container-options';
 import { AgentError } from '../agent/engine';
@@ -29,7 +29,15 @@ export async function printCredentials(group: ReachedGroup, operation: ConnectOp
     console.error(
       "Only Terraform knows the front end's address, so the hosts' addresses are printed. To use the front end, pass its address with --at.",
     );
+  const note = selectOutput(operator, operation.at).notes?.[operation.format];
+  if (note !== undefined) console.error(note);
   console.log(credentialsText(operator, operation, stdout));
+}
+
+/** Selects the templates and notes for the endpoint `at`, or for the group's own endpoints. */
+export function selectOutput(operator: OperatorSpec, at: string | undefined): ClientOutput {
+  if (at === undefined) return operator;
+  return operator.outputsAt?.find(({ port }) => port === undefined || at.endsWith(`:${port}`)) ?? operator;
 }
 
 /** Formats the credentials in the format of `operation`. Each format escapes the values by its own rules. */
@@ -47,7 +55,7 @@ export function credentialsText(
     text.replace(MARKER, (_, name: string, encoding = '') =>
       (ENCODINGS[encoding as string] ?? String)(values[name] ?? ''),
     );
-  const text = operator.texts[format] ?? '';
+  const text = selectOutput(operator, at).texts[format] ?? '';
   if (typeof text === 'string') return filled(text);
   const escaped = format === 'env' ? shellQuote : format === 'librdkafka' ? String : propertyValue;
   return Object.entries(text)
