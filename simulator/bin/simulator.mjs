@@ -26,6 +26,8 @@ what is not.
                         no-public-oss OSS rejects uploads to buckets in the Chinese mainland
                         unverified    the account has no real-name verification
                         denied        the caller may not use the RAM --action
+                        policy        the caller may do only what the RAM policies on standard input allow
+                        empty-answer  the API answers the --action without data
                         no-boot       the next --times instances count as running, and never boot
                         quota         no more resources of --type than --most
                         throttling    the next --times requests are throttled
@@ -53,6 +55,8 @@ const FAULTS = {
   'no-public-oss': [],
   unverified: [],
   denied: ['action'],
+  policy: [],
+  'empty-answer': ['action'],
   'no-boot': ['times'],
   quota: ['type', 'most'],
   throttling: ['times'],
@@ -104,13 +108,14 @@ async function status({ folder }) {
 }
 
 async function fault({ folder, subject, ...options }) {
-  const { ask } = await commands();
+  const { ask, parsePolicies } = await commands();
   const { type, zone, action, item, 'instance-type': instanceType } = options;
   const numbers = NUMBERS.filter((name) => options[name] !== undefined).map((name) => [
     name,
     Number(options[name]),
   ]);
   const chosen = { kind: subject, type, instanceType, zone, action, item, ...Object.fromEntries(numbers) };
+  if (subject === 'policy') chosen.statements = parsePolicies(await text(process.stdin));
   show(await ask(folder, subject === 'none' ? { ask: 'clear-faults' } : { ask: 'fault', fault: chosen }));
   return 0;
 }
@@ -153,7 +158,7 @@ function show({ resources, machines, loadBalancers, faults }) {
       ({ id, addresses, ports }) =>
         `${id.padEnd(24)}${addresses.join(', ')}, ports ${ports.join(', ') || 'none'}`,
     ),
-    ...faults.map((each) => `fault: ${JSON.stringify(each)}`),
+    ...faults.map((each) => `fault: ${JSON.stringify({ ...each, statements: each.statements?.length })}`),
   ];
   say(lines.join('\n'));
 }

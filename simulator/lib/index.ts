@@ -27,6 +27,8 @@ export type {
   ShownExecution,
   StoredResource,
 } from './provider/provider';
+export { providerCalls } from './provider/provider-calls';
+export { isAllowed, parsePolicies } from './provider/ram-policies';
 export { CloudServices } from './services/cloud-services';
 export { Simulator } from './simulator';
 export type { SimulatorProps, SimulatorStatus } from './simulator';

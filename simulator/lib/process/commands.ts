@@ -11,6 +11,8 @@ import { SimulatorProps, SimulatorStatus } from '../simulator';
 import { askSimulator, ControlRequest } from './control';
 import { RunningSimulator, StateFolder } from './state-folder';
 
+export { parsePolicies } from '../provider/ram-policies';
+
 const LOOK_MILLISECONDS = 200;
 const DEFAULTS = { name: 'simulator', subnet: '172.28.0.0/16' };
 

@@ -7,7 +7,10 @@ import { Faults } from './faults';
 import { OFFERED, shapeOf } from './instance-types';
 import { spelled } from './values';
 
-const DISKS = ['cloud_essd', 'cloud_auto', 'cloud_essd_entry', 'cloud_efficiency', 'cloud_ssd'];
+const ESSDS = ['cloud_essd', 'cloud_auto', 'cloud_essd_entry'];
+const DISKS = [...ESSDS, 'cloud_efficiency', 'cloud_ssd'];
+/** The instance types of the seventh generation and later. */
+const ESSD_ONLY = /^ecs\.[cgr][7-9]/;
 const DEFAULT_VCPUS = 500;
 /** Hourly prices in CNY. They are round numbers, not the real prices. */
 const PRICES = { vcpu: 0.25, gib: 0.002, balancer: 0.15 };
@@ -44,25 +47,20 @@ export function accountAnswer(
     return {};
   };
   switch (action) {
-    case 'GetCallerIdentity':
-      return { Arn: `acs:ram::${cloud.accountId}:${faults.has('denied') ? 'user/deployer' : 'root'}` };
+    case 'GetCallerIdentity': {
+      const isUser = faults.has('denied') || faults.has('policy');
+      return { Arn: `acs:ram::${cloud.accountId}:${isUser ? 'user/deployer' : 'root'}` };
+    }
     case 'ListGroupsForUser':
       return { Groups: { Group: [] } };
     case 'ListPoliciesForUser':
       return { Policies: { Policy: [{ PolicyName: 'deploy', PolicyType: 'Custom' }] } };
     case 'GetPolicy': {
-      const Statement = [
-        { Effect: 'Allow', Action: '*', Resource: '*' },
-        { Effect: 'Deny', Action: faults.denied, Resource: '*' },
-      ];
+      const Statement = faults.statements;
       return { DefaultPolicyVersion: { PolicyDocument: JSON.stringify({ Version: '1', Statement }) } };
     }
     case 'DescribeAvailableResource':
-      return offers(
-        faults,
-        given('RegionId'),
-        given('DestinationResource') === 'InstanceType' ? TYPES : DISKS,
-      );
+      return availableResources(faults, parameters);
     case 'DescribeInstanceTypes':
       return shapes(parameters);
     case 'DescribeImages': {
@@ -107,6 +105,25 @@ export function accountAnswer(
   }
 }
 
+/** @throws Error if a parameter is missing that the API reference requires for this question */
+function availableResources(faults: Faults, parameters: URLSearchParams): object {
+  const required = (name: string): string => {
+    const value = parameters.get(name);
+    if (value === null) throw new Error(`${name} is mandatory for this action.`);
+    return value;
+  };
+  const [region, destination] = [required('RegionId'), required('DestinationResource')];
+  if (destination === 'InstanceType') return offers(faults, region, TYPES);
+  if (destination === 'DataDisk' && parameters.get('ResourceType') === 'disk')
+    return offers(faults, region, DISKS);
+  const disks = ESSD_ONLY.test(required('InstanceType')) ? ESSDS : DISKS;
+  if (destination !== 'DataDisk') return offers(faults, region, disks);
+  // No instance matches if its type does not take the system disk.
+  if (!disks.includes(parameters.get('SystemDiskCategory') ?? 'cloud_efficiency')) return {};
+  for (const name of ['ResourceType', 'SystemDiskCategory']) required(name);
+  return offers(faults, region, disks);
+}
+
 function offers(faults: Faults, region: string, subjects: readonly string[]): object {
   const zones = 'abcdefghijkl'.split('').map((letter) => region + (/\d$/.test(region) ? '' : '-') + letter);
   const AvailableZone = zones.map((ZoneId) => {
@@ -148,6 +165,7 @@ function attributes(cloud: Cloud, faults: Faults): object {
     'used-postpaid-instance-vcpu-count': cloud
       .all('alicloud_instance')
       .reduce((sum, each) => sum + shapeOf(spelled(each.values['instance_type'])).cpus, 0),
+    'max-spot-instance-vcpu-count': DEFAULT_VCPUS,
     'real-name-authentication': faults.has('unverified') ? 'no' : 'yes',
     'max-axt-invocation-daily': 5000,
   };

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { ACCOUNT_ID } from './ram-policies';
 import { ObjectValue, Value } from './values';
 
 /** A resource that exists in the simulated cloud. */
@@ -26,7 +27,7 @@ interface Account {
  * given.
  */
 export class Cloud {
-  public readonly accountId = '1234567890123456';
+  public readonly accountId = ACCOUNT_ID;
 
   public constructor(
     private readonly file?: string,

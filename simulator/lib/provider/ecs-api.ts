@@ -124,8 +124,14 @@ export class EcsApi {
     const { 'x-acs-action': action, authorization = '' } = headers;
     if (!authorization.startsWith('ACS3-HMAC-SHA256 Credential=LTAI-of-nobody,'))
       return rejection(403, 'InvalidAccessKeyId.NotFound', 'Specified access key is not found.');
-    if (this.faults.denied.includes(`${SERVICES[String(headers['x-acs-version'])] ?? ''}:${String(action)}`))
+    const call = {
+      action: `${SERVICES[String(headers['x-acs-version'])] ?? ''}:${String(action)}`,
+      role: parameters.get('RoleName') ?? '',
+      policy: parameters.get('PolicyName') ?? '',
+    };
+    if (!this.faults.authorize(call))
       return rejection(403, 'Forbidden.RAM', 'User not authorized to operate on the specified resource.');
+    if (this.faults.hasEmptyAnswer(call.action)) return { status: 200, body: {} };
     const ofAccount = accountAnswer(this.cloud, this.faults, String(action), parameters);
     if (ofAccount !== undefined) return { status: 200, body: ofAccount };
     switch (action) {

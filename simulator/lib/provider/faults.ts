@@ -1,5 +1,6 @@
 import { Operation } from './journal';
 import { Hooks } from './operations';
+import { Call, isAllowed, PolicyStatement } from './ram-policies';
 import { ObjectValue, spelled } from './values';
 
 /** How long the provider waits before it retries a throttled request. */
@@ -15,15 +16,7 @@ export const SOLD_OUT = {
     'The requested resource is sold out in the specified zone; try other types of resources or other regions and zones.',
 };
 
-/** The RAM actions that the fault `denied` denies to Terraform. */
-const CREATING: Readonly<Record<string, string>> = {
-  alicloud_instance: 'ecs:RunInstances',
-  alicloud_ecs_disk: 'ecs:CreateDisk',
-  alicloud_slb_load_balancer: 'slb:CreateLoadBalancer',
-  alicloud_oss_bucket: 'oss:PutBucket',
-  alicloud_ram_role: 'ram:CreateRole',
-  alicloud_ram_policy: 'ram:CreatePolicy',
-};
+const ALLOW_ALL: PolicyStatement = { Effect: 'Allow', Action: '*', Resource: '*' };
 
 /** A fault to inject into the cloud. */
 export type Fault =
@@ -54,6 +47,17 @@ export type Fault =
       /** The caller is a RAM user who is allowed every action except this one. */
       readonly kind: 'denied';
       /** E.g. `ram:CreatePolicy`. */
+      readonly action: string;
+    }
+  | {
+      /** The caller is a RAM user who is allowed only what the policies of these faults allow. */
+      readonly kind: 'policy';
+      readonly statements: readonly PolicyStatement[];
+    }
+  | {
+      /** The API answers an action without an error, and without data. */
+      readonly kind: 'empty-answer';
+      /** E.g. `ecs:DescribeAvailableResource`. */
       readonly action: string;
     }
   | {
@@ -89,6 +93,8 @@ export type Fault =
 
 /** The faults that are currently active in a simulated cloud. */
 export class Faults {
+  /** The actions that the caller has tried without permission. */
+  public readonly deniedActions = new Set<string>();
   private readonly present: { readonly fault: Fault; left: number }[] = [];
 
   /**
@@ -111,6 +117,7 @@ export class Faults {
 
   public clear(): void {
     this.present.length = 0;
+    this.deniedActions.clear();
   }
 
   /** Wraps other hooks so that the faults apply to Terraform's requests. */
@@ -162,9 +169,24 @@ export class Faults {
     return this.present.some(({ fault }) => fault.kind === kind);
   }
 
-  /** The RAM actions that the caller is denied. */
-  public get denied(): readonly string[] {
-    return this.present.flatMap(({ fault }) => (fault.kind === 'denied' ? [fault.action] : []));
+  /** The statements of the caller's policies. */
+  public get statements(): readonly PolicyStatement[] {
+    const ofFaults = this.present.flatMap(({ fault }) => {
+      if (fault.kind === 'denied') return [{ Effect: 'Deny', Action: fault.action, Resource: '*' }];
+      return fault.kind === 'policy' ? fault.statements : [];
+    });
+    return this.has('policy') ? ofFaults : [ALLOW_ALL, ...ofFaults];
+  }
+
+  /** Returns whether the caller may make a call, and records it if not. */
+  public authorize(call: Call): boolean {
+    if (isAllowed(this.statements, call)) return true;
+    this.deniedActions.add(call.action);
+    return false;
+  }
+
+  public hasEmptyAnswer(action: string): boolean {
+    return this.present.some(({ fault }) => fault.kind === 'empty-answer' && fault.action === action);
   }
 
   /** How many resources of a type may exist. */
@@ -188,7 +210,6 @@ export class Faults {
         'RealNameAuthenticationError: Your account has not passed the real-name authentication yet.',
       );
     if (type === 'alicloud_oss_bucket' && this.has('no-oss')) throw new Error('UserDisable');
-    if (this.denied.includes(CREATING[type] ?? '')) throw new Error('Forbidden.RAM: User not authorized');
     for (const { fault } of this.present) {
       if (fault.kind === 'quota' && fault.type === type && this.count(type) >= fault.most)
         throw new Error(`QuotaExceeded: the account has ${fault.most} of ${type}, which is its quota`);

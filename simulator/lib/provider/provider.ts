@@ -76,8 +76,8 @@ export async function startAlicloudProvider(
   const folder = mkdtempSync(join(tmpdir(), 'alicloud-'));
   const socket = join(folder, 'plugin.sock');
   const schema = bindingsSchema();
-  const outside = new ProviderService(schema, cloud, operations);
-  const listener = await listen(() => new ProviderService(schema, cloud, operations), socket);
+  const outside = new ProviderService(schema, cloud, operations, faults);
+  const listener = await listen(() => new ProviderService(schema, cloud, operations, faults), socket);
   const api = await EcsApi.start(cloud, options.machines ?? NO_MACHINES, faults);
   return {
     environment: { TF_REATTACH_PROVIDERS: reattachment(socket), ...api.environment },

@@ -1,15 +1,27 @@
 import { Cloud } from './cloud';
 import { readDataSource } from './data-sources';
+import { Faults } from './faults';
 import { gathered } from './gathered';
 import { Diagnostic, AttributePath, failure, pathMessage, rejections } from './diagnostics';
 import { HalfDone, Operations } from './operations';
 import { planResource } from './plan';
+import { providerCalls } from './provider-calls';
+import { Call } from './ram-policies';
 import { configurationProblems } from './rules';
 import { Block, ProviderSchema, conform } from './schema';
 import { schemaMessage } from './schema-message';
 import { unreadOf } from './unread';
 import { validateBlock } from './validate';
-import { DynamicValue, ObjectValue, decodeObject, encodeValue, isObject, spelled, textOf } from './values';
+import {
+  DynamicValue,
+  ObjectValue,
+  decodeObject,
+  encodeValue,
+  isObject,
+  UNKNOWN,
+  spelled,
+  textOf,
+} from './values';
 
 interface Typed {
   readonly type_name: string;
@@ -45,6 +57,7 @@ export class ProviderService {
     private readonly schema: ProviderSchema,
     private cloud: Cloud,
     private operations: Operations,
+    private readonly faults: Pick<Faults, 'authorize'>,
   ) {}
 
   /** The methods, by their names in the protocol. Errors that they throw are returned as diagnostics. */
@@ -108,6 +121,7 @@ export class ProviderService {
     const values = decodeObject(current);
     const stored = this.cloud.get(type, textOf(values?.['id']) ?? '');
     if (stored === undefined) return { new_state: encodeValue(null) };
+    this.assertAllowed(providerCalls(type, 'read', stored.values));
     const found = { ...stored.values, ...gathered(this.cloud, stored), ...unreadOf(type, values) };
     return { new_state: encodeValue(conform(block, found)) };
   }
@@ -150,13 +164,28 @@ export class ProviderService {
     prior: ObjectValue | null,
     planned: ObjectValue | null,
   ): Promise<ObjectValue | null> {
-    if (planned !== null) {
-      return prior === null
-        ? this.operations.create(type, block, planned)
-        : this.operations.update(type, block, prior, planned);
+    if (planned === null) {
+      if (prior === null) return null;
+      this.assertAllowed(providerCalls(type, 'delete', prior));
+      await this.operations.delete(type, prior);
+      return null;
     }
-    if (prior !== null) await this.operations.delete(type, prior);
-    return null;
+    const { changed } = planResource(type, block, prior, planned);
+    const known = changed.filter((name) => planned[name] !== UNKNOWN);
+    this.assertAllowed(providerCalls(type, prior === null ? 'create' : 'update', planned, known));
+    const values = await (prior === null
+      ? this.operations.create(type, block, planned)
+      : this.operations.update(type, block, prior, planned));
+    this.assertAllowed(providerCalls(type, 'read', values), values);
+    return values;
+  }
+
+  /** @param applied the resource, if the cloud has already created or changed it */
+  private assertAllowed(calls: readonly Call[], applied?: ObjectValue): void {
+    const denied = calls.find((call) => !this.faults.authorize(call));
+    if (denied === undefined) return;
+    const message = `Forbidden.RAM: User not authorized to call ${denied.action}`;
+    throw applied === undefined ? new Error(message) : new HalfDone(message, applied);
   }
 
   private import({ type_name: type, id }: ImportRequest): Answer {
@@ -169,6 +198,7 @@ export class ProviderService {
   private readDataSource({ type_name: type, config }: Config): Answer {
     const values = decodeObject(config);
     if (!isObject(values)) throw new Error(`${type} needs a configuration`);
+    this.assertAllowed(providerCalls(type, 'read', values));
     return { state: encodeValue(conform(this.dataSource(type), readDataSource(this.cloud, type, values))) };
   }
 

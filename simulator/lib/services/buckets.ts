@@ -6,18 +6,15 @@ import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { Operation } from '../provider/journal';
 import { AlicloudProvider } from '../provider/provider';
+import { isAllowed, parsePolicies, PolicyStatement } from '../provider/ram-policies';
 import { spelled } from '../provider/values';
 
 const BUCKET = 'alicloud_oss_bucket';
 
 type Cloud = Pick<AlicloudProvider, 'resources' | 'faults'>;
 
-/** A statement of a RAM policy. */
-interface Statement {
-  readonly Effect: string;
-  readonly Action: string | readonly string[];
-  readonly Resource: string | readonly string[];
-}
+/** The actions of the methods that do not read an object. */
+const WRITES: Readonly<Record<string, string>> = { PUT: 'oss:PutObject', DELETE: 'oss:DeleteObject' };
 
 /**
  * Simulates enough of OSS for a deploy to upload objects and for machines to download them. Signatures are
@@ -56,7 +53,9 @@ export class Buckets {
     const [, bucket = '', ...key] = (request.url ?? '').split('/');
     const { faults } = this.cloud;
     const isMainland = /\/cn-(?!hongkong)[\w-]+\/oss\//.test(request.headers.authorization ?? '');
+    const action = bucket === '' ? 'oss:ListBuckets' : (WRITES[request.method ?? ''] ?? 'oss:GetObject');
     if (faults.has('no-oss')) reject(response, 403, 'UserDisable');
+    else if (!faults.authorize({ action, bucket, key: key.join('/') })) reject(response, 403, 'AccessDenied');
     else if (bucket === '') response.end('<ListAllMyBucketsResult/>');
     else if (isMainland && faults.has('no-public-oss')) reject(response, 400, 'PublicEndpointForbidden');
     else this.serve(request, response, bucket, key.join('/'), request.headers.authorization !== undefined);
@@ -71,13 +70,9 @@ export class Buckets {
     const key = (request.url ?? '').slice(1);
     const role = this.roleWith(String(request.headers['x-oss-security-token']));
     const isSigned = request.headers.authorization?.includes('Credential=LTAI-of-nobody/') === true;
-    this.serve(
-      request,
-      response,
-      bucket,
-      key,
-      request.method === 'GET' && (isSigned || this.mayRead(role, bucket, key)),
-    );
+    const call = { action: 'oss:GetObject', bucket, key };
+    const mayRead = isSigned ? this.cloud.faults.authorize(call) : isAllowed(this.statementsOf(role), call);
+    this.serve(request, response, bucket, key, request.method === 'GET' && mayRead);
   }
 
   private serve(
@@ -85,19 +80,19 @@ export class Buckets {
     response: ServerResponse,
     bucket: string,
     key: string,
-    isAllowed: boolean,
+    isAuthorized: boolean,
   ): void {
     const file = join(this.folder, bucket, createHash('sha256').update(key).digest('hex'));
     const drop = (): void => void response.destroy();
     if (!this.cloud.resources(BUCKET).some(({ id }) => id === bucket)) reject(response, 404, 'NoSuchBucket');
-    else if (!isAllowed) reject(response, 403, 'AccessDenied');
+    else if (!isAuthorized) reject(response, 403, 'AccessDenied');
     else if (request.method === 'PUT') store(request, response, file).catch(drop);
     else if (request.method === 'DELETE') remove(response, file);
     else if (!existsSync(file)) reject(response, 404, 'NoSuchKey');
     else send(request, response, file).catch(drop);
   }
 
-  private mayRead(role: string | undefined, bucket: string, key: string): boolean {
+  private statementsOf(role: string | undefined): readonly PolicyStatement[] {
     const attached = this.cloud
       .resources('alicloud_ram_role_policy_attachment')
       .filter(({ values }) => values['role_name'] === role)
@@ -105,24 +100,8 @@ export class Buckets {
     return this.cloud
       .resources('alicloud_ram_policy')
       .filter(({ id }) => attached.includes(id))
-      .flatMap(
-        ({ values }) =>
-          (JSON.parse(spelled(values['policy_document'])) as { Statement: Statement[] }).Statement,
-      )
-      .some(
-        ({ Effect, Action, Resource }) =>
-          Effect === 'Allow' &&
-          covers(Action, 'oss:GetObject') &&
-          covers(Resource, `acs:oss:::${bucket}/${key}`),
-      );
+      .flatMap(({ values }) => parsePolicies(spelled(values['policy_document'])));
   }
-}
-
-function covers(patterns: string | readonly string[], name: string): boolean {
-  return [patterns].flat().some((pattern) => {
-    const pieces = pattern.split('*').map((piece) => piece.replace(/\W/g, '\\$&'));
-    return new RegExp(`^${pieces.join('.*')}$`).test(name);
-  });
 }
 
 /** Stores an object with its metadata, once it has been fully received and matches its `Content-MD5`. */
