@@ -3,13 +3,15 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { mayAllow } from '../../lib/alicloud/agent/account/permission-check';
+import { mayAllow } from '../../lib/alicloud/agent/permissions/policy-evaluation';
 import { deployStatements, unknownTypes } from '../../lib/alicloud/agent/permissions/deploy-policy';
+import { backupStatements } from '../../lib/alicloud/agent/permissions/machine-statements';
 import { printedPolicies, Statement } from '../../lib/alicloud/agent/permissions/policy-document';
 import { OF_TYPES } from '../../lib/alicloud/agent/permissions/resource-actions';
 import { accountAgents } from '../../lib/command/cloud-accounts';
 import { parseSettings } from '../../lib/environments/settings';
 import { blocksIn } from '../../lib/rollout/status/stack-resources';
+import { isAllowed, providerCalls } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
 import { ROOT } from '../docs/repository';
 
@@ -75,8 +77,46 @@ describe('the policy of a deploy', () => {
       names.split(/\s+/).map((name) => `${service}:${name}`),
     );
     const policy = policyOf();
-    expect([...recorded, 'ram:PassRole'].filter((action) => !mayAllow(policy, action))).toEqual([]);
+    const names = { role: 'prod-images-1', policy: 'prod-images-1', bucket: 'prod-images-1' };
+    expect(
+      [...recorded, 'ram:PassRole'].filter((action) => !isAllowed(policy, { action, ...names })),
+    ).toEqual([]);
     expect(printedPolicies(policy)).toHaveLength(1);
+  });
+
+  it.each(Object.keys(OF_TYPES).filter((type) => type !== 'data.alicloud_account'))(
+    "allows the simulator's calls for %s",
+    (type) => {
+      const values = { role_name: 'role', ram_role_name: 'role', policy_name: 'policy', bucket: 'bucket' };
+      const policy = deployStatements([{ type, name: 'x', values }], []);
+      const steps = ['create', 'read', 'update', 'delete'] as const;
+      const calls = steps.flatMap((step) => providerCalls(type.replace('data.', ''), step, values));
+      expect(calls).not.toEqual([]);
+      expect(calls.filter((call) => !isAllowed(policy, call))).toEqual([]);
+    },
+  );
+
+  it.each([
+    ['alicloud_ram_role', 'tags'],
+    ['alicloud_oss_bucket', 'cors_rule website referer_config access_monitor transfer_acceleration'],
+  ])('allows the calls for overrides of %s', (type, text) => {
+    const names = text.split(' ');
+    const values = {
+      role_name: 'own',
+      bucket: 'own',
+      ...Object.fromEntries(names.map((name) => [name, {}])),
+    };
+    const policy = deployStatements([{ type, name: 'x', values }], []);
+    expect(providerCalls(type, 'update', values, names).filter((call) => !isAllowed(policy, call))).toEqual(
+      [],
+    );
+  });
+
+  it('allows uploads to its own folder of a bucket whose name only Terraform knows', () => {
+    const policy = deployStatements([], [{ needsApi: true, bucket: { region: 'cn-hangzhou', images: [] } }]);
+    const mayWrite = (key: string): boolean =>
+      isAllowed(policy, { action: 'oss:PutObject', bucket: 'acme', key });
+    expect(['cdktf-brokers/image', 'other'].map(mayWrite)).toEqual([true, false]);
   });
 
   it("changes no role, policy or bucket but the stack's own", () => {
@@ -149,6 +189,16 @@ describe('the policy of a deploy', () => {
     );
   });
 });
+
+it.each(['ListObjects', 'GetObject', 'PutObject', 'DeleteObject', 'ListParts', 'AbortMultipartUpload'])(
+  'lets a machine call oss:%s for its backups',
+  (name) => {
+    const policy = backupStatements({ id: 'backup', bucket: 'acme', prefix: 'prod' }, ['orders']);
+    expect(isAllowed(policy, { action: `oss:${name}`, bucket: 'acme', key: 'prod/orders/data/00/1' })).toBe(
+      true,
+    );
+  },
+);
 
 it.each<[readonly Statement[], boolean]>([
   [[{ Effect: 'Allow', Action: 'ECS:Run*', Resource: '*' }], true],

@@ -1,6 +1,6 @@
 // Deploys `prod` to an account with restrictions, with Terraform and the agent. No broker runs.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { Fault } from '../../simulator/lib';
+import { Fault, parsePolicies } from '../../simulator/lib';
 import { NewAccount } from './ecs/new-account';
 
 const IMAGE = 'ubuntu_24_04_x64_20G_alibase_20260828.vhd';
@@ -91,6 +91,32 @@ describe('a new account', () => {
     expect(output).toMatch(/^ +3 +data disk of 100 GiB cloud_essd PL1 +438 CNY$/m);
     expect(output).toMatch(/total, about +1,818 CNY$/m);
     expect(account.cloud.provider.size()).toBe(0);
+  });
+
+  it('deploys and destroys with exactly the printed policy, but not if that limits ram:ListTagResources', async () => {
+    const { provider } = account.cloud;
+    const printed = await succeeding(account.brokers('policy', 'prod'));
+    const limited = printed
+      .replace(',"ram:ListTagResources"', '')
+      .replace('"ram:GetRole"', '$&,"ram:ListTagResources"');
+    provider.faults.add({ kind: 'policy', statements: parsePolicies(limited) });
+    expect((await account.brokers('check')).output).toMatch(
+      /FAILED .* may not call ram:ListTagResources on all resources/,
+    );
+    account.variables = { BROKERS_IGNORE_CHECKS: 'permissions' };
+    expect((await account.deploy()).output).toContain('not authorized to call ram:ListTagResources');
+    expect(account.billed).toEqual([]);
+
+    account.variables = {};
+    provider.faults.clear();
+    provider.faults.add({ kind: 'policy', statements: parsePolicies(printed) });
+    await succeeding(account.brokers('discard', '--yes'));
+    expect(await succeeding(account.brokers('check'))).not.toContain('warning');
+    await succeeding(account.deploy());
+    account.configure({ deletionProtection: false });
+    await succeeding(account.deploy());
+    await succeeding(account.terraform('destroy', '-auto-approve'));
+    expect([provider.size(), [...provider.faults.deniedActions]]).toEqual([0, []]);
   });
 
   it('is only warned of what it may not ask', async () => {

@@ -60,4 +60,9 @@ describe('an environment', () => {
     expect(destroyed.code, destroyed.output).toBe(0);
     expect(prod.provider.size()).toBe(0);
   });
+
+  it('has made no call outside the printed policy', () => {
+    expect(prod.provider.faults.has('policy')).toBe(true);
+    expect([...prod.provider.faults.deniedActions]).toEqual([]);
+  });
 });

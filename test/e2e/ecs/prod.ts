@@ -7,6 +7,7 @@ import {
   MachineCloud,
   Machine,
   MachineNetwork,
+  parsePolicies,
   Registry,
   startMachineCloud,
 } from '../../../simulator/lib';
@@ -49,7 +50,7 @@ export type Uptimes = Readonly<Record<string, { readonly machine: string; readon
  * machines.
  */
 export class EcsProd {
-  /** Starts the cloud and a registry. */
+  /** Starts the cloud and a registry. The cloud allows only what `cdktf-brokers policy prod` prints. */
   public static async start(name: string, cidr: string, images = frugalImages()): Promise<EcsProd> {
     const network = await MachineNetwork.create(name, cidr);
     const cloud = await startMachineCloud(network);
@@ -57,7 +58,9 @@ export class EcsProd {
       address: fifthOfLast(cidr),
       images: [images.rabbitmq],
     });
-    return new EcsProd(network, cloud, registry, images, cidr);
+    const prod = new EcsProd(network, cloud, registry, images, cidr);
+    await prod.attachPolicy();
+    return prod;
   }
 
   /** Names of the machines of the first deploy. */
@@ -86,6 +89,13 @@ export class EcsProd {
 
   public machine(name: string): Machine {
     return this.instances.machine(name);
+  }
+
+  /** Attaches the printed policy to the caller. Call it again after adding a new kind of resource. */
+  public async attachPolicy(): Promise<void> {
+    const { code, output } = await this.environments.policy('prod');
+    expect(code, output).toBe(0);
+    this.provider.faults.add({ kind: 'policy', statements: parsePolicies(output) });
   }
 
   /** Merges `changes` into the settings for the next deploys. */

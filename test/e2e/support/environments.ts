@@ -110,6 +110,10 @@ export class Environments {
     return this.run(process.execPath, COMMAND, 'repair', name);
   }
 
+  public policy(name: string): Promise<CommandResult> {
+    return this.run(process.execPath, COMMAND, 'policy', name);
+  }
+
   /** What `npm run status` reports for an environment. */
   public status(name: string): Promise<CommandResult> {
     return this.run(process.execPath, COMMAND, 'status', name, '--verbose');

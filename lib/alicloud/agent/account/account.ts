@@ -35,6 +35,11 @@ export async function checked(
   return verdicts.map((verdict) => ({ ...verdict, topic, machine: place }));
 }
 
+/** The verdict for a response without data, which proves nothing about the account. */
+export function notChecked(action: string): Verdict {
+  return warning(`not checked: ${action} returned no data`, 'check it in the console');
+}
+
 /** Returns whether the error means a missing permission. Each service has its own code for that. */
 export function isDenied({ code }: CloudError): boolean {
   return /Forbidden|NoPermission|NotAuthorized|AccessDenied/i.test(code);

@@ -1,9 +1,10 @@
 /** Compares the policies of the caller with the actions that the stack needs. */
 import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
-import { neededActions } from '../permissions/deploy-policy';
-import { Statement } from '../permissions/policy-document';
+import { deployStatements, neededActions } from '../permissions/deploy-policy';
+import { AttachedStatement, mayAllow } from '../permissions/policy-evaluation';
+import { ON_ALL_RESOURCES } from '../permissions/resource-actions';
 import { Parameters } from '../cloud-api';
-import { Account, checked } from './account';
+import { Account, checked, notChecked } from './account';
 
 const MOST_NAMED = 6;
 
@@ -18,52 +19,55 @@ export function permissionFindings(account: Account): Promise<readonly Finding[]
     const { Arn: arn = '' } = (await account.api('sts').request('GetCallerIdentity', {})) as {
       readonly Arn?: string;
     };
+    if (arn === '') return [notChecked('GetCallerIdentity')];
     if (arn.endsWith(':root')) return [ok('the credentials are those of the account itself')];
-    return [verdictOf(account, arn, await statementsOf(account, arn))];
+    const policies = await policiesOf(account, arn);
+    // The caller was allowed to ask, so it has a policy.
+    if (policies.length === 0) return [notChecked('the list of policies')];
+    if (policies.some(({ length }) => length === 0)) return [notChecked('GetPolicy')];
+    return [verdictOf(account, arn, policies.flat())];
   });
 }
 
-/** Returns whether `statements` may allow `action` on some resource. Assumes that conditions are met. */
-export function mayAllow(statements: readonly Statement[], action: string): boolean {
-  const names = ({ Action: patterns }: Partial<Statement>): boolean =>
-    [patterns ?? []].flat().some((pattern) => {
-      const expression = pattern
-        .replace(/[^\w*?]/g, '\\$&')
-        .replaceAll('*', '.*')
-        .replaceAll('?', '.');
-      return new RegExp(`^${expression}$`, 'i').test(action);
-    });
-  const isDenied = statements.some(
-    (each) =>
-      each.Effect === 'Deny' &&
-      each.Condition === undefined &&
-      [each.Resource].flat().includes('*') &&
-      names(each),
-  );
-  return (
-    !isDenied && statements.some((each) => each.Effect === 'Allow' && ('NotAction' in each || names(each)))
-  );
-}
-
-function verdictOf({ resources, request }: Account, arn: string, statements: readonly Statement[]): Verdict {
+function verdictOf(
+  { resources, request }: Account,
+  arn: string,
+  statements: readonly AttachedStatement[],
+): Verdict {
   const { first, later } = neededActions(resources, request);
-  const missing = (actions: readonly string[]): string => {
-    const all = actions.filter((action) => !mayAllow(statements, action));
-    return (
-      all.slice(0, MOST_NAMED).join(', ') +
-      (all.length > MOST_NAMED ? ` and ${all.length - MOST_NAMED} more` : '')
+  const missing = (actions: readonly string[]): string =>
+    abbreviate(
+      actions
+        .filter((action) => !mayAllow(statements, action))
+        .map((action) => (ON_ALL_RESOURCES.includes(action) ? `${action} on all resources` : action)),
     );
-  };
+  const forOtherNames = deployStatements(resources, [request]).flatMap(({ Action, Resource = [] }) =>
+    [Action]
+      .flat()
+      .filter(
+        (action) =>
+          first.includes(action) && ![Resource].flat().some((each) => mayAllow(statements, action, each)),
+      ),
+  );
   const [caller, fix] = [
     arn.replace(/^.*:/, ''),
     `attach the policy that this prints:\nnpx cdktf-brokers policy ${request.stack}`,
   ];
   if (missing(first) !== '') return failure(`${caller} may not call ${missing(first)}`, fix);
+  // A bucket policy may allow these.
+  if (forOtherNames.length > 0)
+    return warning(`${caller} may call ${abbreviate(forOtherNames)} only on other resources`, fix);
   if (missing(later) !== '') return warning(`later changes may need ${missing(later)}`, fix);
   return ok(`the policies of ${caller} allow all required actions`);
 }
 
-async function statementsOf({ api }: Account, arn: string): Promise<readonly Statement[]> {
+function abbreviate(actions: readonly string[]): string {
+  const more = actions.length - MOST_NAMED;
+  return actions.slice(0, MOST_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+/** Returns the statements of each policy of the caller. */
+async function policiesOf({ api }: Account, arn: string): Promise<readonly (readonly AttachedStatement[])[]> {
   const ram = api('ram');
   const list = async (
     action: string,
@@ -94,8 +98,10 @@ async function statementsOf({ api }: Account, arn: string): Promise<readonly Sta
       })) as {
         readonly DefaultPolicyVersion?: { readonly PolicyDocument?: string };
       };
-      return JSON.parse(version?.PolicyDocument ?? '{}') as { readonly Statement?: Statement | Statement[] };
+      return JSON.parse(version?.PolicyDocument ?? '{}') as {
+        readonly Statement?: AttachedStatement | AttachedStatement[];
+      };
     }),
   );
-  return documents.flatMap((each) => each.Statement ?? []);
+  return documents.map((each) => [each.Statement ?? []].flat());
 }

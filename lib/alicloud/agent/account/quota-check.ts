@@ -1,7 +1,7 @@
 /** Checks the quotas that a new account is most likely to exceed. */
 import { failure, Finding, ok, Verdict } from '../../../rollout/agent/findings';
 import { isMainland } from '../oss-endpoint';
-import { Account, checked, distinct } from './account';
+import { Account, checked, distinct, notChecked } from './account';
 import { shapesOf } from './stock-check';
 
 const HAVIP_QUOTA = 'vpc_privilege_allow_buy_havip_instance';
@@ -44,22 +44,25 @@ async function ecsVerdicts(account: Account): Promise<readonly Verdict[]> {
   const answer = (await api('ecs').request('DescribeAccountAttributes', {
     AttributeName: [...ofCpus, VERIFIED, COMMANDS],
   })) as Attributes;
+  const attributes = answer.AccountAttributeItems?.AccountAttributeItem ?? [];
+  if (attributes.length === 0) return [notChecked('DescribeAccountAttributes')];
   const valueOf = (name: string): string | undefined =>
-    answer.AccountAttributeItems?.AccountAttributeItem?.find(({ AttributeName }) => AttributeName === name)
-      ?.AttributeValues?.ValueItem?.[0]?.Value;
+    attributes.find(({ AttributeName }) => AttributeName === name)?.AttributeValues?.ValueItem?.[0]?.Value;
   const types = distinct(missing, ({ type }) => type);
   const shapes = types.length === 0 ? [] : await shapesOf(account, { InstanceTypes: types });
   const cpus = Object.entries(VCPU_KINDS).flatMap(([payment, kind]) => {
     const needed = missing
-      .filter((each) => each.payment === payment)
+      .filter((each) => each.payment === payment && each.type !== undefined)
       .reduce(
-        (sum, { type }) => sum + (shapes.find((each) => each.InstanceTypeId === type)?.CpuCoreCount ?? 0),
+        (sum, { type }) => sum + (shapes.find((each) => each.InstanceTypeId === type)?.CpuCoreCount ?? NaN),
         0,
       );
     const free =
       Number(valueOf(`max-${kind}-instance-vcpu-count`)) -
       Number(valueOf(`used-${kind}-instance-vcpu-count`) ?? 0);
-    if (needed === 0 || Number.isNaN(free)) return [];
+    if (needed === 0) return [];
+    if (Number.isNaN(needed)) return [notChecked('DescribeInstanceTypes')];
+    if (Number.isNaN(free)) return [notChecked('DescribeAccountAttributes')];
     const text = `the new ${payment} machines need ${needed} vCPUs, and ${free} are free`;
     return [
       needed <= free
@@ -88,7 +91,8 @@ async function haVipVerdict({ api }: Account): Promise<Verdict> {
     ProductCode: 'vpc',
     QuotaActionCode: HAVIP_QUOTA,
   })) as { readonly Quota?: { readonly TotalQuota?: number } };
-  if (Quota?.TotalQuota !== 0) return ok('the account may create a HaVip');
+  if (Quota?.TotalQuota === undefined) return notChecked('GetProductQuota');
+  if (Quota.TotalQuota !== 0) return ok('the account may create a HaVip');
   return failure(
     'the account may not create a HaVip',
     `apply for ${HAVIP_QUOTA} in the Quota Center, or use a load balancer in place of the virtual IP`,

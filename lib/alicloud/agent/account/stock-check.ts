@@ -1,7 +1,7 @@
 /** Checks that each zone sells the instance types and disks, and that the region has the machine image. */
 import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { CloudError, Parameters } from '../cloud-api';
-import { Account, checked, distinct } from './account';
+import { Account, checked, distinct, notChecked } from './account';
 import { WantedMachine } from './request';
 
 const MOST_ALTERNATIVES = 4;
@@ -60,20 +60,22 @@ export async function stockFindings(account: Account): Promise<readonly Finding[
   return findings.flat();
 }
 
-/** Resolves to what is on sale, by zone. */
+/** Resolves to what is on sale, by zone. Leaves out a zone that lists nothing, not even as sold out. */
 async function onSale({ api }: Account, filter: Parameters): Promise<ReadonlyMap<string, readonly string[]>> {
   const answer = (await api('ecs').request('DescribeAvailableResource', {
+    ResourceType: 'instance',
     IoOptimized: 'optimized',
     NetworkCategory: 'vpc',
     ...filter,
   })) as Offers;
   return new Map(
-    (answer.AvailableZones?.AvailableZone ?? []).map(({ ZoneId, AvailableResources }) => [
-      ZoneId,
-      (AvailableResources?.AvailableResource ?? [])
-        .flatMap(({ SupportedResources }) => SupportedResources?.SupportedResource ?? [])
-        .flatMap(({ Value, Status }) => (Status === 'Available' ? [Value] : [])),
-    ]),
+    (answer.AvailableZones?.AvailableZone ?? []).flatMap(({ ZoneId, AvailableResources }) => {
+      const listed = (AvailableResources?.AvailableResource ?? []).flatMap(
+        ({ SupportedResources }) => SupportedResources?.SupportedResource ?? [],
+      );
+      const available = listed.flatMap(({ Value, Status }) => (Status === 'Available' ? [Value] : []));
+      return listed.length === 0 ? [] : [[ZoneId, available] as const];
+    }),
   );
 }
 
@@ -85,8 +87,6 @@ async function typeFindings(
 ): Promise<readonly Finding[]> {
   const zones = distinct(machines, ({ zone }) => zone);
   const types = onSale(account, { ...payment, DestinationResource: 'InstanceType' });
-  const ofDisks = (DestinationResource: string): ReturnType<typeof onSale> =>
-    onSale(account, { ...payment, DestinationResource, InstanceType: type });
   const ofTypes = await Promise.all(
     zones.map((zone) =>
       checked('instance type', zone, async () => [
@@ -95,22 +95,39 @@ async function typeFindings(
     ),
   );
   const selling = ofTypes.flat().flatMap(({ machine: zone, verdict }) => (verdict === 'ok' ? [zone] : []));
-  if (selling.length === 0) return ofTypes.flat();
-  const disks = await Promise.all(
-    (['systemDisk', 'dataDisk'] as const).flatMap((disk) => {
-      const offers = ofDisks(disk === 'systemDisk' ? 'SystemDisk' : 'DataDisk');
-      return selling.map((zone) =>
-        checked('disks', zone, async () => {
-          const categories = (await offers).get(zone) ?? [];
-          const wanted = distinct(machines, (each) =>
-            each.zone === zone ? each[disk]?.category : undefined,
-          );
-          return wanted.map((category) => diskVerdict(`${disk} of ${type}`, category, categories));
-        }),
-      );
+  const sold = machines.filter(({ zone }) => selling.includes(zone));
+  const withData = sold.filter(({ dataDisk }) => dataDisk !== undefined);
+  const disks = await Promise.all([
+    diskFindings(account, type, 'systemDisk', sold, { ...payment, DestinationResource: 'SystemDisk' }),
+    // The cloud lists data disks only for an instance type together with a system disk.
+    ...distinct(withData, ({ systemDisk }) => systemDisk.category).map((SystemDiskCategory) => {
+      const alike = withData.filter(({ systemDisk }) => systemDisk.category === SystemDiskCategory);
+      const filter = { ...payment, DestinationResource: 'DataDisk', SystemDiskCategory };
+      return diskFindings(account, type, 'dataDisk', alike, filter);
+    }),
+  ]);
+  return [...ofTypes, ...disks].flat();
+}
+
+/** Asks for all categories, so that a failure can name those that are on sale. */
+async function diskFindings(
+  account: Account,
+  type: string,
+  disk: 'systemDisk' | 'dataDisk',
+  machines: readonly WantedMachine[],
+  filter: Parameters,
+): Promise<readonly Finding[]> {
+  if (machines.length === 0) return [];
+  const offers = onSale(account, { ...filter, InstanceType: type });
+  const findings = distinct(machines, ({ zone }) => zone).map((zone) =>
+    checked('disks', zone, async () => {
+      const categories = (await offers).get(zone);
+      if (categories === undefined) return [notChecked('DescribeAvailableResource')];
+      const wanted = distinct(machines, (each) => (each.zone === zone ? each[disk]?.category : undefined));
+      return wanted.map((category) => diskVerdict(`${disk} of ${type}`, category, categories));
     }),
   );
-  return [...ofTypes, ...disks].flat();
+  return (await Promise.all(findings)).flat();
 }
 
 async function typeVerdict(
@@ -120,6 +137,7 @@ async function typeVerdict(
   zones: readonly string[],
   sold: ReadonlyMap<string, readonly string[]>,
 ): Promise<Verdict> {
+  if (sold.size === 0) return notChecked('DescribeAvailableResource');
   const sells = (place: string, name: string): boolean => sold.get(place)?.includes(name) === true;
   if (sells(zone, type)) return ok(`${type} is on sale`);
   const others = [...sold.keys()].filter((each) => !zones.includes(each) && sells(each, type)).sort();
@@ -184,6 +202,9 @@ async function imageVerdict({ api }: Account, image: string): Promise<Verdict> {
   const others = (await find({ ImageOwnerAlias: 'system', ImageName: `${series}*` })).filter((each) =>
     each.startsWith(series),
   );
+  // Every region has public images.
+  if (others.length === 0 && (await find({ ImageOwnerAlias: 'system' })).length === 0)
+    return notChecked('DescribeImages');
   const newest = others.sort().reverse().slice(0, MOST_ALTERNATIVES);
   return failure(
     `${image} does not exist`,

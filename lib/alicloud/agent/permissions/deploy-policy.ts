@@ -3,7 +3,7 @@ import { StackResource } from '../../../rollout/status/stack-resources';
 import { AccountRequest } from '../account/request';
 import { BUCKET_FOLDER } from './machine-statements';
 import { Statement } from './policy-document';
-import { Actions, actions, OF_ARGUMENTS, OF_TYPES } from './resource-actions';
+import { Actions, actions, OF_ARGUMENTS, OF_TYPES, ON_ALL_RESOURCES } from './resource-actions';
 
 /** The actions that the roll-out agent and the commands call. */
 const ROLL_OUT = actions(
@@ -66,22 +66,30 @@ export function deployStatements(
   platforms: readonly Needs[],
 ): readonly Statement[] {
   const { first, later } = neededActions(blocks, ...platforms);
-  const [linked, listing, passing] = ['ram:CreateServiceLinkedRole', 'oss:ListBuckets', 'ram:PassRole'];
+  const [linked, passing] = ['ram:CreateServiceLinkedRole', 'ram:PassRole'];
   const all = sorted([...first, ...later]);
   const of = (service: string): readonly string[] =>
-    all.filter((each) => each.startsWith(`${service}:`) && ![linked, listing, passing].includes(each));
+    all.filter(
+      (each) => each.startsWith(`${service}:`) && ![linked, passing, ...ON_ALL_RESOURCES].includes(each),
+    );
   const named = (type: string, name: string): readonly string[] =>
     blocks.flatMap((each) => (each.type === type ? [patternOf(each.values[name], blocks)] : []));
   const roles = [
     ...named('alicloud_ram_role', 'role_name'),
     ...named('alicloud_ram_role_policy_attachment', 'role_name'),
   ];
-  const uploads = platforms
-    .flatMap(({ bucket }) => bucket?.name ?? [])
-    .map((name) => `${name}/${BUCKET_FOLDER}/*`);
+  const policies = named('alicloud_ram_policy', 'policy_name');
+  // An attachment needs the permission on its policy as well as on its role.
+  const existingPolicies = named('alicloud_ram_role_policy_attachment', 'policy_name').filter(
+    (name) => !policies.includes(name),
+  );
   const buckets = named('alicloud_oss_bucket', 'bucket').flatMap((name) => [name, `${name}/*`]);
+  // A bucket without a name is either the stack's own, or only Terraform knows its name.
+  const uploads = platforms
+    .flatMap(({ bucket }) => bucket?.name ?? (bucket !== undefined && buckets.length === 0 ? '*' : []))
+    .map((name) => `${name}/${BUCKET_FOLDER}/*`);
   const anywhere = sorted([
-    ...all.filter((each) => each === listing || !/^(?:ram|oss):/.test(each)),
+    ...all.filter((each) => ON_ALL_RESOURCES.includes(each) || !/^(?:ram|oss):/.test(each)),
     ...CHECKS,
   ]);
   const services = sorted(anywhere.map((each) => each.replace(/:.*/, '')));
@@ -98,8 +106,12 @@ export function deployStatements(
     ),
     ...allow(of('ram'), [
       ...roles.map((name) => `acs:ram:*:*:role/${name}`),
-      ...named('alicloud_ram_policy', 'policy_name').map((name) => `acs:ram:*:*:policy/${name}`),
+      ...policies.map((name) => `acs:ram:*:*:policy/${name}`),
     ]),
+    ...allow(
+      ['ram:AttachPolicyToRole', 'ram:DetachPolicyFromRole'],
+      existingPolicies.map((name) => `acs:ram:*:*:policy/${name}`),
+    ),
     ...allow(
       [passing],
       named('alicloud_ecs_ram_role_attachment', 'ram_role_name').map((name) => `acs:ram:*:*:role/${name}`),
@@ -126,14 +138,14 @@ function backendStatements({ values }: StackResource): readonly Statement[] {
   ];
 }
 
-/** Resolves a reference to a role, and replaces values that only Terraform knows with `*`. */
+/** Resolves a reference to a role or policy, and replaces values that only Terraform knows with `*`. */
 function patternOf(value: unknown, blocks: readonly StackResource[]): string {
   if (typeof value !== 'string') return '*';
-  const [, type, name] = /^\$\{(alicloud_ram_role\w*)\.([\w-]+)\.\w+\}$/.exec(value) ?? [];
+  const [, type, name] = /^\$\{(alicloud_ram_(?:role\w*|policy))\.([\w-]+)\.\w+\}$/.exec(value) ?? [];
   const target = blocks.find((each) => each.type === type && each.name === name);
   return target === undefined
     ? value.replace(/\$\{.*\}/s, '*')
-    : patternOf(target.values['role_name'], blocks);
+    : patternOf(target.values['role_name'] ?? target.values['policy_name'], blocks);
 }
 
 function allow(

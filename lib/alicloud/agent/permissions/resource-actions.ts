@@ -15,6 +15,14 @@ export function actions(service: string, first: string, later = ''): Actions {
   return { first: listed(first), later: listed(later) };
 }
 
+/** The actions of RAM and OSS that a policy cannot limit to named resources. */
+export const ON_ALL_RESOURCES = [
+  'oss:ListBuckets',
+  'ram:ListTagResources',
+  'ram:TagResources',
+  'ram:UntagResources',
+];
+
 /** By the type of a resource, or of a data source after `data.`. */
 export const OF_TYPES: Readonly<Record<string, Actions>> = {
   alicloud_instance: actions(
@@ -237,6 +245,13 @@ export const OF_ARGUMENTS: Readonly<Record<string, Actions>> = {
   'alicloud_oss_bucket.versioning': actions('oss', 'PutBucketVersioning'),
   'alicloud_oss_bucket.logging': actions('oss', 'PutBucketLogging'),
   'alicloud_oss_bucket.lifecycle_rule': actions('oss', 'PutBucketLifecycle'),
+  'alicloud_oss_bucket.cors_rule': actions('oss', 'PutBucketCors'),
+  'alicloud_oss_bucket.website': actions('oss', 'PutBucketWebsite'),
+  'alicloud_oss_bucket.referer_config': actions('oss', 'PutBucketReferer'),
+  'alicloud_oss_bucket.access_monitor': actions('oss', 'PutBucketAccessMonitor'),
+  'alicloud_oss_bucket.transfer_acceleration': actions('oss', 'PutBucketTransferAcceleration'),
+  'alicloud_ram_role.tags': actions('ram', '', 'TagResources UntagResources'),
+  'alicloud_ram_policy.tags': actions('ram', '', 'TagResources UntagResources'),
   'alicloud_vpc.resource_group_id': actions('vpc', '', 'MoveResourceGroup'),
   'alicloud_nlb_load_balancer.resource_group_id': actions('nlb', '', 'MoveResourceGroup'),
 };
