@@ -196,7 +196,7 @@ export class MachineRollOut extends Construct {
         image: {
           name: userData.imageOf(place.service),
           kind: place.service.software.kind,
-          needs: needsOf(place.service),
+          ...needsOf(host.name, place.service),
         },
         ...defined({ folder: place.folder }),
       })),

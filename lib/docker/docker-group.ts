@@ -161,7 +161,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     );
     return containerSettings(
       service,
-      this.props.images.idFor(service.software, needsOf(service)),
+      this.props.images.idFor(service.software, needsOf(host.name, service)),
       Object.fromEntries(volumes),
     );
   }

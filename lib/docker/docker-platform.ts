@@ -321,9 +321,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     const whole = (): Preflight => ({ ...request(), ...unshown() });
     const triggers = (): object => ({
       ...request(),
-      images: this.images.needed.map(
-        ({ name, needs }) => `${name}: ${terraformText(Object.keys(needs).join(', '))}`,
-      ),
+      images: this.images.shown,
       containers: this.engineContainers.triggerWhileAbsent([...this.containerNames.keys()]),
     });
     return new TerraformData(this, 'preflight-checks', {

@@ -2,10 +2,11 @@ import { Image, ImageConfig } from '@cdktf/provider-docker/lib/image';
 import { AssetType, TerraformAsset } from 'cdktf';
 import { Construct } from 'constructs';
 import { IImageSource } from '../core/images';
-import { ImageNeeds, NeededImage } from '../core/model/image-needs';
+import { NeededImage } from '../core/model/image-needs';
 import { SoftwareSpec } from '../core/model/service';
 import { withRole } from '../compatibility/single-container';
 import { assertIdentifiers } from '../core/terraform/identifiers';
+import { terraformText } from '../core/terraform/text';
 import { BuildSpec } from '../images/build-spec';
 import { buildSpecFor, RECIPES_FOLDER } from '../images/recipes';
 import { Preflight } from './agent/preflight';
@@ -31,6 +32,14 @@ export class EngineImages {
     return [...this.byName.values()].map(({ needed }) => needed);
   }
 
+  /** The requirements as a plan shows them. They are checked again when this changes. */
+  public get shown(): readonly string[] {
+    return this.needed.map(({ name, needs, openFiles }) => {
+      const limit = openFiles === undefined ? [] : [`${openFiles.count} open files`];
+      return `${name}: ${terraformText([...Object.keys(needs), ...limit].join(', '))}`;
+    });
+  }
+
   /** Describes the images that the deploy builds, and where their build files are next to the stack. */
   public get own(): Pick<Preflight, 'orders' | 'recipes'> {
     return this.recipes === undefined
@@ -42,7 +51,10 @@ export class EngineImages {
    * Returns the id of the image for `software`, a token.
    * @throws ValidationError when the source has no such image
    */
-  public idFor(software: SoftwareSpec, needs: ImageNeeds): string {
+  public idFor(
+    software: SoftwareSpec,
+    { needs, openFiles }: Pick<NeededImage, 'needs' | 'openFiles'>,
+  ): string {
     const { kind, version } = software;
     const name = this.source?.nameFor(this.platform, withRole(software)) ?? this.order(software);
     assertIdentifiers(this.platform, { image: name });
@@ -52,6 +64,8 @@ export class EngineImages {
       needed: { name, kind, needs: {} },
     };
     image.needed = { ...image.needed, needs: { ...image.needed.needs, ...needs } };
+    if (openFiles !== undefined && openFiles.count > (image.needed.openFiles?.count ?? 0))
+      image.needed = { ...image.needed, openFiles };
     this.byName.set(name, image);
     return image.id;
   }

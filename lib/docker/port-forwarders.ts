@@ -90,7 +90,9 @@ export class PortForwarders extends Construct {
       at: machinePortText(at),
       port: at.port,
       innerPort: target.port,
-      image: this.props.images.idFor(own?.kind === HAPROXY.kind ? own : HAPROXY, programs('haproxy', 'grep')),
+      image: this.props.images.idFor(own?.kind === HAPROXY.kind ? own : HAPROXY, {
+        needs: programs('haproxy', 'grep'),
+      }),
       config: renderForwarder(target),
     });
   }

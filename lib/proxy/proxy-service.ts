@@ -21,6 +21,8 @@ export const PROXY_KIND = 'proxy';
 export const STATISTICS_PASSWORD = 'statistics-password';
 /** Prefix of the secret with a probe's password. The name of the listener follows. */
 const PROBE_PASSWORD = 'probe-';
+/** One socket to the client, and one to the server. */
+const FILES_PER_CONNECTION = 2;
 
 /** HAProxy's first alert names the cause. Later alerts follow from the first one. */
 export const FIRST_ALERT: FailurePattern = {
@@ -101,8 +103,9 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       startPeriodSeconds: 30,
     },
     stopTimeoutSeconds: 15,
-    // Two for each connection; the rest for listeners, checks and pollers of all threads.
-    openFiles: 2 * totalConnections(haproxy) + 1000,
+    // The rest is for listeners, checks and pollers of all threads.
+    openFiles: FILES_PER_CONNECTION * totalConnections(haproxy) + 1000,
+    openFilesSource: { option: "the sum of the listeners' maxConnections", filesEach: FILES_PER_CONNECTION },
     ...defined({ memoryMiB }),
     files: [...files, ...caFiles(haproxy.listeners)],
     scripts: proxyScripts({ floats, joins: proxy.joins, hasTls, isJson }),

@@ -1,3 +1,6 @@
+import { defined } from './options';
+import type { ServiceSpec } from './service';
+
 /**
  * What an image must contain. Each key names one requirement, such as `bash` or `the user kafka`. Its value
  * is a shell command that exits 0 if the image meets it.
@@ -10,6 +13,16 @@ export interface NeededImage {
   /** Key under which the user has named the image, e.g. `rabbitmq`. */
   readonly kind: string;
   readonly needs: ImageNeeds;
+  /** The image must start with this limit. @default the engine's own limit */
+  readonly openFiles?: NeededOpenFiles;
+}
+
+/** The limit of open files that a service sets. */
+export interface NeededOpenFiles {
+  /** Names the service in an error, e.g. `HAProxy on front-1`. */
+  readonly service: string;
+  readonly count: number;
+  readonly source?: ServiceSpec['openFilesSource'];
 }
 
 /** Requires each of these programs on the path. */
@@ -39,6 +52,9 @@ export function javaServer(kind: string): ImageNeeds {
 }
 
 /** Returns all requirements for the image of `service`. */
-export function needsOf(service: { readonly imageNeeds?: ImageNeeds }): ImageNeeds {
-  return { ...INSTALLING_PROGRAMS, ...service.imageNeeds };
+export function needsOf(hostName: string, service: ServiceSpec): Pick<NeededImage, 'needs' | 'openFiles'> {
+  const { software, imageNeeds, openFiles: count, openFilesSource: source } = service;
+  const needs = { ...INSTALLING_PROGRAMS, ...imageNeeds };
+  if (count === undefined) return { needs };
+  return { needs, openFiles: { service: `${software.label} on ${hostName}`, count, ...defined({ source }) } };
 }

@@ -239,6 +239,12 @@ export interface ServiceSpec {
   readonly reservedMemoryMiB?: number;
   /** Soft and hard limit of open files. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
+  /**
+   * The option from which `openFiles` is computed, and the files that each unit of it takes. A deploy names
+   * it if the engine allows fewer files.
+   * @default the user sets `openFiles` itself
+   */
+  readonly openFilesSource?: { readonly option: string; readonly filesEach: number };
   readonly files: readonly FileSpec[];
   /**
    * Paths of the files whose changes `operations.restartCause` evaluates. The diff shows that they may cause

@@ -81,7 +81,8 @@ function shownPool({ pool, groups }: PoolRequest): object {
     const services = servicesAt(groups, address);
     const shown = services.map(({ container, image, ports }): [string, string] => [
       container,
-      [image.name, ...new Set(ports.map(portText))].join(' '),
+      [image.name, ...new Set(ports.map(portText))].join(' ') +
+        (image.openFiles === undefined ? '' : `, ${image.openFiles.count} open files`),
     ]);
     const commands = shortDigest(
       JSON.stringify(services.map(({ operations, image }) => [operations, image.needs])),

@@ -34,7 +34,7 @@ export function pooledHost(request: RequestFile, home: ServiceHome, host: HostSp
     const { container, settings, unit } = pooledContainer(home, host, service);
     return {
       ...declaredService(request, host, service, settings),
-      image: { name: settings.image, kind: service.software.kind, needs: needsOf(service) },
+      image: { name: settings.image, kind: service.software.kind, ...needsOf(host.name, service) },
       folder: folderOf(home, host, service),
       container,
       ports: listeningPorts(service),

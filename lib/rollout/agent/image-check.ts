@@ -1,6 +1,7 @@
 import { NeededImage } from '../../core/model/image-needs';
 import { shellQuote } from '../../core/node/container-options';
-import { AgentError, Engine, engineReason, TIMED_OUT } from './engine';
+import { AgentError, CommandResult, Engine, engineReason, TIMED_OUT } from './engine';
+import { assertOpenFiles } from './open-files-check';
 
 /** Exit codes of `docker run` for an entry point that cannot be executed, or is missing. */
 const NO_ENTRY_POINT = [126, 127];
@@ -8,24 +9,24 @@ const NO_ENTRY_POINT = [126, 127];
 const OF_ENGINE = [125, TIMED_OUT];
 
 /**
- * Runs an image, and checks that it has everything it needs.
+ * Runs an image, and checks that it has everything it needs, including its limit of open files.
  * Passes when the engine does not have the image or starts nothing, since this deploy may be the fix.
  * @param options options of `docker run` with which it must start. By default it has no network
  * @throws AgentError that lists what is missing from the image, or why it does not run
  */
 export async function assertUsable(
   engine: Engine,
-  { name, kind, needs }: NeededImage,
+  { name, kind, needs, openFiles }: NeededImage,
   options?: readonly string[],
 ): Promise<void> {
   const script = Object.entries(needs)
     .map(([need, test]) => `(${test}) >/dev/null 2>&1 || echo ${shellQuote(need)}`)
     .join('\n');
-  const { code, stdout, stderr } = await engine.run([
-    'run',
-    ...(options ?? ['--rm', '--network=none', '--pull=never', '--user=0']),
-    ...['--no-healthcheck', '--entrypoint=/bin/sh', name, '-c', script],
-  ]);
+  const run = (text: string, runOptions: readonly string[]): Promise<CommandResult> =>
+    engine.run(['run', ...runOptions, '--no-healthcheck', '--entrypoint=/bin/sh', name, '-c', text]);
+  const { code, stdout, stderr } = await run(script, options ?? defaultOptions(openFiles?.count));
+  if (openFiles !== undefined && code !== 0 && code !== TIMED_OUT)
+    await assertOpenFiles((text, count) => run(text, defaultOptions(count)), openFiles);
   if (OF_ENGINE.includes(code) && options === undefined) return;
   if (code !== 0 && !NO_ENTRY_POINT.includes(code))
     throw new AgentError(`image ${name} does not run on this engine: ${engineReason(stderr)}`);
@@ -35,4 +36,9 @@ export async function assertUsable(
     `image ${name} cannot be used for ${kind}: it is missing ${missing.join(', ')}. Set images to another image, ` +
       'such as a Debian or Ubuntu variant, or one built from the images folder of this package.',
   );
+}
+
+function defaultOptions(openFiles: number | undefined): readonly string[] {
+  const limit = openFiles === undefined ? [] : [`--ulimit=nofile=${openFiles}:${openFiles}`];
+  return ['--rm', '--network=none', '--pull=never', '--user=0', ...limit];
 }

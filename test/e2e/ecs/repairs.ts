@@ -6,6 +6,7 @@ import { connect, drain, publish } from '../support/traffic';
 import { EcsProd, startedAnew } from './prod';
 
 const [FIRST = '', , LAST = ''] = BROKERS;
+const UNIT = '/etc/systemd/system/rabbitmq.service';
 
 /**
  * Tests of deploys that repair damaged machines of `prod`. Routine deploys are tested by following the
@@ -78,10 +79,24 @@ export function describeRepairs(prod: () => EcsProd): void {
       await prod().expectNoChanges();
     });
 
+    it('rejects more open files than a machine allows, before anything stops', async () => {
+      const before = await prod().uptimes();
+      const output = await prod().failingDeploy({ openFiles: 1_000_000_000 });
+      expect(output).toMatch(
+        /needs a limit of 1000000000 open files, .* at most (\d+)\. Set openFiles to \1 or less/,
+      );
+      expect(await prod().uptimes()).toEqual(before);
+      prod().change({ openFiles: 16_384 });
+    });
+
     it('fails at the first machine with the reason when brokers cannot start, and heals when it is taken back', async () => {
       const before = await prod().uptimes();
-      // More than the kernel of a machine allows.
-      const output = await prod().failingDeploy({ openFiles: 1_000_000_000, readyTimeoutSeconds: 30 });
+      // No check sees this override, which asks for more open files than the kernel allows.
+      const start = `sed -n '/^ExecStart=/ s/nofile=[0-9:]*/nofile=1000000000/p' ${UNIT}`;
+      await prod()
+        .machine(FIRST)
+        .must(`mkdir -p ${UNIT}.d; { echo '[Service]'; echo ExecStart=; ${start}; } >${UNIT}.d/broken.conf`);
+      const output = await prod().failingDeploy({ openFiles: 8192, readyTimeoutSeconds: 30 });
       expect(output).toMatch(
         /is not healthy after 30 s: prod-rabbitmq-1: rabbitmq\.service [^:]*: docker: Error .*rlimit/,
       );
@@ -94,6 +109,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       await prod().instances.loseDisk(FIRST, 'lost');
       expect((await prod().environments.plan('prod')).output).toMatch(/alicloud_ecs_disk\S+ will be created/);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
+      await prod().machine(FIRST).must(`rm ${UNIT}.d/broken.conf`);
       await prod().deploy({ openFiles: 16_384, readyTimeoutSeconds: 600 });
       await expectNoLoss('a setting taken back', traffic);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
