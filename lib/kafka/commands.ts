@@ -13,7 +13,7 @@ const TOOLS = {
   'kafka-console-consumer': 'consumer.ConsoleConsumer',
 };
 
-/** Reads the programs behind `cli` and `drill`. */
+/** Reads the programs behind `cli`, `status` and `drill`. */
 export function kafkaCommands(): ProductCommands {
   const drill = pythonProgram('kafka-drill');
   const tools = Object.entries(TOOLS).map(([name, tool]) => [name, [...drill, 'tool', tool]] as const);
@@ -21,5 +21,12 @@ export function kafkaCommands(): ProductCommands {
     tools: Object.fromEntries(tools),
     drill,
     takesWrites: pythonProgram('kafka-takes-writes', 'check'),
+    singleReplicas: {
+      command: pythonProgram('kafka-single-replicas', 'list'),
+      what: 'topics',
+      advice:
+        'To keep them available, declare each with replicationFactor: 3 and its current config, ' +
+        'but min.insync.replicas no higher than 2. See docs/kafka.md#topics-with-too-few-replicas',
+    },
   };
 }
