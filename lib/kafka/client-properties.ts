@@ -29,6 +29,14 @@ const LIBRDKAFKA = {
   'socket.connection.setup.timeout.ms': '3000',
   'topic.metadata.refresh.interval.ms': '5000',
 };
+/** Spring Boot's names for the properties that do not belong under `spring.kafka.properties`. */
+const SPRING_NAMES: Properties = {
+  'bootstrap.servers': 'bootstrap-servers',
+  'security.protocol': 'security.protocol',
+  acks: 'producer.acks',
+  'enable.idempotence': 'producer.properties.enable.idempotence',
+  'delivery.timeout.ms': 'producer.properties.delivery.timeout.ms',
+};
 
 /** The members of a cluster that its clients depend on. */
 interface Servers {
@@ -59,8 +67,9 @@ export function clientProperties(
 /** Writes the same properties for `connect`. */
 export function clientTexts(securityProtocol: string): ClientTexts {
   const jaas = `${SCRAM_MODULE} required username="{user}" password="{password:quoted}";`;
+  const java = propertiesOf('{endpoints}', securityProtocol, javaProperties(jaas));
   return {
-    java: propertiesOf('{endpoints}', securityProtocol, javaProperties(jaas)),
+    java,
     librdkafka: propertiesOf('{endpoints}', securityProtocol, librdkafkaProperties('{user}', '{password}')),
     env: {
       KAFKA_BOOTSTRAP_SERVERS: '{endpoints}',
@@ -69,7 +78,17 @@ export function clientTexts(securityProtocol: string): ClientTexts {
       KAFKA_USERNAME: '{user}',
       KAFKA_PASSWORD: '{password}',
     },
+    spring: renameForSpring(java),
   };
+}
+
+function renameForSpring(properties: Properties): Properties {
+  return Object.fromEntries(
+    Object.entries(properties).map(([name, value]) => [
+      `spring.kafka.${SPRING_NAMES[name] ?? `properties.${name}`}`,
+      value,
+    ]),
+  );
 }
 
 function propertiesOf(servers: string, securityProtocol: string, own: Properties): Properties {
