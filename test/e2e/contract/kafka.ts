@@ -10,7 +10,7 @@ export function loginOf({ endpoint, ...user }: Login): KafkaLogin {
 }
 
 export const ROW: Row = {
-  declare: (stack, { common, users, value, props, hasExtras, flushed }) => {
+  declare: (stack, { common, users, value, props, hasExtras, flushed, topics = {} }) => {
     const product = new FrugalKafka(stack, 'kafka', {
       ...common,
       memoryMiB: { broker: 512, controller: 256 },
@@ -26,6 +26,7 @@ export const ROW: Row = {
       product.addTopic('kept');
       product.addTopic('doomed', { removalPolicy: 'delete' });
     }
+    for (const [name, options] of Object.entries(topics)) product.addTopic(name, options);
     for (const [name, password] of users) {
       const user = product.addUser(name, { password });
       orders.grantProduce(user);

@@ -1,5 +1,5 @@
 import { TerraformStack } from 'cdktf';
-import { HaproxyPair, IPlatform, ISecret, ServerTlsOptions } from '../../../lib';
+import { HaproxyPair, IPlatform, ISecret, KafkaTopicOptions, ServerTlsOptions } from '../../../lib';
 import { ServerGroup } from '../../../lib/extend';
 import { ITrafficClient } from '../traffic/traffic';
 
@@ -24,6 +24,8 @@ export interface Wanted {
   readonly series?: string;
   /** Whether to declare objects named `kept` and `doomed`. Only `doomed` may be deleted. @default false */
   readonly hasExtras?: boolean;
+  /** Additional Kafka topics by name. @default none */
+  readonly topics?: Readonly<Record<string, KafkaTopicOptions>>;
   /**
    * Whether each message of `orders` is flushed to disk before it is acknowledged.
    * @default the product's default

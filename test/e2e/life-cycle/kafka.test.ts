@@ -44,6 +44,7 @@ describeLifeCycle(
     });
 
     removalStep(life, ['topic'], () => tool('TopicCommand', '--list'));
+    singleReplicasStep();
 
     soakStep(
       'loses no transaction and no committed offset in a drill, which leaves no group behind',
@@ -102,6 +103,35 @@ describeLifeCycle(
     );
   },
 );
+
+function singleReplicasStep(): void {
+  step('warns about topics without a spare replica, until they are declared as advised', async () => {
+    const { cluster } = life;
+    const [, second = '', third = ''] = cluster.names(1, 2, 3);
+    const findWarnings = (output: string): readonly string[] =>
+      [...(output.replace(/\s+/g, ' ').match(/While \S+ is stopped.*?\./g) ?? [])].sort();
+    const warnings = [
+      `While ${second} is stopped, these topics are unavailable: lone, double (for writes).`,
+      `While ${third} is stopped, these topics are unavailable: double (for writes).`,
+    ];
+    await tool('TopicCommand', '--create --topic lone --replica-assignment 2 --config retention.ms=-1');
+    await tool('TopicCommand', '--create --topic double --replica-assignment 2:3');
+    expect(await roundTrip(await login(), 'lone')).toEqual({ sent: 6, read: 6 });
+    expect(findWarnings(await cluster.succeeds('status'))).toEqual(warnings);
+    expect(findWarnings(await cluster.succeeds('restart', second))).toEqual(warnings.slice(0, 1));
+
+    const configs = ['kafka-configs', '--describe', '--topic', 'lone'];
+    expect(await cluster.succeeds('cli', cluster.group, '--', ...configs)).toContain('retention.ms=-1');
+    const double = { replicationFactor: 3, removalPolicy: 'delete' } as const;
+    const topics = { double, lone: { ...double, config: { 'retention.ms': -1 } } };
+    // The new value restarts the brokers before the replicas are added. Later steps restart them with another.
+    expect(findWarnings(await cluster.outputOf({ topics, value: 425 }))).toEqual(warnings);
+    expect(findWarnings(await cluster.succeeds('status'))).toEqual([]);
+    expect(await tool('TopicCommand', '--describe --topic lone')).toMatch(/Isr: \d,\d,\d/);
+    expect(await tool('GetOffsetShell', '--topic lone')).toContain('lone:0:6');
+    await cluster.outputOf({ topics: {} });
+  });
+}
 
 function metadataBackupSteps(): void {
   const offset = async (): Promise<string | undefined> =>
