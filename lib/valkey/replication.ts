@@ -15,6 +15,7 @@ import { WatchedGroup } from '../core/watching/watchable';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { ListenerOptions } from '../proxy/listener-options';
 import { IListenerTarget } from '../core/listener-target';
+import { describeClientAccess } from './client-access';
 import { linesForData } from './config/limits';
 import { relianceWarnings } from './config/reliance';
 import { renderSentinelConf } from './config/sentinel-conf';
@@ -198,13 +199,8 @@ export class ValkeyReplication
 
   /** Leads clients to a pair where there is one, and else to the sentinels. */
   protected override clientAccess(): ClientAccess {
-    const way = this.wayInTo(this.port);
-    const scheme = this.#settings.tls === undefined ? 'redis' : 'rediss';
-    const uri = way.isFront
-      ? `${scheme}://{user:uri}:{password:uri}@{endpoint}`
-      : `${scheme}-sentinel://{user:uri}:{password:uri}@{endpoints}#${this.primaryName}`;
-    const env = { VALKEY_URL: uri, VALKEY_USERNAME: '{user}', VALKEY_PASSWORD: '{password}' };
-    return { ...(way.isFront ? way : { endpoints: this.sentinels }), texts: { uri, env } };
+    const { primaryName, sentinels } = this;
+    return describeClientAccess({ primaryName, sentinels, tls: this.#settings.tls }, this.wayInTo(this.port));
   }
 
   #primary(): ListenerTarget & IListenerTarget {

@@ -39,7 +39,7 @@ export interface ValkeyUserOptions {
   /**
    * ACL rules for commands and categories, in order, e.g. `['+@read', '-keys']`. They replace the default,
    * which excludes `KEYS`, `SORT`, `FLUSHDB`, `CONFIG GET` and `CLIENT LIST`. BullMQ needs the last one only
-   * for `getWorkers`.
+   * for `getWorkers`. Spring needs `KEYS` to clear a cache.
    *
    * The user `default` always has all write commands, including `FLUSHALL`, because a starting server replays
    * transactions as that user.
@@ -52,8 +52,11 @@ export interface ValkeyUserOptions {
 export interface ValkeyUser extends Login {
   /**
    * Returns the URI that this user connects with, as a sensitive value for an output or another resource.
-   * With `front` it is `redis://user:password@host:6379`. Without, it names the sentinels and the primary as
-   * Lettuce reads them: `redis-sentinel://user:password@host:26379,…#name`. With TLS, `redis` is `rediss`.
+   * With `front` it is `redis://user:password@host:6379`. Without, it names the sentinels and the primary:
+   * `redis-sentinel://user:password@host:26379,…#name`. With TLS, `redis` is `rediss`.
+   *
+   * The second form is not enough by itself, because the sentinels need the credentials too. Lettuce sends
+   * them only to the servers, and Spring Boot and Celery reject the scheme. See `docs/applications.md`.
    * @param front a HAProxy pair, or `host:port`
    * @throws ValidationError when Terraform does not know the password, or `front` has no such listener
    */

@@ -30,7 +30,7 @@ export async function printCredentials(group: ReachedGroup, operation: ConnectOp
       "Only Terraform knows the front end's address, so the hosts' addresses are printed. To use the front end, pass its address with --at.",
     );
   const note = selectOutput(operator, operation.at).notes?.[operation.format];
-  if (note !== undefined) console.error(note);
+  if (note) console.error(note);
   console.log(credentialsText(operator, operation, stdout));
 }
 
