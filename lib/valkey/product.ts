@@ -22,6 +22,7 @@ export const VALKEY: Product<ValkeyVersion> = {
     tools: { 'valkey-cli': bashProgram('valkey-drill', 'cli') },
     drill: bashProgram('valkey-drill'),
     takesWrites: bashProgram('valkey-takes-writes'),
+    warnings: bashProgram('valkey-warnings'),
   }),
   backup: () => ({
     file: 'dump.rdb',

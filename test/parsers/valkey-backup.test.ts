@@ -1,24 +1,10 @@
-import { nodeScript } from '../../lib/core/node/script';
-import { copyInto } from '../../lib/rollout/agent/copies';
-import { DockerCommand } from '../../lib/rollout/agent/docker-command';
-import { CommandResult, eventually, must, run } from '../../scripts/command';
-import { engineImages } from '../../scripts/engine-images';
+import { eventually } from '../../scripts/command';
+import { LOGIN, SERVER, useValkeyContainer } from './valkey-container';
 
-const NAME = `e2e-valkey-backup-${process.pid}`;
-const HOST = { ROLE: 'server', ADDRESS: '127.0.0.1', PRIMARY_NAME: 'cache' };
-const LOGIN = 'user inner on nopass ~* &* +@all';
-const SERVER =
-  'valkey-server /etc/server.conf --daemonize yes && until valkey-cli dbsize | grep -qx "[0-9]*"; do sleep 0.1; done';
-
-function shell(code: string): Promise<CommandResult> {
-  return run('docker', ['exec', NAME, 'timeout', '120', 'bash', '-ec', `PATH+=:/opt/brokers/bin; ${code}`]);
-}
-
-async function output(code: string): Promise<string> {
-  const told = await shell(code);
-  expect(told.code, told.output).toBe(0);
-  return told.stdout.trim();
-}
+const { shell, output } = useValkeyContainer('backup', ['valkey-backup'], {
+  '/etc/server.conf': `${LOGIN}\ndir /var/lib/valkey\nappendonly yes\nenable-debug-command yes\n`,
+  '/etc/sentinel.conf': `${LOGIN}\nsentinel monitor cache 127.0.0.1 6379 1\n`,
+});
 
 /** Sets `maxmemory` to a percentage of the memory that the server used when it wrote the dump. */
 const limited = (percent: number, policy: string): string =>
@@ -26,21 +12,6 @@ const limited = (percent: number, policy: string): string =>
   echo 'maxmemory-policy ${policy}' >/etc/valkey/valkey.conf;`;
 
 beforeAll(async () => {
-  const variables = Object.entries(HOST).map(([name, value]) => `--env=${name}=${value}`);
-  const options = ['--init', '--network=none', '--entrypoint=sleep', `--name=${NAME}`, ...variables];
-  await must('docker', 'run', '--detach', ...options, engineImages().valkey, '1800');
-  const files = {
-    '/opt/brokers/bin/valkey-backup': nodeScript('valkey-backup').text,
-    '/opt/brokers/bin/valkey-common': nodeScript('valkey-common').text,
-    '/opt/brokers/bin/valkey-rules': nodeScript('valkey-rules').text,
-    '/etc/brokers/manifest': '',
-    '/etc/brokers/secrets/inner-password': 'any',
-    '/etc/valkey/members': 'cache-1 127.0.0.1\n',
-    '/etc/server.conf': `${LOGIN}\ndir /var/lib/valkey\nappendonly yes\nenable-debug-command yes\n`,
-    '/etc/sentinel.conf': `${LOGIN}\nsentinel monitor cache 127.0.0.1 6379 1\n`,
-  };
-  const copies = Object.entries(files).map(([to, text]) => ({ to, text, mode: 0o755 }));
-  await copyInto(new DockerCommand(), NAME, copies);
   await output(`mkdir -p /var/lib/valkey; valkey-server /etc/sentinel.conf --sentinel --daemonize yes; ${SERVER}
     valkey-cli debug populate 100 big 100000
     valkey-cli debug set-active-expire 0
@@ -48,8 +19,6 @@ beforeAll(async () => {
     valkey-cli save; cp /var/lib/valkey/dump.rdb /dump.rdb
     valkey-check-rdb /dump.rdb | sed -n "s/.*used-mem = '\\(.*\\)'/\\1/p" >/used`);
 });
-
-afterAll(() => run('docker', ['rm', '--force', '--volumes', NAME]));
 
 describe('the backup of a Valkey server', () => {
   it.each([
