@@ -86,6 +86,8 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    * They override these defaults, and synth warns about values that weaken durability:
    * - `appendfsync always`: the primary's disk has every acknowledged write.
    * - `aof-timestamp-enabled yes`: the timestamps show which disk is the newest.
+   * - `maxmemory-clients 20%`, and `client-output-buffer-limit normal`: a client that stops reading is
+   *   disconnected. Your own `maxmemory-clients` replaces both.
    * - `maxmemory-policy noeviction`: a full server rejects writes instead of dropping keys.
    * - `min-replicas-to-write 1`, `min-replicas-max-lag 2`: an isolated primary rejects writes within 4 s.
    * - `repl-diskless-sync-delay 0`: a new primary accepts no writes until a replica has its data.

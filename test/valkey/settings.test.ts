@@ -103,3 +103,28 @@ describe('the user default', () => {
     ]);
   });
 });
+
+describe('the limits of client buffers', () => {
+  const [TOTAL, EACH] = ['maxmemory-clients', 'client-output-buffer-limit'];
+
+  it.each<[Partial<ValkeyReplicationProps>, readonly string[]]>([
+    [{ memoryMiB: 640 }, [`${TOTAL} 20%`, `${EACH} normal 67108864 5242880 60`]],
+    [{ settings: { maxmemory: '64m' } }, [`${TOTAL} 20%`, `${EACH} normal 12800000 1000000 60`]],
+    [{ settings: { [TOTAL]: 0 } }, [`${TOTAL} 0`]],
+    [{ extraLines: ['Maxmemory-Clients 1gb'] }, [`${TOTAL} 1gb`]],
+    [
+      { settings: { [EACH]: 'pubsub 0 0 0 NORMAL 0 0 0' } },
+      [`${TOTAL} 20%`, `${EACH} pubsub 0 0 0 NORMAL 0 0 0`],
+    ],
+    [
+      { settings: { [EACH]: 'replica 0 0 0' } },
+      [`${TOTAL} 20%`, `${EACH} normal 107374182 8388608 60`, `${EACH} replica 0 0 0`],
+    ],
+  ])('follow %j', (props, lines) => {
+    expect(
+      made(props)
+        .file('server', 'valkey.conf')
+        .match(/^.*client.*$/gm),
+    ).toEqual(lines);
+  });
+});

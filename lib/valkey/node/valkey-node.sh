@@ -9,7 +9,6 @@ source /opt/brokers/bin/valkey-common
 
 readonly NOT_YET=75 NO_ANSWER=69 STAYS=3
 readonly ACCEPTING='to continue, run valkey-node accept-loss --confirm'
-readonly FULL='FULL: it rejects writes until you delete keys or raise memoryMiB'
 port=$SERVER
 [[ $ROLE == server ]] || port=$SENTINEL
 # Space-separated addresses of the hosts whose problems are ignored.
@@ -57,7 +56,7 @@ server_ready() {
   elif [[ $(field min_slaves_good_slaves "$info") == 0 ]]; then
     for follows in $(others); do ! counts "$follows" || fail 'takes no writes, since no replica follows'; done
   fi
-  [[ -z $explain || $(field role "$info") != master ]] || ! is_full "$info" || fail "$FULL"
+  [[ -z $explain || $(field role "$info") != master ]] || ! is_full "$info" || fail "$(explain_full "$info")"
 }
 
 sentinel_ready() {
@@ -172,11 +171,27 @@ is_full() {
   ((limit > 0 && $(data_bytes "$1") >= limit - limit / 100)) && [[ $(field maxmemory_policy "$1") == noeviction ]]
 }
 
+# Says whether data or client buffers have filled the server, from an answer to INFO.
+# Valkey 9.1 also counts replies that only refer to a value, so `data` is a lower bound there.
+explain_full() {
+  local limit buffers data
+  limit=$(field maxmemory "$1") buffers=$(field mem_clients_normal "$1")
+  data=$(($(data_bytes "$1") - buffers))
+  if ((data >= limit - limit / 50)); then
+    echo 'FULL: it rejects writes until you delete keys or raise memoryMiB'
+  else
+    echo "FULL: it rejects writes while client buffers take $((buffers >> 20)) MiB of maxmemory ($((limit >> 20)) MiB). \
+Lower maxmemory-clients in settings or disconnect the clients with a large tot-mem: \
+npx cdktf-brokers cli $PRIMARY_NAME -- valkey-cli client list"
+  fi
+}
+
 memory_use() {
   local limit summary
   limit=$(field maxmemory "$1") summary="$(field used_memory_human "$1") used"
   ((limit == 0)) || summary+=" of $(field maxmemory_human "$1")"
-  ! is_full "$1" || summary+=", $FULL"
+  ! is_full "$1" || summary+=", $(explain_full "$1")"
+  summary+=", $(($(field mem_clients_normal "$1") >> 20)) MiB used by client buffers"
   echo "$summary"
 }
 
