@@ -4,7 +4,8 @@ import { Starter } from '../core/model/starter';
 export const VALKEY_STARTER: Starter = {
   lines: [
     "const cluster = new brokers.ValkeyReplication(stack, 'valkey', { platform });",
-    "cluster.addUser('app');",
+    "// Redisson's locks and Celery need channels, and Spring clears a cache with KEYS.",
+    "cluster.addUser('app', { channels: ['*'], commands: ['+@all', '-@dangerous', '+info', '+role', '+keys'] });",
   ],
   needsPair: true,
   hostMemoryMiB: [1056, 1056, 1056],

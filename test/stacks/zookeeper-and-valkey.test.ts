@@ -118,6 +118,13 @@ describe('settings', () => {
     ['valkey', { secrets: 'kms', ramRole: 'brokers' }, 'shop-probe-password'],
     ['valkey', { downAfterMilliseconds: 4000 }, /down-after-milliseconds \S+ 4000/],
     ['valkey', { memoryMiB: 3000 }, 'maxmemory 1500mb'],
+    ['valkey', {}, /~\* &app:\* \+@connection -@dangerous \+info \+role \+@all -@dangerous \+info \+role\\/],
+    [
+      'valkey',
+      { appPermissions: { commands: ['+keys'] } },
+      '&app:* +@connection -@dangerous +info +role +keys',
+    ],
+    ['valkey', { appPermissions: { keys: ['shop:*'], channels: ['*'] } }, '~shop:* &[^_]*'],
   ])('of %s reach the machines: %j', (architecture, changes, text) => {
     expect(JSON.stringify(prod(architecture, changes))).toMatch(text);
   });
@@ -136,6 +143,8 @@ describe('settings', () => {
     ['valkey', { frontEnd: 'nlb' }, 'frontEnd: must be haproxy-keepalived or none, got nlb: a load balancer'],
     ['valkey', { queues: ['a'] }, 'queues: has no effect for the architecture valkey: remove it'],
     ['valkey', { downAfterMilliseconds: 5 }, 'must be 500 to 600000 milliseconds, got 5'],
+    ['valkey', { appPermissions: { channel: ['*'] } }, 'did you mean channels?'],
+    ['zookeeper', { appPermissions: { keys: ['*'] } }, 'appPermissions: has no effect'],
     ['valkey', { hosts: 2 }, /hosts must be .*got 2/],
     [
       'valkey',

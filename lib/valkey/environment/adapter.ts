@@ -25,7 +25,7 @@ export const VALKEY_ADAPTER: ProductAdapter<ValkeyClusterSettings> = {
 
 /** Runs Valkey on the machines of a site, behind a pair if the settings choose one. */
 function serveValkey(scope: Construct, site: Site): void {
-  const { memoryMiB, downAfterMilliseconds, version: series } = site.settings;
+  const { memoryMiB, downAfterMilliseconds, appPermissions = {}, version: series } = site.settings;
   const version = series === undefined ? undefined : ValkeyVersion.of(series);
   const replication = new ValkeyReplication(scope, 'valkey', {
     ...site.productProps(),
@@ -33,7 +33,7 @@ function serveValkey(scope: Construct, site: Site): void {
     ...defined({ memoryMiB, downAfterMilliseconds, version }),
   });
   const password = site.createAppPassword();
-  replication.addUser(APP_NAME, { password, channels: [`${APP_NAME}:*`] });
+  replication.addUser(APP_NAME, { password, channels: [`${APP_NAME}:*`], ...defined(appPermissions) });
   outputCredentials(site, replication, password);
   openToClients(site, replication);
 }

@@ -2,12 +2,24 @@ import * as v from 'valibot';
 import { byName, COMMON, list, MISSING, userName, USERS, version } from '../../environments/cluster-values';
 import { about, whole, section } from '../../environments/values';
 
+const PERMISSIONS = {
+  keys: list('Patterns of the keys that it may use.'),
+  channels: list('Patterns of the channels that it may use.'),
+  commands: list('Rules for commands, e.g. +@read.'),
+};
+
 /** Describes the settings of an environment that only Valkey reads. */
 export const VALKEY_SETTINGS = {
   downAfterMilliseconds: v.optional(
     about(
       "How long Valkey's primary may be unresponsive before sentinels replace it; 1500 when absent.",
       whole(500, 600_000, 'milliseconds'),
+    ),
+  ),
+  appPermissions: v.optional(
+    about(
+      "Permissions of Valkey's user app. It has all keys and the channels app:* when absent.",
+      section(PERMISSIONS),
     ),
   ),
 };
@@ -24,15 +36,7 @@ export const VALKEY_CLUSTER = section(
         whole(500, 600_000, 'milliseconds'),
       ),
     ),
-    users: byName(
-      USERS,
-      {
-        keys: list('Patterns of the keys that it may use.'),
-        channels: list('Patterns of the channels that it may use.'),
-        commands: list('Rules for commands, e.g. +@read.'),
-      },
-      userName,
-    ),
+    users: byName(USERS, PERMISSIONS, userName),
   },
   MISSING,
 );
