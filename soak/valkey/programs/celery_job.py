@@ -1,4 +1,4 @@
-"""Runs a Celery worker on the variable BROKER. Prints a job's result and the answers to a ping."""
+"""Runs a Celery worker on BROKER or CELERY_CONFIG_MODULE. Prints a result and the answers to a ping."""
 
 import os
 import subprocess
@@ -11,7 +11,7 @@ def total(first: int, second: int) -> int:
     return first + second
 
 
-app = Celery("jobs", broker=os.environ["BROKER"], backend=os.environ["BROKER"])
+app = Celery("jobs", broker=os.getenv("BROKER"), backend=os.getenv("BROKER"))
 add = app.task(total, name="add")
 
 if sys.argv[1:] == ["worker"]:
