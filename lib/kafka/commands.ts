@@ -26,7 +26,8 @@ export function kafkaCommands(): ProductCommands {
       what: 'topics',
       advice:
         'To keep them available, declare each with replicationFactor: 3 and its current config, ' +
-        'but min.insync.replicas no higher than 2. See docs/kafka.md#topics-with-too-few-replicas',
+        'but min.insync.replicas no higher than 2. Producers may wait while a topic is copied: ' +
+        'see docs/kafka.md#topics-with-too-few-replicas',
     },
   };
 }
