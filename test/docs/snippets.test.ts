@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { KAFKA_STARTER } from '../../lib/kafka/starter';
 import { agentServices } from '../docker/agent-view';
 import { problemsOf } from './compiler';
 import { synthesise } from './program';
@@ -30,8 +31,14 @@ declare const cluster: RabbitMqCluster, near: RabbitMqCluster, far: RabbitMqClus
 /** Complete applications have their own tests, and the checker is not part of the library. */
 const code = pages()
   .filter(({ path }) => path.startsWith('docs/') && path !== 'docs/contributing/checker.md')
-  .flatMap(({ text }) => codeOf(text).filter((code) => code.language === 'ts' && !isApplication(code)))
-  .map(({ text }) => `{\n${text}}\n`);
+  .flatMap(({ path, text }) => text.split(/^## /m).map((section) => ({ path, section })))
+  .flatMap(({ path, section }) => {
+    // Kafka's recipes continue the program of `init kafka`.
+    const start = path === 'docs/applications.md' && section.startsWith('Kafka\n') ? KAFKA_STARTER.lines : [];
+    return codeOf(section)
+      .filter((code) => code.language === 'ts' && !isApplication(code))
+      .map(({ text }) => `{\n${[...start, text].join('\n')}}\n`);
+  });
 
 it('the code of the pages compiles', () => {
   expect(code.length).toBeGreaterThan(10);
