@@ -68,7 +68,7 @@ describe('the limits of client buffers', () => {
 
   it('disconnect stalled clients, but no replica or sentinel, and keep all keys', async () => {
     const listInnerClients = async () =>
-      (await askHost(1, 'CLIENT', 'LIST')).match(/^id=\d+(?=.*(?:name=sentinel-|flags=S))/gm);
+      (await askHost(1, 'CLIENT', 'LIST')).match(/^id=\d+(?=.*(?:name=sentinel-|flags=S))/gm)?.sort();
     const before = await listInnerClients();
     expect(before).toHaveLength(8);
     for (const mib of [300, 550, ...Array<number>(10).fill(11)]) await stall(mib);
