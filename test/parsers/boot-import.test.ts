@@ -21,7 +21,7 @@ it.each([
   const variables = [
     'RABBITMQ_NODENAME=rabbit@n-1',
     `DECLARED_VERSION=${version}`,
-    `DEFINITIONS=${JSON.stringify({ parameters: [{ component }] }, null, 2)}`,
+    `DEFINITIONS=${JSON.stringify({ parameters: [{ component, name: 'shovel' }] }, null, 2)}`,
     `SCRIPT=${nodeScript('rabbitmq-boot-import').text}`,
   ].map((variable) => `--env=${variable}`);
   const options = ['--rm', '--network=none', '--entrypoint=bash', ...variables];

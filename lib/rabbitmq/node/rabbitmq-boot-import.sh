@@ -8,7 +8,7 @@ set -euo pipefail
 
 conf=/etc/rabbitmq/conf.d/zzz-boot-import.conf empty=/etc/rabbitmq/empty.json
 if [[ -e /var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME-feature_flags || -e /run/brokers/joins ||
-  $DECLARED_VERSION == 3* && $(cat /etc/rabbitmq/definitions.json) == *shovel* ]]; then
+  ${DECLARED_VERSION:-} == 3* && $(</etc/rabbitmq/definitions.json) == *'"component": "shovel'* ]]; then
   [[ -s $empty ]] || echo '{}' >$empty
   [[ -s $conf ]] || echo "definitions.local.path = $empty" >$conf
 else
