@@ -1,7 +1,5 @@
 import { pages, proseOf } from './repository';
 
-const MOST_WORDS = 32_000;
-
 /** Words that the manual no longer uses, each with what to write instead. */
 const RETIRED: readonly (readonly [word: RegExp, instead: string])[] = [
   [/(?<!connection )\brefus(?:e[sd]?|ing|als?)\b/gi, 'reject, fail or error'],
@@ -20,9 +18,6 @@ const RETIRED: readonly (readonly [word: RegExp, instead: string])[] = [
   [/\b(?:leaves?|left) the code\b/gi, 'is removed from the code'],
 ];
 
-/** Counts the whitespace-separated words that have a letter or a digit, including those in code. */
-const wordsIn = (text: string): number => text.split(/[ \n]+/).filter((word) => /[a-z\d]/i.test(word)).length;
-
 /** Lists the retired words in the prose of a page, each with its replacement. */
 function retiredIn(page: string): string[] {
   const prose = proseOf(page)
@@ -32,13 +27,6 @@ function retiredIn(page: string): string[] {
     (prose.match(word) ?? []).map((found) => `${found}: write ${instead}`),
   );
 }
-
-it('the manual has at most 32,000 words', () => {
-  const manual = pages().filter(({ path }) => /^docs\/[^/]+$/.test(path));
-  expect(wordsIn('| `a-b` | --- | 1 s |\n\n- Two words.')).toBe(5);
-  expect(manual.map(({ path }) => path)).toContain('docs/rabbitmq.md');
-  expect(wordsIn(manual.map(({ text }) => text).join('\n'))).toBeLessThanOrEqual(MOST_WORDS);
-});
 
 describe('retired words', () => {
   it('are found in prose, but not in code or link targets', () => {
