@@ -3,7 +3,9 @@ import { LogFormat } from '../core/model/log-format';
 import { defined } from '../core/model/options';
 import { serverService } from '../core/model/server-service';
 import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/service';
+import { bashProgram } from '../core/node/program';
 import { BOOT_FAILURES, JSON_BOOT_FAILURES } from './boot-failures';
+import { DEFAULT_DISK_FREE_LIMIT, DEFAULT_WATERMARK, NodeSettings } from './config/rabbitmq-conf';
 import { brokerScripts, nodeCommand } from './node-scripts';
 import { RABBITMQ } from './product';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
@@ -12,7 +14,7 @@ import { RabbitMqVersion } from './version';
 const SCRIPTS = brokerScripts();
 
 /** Inputs for building a broker's service. */
-export interface BrokerService {
+export interface BrokerService extends Pick<NodeSettings, 'diskFreeLimit' | 'memoryWatermark'> {
   /** @default the newest known series */
   readonly version?: RabbitMqVersion;
   /** Name of the setting for the version, if the user has not set it. */
@@ -76,6 +78,12 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
           ...unchosenAnswers(broker, version.line).map(argumentOf),
           ...upgradeAnswers(version.toString()).map(argumentOf),
         ],
+        fits: bashProgram(
+          'rabbitmq-fits',
+          String(memoryMiB ?? 0),
+          formatLimit(broker.diskFreeLimit ?? DEFAULT_DISK_FREE_LIMIT),
+          formatLimit(broker.memoryWatermark ?? DEFAULT_WATERMARK),
+        ),
         restartCause: [`${SCRIPTS_DIRECTORY}/rabbitmq-restart-cause`],
         remember: nodeCommand('remember'),
         reload: nodeCommand('reload'),
@@ -86,6 +94,11 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       },
     },
   );
+}
+
+/** Writes a limit as an argument of `rabbitmq-fits`. */
+function formatLimit({ relative, absoluteMiB }: Partial<Record<'relative' | 'absoluteMiB', number>>): string {
+  return relative === undefined ? `{absolute,${absoluteMiB}}` : `{relative,${relative}}`;
 }
 
 /** Rejects an upgrade if the target series is only a default, and was not set by the user. */

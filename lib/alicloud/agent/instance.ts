@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { memoryOfType } from '../../machine/machine-memory';
 import { AgentError, pause } from '../../rollout/agent/engine';
 import { IEcsApi, Parameters } from './ecs-api';
 
@@ -44,6 +45,10 @@ interface Description {
 interface Instances {
   readonly Instances?: { readonly Instance?: readonly Description[] };
   readonly NextToken?: string;
+}
+
+interface InstanceTypes {
+  readonly InstanceTypes?: { readonly InstanceType?: readonly { readonly MemorySize: number }[] };
 }
 
 interface KeyPairAnswer {
@@ -134,6 +139,18 @@ export class Instance {
       ...(keyPair === undefined || KeyPairName === keyPair ? [] : ['key pair']),
       ...(image === undefined || ImageId === image.id ? [] : ['system disk']),
     ];
+  }
+
+  /** Returns the memory of the declared type, unless the instance has that type already. */
+  public async findNextMemoryMiB({ type }: DeclaredInstance): Promise<number | undefined> {
+    if ((await this.describe()).InstanceType === type) return undefined;
+    const byName = memoryOfType(type);
+    if (byName !== undefined) return byName;
+    const answer = (await this.api.request('DescribeInstanceTypes', {
+      'InstanceTypes.1': type,
+    })) as InstanceTypes;
+    const [shape] = answer.InstanceTypes?.InstanceType ?? [];
+    return shape && Math.round(1024 * shape.MemorySize);
   }
 
   /**

@@ -19,6 +19,7 @@ export function placedHost(
   const instance = new Instance(api, machine.instanceId);
   const hardware = {
     differing: () => instance.differing(host.instance),
+    findNextMemoryMiB: () => instance.findNextMemoryMiB(host.instance),
     renew: async () => {
       await instance.renew(host.instance, host.userData);
       await awaitFirstBoot(machine, scripts.firstBoot, IO);

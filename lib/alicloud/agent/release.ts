@@ -3,7 +3,7 @@ import { AgentError } from '../../rollout/agent/engine';
 import { RollOutError } from '../../rollout/rules/control';
 import { passSafetyChecks } from '../../rollout/rules/safety-checks';
 import { brokenOf } from '../../rollout/rules/order';
-import { targetsOf } from '../../rollout/rules/targets';
+import { labelled, targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { assertDeletable } from './deletion';
 import { IEcsApi } from './ecs-api';
@@ -92,6 +92,10 @@ async function drainAndStop(
   const own = all.filter(({ host }) => host === machine.name);
   const broken = await brokenOf(run, own);
   const others = all.filter((target) => !own.includes(target));
+  // The new machine starts with the declared type and settings, before the roll-out can check them.
+  for (const service of hosts.find(({ name }) => name === machine.name)?.services ?? [])
+    if (!broken.some((target) => target.service === service))
+      await labelled(machine.name, () => service.checkFit());
   try {
     await passSafetyChecks(run, others, machine.name, own, (target) => !broken.includes(target));
   } catch (error) {

@@ -137,6 +137,13 @@ export interface ServiceOperations {
    */
   readonly upgrade?: Command;
   /**
+   * Exits 0 when the software's memory and disk would suffice after a restart with the declared settings. Otherwise
+   * prints one sentence on standard error. Runs on all changed hosts before the first one stops. The variable
+   * `MACHINE_MEMORY_MIB` has the memory of a machine's new instance type.
+   * @default they suffice
+   */
+  readonly fits?: Command;
+  /**
    * Prints a short reason if the running software needs a restart, and nothing otherwise. Runs before and
    * after files are installed, so it can determine which changed settings apply at run time.
    * @default the files say which change needs a restart

@@ -64,6 +64,10 @@ export class MachineHost extends UnitHost {
     return check;
   }
 
+  public override async findNextMemoryMiB(): Promise<number | undefined> {
+    return this.hardware.findNextMemoryMiB?.();
+  }
+
   public reportMissingImage(): string {
     return 'its unit fetches the image at each start, and npx cdktf-brokers logs shows why that fails';
   }

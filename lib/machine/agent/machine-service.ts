@@ -3,7 +3,7 @@ import { CLUSTER_ID_SCRIPT, DataFolder, dataFoldersOf } from '../../rollout/agen
 import { ServiceStatus } from '../../rollout/agent/service-status';
 import { ServiceState } from '../../rollout/rules/control';
 import { shellQuote } from '../../core/node/container-options';
-import { serviceFolder } from '../../core/node/machine-folders';
+import { HOST_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
 import { DELIVERY_SECONDS, scriptCommand } from './commands';
 import { MachineEngine } from './machine-engine';
 import { UnitHost } from './unit-host';
@@ -65,6 +65,14 @@ export class MachineService extends ContainerService {
     await this.host.prepare?.();
     if (this.imageDiffers) await this.host.checkImage?.(this.service.image);
     return output;
+  }
+
+  public override async checkFit(machineMemoryMiB?: number): Promise<string> {
+    if (this.service.operations.fits === undefined) return '';
+    // A timer would extend the file system only up to a minute after this deploy has enlarged the disk. Only
+    // ECS machines have the script.
+    await this.host.machine.exec(`${HOST_DIRECTORY}/data-disk grow`);
+    return super.checkFit(machineMemoryMiB ?? (await this.host.findNextMemoryMiB?.()));
   }
 
   public override async put(): ReturnType<ContainerService['put']> {

@@ -33,6 +33,8 @@ export interface IMachine {
 export interface IHardware {
   /** Lists the properties that differ from the declared ones. `system disk` means that all files are lost. */
   differing(): Promise<readonly string[]>;
+  /** Returns the memory that `renew` gives the machine, if that changes. @default it never changes */
+  findNextMemoryMiB?(): Promise<number | undefined>;
   /** Reboots the machine with the declared properties, and waits for its boot. */
   renew(): Promise<void>;
 }

@@ -27,6 +27,7 @@ export abstract class UnitHost {
   public prepare?(): Promise<void>;
   public checkImage?(image: NeededImage): Promise<void>;
   public recordRunning?(service: string, runs: boolean): void;
+  public findNextMemoryMiB?(): Promise<number | undefined>;
   public introduce?(): Promise<void>;
 
   /** Called when the image of a service is missing. Returns the fix. */

@@ -26,7 +26,7 @@ export interface NodeSettings {
   readonly memoryWatermark?: ResourceLimit;
   /**
    * Free disk space below which publishers are blocked. A share is from 0.1 to 10.
-   * RabbitMQ's own limit is 50 MB.
+   * RabbitMQ's own limit is 50 MB. A deploy rejects a change that lifts the limit above the free space.
    * @default the size of the memory, the minimum in RabbitMQ's production checklist
    */
   readonly diskFreeLimit?: ResourceLimit;
@@ -126,6 +126,8 @@ const PERMIT_STATISTICS_KEY = 'deprecated_features.permit.management_metrics_col
 /** The setting of the write-ahead log's size, from 4.3. */
 const LOG_SIZE_KEY = 'quorum_queue.wal_max_size_bytes';
 const WATERMARK = 0.6;
+export const DEFAULT_WATERMARK: ResourceLimit = { relative: WATERMARK };
+export const DEFAULT_DISK_FREE_LIMIT: ResourceLimit = { relative: 1 };
 
 /** Two octets, see connection.tune in the specification of AMQP 0-9-1. */
 const MAX_HEARTBEAT_SECONDS = 65_535;
@@ -171,10 +173,10 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
       subject,
       'vm_memory_high_watermark',
       'memoryWatermark',
-      conf.memoryWatermark ?? { relative: WATERMARK },
+      conf.memoryWatermark ?? DEFAULT_WATERMARK,
       0.9,
     ),
-    limit(subject, 'disk_free_limit', 'diskFreeLimit', conf.diskFreeLimit ?? { relative: 1 }, 10),
+    limit(subject, 'disk_free_limit', 'diskFreeLimit', conf.diskFreeLimit ?? DEFAULT_DISK_FREE_LIMIT, 10),
     logBytes === undefined ? '' : logLine(logBytes),
     version.partitionHandling ? 'cluster_partition_handling = pause_minority' : '',
     `net_ticktime = ${netTickTimeSeconds}`,

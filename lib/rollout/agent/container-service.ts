@@ -46,6 +46,8 @@ export abstract class ContainerService implements IServiceControl {
   protected readonly copies: readonly Copy[];
   /** Whether the image changes. The running software cannot check files for another image. */
   protected imageDiffers = false;
+  /** Whether `inspect` found a change that restarts the software. */
+  private needsRestart = false;
   /** Start time of a container that awaits a full stop, as `inspect` found it. */
   private beforeFullStop: string | undefined;
 
@@ -69,6 +71,7 @@ export abstract class ContainerService implements IServiceControl {
   public abstract stop(): Promise<void>;
 
   public async check(): Promise<string> {
+    if (this.needsRestart) await this.unlessEnded(() => this.checkFit());
     const name = this.imageDiffers ? 'upgrade' : 'check';
     const command = stagedCheck(this.declared.operations, name);
     if (command === undefined) return '';
@@ -77,6 +80,17 @@ export abstract class ContainerService implements IServiceControl {
       await copyInto(this.engine, this.container, staged);
       return this.requireAnswer(command, this.limit(name));
     });
+  }
+
+  /**
+   * @param machineMemoryMiB the memory of the machine's new instance type
+   * @throws AgentError when memory or disk would not suffice after a restart
+   */
+  public async checkFit(machineMemoryMiB?: number): Promise<string> {
+    const { fits } = this.declared.operations;
+    if (fits === undefined) return '';
+    const command = ['env', `MACHINE_MEMORY_MIB=${machineMemoryMiB ?? ''}`, ...fits];
+    return this.requireAnswer(command, this.limit('fits'));
   }
 
   /**
@@ -294,6 +308,11 @@ export abstract class ContainerService implements IServiceControl {
       found.hasInterNodeCertificate !== this.declared.files.some(({ path }) => path === NODE_CERTIFICATE_PATH)
     )
       fullStop.push('tls.betweenNodes');
+    this.needsRestart =
+      settings.length > 0 ||
+      this.declared.files.some(
+        ({ onChange, deliveredTo }) => onChange === 'restart' && differing.paths.has(deliveredTo),
+      );
     this.beforeFullStop = fullStop.length > 0 ? await this.engine.startedAt(this.container) : undefined;
     return {
       presence: 'running',

@@ -15,7 +15,7 @@ export interface ContainerHost extends IHostControl {
 export function groupControlOf(
   group: DeclaredGroup,
   hosts: readonly ContainerHost[],
-): IGroupControl & { readonly hosts: readonly ContainerHost[] } {
+): Omit<IGroupControl, 'hosts'> & { readonly hosts: readonly ContainerHost[] } {
   const coordinators = hosts
     .flatMap(({ services }) => services)
     .filter(({ name }) => name === group.commandService);

@@ -2,8 +2,8 @@
 import { ENGINE_SETTINGS, HOST_DIRECTORY } from '../../../core/node/machine-folders';
 import { deliver, must, scriptCommand } from '../../../machine/agent/commands';
 import { BOOTSTRAP_SECONDS, ownFiles } from '../../../machine/agent/machine-host';
-import { assertAllReachable, Pool } from '../../../machine/agent/pool/pool';
-import { reboot } from '../../../machine/agent/pool/reboot';
+import { assertAllReachable, Pool, Reached } from '../../../machine/agent/pool/pool';
+import { reboot, residentsOf } from '../../../machine/agent/pool/reboot';
 import { labelled, inParallel } from '../../../rollout/rules/targets';
 import { awaitFirstBoot } from '../first-boot';
 import { Instance } from '../instance';
@@ -54,6 +54,11 @@ export async function renewMachines(pool: Pool, { api }: Instances, request: Mac
   const machines = await withPossibleChanges(api, request.machines, pool.io);
   const { reached, unreachable } = await pool.survey();
   assertAllReachable(unreachable, 'Machines cannot be changed while one of them is unreachable');
+  await inParallel(machines, async ({ name, instanceId, instance }) => {
+    const memoryMiB = await new Instance(api, instanceId).findNextMemoryMiB(instance);
+    const target = reached.find(({ login }) => login === name);
+    if (memoryMiB !== undefined && target !== undefined) await checkFit(target, reached, memoryMiB);
+  });
   for (const { name, instanceId, instance } of machines) {
     for (const target of reached.filter(({ login }) => login === name)) {
       const { code } = await target.machine.exec(`cmp ${DECLARED_ENGINE} ${ENGINE_SETTINGS}`);
@@ -64,6 +69,16 @@ export async function renewMachines(pool: Pool, { api }: Instances, request: Mac
       if (changes.length === 0) continue;
       pool.io.print(`${name}: changing its ${changes.join(', ')}`);
       await reboot(pool, target, reached, `cp ${DECLARED_ENGINE} ${ENGINE_SETTINGS}`);
+    }
+  }
+}
+
+/** @throws RollOutError when a running service of `target` would not work on a machine with `memoryMiB` */
+async function checkFit(target: Reached, all: readonly Reached[], memoryMiB: number): Promise<void> {
+  for (const { host, group } of residentsOf(target, all)) {
+    for (const service of group.hosts.find(({ name }) => name === host)?.services ?? []) {
+      if (service.declared.operations.fits !== undefined && (await service.whyDown()) === undefined)
+        await labelled(host, () => service.checkFit(memoryMiB));
     }
   }
 }
