@@ -23,6 +23,11 @@ os: ubuntu-24.04
 # imageBucket: { name: acme-images, region: cn-hongkong }
 # natGateway: true
 
+# Replicates the queues that clients declare, so that they survive the restart of a host.
+defaultQueueType: quorum
+# Each application gets its own vhost and user: `npx cdktf-brokers connect prod rabbitmq --user shop`.
+# applications: [shop]
+
 frontEnd: slb
 # Networks that may connect to AMQP, and networks that may open the management pages.
 clients: [10.0.0.0/8]

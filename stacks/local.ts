@@ -10,6 +10,8 @@ import {
 import { ArchitectureName, RABBITMQ_ARCHITECTURES } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
 
+const OF_CLASSIC_QUEUES: readonly ArchitectureName[] = ['mirrored', 'ordinary', 'ram-nodes'];
+
 /** Configures the local stack. */
 export interface LocalStackProps {
   readonly images: IImageSource;
@@ -63,6 +65,7 @@ export class LocalStack extends TerraformStack {
       name: `${prefix}rabbitmq`,
       queues: props.queues ?? ['orders'],
       quorumQueues: props.quorumQueues ?? [],
+      defaultQueueType: OF_CLASSIC_QUEUES.includes(architecture) ? 'classic' : 'quorum',
       // All brokers share this machine, so each derives its limits from its own memory setting.
       memoryMiB: 1024,
       ...(hosts === undefined ? {} : { hosts }),

@@ -27,6 +27,7 @@ export class MonitoringStack extends TerraformStack {
       platform,
       name: `${prefix}orders`,
       memoryMiB: 2048,
+      defaultQueueType: 'quorum',
     });
     orders.addQueue('incoming', { alarm: { backlog: 10_000 } });
     const front = new HaproxyPair(this, 'front', {

@@ -28,7 +28,11 @@ export class OrderServiceStack extends TerraformStack {
   ) {
     super(scope, id);
     const platform = new DockerPlatform(this, 'docker', { images, subnet, networkName: `${name}-network` });
-    this.cluster = new RabbitMqCluster(this, `${name}-rabbitmq`, { platform, hosts });
+    this.cluster = new RabbitMqCluster(this, `${name}-rabbitmq`, {
+      platform,
+      hosts,
+      defaultQueueType: 'quorum',
+    });
     const front = new HaproxyPair(this, `${name}-front`, {
       platform,
       listeners: [HaproxyListener.amqp(this.cluster)],

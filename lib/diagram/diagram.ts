@@ -217,7 +217,8 @@ function portLines(links: readonly TopologyLink[]): readonly string[] {
 export function portText({ name, protocol, from, to }: PortSpec): string {
   if (protocol === 'vrrp') return 'VRRP';
   const range = `${from}${to === from ? '' : `–${to}`}${protocol === 'udp' ? '/udp' : ''}`;
-  return `${range}${name === String(from) ? '' : ` ${name}`}`;
+  // Deployments store the name `founding`.
+  return `${range}${name === String(from) ? '' : ` ${name === 'founding' ? 'bootstrap' : name}`}`;
 }
 
 /** Groups users who use the same ports of the same targets. Sorts the groups by title. */

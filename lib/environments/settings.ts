@@ -46,7 +46,7 @@ export function parseSettings(
   chosen: VariableSettings = NO_OVERRIDES,
 ): EnvironmentSettings {
   const hasChosen = Object.keys(chosen.values).length > 0;
-  const values = normalised(SETTINGS, hasChosen ? overlaid(given as object, chosen.values) : given);
+  const values = normalised(SETTINGS, hasChosen ? applyVariables(given as object, chosen) : given);
   const misplaced = misplacedSettings(values);
   if (misplaced.length > 0) throw settingsError(source, chosen, misplaced);
   // Each of several clusters names its own front end.
@@ -62,6 +62,18 @@ export function parseSettings(
       );
   if (result.success && problems.length === 0) return result.output;
   throw settingsError(source, chosen, problems);
+}
+
+/** The file's default queue type belongs to the file's architecture, so it ends when a variable chooses another. */
+function applyVariables(given: object, { values }: VariableSettings): Record<string, unknown> {
+  const { defaultQueueType: _, ...others }: Record<string, unknown> = { ...given };
+  const own = others['architecture'] ?? v.getDefault(SETTINGS.entries.architecture);
+  const architectureOf = (architecture: unknown): unknown =>
+    normalised(SETTINGS.entries.architecture, architecture);
+  return overlaid(
+    architectureOf(values['architecture'] ?? own) === architectureOf(own) ? given : others,
+    values,
+  );
 }
 
 function settingsError(

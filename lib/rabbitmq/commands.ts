@@ -16,13 +16,35 @@ export function rabbitMqCommands(): ProductCommands {
     drill: bashProgram('rabbitmq-drill'),
     takesWrites: bashProgram('rabbitmq-takes-writes'),
     leads: bashProgram('rabbitmq-drill', 'leads-most'),
+    singleReplicas: {
+      command: bashProgram('rabbitmq-single-replicas'),
+      what: 'unreplicated queues',
+      advice:
+        'A classic queue has one replica. To convert it to a quorum queue, see ' +
+        'node_modules/cdktf-brokers/docs/rabbitmq.md#change-the-default-queue-type',
+    },
   };
 }
 
-/** Returns the URI template for `connect`. An AMQP URI holds only one endpoint. */
-export function amqpTexts(isTls: boolean, heartbeatSeconds: number): ClientAccess['texts'] {
-  const uri = `amqp${isTls ? 's' : ''}://{user:uri}:{password:uri}@{endpoint}/{vhost:uri}?heartbeat=${heartbeatSeconds}`;
-  return { uri, env: { AMQP_URL: uri } };
+/**
+ * Returns the templates for `connect`. An AMQP URI holds only one endpoint. It has no query, which Spring Boot
+ * and `amqp-publish` cannot read.
+ */
+export function amqpTexts(isTls: boolean): ClientAccess['texts'] {
+  const uri = `amqp${isTls ? 's' : ''}://{user:uri}:{password:uri}@{endpoint}/{vhost:uri}`;
+  const spring = {
+    'spring.rabbitmq.addresses': '{endpoints}',
+    'spring.rabbitmq.virtual-host': '{vhost}',
+    'spring.rabbitmq.username': '{user}',
+    'spring.rabbitmq.password': '{password}',
+    ...(isTls && { 'spring.rabbitmq.ssl.enabled': 'true' }),
+    // The default waits a minute for a host that is down.
+    'spring.rabbitmq.connection-timeout': '5s',
+    'spring.rabbitmq.publisher-confirm-type': 'correlated',
+    'spring.rabbitmq.publisher-returns': 'true',
+    'spring.rabbitmq.template.retry.enabled': 'true',
+  };
+  return { uri, env: { AMQP_URL: uri }, spring };
 }
 
 /** Lists the declared users that have a password, each with its first vhost. */

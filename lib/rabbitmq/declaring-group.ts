@@ -8,6 +8,7 @@ import { PolicyOptions } from './declarations/policy';
 import { QueueOptions } from './declarations/queue';
 import { AddUserOptions } from './declarations/user';
 import { VhostOptions } from './declarations/vhost';
+import { RabbitMqApplication, RabbitMqApplicationOptions } from './handles/application';
 import { Binding, Declarer, GlobalParameter } from './handles/declarer';
 import { Exchange } from './handles/exchange';
 import { Queue } from './handles/queue';
@@ -59,6 +60,15 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
    */
   public vhost(name?: string): Vhost {
     return this.#declarer.vhost(name);
+  }
+
+  /**
+   * Declares a vhost and a user with full permissions in it, both called `name`. Frameworks need this, because they
+   * declare their own queues and exchanges. Their queues are quorum queues by default.
+   * @throws ValidationError for a bad name or option, or if the vhost or the user is already declared
+   */
+  public addApplication(name: string, options?: RabbitMqApplicationOptions): RabbitMqApplication {
+    return this.#declarer.addApplication(name, options);
   }
 
   /**

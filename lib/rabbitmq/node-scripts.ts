@@ -24,7 +24,13 @@ const ACTIONS = {
 } as const;
 
 /** The modules that compare definitions with the broker. */
-const VETTING = ['rabbitmq_vet', 'rabbitmq_items', 'rabbitmq_ledger', 'rabbitmq_omissions'];
+const VETTING = [
+  'rabbitmq_vet',
+  'rabbitmq_items',
+  'rabbitmq_ledger',
+  'rabbitmq_omissions',
+  'rabbitmq_default_type',
+];
 
 const SHELL_SCRIPTS = [
   'admission',
@@ -50,7 +56,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
   const modules = new Set(Object.values(ACTIONS).map(([module]) => module));
   return [
     nodeScript('install-files'),
-    ...SHELL_SCRIPTS.map((name) => nodeScript(`rabbitmq-${name}`)),
+    ...SHELL_SCRIPTS.map((name) => removeIndentation(nodeScript(`rabbitmq-${name}`))),
     { ...nodeScript('rabbitmq-boot-import'), needsRollOut: true },
     ...Object.entries(ACTIONS).map(([action, needs]) => needing(alias(action), needs)),
     needing(nodeScript('rabbitmq-definitions-check'), VETTING),
@@ -73,6 +79,11 @@ export function changesMembers({ name }: ScriptSpec): boolean {
 /** Returns a shell script and the Erlang module that it runs in the broker. */
 export function scriptWithModule(script: string, module: string): readonly ScriptSpec[] {
   return [needing(nodeScript(script), [module]), erlangScript(module)];
+}
+
+/** Saves user data. None of these scripts has a string in which indentation matters. */
+function removeIndentation({ name, text }: ScriptSpec): ScriptSpec {
+  return { name, text: text.replace(/\n\s+/g, '\n') };
 }
 
 function alias(action: string): ScriptSpec {

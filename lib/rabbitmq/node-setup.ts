@@ -18,6 +18,7 @@ import { settingsFile } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
 import { amqpPortAmong, portNamed, rabbitMqPorts, SHARED_STREAM_PORTS } from './ports';
 import { AMQP, MANAGEMENT } from './protocols';
+import { renderStreamAddress } from './stream-address';
 import { distributionFiles, pairsOf } from './tls-files';
 import { RabbitMqTls } from './tls-options';
 import { assertTls } from './tls-validation';
@@ -157,6 +158,9 @@ export class NodeSetup {
         ? []
         : [settingsFile(computed, (before) => this.settings.render(node, before))]),
       ...(this.amqpPort === AMQP.port ? [] : [amqpPortFile(this.amqpPort)]),
+      ...(plugins.includes('rabbitmq_stream')
+        ? renderStreamAddress(node, lines, this.advanced, this.tls)
+        : []),
       // The order of the calls of `addFile` changes nothing.
       ...this.parts.flatMap(({ files }) => files).sort((one, other) => (one.path < other.path ? -1 : 1)),
     ];

@@ -176,7 +176,7 @@ describe('an imported file', () => {
 describe('the order service', () => {
   it('may do its own work and nothing else', async () => {
     const { service_uri: service, shop_uri: shop } = outputs;
-    expect(service).toMatch(/^amqp:\/\/order-service:[0-9a-f]{64}@[\d.]+:5672\/shop\?heartbeat=60$/);
+    expect(service).toMatch(/^amqp:\/\/order-service:[0-9a-f]{64}@[\d.]+:5672\/shop$/);
     const refused = { code: 'ACCESS_REFUSED' };
     await expect(publish(service, 'events', 'order.placed')).rejects.toMatchObject(refused);
     await expect(publish(shop, '', 'orders')).rejects.toMatchObject(refused);

@@ -58,7 +58,7 @@ export class Broker {
     }
   }
 
-  private address = '';
+  public address = '';
   private runs = 0;
 
   private constructor(

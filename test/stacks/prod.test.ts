@@ -46,6 +46,27 @@ it("a load balancer of prod has addresses outside the machines' range, so that t
   expect(machines).not.toEqual(expect.arrayContaining([expect.stringMatching(/\.10$/)]));
 });
 
+it('prod replicates the queues of clients, and takes applications, plugins and a disk limit', () => {
+  expect(prod().text).toContain(String.raw`\"default_queue_type\": \"quorum\"`);
+  const { text, stack } = prod({
+    applications: ['shop'],
+    plugins: ['rabbitmq_shovel'],
+    diskFreeLimit: { absoluteMiB: 4096 },
+  });
+  expect(stack.output['user_shop_password']?.sensitive).toBe(true);
+  expect(text).toContain('rabbitmq_shovel');
+  expect(text).toContain('disk_free_limit.absolute = 4096MiB');
+});
+
+it.each([
+  ['quorum', 'quorum'],
+  ['mirrored', undefined],
+  ['rocketmq', undefined],
+])('with the architecture %s from a variable, the default queue type of prod is %s', (architecture, type) => {
+  const chosen = { values: { architecture }, variables: { architecture: 'BROKERS_PROD_ARCHITECTURE' } };
+  expect(parseSettings('test', FILE, chosen).defaultQueueType).toBe(type);
+});
+
 describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
   it.each(SECRETS)('with secrets %s is accepted by the provider', (secrets) => {
     const { stack } = prod({ frontEnd, secrets, ramRole: 'brokers' });

@@ -3,6 +3,7 @@ import { secretPlaceholder } from '../../core/model/secret';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
+import { assertRedeclarable } from './default-type';
 import { ManagedObjects } from './managed-objects';
 import { Ask, send, Unreachable } from './management-api';
 import { assertNoOmissions } from './unset-options';
@@ -79,6 +80,7 @@ async function sendAll(
 ): Promise<readonly string[]> {
   const managed = owner === undefined ? undefined : await ManagedObjects.of(ask, { owner, user }, document);
   await assertNoOmissions(document, ask, managed?.removed);
+  await assertRedeclarable(document, ask);
   await managed?.open();
   for (const call of declaringCalls(document)) await ask(call);
   return (

@@ -7,6 +7,7 @@ import {
   QueueDefinition,
   VhostDefinition,
 } from '../config/definitions';
+import { settingsOf } from '../config/extra-conf';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind, defined } from '../../core/model/options';
@@ -214,6 +215,12 @@ export class DefinitionsBuilder implements Declarations {
   /** Returns the default queue type that was declared for a vhost or for all, if any. */
   public defaultQueueType(vhost: string): QueueType | undefined {
     return this.ownQueueType(vhost) ?? this.options.defaultQueueType;
+  }
+
+  /** Lists the vhosts for which neither an option nor a setting chooses a default queue type. */
+  public vhostsWithoutQueueType(): readonly string[] {
+    if (settingsOf(this.options.extraLines ?? []).has('default_queue_type')) return [];
+    return [...this.vhosts.keys()].filter((name) => this.defaultQueueType(name) === undefined);
   }
 
   /** Returns the default queue type that was declared for this very vhost, if any. */

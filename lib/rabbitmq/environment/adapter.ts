@@ -4,6 +4,7 @@ import { defined } from '../../core/model/options';
 import { HaproxyListener } from '../../proxy/haproxy-listener';
 import { RabbitMqBrokers } from '../brokers';
 import { RabbitMqCluster } from '../cluster';
+import { RabbitMqPlugin } from '../plugins';
 import { RabbitMqVersion } from '../version';
 import { quorum } from './architectures/quorum';
 import { SiteProps } from './architectures/site';
@@ -49,6 +50,8 @@ export function rabbitMqProps(site: Site): SiteProps {
     administrator: site.secret('password', 'administrator-password'),
     ...defined({
       memoryMiB: settings.memoryMiB,
+      defaultQueueType: settings.defaultQueueType,
+      diskFreeLimit: settings.diskFreeLimit,
       hosts: hostsOf(settings),
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       logFormat: settings.logFormat,
@@ -57,8 +60,9 @@ export function rabbitMqProps(site: Site): SiteProps {
   };
 }
 
-/** Creates the front end of the settings, and outputs how to reach the brokers and log in. */
+/** Adds the plugins, applications and the front end of the settings, and outputs how to reach the brokers and log in. */
 export function serveRabbitMq(site: Site, brokers: RabbitMqBrokers): void {
+  addPluginsAndApplications(site, brokers, site.settings);
   openToClients(site, brokers);
   site.output('administrator_name', brokers.administratorName);
   site.outputSecret('administrator_password', brokers.administratorPassword);
@@ -74,7 +78,11 @@ function addRabbitMq(
     ...(own.version === undefined
       ? { version: quorum.version, versionSetting: `clusters.${id}.version` }
       : { version: RabbitMqVersion.of(own.version) }),
-    ...defined({ memoryMiB: own.memoryMiB }),
+    ...defined({
+      memoryMiB: own.memoryMiB,
+      defaultQueueType: own.defaultQueueType,
+      diskFreeLimit: own.diskFreeLimit,
+    }),
   });
   for (const [name, options] of Object.entries(own.exchanges ?? {}))
     cluster.addExchange(name, defined(options));
@@ -92,8 +100,19 @@ function addRabbitMq(
     const permissions = [defined({ write, read })];
     site.addUser(name, (login) => cluster.addUser(name, { ...login, permissions, ...defined({ tags }) }));
   }
+  addPluginsAndApplications(site, cluster, own);
   openToClients(site, cluster);
   return cluster;
+}
+
+function addPluginsAndApplications(
+  site: Site,
+  brokers: RabbitMqBrokers,
+  { plugins = [], applications = [] }: Pick<RabbitMqClusterSettings, 'plugins' | 'applications'>,
+): void {
+  // `addPlugin` rejects an unknown name.
+  for (const plugin of plugins) brokers.addPlugin(plugin as RabbitMqPlugin);
+  for (const name of applications) site.addUser(name, (login) => brokers.addApplication(name, login).user);
 }
 
 function openToClients(site: Site, brokers: RabbitMqBrokers): void {

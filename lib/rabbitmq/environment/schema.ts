@@ -23,6 +23,29 @@ import {
   whole,
 } from '../../environments/values';
 
+/** Describes the settings that both an environment and an entry of `clusters` have. */
+const OF_EACH_CLUSTER = {
+  defaultQueueType: v.optional(
+    about(
+      'Type of a queue that is declared without one. Unless it is set, clients get classic queues, which have one replica.',
+      oneOf('quorum', 'classic', 'stream'),
+    ),
+  ),
+  applications: v.optional(
+    about(
+      'Names of applications. Each gets a vhost with quorum queues, and a user with full permissions in it.',
+      v.pipe(texts, v.array(userName)),
+    ),
+  ),
+  plugins: list('Plugins to enable besides management and Prometheus, e.g. rabbitmq_shovel.'),
+  diskFreeLimit: v.optional(
+    about(
+      'Free disk space below which publishers are blocked. Defaults to the size of the memory.',
+      section({ absoluteMiB: about('The limit.', whole(16)) }),
+    ),
+  ),
+};
+
 /** Describes the settings of an environment that only RabbitMQ reads. */
 export const RABBITMQ_SETTINGS = {
   heartbeatSeconds: v.optional(about('AMQP heartbeat of brokers and clients.', whole(1)), 60),
@@ -31,6 +54,7 @@ export const RABBITMQ_SETTINGS = {
     about('Additional quorum queues to declare, e.g. to replace mirrored queues.', texts),
     [],
   ),
+  ...OF_EACH_CLUSTER,
 };
 
 /** Describes an entry of `clusters` with RabbitMQ. */
@@ -39,6 +63,7 @@ export const RABBITMQ_CLUSTER = section(
     product: v.literal('rabbitmq'),
     ...COMMON,
     version,
+    ...OF_EACH_CLUSTER,
     exchanges: byName('Exchanges by name.', {
       type: v.optional(oneOf('direct', 'fanout', 'topic', 'headers')),
     }),

@@ -19,6 +19,7 @@ import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
 import { AddUserOptions } from '../declarations/user';
 import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
+import { RabbitMqApplication, RabbitMqApplicationOptions } from '../handles/application';
 import { Binding, Declarer, GlobalParameter } from '../handles/declarer';
 import { Exchange } from '../handles/exchange';
 import { Queue } from '../handles/queue';
@@ -185,6 +186,15 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
   /** Returns a vhost that exists or is declared, by default `/`. @throws ValidationError for another one */
   public vhost(name?: string): Vhost {
     return this.declarer.vhost(name);
+  }
+
+  /**
+   * Declares a vhost and a user with full permissions in it, both called `name`. Frameworks need this, because they
+   * declare their own queues and exchanges. Their queues are quorum queues by default.
+   * @throws ValidationError for a bad name or option, or if the vhost or the user is already declared
+   */
+  public addApplication(name: string, options?: RabbitMqApplicationOptions): RabbitMqApplication {
+    return this.declarer.addApplication(name, options);
   }
 
   /**

@@ -29,7 +29,7 @@ export interface ConnectionUriOptions {
    * @default what the front end says; otherwise true on port 5671 and for brokers without plain ports
    */
   readonly tls?: boolean;
-  /** 0 to 65,535, and 0 for none. @default that of the brokers */
+  /** 0 to 65,535, and 0 for none. Spring Boot cannot read a URI with it. @default the brokers propose theirs */
   readonly heartbeatSeconds?: number;
 }
 
@@ -52,8 +52,8 @@ const AMQPS_PORT = 5671;
  */
 export function connectionUri(subject: ErrorSubject, connection: Connection): string {
   const { brokers, options, login, vhost } = connection;
-  const { heartbeatSeconds = brokers.heartbeatSeconds } = options;
-  assertCount(subject, 'heartbeatSeconds', heartbeatSeconds, 0, 65_535);
+  const { heartbeatSeconds } = options;
+  if (heartbeatSeconds !== undefined) assertCount(subject, 'heartbeatSeconds', heartbeatSeconds, 0, 65_535);
   const endpoint = endpointOf(subject, connection);
   const tls = options.tls ?? usesTls(connection, endpoint);
   // Only a front end may use TLS without this library knowing.
@@ -68,8 +68,12 @@ export function connectionUri(subject: ErrorSubject, connection: Connection): st
   brokers.node.addValidation({ validate: () => problemsIn(vhost) });
   const userInfo =
     login === undefined ? '' : `${encoded(login.user)}:${encoded(login.password.value, true)}@`;
-  const query = `heartbeat=${heartbeatSeconds}${login === undefined ? '&auth_mechanism=external' : ''}`;
-  const uri = (): string => `${tls ? 'amqps' : 'amqp'}://${userInfo}${endpoint}/${encoded(vhost())}?${query}`;
+  const parameters = [
+    ...(heartbeatSeconds === undefined ? [] : [`heartbeat=${heartbeatSeconds}`]),
+    ...(login === undefined ? ['auth_mechanism=external'] : []),
+  ];
+  const query = parameters.length === 0 ? '' : `?${parameters.join('&')}`;
+  const uri = (): string => `${tls ? 'amqps' : 'amqp'}://${userInfo}${endpoint}/${encoded(vhost())}${query}`;
   // The validation reports a problem without the stack trace that cdktf would add here.
   return Lazy.stringValue({
     produce: () => (problemsIn(vhost).length > 0 ? '' : sensitive(uri())),

@@ -1,4 +1,5 @@
 import { ValidationError } from '../../core/model/errors';
+import { assertOptions, defined } from '../../core/model/options';
 import { Secret } from '../../core/secret';
 import { JsonValue } from '../config/definitions';
 import { BindingOptions } from '../declarations/binding';
@@ -10,6 +11,8 @@ import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
 import { Definitions } from '../import/definitions';
 import { AddDefinitionsOptions } from '../import/options';
 import { importDefinitions, ImportedDefinitions } from '../import/imported-definitions';
+import { OPTIONS } from '../options.generated';
+import { RabbitMqApplication, RabbitMqApplicationOptions } from './application';
 import { Exchange } from './exchange';
 import { DeclarationOwner } from './handle';
 import { Queue } from './queue';
@@ -48,6 +51,20 @@ export class Declarer {
       definitions.addUser(name, options, generate);
     });
     return new User(this.owner, name);
+  }
+
+  public addApplication(name: string, options: RabbitMqApplicationOptions = {}): RabbitMqApplication {
+    assertOptions(
+      this.owner.definitions().subject('application', name),
+      options,
+      OPTIONS.RabbitMqApplicationOptions,
+    );
+    const { defaultQueueType = 'quorum', description, removalPolicy, ...ofUser } = options;
+    const permissions = [{ vhost: name, configure: '.*', write: '.*', read: '.*' }];
+    return {
+      vhost: this.addVhost(name, { defaultQueueType, ...defined({ description, removalPolicy }) }),
+      user: this.addUser(name, { ...ofUser, permissions }),
+    };
   }
 
   public addPolicy(name: string, options: PolicyOptions): Policy {

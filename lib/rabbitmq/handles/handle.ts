@@ -9,8 +9,6 @@ import { RabbitMqPlugin } from '../plugins';
 export interface IAmqpBrokers {
   /** `address:port` of a broker. */
   readonly endpoint: string;
-  /** Heartbeat that the brokers propose to clients; 0 for none. */
-  readonly heartbeatSeconds: number;
   readonly tls?: ServedTls | undefined;
 }
 

@@ -1,4 +1,5 @@
 export type { DeadLetterOptions } from '../declarations/dead-letters';
+export type { RabbitMqApplication, RabbitMqApplicationOptions } from './application';
 export type { ConnectionUriOptions, IAmqpFrontEnd } from './connection-uri';
 export type { Binding, GlobalParameter } from './declarer';
 export type { BindOptions } from './destination';

@@ -29,7 +29,7 @@ export class User extends Handle {
 
   /**
    * Returns the URI that this user connects with, as a sensitive value for an output or another resource:
-   * `amqp://user:password@host:5672/vhost?heartbeat=60`. A passwordless user gets `auth_mechanism=external`.
+   * `amqp://user:password@host:5672/vhost`. A passwordless user gets `auth_mechanism=external`.
    * @param front a HAProxy pair, a load balancer or `host:port`. Default: the first broker
    * @throws ValidationError when Terraform does not know the password, as with KMS, OOS or an imported hash,
    *   or `front` does not have the listener

@@ -5,6 +5,7 @@
 -import(rabbitmq_declare, [apply_file/2]).
 
 -define(PLUGINS, "/etc/rabbitmq/enabled_plugins").
+-define(STREAM_ADDRESS, "/etc/rabbitmq/conf.d/zz-30-stream.conf").
 
 %% Leaves the import to the last node that gets a new plugin.
 %% Publishers on the other nodes would fail on an exchange whose type their node does not have.
@@ -12,8 +13,16 @@
 reload([], #{nodes := Nodes} = Context) ->
   %% Erlang caches a CA certificate for as long as a connection uses it, whatever the file says by then.
   whereis(ssl_manager) =:= undefined orelse ssl:clear_pem_cache(),
+  set_stream_address(),
   is_unapplied(?PLUGINS) andalso set_plugins(),
   lists:any(fun awaits_plugins/1, Nodes -- [node()]) orelse apply_file(all, Context).
+
+%% The stream plugin reads these settings whenever a client asks for a node.
+-spec set_stream_address() -> [ok].
+set_stream_address() ->
+  [application:set_env(rabbitmq_stream, binary_to_atom(Key), Host, [{persistent, true}])
+    || {ok, Text} <- [file:read_file(?STREAM_ADDRESS)], Line <- string:lexemes(Text, "\n"),
+       [<<"stream.", Key/binary>>, Host] <- [string:split(Line, " = ")]].
 
 -spec is_unapplied(string()) -> boolean().
 is_unapplied(Path) ->

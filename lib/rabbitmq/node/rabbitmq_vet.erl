@@ -4,6 +4,7 @@
 -import(rabbitmq_node, [fail/3]).
 -import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, label/1]).
 -import(rabbitmq_ledger, [entries/1, left/2]).
+-import(rabbitmq_default_type, [assert_redeclarable/1]).
 
 -define(MOST_TOLD, 5).
 %% Arguments that a policy can set too; see "Queues" in RabbitMQ's documentation.
@@ -32,6 +33,7 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
     end, Declared),
   Rejected = [stuck(Id, Changes) || {Id, [_ | _] = Changes} <- differing(Changed, Live)],
   Rejected =:= [] orelse fail(3, "~ts", [lists:join("; ", lists:sublist(Rejected, ?MOST_TOLD))]),
+  assert_redeclarable(Definitions),
   Leaving = [Id || {Id, _} <- left(Ledger, Definitions), is_policy(Id)],
   %% Other stacks are spared the compiler.
   lists:any(fun is_policy/1, Leaving ++ maps:keys(Declared)) andalso begin

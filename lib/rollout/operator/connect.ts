@@ -1,4 +1,4 @@
-import { ClientOutput, OperatorSpec } from '../../core/model/operator';
+import { ClientFormat, ClientOutput, OperatorSpec } from '../../core/model/operator';
 import { SECRETS_DIRECTORY } from '../../core/model/service';
 import { shellQuote } from '../../core/node/container-options';
 import { AgentError } from '../agent/engine';
@@ -9,6 +9,14 @@ const MARKER = /\{(user|password|vhost|endpoints?)(?::(uri|quoted))?\}/g;
 const ENCODINGS: Readonly<Record<string, (text: string) => string>> = {
   uri: encodeURIComponent,
   quoted: (text) => text.replace(/["\\]/g, '\\$&'),
+};
+const ESCAPES: Readonly<Record<ClientFormat, (text: string) => string>> = {
+  uri: String,
+  env: shellQuote,
+  librdkafka: String,
+  java: propertyValue,
+  spring: escapeForSpring,
+  'spring-direct': escapeForSpring,
 };
 
 /**
@@ -57,10 +65,15 @@ export function credentialsText(
     );
   const text = selectOutput(operator, at).texts[format] ?? '';
   if (typeof text === 'string') return filled(text);
-  const escaped = format === 'env' ? shellQuote : format === 'librdkafka' ? String : propertyValue;
+  const escaped = ESCAPES[format];
   return Object.entries(text)
     .map(([name, value]) => `${name}=${escaped(filled(value))}`)
     .join('\n');
+}
+
+/** Keeps Spring from resolving `${…}`. Before Spring 6.2, only the default of an unset property can do that. */
+function escapeForSpring(text: string): string {
+  return propertyValue(text).replaceAll('${', () => '${literal.dollar:$}{');
 }
 
 /** Escapes a value of Java's properties, whose files are read as Latin-1. */

@@ -10,9 +10,19 @@ const PAGE = 'docs/applications.md';
  * @throws Error when the page has no such block
  */
 export function readRecipe(product: string, framework: string, language: string, index = 0): string {
-  const sections = (sectionsOf(PAGE).get(product) ?? '').split(/^### /m);
-  const section = sections.find((text) => text.startsWith(`${framework}\n`)) ?? '';
-  const block = codeOf(section).filter((code) => code.language === language)[index];
+  const block = readBlocks(PAGE, product, framework, language)[index];
   if (block === undefined) throw new Error(`${PAGE} has no ${language} block under ${product}, ${framework}`);
-  return block.text;
+  return block;
+}
+
+/** Reads the code blocks of one language below a second-level and a third-level heading of `page`. */
+export function readBlocks(
+  page: string,
+  heading: string,
+  subheading: string,
+  language: string,
+): readonly string[] {
+  const sections = (sectionsOf(page).get(heading) ?? '').split(/^### /m);
+  const section = sections.find((text) => text.startsWith(`${subheading}\n`)) ?? '';
+  return codeOf(section).flatMap((code) => (code.language === language ? code.text : []));
 }

@@ -8,7 +8,9 @@ import { addOutputs, dockerStack, Place, ServersPlace, serversStack, unreadPair 
 
 /** Settings that the life cycle tests vary. */
 export interface ContractSettings
-  extends Place, Pick<Wanted, 'front' | 'series' | 'hasExtras' | 'topics' | 'flushed' | 'confirmsAlone'> {
+  extends
+    Place,
+    Pick<Wanted, 'front' | 'series' | 'hasExtras' | 'application' | 'topics' | 'flushed' | 'confirmsAlone'> {
   readonly product: Product;
   /** @default the product runs on Docker */
   readonly servers?: ServersPlace;

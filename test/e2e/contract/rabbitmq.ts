@@ -14,7 +14,7 @@ export function accessOf({ endpoint, user, password }: Login): Access {
 }
 
 export const ROW: Row = {
-  declare: (stack, { common, front, users, value, props, hasExtras }) => {
+  declare: (stack, { common, front, users, value, props, hasExtras, application }) => {
     const product = new RabbitMqCluster(stack, 'rabbitmq', {
       ...common,
       memoryMiB: 1024,
@@ -26,6 +26,7 @@ export const ROW: Row = {
       product.addQueue('kept');
       product.addQueue('doomed', { removalPolicy: 'delete' });
     }
+    if (application !== undefined) product.addApplication(application, { removalPolicy: 'delete' });
     const permissions = [{ write: '.*', read: '^orders$' }];
     for (const [name, password] of users) product.addUser(name, { password, permissions });
     const pair = new HaproxyPair(stack, 'proxy', {

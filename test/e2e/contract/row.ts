@@ -26,6 +26,8 @@ export interface Wanted {
   readonly hasExtras?: boolean;
   /** Additional Kafka topics by name. @default none */
   readonly topics?: Readonly<Record<string, KafkaTopicOptions>>;
+  /** Name of a RabbitMQ application. Its vhost is deleted with it. @default none */
+  readonly application?: string | undefined;
   /**
    * Whether each message of `orders` is flushed to disk before it is acknowledged.
    * @default the product's default

@@ -1,3 +1,4 @@
+import { describeApplications } from './applications';
 import { describeMachines } from './machines';
 import { EcsProd } from './prod';
 import { describeRepairs } from './repairs';
@@ -25,6 +26,7 @@ describe('an environment', () => {
 describeMachines(() => prod);
 describeRepairs(() => prod);
 describeFailingDeploys(() => prod);
+describeApplications(() => prod);
 
 describe('an environment that is destroyed after all that', () => {
   it('leaves nothing', async () => {

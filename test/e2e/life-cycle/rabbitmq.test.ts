@@ -16,6 +16,7 @@ import { announce, drain, open, publish } from '../support/traffic';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
+import { applicationSteps } from './rabbitmq-applications';
 import { recoveryStep } from './recovery';
 import { removalStep } from './removal';
 
@@ -42,6 +43,7 @@ describeLifeCycle(
     life = given;
     removalStep(life, ['queue'], async () => JSON.stringify(await get('queues?columns=name')));
     narrowQueueStep();
+    applicationSteps(life);
     step('keeps clients away from a broker in a minority, which rejoins by itself', async () => {
       await expectMinorityAvoided(await administrator(), life.cluster.servers);
     });

@@ -27,13 +27,13 @@ function valueOf(cluster: RabbitMqCluster, value: string): unknown {
 }
 
 describe('connectionUri', () => {
-  it('is sensitive, and has the vhost of a later grant and the heartbeat of the brokers', () => {
+  it('is sensitive, and has the vhost of a later grant and no query', () => {
     const cluster = oneNode({ heartbeatSeconds: 20 });
     const user = service(cluster);
     const uri = user.connectionUri(FRONT);
     cluster.addVhost('shop/"eu"').addQueue('orders').grantConsume(user);
     expect(valueOf(cluster, uri)).toBe(
-      `\${sensitive("amqp://a%20b:${PASSWORD}@10.0.0.1:5672/shop%2F%22eu%22?heartbeat=20")}`,
+      `\${sensitive("amqp://a%20b:${PASSWORD}@10.0.0.1:5672/shop%2F%22eu%22")}`,
     );
   });
 
@@ -68,7 +68,7 @@ describe('connectionUri', () => {
     const user = cluster.addUser('CN=7', { passwordless: true, permissions: [{ read: '.*' }] });
     expect(() => user.connectionUri(FRONT)).toThrow('a passwordless user must log in over TLS');
     expect(valueOf(cluster, user.connectionUri('mq:5671'))).toContain(
-      '"amqps://mq:5671/%2F?heartbeat=60&auth_mechanism=external"',
+      '"amqps://mq:5671/%2F?auth_mechanism=external"',
     );
   });
 

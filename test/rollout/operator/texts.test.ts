@@ -8,16 +8,27 @@ import { withoutSecrets } from '../../../lib/rollout/operator/support';
 
 const PASSWORD = `p@ss "w\\ö' $(id) {user}`;
 
-function login(texts: ClientTexts, format: ClientFormat): string {
+function login(texts: ClientTexts, format: ClientFormat, password = PASSWORD): string {
   const users = [{ name: 'app', service: '', secret: '', vhost: '/' }];
   const operator = { texts, users, endpoints: ['a:1', 'b:1'], separator: ',', hasUnknownFront: false };
-  return credentialsText(operator, { command: 'connect', user: 'app', format }, PASSWORD);
+  return credentialsText(operator, { command: 'connect', user: 'app', format }, password);
 }
 
 describe('credentials escape the password', () => {
   it('in a URI', () => {
-    const { password, host, pathname } = new URL(login(amqpTexts(false, 60), 'uri'));
-    expect([decodeURIComponent(password), host, pathname]).toEqual([PASSWORD, 'a:1', '/%2F']);
+    const { password, host, pathname, search } = new URL(login(amqpTexts(false), 'uri'));
+    expect([decodeURIComponent(password), host, pathname + search]).toEqual([PASSWORD, 'a:1', '/%2F']);
+  });
+
+  it('for Spring, which would resolve a placeholder', () => {
+    expect(login(amqpTexts(true), 'spring', '${a:b}').split('\n')).toEqual(
+      expect.arrayContaining([
+        'spring.rabbitmq.addresses=a:1,b:1',
+        'spring.rabbitmq.password=${literal.dollar:$}{a:b}',
+        'spring.rabbitmq.ssl.enabled=true',
+        'spring.rabbitmq.publisher-confirm-type=correlated',
+      ]),
+    );
   });
 
   it('for a shell', () => {

@@ -29,6 +29,8 @@ export class FakeGroup {
   public readonly violations: string[] = [];
   /** Unreachable hosts. */
   public unreachable: readonly string[] = [];
+  /** What only one host has, by host. */
+  public readonly unreplicated: Record<string, readonly string[]> = {};
   public leader: string | undefined;
   /** Whether the last run ended early. */
   private unfinished = false;
@@ -257,6 +259,8 @@ export class FakeGroup {
         this.calls.push(`group check ${host}`);
         return Promise.resolve().then(() => this.instead['check']?.() ?? '');
       },
+      unavailableWithout: (host, services) =>
+        Promise.resolve(services.includes('member') ? (this.unreplicated[host] ?? []) : []),
       joined: async () => {
         await this.point();
         this.calls.push('group joined');

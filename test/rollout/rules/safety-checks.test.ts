@@ -8,6 +8,16 @@ async function changed(): Promise<FakeGroup> {
 }
 
 describe('the safety check before a stop', () => {
+  it('warns of what only the stopping host has, and lets it stop', async () => {
+    const group = await changed();
+    Object.assign(group.unreplicated, { a: ['jobs'], b: ['mails'] });
+    await group.run();
+    expect(group.printed.filter((line) => /Warning|restarting/.test(line))).toEqual([
+      'group: Warning: jobs',
+      'a: restarting (/a/x.conf)',
+    ]);
+  });
+
   it('does not pass because of one late answer', async () => {
     const group = await changed();
     const answers = ['the engine does not answer', 'the engine does not answer'];

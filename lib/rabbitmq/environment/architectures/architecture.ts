@@ -14,6 +14,7 @@ export type StackChoices = Pick<
   | 'memoryMiB'
   | 'memoryWatermark'
   | 'diskFreeLimit'
+  | 'defaultQueueType'
   | 'openFiles'
   | 'heartbeatSeconds'
   | 'innerPassword'

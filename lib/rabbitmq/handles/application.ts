@@ -1,0 +1,22 @@
+import { AddUserOptions } from '../declarations/user';
+import { QueueType, VhostOptions } from '../declarations/vhost';
+import { User } from './user';
+import { Vhost } from './vhost';
+
+/** Settings of an application's vhost and user. `tags` are the user's, and `removalPolicy` is the vhost's. */
+export interface RabbitMqApplicationOptions
+  extends
+    Pick<AddUserOptions, 'password' | 'passwordless' | 'tags'>,
+    Pick<VhostOptions, 'description' | 'removalPolicy'> {
+  /**
+   * Type of a queue that the application or `Vhost.addQueue` declares without one.
+   * @default 'quorum', whatever the cluster's default is
+   */
+  readonly defaultQueueType?: QueueType;
+}
+
+/** A vhost, and a user with full permissions in it. Both have the application's name. */
+export interface RabbitMqApplication {
+  readonly vhost: Vhost;
+  readonly user: User;
+}

@@ -1,0 +1,75 @@
+%% Rejects a new default queue type that would keep clients from redeclaring existing queues.
+%%
+%% The broker adds the vhost's default to a declaration without a type, and then compares it with the queue.
+%% It does not record whether a client gave the type. agent/default-type.ts checks existing clusters.
+-module(rabbitmq_default_type).
+-export([assert_redeclarable/1]).
+-import(rabbitmq_node, [fail/3, name_of/1]).
+
+-define(MAX_NAMES, 20).
+%% The arguments of a quorum queue that the broker compares even with a relaxed check; see
+%% `perform_limited_equivalence_checks_on_qq_redeclaration` in rabbitmq-server.
+-define(ALWAYS_COMPARED,
+  [<<"x-queue-type">>, <<"x-dead-letter-exchange">>, <<"x-dead-letter-routing-key">>, <<"x-expires">>,
+    <<"x-max-length">>, <<"x-max-length-bytes">>, <<"x-single-active-consumer">>, <<"x-message-ttl">>]).
+
+-spec assert_redeclarable(rabbitmq_items:definitions()) -> true.
+assert_redeclarable(Definitions) ->
+  Names = lists:sort([[name_of(Queue), " (", Reason, ")"]
+    || #{<<"name">> := Vhost, <<"metadata">> := #{<<"default_queue_type">> := Next}}
+         <- maps:get(<<"vhosts">>, Definitions, []),
+       rabbit_vhost:exists(Vhost), Now <- [default_of(Vhost)], Now =/= Next,
+       Queue <- rabbit_amqqueue:list(Vhost), gets_default(Queue),
+       Reason <- reasons(Queue, Now, Next, Definitions)]),
+  More = length(Names) - ?MAX_NAMES,
+  Names =:= [] orelse
+    fail(3, "defaultQueueType cannot change yet: clients that redeclare these queues without a type would get "
+      "PRECONDITION_FAILED: ~ts~ts. To convert them with their messages, see "
+      "node_modules/cdktf-brokers/docs/rabbitmq.md#change-the-default-queue-type",
+      [lists:join(", ", lists:sublist(Names, ?MAX_NAMES)), [[" and ", integer_to_list(More), " more"] || More > 0]]).
+
+%% Says why a declaration without a type works now, and would fail with the default `Next`.
+-spec reasons(rabbitmq_node:queue(), binary(), binary(), rabbitmq_items:definitions()) -> [iodata()].
+reasons(Queue, Now, Next, Definitions) ->
+  Type = alias_of(amqqueue:get_type(Queue)),
+  case {check_of(Type, Now), check_of(Type, Next)} of
+    {fails, _} -> [];
+    {_, fails} -> [Type];
+    {relaxed, full} ->
+      %% A client that has created a quorum queue itself already gives all of its arguments.
+      {_, Vhost, _, Name} = amqqueue:get_name(Queue),
+      [["unless they give ", lists:join(" and ", Keys)]
+        || #{<<"vhost">> := ItsVhost, <<"name">> := ItsName, <<"arguments">> := #{} = Arguments}
+             <- maps:get(<<"queues">>, Definitions, []),
+           {ItsVhost, ItsName} =:= {Vhost, Name}, [_ | _] = Keys <- [maps:keys(Arguments) -- ?ALWAYS_COMPARED]];
+    _ -> []
+  end.
+
+%% Returns how the broker compares a queue of `Type` with a declaration that gets the default.
+-spec check_of(binary(), binary()) -> full | relaxed | fails.
+check_of(Type, Type) -> full;
+check_of(Type, Default) ->
+  case {Type, Default, application:get_env(rabbit, quorum_relaxed_checks_on_redeclaration, false)} of
+    {<<"quorum">>, <<"classic">>, true} -> relaxed;
+    _ -> fails
+  end.
+
+%% Temporary queues stay classic with any default. MQTT and federation choose the type of their own queues.
+-spec gets_default(rabbitmq_node:queue()) -> boolean().
+gets_default(Queue) ->
+  {_, _, _, Name} = amqqueue:get_name(Queue),
+  amqqueue:is_durable(Queue) andalso not amqqueue:is_auto_delete(Queue) andalso
+    not is_pid(amqqueue:get_exclusive_owner(Queue)) andalso
+    re:run(Name, "^(mqtt-subscription-|federation: )") =:= nomatch.
+
+-spec default_of(binary()) -> binary().
+default_of(Vhost) ->
+  case vhost:get_metadata(rabbit_vhost:lookup(Vhost)) of
+    #{default_queue_type := Type} when Type =/= undefined, Type =/= <<"undefined">> -> alias_of(Type);
+    _ -> alias_of(application:get_env(rabbit, default_queue_type, classic))
+  end.
+
+%% Turns a module such as `rabbit_quorum_queue` into `quorum`.
+-spec alias_of(atom() | binary()) -> binary().
+alias_of(Type) ->
+  re:replace(rabbit_data_coercion:to_binary(Type), "^rabbit_|_queue$", "", [global, {return, binary}]).

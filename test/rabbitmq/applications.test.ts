@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs';
+import { RabbitMqCluster, RabbitMqClusterOptions, Secret } from '../../lib';
+import { Pairs } from '../certificates/pairs';
+import { documentOf, oneNode } from './handles/declared';
+import { placeCluster } from './placed-cluster';
+
+describe('addApplication', () => {
+  it('declares a vhost with quorum queues, and a user with full permissions only there', () => {
+    const cluster = oneNode({ defaultQueueType: 'classic' });
+    const { vhost, user } = cluster.addApplication('shop', { tags: ['management'] });
+    expect([vhost.addQueue('jobs').type, user.name]).toEqual(['quorum', 'shop']);
+    const { vhosts, users, permissions } = documentOf(cluster);
+    expect(vhosts[1]).toMatchObject({ name: 'shop', metadata: { default_queue_type: 'quorum', tags: [] } });
+    expect(users[1]).toMatchObject({ name: 'shop', tags: ['management'] });
+    expect(permissions.filter((each) => each.user === 'shop')).toEqual([
+      { user: 'shop', vhost: 'shop', configure: '.*', write: '.*', read: '.*' },
+    ]);
+  });
+
+  it('rejects a name that is taken, and an unknown option', () => {
+    const cluster = oneNode();
+    cluster.addVhost('shop');
+    expect(() => cluster.addApplication('shop')).toThrow('vhost "shop"');
+    expect(() => cluster.addApplication('mail', { permissions: [] } as object)).toThrow('permissions');
+  });
+});
+
+describe('the warning about the default queue type', () => {
+  const warningsOf = ({ node }: RabbitMqCluster): string => {
+    node.validate();
+    return node.metadata.map(({ data }) => String(data)).join();
+  };
+
+  it('names the vhosts that have not chosen, and the line to add', () => {
+    const { cluster } = placeCluster();
+    cluster.addApplication('shop');
+    cluster.addVhost('mail');
+    expect(warningsOf(cluster)).toMatch(/vhost "\/", "mail" are classic .* add defaultQueueType: 'quorum'/);
+  });
+
+  it.each<Partial<RabbitMqClusterOptions>>([
+    { hosts: 1 },
+    { defaultQueueType: 'quorum' },
+    { defaultQueueType: 'classic' },
+    { settings: { default_queue_type: 'quorum' } },
+  ])('is not given with %j', (options) => {
+    expect(warningsOf(placeCluster(options).cluster)).toBe('');
+  });
+});
+
+describe('the address for stream clients', () => {
+  const fileOf = (options: Partial<RabbitMqClusterOptions>) =>
+    placeCluster({ plugins: ['rabbitmq_stream_management'], ...options })
+      .platform.service(1)
+      .files.find(({ path }) => path.endsWith('stream.conf'));
+
+  it("is the node's, and needs no restart", () => {
+    expect(fileOf({})).toMatchObject({ text: 'stream.advertised_host = 10.0.0.22\n', onChange: 'reload' });
+  });
+
+  it.each<Partial<RabbitMqClusterOptions>>([
+    { plugins: [] },
+    { settings: { 'stream.advertised_host': 'mq' } },
+    { extraLines: ['stream.advertised_host = mq'] },
+    { advanced: { rabbitmq_stream: '{advertised_host, "mq"}' } },
+  ])('is not set with %j', (options) => {
+    expect(fileOf(options)).toBeUndefined();
+  });
+
+  it.each([
+    ['10.0.0.0/24', '10.0.0.22'],
+    ['10.9.9.0/24', 'mq-2'],
+  ])('with a certificate for %s is %s on the TLS port', (subnet, expected) => {
+    const pairs = Pairs.within(subnet, ['mq-1', 'mq-2', 'mq-3']);
+    onTestFinished(() => {
+      pairs.remove();
+    });
+    const { certificate, key } = pairs.issue('node');
+    const tls = { certificate: readFileSync(certificate, 'utf8'), key: Secret.fromFile(key) };
+    expect(fileOf({ tls })?.text).toContain(`stream.advertised_tls_host = ${expected}\n`);
+  });
+});
