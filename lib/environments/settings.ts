@@ -130,7 +130,8 @@ function unusedSettings(values: unknown, { architecture, clusters }: Environment
       .filter(([name, value]) => OF_ONE_CLUSTER.includes(name) && value !== undefined)
       .map(([name]) => `${name}: has no effect together with clusters: set it in each cluster's own entry`);
   }
-  const own = productOf(architecture).settings;
+  // prod.yaml has the default queue type, and must work with any architecture that is added to it.
+  const own = [...productOf(architecture).settings, 'defaultQueueType'];
   return OF_PRODUCTS.filter((name) => !own.includes(name) && Object.hasOwn(values as object, name)).map(
     (name) => `${name}: has no effect for the architecture ${architecture}: remove it`,
   );

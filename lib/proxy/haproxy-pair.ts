@@ -128,8 +128,17 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const listeners = this.#listeners.map((listener) => listener.config());
     const address = this.#clientAddresses[0] ?? '';
     // A listener that terminates TLS needs different client settings from its servers.
-    for (const { port, servers } of listeners.filter(({ tls }) => !tls))
-      for (const server of servers) recordFrontEnd(this, server, { address, port });
+    const passing = listeners.filter(({ tls }) => !tls);
+    // Where servers have both, `connect` prints the plain listener, which works without a CA certificate.
+    const plain = passing.flatMap(({ mode, serverTls, servers }) =>
+      mode === 'http' || serverTls ? [] : servers,
+    );
+    for (const { port, servers, serverTls } of passing) {
+      for (const server of servers) {
+        if (!serverTls || !plain.some((each) => each.name === server.name))
+          recordFrontEnd(this, server, { address, port });
+      }
+    }
     for (const warning of dateWarnings(listeners)) Annotations.of(this).addWarning(warning);
     for (const { servers } of props.listeners) {
       for (const port of servers?.ports ?? []) servers?.connections.allowFrom(this, port, 'proxies');

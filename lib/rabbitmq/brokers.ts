@@ -282,7 +282,11 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     const plain = this.wayInTo(this.amqpPort);
     const isTls = secure !== undefined && (secure.isFront || !plain.isFront);
     const logins = [...this.logins, ...loginsIn(this.definitions)];
-    return { ...(isTls ? secure : plain), texts: amqpTexts(isTls), logins };
+    const outputsAt = this.clientPorts().map(({ port }) => ({
+      port,
+      texts: amqpTexts(port === this.tls?.amqpPort),
+    }));
+    return { ...(isTls ? secure : plain), texts: amqpTexts(isTls), outputsAt, logins };
   }
 
   protected override trialProps(): object {

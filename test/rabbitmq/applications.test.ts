@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { RabbitMqCluster, RabbitMqClusterOptions, Secret } from '../../lib';
+import { Fn, TerraformStack } from 'cdktf';
+import { HaproxyPair, RabbitMqCluster, RabbitMqClusterOptions, Secret } from '../../lib';
+import { credentialsText } from '../../lib/rollout/operator/connect';
 import { Pairs } from '../certificates/pairs';
+import { FakePlatform } from '../proxy/fake-platform';
 import { documentOf, oneNode } from './handles/declared';
 import { placeCluster } from './placed-cluster';
 
@@ -25,6 +28,11 @@ describe('addApplication', () => {
   });
 });
 
+it('the setting default_queue_type goes into the vhosts, where a deploy checks it', () => {
+  const { vhosts } = documentOf(oneNode({ settings: { default_queue_type: 'quorum' } }));
+  expect(vhosts).toMatchObject([{ metadata: { default_queue_type: 'quorum' } }]);
+});
+
 describe('the warning about the default queue type', () => {
   const warningsOf = ({ node }: RabbitMqCluster): string => {
     node.validate();
@@ -46,6 +54,26 @@ describe('the warning about the default queue type', () => {
   ])('is not given with %j', (options) => {
     expect(warningsOf(placeCluster(options).cluster)).toBe('');
   });
+});
+
+it.each([
+  [true, 'amqp://app:secret@VIP:5672/app'],
+  [false, 'amqps://app:secret@VIP:5671/app'],
+])('connect prints the pair of brokers with TLS and plain: %s', (plain, expected) => {
+  const { cluster, platform } = placeCluster({
+    tls: { certificate: Secret.of(Fn.file('a')), key: Secret.of(Fn.file('b')), plain },
+  });
+  cluster.addApplication('app');
+  const pair = new HaproxyPair(TerraformStack.of(cluster), 'front', {
+    platform: new FakePlatform(),
+    listeners: cluster.listeners(),
+  });
+  const operator = platform.group.operator?.();
+  const print = (at: object = {}) =>
+    operator &&
+    credentialsText(operator, { command: 'connect', user: 'app', format: 'uri', ...at }, 'secret');
+  expect(print()).toBe(expected.replace('VIP', pair.endpoint('amqp').replace(/:.*/, '')));
+  expect(print({ at: 'mq:5671' })).toBe('amqps://app:secret@mq:5671/app');
 });
 
 describe('the address for stream clients', () => {

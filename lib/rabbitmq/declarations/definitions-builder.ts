@@ -7,7 +7,6 @@ import {
   QueueDefinition,
   VhostDefinition,
 } from '../config/definitions';
-import { settingsOf } from '../config/extra-conf';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind, defined } from '../../core/model/options';
@@ -219,7 +218,7 @@ export class DefinitionsBuilder implements Declarations {
 
   /** Lists the vhosts for which neither an option nor a setting chooses a default queue type. */
   public vhostsWithoutQueueType(): readonly string[] {
-    if (settingsOf(this.options.extraLines ?? []).has('default_queue_type')) return [];
+    if (brokerQueueType(this.options.extraLines) !== undefined) return [];
     return [...this.vhosts.keys()].filter((name) => this.defaultQueueType(name) === undefined);
   }
 
@@ -306,8 +305,8 @@ export class DefinitionsBuilder implements Declarations {
     const all = '.*';
     const { extraLines, defaultQueueType } = this.options;
     const vhosts = withDefaultVhost([...this.vhosts.values()], extraLines);
-    const type =
-      defaultQueueType ?? (this.version.relaxesByVhostDefault ? brokerQueueType(extraLines) : undefined);
+    // The setting goes into the vhosts too, because that is where a deploy checks a change of the default.
+    const type = defaultQueueType ?? brokerQueueType(extraLines) ?? (this.version.relaxesByVhostDefault ? 'classic' : undefined);
     const topicPermissions = this.users.topicPermissionList();
     return {
       vhosts: type === undefined ? vhosts : withDefaultQueueType(vhosts, type),

@@ -48,9 +48,9 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   return { name, ...texts, metadata: { ...texts, ...type }, ...removal };
 }
 
-/** Returns the type of queues in a vhost without a default of its own. `extraLines` may set it. */
-export function brokerQueueType(extraLines: readonly string[] = []): string {
-  return settingsOf(extraLines).get('default_queue_type') ?? 'classic';
+/** Returns the queue type that `extraLines` set for vhosts without a default of their own. */
+export function brokerQueueType(extraLines: readonly string[] = []): string | undefined {
+  return settingsOf(extraLines).get('default_queue_type');
 }
 
 /** Adds the vhost of the line `default_vhost`. A broker that has definitions does not create it. */

@@ -16,9 +16,9 @@
 -spec assert_redeclarable(rabbitmq_items:definitions()) -> true.
 assert_redeclarable(Definitions) ->
   Names = lists:sort([[name_of(Queue), " (", Reason, ")"]
-    || #{<<"name">> := Vhost, <<"metadata">> := #{<<"default_queue_type">> := Next}}
+    || #{<<"name">> := Vhost, <<"metadata">> := #{<<"default_queue_type">> := Declared}}
          <- maps:get(<<"vhosts">>, Definitions, []),
-       rabbit_vhost:exists(Vhost), Now <- [default_of(Vhost)], Now =/= Next,
+       rabbit_vhost:exists(Vhost), {Now, Next} <- [{default_of(Vhost), alias_of(Declared)}], Now =/= Next,
        Queue <- rabbit_amqqueue:list(Vhost), gets_default(Queue),
        Reason <- reasons(Queue, Now, Next, Definitions)]),
   More = length(Names) - ?MAX_NAMES,

@@ -21,7 +21,7 @@ export function applicationSteps(life: LifeCycle): void {
   smokeStep('keeps a Celery application running through restart, with nothing lost', async () => {
     const { cluster } = life;
     await cluster.outputOf({ application: APPLICATION });
-    await expectSurvival([await startCelery(await connect(), cluster.pairs.authority)], async () => {
+    await expectSurvival([await startCelery(await connect())], async () => {
       const output = await cluster.succeeds('restart', cluster.group);
       expect(output.match(/: restarting/g)).toHaveLength(3);
       expect(output).not.toContain('Warning');
@@ -33,11 +33,12 @@ export function applicationSteps(life: LifeCycle): void {
     'keeps Celery and Spring applications running through a deploy that restarts all brokers',
     async () => {
       const { cluster } = life;
-      const { authority } = cluster.pairs;
+      const { authority, endpoint } = await cluster.loginOf();
+      const withTls = ['--at', endpoint.replace(/\d+$/, '5671')];
       await cluster.outputOf({ application: APPLICATION });
       const applications = [
-        await startCelery(await connect(), authority),
-        await startSpringAmqp(await connect('--as', 'spring'), authority),
+        await startCelery(await connect(...withTls), authority),
+        await startSpringAmqp(await connect(...withTls, '--as', 'spring'), authority),
       ];
       await expectSurvival(applications, async () => {
         expect((await cluster.outputOf({ value: 768 })).match(/: restarting/g)).toHaveLength(3);
