@@ -25,7 +25,7 @@ os: ubuntu-24.04
 
 # Replicates the queues that clients declare, so that they survive the restart of a host.
 defaultQueueType: quorum
-# Each application gets its own vhost and user: `npx cdktf-brokers connect prod rabbitmq --user shop`.
+# Each application gets its own vhost and user: `npx cdktf-brokers connect prod prod-rabbitmq --user shop`.
 # applications: [shop]
 
 frontEnd: slb

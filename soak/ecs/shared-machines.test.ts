@@ -94,6 +94,15 @@ describe('three products on three shared machines', () => {
     deployment.change({ name: 'shared' });
   });
 
+  it("reject an instance type that would raise RabbitMQ's disk alarm", async () => {
+    const before = await onEach(BOOT);
+    expect(await deployment.errorOf({ instanceType: 'ecs.g8i.8xlarge' })).toContain(
+      'diskFreeLimit would rise to 13107 MiB',
+    );
+    await deployment.outputOf({ instanceType: 'ecs.g8i.large' });
+    expect(await onEach(BOOT)).toEqual(before);
+  });
+
   it('lose nothing when all machines reboot', async () => {
     const before = await onEach(BOOT);
     await underTraffic(() => type('reboot'));

@@ -306,7 +306,10 @@ export class DefinitionsBuilder implements Declarations {
     const { extraLines, defaultQueueType } = this.options;
     const vhosts = withDefaultVhost([...this.vhosts.values()], extraLines);
     // The setting goes into the vhosts too, because that is where a deploy checks a change of the default.
-    const type = defaultQueueType ?? brokerQueueType(extraLines) ?? (this.version.relaxesByVhostDefault ? 'classic' : undefined);
+    const type =
+      defaultQueueType ??
+      brokerQueueType(extraLines) ??
+      (this.version.relaxesByVhostDefault ? 'classic' : undefined);
     const topicPermissions = this.users.topicPermissionList();
     return {
       vhosts: type === undefined ? vhosts : withDefaultQueueType(vhosts, type),

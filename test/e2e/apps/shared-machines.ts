@@ -11,6 +11,7 @@ export interface SharedMachinesSettings extends Place {
   /** Number of machines, and of RabbitMQ hosts. @default 3 */
   readonly count?: number;
   readonly name?: string;
+  readonly instanceType?: string;
 }
 
 /** The outputs: `address` is the load balancer's, and `servers` is the ZooKeeper connect string. */
@@ -23,7 +24,7 @@ const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
  * through an HAProxy pair.
  */
 export function declare(app: App, settings: SharedMachinesSettings): void {
-  const { subnet, count = 3, name = 'shared' } = settings;
+  const { subnet, count = 3, name = 'shared', instanceType = 'ecs.g8i.large' } = settings;
   const stack = new TerraformStack(app, 'local');
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
   const network = new alicloud.Network(stack, 'network', { cidr: subnet, zones: ZONES });
@@ -31,7 +32,7 @@ export function declare(app: App, settings: SharedMachinesSettings): void {
     name,
     network,
     machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
-    machines: { count, instanceType: 'ecs.g8i.large' },
+    machines: { count, instanceType },
     docker: alicloud.DockerInstallation.fromDistribution(),
     images: brokers.Images.fromRegistry(settings.images),
     engine: { insecureRegistries: [settings.registry] },
@@ -45,7 +46,8 @@ export function declare(app: App, settings: SharedMachinesSettings): void {
     ...common,
     version,
     hosts: count,
-    memoryMiB: 1024,
+    // A share of the machine's memory that fits on a simulated disk.
+    diskFreeLimit: { relative: 0.1 },
   });
   orders.addQueue('orders');
   orders.addUser('app', { password, permissions: [{ write: '.*', read: '.*' }] });

@@ -7,7 +7,7 @@ import { EcsProd, startedAnew } from './prod';
 export function describeApplications(prod: () => EcsProd): void {
   const connect = async (format: string): Promise<string> => {
     const { code, stdout, output } = await prod().environments.type(
-      `npx cdktf-brokers connect prod rabbitmq --user shop --as ${format}`,
+      `npx cdktf-brokers connect prod prod-rabbitmq --user shop --as ${format}`,
     );
     expect(code, output).toBe(0);
     expect(stdout).toContain(prod().outputs.amqp_endpoint);
