@@ -40,10 +40,17 @@ const TAKEN = ['local', ...ARCHITECTURE_NAMES, 'federation', 'shovel', 'rocketmq
 export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments'): App {
   const app = new App();
   const images = localImages();
-  new LocalStack(app, 'local', { images });
+  new LocalStack(app, 'local', { images, defaultQueueType: 'quorum' });
   for (const [architecture, subnet] of Object.entries(SUBNETS) as [ArchitectureName, string][]) {
     if (DEPRECATED.includes(architecture) && variables['BROKERS_DEPRECATED'] !== '1') continue;
-    new LocalStack(app, architecture, { images, architecture, subnet, prefix: `${architecture}-` });
+    const defaultQueueType = ['ordinary', ...DEPRECATED].includes(architecture) ? 'classic' : 'quorum';
+    new LocalStack(app, architecture, {
+      images,
+      architecture,
+      defaultQueueType,
+      subnet,
+      prefix: `${architecture}-`,
+    });
   }
   new RocketMqStack(app, 'rocketmq', { images, subnet: '172.29.9.0/24' });
   new RocketMqStack(app, 'rocketmq-2m-2s', {

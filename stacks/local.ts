@@ -5,12 +5,11 @@ import {
   HaproxyPair,
   IImageSource,
   MetadataStore,
+  QueueType,
   RabbitMqBrokers,
 } from 'cdktf-brokers';
 import { ArchitectureName, RABBITMQ_ARCHITECTURES } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
-
-const OF_CLASSIC_QUEUES: readonly ArchitectureName[] = ['mirrored', 'ordinary', 'ram-nodes'];
 
 /** Configures the local stack. */
 export interface LocalStackProps {
@@ -29,6 +28,8 @@ export interface LocalStackProps {
   readonly queues?: readonly string[];
   /** Names of quorum queues beside those. @default none */
   readonly quorumQueues?: readonly string[];
+  /** Type of the queues that clients declare without one. @default classic */
+  readonly defaultQueueType?: QueueType;
   /** Prefix of all host names, e.g. `blue-`. @default none */
   readonly prefix?: string;
   /** The proxies close a connection after it has been idle for this long. @default 3 hours */
@@ -52,7 +53,7 @@ export class LocalStack extends TerraformStack {
     super(scope, id);
     // eslint-disable-next-line @typescript-eslint/no-deprecated -- earlier programs still set it
     const { hosts, nodes, metadataStore, readyTimeoutSeconds, engine, frontEnd } = props;
-    const { prefix = '', architecture = 'quorum' } = props;
+    const { prefix = '', architecture = 'quorum', defaultQueueType } = props;
     this.platform = new DockerPlatform(this, 'docker', {
       subnet: props.subnet ?? '172.29.0.0/24',
       images: props.images,
@@ -65,12 +66,12 @@ export class LocalStack extends TerraformStack {
       name: `${prefix}rabbitmq`,
       queues: props.queues ?? ['orders'],
       quorumQueues: props.quorumQueues ?? [],
-      defaultQueueType: OF_CLASSIC_QUEUES.includes(architecture) ? 'classic' : 'quorum',
       // All brokers share this machine, so each derives its limits from its own memory setting.
       memoryMiB: 1024,
       ...(hosts === undefined ? {} : { hosts }),
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- the brokers refuse two different numbers
       ...(nodes === undefined ? {} : { nodes }),
+      ...(defaultQueueType === undefined ? {} : { defaultQueueType }),
       ...(metadataStore === undefined ? {} : { metadataStore }),
       ...(readyTimeoutSeconds === undefined ? {} : { readyTimeoutSeconds }),
     });

@@ -49,7 +49,6 @@ export abstract class SitesStack extends TerraformStack {
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- the cluster refuses two different numbers
       ...(previous === undefined ? {} : { nodes: previous }),
       memoryMiB: 1024,
-      defaultQueueType: 'quorum',
       ...(readyTimeoutSeconds === undefined ? {} : { readyTimeoutSeconds }),
     };
   }

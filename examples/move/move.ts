@@ -35,7 +35,6 @@ export class Move extends Construct {
     super(scope, id);
     const { definitions, without = {}, from, plugins = [], ...options } = props;
     this.cluster = new RabbitMqCluster(this, 'new', {
-      defaultQueueType: 'quorum',
       ...options,
       // The plugins stay on without `from`, until the shovels are cleared.
       plugins: [...plugins, 'rabbitmq_shovel', 'rabbitmq_shovel_management'],

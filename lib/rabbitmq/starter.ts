@@ -4,12 +4,8 @@ import { Starter } from '../core/model/starter';
 export const RABBITMQ_STARTER: Starter = {
   lines: [
     'const version = brokers.RabbitMqVersion.V4_3;',
-    "const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', {",
-    '  platform,',
-    '  version,',
-    '  // Replicates the queues that clients declare, so that they survive the restart of a host.',
-    "  defaultQueueType: 'quorum',",
-    '});',
+    '// Quorum queues are replicated, so the queues that clients declare survive the restart of a host.',
+    "const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', { platform, version, defaultQueueType: 'quorum' });",
     "cluster.addQueue('orders');",
     "cluster.addUser('app', { permissions: [{ configure: '.*', write: '.*', read: '.*' }] });",
   ],

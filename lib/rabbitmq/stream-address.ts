@@ -11,7 +11,7 @@ const PATH = '/etc/rabbitmq/conf.d/zz-30-stream.conf';
 
 /**
  * Renders the file by which a node advertises its address to stream clients, who cannot resolve its host name.
- * TLS clients verify what is advertised, so they get the address only if the certificate is known to have it.
+ * TLS clients verify what is advertised, and a certificate for `serverName` may not have the address.
  * @param lines the user's settings, which win, as the user's `advanced` entries do
  */
 export function renderStreamAddress(
@@ -26,7 +26,8 @@ export function renderStreamAddress(
   if (isSet('advertised_host')) return [];
   const own = [`stream.advertised_host = ${address}\n`];
   if (tls !== undefined && !isSet('advertised_tls_host')) {
-    const hasAddress = knownCertificateOf(tls.certificate)?.checkIP(address) !== undefined;
+    const hasAddress =
+      tls.serverName === undefined || knownCertificateOf(tls.certificate)?.checkIP(address) !== undefined;
     own.push(`stream.advertised_tls_host = ${hasAddress ? address : name}\n`);
   }
   return [readableFile(PATH, own.join(''), 'reload')];

@@ -16,7 +16,7 @@ function simulated(program: string): string {
       // The computer that runs the test may itself be in that network.
       .replaceAll('10.0.0.0/16', CIDR)
       // RabbitMQ keeps as much disk space free as it has memory. A simulated disk has only 8 GiB.
-      .replace('{ platform, version }', '{ platform, version, memoryMiB: 1024 }')
+      .replace('{ platform, version', '$&, memoryMiB: 1024')
   );
 }
 

@@ -105,7 +105,11 @@ describe('a setting that makes a node unready', () => {
     const stock = connect(outputs);
     await publish(stock, 'stock', 3);
     await stock.close();
-    deployment.change({ diskFreeLimitMiB: 9_000_000, readyTimeoutSeconds: stretched(FAILING_SECONDS) });
+    // A deploy would reject this limit in the option diskFreeLimit.
+    deployment.change({
+      uncheckedLines: ['disk_free_limit.absolute = 9000000MiB'],
+      readyTimeoutSeconds: stretched(FAILING_SECONDS),
+    });
     expect(await failingDeploy()).toMatch(
       new RegExp(
         `${BROKERS[0]}: .*has an alarm.* rabbit@${BROKERS[0]}: \\d+ MiB of disk are free, the limit is 9000000 MiB`,
@@ -123,7 +127,7 @@ describe('a setting that makes a node unready', () => {
     }
     expect(traffic.count).toBe(count);
 
-    deployment.change({ diskFreeLimitMiB: undefined, readyTimeoutSeconds: 600 });
+    deployment.change({ uncheckedLines: undefined, readyTimeoutSeconds: 600 });
     await deployment.mustApply();
     await traffic.goesOn();
     await expectNoLoss('an alarm of one broker', traffic);

@@ -104,7 +104,11 @@ describe('the address for stream clients', () => {
       pairs.remove();
     });
     const { certificate, key } = pairs.issue('node');
-    const tls = { certificate: readFileSync(certificate, 'utf8'), key: Secret.fromFile(key) };
+    const tls = {
+      certificate: readFileSync(certificate, 'utf8'),
+      key: Secret.fromFile(key),
+      serverName: 'mq-1',
+    };
     expect(fileOf({ tls })?.text).toContain(`stream.advertised_tls_host = ${expected}\n`);
   });
 });

@@ -34,7 +34,7 @@ const OF_EACH_CLUSTER = {
   applications: v.optional(
     about(
       'Names of applications. Each gets a vhost with quorum queues, and a user with full permissions in it.',
-      v.pipe(texts, v.array(userName)),
+      v.array(userName, 'must be a list'),
     ),
   ),
   plugins: list('Plugins to enable besides management and Prometheus, e.g. rabbitmq_shovel.'),

@@ -17,6 +17,8 @@ export interface RabbitMqApplicationOptions
 
 /** A vhost, and a user with full permissions in it. Both have the application's name. */
 export interface RabbitMqApplication {
+  /** Declares queues, exchanges and policies for the application. */
   readonly vhost: Vhost;
+  /** Has the password and the connection URI. */
   readonly user: User;
 }

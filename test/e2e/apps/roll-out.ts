@@ -23,9 +23,6 @@ export function declare(app: App, settings: RollOutSettings): void {
     administrator: { password: administrator },
     innerPassword: password('cookie', settings.cookie),
     readyTimeoutSeconds: settings.readyTimeoutSeconds,
-    ...(settings.diskFreeLimitMiB === undefined
-      ? {}
-      : { diskFreeLimit: { absoluteMiB: settings.diskFreeLimitMiB } }),
     ...(settings.lines === undefined ? {} : { extraLines: settings.lines }),
   });
   // Three queues, so that each broker can lead one.

@@ -12,7 +12,6 @@ export interface RollOutSettings {
   readonly proxies: boolean;
   readonly memoryMiB: number;
   readonly readyTimeoutSeconds: number;
-  readonly diskFreeLimitMiB?: number | undefined;
   /** Lines of `rabbitmq.conf`. */
   readonly lines?: readonly string[] | undefined;
   /** Lines of `rabbitmq.conf` that bypass the checks at synth time. */
