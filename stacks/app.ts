@@ -43,7 +43,9 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   new LocalStack(app, 'local', { images, defaultQueueType: 'quorum' });
   for (const [architecture, subnet] of Object.entries(SUBNETS) as [ArchitectureName, string][]) {
     if (DEPRECATED.includes(architecture) && variables['BROKERS_DEPRECATED'] !== '1') continue;
-    const defaultQueueType = ['ordinary', ...DEPRECATED].includes(architecture) ? 'classic' : 'quorum';
+    const defaultQueueType = ['mirrored', 'ordinary', 'ram-nodes'].includes(architecture)
+      ? 'classic'
+      : 'quorum';
     new LocalStack(app, architecture, {
       images,
       architecture,

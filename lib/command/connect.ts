@@ -11,7 +11,8 @@ a published port if there is one, otherwise the HAProxy pair or load balancer, o
 hosts. A RabbitMQ URI has the user's first vhost.
 
 Formats, the default first:
-  RabbitMQ, Valkey  uri, env, spring
+  RabbitMQ          uri, env, spring
+  Valkey            uri, env, spring, spring-direct (sentinels)
   Kafka             java, librdkafka, env, spring
   ZooKeeper         env, java
   RocketMQ          env, java (gRPC), spring (proxy remoting port), spring-direct (name servers)`;

@@ -64,7 +64,10 @@ export function parseSettings(
   throw settingsError(source, chosen, problems);
 }
 
-/** The file's default queue type belongs to the file's architecture, so it ends when a variable chooses another. */
+/**
+ * The file's default queue type belongs to the file's architecture, so it ends when a variable chooses
+ * another.
+ */
 function applyVariables(given: object, { values }: VariableSettings): Record<string, unknown> {
   const { defaultQueueType: _, ...others }: Record<string, unknown> = { ...given };
   const own = others['architecture'] ?? v.getDefault(SETTINGS.entries.architecture);

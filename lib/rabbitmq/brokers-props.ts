@@ -61,8 +61,8 @@ export interface RabbitMqBrokersOptions extends ServerGroupProps<RabbitMqVersion
    * Type of a queue that is declared without one, in every vhost that has no default of its own. If you set
    * it, `addQueue` also uses the vhost's default, then this one.
    *
-   * Set it to `'quorum'` in a new cluster, so that the queues of frameworks survive a restart. A deploy rejects a
-   * change after which clients could not redeclare existing queues.
+   * Set it to `'quorum'` in a new cluster, so that the queues of frameworks survive a restart. A deploy
+   * rejects a change after which clients could not redeclare existing queues.
    * @default quorum for `addQueue`, classic for clients
    */
   readonly defaultQueueType?: QueueType;

@@ -36,7 +36,6 @@ import { settingsOf } from './config/extra-conf';
 import { idleSettings } from './config/idle-settings';
 import { NodeType, RABBITMQ_HEARTBEAT_SECONDS } from './config/rabbitmq-conf';
 import { Declarations } from './declarations/declarations';
-import { quoted } from './declarations/declared-items';
 import { DefinitionsBuilder } from './declarations/definitions-builder';
 import { DeclaringGroup } from './declaring-group';
 import { listed } from './import/report';
@@ -51,6 +50,7 @@ import { RabbitMqPlugin, resolvePlugins, withRequired } from './plugins';
 import { NODE_PORTS, portNamed } from './ports';
 import { RABBITMQ } from './product';
 import { MANAGEMENT } from './protocols';
+import { warnOfClassicDefault } from './queue-type-warning';
 import { MetadataStore } from './version';
 
 const CERTIFICATE_LOGIN_PLUGIN = 'rabbitmq_auth_mechanism_ssl' as const;
@@ -144,20 +144,10 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
         };
         const idle = idleSettings(this.#setup.lines, context);
         if (idle.length > 0) Annotations.of(this).addWarning(`rabbitmq.conf:${listed(idle)}`);
-        if (shape.copies > 1) this.#warnOfClassicDefault();
+        if (shape.copies > 1) warnOfClassicDefault(this, this.definitions.vhostsWithoutQueueType());
         return [];
       },
     });
-  }
-
-  #warnOfClassicDefault(): void {
-    const vhosts = this.definitions.vhostsWithoutQueueType();
-    if (vhosts.length === 0) return;
-    Annotations.of(this).addWarning(
-      `Queues that clients declare in vhost ${quoted(vhosts)} are classic queues, which are unavailable while ` +
-        "their host is stopped. To replicate them, add defaultQueueType: 'quorum' to the cluster. For a cluster in use, " +
-        'or to keep classic queues, see node_modules/cdktf-brokers/docs/rabbitmq.md#change-the-default-queue-type',
-    );
   }
 
   /** The brokers in the order of their numbers. */

@@ -27,8 +27,8 @@ export function rabbitMqCommands(): ProductCommands {
 }
 
 /**
- * Returns the templates for `connect`. An AMQP URI holds only one endpoint. It has no query, which Spring Boot
- * and `amqp-publish` cannot read.
+ * Returns the templates for `connect`. An AMQP URI holds only one endpoint. It has no query, which Spring
+ * Boot and `amqp-publish` cannot read.
  */
 export function amqpTexts(isTls: boolean): ClientAccess['texts'] {
   const uri = `amqp${isTls ? 's' : ''}://{user:uri}:{password:uri}@{endpoint}/{vhost:uri}`;

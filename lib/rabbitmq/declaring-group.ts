@@ -63,8 +63,8 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
   }
 
   /**
-   * Declares a vhost and a user with full permissions in it, both called `name`. Frameworks need this, because they
-   * declare their own queues and exchanges. Their queues are quorum queues by default.
+   * Declares a vhost and a user with full permissions in it, both called `name`. Frameworks need this,
+   * because they declare their own queues and exchanges. Their queues are quorum queues by default.
    * @throws ValidationError for a bad name or option, or if the vhost or the user is already declared
    */
   public addApplication(name: string, options?: RabbitMqApplicationOptions): RabbitMqApplication {

@@ -10,8 +10,8 @@ import { RabbitMqTls } from './tls-options';
 const PATH = '/etc/rabbitmq/conf.d/zz-30-stream.conf';
 
 /**
- * Renders the file by which a node advertises its address to stream clients, who cannot resolve its host name.
- * TLS clients verify what is advertised, and a certificate for `serverName` may not have the address.
+ * Renders the file by which a node advertises its address to stream clients, who cannot resolve its host
+ * name. TLS clients verify what is advertised, and a certificate for `serverName` may not have the address.
  * @param lines the user's settings, which win, as the user's `advanced` entries do
  */
 export function renderStreamAddress(

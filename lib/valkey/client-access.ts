@@ -25,7 +25,7 @@ interface Target {
 
 /**
  * Describes what `connect` prints: the front end if there is one, and otherwise the sentinels. An address
- * from `--at` counts as a front end, unless it has a port of the sentinels.
+ * from `--at` replaces that, unless it has a standard port of the other kind.
  */
 export function describeClientAccess(
   target: Target,
@@ -36,7 +36,11 @@ export function describeClientAccess(
   return {
     ...(isFront ? { ...viaFront, endpoints } : { ...viaSentinels, endpoints: sentinels, hasUnknownFront }),
     formatEndpoints: { 'spring-direct': { endpoints: sentinels, hasUnknownFront: false } },
-    outputsAt: [...Object.values(VALKEY_PORTS.sentinel).map((port) => ({ port, ...viaSentinels })), viaFront],
+    outputsAt: [
+      ...Object.values(VALKEY_PORTS.sentinel).map((port) => ({ port, ...viaSentinels })),
+      ...Object.values(VALKEY_PORTS.server).map((port) => ({ port, ...viaFront })),
+      isFront || hasUnknownFront ? viaFront : viaSentinels,
+    ],
   };
 }
 

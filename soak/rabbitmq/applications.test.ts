@@ -29,7 +29,7 @@ const connect = async (user: string, ...options: readonly string[]): Promise<str
 
 beforeAll(async () => {
   // Every format must escape these characters in its own way.
-  cluster.environment['TF_VAR_shop_password'] = `\${a:b} ",+%/@#\\x${crypto.randomUUID()}`;
+  cluster.environment['TF_VAR_shop_password'] = `\${a:b}\\\${c:d} ",+%/@#\\x${crypto.randomUUID()}`;
   await cluster.mustApply();
 });
 

@@ -30,10 +30,10 @@ describe('a DeploySummary', () => {
   it('lists each cluster that is declared after it, with its first user or else the administrator', () => {
     const stack = summarised((scope) => {
       const platform = new DockerPlatform(scope, 'docker');
-      const orders = new RabbitMqCluster(scope, 'orders', { platform });
+      const orders = new RabbitMqCluster(scope, 'orders', { platform, defaultQueueType: 'quorum' });
       platform.publish(orders, { amqp: '127.0.0.1:5673' });
       orders.addUser('shop');
-      platform.publish(new RabbitMqCluster(scope, 'audit', { platform }), { amqp: 5674 });
+      platform.publish(new RabbitMqCluster(scope, 'audit', { platform, hosts: 1 }), { amqp: 5674 });
     });
     expect(outputsOf(stack)).toEqual({
       summary_addresses: '\n  orders: 127.0.0.1:5673\n  audit: 127.0.0.1:5674',

@@ -25,7 +25,9 @@ describe('a broker as a service', () => {
     const used = [
       ...[command, healthCheck.command, ...commandsOf(operations)],
       ...[joinedCommand, leaveCommand, settleCommand],
-    ].map((words) => words?.[0]);
+    ].flatMap((words) =>
+      words?.[0] === 'bash' ? words[2]?.match(/\/opt\/brokers\/bin\/[\w-]+/g) : words?.[0],
+    );
     const called = scripts.flatMap(({ text }) => text.match(/\/opt\/brokers\/bin\/[\w-]+/g) ?? []);
     const sourced = scripts.flatMap(({ text }) => text.match(/(?<=^\. "\$\{0%\/\*\})\/[a-z-]+/gm) ?? []);
     const beside = sourced.map((path) => SCRIPTS_DIRECTORY + path);

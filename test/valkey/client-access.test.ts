@@ -38,7 +38,8 @@ function connect(
 describe('connect for Valkey', () => {
   it.each<[Setup, string]>([
     [{ hasPair: true }, '172.29.0.20:6379'],
-    [{ at: 'cache.example.com:7000' }, 'cache.example.com:7000'],
+    [{ hasPair: true, at: 'cache.example.com:7000' }, 'cache.example.com:7000'],
+    [{ at: 'a:6379' }, 'a:6379'],
   ])('prints the URI of a front end with %j', (setup, endpoint) => {
     const uri = `redis://app:p%40ss@${endpoint}`;
     expect(connect('uri', setup)).toEqual({ text: uri, note: '' });
@@ -47,6 +48,7 @@ describe('connect for Valkey', () => {
 
   it.each<[ClientFormat, Setup, string]>([
     ['spring', {}, SENTINELS],
+    ['spring', { at: 'a:7000' }, 'a:7000'],
     ['spring', { hasPair: true, at: 'a:26379' }, 'a:26379'],
     ['spring-direct', { hasPair: true }, SENTINELS],
     ['spring-direct', { at: 'a:7000' }, 'a:7000'],

@@ -137,9 +137,9 @@ export interface ServiceOperations {
    */
   readonly upgrade?: Command;
   /**
-   * Exits 0 when the software's memory and disk would suffice after a restart with the declared settings. Otherwise
-   * prints one sentence on standard error. Runs on all changed hosts before the first one stops. The variable
-   * `MACHINE_MEMORY_MIB` has the memory of a machine's new instance type.
+   * Exits 0 when the software's memory and disk would suffice after a restart with the declared settings.
+   * Otherwise prints one sentence on standard error. Runs on all changed hosts before the first one stops.
+   * The variable `MACHINE_MEMORY_MIB` has the memory of a machine's new instance type.
    * @default they suffice
    */
   readonly fits?: Command;

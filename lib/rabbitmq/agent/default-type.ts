@@ -18,7 +18,8 @@ interface LiveQueue {
 }
 
 /**
- * The API does not show whether the broker relaxes its check of a redeclaration, so this assumes that it does not.
+ * The API does not show whether the broker relaxes its check of a redeclaration, so this assumes that it does
+ * not.
  * @throws AgentError that names the queues, before anything has changed
  */
 export async function assertRedeclarable(

@@ -7,7 +7,7 @@ import {
   QueueDefinition,
   VhostDefinition,
 } from '../config/definitions';
-import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { ValidationError } from '../../core/model/errors';
 import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind, defined } from '../../core/model/options';
 import { ISecret, NamedSecret, secretPlaceholder } from '../../core/model/secret';
@@ -41,20 +41,7 @@ import {
   withDefaultVhost,
 } from './vhost';
 import { isUnresolved } from '../../core/model/unresolved';
-
-/** Facts about the cluster, besides its version, that the builder needs. */
-export interface DefinitionsBuilderOptions {
-  /** Number of nodes: no queue can have more replicas. */
-  readonly nodes: number;
-  /** Enabled plugins: some add types of exchanges and keys of policies. @default management and Prometheus */
-  readonly plugins?: readonly RabbitMqPlugin[];
-  /** Lines of `rabbitmq.conf`: some move an exchange that a plugin creates. @default none */
-  readonly extraLines?: readonly string[];
-  /** Default queue type of vhosts without their own. `addQueue` then follows the vhost. @default none */
-  readonly defaultQueueType?: QueueType | undefined;
-  /** Subject of errors. @default 'definitions' */
-  readonly subject?: ErrorSubject;
-}
+import { DefinitionsBuilderOptions } from './builder-options';
 
 /** The user that has full permissions in every declared vhost. */
 export interface AdministratorDefinition {

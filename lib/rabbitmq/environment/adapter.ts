@@ -60,7 +60,10 @@ export function rabbitMqProps(site: Site): SiteProps {
   };
 }
 
-/** Adds the plugins, applications and the front end of the settings, and outputs how to reach the brokers and log in. */
+/**
+ * Adds the plugins, applications and the front end of the settings, and outputs how to reach the brokers and
+ * log in.
+ */
 export function serveRabbitMq(site: Site, brokers: RabbitMqBrokers): void {
   addPluginsAndApplications(site, brokers, site.settings);
   openToClients(site, brokers);

@@ -29,7 +29,10 @@ export interface ConnectionUriOptions {
    * @default what the front end says; otherwise true on port 5671 and for brokers without plain ports
    */
   readonly tls?: boolean;
-  /** 0 to 65,535, and 0 for none. Spring Boot cannot read a URI with it. @default the brokers propose theirs */
+  /**
+   * 0 to 65,535, and 0 for none. Spring Boot cannot read a URI with it.
+   * @default the brokers propose theirs
+   */
   readonly heartbeatSeconds?: number;
 }
 

@@ -2,16 +2,15 @@ import { defined } from '../../core/model/options';
 import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { shProgram } from '../../core/node/program';
 import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
-import { changeIn, comparison, Difference, differenceIn, digestOfText, sumOf, UNAPPLIED } from './checksums';
+import { changeIn, comparison, Difference, differenceIn, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
 import { AgentError, CommandResult, Engine, lastLine, pause, problemOf, TIMED_OUT } from './engine';
-import { execAll } from './exec-all';
 import { readyCommand } from './ready-command';
-import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
+import { DeclaredSecret, DeclaredService } from './request';
 import { ServiceStatus } from './service-status';
 import { STAGED, stagedCheck } from './staged-check';
-import { usageCommand, usageIn } from './usage';
+import { queryStatus } from './status-query';
 
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
@@ -243,30 +242,11 @@ export abstract class ContainerService implements IServiceControl {
    * @param without hosts that are down, which their own status reports
    */
   public async status(without: readonly string[]): Promise<ServiceStatus> {
-    // Skips files with values that only Terraform knows, such as the address of a resource.
-    const copies = [...this.delivered, ...this.scripts].filter(({ text }) => !text.includes(UNKNOWN));
-    const sums = ['sha256sum', ...copies.map(({ to }) => to)];
-    const { describe = ['false'] } = this.declared.operations;
-    const ready = readyCommand(this.declared, { without, explain: true });
+    const { engine, container, declared } = this;
+    const files = [...this.delivered, ...this.scripts];
     const seconds = this.limit('ready') + this.limit('describe');
-    const [[listed, usage, answer, described], since] = await Promise.all([
-      execAll(this.engine, this.container, [sums, usageCommand(this.declared), ready, describe], seconds),
-      this.engine.startedAt(this.container).catch(() => undefined),
-    ]);
-    const description = described.code === 0 ? described.stdout.trim() : undefined;
-    const status = defined({
-      problem: await this.whyNotReady(answer).catch(problemOf),
-      since,
-      description,
-    });
-    if (listed.code !== 0) return { ...status, differing: [] };
-    const lines = listed.stdout.split('\n');
-    return {
-      ...status,
-      configuration: digestOfText(listed.stdout.trim()).slice(0, 8),
-      differing: copies.filter(({ to, text }) => !lines.includes(sumOf(to, text))).map(({ to }) => to),
-      ...usageIn(usage.stdout, this.declared),
-    };
+    const whyNotReady = this.whyNotReady.bind(this);
+    return queryStatus({ engine, container, declared, files, seconds, whyNotReady }, without);
   }
 
   /** Runs `command` and returns its output. @throws AgentError with its last line when it fails */

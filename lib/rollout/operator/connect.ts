@@ -71,9 +71,9 @@ export function credentialsText(
     .join('\n');
 }
 
-/** Keeps Spring from resolving `${…}`. Before Spring 6.2, only the default of an unset property can do that. */
+/** Splits `${` with an empty placeholder, because Spring before 6.2 has no escape character. */
 function escapeForSpring(text: string): string {
-  return propertyValue(text).replaceAll('${', () => '${literal.dollar:$}{');
+  return propertyValue(text).replaceAll('${', () => '$${cdktf-brokers.empty:}{');
 }
 
 /** Escapes a value of Java's properties, whose files are read as Latin-1. */

@@ -24,7 +24,7 @@ describe('credentials escape the password', () => {
     expect(login(amqpTexts(true), 'spring', '${a:b}').split('\n')).toEqual(
       expect.arrayContaining([
         'spring.rabbitmq.addresses=a:1,b:1',
-        'spring.rabbitmq.password=${literal.dollar:$}{a:b}',
+        'spring.rabbitmq.password=$${cdktf-brokers.empty:}{a:b}',
         'spring.rabbitmq.ssl.enabled=true',
         'spring.rabbitmq.publisher-confirm-type=correlated',
       ]),
