@@ -39,7 +39,8 @@ export async function queryStatus(
     since,
     description,
   });
-  if (listed.code !== 0) return { ...status, differing: [] };
+  // sha256sum also fails for a file that only the next deploy brings.
+  if (listed.code !== 0 && listed.stdout === '') return { ...status, differing: [] };
   const lines = listed.stdout.split('\n');
   return {
     ...status,
