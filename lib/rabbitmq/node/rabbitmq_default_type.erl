@@ -19,7 +19,7 @@ assert_redeclarable(Definitions) ->
     || #{<<"name">> := Vhost, <<"metadata">> := #{<<"default_queue_type">> := Declared}}
          <- maps:get(<<"vhosts">>, Definitions, []),
        rabbit_vhost:exists(Vhost), {Now, Next} <- [{default_of(Vhost), alias_of(Declared)}], Now =/= Next,
-       Queue <- rabbit_amqqueue:list(Vhost), gets_default(Queue),
+       Queue <- rabbit_amqqueue:list(Vhost) ++ rabbit_amqqueue:list_down(Vhost), gets_default(Queue),
        Reason <- reasons(Queue, Now, Next, Definitions)]),
   More = length(Names) - ?MAX_NAMES,
   Names =:= [] orelse

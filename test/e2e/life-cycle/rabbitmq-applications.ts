@@ -61,9 +61,14 @@ export function applicationSteps(life: LifeCycle): void {
     const [, host = ''] = warning.exec(await cluster.succeeds('status', '--verbose')) ?? [];
     expect(cluster.servers).toContain(host);
     expect(await cluster.succeeds('restart', host)).toMatch(warning);
+    // The other brokers leave the queue out of their usual list while its host is down.
+    await must('docker', 'stop', '--time=60', host);
+    expect(await cluster.fails('status', '--verbose')).toMatch(warning);
     expect(await cluster.errorOf({ props: { defaultQueueType: 'quorum' } })).toContain(
       'PRECONDITION_FAILED: jobs in vhost / (classic).',
     );
+    expect(await must('docker', 'inspect', '--format={{.State.Running}}', host)).toBe('false');
+    await cluster.outputOf({ props: PLUGINS });
     await declare();
 
     const [moveOut = '', deleteOld = '', moveBack = '', deleteTemporary = ''] = readBlocks(
@@ -76,7 +81,6 @@ export function applicationSteps(life: LifeCycle): void {
       (await connection.queueDeclare({ queue, passive: true })).messageCount;
     const awaitMessagesIn = (queue: string) =>
       expect.poll(() => count(queue), { timeout: stretched(30_000), interval: 500 }).toBe(200);
-    await cluster.outputOf({ props: PLUGINS });
     await runCommands(cluster, moveOut);
     await awaitMessagesIn('jobs.moving');
     await runCommands(cluster, deleteOld);
