@@ -10,5 +10,10 @@ import { ROOT } from '../setup/paths.mjs';
 // With Linux's autogroup scheduling, each test file would get as much CPU as all containers together, and
 // starve the servers that it waits for. So lower the priority of this process's group.
 await writeFile('/proc/self/autogroup', '5').catch(() => undefined);
-process.once('SIGTERM', () => process.kill(-process.pid, 'SIGTERM'));
+// The kernel may repeat the signal for each thread of the runner, so keep listening until the group has it.
+process.on('SIGTERM', function forward() {
+  process.kill(-process.pid, 'SIGTERM');
+  process.off('SIGTERM', forward);
+  process.kill(process.pid, 'SIGTERM');
+});
 await import(pathToFileURL(join(ROOT, 'node_modules/vitest/vitest.mjs')).href);
