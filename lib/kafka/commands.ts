@@ -27,7 +27,7 @@ export function kafkaCommands(): ProductCommands {
       advice:
         'To keep them available, declare each with replicationFactor: 3 and its current config, ' +
         'but min.insync.replicas no higher than 2. Producers may wait while a topic is copied: ' +
-        'see docs/kafka.md#topics-with-too-few-replicas',
+        'see node_modules/cdktf-brokers/docs/kafka.md#topics-with-too-few-replicas',
     },
   };
 }

@@ -6,7 +6,7 @@ import { ON_ALL_RESOURCES } from '../permissions/resource-actions';
 import { Parameters } from '../cloud-api';
 import { Account, checked, notChecked } from './account';
 
-const MOST_NAMED = 6;
+const MAX_NAMED = 6;
 
 interface Policies {
   readonly Policies?: {
@@ -62,8 +62,8 @@ function verdictOf(
 }
 
 function abbreviate(actions: readonly string[]): string {
-  const more = actions.length - MOST_NAMED;
-  return actions.slice(0, MOST_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  const more = actions.length - MAX_NAMED;
+  return actions.slice(0, MAX_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 /** Returns the statements of each policy of the caller. */
