@@ -235,9 +235,9 @@ describe('a broker that something else runs', () => {
     await expect(declareNow(queue('/', 'other'), tenant)).rejects.toThrow(
       /could not declare queue "other" in vhost "\/".*management.user has permissions in it/,
     );
-    await expect(declareNow({ vhosts: [{ name: 'more' }] }, tenant)).rejects.toThrow(
-      /could not declare vhosts.*HTTP 401.*give management.user the tag administrator/,
-    );
+    await expect(
+      declareNow({ vhosts: [{ name: 'more', metadata: { default_queue_type: 'quorum' } }] }, tenant),
+    ).rejects.toThrow(/could not declare vhosts.*HTTP 401.*give management.user the tag administrator/);
   });
 
   it('rejects a policy that would remove an overflow setting, before any change', async () => {

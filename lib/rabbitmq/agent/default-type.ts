@@ -4,7 +4,8 @@ import { DefinitionsDocument } from '../config/definitions';
 import { Ask } from './management-api';
 
 const MAX_NAMES = 20;
-const NOT_FOUND = 404;
+/** A new vhost is not found. The import explains an unauthorised user. */
+const IGNORED_STATUSES = [401, 404];
 /** MQTT and federation choose the type of their own queues. */
 const OF_PLUGINS = /^(?:mqtt-subscription-|federation: )/;
 
@@ -47,7 +48,7 @@ async function findAffectedQueues(vhost: string, next: string, ask: Ask): Promis
       method: 'GET',
       path: [collection, vhost],
       query: `columns=${columns}`,
-      passes: [NOT_FOUND],
+      passes: IGNORED_STATUSES,
     });
   const live = (await get('vhosts', 'name,default_queue_type')) as
     | { readonly default_queue_type?: string }
