@@ -5,6 +5,7 @@ import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { hasExpression } from '../core/model/unresolved';
+import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { OPTIONS } from './options.generated';
 
@@ -67,6 +68,7 @@ export class NetworkLookup extends Construct {
 
   public constructor(scope: Construct, id: string, { vswitches, vpcId, cidr }: ExistingNetworkProps) {
     super(scope, id);
+    guardStack(this);
     // Conditions read the values from a local, because a token cannot be used inside their quotes.
     const local = new TerraformLocal(this, 'declared', {
       vswitches: vswitches.map(({ vswitchId, zone, cidr }) => ({ id: vswitchId, zone, cidr })),

@@ -4,6 +4,7 @@ import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
+import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
@@ -110,6 +111,7 @@ class ImportedHaVip extends HaVipHosts {
 
   public constructor(scope: Construct, id: string, { haVipId, address, vswitch }: HaVipAttributes) {
     super(scope, id);
+    guardStack(this);
     this.haVipId = haVipId;
     this.address = address;
     this.vswitch = vswitch;
@@ -135,6 +137,7 @@ export class HaVip extends HaVipHosts {
   /** @throws ValidationError for an address outside the vSwitch, or reserved by the cloud */
   public constructor(scope: Construct, id: string, props: HaVipProps) {
     super(scope, id);
+    guardStack(this);
     if (new.target === HaVip) assertOptions(this, props, OPTIONS.HaVipProps);
     const { vswitch, address, deletionProtection = false, tags, overrides } = props;
     assertOverrides(this, overrides, ['alicloud_vpc_ha_vip', 'alicloud_havip_attachment']);

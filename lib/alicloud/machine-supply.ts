@@ -1,10 +1,11 @@
-import { Aspects, TerraformStack } from 'cdktf';
+import { Aspects } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
 import { IPlatform } from '../core/platform';
+import { stackNameOf } from '../core/terraform/addresses';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { AccountCheck } from './account-check';
 import { ContainerImages } from './container-images';
@@ -102,7 +103,7 @@ export class MachineSupply {
 
   /** Returns the tags of all resources. @throws ValidationError for those that the cloud rejects */
   public tags(): Readonly<Record<string, string>> {
-    const tags = { stack: TerraformStack.of(this.platform).node.id, ...this.props.tags };
+    const tags = { stack: stackNameOf(this.platform), ...this.props.tags };
     assertTags(this.platform, tags, this.props.rollOut === false ? undefined : MOST_OF_MACHINE);
     return tags;
   }

@@ -11,6 +11,7 @@ import { overlaps } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
 import { INetwork, isSameNetwork } from './network';
@@ -73,6 +74,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
     private readonly props: NetworkPeeringProps,
   ) {
     super(scope, id);
+    guardStack(this);
     if (new.target === NetworkPeering) assertOptions(this, props, OPTIONS.NetworkPeeringProps);
     const { from, to, toAccountId, bandwidthMbps, overrides } = props;
     const accepter = toAccountId === undefined ? [] : ['alicloud_vpc_peer_connection_accepter'];

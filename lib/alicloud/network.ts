@@ -8,6 +8,7 @@ import { overlaps } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyArea } from '../core/model/topology';
+import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
@@ -150,6 +151,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
     private readonly props: NetworkProps,
   ) {
     super(scope, id);
+    guardStack(this);
     if (new.target === Network) assertOptions(this, props, OPTIONS.NetworkProps);
     if (typeof props.natGateway === 'object')
       assertOptions(this, props.natGateway, OPTIONS.NatGatewayOptions, 'natGateway');

@@ -2,6 +2,7 @@ import { Annotations, OssBackend, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
+import { guardStack } from '../core/terraform/guards';
 import { AssumeRoleOptions, assertRole } from './provider';
 import { assertRegion } from './region';
 import { isMainland } from './agent/oss-endpoint';
@@ -78,6 +79,7 @@ export function keepStateInOss(scope: Construct, props: OssStateProps): OssBacke
   assertOptions(SUBJECT, props.assumeRole, OPTIONS.BackendRole, 'assumeRole');
   const { bucket, region, encrypt = true, endpoint, assumeRole } = props;
   const stack = TerraformStack.of(scope);
+  guardStack(stack);
   const prefix = props.prefix ?? stack.node.id;
   assertNames(bucket, region, prefix);
   const lock = lockOf(props);

@@ -5,6 +5,7 @@ import { Address4 } from 'ip-address/dist/ipv4';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions } from '../core/model/options';
 import { ITopologySource, Topology, TopologyName } from '../core/model/topology';
+import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { INetwork } from './network';
 import { regionOfZone } from './region';
@@ -141,6 +142,7 @@ class ImportedPrivateDns extends PrivateDnsRecords {
 
   public constructor(scope: Construct, id: string, { zoneId, zoneName }: PrivateDnsAttributes) {
     super(scope, id);
+    guardStack(this);
     this.zoneId = zoneId;
     this.zoneName = zoneName;
   }
@@ -161,6 +163,7 @@ export class PrivateDns extends PrivateDnsRecords {
   /** @throws ValidationError for a bad name or time, and when there is no network */
   public constructor(scope: Construct, id: string, props: PrivateDnsProps) {
     super(scope, id);
+    guardStack(this);
     if (new.target === PrivateDns) assertOptions(this, props, OPTIONS.PrivateDnsProps);
     const { zoneName, networks, ttlSeconds = 60, tags, overrides } = props;
     assertOverrides(this, overrides, [

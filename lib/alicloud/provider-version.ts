@@ -1,5 +1,6 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { guardStack } from '../core/terraform/guards';
 import { allowProviderMirrors } from '../core/terraform/provider-lock';
 
 /** Releases of the provider `aliyun/alicloud` with the arguments that this library was checked against. */
@@ -16,4 +17,5 @@ export function constrainAlicloudProvider(
 ): void {
   TerraformStack.of(scope).addOverride('terraform.required_providers.alicloud.version', constraint);
   allowProviderMirrors(scope);
+  guardStack(scope);
 }

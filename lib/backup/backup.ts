@@ -1,4 +1,4 @@
-import { Annotations, TerraformStack } from 'cdktf';
+import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
 import { assertInteger } from '../core/config/values';
 import { ValidationError } from '../core/model/errors';
@@ -8,6 +8,8 @@ import { assertSecret, ISecret } from '../core/model/secret';
 import { describeValue } from '../core/model/unresolved';
 import { ISavable, Keeping } from '../core/savable';
 import { generatorOf, Secret } from '../core/secret';
+import { idOf, idsOf, pathDigestOf, stackNameOf } from '../core/terraform/addresses';
+import { guardStack } from '../core/terraform/guards';
 import { KeyGuard } from '../core/terraform/key-guard';
 import { SidecarSettings, withKeepers } from './sidecars';
 import { KeyNotice } from './key-notice';
@@ -90,6 +92,7 @@ export class Backup extends Construct {
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: BackupProps) {
     super(scope, id);
+    guardStack(this);
     assertOptions(this, props, OPTIONS.BackupProps);
     const { of: clusters, to: target, every = '6h', keep = 28, key } = props;
     this.assertClusters(clusters);
@@ -110,18 +113,18 @@ export class Backup extends Construct {
     this.key = key ?? Secret.generate(this, 'key');
     this.guardKey();
     const link = Secret.generate(this, 'link');
-    const stack = TerraformStack.of(this).node.id;
+    const stack = stackNameOf(this);
     const settings: SidecarSettings = { target, stack, everySeconds, keep, key: this.key, link };
     const keeping: Keeping = {
       withKeepers: (spec, cluster) => withKeepers(spec, cluster, settings),
-      ...(target.oss && { roleAccess: { ...target.oss, id: this.node.addr } }),
+      ...(target.oss && { roleAccess: { ...target.oss, id: pathDigestOf(this) } }),
     };
     for (const cluster of new Set(clusters)) cluster.keepBackups(keeping);
   }
 
   private guardKey(): void {
     const guard = KeyGuard.of(this);
-    guard.expectBackup(this.node.scope ?? this, this.node.id);
+    guard.expectBackup(idsOf(this).slice(0, -1), idOf(this));
     const generator = generatorOf(this.key);
     if (generator === undefined) return;
     KeyGuard.of(generator.resource).add(generator.resource, !generator.isDerived);

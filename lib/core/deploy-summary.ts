@@ -2,6 +2,7 @@ import { AnnotationMetadataEntryType, Lazy, TerraformOutput, TerraformStack } fr
 import { Construct } from 'constructs';
 import { shellQuote } from './node/container-options';
 import { SummaryClients, summaryEntriesIn } from './summary-entries';
+import { guardStack } from './terraform/guards';
 import { terraformText, TOKEN } from './terraform/text';
 
 const WARNING: string = AnnotationMetadataEntryType.WARN;
@@ -19,6 +20,7 @@ const WARNING: string = AnnotationMetadataEntryType.WARN;
 export class DeploySummary extends Construct {
   public constructor(scope: Construct, id: string) {
     super(scope, id);
+    guardStack(this);
     const stack = TerraformStack.of(this);
     // CDKTF prints nested outputs after those of the stack itself, in alphabetical order.
     for (const [name, linesOf] of Object.entries({ addresses, next, notices })) {

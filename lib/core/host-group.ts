@@ -18,10 +18,11 @@ import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { RoleAccess } from './savable';
 import { Secret } from './secret';
 import { recordMachines } from './shared-machines';
-import { guardCluster } from './terraform/guards';
+import { findStack, idOf } from './terraform/addresses';
+import { guardCluster, guardStack } from './terraform/guards';
 import { allowProviderMirrors } from './terraform/provider-lock';
-import { shortenSynthErrors } from './terraform/synth-errors';
 import { AdvertisedAddresses } from './model/advertised-addresses';
+import { shortenSynthErrors } from './terraform/synth-errors';
 import { IWatchable, WatchedGroup } from './watching/watchable';
 import { watchedHosts } from './watching/watched-hosts';
 
@@ -102,10 +103,12 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     // A subclass of a product passes no `options`.
     assertKind(this, 'options', REQUIRED_OBJECT, props);
     assertKind(this, 'platform', PLATFORM, props.platform);
+    assertSameStack(this, props.platform);
+    guardStack(this);
     shortenSynthErrors(this);
     allowProviderMirrors(this);
     this.#props = props;
-    this.hostGroupName = props.name ?? id;
+    this.hostGroupName = props.name ?? idOf(this);
     assertHostName(this, this.hostGroupName);
   }
 
@@ -247,4 +250,17 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   #spec(): GroupSpec {
     return this.#specOf([this.#changes, this.specInputs(), this.advertisedAddresses.snapshot()]);
   }
+}
+
+/** A platform creates the hosts in its own stack, so the group's stack would deploy nothing. */
+function assertSameStack(group: HostGroup, platform: IPlatform): void {
+  if (!Construct.isConstruct(platform)) return;
+  const [own, other] = [findStack(group), findStack(platform)];
+  if (own === undefined || other === undefined || own === other) return;
+  throw new ValidationError(
+    group,
+    `platform must be in the same stack, got ${platform.node.path}: create a platform in stack ${own.node.id}. ` +
+      'Stacks can share a Network, servers or a Docker engine. If this group is already deployed, move it to ' +
+      `stack ${other.node.id}: see node_modules/cdktf-brokers/docs/renaming.md`,
+  );
 }

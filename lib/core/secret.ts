@@ -15,6 +15,7 @@ import {
   OosParameterOptions,
   SecretReference,
 } from './model/secret-reference';
+import { guardStack } from './terraform/guards';
 import { TerraformData } from './terraform/terraform-data';
 import { describeValue, isUnresolved } from './model/unresolved';
 import { OPTIONS } from './options.generated';
@@ -65,6 +66,7 @@ export class Secret implements ISecret {
    */
   public static generate(scope: Construct, id: string): Secret {
     assertKind('Secret.generate', 'id', REQUIRED_TEXT, id);
+    guardStack(scope);
     const stored = new TerraformData(scope, id, {
       triggersReplace: '${sensitive(sha256(uuid()))}',
       lifecycle: { ignoreChanges: ['triggers_replace'] },
@@ -117,6 +119,7 @@ export class Secret implements ISecret {
       ...defined({ description }),
     });
     variable.overrideLogicalId(id);
+    guardStack(scope);
     return Secret.known(variable.stringValue);
   }
 

@@ -55,8 +55,7 @@ export interface DockerGroupProps extends AgentPlatform {
   readonly declaredGroups: TerraformData;
   /** Removes all containers in the end. Comes before containers and after volumes. */
   readonly containerRemoval: TerraformData;
-  /** Undefined if the program does not set it. The stack then has no guard. */
-  readonly deletionProtection: boolean | undefined;
+  readonly deletionProtection: boolean;
   /** The network in a `Topology`. */
   readonly area: string;
   readonly provider: TerraformProvider;
@@ -255,9 +254,9 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       provider,
       labels: resourceLabels(labels),
       dependsOn: [preflight],
-      ...keptWhen(deletionProtection === true),
+      ...keptWhen(deletionProtection),
     });
-    if (deletionProtection !== undefined) RemovalGuard.of(this).add(volume, 'volume', deletionProtection);
+    RemovalGuard.of(this).add(volume, 'volume', deletionProtection);
     this.volumes.set(name, volume);
     declaredGroups.addDependency(volume);
     containerRemoval.addDependency(volume);

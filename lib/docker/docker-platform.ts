@@ -19,9 +19,9 @@ import {
   IPlatform,
   RoleAddressRequest,
 } from '../core/platform';
+import { appIdsOf, idOf, stackNameOf } from '../core/terraform/addresses';
 import { guardPlatform } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { RemovalGuard } from '../core/terraform/removal-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
@@ -90,12 +90,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.provider = props.provider ?? this.providerIn(stack);
     stack.addOverride('terraform.required_providers.docker.version', PROVIDER_VERSION);
     this.agent = new AgentProgram(this, 'agent', 'docker');
-    this.networkName = props.networkName ?? `${stack.node.id}-${id}`;
+    this.networkName = props.networkName ?? `${stackNameOf(this)}-${idOf(this)}`;
     this.assertNames();
-    // The guard must stay when the last cluster is removed.
-    if (props.deletionProtection !== undefined) RemovalGuard.of(this);
     // Two deployments of one stack on one engine differ only in their networks.
-    const labels = { [STACK_LABEL]: stack.node.id, [NETWORK_LABEL]: this.networkName };
+    const labels = { [STACK_LABEL]: stackNameOf(this), [NETWORK_LABEL]: this.networkName };
     this.identity = { ...shareEngine(this, this.provider, props.engine), labels };
     this.plan = new AddressPlan(this, props.subnet ?? this.#freeSubnet());
     this.assertApart();
@@ -161,7 +159,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       preflight: this.preflight,
       declaredGroups: this.declaredGroups,
       containerRemoval: this.containerRemoval,
-      deletionProtection: this.props.deletionProtection,
+      deletionProtection: this.props.deletionProtection ?? false,
       area: this.node.path,
       provider: this.provider,
       engineContainers: this.engineContainers,
@@ -234,7 +232,13 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       same ??
       new DockerProvider(this, 'provider', {
         ...defined({ host: engine }),
-        ...(others.length === 0 ? {} : { alias: `docker-${this.node.path.replace(/[^\w-]/g, '-')}` }),
+        ...(others.length === 0
+          ? {}
+          : {
+              alias: `docker-${appIdsOf(this)
+                .join('/')
+                .replace(/[^\w-]/g, '-')}`,
+            }),
       })
     );
   }

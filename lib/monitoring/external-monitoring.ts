@@ -3,6 +3,7 @@ import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
 import { kindOf } from '../core/model/option-kinds';
 import { assertOptions } from '../core/model/options';
+import { guardStack } from '../core/terraform/guards';
 import { IWatchable } from '../core/watching/watchable';
 import { AlertOptions, PanelOptions, ThresholdOptions } from './additions';
 import { OPTIONS } from './options.generated';
@@ -28,6 +29,7 @@ export class ExternalMonitoring extends Construct {
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: ExternalMonitoringProps) {
     super(scope, id);
+    guardStack(this);
     assertOptions(this, props, OPTIONS.ExternalMonitoringProps);
     if (!(props.scraper instanceof Peer)) {
       throw new ValidationError(

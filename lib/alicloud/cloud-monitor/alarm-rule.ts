@@ -1,5 +1,6 @@
 import { ITerraformDependable, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
+import { pathDigestOf } from '../../core/terraform/addresses';
 import { dependsOn } from '../../core/terraform/dependencies';
 
 /** The only kind of rule that can report missing data; `alicloud_cms_alarm` cannot. */
@@ -86,7 +87,7 @@ export class AlarmRule extends TerraformResource {
     const { namespace, metric, statistics, operator, threshold, minutes, firesWithoutData } = condition;
     return {
       // The cloud overwrites a rule of the same id, wherever in the account it came from.
-      metric_alarm_rule_id: `cdktf-brokers-${this.node.addr.slice(-8)}-${instanceId}`,
+      metric_alarm_rule_id: `cdktf-brokers-${pathDigestOf(this).slice(-8)}-${instanceId}`,
       rule_name: name,
       namespace,
       metric_name: metric,

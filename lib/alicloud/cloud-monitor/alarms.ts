@@ -5,6 +5,8 @@ import { ValidationError } from '../../core/model/errors';
 import { HostAlias } from '../../core/model/host';
 import { has, kindOf } from '../../core/model/option-kinds';
 import { assertOptions } from '../../core/model/options';
+import { appIdsOf, pathDigestOf } from '../../core/terraform/addresses';
+import { guardStack } from '../../core/terraform/guards';
 import { assertIdentifiers } from '../../core/terraform/identifiers';
 import { LoadBalancer } from '../load-balancer';
 import { IServers } from '../load-balancer-listener';
@@ -64,6 +66,7 @@ export class CloudMonitorAlarms extends Construct {
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: CloudMonitorAlarmsProps) {
     super(scope, id);
+    guardStack(this);
     if (new.target === CloudMonitorAlarms) assertOptions(this, props, OPTIONS.CloudMonitorAlarmsProps);
     const { contactGroups = [], contacts = [], language = 'en', name = defaultName(this, id) } = props;
     assertOverrides(this, props.overrides, [ALARM_RULE]);
@@ -94,8 +97,10 @@ export class CloudMonitorAlarms extends Construct {
 
   #addBalancer(balancer: LoadBalancer | NetworkLoadBalancer): void {
     // Load balancers of different scopes may have the same id.
-    this.#add(`balancer-${balancer.node.addr.slice(-8)}`, {
-      name: `${balancer.node.path.replace(/[^\w-]+/g, '-')}-has-unhealthy-servers`,
+    this.#add(`balancer-${pathDigestOf(balancer).slice(-8)}`, {
+      name: `${appIdsOf(balancer)
+        .join('/')
+        .replace(/[^\w-]+/g, '-')}-has-unhealthy-servers`,
       condition: balancer instanceof LoadBalancer ? CLASSIC_SERVER_UNHEALTHY : NETWORK_SERVER_UNHEALTHY,
       instanceId: balancer.loadBalancerId,
       after: balancer.ready,

@@ -8,3 +8,6 @@ export const RENAME_GUARDS = {
   platform: { names: 'platformNames', count: 'platformCount' },
   cluster: { names: 'clusterNames', count: 'clusterCount' },
 } as const;
+
+/** Has an instance for the name of each cluster. */
+export const MOVE_GUARD = 'clustersOfStack';

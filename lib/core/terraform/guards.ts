@@ -1,8 +1,13 @@
-/** Gives a stack the guards against a rename, and against the loss of a backup key. */
+/** Gives a stack the guards against a removal, a rename, a move, and the loss of a backup key. */
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { pathOf } from './addresses';
+import { findStack, idsOf, pathOf, stackNameOf } from './addresses';
+import { MOVE_GUARD, RENAME_GUARDS } from './guard-names';
 import { KeyGuard } from './key-guard';
+import { MoveGuard } from './move-guard';
+import { originSuffix } from './moved-entries';
+import { listGuardInstance } from './moves';
+import { RemovalGuard } from './removal-guard';
 import { RenameGuard } from './rename-guard';
 import { TerraformData } from './terraform-data';
 
@@ -14,21 +19,40 @@ export interface GuardedPlatform {
   readonly claim?: TerraformData;
 }
 
-/** Guards a platform. Its stack then keeps the guard of the keys when all clusters are removed. */
+/**
+ * Keeps the protection in the stack of `construct` when everything that it protects is removed from the
+ * program. Every construct that a stack can have on its own calls this.
+ */
+export function guardStack(construct: Construct): void {
+  if (findStack(construct) === undefined) return;
+  RemovalGuard.of(construct);
+  KeyGuard.of(construct);
+}
+
+/** Guards a platform. */
 export function guardPlatform(platform: Construct, { network, claim }: GuardedPlatform = {}): void {
-  const path = pathOf(platform);
-  KeyGuard.of(platform);
-  RenameGuard.of(platform, 'platform').add(path, network === undefined ? path : `${path} (${network})`);
+  guardStack(platform);
+  const [path, origin] = [pathOf(platform), stackNameOf(platform)];
+  const unmoved = network === undefined ? path : `${path} (${network})`;
+  // The stack's name is in the labels and names of the platform's resources, so it must not change either.
+  const moved = unmoved + originSuffix(origin);
+  const identity = origin === TerraformStack.of(platform).node.id ? unmoved : moved;
+  RenameGuard.of(platform, 'platform').add(path, identity);
+  listGuardInstance(platform, RENAME_GUARDS.platform.names, identity, moved, unmoved);
   if (claim === undefined) return;
   for (const kind of ['platform', 'cluster'] as const) RenameGuard.of(platform, kind).comeAfter(claim);
 }
 
-/** Guards a group that has data, in the stack that has its hosts. */
+/** Guards a group that has data. */
 export function guardCluster(cluster: Construct, name: string, platform: object): void {
-  if (!cluster.node.scopes.some((scope) => TerraformStack.isStack(scope))) return;
-  KeyGuard.of(cluster).expectBackup(cluster.node.scope ?? cluster);
+  if (findStack(cluster) === undefined) return;
+  KeyGuard.of(cluster).expectBackup(idsOf(cluster).slice(0, -1));
   const [scope, place] = Construct.isConstruct(platform)
     ? [platform, ` on ${pathOf(platform)}`]
     : [cluster, ''];
-  RenameGuard.of(scope, 'cluster').add(name, `${pathOf(cluster)} (${name}${place})`);
+  const identity = `${pathOf(cluster)} (${name}${place})`;
+  RenameGuard.of(scope, 'cluster').add(name, identity);
+  MoveGuard.of(scope).add(name, identity);
+  listGuardInstance(scope, RENAME_GUARDS.cluster.names, identity);
+  listGuardInstance(scope, MOVE_GUARD, name);
 }

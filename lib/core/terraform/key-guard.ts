@@ -1,9 +1,10 @@
-import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
-import { idsOf, instanceOf, logicalId, pathOf } from './addresses';
+import { instanceOf, joinIds, logicalId, pathOf } from './addresses';
 import { confirmedIn, KEY_COPIED_VARIABLE } from './confirmation';
 import { rejectEarly } from './early-rejection';
+import { Guard } from './guard';
 import { KEY_GUARD } from './guard-names';
+import { listGuardInstance } from './moves';
 import { keysIn, StateResource } from './state-file';
 import { TerraformData } from './terraform-data';
 import { terraformLiteral } from './text';
@@ -15,12 +16,11 @@ const USUAL_BACKUP = 'backup';
  * Makes Terraform reject a plan that deletes or replaces a generated backup key, until the user confirms a
  * copy. Works as a `RemovalGuard` does: its block stays in a stack whose `Backup` is removed from the code.
  */
-export class KeyGuard extends TerraformElement {
+export class KeyGuard extends Guard {
   /** Returns the guard of the stack of `scope`. */
   public static of(scope: Construct): KeyGuard {
-    const stack = TerraformStack.of(scope);
-    const existing = stack.node.tryFindChild(KEY_GUARD);
-    return existing instanceof KeyGuard ? existing : new KeyGuard(stack, KEY_GUARD);
+    const existing = Guard.find(scope, KEY_GUARD);
+    return existing instanceof KeyGuard ? existing : new KeyGuard(scope);
   }
 
   private readonly copied = confirmedIn(KEY_COPIED_VARIABLE);
@@ -29,21 +29,22 @@ export class KeyGuard extends TerraformElement {
   /** Construct ids of each `Backup` that a state from before this guard may have, by their path. */
   private readonly backups = new Map<string, readonly string[]>();
 
-  private constructor(scope: Construct, id: string) {
-    super(scope, id, 'terraform_data');
-    this.expectBackup(scope);
+  private constructor(scope: Construct) {
+    super(scope, KEY_GUARD);
+    this.expectBackup([]);
     rejectEarly(this.cdktfStack, (state, isDestroy) => this.rejection(state, isDestroy));
   }
 
   /** Guards the resource that generates a key. */
   public add(resource: TerraformData, isTheKey: boolean): void {
     this.keys.set(resource, isTheKey);
+    listGuardInstance(resource, KEY_GUARD, instanceKey(pathOf(resource)));
     if (!this.copied.includes(pathOf(resource))) resource.addOverride('lifecycle.prevent_destroy', true);
   }
 
-  /** Guards the key that an earlier release may have generated for the `Backup` with `id` in `scope`. */
-  public expectBackup(scope: IConstruct, id = USUAL_BACKUP): void {
-    this.backups.set([pathOf(scope), id].filter(Boolean).join('/'), [...idsOf(scope), id]);
+  /** Guards the key that an earlier release may have generated for the `Backup` with these ids. */
+  public expectBackup(scopeIds: readonly string[], id = USUAL_BACKUP): void {
+    this.backups.set([joinIds(scopeIds), id].filter(Boolean).join('/'), [...scopeIds, id]);
   }
 
   public override toTerraform(): object {
@@ -103,8 +104,8 @@ export class KeyGuard extends TerraformElement {
   }
 }
 
-function isDeclared(scope: IConstruct | undefined, [id, ...rest]: readonly string[]): boolean {
-  return scope !== undefined && (id === undefined || isDeclared(scope.node.tryFindChild(id), rest));
+function isDeclared(stack: IConstruct, ids: readonly string[]): boolean {
+  return stack.node.findAll().some((each) => pathOf(each) === joinIds(ids));
 }
 
 /** Terraform's error shows only the address, so that holds the advice. States store it: never change it. */

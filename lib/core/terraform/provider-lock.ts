@@ -8,6 +8,7 @@ import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { findStack } from './addresses';
 import { afterSynth } from './beside-stack';
 
 export const LOCK_FILE = '.terraform.lock.hcl';
@@ -24,7 +25,7 @@ const prepared = new WeakSet<TerraformStack>();
 
 /** Lets the stack of `scope` deploy with a provider mirror alone. May be repeated. */
 export function allowProviderMirrors(scope: IConstruct): void {
-  const stack = scope.node.scopes.filter((each) => TerraformStack.isStack(each)).at(-1);
+  const stack = findStack(scope);
   if (stack === undefined || prepared.has(stack)) return;
   prepared.add(stack);
   afterSynth(stack, prepareLockFile);

@@ -1,6 +1,7 @@
-import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { instanceOf } from './addresses';
+import { idsOf, instanceOf } from './addresses';
+import { Guard } from './guard';
+import { listGuardInstance } from './moves';
 import { terraformText } from './text';
 
 /** Named after the setting that lifts the guard, since Terraform's error shows this id. */
@@ -22,19 +23,14 @@ interface Guarded {
  * block stays, with one instance per name. A missing name would destroy an instance, which Terraform rejects
  * before any change. The guard has no dependencies, so even a failed deploy guards every name.
  */
-export class RemovalGuard extends TerraformElement {
+export class RemovalGuard extends Guard {
   /** Returns the guard of the stack of `scope`. */
   public static of(scope: Construct): RemovalGuard {
-    const stack = TerraformStack.of(scope);
-    const existing = stack.node.tryFindChild(ID);
-    return existing instanceof RemovalGuard ? existing : new RemovalGuard(stack, ID);
+    const existing = Guard.find(scope, ID);
+    return existing instanceof RemovalGuard ? existing : new RemovalGuard(scope, ID);
   }
 
   private readonly guarded: Guarded[] = [];
-
-  private constructor(scope: Construct, id: string) {
-    super(scope, id, 'terraform_data');
-  }
 
   /**
    * Guards `construct`. Once it is unprotected, one apply releases it and the next can remove it.
@@ -42,8 +38,9 @@ export class RemovalGuard extends TerraformElement {
    * @param kind what it is, for the error message
    */
   public add(construct: Construct, kind: string, isProtected: boolean): void {
-    const path = construct.node.path.slice(this.cdktfStack.node.path.length + 1);
-    this.guarded.push({ name: `${path} (${kind})`, isProtected });
+    const name = `${idsOf(construct).join('/')} (${kind})`;
+    this.guarded.push({ name, isProtected });
+    listGuardInstance(construct, ID, name);
   }
 
   public override toTerraform(): object {

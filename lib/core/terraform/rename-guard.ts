@@ -12,11 +12,10 @@ type Kind = keyof typeof RENAME_GUARDS;
 const CONSEQUENCES: Readonly<Record<Kind, string>> = {
   platform:
     'If it is renamed or moved, its clusters would stop, or be left without their state. ' +
-    'Change its construct id, scope and networkName back. An SshPlatform keeps its clusters under the new id ' +
-    'after npx cdktf-brokers adopt.',
+    'Change its networkName back. To keep it under another construct id or scope, call recordMoves.',
   cluster:
     'If it is renamed or moved, it would stop, and an empty one would start. ' +
-    'Change its construct id, scope, name and platform back.',
+    'Change its name and platform back. To keep it under another construct id or scope, call recordMoves.',
 };
 
 /**

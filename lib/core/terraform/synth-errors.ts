@@ -1,6 +1,7 @@
 import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { ValidationError } from '../model/errors';
+import { findStack } from './addresses';
 
 const shortened = new WeakSet<TerraformStack>();
 
@@ -9,7 +10,7 @@ const shortened = new WeakSet<TerraformStack>();
  * Such a trace names no line of the user's program. An error at construction does, and keeps its trace.
  */
 export function shortenSynthErrors(construct: IConstruct): void {
-  const stack = construct.node.scopes.filter((scope) => TerraformStack.isStack(scope)).at(-1);
+  const stack = findStack(construct);
   if (stack === undefined || shortened.has(stack)) return;
   shortened.add(stack);
   // cdktf resolves all tokens in `prepareStack`, before it runs any validation.

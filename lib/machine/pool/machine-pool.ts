@@ -13,6 +13,7 @@ import { describeValue } from '../../core/model/unresolved';
 import { DATA_DIRECTORY } from '../../core/node/machine-folders';
 import { nodeScript } from '../../core/node/script';
 import { AddressRequest, FloatingAddress, IPlatform, RoleAddressRequest } from '../../core/platform';
+import { stackNameOf } from '../../core/terraform/addresses';
 import { guardPlatform } from '../../core/terraform/guards';
 import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
@@ -62,7 +63,7 @@ export class MachinePool implements IPlatform {
     private readonly provision: PoolProvision,
   ) {
     const stack = TerraformStack.of(platform).node.id;
-    const { name = stack, dataDirectory = DATA_DIRECTORY, systemUpdates } = props;
+    const { name = stackNameOf(platform), dataDirectory = DATA_DIRECTORY, systemUpdates } = props;
     assertPoolProps(platform, { ...props, name });
     const machines = provision.machines.map(({ address, login }) => ({ address, login }));
     const key = shortDigest([name, ...machines.map(({ address }) => address)].join(' '));

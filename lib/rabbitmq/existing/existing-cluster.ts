@@ -1,6 +1,7 @@
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { isIPv6 } from 'node:net';
+import { guardStack } from '../../core/terraform/guards';
 import { JsonValue } from '../config/definitions';
 import { RABBITMQ_HEARTBEAT_SECONDS } from '../config/rabbitmq-conf';
 import { Connections } from '../../core/connections/connections';
@@ -89,6 +90,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
   /** @throws ValidationError for a bad attribute */
   public constructor(scope: Construct, id: string, attributes: RabbitMqClusterAttributes) {
     super(scope, id);
+    guardStack(this);
     assertAttributes(this, attributes);
     const { version, tls, management, plugins = [], vhosts = [] } = attributes;
     if (management !== undefined) assertManagement(this, management);

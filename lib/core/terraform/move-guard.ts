@@ -1,0 +1,111 @@
+import { TerraformStack } from 'cdktf';
+import { IConstruct } from 'constructs';
+import { instanceOf } from './addresses';
+import { confirmedIn, NEW_VARIABLE } from './confirmation';
+import { rejectEarly } from './early-rejection';
+import { Guard } from './guard';
+import { MOVE_GUARD, RENAME_GUARDS } from './guard-names';
+import { instancesIn, StateResource } from './state-file';
+import { terraformText } from './text';
+
+const IDENTITIES = RENAME_GUARDS.cluster.names;
+/** Has `prevent_destroy` and no instances, so Terraform rejects any instance that is moved there. */
+const REJECTED = 'clusterMoved';
+
+interface DeclaredCluster {
+  readonly stack: TerraformStack;
+  readonly name: string;
+  /** Its key in the `RenameGuard`, which is all that a state of release 0.4.0 has. */
+  readonly identity: string;
+}
+
+const ofApps = new WeakMap<IConstruct, DeclaredCluster[]>();
+
+/**
+ * Makes Terraform reject a plan that removes a cluster whose name another stack of the app declares.
+ * Every stack of the app gets this guard, because the previous stack may have no construct of this library
+ * left. It creates nothing in a stack without clusters.
+ */
+export class MoveGuard extends Guard {
+  /** Returns the guard of the stack of `scope`. */
+  public static of(scope: IConstruct): MoveGuard {
+    const existing = Guard.find(scope, MOVE_GUARD);
+    return existing instanceof MoveGuard ? existing : new MoveGuard(scope);
+  }
+
+  private readonly confirmed = confirmedIn(NEW_VARIABLE);
+
+  private constructor(scope: IConstruct) {
+    super(scope, MOVE_GUARD);
+    rejectEarly(this.cdktfStack, (state) => this.rejection(state));
+  }
+
+  /** Records a cluster of this stack. */
+  public add(name: string, identity: string): void {
+    const [{ root }, stack] = [this.node, this.cdktfStack];
+    const others = ofApps.get(root) ?? [];
+    ofApps.set(root, [...others, { stack, name, identity }]);
+    if (others.length > 0) return;
+    // An app prepares all stacks before it writes the first.
+    const prepare = stack.prepareStack.bind(stack);
+    stack.prepareStack = () => {
+      for (const each of root.node.findAll()) if (TerraformStack.isStack(each)) MoveGuard.of(each);
+      prepare();
+    };
+  }
+
+  public override toTerraform(): object {
+    const names = this.listOwnNames();
+    const own = {
+      for_each: `\${toset(${terraformText(JSON.stringify(names))})}`,
+      depends_on: [`terraform_data.${IDENTITIES}`],
+    };
+    const moves = new Map(
+      this.listOthers().flatMap((cluster) => [
+        [instanceOf(MOVE_GUARD, cluster.name), this.explain(cluster)],
+        [instanceOf(IDENTITIES, cluster.identity), this.explain(cluster, cluster.identity)],
+      ]),
+    );
+    if (names.length === 0 && moves.size === 0) return {};
+    const rejected = { for_each: '${toset([])}', lifecycle: { prevent_destroy: true } };
+    return {
+      resource: {
+        terraform_data: {
+          ...(names.length > 0 && { [MOVE_GUARD]: own }),
+          ...(moves.size > 0 && { [REJECTED]: rejected }),
+        },
+      },
+      // Terraform's error shows only the address, so that holds the advice.
+      moved: [...moves].map(([from, advice]) => ({ from, to: instanceOf(REJECTED, advice) })),
+    };
+  }
+
+  /** Says why the plan would be rejected. */
+  public rejection(state: readonly StateResource[]): string | undefined {
+    const deployed = instancesIn(state, IDENTITIES).map(
+      ({ index_key: key }) => / \(([\w-]+)(?: on .*)?\)$/.exec(String(key))?.[1],
+    );
+    const moved = this.listOthers().find(({ name }) => deployed.includes(name));
+    return moved && this.explain(moved);
+  }
+
+  private listOwnNames(): readonly string[] {
+    const all = ofApps.get(this.node.root) ?? [];
+    return all.filter(({ stack }) => stack === this.cdktfStack).map(({ name }) => name);
+  }
+
+  /** Lists the clusters that this stack's state must not have. */
+  private listOthers(): readonly DeclaredCluster[] {
+    const allowed = [...this.listOwnNames(), ...this.confirmed];
+    return (ofApps.get(this.node.root) ?? []).filter(({ name }) => !allowed.includes(name));
+  }
+
+  private explain({ name, stack }: DeclaredCluster, shown = name): string {
+    return (
+      `This plan removes the cluster ${shown}, which stack ${stack.node.id} declares. Its data would not move there. ` +
+      `To move it, call recordMoves and run npx cdktf-brokers move ${this.cdktfStack.node.id} ${stack.node.id}: ` +
+      'see node_modules/cdktf-brokers/docs/renaming.md. If they are different clusters, and this one is to be ' +
+      `removed, repeat with ${NEW_VARIABLE}=${[...this.confirmed, name].join(',')}`
+    );
+  }
+}
