@@ -36,7 +36,7 @@ export {
   assertRole,
 } from './provider';
 export { ALICLOUD_PROVIDER_VERSION, constrainAlicloudProvider } from './provider-version';
-export { SecurityGroup, type SecurityGroupProps } from './security-group';
+export { type ImportedSecurityGroupOptions, SecurityGroup, type SecurityGroupProps } from './security-group';
 export { DockerInstallation } from './docker-installation';
 export { EcsPlatform } from './ecs-platform';
 export type { EcsPlatformProps } from './ecs-platform-props';

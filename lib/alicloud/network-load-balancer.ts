@@ -102,7 +102,11 @@ export class NetworkLoadBalancer
       ...tagsOf(this, this.props.tags),
       overrides: overridesFor(props.overrides, ['alicloud_security_group']),
     });
-    this.connections = firewall.connections;
+    this.connections = new Connections(
+      [firewall],
+      () => this.props.listeners.map(({ port }) => Port.tcp(port)),
+      (port) => (props.preserveClientIp === true ? serversBehind(this.props.listeners, port) : []),
+    );
     const balancer = this.createLoadBalancer(firewall);
     applyOverrides(props.overrides, [balancer]);
     this.loadBalancerId = balancer.id;
@@ -279,4 +283,16 @@ export class NetworkLoadBalancer
       `cidr of the vSwitch in ${zone} must be known at synth, because firewall rules use it: give it as a literal string`,
     );
   }
+}
+
+/** Lists the firewalls and ports that the listeners within a range of ports forward to. */
+function serversBehind(
+  listeners: readonly LoadBalancerListener[],
+  { protocol, from, to }: Port,
+): readonly (readonly [Connections, Port])[] {
+  return listeners
+    .filter(({ port }) => protocol === 'tcp' && port >= from && port <= to)
+    .flatMap(({ target: { connections }, targetPort }) =>
+      connections?.securityGroups[0] === undefined ? [] : [[connections, Port.tcp(targetPort)] as const],
+    );
 }

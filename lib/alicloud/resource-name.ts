@@ -1,8 +1,10 @@
 import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
+import { findOrigin } from '../core/connections/token-origin';
+import { shortDigest } from '../core/model/digest';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { isUnresolved } from '../core/model/unresolved';
+import { hasExpression, isUnresolved } from '../core/model/unresolved';
 
 /** Form of names in a VPC; see "CreateVpc", "CreateHaVip" and "CreateVpcPeerConnection" of its API. */
 const FORM = /^(?!https?:\/\/).{1,128}$/su;
@@ -33,4 +35,12 @@ export function idPart(text: string): string {
     .split(/[^\w-]+/)
     .filter((word) => word !== '')
     .join('-');
+}
+
+/** Turns a network into a part of a construct id. A token is named by its expression and its stacks. */
+export function networkIdPart(scope: IConstruct, cidr: string): string {
+  const { expression, stacks } = findOrigin(scope, cidr);
+  if (!hasExpression(expression)) return idPart(expression);
+  const others = stacks.filter((stack) => stack !== TerraformStack.of(scope)).map(({ node }) => node.id);
+  return `${idPart(expression)}-${shortDigest([...others, expression].join('/'))}`;
 }

@@ -1,16 +1,20 @@
 import { SecurityGroup as SecurityGroupResource } from '@cdktf/provider-alicloud/lib/security-group';
-import { SecurityGroupRule, SecurityGroupRuleConfig } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { DefaultTokenResolver, StringConcat, Tokenization } from 'cdktf';
+import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { PreviousRuleName } from '../compatibility/previous-rule-name';
+import { assertInteger } from '../core/config/values';
 import { Connections, IConnectable, ISecurityGroup } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
+import { addRuleDependency } from '../core/connections/stack-cycle';
+import { findOrigin } from '../core/connections/token-origin';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyRule } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { DECLARED_ELSEWHERE } from './agent/rule-removal';
-import { defaultName, idPart } from './resource-name';
+import { listRules, markAsForeign } from './port-rules';
+import { CLIENT_PRIORITIES, RuleRegistry } from './rule-registry';
+import { defaultName, idPart, networkIdPart } from './resource-name';
 import { INetwork } from './network';
 import { terraformText } from '../core/terraform/text';
 import { tagsOf } from './tags';
@@ -23,11 +27,6 @@ import { Overrides } from './overrides/overrides';
 /** See "CreateSecurityGroup" in the ECS API reference. */
 const NAME = /^\p{L}[\p{L}\d.:_-]{1,127}$/u;
 const DESCRIPTION = /^(?!https?:\/\/).{2,256}$/su;
-/** Protocols that a rule can name, besides `all`; see "AuthorizeSecurityGroup" in the ECS API reference. */
-const NAMED_PROTOCOLS = ['tcp', 'udp', 'icmp', 'gre'] as const;
-/** Priorities go from 1 to 100, and the smaller number wins. Both lose to any rule that opens a port. */
-const DENY_PRIORITY = 99;
-const ALL_PROTOCOLS_PRIORITY = 100;
 
 /** Settings of a `SecurityGroup`. */
 export interface SecurityGroupProps {
@@ -43,8 +42,15 @@ export interface SecurityGroupProps {
   readonly overrides?: Overrides<'alicloud_security_group'>;
 }
 
-/** Settings of a rule besides its peer. */
-type RuleOptions = Omit<SecurityGroupRuleConfig, 'securityGroupId' | 'type'>;
+/** Options of `SecurityGroup.fromSecurityGroupId`. */
+export interface ImportedSecurityGroupOptions {
+  /**
+   * Priority of the rules that `connections.allowTo` adds to groups of other stacks, 2 to 98. Stacks that
+   * declare the same rule need different priorities. Synth checks that within an app.
+   * @default derived from the stack's name and both groups
+   */
+  readonly rulePriority?: number;
+}
 
 /** The rules of a security group. */
 abstract class SecurityGroupRules extends Construct implements ISecurityGroup, IConnectable, ITopologySource {
@@ -64,36 +70,40 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
    */
   public addIngress(peer: Peer, port: Port, description?: string): void {
     assertIdentifiers(this, peer.rule);
-    const from = this.nameOf(peer);
-    this.admitted.push({
-      peer: peer.rule.kind === 'ipv4' ? { cidr: peer.rule.cidr } : { firewall: peer.rule.securityGroupId },
-      protocol: port.protocol,
-      from: port.from,
-      to: port.to,
-    });
-    if (port.protocol !== 'vrrp') {
-      this.addRule(`ingress-${port.toString()}-from-${from}`, peer, {
-        ipProtocol: port.protocol,
-        portRange: `${port.from}/${port.to}`,
-        ...defined({ description }),
-      });
+    this.#record(peer, port);
+    const { securityGroupId } = this;
+    const { from, previous } = this.#referTo(peer);
+    const describe = (text?: string): string | undefined => this.describe(text);
+    for (const [name, config] of listRules({ securityGroupId, peer, port, description, describe })) {
+      const id = `${name}-from-${from}`;
+      if (this.node.tryFindChild(id) !== undefined) continue;
+      const rule = RuleRegistry.of(this).createRule(this, id, config);
+      if (previous !== undefined) new PreviousRuleName(rule, `${name}-from-${previous}`);
+    }
+  }
+
+  /** Lets the members reach `port` of `target`, by a rule in the stack of this group. */
+  public addIngressTo(target: ISecurityGroup, port: Port, description?: string): void {
+    const peer = Peer.securityGroup(this.securityGroupId);
+    const isLocal = target instanceof SecurityGroup && TerraformStack.of(target) === TerraformStack.of(this);
+    if (isLocal || !(target instanceof SecurityGroupRules)) {
+      target.addIngress(peer, port, description);
       return;
     }
-    for (const protocol of NAMED_PROTOCOLS) {
-      this.addRule(`deny-${protocol}-from-${from}`, peer, {
-        ipProtocol: protocol,
-        portRange: protocol === 'tcp' || protocol === 'udp' ? '1/65535' : '-1/-1',
-        policy: 'drop',
-        priority: DENY_PRIORITY,
-        description: 'VRRP is opened as all protocols without these',
-      });
-    }
-    this.addRule(`ingress-${port.toString()}-from-${from}`, peer, {
-      ipProtocol: 'all',
-      portRange: '-1/-1',
-      priority: ALL_PROTOCOLS_PRIORITY,
-      description: description ?? 'VRRP',
-    });
+    target.#record(peer, port);
+    const { securityGroupId } = target;
+    const fix =
+      "use connections.allowFrom on the target, or call allowTo on SecurityGroup.fromSecurityGroupId in the application's stack";
+    for (const stack of findOrigin(this, securityGroupId).stacks) addRuleDependency(this, stack, fix);
+    const priority = this instanceof ImportedSecurityGroup ? this.options.rulePriority : undefined;
+    for (const [name, config] of listRules({
+      securityGroupId,
+      peer,
+      port,
+      description,
+      describe: markAsForeign,
+    }))
+      RuleRegistry.of(this).createClientRule(this, name, { ...defined({ priority }), ...config });
   }
 
   public describeTopology(): Partial<Topology> {
@@ -106,35 +116,31 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
     return description;
   }
 
-  private addRule(id: string, { rule }: Peer, options: RuleOptions): void {
-    if (this.node.tryFindChild(id) !== undefined) return;
-    new SecurityGroupRule(this, id, {
-      securityGroupId: this.securityGroupId,
-      type: 'ingress',
-      nicType: 'intranet',
-      policy: 'accept',
-      ...options,
-      ...asText(this.describe(options.description)),
-      ...(rule.kind === 'ipv4'
-        ? { cidrIp: rule.cidr }
-        : defined({ sourceSecurityGroupId: rule.securityGroupId, sourceGroupOwnerId: rule.accountId })),
-    });
+  #record({ rule }: Peer, { protocol, from, to }: Port): void {
+    const peer = rule.kind === 'ipv4' ? { cidr: rule.cidr } : { firewall: rule.securityGroupId };
+    this.admitted.push({ peer, protocol, from, to });
   }
 
-  /** Names a peer independently of other peers, so that no rule renames another. */
-  private nameOf({ rule }: Peer): string {
-    if (rule.kind === 'ipv4') return idPart(rule.cidr);
-    if (rule.securityGroupId === this.securityGroupId) return 'members';
-    const group = this.expressionOf(rule.securityGroupId);
-    return group === this.expressionOf(this.securityGroupId) ? 'members' : group;
-  }
-
-  /** Names a token by its expression. The token's number would depend on the constructs made before. */
-  private expressionOf(text: string): string {
-    if (!isUnresolved(text)) return text;
-    const resolver = new DefaultTokenResolver(new StringConcat());
-    const expression = Tokenization.resolve(text, { scope: this, resolver, preparing: false }) as string;
-    return idPart(expression);
+  /**
+   * Makes this stack depend on that of a peer. Names the peer independently of other peers, so that no rule
+   * renames another.
+   * @returns the name, and that of earlier releases if it differs
+   */
+  #referTo({ rule }: Peer): { readonly from: string; readonly previous?: string } {
+    if (rule.kind === 'ipv4') return { from: networkIdPart(this, rule.cidr) };
+    if (rule.securityGroupId === this.securityGroupId) return { from: 'members' };
+    const own = findOrigin(this, this.securityGroupId);
+    const { expression, stacks } = findOrigin(this, rule.securityGroupId);
+    const group = isUnresolved(rule.securityGroupId) ? idPart(expression) : expression;
+    const name = expression === own.expression ? 'members' : group;
+    if (name === 'members' && stacks.every((stack) => own.stacks.includes(stack))) return { from: name };
+    if (name !== 'members' && stacks.every((stack) => stack === TerraformStack.of(this)))
+      return { from: name };
+    for (const stack of stacks) {
+      const fix = `replace allowFrom with client.connections.allowTo(target, port), which creates the rule in ${stack.node.id}`;
+      addRuleDependency(this, stack, fix);
+    }
+    return { from: [group, ...stacks.map(({ node }) => node.id)].join('-in-'), previous: name };
   }
 }
 
@@ -144,32 +150,37 @@ class ImportedSecurityGroup extends SecurityGroupRules {
     scope: Construct,
     id: string,
     public readonly securityGroupId: string,
+    public readonly options: ImportedSecurityGroupOptions,
   ) {
     super(scope, id);
     assertIdentifiers(this, { securityGroupId });
+    assertOptions(this, options, OPTIONS.ImportedSecurityGroupOptions);
+    const { min, max } = CLIENT_PRIORITIES;
+    assertInteger(this, 'rulePriority', options.rulePriority ?? min, min, max);
   }
 
   protected override describe(description?: string): string {
-    return description === undefined ? DECLARED_ELSEWHERE : `${DECLARED_ELSEWHERE}: ${description}`;
+    return markAsForeign(description);
   }
 }
 
 /**
  * A firewall around hosts. Only opened ports can be reached, even by other members. Outbound traffic is not
- * restricted. Use it as `brokers.connections.allowFrom(app, Port.amqp)`.
+ * restricted. Use it as `app.connections.allowTo(brokers, Port.amqp)`.
  */
 export class SecurityGroup extends SecurityGroupRules {
   /**
    * Imports an existing group. Ports that are opened here are added to its rules, with a description that
-   * starts with `declared elsewhere`, so that the group's own stack keeps them. Import a group only once: the
-   * cloud treats two equal rules as one, and removes them together.
+   * starts with `declared elsewhere`, so that the group's own stack keeps them. Declare each rule of
+   * `allowFrom` only once: the cloud treats two equal rules as one, and removes them together.
    */
   public static fromSecurityGroupId(
     scope: Construct,
     id: string,
     securityGroupId: string,
+    options: ImportedSecurityGroupOptions = {},
   ): ISecurityGroup & IConnectable {
-    return new ImportedSecurityGroup(scope, id, securityGroupId);
+    return new ImportedSecurityGroup(scope, id, securityGroupId, options);
   }
 
   public readonly securityGroupId: string;
@@ -202,6 +213,7 @@ export class SecurityGroup extends SecurityGroupRules {
     });
     applyOverrides(overrides, [group]);
     this.securityGroupId = group.id;
+    RuleRegistry.of(this).addGroup(this.securityGroupId, this);
   }
 }
 

@@ -97,7 +97,9 @@ export function warnOfRules(
 
 /** Lists the declared rules. The list is complete only at synth. */
 function rulesOf({ firewall, others = [] }: RulesProps): readonly SecurityGroupRule[] {
-  return [...firewall.node.children.filter((child) => child instanceof SecurityGroupRule), ...others];
+  const rules = firewall.node.children.filter((child) => child instanceof SecurityGroupRule);
+  // `allowTo` adds children that are rules of other groups.
+  return [...rules.filter((rule) => rule.securityGroupIdInput === firewall.securityGroupId), ...others];
 }
 
 /** Returns an expression that lists `value` for each rule. */

@@ -1,6 +1,7 @@
 import { TerraformElement, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { idsOf, logicalId } from '../core/terraform/addresses';
+import { PreviousRuleName } from './previous-rule-name';
 
 const ID = 'former-name';
 
@@ -36,7 +37,7 @@ export class PreviousName extends TerraformElement {
     const own = resourcesIn(this.group).map((resource) => this.renamed(resource, this.idsBefore(resource)));
     // Other firewalls name a rule after the group that the rule admits.
     const others = resourcesIn(this.cdktfStack).flatMap((resource) => {
-      const named = own.find(({ to }) => resource.node.id.includes(to));
+      const named = own.find(({ to }) => resource.node.id.endsWith(`${to}-id`));
       if (named === undefined) return [];
       const id = resource.node.id.replace(named.to, named.from);
       return [this.renamed(resource, [...idsOf(resource).slice(0, -1), id])];
@@ -49,14 +50,17 @@ export class PreviousName extends TerraformElement {
   }
 
   private renamed(resource: TerraformResource, before: readonly string[]): Renamed {
-    const { terraformResourceType: type, friendlyUniqueId: to } = resource;
+    const { terraformResourceType: type, friendlyUniqueId } = resource;
+    // Terraform follows a chain of moves, but rejects two moves to one name.
+    const next = PreviousRuleName.idsOf(resource);
+    const to = next === undefined ? friendlyUniqueId : logicalId(this.cdktfStack, next);
     return { type, from: logicalId(this.cdktfStack, before), to };
   }
 
   /** Returns the previous construct ids of `resource`, with the group and its hosts renamed. */
   private idsBefore(resource: TerraformResource): readonly string[] {
     const { id } = this.group.node;
-    const ids = idsOf(resource);
+    const ids = PreviousRuleName.idsOf(resource) ?? idsOf(resource);
     const at = idsOf(this.group).length - 1;
     const host = new RegExp(`(^|-)${id}-(?=\\d+(?:-|$))`);
     const below = ids.slice(at + 1).map((each) => each.replace(host, `$1${this.previous}-`));

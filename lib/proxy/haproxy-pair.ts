@@ -32,6 +32,7 @@ import { pairMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 import { claimRouterId, routerId } from './router-id';
+import { openServers } from './server-rules';
 import { besideServers } from './shared-ports';
 
 /** Default ports of the pair, besides those of its listeners. */
@@ -140,9 +141,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
       }
     }
     for (const warning of dateWarnings(listeners)) Annotations.of(this).addWarning(warning);
-    for (const { servers } of props.listeners) {
-      for (const port of servers?.ports ?? []) servers?.connections.allowFrom(this, port, 'proxies');
-    }
+    openServers(this, props.listeners);
   }
 
   /** The hosts, in a fixed order. Which one holds the VIP is known only at run time. */

@@ -4,7 +4,7 @@ import { Port } from '../core/connections/port';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
 import { TopologyFirewall, TopologyRule } from '../core/model/topology';
-import { describeValue } from '../core/model/unresolved';
+import { isUnresolved } from '../core/model/unresolved';
 import { OpenPort } from './agent/request';
 
 /** Prefix of an id, which continues with the name of the group and the addresses of its hosts. */
@@ -13,7 +13,7 @@ const PREFIX = 'machines:';
 /** Collects who may reach the hosts of one group. A machine's firewall supports only addresses. */
 export class GroupFirewall implements ISecurityGroup {
   public readonly securityGroupId: string;
-  private readonly addresses: readonly string[];
+  public readonly memberAddresses: readonly string[];
   private readonly allowed: TopologyRule[] = [];
 
   /** @param rules takes each rule under its text, for all groups of a platform */
@@ -22,8 +22,8 @@ export class GroupFirewall implements ISecurityGroup {
     private readonly group: GroupSpec,
     private readonly rules: Map<string, OpenPort>,
   ) {
-    this.addresses = group.hosts.map(({ address }) => address);
-    this.securityGroupId = PREFIX + [group.name, ...this.addresses].join();
+    this.memberAddresses = group.hosts.map(({ address }) => address);
+    this.securityGroupId = PREFIX + [group.name, ...this.memberAddresses].join();
   }
 
   public describe(): TopologyFirewall {
@@ -37,7 +37,7 @@ export class GroupFirewall implements ISecurityGroup {
     const named = rule.kind === 'ipv4' ? { cidr: rule.cidr } : { firewall: rule.securityGroupId };
     this.allowed.push({ peer: named, protocol, from, to });
     for (const source of this.sourcesOf(peer)) {
-      for (const address of this.addresses.filter((own) => own !== source))
+      for (const address of this.memberAddresses.filter((own) => own !== source))
         this.rules.set(`${address} ${port.toString()} from ${source}`, {
           address,
           protocol,
@@ -51,9 +51,12 @@ export class GroupFirewall implements ISecurityGroup {
   private sourcesOf({ rule }: Peer): readonly string[] {
     if (rule.kind === 'ipv4') return [rule.cidr.replace(/\/32$/, '')];
     if (rule.securityGroupId.startsWith(PREFIX)) return rule.securityGroupId.split(',').slice(1);
+    const group = isUnresolved(rule.securityGroupId)
+      ? 'a security group'
+      : `the security group ${rule.securityGroupId}`;
     throw new ValidationError(
       this.subject,
-      `a server's firewall supports only addresses, got the security group ${describeValue(rule.securityGroupId)}: use Peer.ipv4`,
+      `a server's firewall supports only addresses, got ${group}: use Peer.ipv4 with the client's network in connections.allowFrom`,
     );
   }
 }

@@ -1,0 +1,39 @@
+import { TerraformStack } from 'cdktf';
+import { IConstruct } from 'constructs';
+import { ValidationError } from '../model/errors';
+
+/** For each stack, the stacks that it must not depend on, with the error that says why. */
+const forbidden = new WeakMap<TerraformStack, Map<TerraformStack, ValidationError>>();
+
+/**
+ * Makes the stack of `scope` depend on `other`, which one of its firewall rules refers to.
+ * @throws ValidationError with `fix`, now or at synth, if the stacks form a cycle. cdktf's own error would
+ *   not name the rule.
+ */
+export function addRuleDependency(scope: IConstruct, other: TerraformStack, fix: string): void {
+  const own = TerraformStack.of(scope);
+  if (own === other) return;
+  const [from, to] = [own.node.id, other.node.id];
+  const problem = `a firewall rule makes stack ${from} depend on stack ${to}, but ${to} also depends on ${from}`;
+  forbidDependency(other, own, new ValidationError(scope, `${problem}: ${fix}`));
+  own.addDependency(other);
+}
+
+function forbidDependency(stack: TerraformStack, target: TerraformStack, error: ValidationError): void {
+  if (stack === target) throw error;
+  const errors = forbidden.get(stack) ?? watchDependencies(stack);
+  if (errors.has(target)) return;
+  for (const dependency of stack.dependencies) forbidDependency(dependency, target, error);
+  errors.set(target, error);
+}
+
+function watchDependencies(stack: TerraformStack): Map<TerraformStack, ValidationError> {
+  const errors = new Map<TerraformStack, ValidationError>();
+  forbidden.set(stack, errors);
+  const add = stack.addDependency.bind(stack);
+  stack.addDependency = (dependency) => {
+    for (const [target, error] of errors) forbidDependency(dependency, target, error);
+    add(dependency);
+  };
+  return errors;
+}
