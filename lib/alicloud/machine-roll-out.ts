@@ -18,6 +18,7 @@ import { MachineMemberships, MachineMembershipsProps, MemberMachine } from './ma
 import { forceDeleteOf } from './machine-payment';
 import { ServicePlace } from '../machine/service-place';
 import { UserData } from './user-data';
+import { GroupAccess } from '../rollout/delivery/group-access';
 import { RequestFile } from '../rollout/delivery/request-file';
 import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
@@ -100,6 +101,7 @@ export class MachineRollOut extends Construct {
       dependsOn: dependsOn(this, [...steps, ...members, ...after]),
       provisioners: [agent.onCreate('roll-out', this.request.withValues(record.variables))],
     });
+    GroupAccess.register(this.ready, 'alicloud', this.request);
     record.comeJustBefore(this.ready);
     agent.onCommand('group', this.ready, 'operate', () => this.request.forCommands());
   }

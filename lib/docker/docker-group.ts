@@ -22,6 +22,7 @@ import { AgentProgram } from '../rollout/delivery/agent-program';
 import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { EFFECTS } from '../rollout/delivery/effects';
+import { GroupAccess } from '../rollout/delivery/group-access';
 import { RequestFile } from '../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest, unreachableSecrets } from '../rollout/delivery/secrets';
 import { shownGroup } from '../rollout/delivery/shown-group';
@@ -98,6 +99,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     this.members = this.createMembers(containers);
     const rollOut = this.createRollOut(firstStart, [secrets, containers, this.members]);
     new SecretConditions(this, 'secret-conditions', rollOut, () => secretsOf(this.props.spec().hosts));
+    GroupAccess.register(rollOut, 'docker', this.request);
     this.ready = rollOut;
   }
 

@@ -11,6 +11,7 @@ import { RabbitMqBrokers } from './brokers';
 import { CLUSTER_PROPS, RabbitMqClusterOptions } from './cluster-props';
 import { RabbitMqClusterAttributes } from './existing/cluster-attributes';
 import { ExistingRabbitMqCluster } from './existing/existing-cluster';
+import { provideDeclarations, RabbitMqDeclarations } from './existing/stack-declarations';
 import { UpstreamOptions } from './links/federation';
 import { LinkGraph } from './links/link-graph';
 import { ClusterLinks, Link } from './links/links';
@@ -66,6 +67,20 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
 
   public override get linkGraph(): LinkGraph {
     return this.links;
+  }
+
+  /**
+   * Lets the stack of `scope` own users, queues and so on in this cluster. That stack deploys after the
+   * cluster's, and holds the passwords that it generates. It reaches the brokers through the platform, so it
+   * needs neither the management port nor the administrator's password.
+   *
+   * Destroying that stack is like removing its declarations from the code. Objects that another stack
+   * declares are kept. Repeated calls for one stack return the same construct.
+   * @param id construct id in that stack; default `<clusterName>-declarations`
+   * @throws ValidationError for a scope outside a stack, a taken id, or a platform without a roll-out
+   */
+  public declareIn(scope: Construct, id = `${this.clusterName}-declarations`): RabbitMqDeclarations {
+    return provideDeclarations(scope, id, this, this.definitions);
   }
 
   /**

@@ -28,6 +28,7 @@ const VETTING = [
   'rabbitmq_vet',
   'rabbitmq_items',
   'rabbitmq_ledger',
+  'rabbitmq_owners',
   'rabbitmq_omissions',
   'rabbitmq_default_type',
 ];
@@ -67,6 +68,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
     ...['rabbitmq_loader', 'rabbitmq_dismiss'].map((name) => erlangScript(name, 'script')),
     { ...nodeScript('rabbitmq-minority'), isOptional: true },
     { ...erlangScript('rabbitmq_minority', 'script'), isOptional: true },
+    { ...erlangScript('rabbitmq_stack'), isOptional: true },
     ...['rabbitmq_check', 'rabbitmq_removal', ...VETTING, ...modules].map((module) => erlangScript(module)),
   ];
 }

@@ -32,7 +32,12 @@ export async function foundMachines(
   );
   const reached = asked.filter((each) => 'services' in each);
   const gone = asked.flatMap((each) => ('services' in each ? [] : each));
-  return { reached, gone, instanceIds: idsOf(instances) };
+  return {
+    reached,
+    gone,
+    instanceIds: idsOf(instances),
+    isAbsent: () => Promise.resolve(instances.size === 0),
+  };
 }
 
 /** Returns an instance filter for those `tags` that are known without Terraform. */

@@ -1,6 +1,7 @@
 import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { ContainerHost, groupControlOf } from '../../rollout/agent/group-control';
 import { SerialQueue } from '../../rollout/agent/serial-queue';
+import { FoundHosts } from '../../rollout/operator/reached-group';
 import { removeContainer } from './container';
 import { containerName, holderBesideMain, holderName } from './container-name';
 import { DockerService } from './docker-service';
@@ -24,6 +25,13 @@ export function groupControl(engine: Engine, group: AgentGroup): ReturnType<type
     };
   });
   return groupControlOf(group, hosts);
+}
+
+/** Returns the hosts of `group` for a command. */
+export function findHosts(engine: Engine, group: AgentGroup): FoundHosts {
+  const labels = { ...group.labels, [GROUP_LABEL]: group.name };
+  const isAbsent = async (): Promise<boolean> => (await labelled(engine, labels)).length === 0;
+  return { reached: groupControl(engine, group).hosts, gone: [], isAbsent };
 }
 
 /**

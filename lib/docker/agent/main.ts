@@ -4,7 +4,14 @@
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { rollOut } from '../../rollout/rules/roll-out';
-import { beforeMoves, groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
+import {
+  beforeMoves,
+  findHosts,
+  groupControl,
+  removeHosts,
+  removeOtherGroups,
+  removePlatform,
+} from './docker-hosts';
 import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { PUBLISHED_PORTS } from '../../rollout/agent/drift';
 import { AgentError, Engine } from '../../rollout/agent/engine';
@@ -79,8 +86,7 @@ async function main(action: string | undefined): Promise<void> {
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
   const engine = new DockerCommand(group);
   const lock = engineLock(engine, group.stack, group.network);
-  if (action === 'operate')
-    await operate(group, { reached: groupControl(engine, group).hosts, gone: [] }, lock);
+  if (action === 'operate') await operate(group, findHosts(engine, group), lock);
   else await lock.hold({}, () => deploy(action, engine, group));
 }
 

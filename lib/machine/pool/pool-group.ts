@@ -13,6 +13,7 @@ import { TerraformData } from '../../core/terraform/terraform-data';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { ClusterRecord } from '../../rollout/delivery/cluster-record';
 import { declaredGroup } from '../../rollout/delivery/declared-group';
+import { GroupAccess } from '../../rollout/delivery/group-access';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
 import { shownGroup } from '../../rollout/delivery/shown-group';
@@ -91,6 +92,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       triggersReplace: this.rollOut.id,
       provisioners: [agent.onCreate('resume', variables(this.rollOut.id))],
     });
+    GroupAccess.register(this.ready, agent.platform, this.request);
   }
 
   public get spec(): GroupSpec {

@@ -1,5 +1,4 @@
 import { DefinitionsDocument } from '../config/definitions';
-import { secretPlaceholder } from '../../core/model/secret';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
@@ -8,6 +7,7 @@ import { ManagedObjects } from './managed-objects';
 import { Ask, send, Unreachable } from './management-api';
 import { assertNoOmissions } from './unset-options';
 import { ManagementRequest } from './request';
+import { fillInSecrets, maskSecrets } from './secrets';
 
 /** The next node is tried if a login gets no response within this time. */
 const LOGIN_SECONDS = 10;
@@ -21,7 +21,7 @@ const RETRY_MILLISECONDS = 1000;
  *   secret.
  */
 export async function declare(request: ManagementRequest, io: RollOutIo): Promise<void> {
-  const document = JSON.parse(withSecrets(request)) as DefinitionsDocument;
+  const document = fillInSecrets(request);
   const isEmpty = declaringCalls(document).length === 0;
   if (isEmpty && request.owner === undefined) return;
   try {
@@ -32,12 +32,12 @@ export async function declare(request: ManagementRequest, io: RollOutIo): Promis
   } catch (error) {
     if (isEmpty && error instanceof Unreachable) {
       io.print(
-        `${request.name}: nothing is declared, and nothing can be removed: ${masked(error.message, request)}`,
+        `${request.name}: nothing is declared, and nothing can be removed: ${maskSecrets(error.message, request)}`,
       );
       return;
     }
     throw error instanceof AgentError
-      ? new AgentError(`${request.name}: ${masked(error.message, request)}`)
+      ? new AgentError(`${request.name}: ${maskSecrets(error.message, request)}`)
       : error;
   }
 }
@@ -88,28 +88,4 @@ async function sendAll(
       'objects that are removed from the code are not deleted: give management.user the tag policymaker',
     ]
   );
-}
-
-/** Fills in all placeholders in one pass, so that a value stays as it is even if it looks like one. */
-function withSecrets({ definitions, secrets }: ManagementRequest): string {
-  const values = new Map(
-    secrets.flatMap(({ name, value }) => [
-      [secretPlaceholder(name, 'json'), insideOfJson(value)],
-      [secretPlaceholder(name, 'uri'), encodeURIComponent(value)],
-    ]),
-  );
-  return definitions.replace(/@@secret-(?:json|uri):[a-z0-9-]+@@/g, (found) => values.get(found) ?? found);
-}
-
-/** Hides the secrets in a broker's reason, which may quote what it rejects. */
-function masked(message: string, { password, secrets }: ManagementRequest): string {
-  return [password, ...secrets.map(({ value }) => value)]
-    .flatMap((value) => [value, insideOfJson(value), encodeURIComponent(value)])
-    .filter((form) => form !== '')
-    .sort((one, other) => other.length - one.length)
-    .reduce((text, form) => text.replaceAll(form, '***'), message);
-}
-
-function insideOfJson(value: string): string {
-  return JSON.stringify(value).slice(1, -1);
 }

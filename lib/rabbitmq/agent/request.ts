@@ -1,7 +1,24 @@
-/** A request to the agent to apply declarations to an existing cluster. */
-export interface ManagementRequest {
+import { Command } from '../../core/model/service';
+
+/** Variable with the id that identifies a stack's record. A destroy step gets no values of the request. */
+export const OWNER_VARIABLE = 'BROKERS_OWNER';
+/** Variable with the result of `GroupAccess.exportValues`. */
+export const ACCESS_VARIABLE = 'BROKERS_ACCESS';
+
+/** What a stack declares on brokers that it does not run. */
+export interface DeclarationsRequest {
   /** Name of the cluster in messages. */
   readonly name: string;
+  /** Name of the declaring stack, for the messages of other stacks. @default unknown */
+  readonly stack?: string;
+  /** Definitions in RabbitMQ's JSON, with placeholders for `secrets`. */
+  readonly definitions: string;
+  /** The values must never be printed. */
+  readonly secrets: readonly { readonly name: string; readonly value: string }[];
+}
+
+/** A request to apply declarations through the management API. */
+export interface ManagementRequest extends DeclarationsRequest {
   /** Distinguishes this state's declarations from those of other states. @default nothing is ever removed */
   readonly owner?: string;
   /** Management URLs, tried in order. */
@@ -15,8 +32,14 @@ export interface ManagementRequest {
   readonly serverName?: string;
   /** How long to wait for one of `urls` to answer. */
   readonly timeoutSeconds: number;
-  /** Definitions in RabbitMQ's JSON, with placeholders for `secrets`. */
-  readonly definitions: string;
-  /** The values must never be printed. */
-  readonly secrets: readonly { readonly name: string; readonly value: string }[];
+}
+
+/** A request to apply declarations through the agent of the cluster's platform. */
+export interface PlatformRequest extends DeclarationsRequest {
+  /** Path of that agent, from the folder of the stack. */
+  readonly program: string;
+  /** The result of `GroupAccess.renderRequest`. */
+  readonly group: string;
+  /** Runs `rabbitmq-stack.sh`. */
+  readonly command: Command;
 }

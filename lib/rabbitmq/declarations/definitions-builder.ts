@@ -86,7 +86,7 @@ export class DefinitionsBuilder implements Declarations {
 
   public constructor(
     private readonly version: RabbitMqVersion,
-    private readonly options: DefinitionsBuilderOptions,
+    public readonly options: DefinitionsBuilderOptions,
   ) {
     const { subject = 'definitions', defaultQueueType: type } = options;
     if (type !== undefined) assertOneOf(subject, 'defaultQueueType', type, QUEUE_TYPES);
@@ -216,7 +216,7 @@ export class DefinitionsBuilder implements Declarations {
 
   /** Returns whether a vhost was added. `/` exists without that. */
   public hasVhostOptions(vhost: string): boolean {
-    return vhost === DEFAULT_VHOST ? this.defaultVhostAdded : this.hasVhost(vhost);
+    return vhost === DEFAULT_VHOST ? this.defaultVhostAdded : this.vhosts.has(vhost);
   }
 
   public usesImportedUpstream(policy: PolicyDefinition): boolean {
@@ -358,7 +358,7 @@ export class DefinitionsBuilder implements Declarations {
   }
 
   private assertVhost(subject: string, vhost: string): void {
-    if (this.vhosts.has(vhost) || isUnresolved(vhost)) return;
+    if (this.hasVhost(vhost) || isUnresolved(vhost)) return;
     throw new ValidationError(
       subject,
       `vhost "${vhost}" is not declared: call addVhost first, or use one of ${quoted(this.vhosts.keys())}`,

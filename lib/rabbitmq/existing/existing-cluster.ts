@@ -2,7 +2,6 @@ import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { isIPv6 } from 'node:net';
 import { guardStack } from '../../core/terraform/guards';
-import { JsonValue } from '../config/definitions';
 import { RABBITMQ_HEARTBEAT_SECONDS } from '../config/rabbitmq-conf';
 import { Connections } from '../../core/connections/connections';
 import { ValidationError } from '../../core/model/errors';
@@ -13,20 +12,10 @@ import { problemsIn } from '../../core/model/problems';
 import { authorityIn } from '../../core/model/renamed-option';
 import { ISecret } from '../../core/model/secret';
 import { ServedTls } from '../../core/model/tls';
-import { BindingOptions } from '../declarations/binding';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
-import { ExchangeOptions } from '../declarations/exchange';
-import { PolicyOptions } from '../declarations/policy';
-import { QueueOptions } from '../declarations/queue';
-import { AddUserOptions } from '../declarations/user';
 import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
-import { RabbitMqApplication, RabbitMqApplicationOptions } from '../handles/application';
-import { Binding, Declarer, GlobalParameter } from '../handles/declarer';
-import { Exchange } from '../handles/exchange';
-import { Queue } from '../handles/queue';
-import { User } from '../handles/user';
-import { Policy, Vhost } from '../handles/vhost';
-import { AddDefinitionsOptions, Definitions, ImportedDefinitions } from '../import';
+import { Declarer } from '../handles/declarer';
+import { Vhost } from '../handles/vhost';
 import { IExistingCluster } from '../links/linked-cluster';
 import { RabbitMqPlugin, resolvePlugins, withRequired } from '../plugins';
 import { NODE_PORTS, RABBITMQ_PORTS } from '../ports';
@@ -39,6 +28,7 @@ import {
   RabbitMqClusterAttributes,
   servedTls,
 } from './cluster-attributes';
+import { DeclaringConstruct } from './declaring-construct';
 import { managedDeclarations } from './managed-declarations';
 import { assertManagement, ManagementAccess } from './management-access';
 import { ManagementDeploy } from './management-deploy';
@@ -60,7 +50,7 @@ const MAX_REPLICAS = 7;
  * tag `policymaker`. The global parameter `cdktf_brokers_managed` records what each Terraform state has
  * declared. Nothing is removed by `destroy`, or by removing the whole cluster from the stack.
  */
-export class ExistingRabbitMqCluster extends Construct implements IExistingCluster {
+export class ExistingRabbitMqCluster extends DeclaringConstruct implements IExistingCluster {
   public readonly version: RabbitMqVersion;
   /** The brokers in the given order. */
   public readonly nodes: readonly ExistingNode[];
@@ -185,75 +175,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
     throw new ValidationError(this, `vhost "${name}" exists and keeps its settings: use vhost("${name}")`);
   }
 
-  /** Returns a vhost that exists or is declared, by default `/`. @throws ValidationError for another one */
-  public vhost(name?: string): Vhost {
-    return this.declarer.vhost(name);
-  }
-
-  /**
-   * Declares a vhost and a user with full permissions in it, both called `name`. Frameworks need this,
-   * because they declare their own queues and exchanges. Their queues are quorum queues by default.
-   * @throws ValidationError for a bad name or option, or if the vhost or the user is already declared
-   */
-  public addApplication(name: string, options?: RabbitMqApplicationOptions): RabbitMqApplication {
-    return this.declarer.addApplication(name, options);
-  }
-
-  /**
-   * Declares a user and its permissions. A user that exists gets this password and these tags.
-   * @throws ValidationError for a bad name or option; at synth for the user of `management`
-   */
-  public addUser(name: string, options?: AddUserOptions): User {
-    return this.declarer.addUser(name, options);
-  }
-
-  /**
-   * Declares a policy, or replaces one of that name. The deploy fails if an omitted key would make an
-   * existing queue drop messages sooner.
-   * @throws ValidationError for a bad name or option
-   */
-  public addPolicy(name: string, options: PolicyOptions): Policy {
-    return this.declarer.addPolicy(name, options);
-  }
-
-  /**
-   * Declares an exchange. The deploy fails if it exists with other settings.
-   * @throws ValidationError for a bad name or option
-   */
-  public addExchange(name: string, options?: ExchangeOptions): Exchange {
-    return this.declarer.addExchange(name, options);
-  }
-
-  /**
-   * Declares a queue, by default a quorum queue. The deploy fails if it exists with other settings.
-   * @throws ValidationError for a bad name or option
-   */
-  public addQueue(name: string, options?: QueueOptions): Queue {
-    return this.declarer.addQueue(name, options);
-  }
-
-  /**
-   * Binds a queue or an exchange to an exchange. Declare both ends, even if they exist.
-   * @throws ValidationError for an undeclared exchange or queue, or a repeated binding
-   */
-  public addBinding(options: BindingOptions): Binding {
-    return this.declarer.addBinding(options);
-  }
-
-  /**
-   * Declares everything in an exported definitions file. Vhosts of the attributes keep their settings.
-   * @throws ValidationError that lists every rejected item; at synth for the user of `management`
-   */
-  public addDefinitions(definitions: Definitions, options?: AddDefinitionsOptions): ImportedDefinitions {
-    return this.declarer.addDefinitions(definitions, options);
-  }
-
-  /** Sets a parameter of the whole cluster. @throws ValidationError for a bad name or value */
-  public addGlobalParameter(name: string, value: JsonValue): GlobalParameter {
-    return this.declarer.addGlobalParameter(name, value);
-  }
-
-  private get declarer(): Declarer {
+  protected get declarer(): Declarer {
     this.managed();
     return this.ownDeclarer;
   }

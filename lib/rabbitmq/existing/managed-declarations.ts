@@ -31,16 +31,10 @@ export function managedDeclarations(
       'must not be management.user, because changing its password or tags would lock the deploy out: choose another name',
     );
   }
-  const [alarm] = definitions.alarms;
-  if (alarm !== undefined) {
-    throw new ValidationError(
-      definitions.subject('queue', alarm.name),
-      'alarm needs brokers that a Monitoring can watch, got a cluster from fromAttributes: leave it out',
-    );
-  }
-  const secrets = definitions.secrets();
-  for (const { name, secret } of secrets)
-    assertKnownToTerraform(definitions.subject('secret', name), 'it', secret);
+  assertDeliverable(
+    definitions,
+    'alarm needs brokers that a Monitoring can watch, got a cluster from fromAttributes: leave it out',
+  );
   const { vhosts, users, permissions, ...others } = definitions.toDocument(STAND_IN);
   const document = {
     vhosts: vhosts
@@ -57,5 +51,18 @@ export function managedDeclarations(
     permissions: permissions.filter((permission) => permission.user !== STAND_IN.name),
     ...others,
   };
-  return { document, secrets };
+  return { document, secrets: definitions.secrets() };
+}
+
+/**
+ * @param alarmProblem the error for a queue with an alarm
+ * @throws ValidationError for an alarm, or a secret that Terraform does not know
+ */
+export function assertDeliverable(definitions: DefinitionsBuilder, alarmProblem: string): void {
+  const [alarm] = definitions.alarms;
+  if (alarm !== undefined) {
+    throw new ValidationError(definitions.subject('queue', alarm.name), alarmProblem);
+  }
+  for (const { name, secret } of definitions.secrets())
+    assertKnownToTerraform(definitions.subject('secret', name), 'it', secret);
 }

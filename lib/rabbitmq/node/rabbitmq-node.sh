@@ -15,6 +15,7 @@
 #   repair                    declares, and revokes permissions that declared users were given by hand
 #   vet FILE                  exits 3 when these definitions are impossible, or would implicitly lose messages
 #   ledger                    starts the record of managed objects; see `rabbitmq-remember`
+#   stack ACTION FILE         applies the definitions of another stack; see `rabbitmq-stack`
 #   joined                    declares, then completes a change of members or an upgrade
 #   rejoin                    restores the queue replicas of a node that had lost its data
 #   recover                   on an empty node: lets the nodes with data continue without the empty ones

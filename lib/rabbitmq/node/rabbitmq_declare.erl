@@ -4,11 +4,11 @@
 %% An import adds and updates, and never deletes. A queue or exchange that exists keeps its arguments.
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
 -module(rabbitmq_declare).
--export([declare/2, repair/2, restore/2, apply_file/2, import_items/2]).
+-export([declare/2, repair/2, restore/2, apply_file/2, import_items/2, revoke/3, conclude/3]).
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
--import(rabbitmq_ledger, [entries/1, left/2]).
--import(rabbitmq_vet, [assert_possible/4]).
+-import(rabbitmq_ledger, [entries/1, left/2, handed_over/2]).
+-import(rabbitmq_vet, [assert_possible/4, overwritten/2]).
 -import(rabbitmq_removal, [remove/1, holds_messages/1, removal_message/1, narrowed/2, disconnect/1]).
 -import(rabbitmq_drift, [surplus/2, told/1]).
 
@@ -19,14 +19,13 @@
 %% Ends a deploy: all hosts are healthy with this file. Reports and keeps permissions that were given by hand.
 -spec declare([], rabbitmq_node:context()) -> term().
 declare([], Context) ->
-  tell([[label(Id), " is not declared, but is kept: cdktf-brokers repair removes it"]
-    || {Id, _} <- conclude(Context)]).
+  {Definitions, Found} = apply_file(differing, Context),
+  conclude(declare, Definitions, Found).
 
 -spec repair([], rabbitmq_node:context()) -> term().
 repair([], Context) ->
-  Surplus = conclude(Context),
-  lists:foreach(fun rabbitmq_removal:remove/1, Surplus),
-  tell([removal_message({Id, delete}) || {Id, _} <- Surplus]).
+  {Definitions, Found} = apply_file(differing, Context),
+  conclude(repair, Definitions, Found).
 
 %% Recreates what a node lost with its disk. Its file is ignored if it is older than the cluster's.
 -spec restore([], rabbitmq_node:context()) -> term().
@@ -42,28 +41,38 @@ import_items(Items, Nodes) ->
   assert_made(missing(Items)).
 
 %% Only now deletes objects that hold messages, and drops all removed objects from the record.
-%% Returns the permissions that were given by hand.
--spec conclude(rabbitmq_node:context()) -> [{rabbitmq_items:id(), rabbitmq_items:items()}].
-conclude(Context) ->
-  {Declared, Live, Left} = apply_file(differing, Context),
+%% A repair also revokes the permissions that were given by hand.
+-spec conclude(declare | repair, rabbitmq_items:definitions(), {rabbitmq_items:items(), list()}) -> term().
+conclude(Action, Definitions, {Live, Left}) ->
   [remove({Id, Live}) || {Id, delete} <- Left, holds_messages(Id)],
   tell([removal_message(Each) || {Id, Policy} = Each <- Left, Policy =:= delete orelse maps:is_key(Id, Live)]),
-  rabbitmq_ledger:write(entries(Declared)),
-  [{Id, Live} || Id <- surplus(Declared, Live) -- [Id || {Id, _} <- Left]].
+  tell([[label(Id), " is kept for ", Who] || {Id, Who} <- handed_over(rabbitmq_ledger:read(Definitions), Definitions)]),
+  rabbitmq_ledger:write(Definitions, entries(declared(Definitions))),
+  tell([case Action of
+      declare -> [label(Id), " is not declared, but is kept: cdktf-brokers repair removes it"];
+      repair -> remove({Id, Live}), removal_message({Id, delete})
+    end || Id <- surplus(Definitions, Live) -- [Id || {Id, _} <- Left]]).
+
+%% Removes what was removed from the code and holds no messages, and closes connections that lose access.
+-spec revoke(rabbitmq_items:items(), rabbitmq_items:items(), list()) -> term().
+revoke(Declared, Live, Left) ->
+  [disconnect(Id) || Id <- narrowed(Declared, Live)],
+  [remove({Id, Live}) || {Id, delete} <- Left, not holds_messages(Id)].
 
 %% Imports a file that the cluster has not applied yet. Otherwise imports only what differs, and prints that.
 %% Then removes what was removed from the code and holds no messages.
-%% Returns the declared items, those that the broker had before, and those that were removed from the code.
+%% Returns the definitions, the items that the broker had before, and those that were removed from the code.
 -spec apply_file(all | differing, rabbitmq_node:context()) -> tuple().
 apply_file(Scope, #{nodes := Nodes} = Context) ->
   {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
-  {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read()},
+  {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read(Definitions)},
   {Stuck, Due} = lists:partition(fun({{Kind, _}, How}) -> is_fixed(Kind) andalso How =/= missing end,
     differing(Declared, Live)),
   IsTaken = Scope =:= differing andalso is_taken(Text),
   Left = left(Ledger, Definitions),
   (IsTaken andalso Due ++ Left =:= []) orelse assert_possible(Definitions, Live, Ledger, Context),
-  rabbitmq_ledger:write(maps:merge(Ledger, entries(Declared))),
+  Due =:= [] orelse tell(overwritten(Definitions, Live)),
+  rabbitmq_ledger:write(Definitions, maps:merge(Ledger, entries(Declared))),
   (IsTaken andalso Due =:= []) orelse begin
     note(<<"unfinished">>),
     import(case IsTaken of true -> definitions_of([Id || {Id, _} <- Due], Declared); false -> Definitions end,
@@ -71,10 +80,9 @@ apply_file(Scope, #{nodes := Nodes} = Context) ->
     assert_made(missing(Declared)),
     note(digest(Text))
   end,
-  [disconnect(Id) || Id <- narrowed(Declared, Live)],
-  [remove({Id, Live}) || {Id, delete} <- Left, not holds_messages(Id)],
+  revoke(Declared, Live, Left),
   tell([[told(Each), ": declared again"] || IsTaken, Each <- Due] ++ [told(Each) || Each <- Stuck]),
-  {Declared, Live, Left}.
+  {Definitions, {Live, Left}}.
 
 -spec digest(binary()) -> binary().
 digest(Text) -> base64:encode(crypto:hash(sha256, Text)).

@@ -6,6 +6,7 @@
 -import(rabbitmq_backup_plan, [preview/1, summary/1, counts/1, lasting/1]).
 -import(rabbitmq_declare, [import_items/2]).
 -import(rabbitmq_removal, [remove/1, narrowed/2, disconnect/1]).
+-import(rabbitmq_owners, [others/1]).
 
 -spec import([string()], rabbitmq_node:context()) -> term().
 import(["count"], _) -> [say("~b ~s", [Count, Things]) || {Count, Things} <- counts(present())];
@@ -34,7 +35,9 @@ import(["restore", File, _Minute | Flags], #{nodes := Nodes}) ->
 -spec plan(string(), rabbitmq_items:items(), [string()]) -> map().
 plan(File, Live, Flags) ->
   {_, Own} = rabbitmq_items:read("/etc/rabbitmq/definitions.json"),
-  rabbitmq_backup_plan:plan(items_in(File), Live, declared(Own), Flags).
+  %% The objects of other stacks are restored only if they are missing.
+  Declared = maps:merge(maps:with(maps:keys(others(Own)), Live), declared(Own)),
+  rabbitmq_backup_plan:plan(items_in(File), Live, Declared, Flags).
 
 -spec present() -> rabbitmq_items:items().
 present() -> maps:filter(fun(_, Item) -> is_json(Item) end, live()).

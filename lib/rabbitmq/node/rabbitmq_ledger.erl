@@ -4,12 +4,12 @@
 %% An object is recorded before it is created. Its record is removed only once all hosts are healthy. A deploy
 %% that is interrupted, or that misses a host, therefore loses track of nothing.
 -module(rabbitmq_ledger).
--export([ledger/2, read/0, write/1, entries/1, left/2]).
+-export([ledger/2, read/1, write/2, entries/1, left/2, handed_over/2]).
 -export_type([ledger/0]).
 -import(rabbitmq_items, [declared/1, is_fixed/1]).
+-import(rabbitmq_owners, [parameter/1, decode/1, others/1]).
 
-%% `BROKER_PARAMETERS` reserves the name.
--define(PARAMETER, cdktf_brokers_declared).
+-define(ACTOR, <<"cdktf-brokers">>).
 %% Holds the definitions of a release that kept no record; see `rabbitmq-remember`.
 -define(PREVIOUS, "/var/lib/rabbitmq/former-definitions.json").
 
@@ -18,32 +18,31 @@
 
 %% Starts the record of a cluster that has none.
 -spec ledger([], rabbitmq_node:context()) -> term().
-ledger([], _) -> stored() =:= none andalso write(read()).
+ledger([], _) -> stored(#{}) =:= none andalso write(#{}, read(#{})).
 
--spec read() -> ledger().
-read() ->
-  case {stored(), filelib:file_size(?PREVIOUS)} of
-    {none, 0} -> #{};
+%% Reads the record of the stack that has these definitions.
+-spec read(rabbitmq_items:definitions()) -> ledger().
+read(Definitions) ->
+  case {stored(Definitions), filelib:file_size(?PREVIOUS)} of
+    {none, Size} when Size =:= 0; is_map_key(<<"owner">>, Definitions) -> #{};
     {none, _} ->
       Previous = entries(declared(element(2, rabbitmq_items:read(?PREVIOUS)))),
       maps:map(fun({Kind, _}, {_, Digest}) -> {policy(Kind, #{}), Digest} end, Previous);
     {Ledger, _} -> Ledger
   end.
 
-%% Ignores the record of another cluster, which an import of its export brings along.
--spec stored() -> ledger() | none.
-stored() ->
-  Own = rabbit_nodes:persistent_cluster_id(),
-  try binary_to_term(base64:decode(rabbit_runtime_parameters:value_global(?PARAMETER))) of
-    {Own, Ledger} -> Ledger;
-    _ -> none
-  catch error:_ -> none
-  end.
+-spec stored(rabbitmq_items:definitions()) -> ledger() | none.
+stored(Definitions) -> element(2, decode(rabbit_runtime_parameters:value_global(parameter(Definitions)))).
 
--spec write(ledger()) -> term().
-write(Ledger) ->
-  Text = base64:encode(term_to_binary({rabbit_nodes:persistent_cluster_id(), Ledger}, [compressed])),
-  stored() =:= Ledger orelse (ok = rabbit_runtime_parameters:set_global(?PARAMETER, Text, <<"cdktf-brokers">>)).
+-spec write(rabbitmq_items:definitions(), ledger()) -> term().
+write(#{<<"owner">> := _} = Definitions, Ledger) when map_size(Ledger) =:= 0 ->
+  stored(Definitions) =:= none orelse rabbit_runtime_parameters:clear_global(parameter(Definitions), ?ACTOR);
+write(Definitions, Ledger) ->
+  Stack = [Name || #{<<"owner">> := #{<<"stack">> := Name}} <- [Definitions]],
+  Record = list_to_tuple([rabbit_nodes:persistent_cluster_id(), Ledger | Stack]),
+  Text = base64:encode(term_to_binary(Record, [compressed])),
+  stored(Definitions) =:= Ledger orelse
+    (ok = rabbit_runtime_parameters:set_global(parameter(Definitions), Text, ?ACTOR)).
 
 -spec entries(rabbitmq_items:items()) -> ledger().
 entries(Declared) ->
@@ -60,11 +59,27 @@ policy(Kind, _) -> case Kind =:= <<"vhosts">> orelse is_fixed(Kind) of true -> r
 digest(Kind, Item) ->
   case is_fixed(Kind) of true -> erlang:phash2(maps:remove(<<"removalPolicy">>, Item)); false -> 0 end.
 
-%% Lists what was removed from the code, each with its policy. The administrator keeps access to a retained
-%% vhost.
+%% Lists what was removed from the code and is declared by no other stack, each with its policy.
 -spec left(ledger(), rabbitmq_items:definitions()) -> [{rabbitmq_items:id(), retain | delete}].
 left(Ledger, Definitions) ->
-  Administrator = [Name || #{<<"users">> := [#{<<"name">> := Name} | _]} <- [Definitions]],
+  Others = others(Definitions),
+  [Each || {Id, _} = Each <- removed(Ledger, Definitions), not maps:is_key(Id, Others)].
+
+%% Lists the rest of what was removed from the code, each with a stack that declares it.
+-spec handed_over(ledger(), rabbitmq_items:definitions()) -> [{rabbitmq_items:id(), unicode:chardata()}].
+handed_over(Ledger, Definitions) ->
+  Others = others(Definitions),
+  [{Id, Who} || {Id, _} <- removed(Ledger, Definitions), #{Id := Who} <- [Others]].
+
+%% The administrator keeps access to a retained vhost.
+-spec removed(ledger(), rabbitmq_items:definitions()) -> [{rabbitmq_items:id(), retain | delete}].
+removed(Ledger, Definitions) ->
+  Administrator = administrator(Definitions),
   Gone = maps:without(maps:keys(entries(declared(Definitions))), Ledger),
   [{Id, Policy} || {{Kind, Names} = Id, {Policy, _}} <- lists:sort(maps:to_list(Gone)),
     Kind =/= <<"permissions">> orelse [maps:get(<<"user">>, Names)] =/= Administrator].
+
+-spec administrator(rabbitmq_items:definitions()) -> [binary()].
+administrator(#{<<"owner">> := _}) ->
+  administrator(element(2, rabbitmq_items:read("/etc/rabbitmq/definitions.json")));
+administrator(Definitions) -> [Name || #{<<"users">> := [#{<<"name">> := Name} | _]} <- [Definitions]].

@@ -24,7 +24,8 @@ check(Definitions, Leaving) ->
     marked(rabbit_policy:list_op(), <<"parameters">>, Leaving)],
   After = lists:zipwith(fun imported/2, Before, [Declared, Operators]),
   Found = [{Problem, name_of(Queue)}
-    || After =/= Before, Queue <- rabbit_amqqueue:list(),
+    || After =/= Before, Vhost <- rabbit_vhost:list_names(),
+       Queue <- rabbit_amqqueue:list(Vhost) ++ rabbit_amqqueue:list_down(Vhost),
        Problem <- problems(Queue, followed(Queue, Before), followed(Queue, After))],
   Told = [told(Problem, proplists:get_all_values(Problem, Found))
     || Problem <- lists:sublist(lists:usort([Each || {Each, _} <- Found]), ?MOST_TOLD)],

@@ -1,9 +1,10 @@
 %% Rejects definitions that the broker would take without doing what they say, or that would lose messages.
 -module(rabbitmq_vet).
--export([vet/2, assert_possible/4, stuck/2]).
+-export([vet/2, assert_possible/4, overwritten/2, is_policy/1, stuck/2]).
 -import(rabbitmq_node, [fail/3]).
 -import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, label/1]).
 -import(rabbitmq_ledger, [entries/1, left/2]).
+-import(rabbitmq_owners, [others/1]).
 -import(rabbitmq_default_type, [assert_redeclarable/1]).
 
 -define(MOST_TOLD, 5).
@@ -18,7 +19,7 @@
 vet([Path], Context) ->
   {_, Definitions} = rabbitmq_items:read(Path),
   rabbit:is_running() andalso
-    assert_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(), Context).
+    assert_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(Definitions), Context).
 
 %% Lets a difference pass that an earlier deploy has left, so that it blocks no other change.
 -spec assert_possible(
@@ -33,6 +34,11 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
     end, Declared),
   Rejected = [stuck(Id, Changes) || {Id, [_ | _] = Changes} <- differing(Changed, Live)],
   Rejected =:= [] orelse fail(3, "~ts", [lists:join("; ", lists:sublist(Rejected, ?MOST_TOLD))]),
+  %% A stack that already has the object may change it. Otherwise no stack could be the first to do so.
+  Taken = [Text || {Id, Text} <- conflicts(Definitions, Live), not maps:is_key(Id, Ledger)],
+  Taken =:= [] orelse
+    fail(3, "~ts: declare the same values, choose another name, or first remove it from that stack. See "
+      "node_modules/cdktf-brokers/docs/shared-rabbitmq.md", [lists:join("; ", lists:sublist(Taken, ?MOST_TOLD))]),
   assert_redeclarable(Definitions),
   Leaving = [Id || {Id, _} <- left(Ledger, Definitions), is_policy(Id)],
   %% Other stacks are spared the compiler.
@@ -40,6 +46,19 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
     Load(node(), "rabbitmq_omissions"),
     rabbitmq_omissions:check(Definitions, Leaving)
   end.
+
+%% Warns of the values that an import changes in objects that another stack declares too.
+-spec overwritten(rabbitmq_items:definitions(), rabbitmq_items:items()) -> [unicode:chardata()].
+overwritten(Definitions, Live) ->
+  [["WARNING: ", Text, ": this stack's values now apply"] || {_, Text} <- conflicts(Definitions, Live)].
+
+-spec conflicts(rabbitmq_items:definitions(), rabbitmq_items:items()) -> [{rabbitmq_items:id(), unicode:chardata()}].
+conflicts(Definitions, Live) ->
+  Others = others(Definitions),
+  [{Id, [label(Id), " is also declared by ", maps:get(Id, Others), ", and differs in ",
+      lists:join(", ", [Key || {Key, _, _} <- Changes])]}
+    || {{Kind, _} = Id, [_ | _] = Changes} <- differing(maps:with(maps:keys(Others), declared(Definitions)), Live),
+       not is_fixed(Kind)].
 
 -spec is_policy(rabbitmq_items:id()) -> boolean().
 is_policy({_, #{<<"component">> := Component}}) -> Component =:= <<"operator_policy">>;

@@ -8,7 +8,11 @@ import { MANIFEST, ManifestEntry } from '../status/manifest';
 /** The agent of a platform. Synth copies it beside the stack, and Terraform runs it with Node.js. */
 export class AgentProgram extends TerraformAsset {
   /** @param platform folder of the platform in this library */
-  public constructor(scope: Construct, id: string, platform: string) {
+  public constructor(
+    scope: Construct,
+    id: string,
+    public readonly platform: string,
+  ) {
     super(scope, id, { path: join(LIBRARY_FOLDER, platform, 'agent'), type: AssetType.DIRECTORY });
   }
 

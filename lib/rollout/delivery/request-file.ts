@@ -76,6 +76,11 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     return { [REQUEST_VARIABLE]: this.rendered?.path ?? '' };
   }
 
+  /** Returns the request with its tokens. Call it at synth. */
+  public describe(): object {
+    return this.declare(this.spec());
+  }
+
   /** Writes the file into the folder of the stack, once that has been synthesised. */
   public write(directory: string): void {
     if (this.rendered === undefined) return;

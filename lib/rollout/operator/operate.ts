@@ -16,6 +16,7 @@ import { FoundHosts, ReachedGroup } from './reached-group';
 import { repairGroup } from './repair';
 import { restartGroup, switchOver } from './restart';
 import { Restore } from './restore';
+import { runCommand } from './run-command';
 import { missingDataOf, wholeStatus } from './status';
 import { supportFiles } from './support';
 
@@ -49,6 +50,8 @@ export async function operate(
       return printLogs(group, operation);
     case 'cli':
       return runTool(group, operation);
+    case 'run':
+      return runCommand(group, operation, lock);
     case 'connect':
       return printCredentials(group, operation);
     case 'repair':

@@ -35,6 +35,7 @@ export type Operation =
   | { readonly command: 'restart'; readonly host?: string }
   | LogsOperation
   | CliOperation
+  | RunOperation
   | ConnectOperation;
 
 export interface LogsOperation {
@@ -53,6 +54,17 @@ export interface CliOperation {
   readonly words: readonly string[];
   /** @default the first healthy host */
   readonly host?: string;
+}
+
+/** Runs a command in one server for another stack. */
+export interface RunOperation {
+  readonly command: 'run';
+  readonly args: readonly string[];
+  readonly limitSeconds: number;
+  /** Takes the lock as this command, or as a deploy. @default no lock */
+  readonly claim?: { readonly command?: string };
+  /** The line to print if the group does not exist. @default that is an error */
+  readonly ifAbsent?: string;
 }
 
 export interface ConnectOperation {

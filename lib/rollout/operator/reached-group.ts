@@ -11,6 +11,8 @@ export interface FoundHosts {
   readonly reached: readonly ContainerHost[];
   /** The services of the others, each with the reason. */
   readonly gone: readonly HostStatus[];
+  /** Returns whether no host exists, not even a stopped one. @default unknown */
+  readonly isAbsent?: () => Promise<boolean>;
 }
 
 /** A service with its host. */

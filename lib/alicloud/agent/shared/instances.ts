@@ -1,4 +1,4 @@
-import { IPoolPlatform, Reached, Unreachable } from '../../../machine/agent/pool/pool';
+import { IPoolPlatform, MissingMachine, Reached, Unreachable } from '../../../machine/agent/pool/pool';
 import { PoolMachine } from '../../../machine/agent/pool/request';
 import { CloudAssistant } from '../cloud-assistant';
 import { IEcsApi } from '../ecs-api';
@@ -51,7 +51,7 @@ export class Instances implements IPoolPlatform {
 
   private named(name: string): FoundInstance {
     const found = this.found.get(name);
-    if (found === undefined) throw new Unreachable('does not exist', 'deploy', true);
+    if (found === undefined) throw new MissingMachine('does not exist', 'deploy', true);
     return found;
   }
 }

@@ -7,7 +7,7 @@ import { rollOut } from '../../../rollout/rules/roll-out';
 import { inParallel } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
 import { markDue } from './due';
-import { assertAllReachable, Pool, Reached, Survey } from './pool';
+import { assertAllReachable, MissingMachine, Pool, Reached, Survey } from './pool';
 import { homeOf, PooledGroup, PoolMachine, runsSame, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
@@ -78,7 +78,11 @@ export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundH
       ? []
       : services.map(({ name }) => ({ host, service: name, problem, differing: [] }));
   });
+  const isAbsent =
+    survey.reached.every(({ address }) => problems.has(address)) &&
+    survey.unreachable.every(({ problem }) => problem instanceof MissingMachine);
   return {
+    isAbsent: () => Promise.resolve(isAbsent),
     reached: hostsOf(group, survey, repeatRollOut).filter(
       ({ name }) => !gone.some(({ host }) => host === name),
     ),

@@ -20,6 +20,9 @@ export class Unreachable extends AgentError {
   }
 }
 
+/** A machine that was deleted, or was never created. */
+export class MissingMachine extends Unreachable {}
+
 /** The steps in which the platforms of pools differ. */
 export interface IPoolPlatform {
   /** @throws Unreachable */

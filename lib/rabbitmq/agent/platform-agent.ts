@@ -1,0 +1,56 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import { AgentError } from '../../rollout/agent/engine';
+import { REQUEST_VARIABLE, variable } from '../../rollout/agent/request';
+import { OPERATION_VARIABLE, RunOperation } from '../../rollout/operator/operation';
+import { ACCESS_VARIABLE, OWNER_VARIABLE, PlatformRequest } from './request';
+import { fillInSecrets, maskSecrets } from './secrets';
+
+/** Slightly above the timeout of `rabbitmq-node`. */
+const LIMIT_SECONDS = 960;
+
+/** The actions of rabbitmq_stack.erl. */
+const ACTIONS = {
+  declare: { claim: {} },
+  destroy: { claim: {}, ifAbsent: 'the cluster no longer exists, so there is nothing to remove' },
+  repair: { claim: { command: 'repair' } },
+  drift: {},
+} satisfies Record<string, Partial<RunOperation>>;
+
+/**
+ * Runs `action` in a broker, through the agent of its platform. The definitions are sent as standard input,
+ * which no transport records.
+ * @param onLine receives each line of output
+ * @throws AgentError with the reason. The message has no secret
+ */
+export async function runInBroker(
+  request: PlatformRequest,
+  action: keyof typeof ACTIONS,
+  onLine: (line: string) => void,
+): Promise<void> {
+  const args = [...request.command, action];
+  const operation: RunOperation = { command: 'run', args, limitSeconds: LIMIT_SECONDS, ...ACTIONS[action] };
+  const owner = { id: variable(process.env, OWNER_VARIABLE), stack: request.stack };
+  const input = JSON.stringify({ ...(action === 'destroy' ? {} : fillInSecrets(request)), owner });
+  const values = JSON.parse(variable(process.env, ACCESS_VARIABLE)) as object;
+  const folder = mkdtempSync(join(tmpdir(), 'brokers-request-'));
+  try {
+    const path = join(folder, 'request.json');
+    writeFileSync(path, JSON.stringify({ ...(JSON.parse(request.group) as object), ...values }));
+    const env = { ...process.env, [REQUEST_VARIABLE]: path, [OPERATION_VARIABLE]: JSON.stringify(operation) };
+    const child = spawn(process.execPath, [request.program, 'operate'], { env });
+    process.once('exit', () => child.kill());
+    // An agent that exits early closes the pipe. Its exit code reports the failure.
+    child.stdin.on('error', () => undefined).end(input);
+    createInterface(child.stdout).on('line', onLine);
+    const [stderr] = await Promise.all([text(child.stderr), once(child, 'close')]);
+    if (child.exitCode !== 0) throw new AgentError(`${request.name}: ${maskSecrets(stderr.trim(), request)}`);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,93 @@
+import { ITerraformDependable, Lazy, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { NamedSecret } from '../../core/model/secret';
+import { dependsOn } from '../../core/terraform/dependencies';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { terraformText } from '../../core/terraform/text';
+import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { RequestFile } from '../../rollout/delivery/request-file';
+import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
+import { DeclarationsRequest, ManagementRequest, PlatformRequest } from '../agent/request';
+import { definitionsFile } from '../cluster-files';
+import { DefinitionsDocument } from '../config/definitions';
+import { ManagedDeclarations } from './managed-declarations';
+
+/** Settings of a `DeclarationsDeploy`. */
+export interface DeclarationsDeployProps {
+  /** Name of the cluster in messages. */
+  readonly name: string;
+  /** Called at synth. Returns the same object until a declaration is added. */
+  readonly declarations: () => ManagedDeclarations;
+}
+
+/** The members of a request that say how to reach the brokers. */
+type Transport =
+  | Omit<ManagementRequest, keyof DeclarationsRequest>
+  | Omit<PlatformRequest, keyof DeclarationsRequest>;
+
+/** Applies declarations whenever they or their secrets change. A subclass says how to reach the brokers. */
+export abstract class DeclarationsDeploy extends Construct {
+  /** Two states may have stacks with the same name, so only an id from the state identifies a stack. */
+  protected readonly owner = new TerraformData(this, 'owner', {});
+  protected readonly agent = new AgentProgram(this, 'agent', 'rabbitmq');
+
+  protected constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: DeclarationsDeployProps,
+  ) {
+    super(scope, id);
+  }
+
+  /** @param transport is called at synth */
+  protected createRequest(
+    transport: (request: Pick<RequestFile, 'secret'>) => Transport,
+  ): RequestFile<ManagedDeclarations> {
+    const request: RequestFile<ManagedDeclarations> = new RequestFile(
+      this,
+      'request-file',
+      this.props.declarations,
+      ({ document, secrets }): DeclarationsRequest => ({
+        name: this.props.name,
+        stack: TerraformStack.of(this).node.id,
+        ...transport(request),
+        definitions: definitionsFile(document).text,
+        secrets: secrets.map((each) => ({ name: each.name, value: request.secret(each.secret) })),
+      }),
+    );
+    return request;
+  }
+
+  /** Creates the resource that runs the agent. A change of `triggers` runs it again. */
+  protected createStep(
+    variables: Record<string, string>,
+    triggers: object,
+    after: readonly ITerraformDependable[],
+  ): TerraformData {
+    const { declarations } = this.props;
+    const secrets = (): readonly NamedSecret[] => declarations().secrets;
+    const digest = secretsDigest(this, 'secrets-digest', secrets);
+    const produce = (): object => ({
+      follows: digest.id,
+      owner: this.owner.id,
+      ...triggers,
+      definitions: shown(declarations().document),
+    });
+    const step = new TerraformData(this, 'declarations', {
+      triggersReplace: Lazy.anyValue({ produce }),
+      dependsOn: dependsOn(this, after),
+      provisioners: [this.agent.onCreate('declare', variables)],
+    });
+    new SecretConditions(this, 'secret-conditions', step, secrets);
+    return step;
+  }
+}
+
+/** Returns the definitions as a plan shows them: one string, or many items by name. */
+function shown(document: DefinitionsDocument): unknown {
+  const { text, shownAs } = definitionsFile(document);
+  if (shownAs === undefined) return terraformText(text);
+  return Object.fromEntries(
+    Object.entries(shownAs).map(([name, item]) => [terraformText(name), terraformText(item)]),
+  );
+}

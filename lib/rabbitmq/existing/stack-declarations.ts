@@ -1,0 +1,139 @@
+import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { ValidationError } from '../../core/model/errors';
+import { keepingLast } from '../../core/model/last-answer';
+import { kindOf, REQUIRED_TEXT } from '../../core/model/option-kinds';
+import { assertKind } from '../../core/model/options';
+import { problemsIn } from '../../core/model/problems';
+import { ServedTls } from '../../core/model/tls';
+import { GroupAccess } from '../../rollout/delivery/group-access';
+import { DefinitionsBuilder } from '../declarations/definitions-builder';
+import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
+import { Declarer } from '../handles/declarer';
+import { IAmqpBrokers } from '../handles/handle';
+import { Vhost } from '../handles/vhost';
+import { withRequired } from '../plugins';
+import { DeclaringConstruct } from './declaring-construct';
+import { assertDeliverable, ManagedDeclarations } from './managed-declarations';
+import { PlatformDeploy } from './platform-deploy';
+import { StackDefinitions } from './stack-definitions';
+
+/** The cluster that a stack declares on. */
+export interface SharedCluster extends Construct, IAmqpBrokers {
+  readonly clusterName: string;
+  readonly administratorName: string;
+  readonly ready: ITerraformDependable;
+}
+
+/**
+ * The vhosts, users, policies, exchanges, queues and bindings that one stack owns on a shared cluster; see
+ * `RabbitMqCluster.declareIn`. The `add…` methods take the same arguments as those of the cluster.
+ */
+export class RabbitMqDeclarations extends DeclaringConstruct {
+  /** Add this to `dependsOn` to wait for the declarations. */
+  public readonly declared: ITerraformDependable;
+  protected readonly declarer: Declarer;
+  private readonly definitions: StackDefinitions;
+  private changes = 0;
+
+  public constructor(
+    stack: TerraformStack,
+    id: string,
+    public readonly cluster: SharedCluster,
+    clusterDefinitions: DefinitionsBuilder,
+  ) {
+    super(stack, id);
+    const access = GroupAccess.of(cluster.ready);
+    if (access === undefined) {
+      throw new ValidationError(
+        cluster,
+        'declareIn needs a platform that rolls changes out to its hosts, got one that does not: ' +
+          'use RabbitMqCluster.fromAttributes with management',
+      );
+    }
+    this.definitions = new StackDefinitions(clusterDefinitions, this);
+    this.declarer = new Declarer({
+      brokers: this,
+      definitions: () => this.definitions,
+      declare: (change) => {
+        change(this.definitions);
+        this.changes += 1;
+      },
+      addPlugin: (plugin) => {
+        if (withRequired(this.definitions.host().plugins).includes(plugin)) return;
+        throw new ValidationError(this, `the definitions need ${plugin}: add it to the cluster's plugins`);
+      },
+    });
+    const latest = keepingLast((_: number) => this.collect());
+    const declarations = (): ManagedDeclarations => latest(this.changes);
+    this.node.addValidation({ validate: () => problemsIn(declarations) });
+    const props = { name: cluster.clusterName, ready: cluster.ready, access, declarations };
+    this.declared = new PlatformDeploy(this, 'deploy', props).declared;
+  }
+
+  /** `address:port` of the first broker. */
+  public get endpoint(): string {
+    return this.cluster.endpoint;
+  }
+
+  /** Describes TLS for clients. Undefined if the cluster has none. */
+  public get tls(): ServedTls | undefined {
+    return this.cluster.tls;
+  }
+
+  /**
+   * Declares a vhost. To use one that the cluster declares, call `vhost` instead.
+   * @throws ValidationError for a bad name or option, and for `/`
+   */
+  public addVhost(name: string, options?: VhostOptions): Vhost {
+    if (name !== DEFAULT_VHOST) return this.declarer.addVhost(name, options);
+    throw new ValidationError(this, 'vhost "/" belongs to the cluster: use vhost("/")');
+  }
+
+  /** Leaves out the administrator, but gives it permissions in the vhosts of this stack. */
+  private collect(): ManagedDeclarations {
+    const { definitions } = this;
+    const name = this.cluster.administratorName;
+    assertDeliverable(
+      definitions,
+      "alarm works only in the cluster's stack: leave it out, or declare the queue there too, with the alarm",
+    );
+    const all = definitions.toDocument({ name, passwordSecretName: 'unused' });
+    const document = {
+      ...all,
+      vhosts: all.vhosts.filter((vhost) => definitions.declaresVhost(vhost.name)),
+      users: all.users.filter((user) => user.name !== name),
+      permissions: all.permissions.filter(
+        ({ user, vhost }) => user !== name || definitions.declaresVhost(vhost),
+      ),
+    };
+    return { document, secrets: definitions.secrets() };
+  }
+}
+
+/**
+ * Finds or creates the declarations of the stack of `scope`. They are a child of the stack, so moving `scope`
+ * changes no password.
+ * @throws ValidationError for a scope outside a stack, or an id that is taken
+ */
+export function provideDeclarations(
+  scope: Construct,
+  id: string,
+  cluster: SharedCluster,
+  definitions: DefinitionsBuilder,
+): RabbitMqDeclarations {
+  const isConstruct = Construct.isConstruct(scope);
+  if (!isConstruct || !scope.node.scopes.some((each) => TerraformStack.isStack(each))) {
+    const got = isConstruct ? 'a construct outside any stack' : kindOf(scope);
+    throw new ValidationError(cluster, `declareIn needs a stack or a construct in one, got ${got}`);
+  }
+  assertKind(cluster, 'id', REQUIRED_TEXT, id);
+  const stack = TerraformStack.of(scope);
+  const found = stack.node.tryFindChild(id);
+  if (found === undefined) return new RabbitMqDeclarations(stack, id, cluster, definitions);
+  if (found instanceof RabbitMqDeclarations && found.cluster === cluster) return found;
+  throw new ValidationError(
+    stack,
+    `the id "${id}" is taken: pass another one, as in declareIn(scope, 'shared')`,
+  );
+}

@@ -1,0 +1,15 @@
+#!/bin/bash
+# Runs action $1 of `rabbitmq_stack` on the definitions of another stack, which arrive on standard input.
+# They have passwords, so their file is in memory.
+set -euo pipefail
+
+bin=/opt/brokers/bin
+if [[ ! -f $bin/rabbitmq_stack ]]; then
+  echo "the cluster was deployed by an earlier release: deploy its stack first" >&2
+  exit 1
+fi
+file=$(mktemp -p /dev/shm)
+trap 'rm -f "$file"' EXIT
+cat >"$file"
+chown rabbitmq "$file"
+{ $bin/rabbitmq-node stack "$1" "$file" 2>&1 >&3 | tr '\n' ' ' | $bin/rabbitmq-redact >&2; } 3>&1

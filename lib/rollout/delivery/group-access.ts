@@ -1,0 +1,68 @@
+/** Lets another stack run commands on the hosts of a group, with the agent that deploys the group. */
+import { Fn, ITerraformDependable, Lazy, TerraformLocal, Token } from 'cdktf';
+import { isUnresolved } from '../../core/model/unresolved';
+import { jsonWithTokens } from '../../core/terraform/json';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { terraformText, TOKEN } from '../../core/terraform/text';
+import { DeclaredGroup, UNKNOWN } from '../agent/request';
+import { RequestFile } from './request-file';
+
+const byReady = new WeakMap<ITerraformDependable, GroupAccess>();
+
+/** How to reach the hosts of one group. Nothing in it is secret. */
+export class GroupAccess {
+  /** @param platform folder of the platform in this library */
+  public static register(ready: TerraformData, platform: string, request: RequestFile): void {
+    byReady.set(ready, new GroupAccess(ready, platform, request));
+  }
+
+  /** Returns undefined for a group that no agent deploys. */
+  public static of(ready: ITerraformDependable): GroupAccess | undefined {
+    return byReady.get(ready);
+  }
+
+  private local: TerraformLocal | undefined;
+
+  private constructor(
+    private readonly ready: TerraformData,
+    public readonly platform: string,
+    private readonly request: RequestFile,
+  ) {}
+
+  /** Returns the group's request as JSON, without the values that only Terraform knows. Call it at synth. */
+  public renderRequest(): string {
+    return JSON.stringify(this.outline(), (_, value: unknown) => {
+      if (typeof value === 'string') return value.replace(TOKEN, UNKNOWN);
+      return typeof value === 'number' && isUnresolved(value) ? undefined : value;
+    });
+  }
+
+  /**
+   * Returns a token for JSON with the members of the request that only Terraform knows, such as a role. It
+   * changes with each roll-out, and is an empty object while the group's stack is not deployed.
+   */
+  public exportValues(): string {
+    const produce = (): string => {
+      const { hosts: _, ...members } = this.outline();
+      const unknown = Object.entries(members).filter((member) => isUnresolved(JSON.stringify(member)));
+      const values = { ...Object.fromEntries(unknown), rollOut: this.ready.id };
+      return terraformText(jsonWithTokens(JSON.stringify(values)));
+    };
+    this.local ??= new TerraformLocal(this.ready, 'access', Lazy.stringValue({ produce }));
+    // A sensitive value would hide the agent's output.
+    return Token.asString(Fn.nonsensitive(Fn.sensitive(Fn.try([this.local.asString, '{}']))));
+  }
+
+  /** Leaves out what a roll-out delivers. */
+  private outline(): DeclaredGroup {
+    const { operator: _, backup: __, hosts, ...group } = this.request.describe() as DeclaredGroup;
+    return {
+      ...group,
+      hosts: hosts.map((host) => ({
+        ...host,
+        files: [],
+        services: host.services.map((service) => ({ ...service, files: [], scripts: [], secrets: [] })),
+      })),
+    };
+  }
+}
