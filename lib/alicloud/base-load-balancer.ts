@@ -115,7 +115,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   ) {
     super(scope, id);
     if (options !== undefined) assertOptions(this, props, options);
-    this.name = props.name ?? defaultName(this, id);
+    this.name = props.name ?? defaultName(this);
     assertListeners(this, this.name, props.listeners);
     if (props.listeners.length > LISTENER_QUOTA) {
       Annotations.of(this).addWarning(

@@ -4,6 +4,7 @@ import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
+import { shareDependency } from '../core/terraform/dependencies';
 import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
@@ -147,7 +148,7 @@ export class HaVip extends HaVipHosts {
     this.vswitch = vswitch;
     this.resource = new vpcHaVip.VpcHaVip(this, 'havip', {
       vswitchId: vswitch.vswitchId,
-      haVipName: resourceName(this, props.name ?? defaultName(this, id)),
+      haVipName: resourceName(this, props.name ?? defaultName(this)),
       ...defined({ ipAddress: address }),
       ...tagsOf(this, tags),
       ...keptWhen(deletionProtection),
@@ -159,6 +160,6 @@ export class HaVip extends HaVipHosts {
 
   /** Depend on this to come after the address and the hosts that are attached so far. */
   public override get ready(): ITerraformDependable {
-    return super.ready ?? this.resource;
+    return shareDependency(super.ready ?? this.resource);
   }
 }

@@ -11,6 +11,7 @@ import { Listener } from '../core/listener';
 import { ValidationError } from '../core/model/errors';
 import { defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { shareDependency } from '../core/terraform/dependencies';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { RemovalGuard } from '../core/terraform/removal-guard';
 import { Undeclared } from '../core/terraform/undeclared';
@@ -99,7 +100,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
     applyOverrides(props.overrides, [balancer]);
     this.loadBalancerId = balancer.id;
     this.address = props.address ?? balancer.address;
-    this.ready = this.createListeners(balancer);
+    this.ready = shareDependency(this.createListeners(balancer));
   }
 
   public describeTopology(): Partial<Topology> {

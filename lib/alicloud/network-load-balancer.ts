@@ -15,6 +15,7 @@ import { Listener } from '../core/listener';
 import { ValidationError } from '../core/model/errors';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { isUnresolved } from '../core/model/unresolved';
+import { shareDependency } from '../core/terraform/dependencies';
 import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
 import {
   BaseLoadBalancer,
@@ -111,7 +112,7 @@ export class NetworkLoadBalancer
     applyOverrides(props.overrides, [balancer]);
     this.loadBalancerId = balancer.id;
     this.dnsName = balancer.dnsName;
-    this.ready = this.createListeners(balancer, [firewall]);
+    this.ready = shareDependency(this.createListeners(balancer, [firewall]));
   }
 
   public describeTopology(): Partial<Topology> {

@@ -11,6 +11,7 @@ import { overlaps } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { shareDependency } from '../core/terraform/dependencies';
 import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
@@ -98,7 +99,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
       // The cloud fills the account in, and a plan without it would then replace the connection.
       acceptingAliUid:
         toAccountId === undefined ? this.ownAccount(from.provider) : this.accountNumber(toAccountId),
-      peerConnectionName: resourceName(this, props.name ?? defaultName(this, id)),
+      peerConnectionName: resourceName(this, props.name ?? defaultName(this)),
       ...defined({ bandwidth: bandwidthMbps }),
       ...(earlier.length === 0 ? {} : { dependsOn: earlier }),
       ...tagsOf(this, props.tags),
@@ -116,7 +117,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
     }
     this.connected = accepted;
     this.createRoute('route-from', from, to.network);
-    this.ready = this.createRoute('route-to', to, from.network);
+    this.ready = shareDependency(this.createRoute('route-to', to, from.network));
     applyOverrides(overrides, this.node.children);
   }
 

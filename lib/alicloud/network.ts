@@ -158,7 +158,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
     const { natGateway = false, overrides } = props;
     assertOverrides(this, overrides, natGateway === false ? TYPES : [...TYPES, ...NAT_TYPES]);
     this.cidr = props.cidr;
-    this.name = resourceName(this, props.name ?? defaultName(this, id));
+    this.name = resourceName(this, props.name ?? defaultName(this));
     const plan = this.plan();
     const vpc = new Vpc(this, 'vpc', {
       vpcName: this.name,

@@ -1,8 +1,8 @@
-import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
-import { findOrigin } from '../core/connections/token-origin';
+import { findOrigin, listStackNames } from '../core/connections/token-origin';
 import { shortDigest } from '../core/model/digest';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { idOf, stackNameOf } from '../core/terraform/addresses';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { hasExpression, isUnresolved } from '../core/model/unresolved';
 
@@ -25,8 +25,8 @@ export function resourceName(subject: ErrorSubject, name: string, suffix = ''): 
 }
 
 /** Returns the name of a resource whose props give none: `<stack>-<construct id>`. */
-export function defaultName(scope: IConstruct, id: string): string {
-  return `${TerraformStack.of(scope).node.id}-${id}`;
+export function defaultName(construct: IConstruct): string {
+  return `${stackNameOf(construct)}-${idOf(construct)}`;
 }
 
 /** Turns `text` into a part of a construct id. Dots become hyphens: Terraform's names would drop them. */
@@ -41,6 +41,6 @@ export function idPart(text: string): string {
 export function networkIdPart(scope: IConstruct, cidr: string): string {
   const { expression, stacks } = findOrigin(scope, cidr);
   if (!hasExpression(expression)) return idPart(expression);
-  const others = stacks.filter((stack) => stack !== TerraformStack.of(scope)).map(({ node }) => node.id);
+  const others = listStackNames({ expression, stacks }).filter((name) => name !== stackNameOf(scope));
   return `${idPart(expression)}-${shortDigest([...others, expression].join('/'))}`;
 }

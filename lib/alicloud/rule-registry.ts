@@ -1,9 +1,9 @@
 import { SecurityGroupRule, SecurityGroupRuleConfig } from '@cdktf/provider-alicloud/lib/security-group-rule';
 import { Annotations, Lazy, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
-import { findOrigin } from '../core/connections/token-origin';
+import { findOrigin, listStackNames } from '../core/connections/token-origin';
 import { shortDigest } from '../core/model/digest';
-import { pathOf } from '../core/terraform/addresses';
+import { pathOf, stackNameOf } from '../core/terraform/addresses';
 import { idPart } from './resource-name';
 
 /** Rules of `allowFrom` have priority 1, and rules that deny have 99. */
@@ -73,9 +73,9 @@ export class RuleRegistry {
 
   private identify(scope: IConstruct, value: string): Identity {
     const group = this.groups.get(value);
-    if (group !== undefined) return () => `${TerraformStack.of(group).node.id}/${pathOf(group)}`;
-    const { expression, stacks } = findOrigin(scope, value);
-    return () => [...stacks.map(({ node }) => node.id), expression].join('/');
+    if (group !== undefined) return () => `${stackNameOf(group)}/${pathOf(group)}`;
+    const origin = findOrigin(scope, value);
+    return () => [...listStackNames(origin), origin.expression].join('/');
   }
 }
 
@@ -107,7 +107,7 @@ class ClientRule extends SecurityGroupRule {
 
   private get digest(): string {
     const { server, client } = this.parts;
-    return shortDigest(JSON.stringify([this.cdktfStack.node.id, server(), client(), this.fixedPriority]));
+    return shortDigest(JSON.stringify([stackNameOf(this), server(), client(), this.fixedPriority]));
   }
 }
 

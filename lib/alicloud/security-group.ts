@@ -7,10 +7,12 @@ import { Connections, IConnectable, ISecurityGroup } from '../core/connections/c
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { addRuleDependency } from '../core/connections/stack-cycle';
-import { findOrigin } from '../core/connections/token-origin';
+import { findOrigin, listStackNames } from '../core/connections/token-origin';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyRule } from '../core/model/topology';
+import { stackNameOf } from '../core/terraform/addresses';
+import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { listRules, markAsForeign } from './port-rules';
 import { CLIENT_PRIORITIES, RuleRegistry } from './rule-registry';
@@ -134,13 +136,13 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
     const group = isUnresolved(rule.securityGroupId) ? idPart(expression) : expression;
     const name = expression === own.expression ? 'members' : group;
     if (name === 'members' && stacks.every((stack) => own.stacks.includes(stack))) return { from: name };
-    if (name !== 'members' && stacks.every((stack) => stack === TerraformStack.of(this)))
-      return { from: name };
     for (const stack of stacks) {
       const fix = `replace allowFrom with client.connections.allowTo(target, port), which creates the rule in ${stack.node.id}`;
       addRuleDependency(this, stack, fix);
     }
-    return { from: [group, ...stacks.map(({ node }) => node.id)].join('-in-'), previous: name };
+    const origins = listStackNames({ expression, stacks });
+    if (name !== 'members' && origins.every((origin) => origin === stackNameOf(this))) return { from: name };
+    return { from: [group, ...origins].join('-in-'), previous: name };
   }
 }
 
@@ -153,6 +155,7 @@ class ImportedSecurityGroup extends SecurityGroupRules {
     public readonly options: ImportedSecurityGroupOptions,
   ) {
     super(scope, id);
+    guardStack(this);
     assertIdentifiers(this, { securityGroupId });
     assertOptions(this, options, OPTIONS.ImportedSecurityGroupOptions);
     const { min, max } = CLIENT_PRIORITIES;
@@ -188,10 +191,11 @@ export class SecurityGroup extends SecurityGroupRules {
   /** @throws ValidationError for a name or description that the cloud does not take */
   public constructor(scope: Construct, id: string, props: SecurityGroupProps) {
     super(scope, id);
+    guardStack(this);
     if (new.target === SecurityGroup) assertOptions(this, props, OPTIONS.SecurityGroupProps);
     const { network, description, tags, overrides } = props;
     assertOverrides(this, overrides, ['alicloud_security_group']);
-    const name = props.name ?? defaultName(this, id);
+    const name = props.name ?? defaultName(this);
     if (!NAME.test(name) && !isUnresolved(name)) {
       throw new ValidationError(
         this,

@@ -17,6 +17,7 @@ import { exportMonitoringCommand } from './export-monitoring';
 import { imagesCommand } from './images';
 import { initCommand } from './init';
 import { logsCommand } from './logs';
+import { moveCommand } from './move';
 import { policyCommand } from './policy';
 import { rebootCommand } from './reboot';
 import { repairCommand } from './repair';
@@ -55,6 +56,7 @@ for (const each of [
   backupCommand(),
   restoreCommand(),
   adoptCommand(),
+  moveCommand(),
   admitCommand(),
   supportCommand(),
   imagesCommand(),

@@ -1,7 +1,7 @@
 /** Reads and changes the resources of type `terraform_data` in a state. */
 import { randomUUID } from 'node:crypto';
 import { RENAME_GUARDS } from '../core/terraform/guard-names';
-import { keysIn, StateResource } from '../core/terraform/state-file';
+import { addressOf, keysIn, StateResource } from '../core/terraform/state-file';
 import { Terraform } from './terraform';
 
 const TYPE = 'terraform_data';
@@ -33,12 +33,12 @@ export class TerraformState {
     private readonly terraform: Terraform,
     private readonly file: StateFile,
   ) {
-    this.resources = new Map(
-      file.resources.map((each) => [
-        [each.module ?? [], each.mode === 'data' ? 'data' : [], each.type, each.name].flat().join('.'),
-        each,
-      ]),
-    );
+    this.resources = new Map(file.resources.map((each) => [addressOf(each), each]));
+  }
+
+  /** Lists all resources and data sources. */
+  public get all(): readonly StateResource[] {
+    return [...this.resources.values()];
   }
 
   /** Lists the resources that exist, without data sources. */
@@ -86,8 +86,8 @@ export class TerraformState {
   }
 
   /** Terraform fails if somebody has changed the state since it was read. */
-  public async push(): Promise<void> {
-    const changed = { ...this.file, serial: this.file.serial + 1, resources: [...this.resources.values()] };
+  public async push(resources = this.all): Promise<void> {
+    const changed = { ...this.file, serial: this.file.serial + 1, resources };
     await this.terraform.run(['state', 'push', '-'], JSON.stringify(changed));
   }
 

@@ -19,6 +19,7 @@ import { RoleAccess } from './savable';
 import { Secret } from './secret';
 import { recordMachines } from './shared-machines';
 import { findStack, idOf } from './terraform/addresses';
+import { shareDependency } from './terraform/dependencies';
 import { guardCluster, guardStack } from './terraform/guards';
 import { allowProviderMirrors } from './terraform/provider-lock';
 import { AdvertisedAddresses } from './model/advertised-addresses';
@@ -210,6 +211,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   protected place(after = this.#props.after): void {
     const spec = (): GroupSpec => this.#spec();
     this.#placed = this.#props.platform.place(spec, after);
+    shareDependency(this.#placed.ready);
     if (spec().hosts.flatMap(volumesOf).length > 0)
       guardCluster(this, this.hostGroupName, this.#props.platform);
     // Declarations may refer to later ones, so they are checked at synth.

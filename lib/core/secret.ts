@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Fn, TerraformVariable, Token } from 'cdktf';
+import { Fn, IResolveContext, Lazy, TerraformStack, TerraformVariable, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from './model/errors';
 import { REQUIRED_TEXT } from './model/option-kinds';
@@ -15,7 +15,9 @@ import {
   OosParameterOptions,
   SecretReference,
 } from './model/secret-reference';
+import { evaluateBeside } from './terraform/derived-value';
 import { guardStack } from './terraform/guards';
+import { pathFromStack, trackOutputFolder } from './terraform/project-path';
 import { TerraformData } from './terraform/terraform-data';
 import { describeValue, isUnresolved } from './model/unresolved';
 import { OPTIONS } from './options.generated';
@@ -125,7 +127,8 @@ export class Secret implements ISecret {
 
   /**
    * Makes Terraform read a text file, such as a private key, in every plan. Only the path reaches
-   * `cdktf.out`. A byte order mark is dropped. Synth reads the file only to check a certificate or key.
+   * `cdktf.out`, as a relative one for a file of the project. A byte order mark is dropped. Synth reads the
+   * file only to check a certificate or key.
    * @param path absolute, or relative to the working directory of the synth
    * @throws ValidationError if the file does not exist
    */
@@ -143,9 +146,17 @@ export class Secret implements ISecret {
         'Secret.fromFile',
         `path must name a file, but there is no file "${absolute}"`,
       );
-    // Base64 keeps quotes, backslashes and `${` out of the expression.
-    const encoded = Fn.base64decode(Buffer.from(absolute).toString('base64'));
-    const content = Fn.file(/^[\w./-]+$/.test(absolute) ? absolute : encoded);
+    const project = process.cwd();
+    const produce = ({ scope, preparing }: IResolveContext): string => {
+      const stack = TerraformStack.of(scope);
+      if (preparing) trackOutputFolder(stack);
+      const found = pathFromStack(stack, project, path);
+      // Base64 keeps quotes, backslashes and `${` out of the expression.
+      return Fn.file(
+        /^[\w./-]+$/.test(found) ? found : Fn.base64decode(Buffer.from(found).toString('base64')),
+      );
+    };
+    const content = Lazy.stringValue({ produce });
     return Secret.known(Fn.trimprefix(content, Fn.base64decode(BYTE_ORDER_MARK)), false, absolute);
   }
 
@@ -218,6 +229,7 @@ export class Secret implements ISecret {
   /**
    * Derives 64 hexadecimal digits from this secret and `label`, using SHA-256. It adds no Terraform resource,
    * so it suits thousands of users. A derived value reveals neither this secret nor other derived values.
+   * Another stack that reads it gets only the derived value.
    * Derive only from a secret that cannot be guessed, such as a generated one.
    * @param label distinguishes derived secrets, e.g. a user name. A different label gives a different value
    * @throws ValidationError for a secret in KMS or OOS, or if `label` is a token
@@ -228,7 +240,7 @@ export class Secret implements ISecret {
       throw new ValidationError('Secret.derive', `label must be known at synth, got ${describeValue(label)}`);
     // A prefix of fixed length needs no escaping, and no value can be extended to that of another label.
     const prefix = createHash('sha256').update(label).digest('hex').slice(0, 32);
-    const derived = Secret.known(Fn.sha256(Fn.join('', [prefix, this.value])), true);
+    const derived = Secret.known(evaluateBeside(this, Fn.sha256(Fn.join('', [prefix, this.value]))), true);
     const generator = generators.get(this);
     if (generator !== undefined) generators.set(derived, { ...generator, isDerived: true });
     return derived;

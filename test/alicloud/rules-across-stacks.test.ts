@@ -155,8 +155,8 @@ describe('groups with equal ids', () => {
     const [from, to] = [admit('brokers'), admit('shop')].map(
       ({ names }) => `alicloud_security_group_rule.${names[0]}`,
     );
-    expect(admit('shop', 'billing').moved).toEqual([{ from, to }]);
-    expect(admit('shop', 'brokers').moved).toBeUndefined();
+    expect(admit('shop', 'billing').moved?.filter((each) => each.from === from)).toEqual([{ from, to }]);
+    expect(admit('shop', 'brokers').moved).not.toContainEqual(expect.objectContaining({ from }));
   });
 
   it('are not mistaken for the members of the target', () => {

@@ -68,7 +68,7 @@ export class CloudMonitorAlarms extends Construct {
     super(scope, id);
     guardStack(this);
     if (new.target === CloudMonitorAlarms) assertOptions(this, props, OPTIONS.CloudMonitorAlarmsProps);
-    const { contactGroups = [], contacts = [], language = 'en', name = defaultName(this, id) } = props;
+    const { contactGroups = [], contacts = [], language = 'en', name = defaultName(this) } = props;
     assertOverrides(this, props.overrides, [ALARM_RULE]);
     assertOneOf(this, 'language', language, ['en', 'zh']);
     if (contactGroups.length + contacts.length === 0)

@@ -78,7 +78,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     assertKind(this, 'options', REQUIRED_OBJECT, props);
     if (new.target === SharedEcsPlatform) assertOptions(this, props, OPTIONS.SharedEcsPlatformProps);
     // The pool keeps the label of the updates, so no user data has it.
-    const { name = defaultName(this, id), systemUpdates: _, ...platform } = props;
+    const { name = defaultName(this), systemUpdates: _, ...platform } = props;
     // No group has a capital letter in its name.
     const supply = new MachineSupply(this, platform, 'Agent');
     const machines = new SharedMachines(this, 'Instances', {

@@ -4,11 +4,13 @@ import {
   IResolvable,
   IResolveContext,
   StringConcat,
+  TerraformElement,
   TerraformStack,
   Tokenization,
 } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { isUnresolved } from '../model/unresolved';
+import { findMove, stackNameOf } from '../terraform/addresses';
 
 /** Identifies a value. A token's own number would depend on the constructs that were created before it. */
 export interface TokenOrigin {
@@ -35,4 +37,14 @@ export function findOrigin(scope: IConstruct, text: string): TokenOrigin {
   const resolver = new OriginResolver(new StringConcat());
   const expression = String(Tokenization.resolve(text, { scope, resolver, preparing: false }));
   return { expression, stacks: [...resolver.stacks] };
+}
+
+/** Names the stacks of `origin` as `stackNameOf` does, so that a move to another stack renames nothing. */
+export function listStackNames({ expression, stacks }: TokenOrigin): readonly string[] {
+  const names = expression.split(/[^\w-]+/);
+  const isReferred = (each: IConstruct): boolean =>
+    findMove(each) !== undefined &&
+    TerraformElement.isTerraformElement(each) &&
+    names.includes(each.friendlyUniqueId);
+  return stacks.map((stack) => stackNameOf(stack.node.findAll().find(isReferred) ?? stack));
 }

@@ -7,6 +7,7 @@ import { KeyGuard } from './key-guard';
 import { MoveGuard } from './move-guard';
 import { originSuffix } from './moved-entries';
 import { listGuardInstance } from './moves';
+import { trackOutputFolder } from './project-path';
 import { RemovalGuard } from './removal-guard';
 import { RenameGuard } from './rename-guard';
 import { TerraformData } from './terraform-data';
@@ -24,9 +25,11 @@ export interface GuardedPlatform {
  * program. Every construct that a stack can have on its own calls this.
  */
 export function guardStack(construct: Construct): void {
-  if (findStack(construct) === undefined) return;
-  RemovalGuard.of(construct);
-  KeyGuard.of(construct);
+  const stack = findStack(construct);
+  if (stack === undefined) return;
+  RemovalGuard.of(stack);
+  KeyGuard.of(stack);
+  trackOutputFolder(stack);
 }
 
 /** Guards a platform. */

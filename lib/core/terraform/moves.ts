@@ -88,10 +88,11 @@ function prepareStack(stack: TerraformStack): void {
   if (prepared.has(stack)) return;
   prepared.add(stack);
   const allocate = stack.getLogicalId.bind(stack);
-  stack.getLogicalId = (element) =>
-    Construct.isConstruct(element) && findMove(element) !== undefined
-      ? logicalId(stack, idsOf(element))
-      : allocate(element);
+  stack.getLogicalId = (element) => {
+    // An asset passes its node.
+    const owner = 'scopes' in element && !Construct.isConstruct(element) ? element.scopes.at(-1) : element;
+    return owner && findMove(owner) ? logicalId(stack, idsOf(owner)) : allocate(element);
+  };
   stack.node.addValidation({ validate: () => findCollisions(stack) });
   listBesideStack(stack, MOVES_FILE, () => listMovedElements(stack).flatMap(describeElement));
 }

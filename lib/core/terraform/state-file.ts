@@ -12,7 +12,10 @@ export interface StateResource {
   readonly module?: string;
   readonly instances: readonly {
     readonly index_key?: string | number;
-    readonly attributes: Readonly<Partial<Record<'input' | 'triggers_replace', { value: unknown } | null>>>;
+    readonly status?: string;
+    readonly attributes: { readonly id?: string } & Readonly<
+      Partial<Record<'input' | 'triggers_replace', { value: unknown } | null>>
+    >;
   }[];
 }
 
@@ -44,4 +47,9 @@ export function keysIn(resources: readonly StateResource[]): readonly StoredKey[
     .filter(([, scope, id]) => id === 'key' && linked.includes(scope))
     .map(([resource = '', scope = '']) => ({ resource, path: `${scope.replaceAll('_', '/')}/key` }));
   return [...guarded, ...others.filter((key) => guarded.every(({ resource }) => resource !== key.resource))];
+}
+
+/** Returns the address of a resource or data source, without an instance key. */
+export function addressOf({ module, mode, type, name }: StateResource): string {
+  return [module ?? [], mode === 'data' ? 'data' : [], type, name].flat().join('.');
 }

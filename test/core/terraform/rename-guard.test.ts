@@ -1,35 +1,9 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { Construct } from 'constructs';
 import * as brokers from '../../../lib';
-import {
-  AlibabaCloudProvider,
-  EcsPlatform,
-  EcsPlatformProps,
-  MachineImage,
-  Network,
-  SharedEcsPlatform,
-} from '../../../lib/alicloud';
 import { withoutCommands } from '../../e2e/support/resources-alone';
 import { Configuration, configurationOf, GuardedState, Program } from './guarded-stack';
-
-const MACHINES = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
-const INSTANCE = { instanceType: 'ecs.g8i.4xlarge' };
-
-function inCloud(scope: Construct): Pick<EcsPlatformProps, 'network' | 'machineImage'> {
-  const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
-  new AlibabaCloudProvider(scope, 'alicloud', { region: 'cn-hangzhou' });
-  return {
-    network: new Network(TerraformStack.of(scope), 'network', { cidr: '10.0.0.0/16', zones }),
-    machineImage: MachineImage.of('debian_13_x64_20G_alibase_20260815.vhd', 'debian-13'),
-  };
-}
-
-const PLATFORMS = {
-  Docker: (scope, id) => new brokers.DockerPlatform(scope, id, { subnet: '172.29.0.0/24' }),
-  SSH: (scope, id) => new brokers.SshPlatform(scope, id, { machines: MACHINES }),
-  ECS: (scope, id) => new EcsPlatform(scope, id, { ...inCloud(scope), machines: { valkey: INSTANCE } }),
-  'shared ECS': (scope, id) => new SharedEcsPlatform(scope, id, { ...inCloud(scope), machines: INSTANCE }),
-} satisfies Record<string, (scope: Construct, id: string) => brokers.IPlatform>;
+import { PLATFORMS } from './platforms';
 
 /** Keeps only the guards, which need no provider. */
 function guardsOf(program: Program, variables: Record<string, string> = {}): object {

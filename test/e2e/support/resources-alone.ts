@@ -11,7 +11,8 @@ export function resourcesAlone(stack: TerraformStack): object {
 
 /** Returns `configuration` without its provisioners, which would connect to machines. */
 export function withoutCommands<Type extends Configuration>(configuration: Type): Type {
-  const resource = Object.entries(configuration.resource ?? {}).map(([type, byName]) => [
+  if (configuration.resource === undefined) return configuration;
+  const resource = Object.entries(configuration.resource).map(([type, byName]) => [
     type,
     Object.fromEntries(
       Object.entries(byName).map(([name, content]) => [name, { ...content, provisioner: undefined }]),

@@ -1,0 +1,86 @@
+import { Command } from 'commander';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { MovedEntry, MOVES_FILE } from '../core/terraform/moved-entries';
+import { groupAgents } from '../rollout/status/stack-agents';
+import { resourcesIn } from '../rollout/status/stack-resources';
+import { confirm } from './confirm';
+import { Project, Stack } from './project';
+import { planTransfer } from './state-transfer';
+import { Terraform } from './terraform';
+import { TerraformState } from './terraform-state';
+import { command, UsageError } from './usage';
+
+const MORE = `First move the constructs in your program, and list them in the new stack:
+  recordMoves(stack, [{ from: 'ecs', to: 'ecs' }, { from: 'orders', to: 'orders' }], { fromStack: 'base' });
+This command then transfers their resources between the two Terraform states. It changes no host,
+and the next deploy restarts nothing. If it is interrupted, run it again.
+
+Exit code: 0 done, 1 failed or cancelled, 2 wrong usage.`;
+
+export function moveCommand(): Command {
+  return command('move', 'Transfer deployed constructs to the state of another stack', MORE)
+    .argument('<FROM>', 'the stack that has deployed them')
+    .argument('<TO>', 'the stack that declares them now')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .action(async (from: string, to: string, { yes = false }: { readonly yes?: boolean }) => {
+      if (from === to)
+        throw new UsageError(
+          `Expected two stacks, got ${from} twice. A move within a stack needs no command.`,
+        );
+      const project = Project.synthesise();
+      await move(project.stack(from), project.stack(to), yes);
+    });
+}
+
+async function move(from: Stack, to: Stack, isConfirmed: boolean): Promise<void> {
+  const entries = readEntries(to);
+  const source = await TerraformState.pull(await Terraform.forState(from));
+  const target = await TerraformState.pull(await Terraform.forState(to));
+  const transfer = planTransfer({
+    source: { name: from.name, resources: source.all },
+    target: { name: to.name, resources: target.all },
+    remaining: listBlocks(from),
+    entries,
+    rollOuts: groupAgents(to.directory).map(({ resource }) => `terraform_data.${resource}`),
+  });
+  const next = `Next: npx cdktf deploy ${from.name} ${to.name}`;
+  if (transfer.moved.length === 0) {
+    const isDone = entries.some(({ address, stack }) => stack !== to.name && target.has(address));
+    if (!isDone)
+      throw new Error(
+        `The state of ${from.name} has nothing that recordMoves lists in ${to.name}. ` +
+          'Check fromStack and the from paths: node_modules/cdktf-brokers/docs/renaming.md',
+      );
+    console.error(`Nothing is left to move. ${next}`);
+    return;
+  }
+  console.log(transfer.moved.join('\n'));
+  const what = `${transfer.moved.length} resources from the state of ${from.name} to that of ${to.name}`;
+  if (!isConfirmed) await confirm(`This moves ${what}.`, to.name, 'both states are unchanged');
+  // In this order, an interruption leaves the resources in both states, and never in neither.
+  await target.push(transfer.target);
+  await source.push(transfer.source).catch((error: unknown) => {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new Error(
+      `${reason}\nBoth states have the resources now. Run this command again before you deploy.`,
+    );
+  });
+  console.error(`Moved ${what}. ${next}`);
+}
+
+function readEntries({ directory }: Stack): readonly MovedEntry[] {
+  const path = join(directory, MOVES_FILE);
+  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as readonly MovedEntry[]) : [];
+}
+
+/** Lists the addresses of the stack's resources and modules. */
+function listBlocks({ directory }: Stack): readonly string[] {
+  const { module: modules = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
+    readonly module?: object;
+  };
+  return [
+    ...resourcesIn(directory).map(({ type, name }) => `${type}.${name}`),
+    ...Object.keys(modules).map((name) => `module.${name}`),
+  ];
+}

@@ -1,0 +1,41 @@
+/** Names files of the user's project so that a synthesised stack also works in a clone at another path. */
+import { TerraformStack } from 'cdktf';
+import { existsSync, realpathSync } from 'node:fs';
+import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+
+/** The output folder of each stack that is being written. `Testing.synth` writes none. */
+const outputs = new WeakMap<TerraformStack, string | undefined>();
+
+/** Lets `pathFromStack` know where `stack` is written. Call it before that happens. May be repeated. */
+export function trackOutputFolder(stack: TerraformStack): void {
+  if (outputs.has(stack)) return;
+  outputs.set(stack, undefined);
+  const { synthesizer } = stack;
+  stack.synthesizer = {
+    synthesize: (session) => {
+      outputs.set(stack, session.outdir);
+      synthesizer.synthesize(session);
+      outputs.set(stack, undefined);
+    },
+  };
+}
+
+/**
+ * Returns the path by which Terraform finds a file from the folder of `stack`. It is relative, unless the
+ * user gave an absolute path outside the project, or the stack is written outside the project.
+ * @param path absolute, or relative to `project`
+ */
+export function pathFromStack(stack: TerraformStack, project: string, path: string): string {
+  const file = resolve(project, path);
+  const written = outputs.get(stack);
+  const output = written === undefined ? join(project, 'cdktf.out') : resolve(written);
+  // The operating system resolves `..` from the target of a symbolic link.
+  const real = written !== undefined && existsSync(output) ? realpathSync(output) : output;
+  if (!isWithin(project, real) || (isAbsolute(path) && !isWithin(project, file))) return file;
+  return relative(join(real, 'stacks', stack.node.id), file).replaceAll(sep, '/');
+}
+
+function isWithin(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  return way.split(sep)[0] !== '..' && !isAbsolute(way);
+}
