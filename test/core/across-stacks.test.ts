@@ -66,8 +66,7 @@ it.each([
   const cluster = new Cluster(base, 'it', { platform: PLATFORMS.SSH(base, 'hosts') });
   cluster.addUser('billing');
   const { value } = cluster.addUser('shop').password;
-  for (const stack of [base, shop])
-    new TerraformOutput(stack, 'password', { value, sensitive: true });
+  for (const stack of [base, shop]) new TerraformOutput(stack, 'password', { value, sensitive: true });
   new TerraformData(shop, 'service', { dependsOn: [cluster.ready] });
   const password = (await applyBoth()).folder.output('password');
   const { outputs } = JSON.parse(readFileSync(join(app.outdir, 'base'), 'utf8')) as {

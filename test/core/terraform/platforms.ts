@@ -24,7 +24,9 @@ export const PLATFORMS = {
   ECS: (scope, id) =>
     new alicloud.EcsPlatform(scope, id, {
       ...inCloud(scope),
-      machines: Object.fromEntries(KINDS.map((kind) => [kind, { ...INSTANCE, ...(kind === 'proxy' && { zoneSpread: 1 }) }])),
+      machines: Object.fromEntries(
+        KINDS.map((kind) => [kind, { ...INSTANCE, ...(kind === 'proxy' && { zoneSpread: 1 }) }]),
+      ),
     }),
   'shared ECS': (scope, id) =>
     new alicloud.SharedEcsPlatform(scope, id, { ...inCloud(scope), machines: INSTANCE }),
