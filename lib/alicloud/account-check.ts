@@ -3,15 +3,24 @@ import { Lazy, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { hasExpression, isUnresolved } from '../core/model/unresolved';
+import { listBesideStack } from '../core/terraform/beside-stack';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { AgentProgram } from '../rollout/delivery/agent-program';
-import { ACCOUNT_VARIABLE, AccountRequest, WantedDisk, WantedMachine } from './agent/account/request';
+import {
+  ACCOUNT_VARIABLE,
+  AccountRequest,
+  FIREWALLS_VARIABLE,
+  OWN_RESOURCES_FILE,
+  WantedDisk,
+  WantedMachine,
+} from './agent/account/request';
 import { ProviderIdentity } from './agent/credentials';
 import { EcsSettings } from './ecs-platform-props';
 import { markFoundMachines } from './first-deploy';
 import { HostMachine } from './host-machine';
 import { ImageBucket } from './image-bucket';
 import { Disk } from './machine';
+import { listOwnResources } from './own-resources';
 import { PresentMachines } from './present-machines';
 import { providerIdentity } from './provider-identity';
 import { PurchaseOrder, rejectable } from './purchase-order';
@@ -33,6 +42,8 @@ export interface CheckedMachine {
   readonly machine: HostMachine;
   readonly hasData: boolean;
   readonly instance: Instance;
+  /** Id of the security group of its group or pool, which no other deployment has. */
+  readonly firewall: string;
 }
 
 /**
@@ -60,11 +71,15 @@ export class AccountCheck extends Construct {
           [ACCOUNT_VARIABLE]: Lazy.stringValue({
             produce: () => JSON.stringify(this.request(), withoutExpressions),
           }),
+          [FIREWALLS_VARIABLE]: Lazy.stringValue({
+            produce: () => [...new Set(this.machines.map(({ firewall }) => firewall))].join(),
+          }),
           BROKERS_ROLE: Lazy.stringValue({ produce: () => JSON.stringify(this.identity ?? null) }),
         }),
       ],
     });
     PurchaseOrder.of(this.step).addCheck(this.step);
+    listBesideStack(this, OWN_RESOURCES_FILE, () => listOwnResources(TerraformStack.of(this)));
     agent.onCommand('account', this.step, 'account', () => ({
       [ACCOUNT_VARIABLE]: JSON.stringify(this.request(), withoutExpressions),
       BROKERS_ROLE: JSON.stringify(this.identity ?? null, withoutExpressions),
@@ -88,7 +103,8 @@ export class AccountCheck extends Construct {
     const provider = this.machines[0]?.instance.provider?.alias;
     return {
       stack: TerraformStack.of(this).node.id,
-      ...defined({ stackTag: tags['stack'] }),
+      // Terraform would read `${` and `%{` in a tag as a template.
+      tags: Object.fromEntries(Object.entries(tags).filter((tag) => !/[$%]\{/.test(tag.join()))),
       region,
       needsApi: platform.rollOut !== false,
       ...defined({ provider }),

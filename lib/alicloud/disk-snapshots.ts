@@ -9,6 +9,7 @@ import { OPTIONS } from './options.generated';
 import { applyOverrides } from './overrides/apply-overrides';
 import { Overrides } from './overrides/overrides';
 import { tagsOf } from './tags';
+import { markOwn } from './own-resources';
 
 const POLICY = 'snapshots';
 const MOST_DAYS = 65_535;
@@ -49,8 +50,10 @@ export function addSnapshots(
           ...tagsOf(group, tags),
         });
   if (policy !== found) applyOverrides(overrides, [policy]);
-  new ecsAutoSnapshotPolicyAttachment.EcsAutoSnapshotPolicyAttachment(group, `${host}-snapshots`, {
-    autoSnapshotPolicyId: policy.id,
-    diskId,
-  });
+  markOwn(
+    new ecsAutoSnapshotPolicyAttachment.EcsAutoSnapshotPolicyAttachment(group, `${host}-snapshots`, {
+      autoSnapshotPolicyId: policy.id,
+      diskId,
+    }),
+  );
 }

@@ -110,7 +110,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const scripts = new PackedScripts(this, 'scripts');
     // A leaving host or service still talks to the others, so its rules must stay until it has left.
     const rules = group.node.children.filter((child) => child instanceof SecurityGroupRule);
-    this.present = PresentMachines.of(scope, network.vpcId, [...props.machines.keys()]);
+    this.present = PresentMachines.of(scope, network.vpcId);
     const members = [...rules, ...hosts.flatMap((host) => this.createHost(host, group, spread, scripts))];
     const gone = props.possibleHosts.filter((host) => !this.hostNames.includes(host));
     if (hosts.some((host) => volumesOf(host).length > 0)) keepDisks(this, gone, props.platform.deleteDisks);

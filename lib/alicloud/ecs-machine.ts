@@ -68,6 +68,8 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
   const { keyPair, password, httpTokens, deletionProtection = true } = props.platform;
   const { systemDisk, dataDisk, vswitch } = machine;
   const firewalls = [props.firewall, ...machine.securityGroups];
+  const firewall = props.firewall.securityGroupId;
+  present.add(host.name, firewall);
   const payment = machine.overrides['alicloud_instance'] ?? {};
   const protection = cloudProtection(scope, host.name, { payment, deletionProtection, present });
   const disk = props.hasData
@@ -120,7 +122,7 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
   });
   RemovalGuard.of(scope).add(instance, 'machine', deletionProtection);
   supply.accountCheck.add(
-    { name: host.name, machine, hasData: props.hasData, instance: billable(instance) },
+    { name: host.name, machine, hasData: props.hasData, instance: billable(instance), firewall },
     present,
   );
   const attachRole = (name: string): TerraformResource =>

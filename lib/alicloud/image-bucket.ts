@@ -26,6 +26,7 @@ import { rejectable } from './purchase-order';
 import { Attachment, attachPolicy, createRole } from './ram-role';
 import { assertRegion } from './region';
 import { tagsOf } from './tags';
+import { markOwn } from './own-resources';
 
 /** Settings that a company may put on every bucket. The provider would remove those that are not declared. */
 const SET_ELSEWHERE = [
@@ -87,10 +88,12 @@ export class ImageBucket extends Construct {
     this.policy =
       ramPolicies === false
         ? undefined
-        : new ramPolicy.RamPolicy(this, 'policy', {
-            policyName: name,
-            policyDocument: policyDocument(imageStatements(this.name)),
-          });
+        : markOwn(
+            new ramPolicy.RamPolicy(this, 'policy', {
+              policyName: name,
+              policyDocument: policyDocument(imageStatements(this.name)),
+            }),
+          );
     this.filled = rejectable(this.createUpload(this.attach('reading', this.role)));
     this.assertReachable();
     this.warnOfPublicEndpoint();

@@ -165,10 +165,11 @@ export class MachineRollOut extends Construct {
   }
 
   private declare(spec: GroupSpec): MachineAgentGroup {
-    const { region, tags } = this.props;
+    const { region, firewall, tags } = this.props;
     return {
       ...declaredGroup(this.request, spec, (host) => this.declareHost(host)),
       region,
+      firewall,
       ...defined({
         identity: withTokens(this.role()),
         ossEndpoint: this.props.platform.imageBucket?.endpoint,

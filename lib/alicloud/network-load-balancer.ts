@@ -35,6 +35,7 @@ import { SecurityGroup } from './security-group';
 import { billable } from './purchase-order';
 import { tagsOf } from './tags';
 import { warnOfRules } from './undeclared-rules';
+import { markOwn } from './own-resources';
 
 const LEAST_ZONES = 2;
 /** Wins over the cloud's own rule that admits everyone (100), and loses to every rule that opens a port. */
@@ -211,7 +212,7 @@ export class NetworkLoadBalancer
       cidrIp: '0.0.0.0/0',
       description: 'without a rule that denies, a network load balancer admits everyone',
     });
-    warnOfRules(firewall, { name: this.name, firewall, others: [deny] });
+    warnOfRules(firewall, { name: this.name, firewall, others: [markOwn(deny)] });
     const { deletionProtection = true } = this.props;
     const balancer = new nlbLoadBalancer.NlbLoadBalancer(this, 'load-balancer', {
       loadBalancerName: this.name,

@@ -12,15 +12,14 @@ const ID = 'presentMachines';
  * The provider lists all disks of the region for it, so all groups share one look-up.
  */
 export class PresentMachines extends Construct {
-  /** Returns the look-up of `platform`, which from now on also finds the machines of `hosts`. */
-  public static of(platform: Construct, vpcId: string, hosts: readonly string[]): PresentMachines {
+  /** Returns the look-up of `platform`. */
+  public static of(platform: Construct, vpcId: string): PresentMachines {
     const made = platform.node.tryFindChild(ID);
-    const present = made instanceof PresentMachines ? made : new PresentMachines(platform, ID, vpcId);
-    present.hosts.push(...hosts);
-    return present;
+    return made instanceof PresentMachines ? made : new PresentMachines(platform, ID, vpcId);
   }
 
-  private readonly hosts: string[] = [];
+  /** The id of each host's security group. */
+  private readonly firewalls = new Map<string, string>();
   /** Address of a list of all machines. */
   private readonly instances: string;
   /** Address of a list of all disks, each with its host. */
@@ -28,15 +27,32 @@ export class PresentMachines extends Construct {
 
   private constructor(scope: Construct, id: string, vpcId: string) {
     super(scope, id);
-    const nameRegex = Lazy.stringValue({ produce: () => `^(${this.hosts.join('|')})$` });
+    const nameRegex = Lazy.stringValue({ produce: () => `^(${[...this.firewalls.keys()].join('|')})$` });
     const found = new DataAlicloudInstances(this, 'found', { vpcId, nameRegex, enableDetails: true });
-    this.instances = `data.${found.terraformResourceType}.${found.friendlyUniqueId}.instances`;
+    const firewalls = new TerraformLocal(
+      this,
+      'firewalls',
+      Lazy.anyValue({ produce: () => Object.fromEntries(this.firewalls) }),
+    );
+    // Another deployment in the VPC may have the same names, but it has other security groups.
+    const own = new TerraformLocal(
+      this,
+      'own',
+      `\${[for each in data.${found.terraformResourceType}.${found.friendlyUniqueId}.instances : each if ` +
+        `contains(each.security_groups, local.${firewalls.friendlyUniqueId}[each.name])]}`,
+    );
+    this.instances = `local.${own.friendlyUniqueId}`;
     const local = new TerraformLocal(
       this,
       'disks',
       `\${flatten([for each in ${this.instances} : [for disk in each.disk_device_mappings : merge(disk, { host = each.name })]])}`,
     );
     this.disks = `local.${local.friendlyUniqueId}`;
+  }
+
+  /** Also finds the machine of `host`, which is in the security group `firewall`. */
+  public add(host: string, firewall: string): void {
+    this.firewalls.set(host, firewall);
   }
 
   /** Returns an expression for the number of machines. */

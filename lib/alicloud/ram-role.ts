@@ -4,6 +4,7 @@ import { Construct } from 'constructs';
 import { applyOverrides } from './overrides/apply-overrides';
 import { Overrides } from './overrides/overrides';
 import { policyDocument } from './agent/permissions/policy-document';
+import { markOwn } from './own-resources';
 
 export type Attachment = ramRolePolicyAttachment.RamRolePolicyAttachment;
 
@@ -31,5 +32,7 @@ export function attachPolicy(
     readonly roleName: string;
   },
 ): Attachment {
-  return new ramRolePolicyAttachment.RamRolePolicyAttachment(scope, id, { ...names, policyType: 'Custom' });
+  return markOwn(
+    new ramRolePolicyAttachment.RamRolePolicyAttachment(scope, id, { ...names, policyType: 'Custom' }),
+  );
 }

@@ -5,6 +5,7 @@ import { findOrigin, listStackNames } from '../core/connections/token-origin';
 import { shortDigest } from '../core/model/digest';
 import { pathOf, stackNameOf } from '../core/terraform/addresses';
 import { idPart } from './resource-name';
+import { markOwn } from './own-resources';
 
 /** Rules of `allowFrom` have priority 1, and rules that deny have 99. */
 export const CLIENT_PRIORITIES = { min: 2, max: 98 } as const;
@@ -36,7 +37,7 @@ export class RuleRegistry {
 
   /** Creates a rule of `allowFrom`, and warns if the app has an equal one. */
   public createRule(group: Construct, id: string, config: SecurityGroupRuleConfig): SecurityGroupRule {
-    const rule = new SecurityGroupRule(group, id, config);
+    const rule = markOwn(new SecurityGroupRule(group, id, config));
     const key = this.keyOf(group, config);
     const equal = this.rules.get(key);
     if (equal === undefined) this.rules.set(key, rule);
@@ -60,7 +61,7 @@ export class RuleRegistry {
       server: this.identify(client, config.securityGroupId),
       client: this.identify(client, peerOf(config)),
     });
-    this.clientRules.set(key, [...earlier, rule]);
+    this.clientRules.set(key, [...earlier, markOwn(rule)]);
     rule.node.addValidation({ validate: () => findConflicts(rule, earlier) });
   }
 

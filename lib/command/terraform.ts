@@ -1,9 +1,10 @@
 /** Runs Terraform on a synthesised stack, for the commands that need its state. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, existsSync, readFileSync } from 'node:fs';
+import { copyFileSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { findPreparedFolder } from '../rollout/status/stack-state';
 import { Stack } from './project';
 
 const LOCK_FILE = '.terraform.lock.hcl';
@@ -12,13 +13,13 @@ const LOCK_FILE = '.terraform.lock.hcl';
 export class Terraform {
   /** Takes the folder that a deploy has prepared, since a new one needs a download of the providers. */
   public static async forState(stack: Stack): Promise<Terraform> {
-    const prepared = preparedFolderOf(stack);
+    const prepared = findPreparedFolder(stack.directory);
     return prepared === undefined ? Terraform.initialised(stack.directory) : new Terraform(prepared);
   }
 
   /** Works in the stack's own folder, with the providers and the backend that a deploy has prepared. */
   public static async withProvidersOfDeploy(stack: Stack): Promise<Terraform> {
-    const prepared = preparedFolderOf(stack);
+    const prepared = findPreparedFolder(stack.directory);
     if (prepared === undefined || prepared === resolve(stack.directory))
       return Terraform.initialised(stack.directory);
     const lock = join(prepared, LOCK_FILE);
@@ -57,18 +58,4 @@ export class Terraform {
     if (child.exitCode !== 0) throw new Error(`${program} ${args[0] ?? ''} failed:\n${stderr.trim()}`);
     return stdout;
   }
-}
-
-function preparedFolderOf({ name, directory }: Stack): string | undefined {
-  const { output = 'cdktf.out' } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as { output?: string };
-  const deployed = resolve(output, 'stacks', name);
-  const isPrepared = existsSync(join(deployed, '.terraform')) && backendOf(deployed) === backendOf(directory);
-  return isPrepared ? deployed : undefined;
-}
-
-function backendOf(directory: string): string {
-  const { terraform = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
-    terraform?: { backend?: object; cloud?: object };
-  };
-  return JSON.stringify([terraform.backend, terraform.cloud]);
 }

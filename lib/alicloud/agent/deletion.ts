@@ -1,6 +1,6 @@
 import { AgentError } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
-import { findInstances, FoundInstance } from './instance';
+import { FoundInstance, listInstances } from './instance-search';
 import { PlacedMachine } from './request';
 
 /**
@@ -32,7 +32,7 @@ export async function assertAllDeletable(
   machines: readonly (readonly [string, Pick<PlacedMachine, 'instanceId' | 'forceDelete'>])[],
 ): Promise<void> {
   for (const [host, { instanceId, forceDelete }] of machines) {
-    const [found] = (await findInstances(api, { InstanceIds: JSON.stringify([instanceId]) })).values();
+    const [found] = await listInstances(api, { InstanceIds: JSON.stringify([instanceId]) });
     if (found !== undefined) assertDeletable(host, found, forceDelete);
   }
 }

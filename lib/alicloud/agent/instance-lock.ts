@@ -2,7 +2,7 @@ import { MachineStore } from '../../machine/agent/machine-lock';
 import { IO } from '../../rollout/agent/console';
 import { Lock } from '../../rollout/lock/lock';
 import { CloudAssistant } from './cloud-assistant';
-import { FoundInstance } from './instance';
+import { FoundInstance } from './instance-search';
 import { Machine } from './machine';
 
 /** Returns the lock that is stored on the instances. An unreachable instance is locked once it responds. */

@@ -2,6 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { memoryOfType } from '../../machine/machine-memory';
 import { AgentError, pause } from '../../rollout/agent/engine';
 import { IEcsApi, Parameters } from './ecs-api';
+import { Description, Instances } from './instance-search';
+import { shapesOf } from './instance-shapes';
 
 /** How long an instance may take to stop, to start, or to be changed. */
 const CHANGE_SECONDS = 900;
@@ -27,88 +29,10 @@ export interface DeclaredInstance {
   readonly image?: DeclaredImage;
 }
 
-/** An instance as the cloud describes it. */
-interface Description {
-  readonly InstanceId?: string;
-  readonly InstanceName?: string;
-  readonly Status?: string;
-  readonly InstanceType?: string;
-  readonly InstanceChargeType?: string;
-  readonly SpotStrategy?: string;
-  readonly ImageId?: string;
-  readonly KeyPairName?: string;
-  readonly DeletionProtection?: boolean;
-  /** Has entries while the cloud works on the instance. */
-  readonly OperationLocks?: { readonly LockReason?: readonly unknown[] };
-}
-
-interface Instances {
-  readonly Instances?: { readonly Instance?: readonly Description[] };
-  readonly NextToken?: string;
-}
-
-interface InstanceTypes {
-  readonly InstanceTypes?: { readonly InstanceType?: readonly { readonly MemorySize: number }[] };
-}
-
 interface KeyPairAnswer {
   readonly FailCount?: number | string;
   readonly Results?: {
     readonly Result?: readonly { readonly Code?: string; readonly Message?: string }[];
-  };
-}
-
-/** An instance in a search result. */
-export interface FoundInstance {
-  readonly id: string;
-  readonly status: string;
-  /** Whether the cloud rejects to delete it. */
-  readonly isProtected: boolean;
-  readonly isSubscription: boolean;
-  readonly isSpot: boolean;
-  readonly type: string;
-  /** Empty without a key pair. */
-  readonly keyPair: string;
-}
-
-/**
- * Finds instances, and returns them by name.
- * @param filter search criteria, e.g. tags or a security group
- * @throws AgentError when the cloud does not answer
- */
-export async function findInstances(
-  api: IEcsApi,
-  filter: Parameters,
-): Promise<ReadonlyMap<string, FoundInstance>> {
-  const found = new Map<string, FoundInstance>();
-  for (let next: string | undefined = ''; next !== undefined;) {
-    const answer = (await api.request('DescribeInstances', {
-      ...filter,
-      MaxResults: 100,
-      ...(next === '' ? {} : { NextToken: next }),
-    })) as Instances;
-    for (const each of answer.Instances?.Instance ?? []) found.set(each.InstanceName ?? '', foundOf(each));
-    next = answer.NextToken === '' ? undefined : answer.NextToken;
-  }
-  return found;
-}
-
-function foundOf(description: Description): FoundInstance {
-  const {
-    InstanceId = '',
-    Status = '',
-    InstanceType = '',
-    KeyPairName = '',
-    SpotStrategy = '',
-  } = description;
-  return {
-    id: InstanceId,
-    status: Status,
-    isProtected: description.DeletionProtection === true,
-    isSubscription: description.InstanceChargeType === 'PrePaid',
-    isSpot: !['', 'NoSpot'].includes(SpotStrategy),
-    type: InstanceType,
-    keyPair: KeyPairName,
   };
 }
 
@@ -146,10 +70,7 @@ export class Instance {
     if ((await this.describe()).InstanceType === type) return undefined;
     const byName = memoryOfType(type);
     if (byName !== undefined) return byName;
-    const answer = (await this.api.request('DescribeInstanceTypes', {
-      'InstanceTypes.1': type,
-    })) as InstanceTypes;
-    const [shape] = answer.InstanceTypes?.InstanceType ?? [];
+    const [shape] = await shapesOf(this.api, { InstanceTypes: [type] });
     return shape && Math.round(1024 * shape.MemorySize);
   }
 

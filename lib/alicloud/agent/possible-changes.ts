@@ -1,7 +1,7 @@
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { IEcsApi, Parameters } from './ecs-api';
-import { findInstances, FoundInstance } from './instance';
+import { FoundInstance, listInstances } from './instance-search';
 import { MachineAgentHost } from './request';
 
 type ChangedMachine = Pick<MachineAgentHost, 'name' | 'instanceId' | 'instance'>;
@@ -37,7 +37,7 @@ export async function withPossibleChanges<Host extends ChangedMachine>(
   io: Pick<RollOutIo, 'print'>,
 ): Promise<readonly Host[]> {
   const ids = hosts.map(({ instanceId }) => instanceId);
-  const all = [...(await findInstances(api, { InstanceIds: JSON.stringify(ids) })).values()];
+  const all = await listInstances(api, { InstanceIds: JSON.stringify(ids) });
   const possible: Host[] = [];
   for (const host of hosts) {
     const { name, instance } = host;

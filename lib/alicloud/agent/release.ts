@@ -7,7 +7,7 @@ import { labelled, targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { assertDeletable } from './deletion';
 import { IEcsApi } from './ecs-api';
-import { findInstances, FoundInstance } from './instance';
+import { findMembers, FoundInstance } from './instance-search';
 import { idsOf, instanceLock } from './instance-lock';
 import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
@@ -47,7 +47,7 @@ export async function release(
   if (isDissolved(group.name)) return;
   const machine = new Machine(assistant, host, instance);
   if (!(await machine.answers(0))) return;
-  const found = await findInstances(api, { SecurityGroupId: firewall });
+  const found = await findMembers(api, firewall, group.name, [host, ...group.hosts.map(({ name }) => name)]);
   const own = found.get(host);
   const isDeclared = group.hosts.some(({ name }) => name === host);
   // For a declared host, only the disk may be being replaced, which a subscription allows.

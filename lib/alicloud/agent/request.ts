@@ -26,7 +26,9 @@ export interface MachineAgentGroup extends DeclaredGroup<MachineAgentHost> {
   readonly identity?: ProviderIdentity;
   /** Where a command uploads large files. @default the provider's endpoint */
   readonly ossEndpoint?: string;
-  /** Tags by which `status` finds the machines without Terraform's state. */
+  /** Id of the security group of all machines, which a command does not know. */
+  readonly firewall: string;
+  /** Tags by which a command searches for machines that Terraform's state does not have. */
   readonly tags: readonly (readonly [key: string, value: string])[];
   /** Texts of the scripts that the agent runs on machines. */
   readonly scripts: {

@@ -1,24 +1,23 @@
 import { HostStatus } from '../../rollout/agent/host-status';
 import { FoundHosts } from '../../rollout/operator/reached-group';
 import { CloudAssistant } from './cloud-assistant';
-import { IEcsApi, Parameters } from './ecs-api';
-import { findInstances } from './instance';
+import { IEcsApi } from './ecs-api';
 import { idsOf } from './instance-lock';
 import { Machine } from './machine';
+import { findOwnInstances } from './own-instances';
 import { placedHost } from './placed-host';
 import { MachineAgentHost, MachineAgentGroup } from './request';
-import { UNKNOWN } from '../../rollout/agent/request';
 
 /**
- * Finds the machines of a group by their tags, and reports why the other hosts are unreachable.
- * @throws AgentError if the cloud does not answer
+ * Finds the machines of a group, and reports why the other hosts are unreachable.
+ * @throws AgentError if they may be another project's, or the cloud does not answer
  */
 export async function foundMachines(
   api: IEcsApi,
   assistant: CloudAssistant,
   group: MachineAgentGroup,
 ): Promise<FoundHosts & { readonly instanceIds: readonly string[] }> {
-  const instances = await findInstances(api, byTags(group.tags));
+  const instances = await findOwnInstances(api, { ...group, hosts: group.hosts.map(({ name }) => name) });
   const asked = await Promise.all(
     group.hosts.map(async (host) => {
       const found = instances.get(host.name);
@@ -38,11 +37,6 @@ export async function foundMachines(
     instanceIds: idsOf(instances),
     isAbsent: () => Promise.resolve(instances.size === 0),
   };
-}
-
-/** Returns an instance filter for those `tags` that are known without Terraform. */
-export function byTags(tags: MachineAgentGroup['tags']): Parameters {
-  return { Tag: tags.filter((tag) => !tag.join().includes(UNKNOWN)).map(([Key, Value]) => ({ Key, Value })) };
 }
 
 function down({ name, services }: MachineAgentHost, problem: string): readonly HostStatus[] {

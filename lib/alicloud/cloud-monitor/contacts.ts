@@ -6,6 +6,8 @@ import { assertOptions, defined } from '../../core/model/options';
 import { assertSecret, ISecret } from '../../core/model/secret';
 import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
+import { markOwn } from '../own-resources';
+import { PurchaseOrder } from '../purchase-order';
 
 /** A contact's name has at most 40 characters, and ends with its number. */
 const NAME = /^[\p{L}\d][\p{L}\d._-]{1,35}$/u;
@@ -55,11 +57,14 @@ export function createContactGroup(
       }),
     });
   });
-  return new cmsAlarmContactGroup.CmsAlarmContactGroup(scope, 'contact-group', {
+  const group = new cmsAlarmContactGroup.CmsAlarmContactGroup(scope, 'contact-group', {
     alarmContactGroupName: name,
     describe,
     contacts: made.map(({ id }) => id),
-  }).id;
+  });
+  // Their names are their ids, which another deployment of the same name may have.
+  for (const each of [...made, group]) PurchaseOrder.of(each).addAfterChecks(markOwn(each));
+  return group.id;
 }
 
 function assertContact(subject: ErrorSubject, option: string, contact: CloudMonitorContact): void {

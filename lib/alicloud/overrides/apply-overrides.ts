@@ -6,6 +6,7 @@ import { Assertion, TerraformCheck } from '../../core/terraform/terraform-check'
 import { terraformText } from '../../core/terraform/text';
 import { Overrides, OverrideValue, ResourceArguments } from './overrides';
 import { argumentsOf, ProviderArguments } from './provider-arguments';
+import { markOwn } from '../own-resources';
 
 /** Arguments whose change makes the provider stop all machines at once; see `alicloud_instance`. */
 const STOPPING = ['cpu_options', 'enable_high_density_mode'];
@@ -43,6 +44,7 @@ export function overridesFor<Type extends string>(
 /**
  * Sets checked overrides on the resources among `constructs`, and skips all other constructs. Terraform
  * ignores a change that would disrupt an existing resource, and each plan warns about the difference.
+ * @param constructs declared by the library, never by the user: the resources are marked as its own
  */
 export function applyOverrides(
   overrides: Overrides<string> | undefined,
@@ -50,6 +52,7 @@ export function applyOverrides(
 ): void {
   for (const resource of constructs) {
     if (!(resource instanceof TerraformResource)) continue;
+    markOwn(resource);
     const given = overrides?.[resource.terraformResourceType];
     if (given === undefined) continue;
     const settings = settingsOf(given, argumentsOf(resource.terraformResourceType));

@@ -73,7 +73,7 @@ export class SharedMachines extends Construct {
       bucket: this.bucket,
       firewall: this.firewall,
       spread: options.deploymentSet === false ? undefined : createDeploymentSet(this, name),
-      present: PresentMachines.of(this, network.vpcId, names),
+      present: PresentMachines.of(this, network.vpcId),
       hasData: true,
       after: this.bucket === undefined ? [] : [this.bucket.filled],
     };

@@ -17,15 +17,17 @@ import { PUBLISHED_PORTS } from '../../rollout/agent/drift';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
+import { isFromState } from '../../rollout/agent/deployment-owner';
 import { operate } from '../../rollout/operator/operate';
 import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { DockerCommand } from '../../rollout/agent/docker-command';
+import { containerNames } from './container-name';
 import { engineLock } from './engine-lock';
 import { startFirst } from './first-start';
 import { openPorts, portStatuses, publish, unpublish } from './forwarders';
 import { leave } from './leave';
 import { markedUntilDone } from './unfinished';
-import { Beginning, begin, isOwn } from './ownership';
+import { assertOwnContainers, Beginning, begin, isOwn } from './ownership';
 import { Preflight, preflight } from './preflight';
 import { provideStarter } from './service-starter';
 import { AgentGroup, AgentGroups, AgentPlatform, AgentPorts, AgentPortsGroup } from './request';
@@ -86,8 +88,9 @@ async function main(action: string | undefined): Promise<void> {
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
   const engine = new DockerCommand(group);
   const lock = engineLock(engine, group.stack, group.network);
-  if (action === 'operate') await operate(group, findHosts(engine, group), lock);
-  else await lock.hold({}, () => deploy(action, engine, group));
+  if (action !== 'operate') return lock.hold({}, () => deploy(action, engine, group));
+  if (!isFromState(group)) await assertOwnContainers(engine, group, group.hosts.flatMap(containerNames));
+  await operate(group, findHosts(engine, group), lock);
 }
 
 async function deploy(action: string | undefined, engine: Engine, group: AgentGroup): Promise<void> {

@@ -1,8 +1,10 @@
 import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { confirmedIn, KEY_COPIED_VARIABLE } from '../../core/terraform/confirmation';
+import { assertOwned } from '../../rollout/agent/deployment-owner';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { labelFilters, labelled, removeContainers } from './docker-hosts';
 import { STATE_LABEL } from './labels';
+import { assertFreeNames } from './preflight';
 import { AgentPlatform } from './request';
 
 /** Contents of `BROKERS_BEGINNING`. */
@@ -69,6 +71,32 @@ export async function isOwn(
     'the Docker engine does not answer',
   );
   return owners.split('\n').every((owner) => owner === '' || owner === state);
+}
+
+/**
+ * Checks for a command that the containers `names`, where they exist, are those of this project.
+ * @throws AgentError if they may be another's
+ */
+export async function assertOwnContainers(
+  engine: Engine,
+  { network, labels }: Beginning,
+  names: readonly string[],
+): Promise<void> {
+  const listing = [
+    'network',
+    'ls',
+    '--no-trunc',
+    ...labelFilters(labels),
+    '--format',
+    `{{.Label "${STATE_LABEL}"}} {{.ID}}`,
+  ];
+  // An engine that does not respond is reported by the command itself.
+  const [{ stdout }] = await Promise.all([
+    engine.run(listing),
+    assertFreeNames(engine, { labels, hosts: names }),
+  ]);
+  const ids = stdout.split(/\s+/).filter(Boolean);
+  if (ids.length > 0) assertOwned({ title: `${network} on this Docker engine`, ids });
 }
 
 async function namesOf(

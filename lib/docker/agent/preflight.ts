@@ -74,11 +74,10 @@ async function pull(engine: Engine, image: string, allowed: boolean): Promise<vo
 async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
   const { network, subnet } = request;
   const ids = await engine.require(['network', 'ls', '--quiet'], 'the Docker engine does not answer');
-  const [described, containers] = await Promise.all([
+  const [described] = await Promise.all([
     engine.run(['network', 'inspect', ...ids.split('\n').filter((id) => id !== '')]),
-    engine.run(['ps', '--all', '--format', containerFormat(request)]),
+    assertFreeNames(engine, request),
   ]);
-  assertFreeNames(request, containers.stdout);
   // `network inspect` fails if a network has just gone, but still prints the others.
   for (const other of JSON.parse(described.stdout || '[]') as NetworkDescription[]) {
     for (const { Subnet: taken } of other.IPAM.Config ?? []) {
@@ -92,7 +91,7 @@ async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
 }
 
 /** Returns a format with one line per container: its name, then its labels. */
-function containerFormat({ labels }: Preflight): string {
+function containerFormat(labels: Preflight['labels']): string {
   return [
     '{{.Names}}',
     ...[STACK_LABEL, ...Object.keys(labels)].map((label) => `{{.Label "${label}"}}`),
@@ -100,8 +99,12 @@ function containerFormat({ labels }: Preflight): string {
 }
 
 /** Rejects names that other containers already have. Our own containers are kept or replaced. */
-function assertFreeNames({ hosts, labels }: Preflight, listing: string): void {
-  for (const line of listing.split('\n')) {
+export async function assertFreeNames(
+  engine: Engine,
+  { hosts, labels }: Pick<Preflight, 'hosts' | 'labels'>,
+): Promise<void> {
+  const { stdout } = await engine.run(['ps', '--all', '--format', containerFormat(labels)]);
+  for (const line of stdout.split('\n')) {
     const [names = '', stack = '', ...values] = line.split('\t');
     const taken = names.split(',').find((name) => hosts.includes(name));
     if (taken === undefined || Object.values(labels).join('\t') === values.join('\t')) continue;

@@ -1,5 +1,6 @@
 import { RestoreFlag } from '../../core/model/backup';
 import { ClientFormat } from '../../core/model/operator';
+import { Purpose } from '../agent/deployment-owner';
 
 /** Variable in which `cdktf-brokers` gives an agent its `Operation`, as JSON. */
 export const OPERATION_VARIABLE = 'BROKERS_OPERATION';
@@ -99,8 +100,28 @@ export type MachineOperation =
 
 /** A command's request to the agent of a cloud account. */
 export type AccountOperation =
-  | { readonly command: 'check' }
+  | { readonly command: 'check' | 'machines' }
+  | { readonly command: 'unreachable'; readonly ids: readonly string[] }
+  | { readonly command: 'instances'; readonly vpc: string }
   | {
       readonly command: 'unprotect';
       readonly resources: readonly { readonly type: string; readonly id: string }[];
     };
+
+type AnyOperation = Operation | MachineOperation | AccountOperation;
+
+const READING: readonly AnyOperation['command'][] = [
+  'status',
+  'logs',
+  'support',
+  'connect',
+  'check',
+  'check-data',
+  'backups',
+  'backup-record',
+];
+const RECOVERING: readonly AnyOperation['command'][] = ['secrets', 'owner', 'machines', 'backup-access'];
+
+export function purposeOf({ command }: AnyOperation): Purpose {
+  return RECOVERING.includes(command) ? 'recover' : READING.includes(command) ? 'read' : 'change';
+}

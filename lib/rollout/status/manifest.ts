@@ -1,8 +1,18 @@
 /** The manifest tells commands which agents a stack has. Synth writes it, and each deploy keeps a copy. */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { REQUEST_VARIABLE } from '../agent/request';
 import { OPERATION_VARIABLE } from '../operator/operation';
+import { BACKEND_FILE, renderBackend } from './stack-state';
 
 /** Name of the manifest in the folder of a synthesised stack. */
 export const MANIFEST = 'commands.json';
@@ -35,7 +45,8 @@ export function keepDeployedManifest(directory = process.cwd()): void {
   if (OPERATION_VARIABLE in process.env || basename(dirname(directory)) !== 'stacks') return;
   const folder = join(directory, '../..', DEPLOYED_FOLDER, basename(directory));
   try {
-    if (JSON.stringify(manifestIn(directory)) === JSON.stringify(manifestIn(folder))) return;
+    const contentsOf = (each: string): string => JSON.stringify(manifestIn(each)) + renderBackend(each);
+    if (contentsOf(directory) === contentsOf(folder)) return;
     const kept = copyManifest(directory, folder).map((file) => join(folder, file));
     for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       const path = join(folder, file);
@@ -46,7 +57,7 @@ export function keepDeployedManifest(directory = process.cwd()): void {
   }
 }
 
-/** Copies a manifest and the files that it names. Returns their paths within the folder. */
+/** Copies a manifest, the files that it names, and the backend. Returns their paths within the folder. */
 export function copyManifest(from: string, to: string): readonly string[] {
   const named = manifestIn(from).flatMap(({ program, environment }) =>
     [program, environment[REQUEST_VARIABLE] ?? []].flat(),
@@ -54,8 +65,9 @@ export function copyManifest(from: string, to: string): readonly string[] {
   // The names of the others have a digest of their contents, so the manifest changes last.
   const files = named.length === 0 ? [] : [...new Set(named), MANIFEST];
   mkdirSync(to, { recursive: true });
+  writeFileSync(join(to, BACKEND_FILE), renderBackend(from));
   for (const file of files) copyWhole(join(from, file), join(to, file));
-  return files;
+  return [BACKEND_FILE, ...files];
 }
 
 function copyWhole(from: string, to: string): void {

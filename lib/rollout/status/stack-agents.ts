@@ -1,15 +1,25 @@
-/** Starts the agents of a synthesised stack without Terraform and its state. */
+/** Starts the agents of a synthesised stack without Terraform. */
 import { ChildProcess, spawn, StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { STATE_IDS_VARIABLE, StateIds, UNCONFIRMED_WARNING } from '../agent/deployment-owner';
 import { DeclaredGroup, REQUEST_VARIABLE } from '../agent/request';
-import { AccountOperation, MachineOperation, Operation, OPERATION_VARIABLE } from '../operator/operation';
+import {
+  AccountOperation,
+  MachineOperation,
+  Operation,
+  OPERATION_VARIABLE,
+  purposeOf,
+} from '../operator/operation';
 import { ManifestEntry, manifestIn } from './manifest';
+import { readStateIds } from './stack-state';
 
 const INTERRUPTED = 130;
+/** The agents' warnings that this process has printed. */
+const warnings = new Set<string>();
 
 /** An agent with its action, and the folder of its stack. */
 export interface AgentCall extends ManifestEntry {
@@ -58,7 +68,7 @@ export async function runAgent(
   agent: AgentCall,
   operation: Operation | MachineOperation | AccountOperation,
 ): Promise<number> {
-  const child = start(agent, operation, 'inherit');
+  const child = await start(agent, operation, 'inherit');
   // The agent may have to start a service before it ends.
   const passOn = (signal: NodeJS.Signals): void => void child.kill(signal);
   process.on('SIGINT', passOn).on('SIGTERM', passOn);
@@ -77,19 +87,29 @@ export async function askAgent(
   operation: Operation | MachineOperation | AccountOperation,
   limitSeconds = 0,
 ): Promise<unknown> {
-  const child = start(agent, operation, ['ignore', 'pipe', 'pipe'], limitSeconds * 1000);
+  const child = await start(agent, operation, ['ignore', 'pipe', 'pipe'], limitSeconds * 1000);
   const read = async (stream: Readable | null): Promise<string> => (stream === null ? '' : text(stream));
   const [stdout, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, 'close')]);
   if (child.exitCode !== 0) throw new Error(stderr.trim());
+  for (const line of stderr.split('\n').filter((each) => each.startsWith(UNCONFIRMED_WARNING))) {
+    if (!warnings.has(line)) console.error(line);
+    warnings.add(line);
+  }
   return JSON.parse(stdout);
 }
 
-function start(
+async function start(
   { program, action, environment, directory }: AgentCall,
   operation: Operation | MachineOperation | AccountOperation,
   stdio: StdioOptions,
   timeout = 0,
-): ChildProcess {
-  const env = { ...process.env, ...environment, [OPERATION_VARIABLE]: JSON.stringify(operation) };
+): Promise<ChildProcess> {
+  const ids: StateIds = { ...(await readStateIds(directory)), purpose: purposeOf(operation) };
+  const env = {
+    ...process.env,
+    ...environment,
+    [OPERATION_VARIABLE]: JSON.stringify(operation),
+    [STATE_IDS_VARIABLE]: JSON.stringify(ids),
+  };
   return spawn(process.execPath, [program, action], { cwd: directory, env, stdio, timeout });
 }

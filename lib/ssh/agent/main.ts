@@ -4,9 +4,12 @@
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { actOnPool, poolRequestOf } from '../../machine/agent/pool/actions';
+import { machinesOf } from '../../machine/agent/pool/group-actions';
 import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
+import { assertOwnTenants } from '../../machine/agent/pool/tenancy';
 import { FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { fail, IO } from '../../rollout/agent/console';
+import { isFromState } from '../../rollout/agent/deployment-owner';
 import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { removeAdditions } from './additions';
 import { SshClient } from './client';
@@ -45,6 +48,8 @@ async function main(action: string | undefined): Promise<void> {
   };
   const pool = new Pool(request.pool, platform, IO);
   try {
+    if ((action === 'operate' || action === 'tend') && !isFromState(request))
+      await assertOwnTenants(pool, 'hosts' in request ? machinesOf(pool, request) : undefined);
     await actOnPool(action, request, pool, (own) => new Preparation(pool, own as SshRequest, machineOf));
   } finally {
     for (const machine of machines.values()) machine.close();

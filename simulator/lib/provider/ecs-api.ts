@@ -278,6 +278,8 @@ export class EcsApi {
     const group = parameters.get('SecurityGroupId');
     return this.cloud
       .all(INSTANCE)
+      .filter(({ region }) => region === (parameters.get('RegionId') ?? region))
+      .filter(({ values }) => values['vpc_id'] === (parameters.get('VpcId') ?? values['vpc_id']))
       .filter(
         ({ values }) => group === null || JSON.stringify(values['security_groups']).includes(`"${group}"`),
       )
@@ -286,6 +288,8 @@ export class EcsApi {
       .map(({ id, values }) => ({
         InstanceId: id,
         InstanceName: values['instance_name'],
+        VpcAttributes: { VpcId: values['vpc_id'] },
+        SecurityGroupIds: { SecurityGroupId: values['security_groups'] },
         Status: values['status'],
         InstanceType: values['instance_type'],
         InstanceChargeType: values['instance_charge_type'],

@@ -53,6 +53,7 @@ class Machines extends CloudAssistant {
 const GROUP: MachineAgentGroup = {
   ...AGENT_GROUP,
   region: 'cn-hangzhou',
+  firewall: 'sg-1',
   tags: [],
   scripts: { firstBoot: '', update: '' },
   leaveCommand: ['leave'],

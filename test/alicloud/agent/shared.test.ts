@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { findInstances } from '../../../lib/alicloud/agent/instance';
+import { indexByName, listInstances } from '../../../lib/alicloud/agent/instance-search';
 import { Instances } from '../../../lib/alicloud/agent/shared/instances';
 import { leavePool, releaseMachine } from '../../../lib/alicloud/agent/shared/leave';
 import { Preparation } from '../../../lib/alicloud/agent/shared/preparation';
@@ -36,7 +36,7 @@ async function cloudWith(second: object = {}, count = 2): Promise<readonly [Pool
       ? Promise.resolve({ code: 0, stdout, stderr: '' })
       : Promise.reject(new Error(command)),
   );
-  const instances = new Instances(api, await findInstances(api, {}));
+  const instances = new Instances(api, indexByName(await listInstances(api, {})));
   return [new Pool({ ...settings, machines: machines.slice(0, count) }, instances, IO), instances];
 }
 

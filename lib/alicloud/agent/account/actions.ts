@@ -9,12 +9,15 @@ import { usesProvider } from '../permissions/deploy-policy';
 import { blocksIn } from '../../../rollout/status/stack-resources';
 import { CloudApi, CloudError } from '../cloud-api';
 import { provenCredentials, ProviderIdentity } from '../credentials';
+import { listInstances } from '../instance-search';
 import { OssApi } from '../oss-api';
+import { findOwnInstances } from '../own-instances';
 import { Account, distinct } from './account';
 import { checkAccount, IGNORED_VARIABLE } from './findings';
 import { priceTable } from './prices';
-import { ACCOUNT_VARIABLE, AccountRequest } from './request';
+import { ACCOUNT_VARIABLE, AccountRequest, FIREWALLS_VARIABLE } from './request';
 import { unprotect } from './unprotect';
+import { findUnreachable } from './unreachable';
 
 /** Checks the account before a deploy, or runs the operation that a command requests. */
 export async function actOnAccount(
@@ -33,9 +36,18 @@ export async function actOnAccount(
     for (const { type, id } of operation.resources) await unprotect(given, type, id).catch(unlessGone);
     return;
   }
+  if (operation !== null && operation.command !== 'check') {
+    io.print(JSON.stringify(await answerQuery(given, operation)));
+    return;
+  }
   const isDeploy = operation === null;
   const ignored = variables[IGNORED_VARIABLE] ?? '';
-  const { findings, account } = await checkAccount(given, { isDeploy, engine: new DockerCommand(), ignored });
+  const { findings, account } = await checkAccount(given, {
+    isDeploy,
+    engine: new DockerCommand(),
+    ignored,
+    firewalls: variables[FIREWALLS_VARIABLE]?.split(',') ?? [],
+  });
   const table = (rows: readonly Finding[]): string =>
     tableOf(rows, distinct(request.machines, ({ zone }) => zone).length, 'WHERE');
   const failed = findings.filter(hasFailed);
@@ -53,6 +65,20 @@ export async function actOnAccount(
   if (account !== undefined) io.print(`\n${await priceTable(account)}`);
   if (failed.length > 0)
     throw new AgentError(`${failed.length} ${failed.length === 1 ? 'check has' : 'checks have'} failed`);
+}
+
+async function answerQuery(
+  { api, request }: Omit<Account, 'missing'>,
+  operation: AccountOperation,
+): Promise<unknown> {
+  if (operation.command === 'unreachable') return findUnreachable(api('ecs'), operation.ids);
+  if (operation.command === 'instances') return listInstances(api('ecs'), { VpcId: operation.vpc });
+  const tags = Object.entries(request.tags ?? {});
+  const groups = distinct(request.machines, ({ name }) => name.replace(/-\d+$/, ''));
+  const found = await Promise.all(
+    groups.map((name) => findOwnInstances(api('ecs'), { name, tags, hosts: [] })),
+  );
+  return found.flatMap((each) => [...each.values()]);
 }
 
 async function accountOf(

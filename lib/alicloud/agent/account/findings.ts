@@ -2,10 +2,9 @@
 import { Engine } from '../../../rollout/agent/engine';
 import { failure, Finding, hasFailed, ok, warning } from '../../../rollout/agent/findings';
 import { CloudError } from '../cloud-api';
-import { findInstances } from '../instance';
-import { byTags } from '../status';
 import { Account, isDenied, shortReason } from './account';
 import { bucketFindings } from './bucket-check';
+import { checkNames, NamedMachines } from './name-check';
 import { permissionFindings } from './permission-check';
 import { quotaFindings } from './quota-check';
 import { stockFindings } from './stock-check';
@@ -30,23 +29,23 @@ export interface CheckOptions {
   readonly engine: Pick<Engine, 'run'>;
   /** Value of `BROKERS_IGNORE_CHECKS`. */
   readonly ignored: string;
+  /** Ids of the platform's security groups. @default not known, as in a command */
+  readonly firewalls?: readonly string[];
 }
 
 export async function checkAccount(given: Omit<Account, 'missing'>, options: CheckOptions): Promise<Outcome> {
-  const { stack, stackTag, region, machines, needsApi } = given.request;
+  const { stack, region, machines, needsApi } = given.request;
   const row = { topic: 'credentials', machine: region };
-  let account: Account;
+  let named: NamedMachines;
   try {
-    const present = await findInstances(
-      given.api('ecs'),
-      byTags(stackTag === undefined ? [] : [['stack', stackTag]]),
-    );
-    account = { ...given, missing: machines.filter(({ name }) => !present.has(name)) };
+    named = await checkNames(given, options.firewalls ?? []);
   } catch (error) {
     if (!(error instanceof CloudError)) throw error;
     const verdict = (needsApi ? failure : warning)(shortReason(error), credentialsFix(error, stack));
     return { findings: withIgnored([{ ...verdict, ...row }], options.ignored) };
   }
+  const missing = machines.filter(({ name }) => !named.own.some((each) => each.name === name));
+  const account = { ...given, missing };
   if (options.isDeploy && account.missing.length === 0) return { findings: [], account };
   const findings = await Promise.all([
     permissionFindings(account),
@@ -54,7 +53,7 @@ export async function checkAccount(given: Omit<Account, 'missing'>, options: Che
     stockFindings(account),
     quotaFindings(account),
   ]);
-  const all = [{ ...ok('the cloud accepts them'), ...row }, ...findings.flat()];
+  const all = [{ ...ok('the cloud accepts them'), ...row }, ...named.findings, ...findings.flat()];
   const isFirst = account.missing.length === machines.length;
   return {
     findings: withIgnored(all, isFirst ? options.ignored : `${options.ignored},${OF_FIRST_DEPLOY}`),

@@ -2,7 +2,7 @@
 import { failure, Finding, ok, Verdict } from '../../../rollout/agent/findings';
 import { isMainland } from '../oss-endpoint';
 import { Account, checked, distinct, notChecked } from './account';
-import { shapesOf } from './stock-check';
+import { shapesOf } from '../instance-shapes';
 
 const HAVIP_QUOTA = 'vpc_privilege_allow_buy_havip_instance';
 const VERIFIED = 'real-name-authentication';
@@ -49,7 +49,7 @@ async function ecsVerdicts(account: Account): Promise<readonly Verdict[]> {
   const valueOf = (name: string): string | undefined =>
     attributes.find(({ AttributeName }) => AttributeName === name)?.AttributeValues?.ValueItem?.[0]?.Value;
   const types = distinct(missing, ({ type }) => type);
-  const shapes = types.length === 0 ? [] : await shapesOf(account, { InstanceTypes: types });
+  const shapes = types.length === 0 ? [] : await shapesOf(account.api('ecs'), { InstanceTypes: types });
   const cpus = Object.entries(VCPU_KINDS).flatMap(([payment, kind]) => {
     const needed = missing
       .filter((each) => each.payment === payment && each.type !== undefined)

@@ -1,6 +1,8 @@
 /** What a stack needs from a cloud account. Values that only Terraform knows are left out. */
 
 export const ACCOUNT_VARIABLE = 'BROKERS_ACCOUNT';
+/** Lists the ids of a platform's security groups in a deploy, separated by commas. */
+export const FIREWALLS_VARIABLE = 'BROKERS_FIREWALLS';
 
 export interface WantedDisk {
   readonly category?: string;
@@ -31,8 +33,8 @@ export interface WantedBucket {
 /** Contents of `BROKERS_ACCOUNT`, for one platform. */
 export interface AccountRequest {
   readonly stack: string;
-  /** The machines' tag `stack`, which users can replace. @default only Terraform knows it */
-  readonly stackTag?: string;
+  /** The machines' tags. Users can replace `stack`. @default only Terraform knows them */
+  readonly tags?: Readonly<Record<string, string>>;
   readonly region: string;
   /** Alias of the platform's provider. @default the provider has none */
   readonly provider?: string;
@@ -40,4 +42,14 @@ export interface AccountRequest {
   readonly needsApi: boolean;
   readonly machines: readonly WantedMachine[];
   readonly bucket?: WantedBucket;
+}
+
+/** Lists the `OwnResource`s of a stack, in its synthesised folder. */
+export const OWN_RESOURCES_FILE = 'own-resources.json';
+
+/** A resource that the library has declared. */
+export interface OwnResource {
+  readonly address: string;
+  /** Its construct path within the stack. Empty for a guard. */
+  readonly path: string;
 }

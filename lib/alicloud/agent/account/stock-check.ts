@@ -1,6 +1,7 @@
 /** Checks that each zone sells the instance types and disks, and that the region has the machine image. */
 import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { CloudError, Parameters } from '../cloud-api';
+import { shapesOf } from '../instance-shapes';
 import { Account, checked, distinct, notChecked } from './account';
 import { WantedMachine } from './request';
 
@@ -25,22 +26,6 @@ interface Offers {
       };
     }[];
   };
-}
-
-/** An instance type, as "DescribeInstanceTypes" returns it. */
-export interface Shape {
-  readonly InstanceTypeId: string;
-  readonly CpuCoreCount: number;
-  readonly MemorySize: number;
-  readonly CpuArchitecture?: string;
-  readonly GPUAmount?: number;
-}
-
-export async function shapesOf({ api }: Account, filter: Parameters): Promise<readonly Shape[]> {
-  const answer = (await api('ecs').request('DescribeInstanceTypes', filter)) as {
-    readonly InstanceTypes?: { readonly InstanceType?: readonly Shape[] };
-  };
-  return answer.InstanceTypes?.InstanceType ?? [];
 }
 
 export async function stockFindings(account: Account): Promise<readonly Finding[]> {
@@ -158,10 +143,10 @@ async function typeVerdict(
 /** Lists types with the same CPUs and memory. Those of the same class come first, the newest first. */
 async function similarTypes(account: Account, type: string): Promise<readonly string[]> {
   try {
-    const [own] = await shapesOf(account, { InstanceTypes: [type] });
+    const [own] = await shapesOf(account.api('ecs'), { InstanceTypes: [type] });
     if (own === undefined) return [];
     const { CpuCoreCount: cpus, MemorySize: memory } = own;
-    const shapes = await shapesOf(account, {
+    const shapes = await shapesOf(account.api('ecs'), {
       ...{ MinimumCpuCoreCount: cpus, MaximumCpuCoreCount: cpus },
       ...{ MinimumMemorySize: memory, MaximumMemorySize: memory },
     });

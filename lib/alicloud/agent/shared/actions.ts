@@ -3,13 +3,12 @@ import { dueUntilDone } from '../../../machine/agent/pool/due';
 import { Pool } from '../../../machine/agent/pool/pool';
 import { PoolMachine } from '../../../machine/agent/pool/request';
 import { IO } from '../../../rollout/agent/console';
-import { UNKNOWN, variable } from '../../../rollout/agent/request';
+import { variable } from '../../../rollout/agent/request';
 import { OPERATION_VARIABLE } from '../../../rollout/operator/operation';
-import { findInstances } from '../instance';
 import { idsOf, instanceLock } from '../instance-lock';
+import { findOwnInstances } from '../own-instances';
 import { ReleasedMachine } from '../release';
 import { isDissolved, clearMarkers, markDissolved } from '../run-markers';
-import { byTags } from '../status';
 import { logIn, removeRules, stored } from '../step';
 import { Instances } from './instances';
 import { leavePool, releaseMachine } from './leave';
@@ -29,11 +28,8 @@ export async function actOnShared(action: string | undefined, request: SharedReq
   if (action === 'remove-rules') return removeRules(api, name);
   const released = action === 'release' ? (stored('BROKERS_RELEASED') as ReleasedMachine) : undefined;
   const firewall = released?.firewall ?? process.env['BROKERS_SECURITY_GROUP'] ?? access.firewall;
-  // A command runs without Terraform's state.
-  const found = await findInstances(
-    api,
-    firewall === UNKNOWN ? byTags(access.tags) : { SecurityGroupId: firewall },
-  );
+  const hosts = settings.machines.map(({ login }) => login);
+  const found = await findOwnInstances(api, { name, hosts, firewall, tags: access.tags });
   // Before the first deploy, there is only the account to check.
   if (found.size === 0 && process.env[OPERATION_VARIABLE] === JSON.stringify({ command: 'check' })) return;
   const instances = new Instances(api, found, 'machines' in request ? request.machines : [], assistant);

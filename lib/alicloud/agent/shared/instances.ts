@@ -2,7 +2,8 @@ import { IPoolPlatform, MissingMachine, Reached, Unreachable } from '../../../ma
 import { PoolMachine } from '../../../machine/agent/pool/request';
 import { CloudAssistant } from '../cloud-assistant';
 import { IEcsApi } from '../ecs-api';
-import { FoundInstance, Instance } from '../instance';
+import { Instance } from '../instance';
+import { FoundInstance } from '../instance-search';
 import { Machine } from '../machine';
 import { BareMachine } from './request';
 

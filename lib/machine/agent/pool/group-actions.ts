@@ -114,7 +114,7 @@ function surveyOf(pool: Pool, group: PooledGroup): Promise<Survey> {
   return pool.survey(machinesOf(pool, group));
 }
 
-function machinesOf({ settings }: Pool, { hosts }: PooledGroup): readonly PoolMachine[] {
+export function machinesOf({ settings }: Pool, { hosts }: PooledGroup): readonly PoolMachine[] {
   return settings.machines.filter(({ address }) => hosts.some((host) => host.address === address));
 }
 

@@ -1,5 +1,6 @@
 /** Records on each machine which Terraform state owns a deployment, and what the deployment contains. */
 import { shellQuote } from '../../../core/node/container-options';
+import { assertOwned } from '../../../rollout/agent/deployment-owner';
 import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, must, scriptCommand } from '../commands';
 import { STEPS } from './due';
@@ -63,6 +64,18 @@ export async function tenancyObjections(
     `the data is in ${before}, not in ${dataDirectory}`,
     `set dataDirectory: '${before}' again`,
   );
+}
+
+/**
+ * Checks for a command that this project owns the deployment on those of `machines` that have one.
+ * @throws AgentError if it may be another's
+ */
+export async function assertOwnTenants(pool: Pool, machines?: readonly PoolMachine[]): Promise<void> {
+  const { reached } = await pool.survey(machines);
+  for (const owner of new Set(reached.flatMap(({ own }) => own?.owner ?? []))) {
+    const logins = reached.filter(({ own }) => own?.owner === owner).map(({ login }) => login);
+    assertOwned({ title: `${pool.settings.name} on ${logins.join(', ')}`, ids: [owner] });
+  }
 }
 
 /** Records `state` as the deployment's owner on a new machine. That machine counts as up to date. */

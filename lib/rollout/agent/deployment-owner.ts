@@ -1,0 +1,83 @@
+/** Decides whether the hosts that a command has found by name are those of this project's Terraform state. */
+import { AgentError } from './engine';
+
+/** Variable in which a command gives an agent the `StateIds`, as JSON. */
+export const STATE_IDS_VARIABLE = 'BROKERS_STATE_IDS';
+/** Lists the ids of deployments that the user has chosen, for a command without their state. */
+export const DEPLOYMENT_VARIABLE = 'BROKERS_DEPLOYMENT';
+/** Begins the line that an agent prints when it uses hosts that no state confirms. */
+export const UNCONFIRMED_WARNING = 'Warning: found by name only:';
+
+/** What a command does with hosts. `recover` reads what a lost state had. */
+export type Purpose = 'read' | 'change' | 'recover';
+
+/** The ids in a Terraform state that identify its deployments. */
+export interface StateIds {
+  readonly purpose: Purpose;
+  /** ECS instances. */
+  readonly instances: readonly string[];
+  /** Docker networks, and the resources whose ids the engines and servers store as their owner. */
+  readonly owners: readonly string[];
+  /** Why the state cannot be read. */
+  readonly problem?: string;
+}
+
+/** A deployment that has the declared names. */
+export interface FoundDeployment {
+  /** Its name and place, for a message. */
+  readonly title: string;
+  /** Each of them identifies it. Messages show the first. */
+  readonly ids: readonly string[];
+}
+
+/** The `StateIds`, and the ids that the user has chosen. */
+export interface Ownership extends StateIds {
+  readonly chosen: readonly string[];
+}
+
+export function readOwnership(variables = process.env): Ownership {
+  const given = JSON.parse(variables[STATE_IDS_VARIABLE] ?? '{}') as Partial<StateIds>;
+  const chosen = (variables[DEPLOYMENT_VARIABLE] ?? '').split(/[\s,]+/).filter(Boolean);
+  return { purpose: 'change', instances: [], owners: [], ...given, chosen };
+}
+
+/** Whether another stack has completed `request` from the state that has deployed its group. */
+export function isFromState(request: object): boolean {
+  return 'rollOut' in request;
+}
+
+/**
+ * Checks a deployment on an engine or a server. The code names that place, and a name is unique there, so a
+ * project without any state may read.
+ * @throws AgentError if it may be another project's
+ */
+export function assertOwned(found: FoundDeployment, ownership = readOwnership()): void {
+  const { owners, chosen } = ownership;
+  if (found.ids.some((id) => owners.includes(id) || chosen.includes(id))) return;
+  acceptUnconfirmed(found, ownership, owners.length === 0);
+}
+
+/**
+ * Warns about the only deployment that has the declared names, although the state does not have it.
+ * @param mayRead whether a read-only command may use it
+ * @throws AgentError if the command must not use it
+ */
+export function acceptUnconfirmed(
+  { title, ids: [id = ''] }: FoundDeployment,
+  { purpose, problem }: StateIds,
+  mayRead: boolean,
+): void {
+  const reason =
+    problem === undefined
+      ? "this project's Terraform state does not have it"
+      : `the Terraform state cannot be read (${problem})`;
+  const doubt = `${title} may belong to another project, because ${reason}.`;
+  if (purpose === 'recover' || (purpose === 'read' && mayRead)) {
+    console.error(`${UNCONFIRMED_WARNING} ${doubt}`);
+    return;
+  }
+  throw new AgentError(
+    `${doubt}\nIf it does, give this stack another name. If it is yours, run the command with its state, or ` +
+      `repeat with ${DEPLOYMENT_VARIABLE}=${id}\nIf its state is lost, run npx cdktf-brokers adopt`,
+  );
+}

@@ -1,0 +1,141 @@
+/** Reads the Terraform state of a synthesised stack. Needs no provider, takes no lock, and never writes. */
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { StateIds } from '../agent/deployment-owner';
+
+/** Stands in for `cdk.tf.json` beside a copied manifest, and has only the backend. */
+export const BACKEND_FILE = 'backend.json';
+const LIMIT_MILLISECONDS = 20_000;
+/** The agents of one command share a download, but `status --watch` must notice a deploy. */
+const REUSE_MILLISECONDS = 30_000;
+
+interface Backend {
+  readonly backend?: { readonly local?: { readonly path?: string } } | undefined;
+  readonly cloud?: object | undefined;
+}
+
+interface Resource {
+  readonly mode: string;
+  readonly type: string;
+  readonly instances: readonly {
+    readonly attributes: { readonly id?: string; readonly triggers_replace?: { value: unknown } | null };
+  }[];
+}
+
+const downloads = new Map<string, { readonly at: number; readonly text: Promise<string> }>();
+
+/** Returns the ids that identify the deployments of a state, or why it cannot be read. */
+export async function readStateIds(directory: string): Promise<Omit<StateIds, 'purpose'>> {
+  try {
+    const resources = await readManagedResources(directory);
+    const idsOf = (...types: readonly string[]): readonly string[] =>
+      resources
+        .flatMap(({ type, instances }) => (types.includes(type) ? instances : []))
+        // Generated secrets own nothing, and thousands of them would not fit into a variable.
+        .filter(({ attributes }) => typeof attributes.triggers_replace?.value !== 'string')
+        .flatMap(({ attributes }) => attributes.id ?? []);
+    return { instances: idsOf('alicloud_instance'), owners: idsOf('terraform_data', 'docker_network') };
+  } catch (error) {
+    // The parser's message quotes the state, which has secrets.
+    const problem = error instanceof SyntaxError ? 'it is not valid JSON' : (error as Error).message;
+    return { instances: [], owners: [], problem };
+  }
+}
+
+/** Lists the resources that exist, without data sources. @throws Error if the state cannot be read */
+export async function readManagedResources(directory: string): Promise<readonly Resource[]> {
+  const { resources = [] } = JSON.parse((await readState(directory)).trim() || '{}') as {
+    readonly resources?: readonly Resource[];
+  };
+  return resources.filter(({ mode, instances }) => mode === 'managed' && instances.length > 0);
+}
+
+/** Returns the folder that a deploy has initialised with the backend of the stack in `directory`, if any. */
+export function findPreparedFolder(directory: string): string | undefined {
+  const folder = findDeployFolder(directory);
+  const isPrepared =
+    existsSync(join(folder, '.terraform')) && renderBackend(folder) === renderBackend(directory);
+  return isPrepared ? folder : undefined;
+}
+
+/** Renders a configuration that has only the backend of the stack in `directory`. */
+export function renderBackend(directory: string): string {
+  return JSON.stringify({ terraform: readBackend(directory) });
+}
+
+function readBackend(directory: string): Backend {
+  const path = ['cdk.tf.json', BACKEND_FILE].map((name) => join(directory, name)).find(existsSync);
+  const { terraform } = readJson(path) as { readonly terraform?: Backend };
+  return { backend: terraform?.backend, cloud: terraform?.cloud };
+}
+
+/** Commands synthesise into a temporary folder, but relative paths begin where `cdktf` runs Terraform. */
+function findDeployFolder(directory: string): string {
+  const { output = 'cdktf.out' } = readJson('cdktf.json') as { readonly output?: string };
+  return resolve(output, 'stacks', basename(directory));
+}
+
+function readJson(path: string | undefined): unknown {
+  return path !== undefined && existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+}
+
+async function readState(directory: string): Promise<string> {
+  const { backend, cloud } = readBackend(directory);
+  const folder = findDeployFolder(directory);
+  const isLocal = cloud === undefined && (backend === undefined || backend.local !== undefined);
+  const hasWorkspace =
+    Boolean(process.env['TF_WORKSPACE']) || existsSync(join(folder, '.terraform/environment'));
+  if (isLocal && !hasWorkspace) {
+    const path = resolve(folder, backend?.local?.path ?? 'terraform.tfstate');
+    return existsSync(path) ? readFileSync(path, 'utf8') : '';
+  }
+  const last = downloads.get(directory);
+  if (last !== undefined && Date.now() - last.at < REUSE_MILLISECONDS) return last.text;
+  const text = downloadState(directory);
+  downloads.set(directory, { at: Date.now(), text });
+  return text;
+}
+
+async function downloadState(directory: string): Promise<string> {
+  const prepared = existsSync(join(directory, '.terraform')) ? directory : findPreparedFolder(directory);
+  if (prepared !== undefined) return runTerraform(prepared, 'state', 'pull');
+  const folder = mkdtempSync(join(tmpdir(), 'brokers-state-'));
+  try {
+    writeFileSync(join(folder, 'cdk.tf.json'), renderBackend(directory));
+    // `init` sets up the backend before it fails to find the providers, which a pull does not need.
+    const failure = await runTerraform(folder, 'init', '-plugin-dir=.').then(
+      () => undefined,
+      (error: unknown) => error as Error,
+    );
+    if (failure !== undefined && !existsSync(join(folder, '.terraform/terraform.tfstate'))) throw failure;
+    return await runTerraform(folder, 'state', 'pull');
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+async function runTerraform(cwd: string, ...args: readonly string[]): Promise<string> {
+  const program = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
+  const env = { ...process.env, TF_INPUT: '0', TF_CLI_ARGS: '-no-color', TF_DATA_DIR: '.terraform' };
+  const options = {
+    cwd,
+    env,
+    timeout: LIMIT_MILLISECONDS,
+    killSignal: 'SIGKILL',
+    maxBuffer: Infinity,
+  } as const;
+  try {
+    return (await promisify(execFile)(program, args, options)).stdout;
+  } catch (error) {
+    const {
+      stderr = '',
+      killed = false,
+      code,
+    } = error as { stderr?: string; killed?: boolean; code?: string };
+    const reason = killed ? 'timed out' : (/^(?:Error|Failed).*/m.exec(stderr)?.[0] ?? `failed with ${code}`);
+    throw new Error(`${program} ${args[0]}: ${reason}`, { cause: error });
+  }
+}
