@@ -1,5 +1,8 @@
 /** The names of the guards' `terraform_data` blocks, which the commands look for in a state. */
 
+/** Named after the setting that lifts the guard, since Terraform's error shows this id. */
+export const REMOVAL_GUARD = 'deletionProtection';
+
 /** Each instance has the name of a key's resource as its input. */
 export const KEY_GUARD = 'backupKeys';
 

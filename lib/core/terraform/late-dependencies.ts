@@ -80,7 +80,8 @@ class References {
   }
 }
 
-function referencesIn(value: unknown): readonly string[] {
+/** Lists what may be addresses in the strings of `value`. */
+export function referencesIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return value.match(REFERENCE) ?? [];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(referencesIn) : [];
 }

@@ -1,11 +1,10 @@
 import { Construct } from 'constructs';
 import { idsOf, instanceOf } from './addresses';
 import { Guard } from './guard';
+import { REMOVAL_GUARD as ID } from './guard-names';
 import { listGuardInstance } from './moves';
 import { terraformText } from './text';
 
-/** Named after the setting that lifts the guard, since Terraform's error shows this id. */
-const ID = 'deletionProtection';
 /** The id in earlier releases. */
 const PREVIOUS_ID = 'deletion-protection';
 

@@ -13,6 +13,7 @@ export interface StateResource {
   readonly instances: readonly {
     readonly index_key?: string | number;
     readonly status?: string;
+    readonly dependencies?: readonly string[];
     readonly attributes: { readonly id?: string } & Readonly<
       Partial<Record<'input' | 'triggers_replace', { value: unknown } | null>>
     >;
