@@ -10,14 +10,15 @@ const origins = new WeakMap<object, readonly TerraformStack[]>();
  * cdktf would export `source` itself.
  */
 export function evaluateBeside(source: { readonly value: string }, expression: string): string {
-  let local: TerraformLocal | undefined;
+  // cdktf exports only the very token that it has seen while preparing.
+  let reference: string | undefined;
   const resolve = ({ scope, preparing }: IResolveContext): string => {
     const stacks = origins.get(source) ?? findOrigin(scope, source.value).stacks;
     origins.set(source, stacks);
     const [origin, ...others] = stacks;
     if (origin === undefined || others.length > 0 || origin === TerraformStack.of(scope)) return expression;
-    if (preparing) local ??= declareLocal(origin, expression);
-    return local?.asString ?? expression;
+    if (preparing) reference ??= declareLocal(origin, expression).asString;
+    return reference ?? expression;
   };
   // `Lazy` would record a stack trace for each value.
   return Token.asString({ creationStack: [], resolve });

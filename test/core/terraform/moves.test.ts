@@ -2,6 +2,7 @@ import { App, TerraformStack, Testing } from 'cdktf';
 import { Construct } from 'constructs';
 import * as brokers from '../../../lib';
 import * as alicloud from '../../../lib/alicloud';
+import { guardStack } from '../../../lib/core/terraform/guards';
 import { TerraformData } from '../../../lib/core/terraform/terraform-data';
 import { resourcesAlone } from '../../e2e/support/resources-alone';
 import { IMPORTED_NETWORK, PLATFORMS } from './platforms';
@@ -43,6 +44,8 @@ function declareAll(stack: TerraformStack, create: CreatePlatform, at: Place): v
 
 /** Gives each construct another scope and another id. */
 function createWrapper(stack: TerraformStack, options?: brokers.MoveOptions): Place {
+  // The order of the `moved` blocks is that of the constructs.
+  guardStack(stack);
   const wrapper = new Construct(stack, 'messaging');
   return (id) => {
     brokers.recordMoves(stack, [{ from: id, to: `messaging/new-${id}` }], options);
@@ -53,6 +56,7 @@ function createWrapper(stack: TerraformStack, options?: brokers.MoveOptions): Pl
 describe.each(Object.entries(PLATFORMS))('on %s', (name, create) => {
   function createUnmoved(): TerraformStack {
     const stack = new TerraformStack(new App(), 'shop');
+    guardStack(stack);
     declareAll(stack, create, (id) => [stack, id]);
     return stack;
   }

@@ -37,7 +37,7 @@ export function declare(app: App, settings: MovedSettings): void {
   cache.connections.allowDefaultPortFrom(brokers.Peer.ipv4(subnet));
   addOutputs(stack, {
     password: cache.addUser('app', { commands: ['+@all'] }).password.value,
-    hosts: cache.nodes.map(({ address }) => address),
+    addresses: cache.nodes.map(({ address }) => address),
   });
 }
 

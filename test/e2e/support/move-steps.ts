@@ -18,10 +18,10 @@ async function expectFailure(ending: Promise<CommandResult>, text: string): Prom
  * Defines the steps of docs/renaming.md, which move a running cluster into a wrapper and to another stack.
  */
 export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
-  let first: { readonly password: string; readonly hosts: readonly string[] };
+  let first: { readonly password: string; readonly addresses: readonly string[] };
   let runIds: readonly string[];
   const askEach = (...command: readonly string[]): readonly Promise<unknown>[] =>
-    first.hosts.map((host) =>
+    first.addresses.map((host) =>
       ask({ host, port: 6379, username: 'app', password: first.password }, ...command),
     );
   const listRunIds = async (): Promise<readonly string[]> =>
