@@ -41,6 +41,17 @@ export interface ExistingImageBucket {
 export interface EcsPlatformProps {
   readonly network: INetwork;
   /**
+   * Fixes the addresses of a platform that shares its vSwitches with others. In each vSwitch, block n has
+   * host number `10n` for a virtual IP or load balancer, and `10n + 1` to `10n + 9` for hosts. A deployed
+   * host at `10.0.0.21` is in block 2.
+   *
+   * A number is the block of the first group, and further groups take the following blocks. An object gives
+   * the block of each group by name, e.g. `{ orders: 2, front: 5 }`. Shared machines count as one group with
+   * the platform's `name`, and so does each new name in `reserveBalancerAddresses`.
+   * @default each group takes the lowest block that is free in `network` when it is created
+   */
+  readonly addressBlock?: number | Readonly<Record<string, number>>;
+  /**
    * Networks that are connected to `network` outside this app, e.g. by a Cloud Enterprise Network. A
    * `Monitoring` on this platform may watch their clusters. No resources are created for them.
    * @default only those of a `NetworkPeering`

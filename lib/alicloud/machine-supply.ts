@@ -1,6 +1,5 @@
 import { Aspects } from 'cdktf';
-import { Construct, IConstruct } from 'constructs';
-import { AddressPlan } from '../core/model/addresses';
+import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
@@ -22,18 +21,16 @@ import { AgentProgram } from '../rollout/delivery/agent-program';
 import { ENGINE_SETTINGS } from '../machine/boot/engine-settings';
 import { mergedOverrides } from './overrides/apply-overrides';
 import { assertPayment } from './machine-payment';
+import { warnOfUnfixedBlocks, ZoneAddresses } from './zone-addresses';
 
-/** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
-const RESERVED_AT_END = 3;
 export const ZONE_SPREAD = 3;
 export const DATA_DISK = { sizeGiB: 100 };
-const plansOfApps = new WeakMap<IConstruct, Map<IVswitch, AddressPlan>>();
 const ofPlatforms = new WeakMap<object, MachineSupply>();
 
 /** Gives the machines of a platform on ECS their addresses, images, role and agent. */
 export class MachineSupply {
   /** The addresses of each zone, in the network's order. */
-  public readonly plans: readonly { readonly vswitch: IVswitch; readonly addresses: AddressPlan }[];
+  public readonly plans: readonly { readonly vswitch: IVswitch; readonly addresses: ZoneAddresses }[];
   public readonly images: ContainerImages;
   public readonly roles: MachineRoles;
   private check: AccountCheck | undefined;
@@ -65,7 +62,14 @@ export class MachineSupply {
     });
     this.roles = new MachineRoles(platform, props, () => this.images.madeBucket);
     assertReadsUserData(platform, props.machineImage, props.httpTokens ?? 'required');
-    this.plans = props.network.vswitches.map((vswitch) => ({ vswitch, addresses: this.planOf(vswitch) }));
+    this.plans = props.network.vswitches.map((vswitch) => ({
+      vswitch,
+      addresses: new ZoneAddresses(platform, props, vswitch),
+    }));
+    this.beforeSynth(() => {
+      const zones = this.plans.map(({ addresses }) => addresses);
+      if (props.addressBlock === undefined) warnOfUnfixedBlocks(platform, zones);
+    });
     ofPlatforms.set(platform, this);
   }
 
@@ -150,15 +154,5 @@ export class MachineSupply {
     assertIdentifiers(this.platform, { machineImage: id });
     assertPublicImage(this.platform, machineImage, id, instanceType);
     return id;
-  }
-
-  /** Returns the vSwitch's plan. All platforms of an app share it, so no address is given twice. */
-  private planOf(vswitch: IVswitch): AddressPlan {
-    const { root } = this.platform.node;
-    const plans = plansOfApps.get(root) ?? new Map<IVswitch, AddressPlan>();
-    plansOfApps.set(root, plans);
-    const plan = plans.get(vswitch) ?? new AddressPlan(this.platform, vswitch.cidr, RESERVED_AT_END);
-    plans.set(vswitch, plan);
-    return plan;
   }
 }

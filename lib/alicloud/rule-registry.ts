@@ -1,17 +1,15 @@
 import { SecurityGroupRule, SecurityGroupRuleConfig } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { Annotations, Lazy, TerraformStack } from 'cdktf';
+import { Annotations, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { findOrigin, listStackNames } from '../core/connections/token-origin';
 import { shortDigest } from '../core/model/digest';
+import { ValidationError } from '../core/model/errors';
 import { pathOf, stackNameOf } from '../core/terraform/addresses';
 import { idPart } from './resource-name';
 import { markOwn } from './own-resources';
 
 /** Rules of `allowFrom` have priority 1, and rules that deny have 99. */
 export const CLIENT_PRIORITIES = { min: 2, max: 98 } as const;
-
-/** Returns a name for a group or network that is unique in the app. It is final only at synth. */
-type Identity = () => string;
 
 const ofApps = new WeakMap<IConstruct, RuleRegistry>();
 
@@ -28,7 +26,7 @@ export class RuleRegistry {
 
   private readonly groups = new Map<string, IConstruct>();
   private readonly rules = new Map<string, SecurityGroupRule>();
-  private readonly clientRules = new Map<string, ClientRule[]>();
+  private readonly clientRules = new Map<string, SecurityGroupRule[]>();
 
   /** Records the construct that creates a security group. */
   public addGroup(securityGroupId: string, group: IConstruct): void {
@@ -50,65 +48,41 @@ export class RuleRegistry {
     return rule;
   }
 
-  /** Creates a rule of `allowTo`, unless the stack of `client` has it already. */
+  /**
+   * Creates a rule of `allowTo`, unless the stack of `client` has it already. Its priority distinguishes it
+   * from the same rule of another stack.
+   */
   public createClientRule(client: Construct, name: string, config: SecurityGroupRuleConfig): void {
     const key = this.keyOf(client, config);
-    const stack = TerraformStack.of(client);
+    const [server, peer] = [
+      this.identify(client, config.securityGroupId),
+      this.identify(client, peerOf(config)),
+    ];
+    const digest = shortDigest(JSON.stringify([stackNameOf(client), server, peer, config.priority]));
+    const id = `${name}-to-${idPart(server)}_${digest}`;
     const earlier = this.clientRules.get(key) ?? [];
-    if (earlier.some((each) => each.cdktfStack === stack && each.fixedPriority === config.priority)) return;
-    const rule = new ClientRule(client, `${name}-to-${shortDigest(key)}`, config, {
-      name,
-      server: this.identify(client, config.securityGroupId),
-      client: this.identify(client, peerOf(config)),
-    });
-    this.clientRules.set(key, [...earlier, markOwn(rule)]);
-    rule.node.addValidation({ validate: () => findConflicts(rule, earlier) });
+    if (earlier.some(({ node, cdktfStack }) => node.id === id && cdktfStack === TerraformStack.of(client)))
+      return;
+    const { min, max } = CLIENT_PRIORITIES;
+    const priority = min + (Number.parseInt(digest, 16) % (max - min + 1));
+    const rule = markOwn(new SecurityGroupRule(client, id, { priority, ...config }));
+    // The construct that asked first may be removed while others still need the rule.
+    rule.overrideLogicalId(id);
+    assertOwnPriority(client, rule, earlier);
+    this.clientRules.set(key, [...earlier, rule]);
   }
 
   private keyOf(scope: IConstruct, config: SecurityGroupRuleConfig): string {
-    const ends = [config.securityGroupId, peerOf(config)].map(
-      (end) => this.groups.get(end)?.node.path ?? this.identify(scope, end)(),
-    );
+    const ends = [config.securityGroupId, peerOf(config)].map((end) => this.identify(scope, end));
     return JSON.stringify([...ends, config.ipProtocol, config.portRange, config.policy]);
   }
 
-  private identify(scope: IConstruct, value: string): Identity {
+  /** Returns a name for a group or a network that is unique in the app. */
+  private identify(scope: IConstruct, value: string): string {
     const group = this.groups.get(value);
-    if (group !== undefined) return () => `${stackNameOf(group)}/${pathOf(group)}`;
+    if (group !== undefined) return `${stackNameOf(group)}/${pathOf(group)}`;
     const origin = findOrigin(scope, value);
-    return () => [...listStackNames(origin), origin.expression].join('/');
-  }
-}
-
-/** A rule that a client's stack adds to a server's group. Its priority is specific to that stack. */
-class ClientRule extends SecurityGroupRule {
-  public readonly fixedPriority: number | undefined;
-
-  public constructor(
-    scope: Construct,
-    id: string,
-    config: SecurityGroupRuleConfig,
-    private readonly parts: { readonly name: string; readonly server: Identity; readonly client: Identity },
-  ) {
-    super(scope, id, config);
-    this.fixedPriority = config.priority;
-    this.priority = Lazy.numberValue({ produce: () => this.effectivePriority });
-  }
-
-  /** Does not depend on the construct that asked first, which may be removed while others need the rule. */
-  public override get friendlyUniqueId(): string {
-    const { name, server } = this.parts;
-    return `${name}-to-${idPart(server())}_${this.digest}`;
-  }
-
-  public get effectivePriority(): number {
-    const { min, max } = CLIENT_PRIORITIES;
-    return this.fixedPriority ?? min + (Number.parseInt(this.digest, 16) % (max - min + 1));
-  }
-
-  private get digest(): string {
-    const { server, client } = this.parts;
-    return shortDigest(JSON.stringify([stackNameOf(this), server(), client(), this.fixedPriority]));
+    return [...listStackNames(origin), origin.expression].join('/');
   }
 }
 
@@ -116,16 +90,21 @@ function peerOf({ cidrIp, sourceSecurityGroupId }: SecurityGroupRuleConfig): str
   return cidrIp ?? sourceSecurityGroupId ?? '';
 }
 
-function findConflicts(rule: ClientRule, others: readonly ClientRule[]): string[] {
+function assertOwnPriority(
+  client: IConstruct,
+  rule: SecurityGroupRule,
+  others: readonly SecurityGroupRule[],
+): void {
+  const { priorityInput: priority = 1 } = rule;
+  const equal = others.find(({ priorityInput }) => priorityInput === priority);
+  if (equal === undefined) return;
   const { min, max } = CLIENT_PRIORITIES;
   const fix =
-    rule.effectivePriority > max
+    priority > max
       ? 'open VRRP in only one of them'
       : `in the stack that is not deployed yet, pass another rulePriority (${min} to ${max}) to SecurityGroup.fromSecurityGroupId`;
-  return others
-    .filter((other) => other.effectivePriority === rule.effectivePriority)
-    .map(
-      ({ cdktfStack }) =>
-        `stack ${cdktfStack.node.id} declares the same firewall rule with the same priority, ${rule.effectivePriority}, so removing either would revoke both: ${fix}`,
-    );
+  throw new ValidationError(
+    client,
+    `stack ${equal.cdktfStack.node.id} declares the same firewall rule with the same priority, ${priority}, so removing either would revoke both: ${fix}`,
+  );
 }

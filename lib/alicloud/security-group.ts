@@ -129,20 +129,22 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
    * @returns the name, and that of earlier releases if it differs
    */
   #referTo({ rule }: Peer): { readonly from: string; readonly previous?: string } {
-    if (rule.kind === 'ipv4') return { from: networkIdPart(this, rule.cidr) };
-    if (rule.securityGroupId === this.securityGroupId) return { from: 'members' };
-    const own = findOrigin(this, this.securityGroupId);
-    const { expression, stacks } = findOrigin(this, rule.securityGroupId);
-    const group = isUnresolved(rule.securityGroupId) ? idPart(expression) : expression;
-    const name = expression === own.expression ? 'members' : group;
-    if (name === 'members' && stacks.every((stack) => own.stacks.includes(stack))) return { from: name };
+    const value = rule.kind === 'ipv4' ? rule.cidr : rule.securityGroupId;
+    if (value === this.securityGroupId) return { from: 'members' };
+    const { expression, stacks } = findOrigin(this, value);
     for (const stack of stacks) {
-      const fix = `replace allowFrom with client.connections.allowTo(target, port), which creates the rule in ${stack.node.id}`;
+      const fix = `replace allowFrom with group.connections.allowTo(target, port) on a security group of ${stack.node.id}`;
       addRuleDependency(this, stack, fix);
     }
+    if (rule.kind === 'ipv4') return { from: networkIdPart(this, value) };
     const origins = listStackNames({ expression, stacks });
-    if (name !== 'members' && origins.every((origin) => origin === stackNameOf(this))) return { from: name };
-    return { from: [group, ...origins].join('-in-'), previous: name };
+    const others = origins.filter((origin) => origin !== stackNameOf(this));
+    const name = isUnresolved(value) ? idPart(expression) : value;
+    const from = [name, ...others].join('-in-');
+    const own = findOrigin(this, this.securityGroupId);
+    if (expression !== own.expression) return others.length === 0 ? { from } : { from, previous: name };
+    const isOwn = stacks.every((stack) => own.stacks.includes(stack));
+    return isOwn ? { from: 'members' } : { from, previous: 'members' };
   }
 }
 

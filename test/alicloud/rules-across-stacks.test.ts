@@ -102,11 +102,10 @@ describe('equal rules', () => {
   it('with one priority are rejected', () => {
     const app = new SeveralStacks();
     const server = app.addGroup(app.brokers);
-    for (const stack of [app.shop, app.billing])
-      importGroup(stack, { rulePriority: 7 }).connections.allowTo(server, Port.amqp);
-    expect(() => app.synth(app.shop)).toThrow(
-      /stack shop declares the same firewall rule.*another rulePriority/,
-    );
+    expect(() => {
+      for (const stack of [app.shop, app.billing])
+        importGroup(stack, { rulePriority: 7 }).connections.allowTo(server, Port.amqp);
+    }).toThrow(/stack shop declares the same firewall rule.*another rulePriority/);
   });
 
   it('of two wrappers are one resource, which outlives either', () => {
@@ -143,7 +142,10 @@ describe('groups with equal ids', () => {
     const app = new SeveralStacks();
     const server = app.addGroup(app.brokers, 'server');
     for (const stack of stacks) server.connections.allowFrom(app.addGroup(app[stack]), Port.amqp);
-    return { names: Object.keys(app.rulesOf(app.brokers)), moved: app.synth(app.brokers).moved };
+    return {
+      names: Object.keys(app.rulesOf(app.brokers)),
+      moved: app.synth(app.brokers).moved?.filter(({ to }) => to.startsWith('alicloud')) ?? [],
+    };
   }
 
   it('each get a rule, whose name does not depend on the others', () => {
@@ -155,8 +157,8 @@ describe('groups with equal ids', () => {
     const [from, to] = [admit('brokers'), admit('shop')].map(
       ({ names }) => `alicloud_security_group_rule.${names[0]}`,
     );
-    expect(admit('shop', 'billing').moved?.filter((each) => each.from === from)).toEqual([{ from, to }]);
-    expect(admit('shop', 'brokers').moved).not.toContainEqual(expect.objectContaining({ from }));
+    expect(admit('shop', 'billing').moved).toEqual([{ from, to }]);
+    expect(admit('shop', 'brokers').moved).toEqual([]);
   });
 
   it('are not mistaken for the members of the target', () => {
@@ -175,6 +177,29 @@ describe('groups with equal ids', () => {
       for (const server of servers) client.connections.allowTo(server, Port.amqp);
     }
     expect(Object.keys(app.rulesOf(app.shop))).toHaveLength(4);
+  });
+});
+
+describe('recorded moves', () => {
+  it('keep the names and priorities of rules', () => {
+    const rulesWith = (isMoved: boolean): unknown[] => {
+      const app = new SeveralStacks();
+      const create = (stack: TerraformStack): alicloud.SecurityGroup => {
+        if (!isMoved) return app.addGroup(stack);
+        const next = app.addStack(`new-${stack.node.id}`);
+        brokers.recordMoves(next, [{ from: 'web', to: 'wrapper/web' }], { fromStack: stack.node.id });
+        return app.addGroup(new Construct(next, 'wrapper'));
+      };
+      const [server, shop, billing] = [create(app.brokers), create(app.shop), create(app.billing)];
+      shop.connections.allowTo(server, Port.amqp);
+      server.connections.allowFrom(billing, Port.amqp);
+      server.connections.allowFrom(app.addGroup(app.brokers, 'tools'), Port.amqp);
+      return [server, shop]
+        .flatMap((group) => Object.entries(app.rulesOf(TerraformStack.of(group))))
+        .map(([name, rule]) => [name, rule['priority']]);
+    };
+    expect(rulesWith(true)).toHaveLength(3);
+    expect(rulesWith(true)).toEqual(rulesWith(false));
   });
 });
 

@@ -18,6 +18,7 @@ export interface SharedEcsPlatformProps
     Pick<
       EcsPlatformProps,
       | 'network'
+      | 'addressBlock'
       | 'connectedNetworks'
       | 'images'
       | 'registry'

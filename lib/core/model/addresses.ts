@@ -94,6 +94,12 @@ export class AddressPlan {
     this.owners.set(this.gateway, 'the gateway');
   }
 
+  /** The highest block that has room for a host. */
+  public get lastBlock(): number {
+    const lastHost = 2 ** (32 - this.prefixLength) - 1 - this.reservedAtEnd;
+    return Math.floor((lastHost - 1) / BLOCK_SIZE);
+  }
+
   /** Returns whether the two networks share an address. */
   public overlaps(other: AddressPlan): boolean {
     return overlaps(this.network, other.network);
@@ -131,8 +137,8 @@ export class AddressPlan {
   }
 
   /** Reserves the block of `group` early, so that blocks have the same order in every network. */
-  public reserveBlock(group: string): void {
-    if (!this.blocks.has(group)) this.blocks.set(group, this.blocks.size + 1);
+  public reserveBlock(group: string, block = this.blocks.size + 1): void {
+    if (!this.blocks.has(group)) this.blocks.set(group, block);
   }
 
   /**
