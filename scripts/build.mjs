@@ -12,15 +12,16 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { embedBindings } from './embed-bindings.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 /** Written after a successful build. */
 const STAMP = 'dist/.compiled';
 const { include } = createRequire(import.meta.url)('../tsconfig.json');
 const COMPILER = 'node_modules/@typescript/native/bin/tsc';
-const SOURCES = [...include, 'tsconfig.json', 'package-lock.json'];
+const SOURCES = [...include, 'tsconfig.json', 'package-lock.json', 'providers'];
 
 const compiledAt = statSync(STAMP, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity;
 
@@ -46,8 +47,9 @@ async function compile(force) {
   for (const path of readdirSync('dist', { recursive: true })) {
     const source = path.replace(/(\.d)?\.(ts|js)$/, '.ts');
     const isStray = /\.(ts|js|sh|pl|py|erl|script)$/.test(path) && !existsSync(source);
-    if (isStray) rmSync(join('dist', path));
+    if (isStray && !path.startsWith('node_modules')) rmSync(join('dist', path));
   }
+  embedBindings();
   await bundleAgents();
   cpSync('lib', 'dist/lib', { recursive: true, filter: (path) => !path.endsWith('.ts') });
   // Date the stamp to the start, so that files changed during compilation are compiled next time.
@@ -76,6 +78,8 @@ async function bundleAgents() {
       output: { file: `dist/${agent}.js`, format: 'cjs' },
       logLevel: 'warn',
     });
+    // Without it, Node.js would load the copy as an ES module in a project with "type": "module".
+    writeFileSync(join('dist', dirname(agent), 'package.json'), '{ "type": "commonjs" }\n');
   }
 }
 

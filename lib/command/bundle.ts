@@ -124,6 +124,10 @@ function filesOf({ directory }: Stack): ProjectFiles {
     throw new Error(
       `app in cdktf.json must run without ${manager}, got "${app}". Start it with node or npx.`,
     );
+  if ('pnp' in process.versions)
+    throw new Error(
+      "A bundle needs a node_modules folder, but this project uses Yarn's Plug'n'Play. Run: yarn config set nodeLinker node-modules && yarn install",
+    );
   const taken = [LAUNCHER, OWN_FOLDER].find((name) => existsSync(name));
   if (taken !== undefined)
     throw new Error(

@@ -1,9 +1,11 @@
 /** Installs the programs that run a project of `init`, and checks that they start. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { Installation, planWith, planWithNpm, PTY } from './cli-installation';
 import { NpmProject } from './npm-project';
+import { describeSetting, readSetting, writeSetting } from './project-settings';
 
 /** The `cdktf.json` of a project. */
 export const SETTINGS = {
@@ -12,13 +14,8 @@ export const SETTINGS = {
   sendCrashReports: 'false',
 };
 const TOOLS = { 'cdktf-cli': '0.21', tsx: '4' };
-/**
- * The CLI's node-pty has no binary for Node.js 24 and later, and needs an install script, which npm 12 does
- * not run. Its replacement ships one Node-API binary for each system. It is also installed as a direct
- * dependency, because the CLI requires it without declaring it, and npm may put an overridden package where
- * the CLI does not find it.
- */
-const PTY = { name: '@cdktf/node-pty-prebuilt-multiarch', replacement: 'npm:@lydell/node-pty@1.1.0' };
+/** Yarn does not install peer dependencies, and pnpm hides them from the program. */
+const PEERS = { cdktf: '0.21', constructs: '10' };
 const EMPTY_APP = `import { App, TerraformStack } from 'cdktf';
 const app: App = new App();
 new TerraformStack(app, 'empty');
@@ -31,36 +28,39 @@ const START_SECONDS = 300;
  * @throws Error when they cannot be installed, or do not start afterwards
  */
 export function provideCli(project: NpmProject): void {
-  if (isCliReady()) return;
+  if (isCliReady(project)) return;
+  const { settings, commands, overrides } = planInstallation(project);
   console.log(`Installing cdktf-cli and tsx, as dependencies of ${join(project.root, 'package.json')} ...`);
-  for (const command of installCommands(project)) project.run(command);
-  const failure = startFailure();
+  for (const setting of settings) writeSetting(setting);
+  for (const command of commands) project.run(command);
+  const failure = startFailure(project);
   if (failure === undefined) return;
   throw new Error(
     `The cdktf command does not start on Node.js ${process.versions.node}:\n${failure}\n` +
-      `Check that overrides in ${join(project.root, 'package.json')} has "${PTY.name}": "${PTY.replacement}". ` +
-      'Then delete node_modules and package-lock.json there, run npm install, and repeat init.',
+      `Check that ${overrides} has "${PTY.name}": "${PTY.replacement}". ` +
+      `Then delete node_modules and the lock file there, run ${project.manager?.name ?? 'npm'} install, and repeat init.`,
   );
 }
 
-/** Lists the commands that a user must run in place of `provideCli`. */
+/** Lists the steps that a user must take in place of `provideCli`. */
 export function missingInstalls(project: NpmProject): readonly string[] {
-  return isCliReady() ? [] : installCommands(project);
+  if (isCliReady(project)) return [];
+  const { settings, commands } = planInstallation(project);
+  return [...settings.map(describeSetting), ...commands];
 }
 
-function isCliReady(): boolean {
-  return missingTools().length === 0 && startFailure() === undefined;
+function isCliReady(project: NpmProject): boolean {
+  return missingTools().length === 0 && startFailure(project) === undefined;
 }
 
-function installCommands(project: NpmProject): readonly string[] {
-  const override = project.overrideOf(PTY.name);
-  // The project's own override stays, and npm rejects a dependency that differs from it.
-  const pty = (override ?? PTY.replacement) === PTY.replacement ? [`${PTY.name}@${PTY.replacement}`] : [];
-  return [
-    ...project.creation(),
-    ...(override === undefined ? [project.overrideCommand(PTY.name, PTY.replacement)] : []),
-    ['npm install --save-dev --save-exact', ...missingTools(), ...pty].join(' '),
-  ];
+function planInstallation(project: NpmProject): Installation {
+  if (project.manager === undefined) return planWithNpm(project, missingTools());
+  const peers = Object.entries(PEERS).filter(([name]) => folderOf(name) === undefined);
+  return planWith(
+    project.manager,
+    missingTools(),
+    peers.map((peer) => peer.join('@')),
+  );
 }
 
 /** Lists the tools that are not installed in their series, as npm takes them. */
@@ -72,19 +72,28 @@ function missingTools(): readonly string[] {
 
 function versionOf(name: string): string {
   const folder = folderOf(name);
-  if (folder === undefined) return '';
-  return (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string }).version;
+  return folder === undefined ? '' : String(readSetting(join(folder, 'package.json'), ['version']));
 }
 
-function folderOf(name: string): string | undefined {
-  return (createRequire(resolve('main.ts')).resolve.paths(name) ?? [])
-    .map((folder) => join(folder, name))
-    .find((folder) => existsSync(join(folder, 'package.json')));
+/** Finds a package of the project. Ignores `NODE_PATH`, to which pnpm adds the dependencies of this package. */
+function folderOf(name: string, from = process.cwd()): string | undefined {
+  if ('pnp' in process.versions) {
+    try {
+      return dirname(createRequire(resolve('main.ts')).resolve(`${name}/package.json`));
+    } catch {
+      return undefined;
+    }
+  }
+  const folder = join(from, 'node_modules', name);
+  if (existsSync(join(folder, 'package.json'))) return folder;
+  return dirname(from) === from ? undefined : folderOf(name, dirname(from));
 }
 
 /** Synthesises an empty app, since `cdktf --version` loads no native module. Returns the error, if any. */
-function startFailure(): string | undefined {
-  const cli = folderOf('cdktf-cli');
+function startFailure({ manager }: NpmProject): string | undefined {
+  // With Plug'n'Play, only a new process of Yarn sees what has just been installed.
+  const shell = manager?.isPlugAndPlay === true;
+  const cli = shell ? '' : folderOf('cdktf-cli');
   if (cli === undefined) return '  cdktf-cli is not in node_modules';
   // Below the project, so that it finds the project's packages.
   const cwd = mkdtempSync(resolve('.cdktf-brokers-'));
@@ -92,10 +101,11 @@ function startFailure(): string | undefined {
     writeFileSync(join(cwd, 'cdktf.json'), JSON.stringify(SETTINGS));
     writeFileSync(join(cwd, 'main.ts'), EMPTY_APP);
     const { status, signal, stdout, stderr } = spawnSync(
-      process.execPath,
-      [join(cli, 'bundle/bin/cdktf'), 'synth'],
+      shell ? 'yarn cdktf synth' : process.execPath,
+      shell ? [] : [join(cli, 'bundle/bin/cdktf'), 'synth'],
       {
         cwd,
+        shell,
         encoding: 'utf8',
         timeout: START_SECONDS * 1000,
         // The version check would reject cdktn in the place of cdktf.

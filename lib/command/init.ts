@@ -21,7 +21,7 @@ It installs cdktf-cli and tsx unless they already work, with an override in pack
 that no compiler is needed. If this folder has no package.json or is in a workspace, it
 changes the project above it, as npm does; run "npm init -y" first to keep the folder
 separate. If this package came from a git URL, it adds allow-git=root to .npmrc, which npm 12
-needs.
+needs. In a Yarn or pnpm project, it uses that package manager.
 
 In --machines, a server that you reach by name also needs its address: ops@mq-1=10.0.0.11.`;
 const LOGINS = 'ops@10.0.0.11,ops@10.0.0.12,ops@10.0.0.13';
@@ -46,7 +46,7 @@ export function initCommand(): Command {
     )
     .option('--machines <LOGINS>', `for ssh: your servers, e.g. ${LOGINS}`)
     .addOption(withChoices(new Option('--mirrors <WHERE>', 'download images from mirrors'), ['china']))
-    .option('--no-install', 'print the npm commands instead of running them')
+    .option('--no-install', 'print the install commands instead of running them')
     .action((product: string, { platform, machines, mirrors, install }: Options) => {
       const kind = spelledAs(product, KINDS);
       const starter = Object.hasOwn(STARTERS, kind) ? STARTERS[kind] : undefined;
@@ -68,12 +68,13 @@ export function initCommand(): Command {
       if (install) provideCli(project);
       for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
       addLines('.gitignore', IGNORED);
+      const runner = project.manager?.isPlugAndPlay === true ? 'yarn' : 'npx';
       const steps = [
         ...(install ? [] : missingInstalls(project)),
         ...terraformSteps(),
-        ...(platform === 'docker' ? [] : ['npx cdktf-brokers check']),
-        'npx cdktf deploy',
-        `npx cdktf-brokers connect ${kind} --user app`,
+        ...(platform === 'docker' ? [] : [`${runner} cdktf-brokers check`]),
+        `${runner} cdktf deploy`,
+        `${runner} cdktf-brokers connect ${kind} --user app`,
       ];
       const summary = [
         `Wrote main.ts, which declares three hosts of ${kind}.`,

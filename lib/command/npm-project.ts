@@ -1,9 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
+import { findPackageManager } from './package-manager';
+import { readSetting } from './project-settings';
 
-/** The npm project that the working directory belongs to. */
+/** The Node.js project that the working directory belongs to. */
 export class NpmProject {
+  /** Is undefined for npm. */
+  public readonly manager = findPackageManager();
+
   /** Has the `package.json` whose `overrides` count. May be above the working directory. */
   public readonly root: string;
 
@@ -21,17 +26,8 @@ export class NpmProject {
 
   /** Whether npm has installed the package `name` from a git URL. */
   public isFromGit(name: string): boolean {
-    const { packages = {} } = this.read('node_modules/.package-lock.json') as {
-      readonly packages?: Readonly<Record<string, { readonly resolved?: string }>>;
-    };
-    return packages[`node_modules/${name}`]?.resolved?.startsWith('git') === true;
-  }
-
-  public overrideOf(name: string): unknown {
-    const { overrides = {} } = this.read('package.json') as {
-      readonly overrides?: Readonly<Record<string, unknown>>;
-    };
-    return overrides[name];
+    const lock = join(this.root, 'node_modules/.package-lock.json');
+    return String(readSetting(lock, ['packages', `node_modules/${name}`, 'resolved'])).startsWith('git');
   }
 
   /** Returns the command that makes npm install `spec` wherever a package asks for `name`. */
@@ -55,15 +51,6 @@ export class NpmProject {
     };
     if (spawnSync(command, { shell: true, stdio: 'inherit', env }).status !== 0)
       throw new Error(`${command} failed. Fix the error above, or add --no-install.`);
-  }
-
-  private read(path: string): unknown {
-    const file = join(this.root, path);
-    try {
-      return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) : {};
-    } catch (error) {
-      throw new Error(`${file} must be JSON: ${(error as Error).message}`, { cause: error });
-    }
   }
 }
 

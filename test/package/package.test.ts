@@ -37,13 +37,15 @@ function sourceOf(path: string): string {
 describe('the packed files', () => {
   it('are the library, the images, the examples and the manual, and nothing else', () => {
     const others = below(installed).filter(
-      (path) => !/^(?:dist\/lib|docs|images|examples|node_modules)\//.test(path),
+      (path) => !/^(?:dist\/lib|dist\/node_modules|docs|images|examples)\//.test(path),
     );
     expect(others.sort()).toEqual(TOP_FILES);
   });
 
   it('are compiled from sources that exist, and hold no sources, maps or build information', () => {
-    const library = below(join(installed, 'dist', 'lib'));
+    const library = below(join(installed, 'dist', 'lib')).filter(
+      (path) => !path.endsWith('agent/package.json'),
+    );
     expect(library.filter((path) => !/\.(?:js|d\.ts|sh|pl|py|erl|script)$/.test(path))).toEqual([]);
     const made = library.filter((path) => !existsSync(join(ROOT, 'lib', sourceOf(path))));
     expect(made).toEqual([]);
@@ -102,7 +104,7 @@ describe('the packed files', () => {
   });
 
   it('bring the bindings of Alibaba Cloud, and no copy of the peers', () => {
-    const brought = below(join(installed, 'node_modules'));
+    const brought = below(join(installed, 'dist', 'node_modules'));
     expect(brought.filter((path) => !path.startsWith('@cdktf/provider-alicloud/'))).toEqual([]);
     expect(brought).toContain('@cdktf/provider-alicloud/lib/instance/index.d.ts');
     for (const name of PEERS) expect(project.has(name)).toBe(true);

@@ -62,8 +62,12 @@ export function copyManifest(from: string, to: string): readonly string[] {
   const named = manifestIn(from).flatMap(({ program, environment }) =>
     [program, environment[REQUEST_VARIABLE] ?? []].flat(),
   );
+  // Tells Node.js the module type of an agent. Those of earlier releases have none.
+  const types = manifestIn(from)
+    .map(({ program }) => join(dirname(program), 'package.json'))
+    .filter((file) => existsSync(join(from, file)));
   // The names of the others have a digest of their contents, so the manifest changes last.
-  const files = named.length === 0 ? [] : [...new Set(named), MANIFEST];
+  const files = named.length === 0 ? [] : [...new Set([...types, ...named]), MANIFEST];
   mkdirSync(to, { recursive: true });
   writeFileSync(join(to, BACKEND_FILE), renderBackend(from));
   for (const file of files) copyWhole(join(from, file), join(to, file));
