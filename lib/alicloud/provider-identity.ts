@@ -1,36 +1,40 @@
-import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
-import { TerraformDataSource, TerraformProvider, TerraformResource, TerraformStack } from 'cdktf';
-import { IConstruct } from 'constructs';
-import { defined } from '../core/model/options';
+import { TerraformDataSource, TerraformResource } from 'cdktf';
+import { BlockArguments, listProviders, readArguments } from '../core/terraform/providers';
 import { ProviderIdentity } from './agent/credentials';
+
+const OF_PROVIDER = ['profile', 'sharedCredentialsFile', 'ecsRoleName', 'credentialsUri'];
+const OF_ROLE = ['roleArn', 'sessionName', 'sessionExpiration', 'externalId', 'policy'];
+const OF_OIDC = [
+  'oidcProviderArn',
+  'oidcTokenFile',
+  'roleArn',
+  'roleSessionName',
+  'sessionExpiration',
+  'policy',
+];
 
 /**
  * Reads the account and role from the provider block of `made`, since the agent must use the same.
- * Leaves out the block's keys, which would end up in the state.
+ * Leaves out the block's keys and OIDC token, which would end up in the state.
  */
 export function providerIdentity(
   made: TerraformResource | TerraformDataSource,
 ): ProviderIdentity | undefined {
-  const providers = TerraformStack.of(made).node.findAll().filter(isAlicloudProvider);
-  const own = providers.find((provider) =>
-    made.provider === undefined ? provider.alias === undefined : provider === made.provider,
-  );
+  const own = listProviders(made, 'alicloud').find(({ alias }) => alias === made.provider?.alias);
   if (own === undefined) return undefined;
-  const { profile, sharedCredentialsFile, ecsRoleName, credentialsUri } = own;
-  const { oidcToken: _, ...assumeRoleWithOidc } = own.assumeRoleWithOidcInput ?? {};
+  const block = readArguments(own);
+  const oidc = block['assume_role_with_oidc'];
   const identity = {
-    ...own.assumeRoleInput,
-    ...defined({ profile, sharedCredentialsFile, ecsRoleName, credentialsUri }),
-    ...(own.assumeRoleWithOidcInput === undefined ? {} : { assumeRoleWithOidc }),
+    ...pickArguments(block['assume_role'], OF_ROLE),
+    ...pickArguments(block, OF_PROVIDER),
+    ...(oidc === undefined ? {} : { assumeRoleWithOidc: pickArguments(oidc, OF_OIDC) }),
   };
   return Object.keys(identity).length === 0 ? undefined : identity;
 }
 
-/**
- * Recognises the provider by its type. A project that installs the bindings has its own copy of the class.
- */
-export function isAlicloudProvider(element: IConstruct): element is AlicloudProvider {
-  return (
-    element instanceof TerraformProvider && element.terraformResourceType === AlicloudProvider.tfResourceType
-  );
+/** @param block an object, or a list with one, since Terraform accepts both */
+function pickArguments(block: unknown, names: readonly string[]): object {
+  const [values] = [block].flat() as readonly (BlockArguments | undefined)[];
+  const entries = names.map((name) => [name, values?.[name.replace(/[A-Z]/g, '_$&').toLowerCase()]] as const);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }

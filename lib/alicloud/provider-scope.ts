@@ -8,7 +8,8 @@ import { Construct } from 'constructs';
 export function useProvider(scope: Construct, provider: TerraformProvider): void {
   Aspects.of(scope).add({
     visit(node) {
-      if (!(node instanceof TerraformResource || node instanceof TerraformDataSource)) return;
+      if (!(TerraformResource.isTerraformResource(node) || TerraformDataSource.isTerraformDataSource(node)))
+        return;
       if (node.terraformResourceType.startsWith('alicloud_')) node.provider ??= provider;
     },
   });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { withKeepers } from '../backup/sidecars';
 import { GroupBackup } from '../core/model/backup';
 import { Secret } from '../core/secret';
+import { chooseSubnet, usedNetworks } from '../docker/default-subnet';
 import { DockerPlatform } from '../docker/docker-platform';
 import { verificationOf } from '../products/verification';
 import { TargetAccess } from '../rollout/operator/backups';
@@ -56,7 +57,8 @@ export function synthesiseVerification(
     machineFolders: isLocal ? folders : {},
   };
   const secrets = { key: secretOf('key', access.key), link: Secret.generate(stack, 'link') };
-  const props = { ...backup.trial.props, platform: new DockerPlatform(stack, 'docker'), name };
+  const subnet = chooseSubnet(stack, name, usedNetworks({}));
+  const props = { ...backup.trial.props, platform: new DockerPlatform(stack, 'docker', { subnet }), name };
   verificationOf(backup)
     .create(stack, 'trial', props, backup.series)
     .keepBackups({

@@ -34,6 +34,15 @@ export function chooseSubnet(subject: Construct, name: string, used: readonly Us
   throw new ValidationError(subject, `all of ${RANGE}.0.0/16 is in use: set subnet to a free network`);
 }
 
+/**
+ * Whether `cdktf` or `cdktf-brokers` has started the app. Any other app may be a unit test, which must start
+ * no program. Constructs need their addresses before it is known how they will be synthesised.
+ */
+export function mayAskEngine({ node }: Construct): boolean {
+  const isTestApp = node.tryGetContext('cdktfVersion') === 'stubbed';
+  return process.env['CDKTF_OUTDIR'] !== undefined && !isTestApp;
+}
+
 /** Lists the networks of the engine and of this machine. An engine that does not answer has none. */
 export function usedNetworks(engine: EngineName): readonly UsedNetwork[] {
   const ask = (...args: readonly string[]): string => {
@@ -66,7 +75,7 @@ export function pinSubnet(scope: Construct, subnet: string): TerraformData {
           condition: `\${self.input == "${subnet}"}`,
           errorMessage:
             'the hosts have their addresses in ${self.input}, and the synth did not find that network on the engine: ' +
-            "start the engine, or free that subnet and write subnet: '${self.input}'",
+            "start the engine and use the cdktf command, or set subnet: '${self.input}'",
         },
       ],
     },

@@ -16,7 +16,8 @@ export interface DockerPlatformProps {
   /**
    * The IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine.
    *
-   * By default, synth chooses a subnet that neither the engine nor this machine's interfaces use. It cannot
+   * By default, `cdktf` commands choose a subnet that neither the engine nor this machine's interfaces use.
+   * Unit tests and programs that you start directly derive it from `networkName` alone. Neither can
    * see the routes of a VPN. Servers store their addresses in their data, so the state records the choice,
    * and a plan with another subnet is rejected.
    * @default a free /24 of 10.213.0.0/16
@@ -28,7 +29,8 @@ export interface DockerPlatformProps {
   readonly mirrors?: MirrorChoice;
   /**
    * Name of the Docker network.
-   * @default `<stack>-<construct id>`
+   * @default `<stack>-<construct id>`. With the context `cdktf-brokers:namesFromPaths`, or if another
+   *   platform has that name, `<stack>-<construct path>`
    */
   readonly networkName?: string;
   /**
@@ -42,7 +44,7 @@ export interface DockerPlatformProps {
    */
   readonly engine?: string;
   /**
-   * A Docker provider that the stack already has.
+   * A Docker provider that the stack already has. Its `host` and `context` must not be tokens.
    * @default the stack's provider for `engine`, or a new one
    */
   readonly provider?: TerraformProvider;

@@ -1,17 +1,16 @@
 import { Network } from '@cdktf/provider-docker/lib/network';
-import { DockerProvider } from '@cdktf/provider-docker/lib/provider';
 import { ITerraformDependable, Lazy, TerraformProvider, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { isIPv4 } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
 import { FLOATING_INTERFACE, withServices } from '../compatibility/single-container';
 import { AddressPlan } from '../core/model/addresses';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup } from '../core/model/host';
-import { assertOptions, defined } from '../core/model/options';
+import { assertOptions } from '../core/model/options';
 import { assertServices } from '../core/model/services';
 import { ITopologySource, Topology } from '../core/model/topology';
-import { describeValue } from '../core/model/unresolved';
 import {
   AddressRequest,
   FloatingAddress,
@@ -19,33 +18,32 @@ import {
   IPlatform,
   RoleAddressRequest,
 } from '../core/platform';
-import { appIdsOf, idOf, stackNameOf } from '../core/terraform/addresses';
+import { stackNameOf } from '../core/terraform/addresses';
 import { guardPlatform } from '../core/terraform/guards';
-import { assertIdentifiers } from '../core/terraform/identifiers';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
+import { EngineName } from '../rollout/agent/docker-command';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { containerNames } from './agent/container-name';
 import { NETWORK_LABEL, STACK_LABEL, STATE_LABEL } from './agent/labels';
 import { Beginning } from './agent/ownership';
 import { Preflight } from './agent/preflight';
 import { AgentGroups, AgentPlatform } from './agent/request';
-import { chooseSubnet, pinSubnet, usedNetworks } from './default-subnet';
+import { chooseSubnet, mayAskEngine, pinSubnet, usedNetworks } from './default-subnet';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { DOCKER_PLATFORM_PROPS, DockerPlatformProps } from './docker-platform-props';
 import { EngineContainers } from './engine-containers';
 import { EngineImages } from './engine-images';
-import { shareEngine } from './one-engine';
+import { chooseProvider } from './engine-provider';
+import { chooseNetworkName, pinNetworkName } from './network-name';
+import { readEngine, shareEngine } from './one-engine';
 import { PlacedGroups } from './placed-groups';
 import { PortForwarders } from './port-forwarders';
 import { advertise, IPublishable, portsForClients, publicationsOf, PublishedPorts } from './publications';
 
 /** The first release with the data source `docker_containers`, and the end of that major line. */
 const PROVIDER_VERSION = '>= 4.1.0, < 5.0.0';
-
-/** Networks that each engine has. */
-const PREDEFINED_NETWORKS: readonly string[] = ['bridge', 'host', 'none'];
 
 /**
  * Runs hosts as containers with fixed addresses on one Docker engine. On Linux, the engine's machine can
@@ -74,6 +72,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   // These are #private, so that subclasses can have members with the same names.
   readonly #groups = new PlacedGroups();
   readonly #mirrors: Mirrors;
+  readonly #engine: EngineName;
   /** Created when the first port is published. */
   #forwarders: PortForwarders | undefined;
 
@@ -87,17 +86,18 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     if (new.target === DockerPlatform) assertOptions(this, props, DOCKER_PLATFORM_PROPS);
     this.#mirrors = mirrorsOf(this, props.mirrors);
     const stack = TerraformStack.of(this);
-    this.provider = props.provider ?? this.providerIn(stack);
+    this.provider = chooseProvider(this, props);
+    this.#engine = readEngine(this, this.provider, props.engine);
     stack.addOverride('terraform.required_providers.docker.version', PROVIDER_VERSION);
     this.agent = new AgentProgram(this, 'agent', 'docker');
-    this.networkName = props.networkName ?? `${stackNameOf(this)}-${idOf(this)}`;
-    this.assertNames();
+    this.networkName = chooseNetworkName(this, props.networkName, this.#neighbours(stack));
     // Two deployments of one stack on one engine differ only in their networks.
     const labels = { [STACK_LABEL]: stackNameOf(this), [NETWORK_LABEL]: this.networkName };
-    this.identity = { ...shareEngine(this, this.provider, props.engine), labels };
+    this.identity = { ...shareEngine(this, this.provider, this.#engine), labels };
     this.plan = new AddressPlan(this, props.subnet ?? this.#freeSubnet());
     this.assertApart();
     this.beginning = this.createBeginning();
+    if (props.networkName === undefined) pinNetworkName(this, this.beginning);
     this.preflight = this.createPreflight();
     guardPlatform(this, { network: this.networkName, claim: this.preflight });
     if (props.subnet === undefined) this.beginning.addDependency(pinSubnet(this, this.plan.cidr));
@@ -198,6 +198,15 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
 
   #claimContainers({ name, hosts }: GroupSpec): void {
     const containers = hosts.flatMap(containerNames);
+    for (const other of this.#neighbours(TerraformStack.of(this))) {
+      const taken = containers.find((container) => other.containerNames.has(container));
+      if (taken === undefined) continue;
+      throw new ValidationError(
+        this,
+        `containers on one engine need different names, but ${other.node.path} has ${taken} too: ` +
+          `set another name than "${name}" on the construct that is not deployed yet`,
+      );
+    }
     for (const [index, container] of containers.entries()) {
       if ((this.containerNames.get(container) ?? name) !== name || containers.indexOf(container) !== index)
         throw new ValidationError(this, `host name ${container} is used twice: rename one group`);
@@ -223,26 +232,6 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return forwarders;
   }
 
-  /** Finds or creates the engine's provider. Terraform allows only one provider without an alias. */
-  private providerIn(stack: TerraformStack): DockerProvider {
-    const { engine } = this.props;
-    const others = stack.node.findAll().filter((made) => made instanceof DockerProvider);
-    const same = others.find(({ host, context }) => host === engine && context === undefined);
-    return (
-      same ??
-      new DockerProvider(this, 'provider', {
-        ...defined({ host: engine }),
-        ...(others.length === 0
-          ? {}
-          : {
-              alias: `docker-${appIdsOf(this)
-                .join('/')
-                .replace(/[^\w-]/g, '-')}`,
-            }),
-      })
-    );
-  }
-
   /** Rejects overlapping subnets in one stack, which its preflights would miss. Other stacks may overlap. */
   private assertApart(): void {
     const taken = this.#neighbours(TerraformStack.of(this)).find(({ plan }) => plan.overlaps(this.plan));
@@ -250,21 +239,20 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     throw new ValidationError(
       this,
       `platforms on one engine must not share addresses, but ${this.plan.cidr} overlaps ` +
-        `${taken.plan.cidr} of ${taken.node.id}: give one of them another subnet`,
+        `${taken.plan.cidr} of ${taken.node.path}: give one of them another subnet`,
     );
   }
 
   /** Covers the hosts of all platforms of the stack on this engine. */
   #memory(): Record<string, number> {
-    const { engine, context } = this.identity;
     const all = [this, ...this.#neighbours(TerraformStack.of(this))];
-    const same = all.filter(({ identity }) => identity.engine === engine && identity.context === context);
-    return Object.fromEntries(same.flatMap((platform) => platform.#groups.memory));
+    return Object.fromEntries(all.flatMap((platform) => platform.#groups.memory));
   }
 
   #freeSubnet(): string {
     const declared = this.#neighbours(this.node.root).map(({ plan }) => ({ subnet: plan.cidr }));
-    return chooseSubnet(this, this.networkName, [...usedNetworks(this.identity), ...declared]);
+    const used = mayAskEngine(this) ? usedNetworks(this.#engine) : [];
+    return chooseSubnet(this, this.networkName, [...used, ...declared]);
   }
 
   /** Lists the other platforms of the same engine within `scope`. */
@@ -272,25 +260,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return scope.node
       .findAll()
       .filter((other): other is DockerPlatform => other instanceof DockerPlatform && other !== this)
-      .filter(({ props }) => props.engine === this.props.engine);
-  }
-
-  private assertNames(): void {
-    const { engine } = this.props;
-    assertIdentifiers(this, { engine, networkName: this.networkName });
-    if (engine !== undefined && !/^(unix|tcp|ssh|npipe|https?):\/\/./.test(engine)) {
-      throw new ValidationError(
-        this,
-        `engine must be an address as in DOCKER_HOST, got "${describeValue(engine)}": begin it with unix://, tcp:// or ssh://`,
-      );
-    }
-    if (this.networkName.trim() === '' || PREDEFINED_NETWORKS.includes(this.networkName)) {
-      throw new ValidationError(
-        this,
-        `networkName must not be empty or one of ${PREDEFINED_NETWORKS.join(', ')}, got ` +
-          `"${this.networkName}": choose another name`,
-      );
-    }
+      .filter((other) => isDeepStrictEqual(other.#engine, this.#engine));
   }
 
   /**
@@ -301,7 +271,8 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private createBeginning(): TerraformData {
     const request: Beginning = { ...this.identity, network: this.networkName };
     return new TerraformData(this, 'preflight', {
-      lifecycle: { ignoreChanges: ['triggers_replace'] },
+      input: this.networkName,
+      lifecycle: { ignoreChanges: ['triggers_replace', 'input'] },
       provisioners: [
         this.agent.onCreate('begin', { BROKERS_BEGINNING: terraformText(JSON.stringify(request)) }),
       ],

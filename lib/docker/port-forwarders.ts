@@ -1,5 +1,5 @@
 import { Network } from '@cdktf/provider-docker/lib/network';
-import { Lazy } from 'cdktf';
+import { DefaultTokenResolver, Lazy, StringConcat, Tokenization } from 'cdktf';
 import { Construct } from 'constructs';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { programs } from '../core/model/image-needs';
@@ -167,7 +167,15 @@ export class PortForwarders extends Construct {
       ],
     });
     if (action === 'publish')
-      agent.onCommand('ports', step, 'publish-status', () => ({ BROKERS_PORTS: JSON.stringify(request()) }));
+      agent.onCommand('ports', step, 'publish-status', () => ({
+        BROKERS_PORTS: JSON.stringify({ ...request(), context: this.resolveContext() }),
+      }));
     return step;
+  }
+
+  /** The name of Docker's current context is a token, and commands run without Terraform. */
+  private resolveContext(): unknown {
+    const resolver = new DefaultTokenResolver(new StringConcat());
+    return Tokenization.resolve(this.props.identity.context, { scope: this, resolver, preparing: false });
   }
 }

@@ -1,3 +1,4 @@
+import { NumberOr } from '../core/config/memory';
 import { ServerProperties } from '../core/config/given-properties';
 import { LogFormat } from '../core/model/log-format';
 import { ISecret } from '../core/model/secret';
@@ -79,10 +80,10 @@ export interface KafkaDedicatedControllers {
 
 /**
  * Settings of a `KafkaCluster`.
- * @typeParam Memory an object by default, as released programs read it. A cluster also takes a number
+ * @typeParam Memory by default it accepts a number or an object, and is read as an object
  */
 export interface KafkaClusterProps<
-  Memory extends number | KafkaMemory = KafkaMemory,
+  Memory extends number | KafkaMemory = NumberOr<KafkaMemory>,
 > extends ServerGroupProps<KafkaVersion> {
   /** @default KafkaVersion.V4_4 */
   readonly version?: KafkaVersion;

@@ -57,7 +57,10 @@ export interface HaproxyExtraLines {
   readonly defaults?: readonly string[];
 }
 
-/** Options of a `HaproxyPair`. */
+/**
+ * Options of a `HaproxyPair`.
+ * @typeParam Given write `HaproxyPairProps<Listener>` for the result of `cluster.listeners()`
+ */
 export interface HaproxyPairProps<Given = HaproxyListener> extends HostGroupProps {
   /** The ports to listen on. The pair is deployed after their targets. */
   readonly listeners: readonly Given[];

@@ -1,3 +1,4 @@
+import { NumberOr } from '../core/config/memory';
 import { ServerProperties } from '../core/config/given-properties';
 import { LogFormat } from '../core/model/log-format';
 import { OptionNames } from '../core/model/options';
@@ -84,11 +85,11 @@ export interface RocketMqAdministrator {
 
 /**
  * Settings of a `RocketMqCluster`.
- * @typeParam Memory an object by default, as released programs read it. A cluster also takes a number
+ * @typeParam Memory by default it accepts a number or an object, and is read as an object
  */
 export interface RocketMqClusterProps<
   Certificate extends string | ISecret = string,
-  Memory extends number | RocketMqMemory = RocketMqMemory,
+  Memory extends number | RocketMqMemory = NumberOr<RocketMqMemory>,
 > extends ServerGroupProps<RocketMqVersion> {
   /** @default RocketMqVersion.V5_5 */
   readonly version?: RocketMqVersion;

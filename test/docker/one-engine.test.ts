@@ -1,4 +1,5 @@
 import { DockerProvider, DockerProviderConfig } from '@cdktf/provider-docker/lib/provider';
+import { Testing } from 'cdktf';
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -38,6 +39,7 @@ function engines(props: Pick<DockerPlatformProps, 'engine'> = {}, own?: DockerPr
     ...props,
     ...given,
   }).place(() => group(host('app-1')));
+  Testing.fullSynth(of);
   const { provider, resource } = JSON.parse(synthWithRequests(of)) as {
     provider: { docker: object[] };
     resource: Resources;

@@ -47,7 +47,7 @@ describe('platforms, groups and hosts side by side', () => {
     of('a', '172.29.0.0/24', 'ssh://one');
     of('b', '172.29.0.0/24', 'ssh://two');
     expect(() => of('c', '172.29.0.128/25', 'ssh://two')).toThrow(
-      'stack/c: platforms on one engine must not share addresses, but 172.29.0.128/25 overlaps 172.29.0.0/24 of b: ' +
+      'stack/c: platforms on one engine must not share addresses, but 172.29.0.128/25 overlaps 172.29.0.0/24 of stack/b: ' +
         'give one of them another subnet',
     );
   });

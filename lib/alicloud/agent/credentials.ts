@@ -12,6 +12,7 @@ import Credential, {
 } from '@alicloud/credentials';
 import { AgentError, pause } from '../../rollout/agent/engine';
 import { NO_CREDENTIALS, VARIABLES } from './credential-variables';
+import { completeIdentity } from './unknown-identity';
 
 /** Settings of the Terraform provider that choose its identity. Keys come from the environment instead. */
 export interface ProviderIdentity {
@@ -66,9 +67,12 @@ type Settings = Readonly<Partial<Record<keyof typeof VARIABLES, string>>>;
 export async function provenCredentials(
   variables: NodeJS.ProcessEnv,
   region: string,
-  identity?: ProviderIdentity,
+  identity: ProviderIdentity = {},
 ): Promise<Credential> {
-  const credential = new Credential(null, findCredentials(variables, region, identity));
+  const credential = new Credential(
+    null,
+    findCredentials(variables, region, completeIdentity(identity, variables)),
+  );
   for (let attempt = 1; ; attempt += 1) {
     try {
       await credential.getCredential();

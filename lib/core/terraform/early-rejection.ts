@@ -17,9 +17,9 @@ export type Rejection = (state: readonly StateResource[], isDestroy: boolean) =>
 const ofStacks = new WeakMap<TerraformStack, Rejection[]>();
 
 /** Has the synth of `cdktf deploy` and `cdktf destroy` throw the first of its stack's rejections. */
-export function rejectEarly(stack: TerraformStack, rejection: Rejection): void {
+export function rejectEarly(stack: TerraformStack, rejection: Rejection, { isFirst = false } = {}): void {
   const all = ofStacks.get(stack) ?? [];
-  all.push(rejection);
+  all.splice(isFirst ? 0 : all.length, 0, rejection);
   if (ofStacks.has(stack)) return;
   ofStacks.set(stack, all);
   afterSynth(stack, (folder) => {

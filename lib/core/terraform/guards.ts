@@ -11,6 +11,7 @@ import { trackOutputFolder } from './project-path';
 import { RemovalGuard } from './removal-guard';
 import { RenameGuard } from './rename-guard';
 import { TerraformData } from './terraform-data';
+import { assertSameToolkit } from './toolkit';
 
 /** What a platform tells its guard. */
 export interface GuardedPlatform {
@@ -27,6 +28,7 @@ export interface GuardedPlatform {
 export function guardStack(construct: Construct): void {
   const stack = findStack(construct);
   if (stack === undefined) return;
+  assertSameToolkit(stack);
   RemovalGuard.of(stack);
   KeyGuard.of(stack);
   trackOutputFolder(stack);

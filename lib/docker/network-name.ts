@@ -1,0 +1,85 @@
+/** The name of a platform's network. It is a label on the volumes, so another name would replace them. */
+import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { ValidationError } from '../core/model/errors';
+import { describeValue, hasExpression } from '../core/model/unresolved';
+import { chooseDefaultName, nameFromId, nameFromPath } from '../core/terraform/default-names';
+import { rejectEarly } from '../core/terraform/early-rejection';
+import { assertIdentifiers } from '../core/terraform/identifiers';
+import { instancesIn } from '../core/terraform/state-file';
+import { TerraformData } from '../core/terraform/terraform-data';
+import { terraformLiteral, terraformText } from '../core/terraform/text';
+
+/** Networks that each engine has. */
+const PREDEFINED_NETWORKS: readonly string[] = ['bridge', 'host', 'none'];
+
+type NamedPlatform = Construct & { readonly networkName: string };
+
+/**
+ * Returns `given`, or else the default name. If that is taken, derives one from the platform's path.
+ * @param others the stack's other platforms on the same engine
+ * @throws ValidationError for a name that is invalid or taken
+ */
+export function chooseNetworkName(
+  platform: Construct,
+  given: string | undefined,
+  others: readonly NamedPlatform[],
+): string {
+  const findOwner = (name: string): NamedPlatform | undefined =>
+    others.find(({ networkName }) => networkName === name);
+  const usual = chooseDefaultName(platform);
+  const name = given ?? (findOwner(usual) === undefined ? usual : nameFromPath(platform));
+  assertNetworkName(platform, name);
+  const owner = findOwner(name);
+  if (owner === undefined) return name;
+  throw new ValidationError(
+    platform,
+    `platforms on one engine need different networks, but ${owner.node.path} has "${name}" too: ` +
+      'set another networkName on the platform that is not deployed yet',
+  );
+}
+
+function assertNetworkName(platform: Construct, name: string): void {
+  assertIdentifiers(platform, { networkName: name });
+  if (hasExpression(name))
+    throw new ValidationError(
+      platform,
+      `networkName must be a plain string, got ${describeValue(name)}: write the name itself`,
+    );
+  if (name.trim() !== '' && !PREDEFINED_NETWORKS.includes(name)) return;
+  throw new ValidationError(
+    platform,
+    `networkName must not be empty or one of ${PREDEFINED_NETWORKS.join(', ')}, got "${name}": choose another name`,
+  );
+}
+
+/**
+ * Rejects a plan in which the default name of a nested platform has changed, as when wrappers are reordered.
+ * @param record keeps the first name as its input. In a state of an earlier release, it has none
+ */
+export function pinNetworkName(platform: NamedPlatform, record: TerraformData): void {
+  const { networkName, node } = platform;
+  const earlier = nameFromId(platform);
+  if (earlier === nameFromPath(platform)) return;
+  const problem = `The Docker network of ${node.path} would be renamed to ${networkName}, which would delete its volumes.`;
+  const describeFix = (name: string): string =>
+    `Set networkName: '${name}' on that platform, and give no other platform this name.`;
+  const deployed = `coalesce(self.input, ${terraformLiteral(earlier)})`;
+  record.addOverride('lifecycle.postcondition', [
+    {
+      condition: `\${${deployed} == ${terraformLiteral(networkName)}}`,
+      error_message: `${terraformText(problem)} ${describeFix(`\${${deployed}}`)}`,
+    },
+  ]);
+  rejectEarly(
+    TerraformStack.of(platform),
+    (state, isDestroy) => {
+      const [instance] = instancesIn(state, record.friendlyUniqueId);
+      // Terraform replaces the record of a first deploy that was rejected.
+      if (instance === undefined || instance.status === 'tainted' || isDestroy) return undefined;
+      const name = (instance.attributes.input?.value ?? earlier) as string;
+      return name === networkName ? undefined : `${problem} ${describeFix(name)}`;
+    },
+    { isFirst: true },
+  );
+}
