@@ -57,5 +57,5 @@ export function resourcesOf(parts: readonly unknown[]): readonly TerraformResour
   return parts
     .filter((part) => Construct.isConstruct(part))
     .flatMap((part) => [part, ...part.node.children])
-    .filter((part) => part instanceof TerraformResource);
+    .filter((part) => TerraformResource.isTerraformResource(part));
 }

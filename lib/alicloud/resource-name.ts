@@ -2,7 +2,8 @@ import { IConstruct } from 'constructs';
 import { findOrigin, listStackNames } from '../core/connections/token-origin';
 import { shortDigest } from '../core/model/digest';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { idOf, stackNameOf } from '../core/terraform/addresses';
+import { stackNameOf } from '../core/terraform/addresses';
+import { chooseDefaultName } from '../core/terraform/default-names';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { hasExpression, isUnresolved } from '../core/model/unresolved';
 
@@ -24,9 +25,9 @@ export function resourceName(subject: ErrorSubject, name: string, suffix = ''): 
   );
 }
 
-/** Returns the name of a resource whose props give none: `<stack>-<construct id>`. */
+/** Returns the name of a resource whose props give none. */
 export function defaultName(construct: IConstruct): string {
-  return `${stackNameOf(construct)}-${idOf(construct)}`;
+  return chooseDefaultName(construct);
 }
 
 /** Turns `text` into a part of a construct id. Dots become hyphens: Terraform's names would drop them. */

@@ -51,7 +51,7 @@ export function adoptCommand(): Command {
           )
           .map((each) => networkOf(each, agents)),
       );
-      for (const { owner, ownerId } of networks) state.setId(owner, ownerId);
+      for (const { owner, ownerId, network } of networks) state.setId(owner, ownerId, network);
       for (const agent of machineAgents(stack.directory))
         state.setId(agent.resource, String(await askAgent(agent, { command: 'owner' })));
       // Only on servers does a renamed platform leave no resource behind that the next deploy would delete.
@@ -124,7 +124,7 @@ async function heldSecrets(
 async function networkOf(
   { type, name, values }: StackResource,
   agents: readonly GroupAgent[],
-): Promise<Readonly<Record<'address' | 'id' | 'owner' | 'ownerId', string>>> {
+): Promise<Readonly<Record<'address' | 'id' | 'network' | 'owner' | 'ownerId', string>>> {
   const network = String(values['name']);
   const group = agents.map(({ request }) => request as AgentGroup).find((each) => each.network === network);
   const output = await new DockerCommand(group).require(
@@ -134,7 +134,7 @@ async function networkOf(
   // A network of an earlier release has no owner.
   const [id = '', ownerId = randomUUID()] = output.trim().split(' ');
   const [, owner = ''] = /terraform_data\.([\w-]+)\.id/.exec(JSON.stringify(values['labels'])) ?? [];
-  return { address: `${type}.${name}`, id, owner, ownerId };
+  return { address: `${type}.${name}`, id, network, owner, ownerId };
 }
 
 function printImports(stack: string, resources: readonly StackResource[]): void {

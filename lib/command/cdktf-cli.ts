@@ -77,7 +77,7 @@ function versionOf(name: string): string {
   return folder === undefined ? '' : String(readSetting(join(folder, 'package.json'), ['version']));
 }
 
-/** Finds a package of the project. Ignores `NODE_PATH`, to which pnpm adds the dependencies of this package. */
+/** Finds a package of the project. Ignores `NODE_PATH`, to which pnpm adds this package's dependencies. */
 function folderOf(name: string, from = process.cwd()): string | undefined {
   if ('pnp' in process.versions) {
     try {

@@ -81,8 +81,9 @@ export class TerraformState {
   }
 
   /** Records the resource `name` as created, with this id. */
-  public setId(name: string, id: string): void {
-    this.set(name, { attributes: { id, triggers_replace: null } });
+  public setId(name: string, id: string, input?: string): void {
+    const stored = input === undefined ? null : { value: input, type: 'string' };
+    this.set(name, { attributes: { id, input: stored, output: stored, triggers_replace: null } });
   }
 
   /** Terraform fails if somebody has changed the state since it was read. */

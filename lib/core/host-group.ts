@@ -20,6 +20,7 @@ import { Secret } from './secret';
 import { recordMachines } from './shared-machines';
 import { findStack, idOf } from './terraform/addresses';
 import { shareDependency } from './terraform/dependencies';
+import { claimName } from './terraform/default-names';
 import { guardCluster, guardStack } from './terraform/guards';
 import { allowProviderMirrors } from './terraform/provider-lock';
 import { AdvertisedAddresses } from './model/advertised-addresses';
@@ -111,6 +112,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     this.#props = props;
     this.hostGroupName = props.name ?? idOf(this);
     assertHostName(this, this.hostGroupName);
+    claimName(this, 'groups of hosts', this.hostGroupName);
   }
 
   /**

@@ -108,7 +108,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   }
 
   public comeAfter(wayIn: ITerraformDependable): void {
-    if (wayIn instanceof TerraformResource) dependAtSynth(this.members, () => [wayIn]);
+    if (TerraformResource.isTerraformResource(wayIn)) dependAtSynth(this.members, () => [wayIn]);
   }
 
   public servicesChanged(): void {

@@ -20,6 +20,7 @@ import {
 } from '../core/platform';
 import { stackNameOf } from '../core/terraform/addresses';
 import { guardPlatform } from '../core/terraform/guards';
+import { allowProviderMirrors } from '../core/terraform/provider-lock';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
@@ -89,6 +90,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.provider = chooseProvider(this, props);
     this.#engine = readEngine(this, this.provider, props.engine);
     stack.addOverride('terraform.required_providers.docker.version', PROVIDER_VERSION);
+    allowProviderMirrors(this);
     this.agent = new AgentProgram(this, 'agent', 'docker');
     this.networkName = chooseNetworkName(this, props.networkName, this.#neighbours(stack));
     // Two deployments of one stack on one engine differ only in their networks.

@@ -103,10 +103,10 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
     this.exposeMetrics(scraper);
     const { ready } = this;
     // New hosts would count as down before their own deploy has ended.
-    if (ready instanceof TerraformResource)
+    if (TerraformResource.isTerraformResource(ready))
       dependAtSynth(ready, () =>
         this.#watched.groups.flatMap((group) =>
-          group.ready instanceof TerraformResource ? [group.ready] : [],
+          TerraformResource.isTerraformResource(group.ready) ? [group.ready] : [],
         ),
       );
     // Networks may be peered after `watch`.

@@ -18,6 +18,7 @@ import {
   RoleAddressRequest,
 } from '../core/platform';
 import { setSummaryEntry } from '../core/summary-entries';
+import { isBeingWritten, pathFromStack } from '../core/terraform/project-path';
 import { MachinePool } from '../machine/pool/machine-pool';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { exclusionFiles } from './agent/additions';
@@ -77,7 +78,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
         if (opensPorts) this.#firewalls.push(firewall);
         return firewall;
       },
-      access: () => access,
+      access,
       addedToGroups: () => images.described,
       preparation: (): SshPreparation => ({
         ...images.described,
@@ -160,15 +161,20 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
 }
 
 /** @throws ValidationError for an empty path */
-function accessOf(platform: Construct, sshConfig: string | undefined): SshAccess {
-  if (sshConfig === undefined) return {};
+function accessOf(platform: Construct, sshConfig: string | undefined): () => SshAccess {
+  if (sshConfig === undefined) return () => ({});
   if (sshConfig.trim() === '')
     throw new ValidationError(
       platform,
       'sshConfig must be the path of a file, got an empty string: leave it out',
     );
   // No shell reads this path.
-  return { config: resolve(sshConfig.replace(/^~(?=[/\\])/, homedir)) };
+  const absolute = resolve(sshConfig.replace(/^~(?=[/\\])/, homedir));
+  const stack = TerraformStack.of(platform);
+  // The result of `Testing.synth` has a digest of the request, which must be the same in every clone.
+  return () => ({
+    config: isBeingWritten(stack) ? absolute : pathFromStack(stack, process.cwd(), sshConfig),
+  });
 }
 
 function scripts(): SshPreparation['scripts'] {

@@ -6,6 +6,7 @@ import { HostAlias } from '../../core/model/host';
 import { has, kindOf } from '../../core/model/option-kinds';
 import { assertOptions } from '../../core/model/options';
 import { appIdsOf, pathDigestOf } from '../../core/terraform/addresses';
+import { claimName } from '../../core/terraform/default-names';
 import { guardStack } from '../../core/terraform/guards';
 import { assertIdentifiers } from '../../core/terraform/identifiers';
 import { LoadBalancer } from '../load-balancer';
@@ -78,6 +79,7 @@ export class CloudMonitorAlarms extends Construct {
       );
     for (const group of contactGroups) this.#assertGroupName(group);
     this.#props = props;
+    if (contacts.length > 0) claimName(this, 'contact groups', name);
     const own = contacts.length === 0 ? [] : [createContactGroup(this, name, contacts, language)];
     this.#contactGroups = [...contactGroups, ...own];
   }

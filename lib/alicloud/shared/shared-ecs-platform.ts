@@ -17,6 +17,7 @@ import {
 import { RoleAccess } from '../../core/savable';
 import { RemovalGuard } from '../../core/terraform/removal-guard';
 import { memoryOfType } from '../../machine/machine-memory';
+import { claimName } from '../../core/terraform/default-names';
 import { MachinePool } from '../../machine/pool/machine-pool';
 import { pullCommand } from '../../machine/service-place';
 import { PoolGroup } from '../../machine/pool/pool-group';
@@ -79,6 +80,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     if (new.target === SharedEcsPlatform) assertOptions(this, props, OPTIONS.SharedEcsPlatformProps);
     // The pool keeps the label of the updates, so no user data has it.
     const { name = defaultName(this), systemUpdates: _, ...platform } = props;
+    claimName(this, 'shared platforms', name);
     // No group has a capital letter in its name.
     const supply = new MachineSupply(this, platform, 'Agent');
     const machines = new SharedMachines(this, 'Instances', {

@@ -1,7 +1,12 @@
 /** Names for what a construct creates outside Terraform, such as a network. */
+import { Annotations } from 'cdktf';
 import { IConstruct } from 'constructs';
+import { ValidationError } from '../model/errors';
 import { NAMES_FROM_PATHS } from '../model/feature-flags';
-import { idOf, idsOf, stackNameOf } from './addresses';
+import { findStack, idOf, idsOf, stackNameOf } from './addresses';
+
+/** The construct that has each name, by stack. */
+const claims = new WeakMap<IConstruct, Map<string, IConstruct>>();
 
 /** Returns `<stack>-<construct id>`, which is the same in each instance of a wrapper construct. */
 export function nameFromId(construct: IConstruct): string {
@@ -19,6 +24,28 @@ export function nameFromPath(construct: IConstruct): string {
 
 /** Returns the one of these two names that the project's context selects. */
 export function chooseDefaultName(construct: IConstruct): string {
-  const usesPaths = String(construct.node.tryGetContext(NAMES_FROM_PATHS)) === 'true';
-  return usesPaths ? nameFromPath(construct) : nameFromId(construct);
+  return usesPaths(construct) ? nameFromPath(construct) : nameFromId(construct);
+}
+
+/**
+ * Reports a second construct of one kind with `name` in a stack, as a wrapper that is used twice may have.
+ * Projects without the feature flag get only a warning, since they may have deployed both.
+ * @param kind in the plural
+ */
+export function claimName(construct: IConstruct, kind: string, name: string): void {
+  const stack = findStack(construct);
+  if (stack === undefined) return;
+  const owners = claims.get(stack) ?? new Map<string, IConstruct>();
+  const owner = owners.get(`${kind} ${name}`) ?? construct;
+  claims.set(stack, owners.set(`${kind} ${name}`, owner));
+  if (owner === construct) return;
+  const message =
+    `${kind} of one stack need different names, but ${owner.node.path} is "${name}" too: ` +
+    'set name on the one that is not deployed yet';
+  if (usesPaths(construct)) throw new ValidationError(construct, message);
+  Annotations.of(construct).addWarning(message);
+}
+
+function usesPaths({ node }: IConstruct): boolean {
+  return String(node.tryGetContext(NAMES_FROM_PATHS)) === 'true';
 }

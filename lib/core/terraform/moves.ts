@@ -1,5 +1,5 @@
 /** Keeps the identity of deployed constructs whose path in the program has changed. */
-import { TerraformElement, TerraformModule, TerraformResource, TerraformStack } from 'cdktf';
+import { TerraformElement, TerraformResource, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { ValidationError } from '../model/errors';
 import { LIST } from '../model/option-kinds';
@@ -107,7 +107,8 @@ function listElements(scope: IConstruct): readonly TerraformElement[] {
 
 function describeElement(element: TerraformElement): readonly MovedEntry[] {
   const isResource = TerraformResource.isTerraformResource(element);
-  if (!isResource && !(element instanceof TerraformModule)) return [];
+  // A module may be based on another copy of the toolkit, and has no type test.
+  if (!isResource && !('interpolationForOutput' in element)) return [];
   const type = isResource ? element.terraformResourceType : 'module';
   return [{ stack: stackNameOf(element), address: `${type}.${element.friendlyUniqueId}` }];
 }

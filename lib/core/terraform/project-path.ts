@@ -20,6 +20,11 @@ export function trackOutputFolder(stack: TerraformStack): void {
   };
 }
 
+/** Whether `stack` is being written to a folder, which `Testing.synth` does not do. */
+export function isBeingWritten(stack: TerraformStack): boolean {
+  return outputs.get(stack) !== undefined;
+}
+
 /**
  * Returns the path by which Terraform finds a file from the folder of `stack`. It is relative, unless the
  * user gave an absolute path outside the project, or the stack is written outside the project.

@@ -100,7 +100,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
   }
 
   public comeAfter(ingress: ITerraformDependable): void {
-    if (ingress instanceof TerraformResource) dependAtSynth(this.rollOut, () => [ingress]);
+    if (TerraformResource.isTerraformResource(ingress)) dependAtSynth(this.rollOut, () => [ingress]);
   }
 
   public servicesChanged(): void {
