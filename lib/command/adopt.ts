@@ -7,7 +7,8 @@ import { askAgent, GroupAgent, machineAgents } from '../rollout/status/stack-age
 import { resourcesIn, StackResource } from '../rollout/status/stack-resources';
 import { confirm } from './confirm';
 import { derivedSecretsOf, GeneratedSecret, generatedSecretsOf, valuesOf } from './generated-secrets';
-import { FILL_IN, importBlocks } from './import-blocks';
+import { FILL_IN, importBlocks, isImportable } from './import-blocks';
+import { findCandidates } from './import-candidates';
 import { Project } from './project';
 import { Terraform } from './terraform';
 import { TerraformState } from './terraform-state';
@@ -18,6 +19,9 @@ Terraform state. It changes no host, and the next deploy restarts nothing. On EC
 prints the import blocks for that deploy:
   npx cdktf synth
   npx cdktf-brokers adopt prod > cdktf.out/stacks/prod/imports.tf
+
+If several deployments on ECS have the same names, it lists them. Choose yours with
+BROKERS_DEPLOYMENT.
 
 Exit code: 0 done, 1 failed or cancelled, 2 wrong usage.`;
 
@@ -35,6 +39,7 @@ export function adoptCommand(): Command {
         throw new Error(
           `The state of ${stack.name} already has its clusters, so there is nothing to adopt. Run: npx cdktf deploy ${stack.name}`,
         );
+      const candidates = await findCandidates(stack, resources, state);
       const secrets = await heldSecrets(agents, generatedSecretsOf);
       const absent = resources.filter((each) => generates(each) && !secrets.has(each.name));
       const lost = await lostSecrets(absent, state, agents);
@@ -62,7 +67,13 @@ export function adoptCommand(): Command {
       console.error(
         `${stack.name}: recovered ${secrets.size} generated secrets from the hosts into the state`,
       );
-      if (resources.some(({ type }) => type.startsWith('alicloud_'))) printImports(stack.name, resources);
+      if (resources.some(({ type }) => type.startsWith('alicloud_')))
+        printImports(stack.name, importBlocks(resources, candidates));
+      const others = resources.filter((each) => each.type.startsWith('alicloud_') && !isImportable(each));
+      if (others.length > 0)
+        console.error(
+          `Write the import blocks of these yourself: ${others.map(({ type, name }) => `${type}.${name}`).join(', ')}`,
+        );
       console.error(
         'The plan may replace resources of type terraform_data, which are steps of the deploy. ' +
           `Check that it replaces or destroys no others: npx cdktf deploy ${stack.name}`,
@@ -137,8 +148,7 @@ async function networkOf(
   return { address: `${type}.${name}`, id, network, owner, ownerId };
 }
 
-function printImports(stack: string, resources: readonly StackResource[]): void {
-  const blocks = importBlocks(resources);
+function printImports(stack: string, blocks: string): void {
   const open = blocks.split(FILL_IN).length - 1;
   process.stdout.write(blocks);
   console.error(

@@ -2,11 +2,14 @@
  * Decides from a state whether a stack on ECS has never been healthy, so that destroying it loses no data.
  */
 import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/agent/account/first-deploy-markers';
-import { StateResource } from '../core/terraform/state-file';
+import { addressOf, StateResource } from '../core/terraform/state-file';
 import { Answers } from '../rollout/status/stack-status';
 
 /** The types that can hold data. */
 const MACHINES = ['alicloud_instance', 'alicloud_ecs_disk'];
+
+/** The name of a group's roll-out, on any platform. */
+const ROLL_OUT = /_(?:roll-out|hosts-serve)_[0-9A-F]{8}$/;
 
 /** What the program declares. */
 export interface Declared {
@@ -16,8 +19,16 @@ export interface Declared {
   readonly hasOtherGroups: boolean;
 }
 
-/** Says why the stack may hold data. Returns undefined if it has never been healthy. */
-export function whyMayHoldData(resources: readonly StateResource[], declared: Declared): string | undefined {
+/**
+ * Says why the stack may hold data. Returns undefined if it has never been healthy.
+ * @param resources the library's
+ * @param undeclared resources that are in the state, but no longer in the code
+ */
+export function whyMayHoldData(
+  resources: readonly StateResource[],
+  declared: Declared,
+  undeclared: readonly StateResource[] = [],
+): string | undefined {
   const present = resources.filter(({ mode, instances }) => mode === 'managed' && instances.length > 0);
   const inputs = present
     .filter(({ type }) => type === 'terraform_data')
@@ -27,10 +38,22 @@ export function whyMayHoldData(resources: readonly StateResource[], declared: De
   const found = inputs.flatMap((input) => (FOUND_MACHINES in input ? [input[FOUND_MACHINES]] : []));
   if (inputs.some((input) => HAS_SERVED in input)) return 'a deploy has brought one of its clusters up';
   if (declared.hasOtherGroups) return 'it also has hosts outside ECS';
+  if (undeclared.some(({ type, name }) => type === 'terraform_data' && ROLL_OUT.test(name)))
+    return 'its state has a cluster that is no longer in the code';
   const hasMachines = present.some(({ type }) => MACHINES.includes(type));
   if (found.some((count) => count !== 0) || (hasMachines && found.length < declared.platforms))
     return 'its machines or disks are from an earlier release or another state';
   return undefined;
+}
+
+/** @throws Error if a machine or disk would have to stay, since half a cluster is of no use */
+export function assertMachinesUnused(needed: ReadonlyMap<StateResource, string>): void {
+  const [machine, user] = [...needed].find(([{ type }]) => MACHINES.includes(type)) ?? [];
+  if (machine === undefined) return;
+  throw new Error(
+    `${user} depends on the machines of a cluster, such as ${addressOf(machine)}, so nothing was destroyed. ` +
+      'Remove it first, e.g. with terraform destroy -target. If the library has created it, restore the code of the failed deploy.',
+  );
 }
 
 /**
@@ -49,7 +72,7 @@ export function assertNoneUsable({ groups, failures }: Answers): void {
       [
         'Cannot check whether the stack holds data:',
         ...failures.map((failure) => `  ${failure}`),
-        'Run the command again, or add --delete-data to destroy the stack without this check.',
+        'Run the command again, or add --delete-data to continue without this check.',
       ].join('\n'),
     );
 }

@@ -46,19 +46,33 @@ const LOOKUPS: Readonly<Record<string, readonly [source: string, name: string, .
 };
 const REFERENCE = /\balicloud_(\w+)\.([\w-]+)\.(?:id|policy_name|role_name|bucket)\b/g;
 
-/** Renders a file of HCL. Each id is a local value, so that none waits for the import of another. */
-export function importBlocks(resources: readonly StackResource[]): string {
-  const own = resources.filter(({ type }) => type.startsWith('alicloud_'));
+/** Whether one `import` block can import all of a resource. */
+export function isImportable({ type, values }: StackResource): boolean {
+  return type.startsWith('alicloud_') && !('count' in values || 'for_each' in values);
+}
+
+/**
+ * Renders a file of HCL. Each id is a local value, so that none waits for the import of another.
+ * @param candidates the only ids that a resource may have, since other deployments may have its name. With an
+ * empty list, the user has to fill in the id
+ */
+export function importBlocks(
+  resources: readonly StackResource[],
+  candidates: ReadonlyMap<StackResource, readonly string[]> = new Map(),
+): string {
+  const own = resources.filter(isImportable);
   const blocks = own.flatMap((resource) => {
     const { type, name, values } = resource;
     const provider: Record<string, string> =
       typeof values['provider'] === 'string' ? { provider: values['provider'] } : {};
     const [source, nameArgument = '', ...shared] = LOOKUPS[kindOf(resource)] ?? [];
+    const known = candidates.get(resource) ?? [];
     const filters = {
       ...Object.fromEntries(shared.map((argument) => [argument, quoted(templateOf(values[argument]))])),
       ...(typeof values[nameArgument] === 'string'
         ? { name_regex: quoted(`^${templateOf(values[nameArgument])}$`) }
         : {}),
+      ...(source === 'instances' && known.length > 0 && { ids: JSON.stringify(known) }),
       ...(source === 'instances' ? { enable_details: 'true' } : {}),
     };
     return [
@@ -68,18 +82,24 @@ export function importBlocks(resources: readonly StackResource[]): string {
       block('import', { to: `${type}.${name}`, id: `local.${localOf(resource)}` }),
     ];
   });
-  const ids = own.map((resource): [string, string] => [localOf(resource), idOf(resource, own)]);
+  const ids = own.map((resource): [string, string] => [
+    localOf(resource),
+    idOf(resource, own, candidates.get(resource)),
+  ]);
   const isOpen = ([, id]: readonly [string, string]): boolean => id.includes(FILL_IN);
   const openFirst = [...ids.filter(isOpen), ...ids.filter((each) => !isOpen(each))];
   return [block('locals', Object.fromEntries(openFirst)), ...blocks].join('\n');
 }
 
 /** Returns an expression. */
-function idOf(resource: StackResource, all: readonly StackResource[]): string {
+function idOf(resource: StackResource, all: readonly StackResource[], known?: readonly string[]): string {
+  if (known?.length === 0) return placeholderOf(resource);
   const { values } = resource;
   const kind = kindOf(resource);
   const [source] = LOOKUPS[kind] ?? [];
   const found = `data.alicloud_${source}.${localOf(resource)}.ids`;
+  if (source !== undefined && known !== undefined)
+    return `one(setintersection(${found}, ${JSON.stringify(known)}))`;
   const candidates = kind === 'security_group' ? withoutNamesakes(found, resource, all) : found;
   if (source !== undefined && candidates !== undefined) return `one(${candidates})`;
   const form = COMPOSED[kind]?.replace(/\{([\w|]+)\}/g, (_, names: string) =>
@@ -96,6 +116,12 @@ function idOf(resource: StackResource, all: readonly StackResource[]): string {
     const disks = `${foundInstance(machine)}.disk_device_mappings`;
     return `one([for disk in ${disks} : disk.disk_id if disk.type == "data"])`;
   }
+  return placeholderOf(resource);
+}
+
+function placeholderOf(resource: StackResource): string {
+  const { values } = resource;
+  const kind = kindOf(resource);
   const title = Object.entries(values).find(([argument]) => /name$|^(?:description|rr)$/.test(argument))?.[1];
   const label = typeof title === 'string' && /^[\w .-]+$/.test(title) ? title : resource.name;
   const hint = kind in FORMS ? `, as ${FORMS[kind]}` : '';

@@ -185,7 +185,7 @@ describe('a new account', () => {
     const fixed = { ...settings, instanceType: 'ecs.g7.large', diskCategory: 'cloud_auto', image };
     account.configure(fixed);
     await succeeding(account.deploy());
-    // The check finds the machines by the user's own tag, so it does not ask for their stock again.
+    // The check finds the machines despite the user's own tag, so it does not ask for their stock again.
     faults.add({ kind: 'no-stock' });
     await succeeding(account.brokers('check'));
 

@@ -30,10 +30,12 @@ const downloads = new Map<string, { readonly at: number; readonly text: Promise<
 /** Returns the ids that identify the deployments of a state, or why it cannot be read. */
 export async function readStateIds(directory: string): Promise<Omit<StateIds, 'purpose'>> {
   try {
-    const resources = await readManagedResources(directory);
+    const { resources = [] } = JSON.parse((await readState(directory)).trim() || '{}') as {
+      readonly resources?: readonly Resource[];
+    };
     const idsOf = (...types: readonly string[]): readonly string[] =>
       resources
-        .flatMap(({ type, instances }) => (types.includes(type) ? instances : []))
+        .flatMap(({ mode, type, instances }) => (mode === 'managed' && types.includes(type) ? instances : []))
         // Generated secrets own nothing, and thousands of them would not fit into a variable.
         .filter(({ attributes }) => typeof attributes.triggers_replace?.value !== 'string')
         .flatMap(({ attributes }) => attributes.id ?? []);
@@ -43,14 +45,6 @@ export async function readStateIds(directory: string): Promise<Omit<StateIds, 'p
     const problem = error instanceof SyntaxError ? 'it is not valid JSON' : (error as Error).message;
     return { instances: [], owners: [], problem };
   }
-}
-
-/** Lists the resources that exist, without data sources. @throws Error if the state cannot be read */
-export async function readManagedResources(directory: string): Promise<readonly Resource[]> {
-  const { resources = [] } = JSON.parse((await readState(directory)).trim() || '{}') as {
-    readonly resources?: readonly Resource[];
-  };
-  return resources.filter(({ mode, instances }) => mode === 'managed' && instances.length > 0);
 }
 
 /** Returns the folder that a deploy has initialised with the backend of the stack in `directory`, if any. */
@@ -82,7 +76,8 @@ function readJson(path: string | undefined): unknown {
   return path !== undefined && existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 }
 
-async function readState(directory: string): Promise<string> {
+/** Returns the state as JSON, or an empty string without one. @throws Error if it cannot be read */
+export async function readState(directory: string): Promise<string> {
   const { backend, cloud } = readBackend(directory);
   const folder = findDeployFolder(directory);
   const isLocal = cloud === undefined && (backend === undefined || backend.local !== undefined);

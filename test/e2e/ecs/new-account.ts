@@ -5,6 +5,7 @@ import { parse, stringify } from 'yaml';
 import { CommandResult, run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
 import { CloudServices } from '../../../simulator/lib';
+import { NeighbourSettings } from '../apps/neighbours';
 import { ScriptedCloud } from './scripted-cloud';
 
 const BILLABLE = [
@@ -35,9 +36,12 @@ export class NewAccount {
   /** Additional environment variables for all commands. */
   public variables: Readonly<Record<string, string>> = {};
 
+  /** The stack in which Terraform runs. */
+  public stack = 'prod';
+
   private constructor(
     public readonly cloud: ScriptedCloud,
-    private readonly folder: string,
+    public readonly folder: string,
     private readonly services: CloudServices,
   ) {
     symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
@@ -45,6 +49,19 @@ export class NewAccount {
     writeFileSync(join(folder, 'main.cjs'), ENVIRONMENTS);
     writeFileSync(join(folder, 'cdktf.json'), JSON.stringify({ app: 'node main.cjs' }));
     this.configure({});
+  }
+
+  /** Creates another project in this account, with its own state and home folder. */
+  public addProject(): NewAccount {
+    const project = new NewAccount(this.cloud, mkdtempSync(join(this.folder, 'project-')), this.services);
+    project.variables = { HOME: project.folder };
+    return project;
+  }
+
+  /** Replaces the program with the app `neighbours`. */
+  public useNeighbours(settings: NeighbourSettings): void {
+    const app = JSON.stringify(join(ROOT, 'dist/test/e2e/apps/neighbours.js'));
+    writeFileSync(join(this.folder, 'main.cjs'), `require(${app}).synthesise(${JSON.stringify(settings)});`);
   }
 
   /** Lists the types of the resources that cost money. */
@@ -65,7 +82,7 @@ export class NewAccount {
   /** Synthesises, and runs Terraform. Its output is on one line. */
   public async terraform(...words: readonly string[]): Promise<CommandResult> {
     const inStack = (...rest: readonly string[]): Promise<CommandResult> =>
-      this.run('terraform', '-chdir=cdktf.out/stacks/prod', ...rest, '-no-color');
+      this.run('terraform', `-chdir=cdktf.out/stacks/${this.stack}`, ...rest, '-no-color');
     for (const step of [() => this.run(process.execPath, 'main.cjs'), () => inStack('init')]) {
       const result = await step();
       if (result.code !== 0) throw new Error(result.output);
