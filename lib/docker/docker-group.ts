@@ -72,8 +72,9 @@ export interface DockerGroupProps extends AgentPlatform {
 export class DockerGroup extends Construct implements IPlacedGroup, ITopologySource {
   public readonly ready: TerraformData;
   /** A Docker network has no firewall. */
+  /** By their names on the engine. */
+  public readonly volumes = new Map<string, Volume>();
   public readonly connections = new Connections([], () => []);
-  private readonly volumes = new Map<string, Volume>();
   private readonly request: RequestFile;
   private readonly members: TerraformData;
 

@@ -294,7 +294,12 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       pulls: this.props.images?.local !== true,
       hosts: [...this.containerNames.keys()],
     });
-    const unshown = (): object => ({ ...this.images.own, mirrors: this.#mirrors, memory: this.#memory() });
+    const unshown = (): object => ({
+      ...this.images.own,
+      mirrors: this.#mirrors,
+      memory: this.#memory(),
+      volumes: this.#groups.volumes,
+    });
     const whole = (): Preflight => ({ ...request(), ...unshown() });
     const triggers = (): object => ({
       ...request(),

@@ -33,6 +33,10 @@ export class PlacedGroups {
     return hosts.map(({ name, services }) => [name, memoryOf(services)]);
   }
 
+  public get volumes(): readonly string[] {
+    return [...this.specs.keys()].flatMap(({ volumes }) => [...volumes.keys()]);
+  }
+
   public add(group: DockerGroup, spec: GroupSpec): void {
     this.specs.set(group, spec);
   }

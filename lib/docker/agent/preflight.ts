@@ -27,6 +27,8 @@ export interface Preflight extends AgentPlatform {
   readonly mirrors?: Mirrors;
   /** Names of the containers that will be created or already exist. */
   readonly hosts: readonly string[];
+  /** Names of the volumes, likewise. @default none */
+  readonly volumes?: readonly string[];
   /** The memory of the hosts of all the stack's platforms on this engine. @default none */
   readonly memory?: HostMemory;
 }
@@ -41,7 +43,7 @@ export interface NetworkDescription {
  * Checks, before any change, that the engine responds and has enough memory, that the subnet and names are
  * free, and that the images work. Pulls missing images with the `docker` command, because the provider does
  * not know the user's registry credentials.
- * @throws AgentError naming the conflicting network or container
+ * @throws AgentError naming the conflicting network, container or volume
  * @throws RollOutError naming each image that is missing or cannot work
  */
 export async function preflight(engine: Engine, request: Preflight): Promise<void> {
@@ -77,6 +79,7 @@ async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
   const [described] = await Promise.all([
     engine.run(['network', 'inspect', ...ids.split('\n').filter((id) => id !== '')]),
     assertFreeNames(engine, request),
+    assertFreeVolumes(engine, request),
   ]);
   // `network inspect` fails if a network has just gone, but still prints the others.
   for (const other of JSON.parse(described.stdout || '[]') as NetworkDescription[]) {
@@ -112,6 +115,19 @@ export async function assertFreeNames(
     throw new AgentError(
       `host name ${taken} is taken: a container of that name on this engine belongs to ${owner}; ` +
         'choose another name for the cluster or the pair',
+    );
+  }
+}
+
+/** The engine would reuse a volume that has the name of a new one, and a destroy would then delete it. */
+async function assertFreeVolumes(engine: Engine, { volumes = [], labels }: Preflight): Promise<void> {
+  const format = ['{{.Name}}', ...Object.keys(labels).map((label) => `{{.Label "${label}"}}`)].join('\t');
+  const { stdout } = await engine.run(['volume', 'ls', '--format', format]);
+  for (const [name = '', ...values] of stdout.split('\n').map((line) => line.split('\t'))) {
+    if (!volumes.includes(name) || values.join() === Object.values(labels).join()) continue;
+    throw new AgentError(
+      `volume name ${name} is taken: this stack has not created the volume of that name on this engine; ` +
+        'choose another name for the cluster, or remove the volume if nothing needs its data',
     );
   }
 }

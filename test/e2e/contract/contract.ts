@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest';
 import { EFFECTS } from '../../../lib/rollout/delivery/effects';
 import { ODD_CURVE, RSA_1024 } from '../../certificates/pairs';
@@ -77,6 +78,24 @@ function servingSteps(life: LifeCycle): void {
   smokeStep('completes a round trip when its deploy ends, and has an empty second diff', async () => {
     await life.cluster.expectRoundTrip('leaver');
     expect((await life.cluster.plan()).output).toContain('No changes.');
+  });
+
+  step('is not changed by the commands of another project with the same names', async () => {
+    const { cluster } = life;
+    const state = readFileSync(cluster.stateFile, 'utf8');
+    try {
+      writeFileSync(cluster.stateFile, state.replaceAll('"id": "', '"id": "other-'));
+      expect(await cluster.fails('status')).toContain('may belong to another project');
+      writeFileSync(cluster.stateFile, '');
+      expect(await cluster.succeeds('status')).toContain('Warning: found by name only');
+      const [, id] = /BROKERS_DEPLOYMENT=(\S+)/.exec(await cluster.fails('repair')) ?? [];
+      cluster.environment['BROKERS_DEPLOYMENT'] = id;
+      await cluster.succeeds('repair');
+    } finally {
+      delete cluster.environment['BROKERS_DEPLOYMENT'];
+      writeFileSync(cluster.stateFile, state);
+    }
+    expect(await cluster.succeeds('status')).not.toContain('found by name only');
   });
 
   smokeStep('rejects a wrong password', async () => {

@@ -1,0 +1,41 @@
+import { assertOwnContainers } from '../../lib/docker/agent/ownership';
+import { preflight } from '../../lib/docker/agent/preflight';
+import { STATE_IDS_VARIABLE } from '../../lib/rollout/agent/deployment-owner';
+import { FakeEngine } from './fake-engine';
+
+const PLATFORM = { labels: { 'cdktf-brokers.stack': 'local' }, network: 'net' };
+
+function listing(kind: string, stdout: string): FakeEngine {
+  return new FakeEngine((line) => (line.startsWith(kind) ? { stdout } : {}));
+}
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+});
+
+it('a deploy does not reuse a volume that something else has created', async () => {
+  const request = {
+    ...PLATFORM,
+    subnet: '10.1.0.0/24',
+    images: [],
+    pulls: false,
+    hosts: [],
+    volumes: ['mq-1-data'],
+  };
+  await expect(preflight(listing('volume', 'mq-1-data\t\n'), request)).rejects.toThrow('mq-1-data is taken');
+  await expect(preflight(listing('volume', 'mq-1-data\tlocal\nother\t\n'), request)).resolves.toBeUndefined();
+});
+
+it("a command rejects another stack's container that has the name of a host", async () => {
+  await expect(assertOwnContainers(listing('ps', 'mq-1\tshop\tshop\n'), PLATFORM, ['mq-1'])).rejects.toThrow(
+    'belongs to stack shop',
+  );
+});
+
+it('a command recognises the network of an earlier release, which has no owner, by its id', async () => {
+  vi.stubEnv(STATE_IDS_VARIABLE, JSON.stringify({ owners: ['abc'] }));
+  await expect(assertOwnContainers(listing('network', ' abc\n'), PLATFORM, [])).resolves.toBeUndefined();
+  await expect(assertOwnContainers(listing('network', ' def\n'), PLATFORM, [])).rejects.toThrow(
+    'BROKERS_DEPLOYMENT=def',
+  );
+});
