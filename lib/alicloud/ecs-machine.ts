@@ -26,6 +26,7 @@ import { SecurityGroup } from './security-group';
 import { tagsOf } from './tags';
 import { UserData, UserDataProps } from './user-data';
 import { resourcesOf, IngressRegistry } from './ingress-registry';
+import { markOwn } from './own-resources';
 
 /** Settings of one machine. */
 export interface EcsMachineProps {
@@ -55,11 +56,13 @@ export interface EcsMachine extends RolledMachine {
 
 /** Creates a set that keeps its machines on different hardware. */
 export function createDeploymentSet(scope: Construct, name: string): EcsDeploymentSet {
-  return new EcsDeploymentSet(scope, 'spread', {
-    deploymentSetName: name,
-    strategy: 'Availability',
-    onUnableToRedeployFailedInstance: 'CancelMembershipAndStart',
-  });
+  return markOwn(
+    new EcsDeploymentSet(scope, 'spread', {
+      deploymentSetName: name,
+      strategy: 'Availability',
+      onUnableToRedeployFailedInstance: 'CancelMembershipAndStart',
+    }),
+  );
 }
 
 /** Creates an instance with its user data, its role and its data disk. */

@@ -5,6 +5,7 @@
 import { TerraformResource, TerraformStack } from 'cdktf';
 import { pathOf } from '../core/terraform/addresses';
 import { Guard } from '../core/terraform/guard';
+import { RenameGuard } from '../core/terraform/rename-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { OwnResource } from './agent/account/request';
 
@@ -19,7 +20,7 @@ export function markOwn<Resource extends TerraformResource>(resource: Resource):
 /** Lists the library's cloud resources, steps, secrets and guards. The list is complete only at synth. */
 export function listOwnResources(stack: TerraformStack): readonly OwnResource[] {
   return stack.node.findAll().flatMap((each) => {
-    if (each instanceof Guard) {
+    if (each instanceof Guard || each instanceof RenameGuard) {
       const { resource } = each.toTerraform() as { readonly resource?: { readonly terraform_data: object } };
       return Object.keys(resource?.terraform_data ?? {}).map((name) => ({
         address: `terraform_data.${name}`,

@@ -1,7 +1,7 @@
 /** Runs Terraform on a synthesised stack, for the commands that need its state. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, existsSync } from 'node:fs';
+import { copyFileSync, existsSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { findPreparedFolder } from '../rollout/status/stack-state';
@@ -24,7 +24,10 @@ export class Terraform {
       return Terraform.initialised(stack.directory);
     const lock = join(prepared, LOCK_FILE);
     if (existsSync(lock)) copyFileSync(lock, join(stack.directory, LOCK_FILE));
-    return new Terraform(stack.directory, { TF_DATA_DIR: join(prepared, '.terraform') });
+    // Terraform records downloaded modules by paths that begin with this name.
+    const link = join(stack.directory, '.terraform');
+    if (!existsSync(link)) symlinkSync(join(prepared, '.terraform'), link, 'junction');
+    return new Terraform(stack.directory, { TF_DATA_DIR: '.terraform' });
   }
 
   /** @param variables more variables of its process */

@@ -37,3 +37,9 @@ it('keeps a stack in which a cluster cannot be checked', () => {
     assertNoneUsable({ groups: [], failures: ['orders: the request timed out'] });
   }).toThrow(/Cannot check .*\n {2}orders: the request timed out\n.* add --delete-data/);
 });
+
+it('keeps a stack whose state has a cluster that is no longer in the code', () => {
+  const rollOut = { ...resource('terraform_data'), name: 'docker_cache_roll-out_0A1B2C3D' };
+  expect(whyMayHoldData([found(0)], ONE, [rollOut])).toContain('no longer in the code');
+  expect(whyMayHoldData([found(0)], ONE, [DISK])).toBeUndefined();
+});

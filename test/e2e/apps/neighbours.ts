@@ -26,7 +26,7 @@ export interface NeighbourSettings {
 }
 
 export function synthesise({ platform, dataGiB = 100, existing, neighbours = [] }: NeighbourSettings): void {
-  const app = new App();
+  const app = new App({ context: { cdktfRelativeModules: ['./reports'] } });
   const stack = createStack(app, 'prod');
   const network =
     existing === undefined
@@ -66,7 +66,7 @@ function createStack(app: App, name: string): TerraformStack {
 }
 
 function declareUserResources(stack: TerraformStack, network: INetwork): void {
-  const scope = stack.node.findChild('network');
+  const scope = network instanceof Network ? network : stack;
   const firewall = declare(scope, 'security_group', { vpc_id: network.vpcId });
   const instance = declare(scope, 'instance', {
     instance_name: 'database',
