@@ -5,6 +5,7 @@ import { defined } from '../core/model/options';
 import { hasExpression, isUnresolved } from '../core/model/unresolved';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { TerraformData } from '../core/terraform/terraform-data';
+import { UNKNOWN } from '../rollout/agent/request';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import {
   ACCOUNT_VARIABLE,
@@ -82,7 +83,7 @@ export class AccountCheck extends Construct {
     listBesideStack(this, OWN_RESOURCES_FILE, () => listOwnResources(TerraformStack.of(this)));
     agent.onCommand('account', this.step, 'account', () => ({
       [ACCOUNT_VARIABLE]: JSON.stringify(this.request(), withoutExpressions),
-      BROKERS_ROLE: JSON.stringify(this.identity ?? null, withoutExpressions),
+      BROKERS_ROLE: JSON.stringify(this.identity ?? null, markExpressions),
     }));
   }
 
@@ -137,6 +138,11 @@ function wantedOf({ name, machine, hasData }: CheckedMachine): WantedMachine {
     systemDisk: diskOf(machine.systemDisk),
     ...(hasData && { dataDisk: diskOf(machine.dataDisk) }),
   };
+}
+
+/** Replaces the values that only Terraform knows, so that the agent does not take them for unset. */
+function markExpressions(key: string, value: unknown): unknown {
+  return withoutExpressions(key, value) === value ? value : UNKNOWN;
 }
 
 /** Leaves out the values that only Terraform knows. */

@@ -17,7 +17,7 @@ export interface RegistryLogin {
 }
 
 /** The OSS bucket for the package's images. */
-export interface ExistingImageBucket {
+export interface ImageBucketOptions {
   /** A bucket that exists already. Its archives stay after a destroy. @default the stack creates one */
   readonly name?: string;
   /**
@@ -35,6 +35,12 @@ export interface ExistingImageBucket {
    * @default the variable `ALIBABA_CLOUD_ENDPOINT_OSS`, or else the region's public endpoint
    */
   readonly endpoint?: string;
+}
+
+/** A bucket for the package's images that exists already. */
+export interface ExistingImageBucket extends ImageBucketOptions {
+  /** Its archives stay after a destroy. */
+  readonly name: string;
 }
 
 /** Settings of an `EcsPlatform`. */
@@ -73,7 +79,7 @@ export interface EcsPlatformProps {
    * `rollOut: false`, where it holds the scripts that do not fit into user data.
    * @default a private bucket that is created and deleted with the stack
    */
-  readonly imageBucket?: ExistingImageBucket;
+  readonly imageBucket?: ImageBucketOptions;
   /**
    * Download sources for building the images: `'china'`, or your own mirrors.
    * @default the upstream sources

@@ -15,7 +15,7 @@ import { BOOT_SCRIPTS_FILE, BootScripts, scriptsDigest } from './agent/boot-scri
 import { ProviderIdentity } from './agent/credentials';
 import type { ImageUpload } from './agent/image-upload';
 import { endpointIn, isMainland, publicEndpointFix } from './agent/oss-endpoint';
-import { EcsPlatformProps, ExistingImageBucket } from './ecs-platform-props';
+import { EcsPlatformProps, ImageBucketOptions } from './ecs-platform-props';
 import { Network } from './network';
 import { OPTIONS } from './options.generated';
 import { BUCKET_NAME } from './oss-backend';
@@ -206,8 +206,8 @@ export class ImageBucket extends Construct {
 }
 
 /** @throws ValidationError for an unknown option, and for a malformed name or endpoint */
-export function assertExistingBucket(subject: ErrorSubject, bucket: ExistingImageBucket): void {
-  assertOptions(subject, bucket, OPTIONS.ExistingImageBucket, 'imageBucket');
+export function assertExistingBucket(subject: ErrorSubject, bucket: ImageBucketOptions): void {
+  assertOptions(subject, bucket, OPTIONS.ImageBucketOptions, 'imageBucket');
   const { name, region, endpoint } = bucket;
   if (region !== undefined) assertRegion(subject, region);
   if (region !== undefined && name === undefined) {

@@ -50,7 +50,7 @@ export type {
   SnapshotOptions,
 } from './machine';
 export { type IMachineImage, MachineImage, type MachineImageOptions } from './machine-image';
-export type { ExistingImageBucket, RegistryLogin } from './ecs-platform-props';
+export type { ExistingImageBucket, ImageBucketOptions, RegistryLogin } from './ecs-platform-props';
 export type { MachineOs } from '../machine/boot/docker-install';
 export type { EngineSettings } from '../machine/boot/engine-settings';
 export { NetworkPeering, type NetworkPeeringProps, type PeeredNetwork } from './network-peering';

@@ -1,7 +1,7 @@
 import { DataAlicloudSecurityGroupRules } from '@cdktf/provider-alicloud/lib/data-alicloud-security-group-rules';
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { ITerraformDependable, Lazy } from 'cdktf';
-import { Construct } from 'constructs';
+import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
+import { Construct, IConstruct } from 'constructs';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { Undeclared } from '../core/terraform/undeclared';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
@@ -95,9 +95,17 @@ export function warnOfRules(
   return { found, texts };
 }
 
+/** Recognises a rule by its type, since the project may have its own bindings. */
+function isRule(construct: IConstruct): construct is SecurityGroupRule {
+  return (
+    TerraformResource.isTerraformResource(construct) &&
+    construct.terraformResourceType === SecurityGroupRule.tfResourceType
+  );
+}
+
 /** Lists the declared rules. The list is complete only at synth. */
 function rulesOf({ firewall, others = [] }: RulesProps): readonly SecurityGroupRule[] {
-  const rules = firewall.node.children.filter((child) => child instanceof SecurityGroupRule);
+  const rules = firewall.node.children.filter(isRule);
   // `allowTo` adds children that are rules of other groups.
   return [...rules.filter((rule) => rule.securityGroupIdInput === firewall.securityGroupId), ...others];
 }

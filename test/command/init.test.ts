@@ -132,6 +132,24 @@ Next:
     expect(['installs', 'infra/package.json'].map((path) => folder.read(path))).toEqual(['', '{}']);
   });
 
+  it.each([
+    ['yarn', '1.22.22', 'yarn.lock', 'package.json'],
+    ['pnpm', '10.0.0', 'pnpm-lock.yaml', 'package.json'],
+    ['pnpm', '12.0.0', 'pnpm-lock.yaml', 'pnpm-workspace.yaml'],
+  ])('installs with %s %s in a project with %s, and overrides in %s', (name, version, lock, overrides) => {
+    const program = `#!/bin/sh\n[ "$1" = --version ] && echo ${version} || echo "${name} $*" >>"$HOME/installs"`;
+    const folder = new Folder({ ...tools(STARTS_AFTER_INSTALL), [lock]: '', [`bin/${name}`]: program });
+    expect(folder.init('--no-install').stdout).toContain(`# Add to ${join(folder.root, overrides)}`);
+    expect(folder.read(overrides)).not.toContain(REPLACEMENT);
+    rmSync(join(folder.root, 'infra'), { recursive: true });
+    mkdirSync(join(folder.root, 'infra'));
+    expect(folder.init().stderr).toBe('');
+    expect(folder.read('installs')).toMatch(
+      new RegExp(`^${name} add .* cdktf@0.21 constructs@10\n${name} add .*\n$`),
+    );
+    expect(folder.read(overrides)).toContain(REPLACEMENT);
+  });
+
   it('replaces a CLI of another series, and names OpenTofu where only that is installed', () => {
     const { stdout } = new Folder(tools('', '0.20.11'), ['tofu']).init('--no-install');
     expect(stdout).toMatch(

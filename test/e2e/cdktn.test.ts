@@ -39,3 +39,55 @@ describe('a project with cdktn, the successor of cdktf, in its place', () => {
     }
   });
 });
+
+/** Has a provider and a resource as `cdktn get` generates them, on the classes of cdktn. */
+const CDKTN_PROGRAM = `import { App, TerraformProvider, TerraformResource, TerraformStack } from 'cdktn';
+import * as brokers from 'cdktf-brokers';
+import * as alicloud from 'cdktf-brokers/alicloud';
+
+class Provider extends TerraformProvider {
+  constructor(scope: TerraformStack, type: string, private readonly values = {}) {
+    super(scope, type, { terraformResourceType: type, terraformGeneratorMetadata: { providerName: type } });
+  }
+  protected synthesizeAttributes() { return this.values; }
+}
+const app = new App();
+const stack = new TerraformStack(app, 'shop');
+new Provider(stack, 'docker');
+new brokers.DockerPlatform(stack, 'engine', { subnet: '172.29.0.0/24' });
+alicloud.useProvider(stack, new Provider(stack, 'alicloud', { region: 'cn-hangzhou', profile: 'of-the-team' }));
+new TerraformResource(stack, 'own', { terraformResourceType: 'alicloud_oss_bucket' });
+const platform = new alicloud.EcsPlatform(stack, 'ecs', {
+  network: new alicloud.Network(stack, 'network', { cidr: '10.0.0.0/16', zones: ['cn-hangzhou-h'] }),
+  machineImage: alicloud.MachineImage.of('debian_13_x64_20G_alibase_20260815.vhd', 'debian-13'),
+  machines: { zookeeper: { instanceType: 'ecs.g8i.large' } },
+});
+new brokers.ZooKeeperEnsemble(stack, 'locks', { platform, hosts: 1 });
+app.synth();
+`;
+
+describe('a program that imports from cdktn', () => {
+  async function synthesise(peers: readonly string[], options: object = {}): Promise<string> {
+    const project = new EmptyProject(['cdktn@0.24.0', ...peers]);
+    onTestFinished(() => {
+      project.remove();
+    });
+    await project.install('.');
+    writeFileSync(join(project.directory, 'app.cts'), CDKTN_PROGRAM);
+    await project.compile({ module: 'node16', outDir: 'compiled', ...options }, ['app.cts'], 'tsconfig.json');
+    return readFileSync(join(await project.synthesise('app.cjs', 'shop'), 'cdk.tf.json'), 'utf8');
+  }
+
+  it('is told to add the alias if cdktf is installed too', async () => {
+    await expect(synthesise([], { noCheck: true })).rejects.toThrow('add "cdktf": "npm:cdktn@0.24.0"');
+  });
+
+  it('shares its providers with the library and the agents, with that alias', async () => {
+    const text = await synthesise(['cdktf@npm:cdktn@0.24.0']);
+    expect(text).toMatch(/"BROKERS_ROLE": .*of-the-team/);
+    expect(JSON.parse(text)).toMatchObject({
+      provider: { docker: [{}] },
+      resource: { alicloud_oss_bucket: { own: { provider: 'alicloud' } } },
+    });
+  });
+});

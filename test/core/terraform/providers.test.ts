@@ -1,9 +1,12 @@
 import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
 import { App, TerraformProvider, TerraformStack, TerraformVariable, Testing } from 'cdktf';
-import { DockerPlatform } from '../../../lib';
+import { join } from 'node:path';
+import { DockerPlatform, ZooKeeperEnsemble } from '../../../lib';
 import { completeIdentity } from '../../../lib/alicloud/agent/unknown-identity';
 import { providerIdentity } from '../../../lib/alicloud/provider-identity';
 import { UNKNOWN } from '../../../lib/rollout/agent/request';
+import { manifestIn } from '../../../lib/rollout/status/manifest';
+import { PLATFORMS } from '../platforms';
 
 /** A provider that extends none of this library's bindings. */
 class OwnProvider extends TerraformProvider {
@@ -64,6 +67,17 @@ describe("a project's own Alibaba Cloud provider", () => {
       assume_role: [{ role_arn: 'deploy' }],
     });
     expect(providerIdentity(new Vpc(stack, 'vpc'))).toEqual({ profile: 'prod', roleArn: 'deploy' });
+  });
+
+  it('does not let check run without a role that is a variable', () => {
+    const role = new TerraformVariable(stack, 'role', {}).stringValue;
+    new OwnProvider(stack, 'alicloud', { region: 'cn-hangzhou', assume_role: { role_arn: role } });
+    new ZooKeeperEnsemble(stack, 'locks', { platform: PLATFORMS.ECS(stack) });
+    const entry = manifestIn(join(Testing.fullSynth(stack), 'stacks/shop')).find(
+      ({ kind }) => kind === 'account',
+    );
+    const identity = JSON.parse(entry?.environment['BROKERS_ROLE'] ?? '{}') as object;
+    expect(() => completeIdentity(identity, {})).toThrow('set ALIBABA_CLOUD_ROLE_ARN');
   });
 
   it('makes a command ask for a setting that only Terraform knows', () => {
