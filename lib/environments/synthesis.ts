@@ -5,6 +5,7 @@ import { assertCredentials } from '../alicloud/missing-credentials';
 import { ValidationError } from '../core/model/errors';
 import { isAskedFor, plannedCommand } from '../core/terraform/cdktf-command';
 import { LOCK_FILE, prepareLockFile } from '../core/terraform/provider-lock';
+import { STAGING_PREFIX } from '../core/terraform/project-path';
 import { removeOldRequests } from '../rollout/delivery/request-file';
 import { restoreCutOffStates } from './cut-off-state';
 
@@ -53,7 +54,7 @@ function plannedStacks(app: App): readonly TerraformStack[] {
 export function synthesise(variables: Record<string, string | undefined>, create: () => App): void {
   const folder = variables[FOLDER] ?? 'cdktf.out';
   const created = mkdirSync(folder, { recursive: true });
-  const own = mkdtempSync(join(folder, 'synthesis-'));
+  const own = mkdtempSync(join(folder, STAGING_PREFIX));
   try {
     variables[FOLDER] = own;
     const app = create();

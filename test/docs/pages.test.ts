@@ -7,7 +7,7 @@ import { codeOf, having, linksOf, pages, ROOT, sectionsOf, TextFile, textFiles }
 
 /** The built-in commands of npm. */
 const NPM_COMMANDS = ['ci', 'init', 'install', 'pack', 'pkg', 'publish'];
-const CDKTF_COMMANDS = ['list', 'synth', 'diff', 'deploy', 'output', 'destroy'];
+const CDKTF_COMMANDS = ['get', 'list', 'synth', 'diff', 'deploy', 'output', 'destroy'];
 
 interface Package {
   readonly name: string;

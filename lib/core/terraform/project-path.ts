@@ -1,7 +1,10 @@
 /** Names files of the user's project so that a synthesised stack also works in a clone at another path. */
 import { TerraformStack } from 'cdktf';
 import { existsSync, realpathSync } from 'node:fs';
-import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+
+/** Begins the name of the temporary folder from which `runApp` moves the files up into the output folder. */
+export const STAGING_PREFIX = '.synthesis-';
 
 /** The output folder of each stack that is being written. `Testing.synth` writes none. */
 const outputs = new WeakMap<TerraformStack, string | undefined>();
@@ -13,7 +16,8 @@ export function trackOutputFolder(stack: TerraformStack): void {
   const { synthesizer } = stack;
   stack.synthesizer = {
     synthesize: (session) => {
-      outputs.set(stack, session.outdir);
+      const { outdir } = session;
+      outputs.set(stack, basename(outdir).startsWith(STAGING_PREFIX) ? dirname(outdir) : outdir);
       synthesizer.synthesize(session);
       outputs.set(stack, undefined);
     },
