@@ -1,10 +1,11 @@
 // The package root loads these modules on first use. Stacks with a registry need none.
 import { ossBucket, ramPolicy } from '@cdktf/provider-alicloud';
-import { Annotations, AssetType, Fn, Lazy, TerraformAsset, TerraformResource, TerraformStack } from 'cdktf';
+import { Annotations, AssetType, Fn, Lazy, TerraformAsset, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { isUnresolved } from '../core/model/unresolved';
+import { pathDigestOf, stackNameOf } from '../core/terraform/addresses';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { Mirrors } from '../images/mirrors';
@@ -76,10 +77,10 @@ export class ImageBucket extends Construct {
   ) {
     super(scope, id);
     const { imageBucket: given = {}, ramRole, ramPolicies, overrides, network } = props.platform;
-    const stack = TerraformStack.of(this).node.id.toLowerCase().slice(0, MOST_OF_STACK);
+    const stack = stackNameOf(this).toLowerCase().slice(0, MOST_OF_STACK);
     const start = [...(stack.match(/[a-z0-9]+/g) ?? []), 'images', ''].join('-');
     // Bucket names are unique across all accounts. No other account has this VPC's id.
-    const name = start + Fn.substr(Fn.sha256(Fn.join(' ', [network.vpcId, this.node.addr])), 0, 16);
+    const name = start + Fn.substr(Fn.sha256(Fn.join(' ', [network.vpcId, pathDigestOf(this)])), 0, 16);
     this.name = given.name ?? this.createBucket(name);
     this.namePattern = given.name ?? `${start}*`;
     this.address = this.region === props.region ? this.name : `${this.name}@${this.region}`;

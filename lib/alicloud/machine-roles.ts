@@ -5,6 +5,7 @@ import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { describeValue } from '../core/model/unresolved';
 import { RoleAccess } from '../core/savable';
+import { pathDigestOf } from '../core/terraform/addresses';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { TOKEN } from '../core/terraform/text';
 import { EcsSettings } from './ecs-platform-props';
@@ -130,8 +131,8 @@ export class MachineRoles {
   }
 
   /** The VPC's id makes the name unique among the deployments of the account. */
-  private uniqueName({ node }: Construct): string {
-    return `backups-${Fn.substr(Fn.sha256(Fn.join(' ', [this.props.network.vpcId, node.addr])), 0, 16)}`;
+  private uniqueName(construct: Construct): string {
+    return `backups-${Fn.substr(Fn.sha256(Fn.join(' ', [this.props.network.vpcId, pathDigestOf(construct)])), 0, 16)}`;
   }
 
   /** Lists what the user's roles need. A name that only Terraform knows becomes a placeholder. */
