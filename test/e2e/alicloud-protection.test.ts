@@ -1,12 +1,12 @@
 import { App, TerraformStack } from 'cdktf';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { AlibabaCloudProvider } from '../../lib/alicloud';
+import { AlibabaCloudProvider, Network } from '../../lib/alicloud';
 import { defined } from '../../lib/core/model/options';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../lib/environments/settings';
-import { platformIn } from '../alicloud/ecs-fixture';
+import { BROKER, platformIn, ZONES } from '../alicloud/ecs-fixture';
 import { FEWEST } from '../stacks/fewest-settings';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { INSTANCE, stack } from './support/alicloud-stack';
@@ -103,6 +103,23 @@ function idOf(address: string): string {
 }
 
 describe('deletion protection', () => {
+  test("rejects removing a stack's last cluster, also with its platform", async () => {
+    const upTo = (last: 'network' | 'platform' | 'cluster'): object => {
+      const base = new TerraformStack(new App(), 'base');
+      new AlibabaCloudProvider(base, 'provider', { region: 'cn-hangzhou' });
+      const network = new Network(base, 'network', { cidr: '10.0.0.0/16', zones: ZONES });
+      if (last === 'network') return resourcesAlone(base);
+      // The cloud's own deletion protection does not apply to spot instances.
+      const overrides = { alicloud_instance: { spot_strategy: 'SpotAsPriceGo' } };
+      const platform = platformIn(base, { network, machines: { rabbitmq: { ...BROKER, overrides } } });
+      if (last === 'cluster') new RabbitMqCluster(base, 'orders', { platform, hosts: 1 });
+      return resourcesAlone(base);
+    };
+    await apply(upTo('cluster'));
+    for (const last of ['platform', 'network'] as const)
+      expect(await rejection(upTo(last))).toContain(`${GUARD}["ecs/orders/orders-1 (machine)"]`);
+  });
+
   test('rejects removing a machine, its disk, its network or the front end, before anything is touched', async () => {
     await apply(previously(prod()));
     const guards = idsOf('deletion-protection');
