@@ -35,6 +35,8 @@ export class BrokerStack extends CloudStack {
     super(scope, id);
     const platform = new alicloud.EcsPlatform(this, 'ecs', {
       network,
+      // The hosts are .11 to .19 of each vSwitch, whatever other stacks add to the network.
+      addressBlock: 1,
       machineImage: alicloud.MachineImage.of('ubuntu_24_04_x64_20G_alibase_20260828.vhd', 'ubuntu-24.04'),
       machines: { rabbitmq: { instanceType: 'ecs.g8i.large' } },
       deletionProtection,
