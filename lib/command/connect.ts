@@ -8,7 +8,8 @@ import { command, known, UsageError } from './usage';
 
 const MORE = `Reads the password from a host, even one from KMS, so the stack needs no output for it. Prints
 a published port if there is one, otherwise the HAProxy pair or load balancer, otherwise the
-hosts. A RabbitMQ URI has the user's first vhost.
+hosts. A RabbitMQ URI has the user's first vhost. No host has the password of a user from
+declareIn: give that stack an output with user.connectionUri().
 
 Formats, the default first:
   RabbitMQ          uri, env, spring

@@ -79,6 +79,10 @@ export class Project {
     this.names = existsSync(folder) ? readdirSync(folder) : [];
   }
 
+  public get stacks(): readonly Stack[] {
+    return this.names.map((name) => this.stack(name));
+  }
+
   /** Returns the stack `name`, or else the only one. @throws Error for another name, and among several */
   public stack(name: string | undefined): Stack {
     const [only, ...others] = this.names;

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
-import { runAgent } from '../rollout/status/stack-agents';
+import { declarationsAgents, groupAgents, runAgent } from '../rollout/status/stack-agents';
+import { repairDeclarations } from './declarations';
 import { Project } from './project';
 import { command } from './usage';
 
@@ -10,7 +11,8 @@ reverting to an unset option would delete data, such as a longer retention that 
 hand.
 
 It also starts stopped services, but restarts nothing that is running. It needs no Terraform
-state, but the current code must be deployed to all hosts.
+state, but the current code must be deployed to all hosts. Only what the stack declares with
+declareIn or fromAttributes needs its state and variables.
 
 Exit code: 0 all hosts are healthy and match the code, 1 something still differs or is
 unhealthy, 2 wrong usage.`;
@@ -20,13 +22,17 @@ export function repairCommand(): Command {
     .argument('[STACK]', 'optional if the app has only one stack')
     .action(async (name: string | undefined) => {
       const project = Project.synthesise();
+      const stack = project.stack(name);
+      const declares = declarationsAgents(stack.directory).length > 0;
+      const groups = declares ? groupAgents(stack.directory) : project.groups(stack);
       // Clusters go first, since a proxy is healthy only while its servers are.
-      const agents = [...project.groups(project.stack(name))].sort(
+      const agents = [...groups].sort(
         (one, other) =>
           Number(one.request.driftCommand === undefined) - Number(other.request.driftCommand === undefined),
       );
       // A group that fails does not keep the others from their repair.
       for (const agent of agents)
         if ((await runAgent(agent, { command: 'repair' })) !== 0) process.exitCode = 1;
+      if (!(await repairDeclarations(stack, groups.length > 0))) process.exitCode = 1;
     });
 }

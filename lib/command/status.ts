@@ -5,6 +5,7 @@ import { statusText } from '../rollout/status/status-text';
 import { undeclaredGroups } from '../rollout/status/undeclared-groups';
 import { verdictOf } from '../rollout/status/verdict';
 import { accountAgents } from './cloud-accounts';
+import { compareDeclarations, prepareDeclarations, PreparedDeclarations } from './declarations';
 import { Project, Stack } from './project';
 import { command } from './usage';
 
@@ -18,6 +19,9 @@ permissions, queues, topics and settings that differ from the code. It changes n
 Sidecars appear only when they fail. A Valkey server that is out of memory counts as
 unhealthy. Memory excludes the page cache; without cgroup accounting it is the sum of the
 processes.
+
+It also compares what the stack declares with declareIn or fromAttributes. That needs the
+Terraform state and variables of the stack.
 
 If the program has renamed or removed a cluster that still exists, status shows the last
 deploy from this folder instead. It then exits with 3, or with 1 if a host is unhealthy.
@@ -46,13 +50,17 @@ export function statusCommand(): Command {
       const deployed = project.lastDeployed(declared);
       const undeclared = await undeclaredGroups(declared.directory, deployed.directory);
       const stack = undeclared.length > 0 ? deployed : declared;
-      project.groups(stack);
-      if (options.watch !== true) return show(stack, undeclared, options);
+      const prepared = await prepareDeclarations(declared);
+      if (prepared.length === 0) project.groups(stack);
+      if (options.watch !== true) return show(stack, undeclared, prepared, options);
       process.once('SIGINT', () => process.exit(130));
-      const { seconds, rounds } =
-        accountAgents(stack).length > 0 ? ON_ECS : { seconds: WATCH_SECONDS, rounds: Infinity };
+      // Declarations may be on a cluster that another stack runs on ECS.
+      const involved = prepared.length === 0 ? [stack] : project.stacks;
+      const { seconds, rounds } = involved.some((each) => accountAgents(each).length > 0)
+        ? ON_ECS
+        : { seconds: WATCH_SECONDS, rounds: Infinity };
       for (let round = 1; ; round++) {
-        await show(stack, undeclared, options).catch((error: unknown) => {
+        await show(stack, undeclared, prepared, options).catch((error: unknown) => {
           console.error((error as Error).message);
         });
         if (round === rounds) break;
@@ -67,16 +75,23 @@ export function statusCommand(): Command {
 async function show(
   { name: stack, directory }: Stack,
   undeclared: readonly string[],
+  prepared: readonly PreparedDeclarations[],
   { json, watch, verbose = false }: Options,
 ): Promise<void> {
   const groups = await stackStatus(directory);
-  const { code, advice } = verdictOf(groups, stack, undeclared);
+  const declarations = await Promise.all(prepared.map(compareDeclarations));
+  const { code, advice } = verdictOf(groups, stack, undeclared, declarations);
   process.exitCode = code;
   if (json === true) {
-    console.log(JSON.stringify({ stack, groups, advice }));
+    console.log(JSON.stringify({ stack, groups, ...(declarations.length > 0 && { declarations }), advice }));
     return;
   }
   if (watch === true) console.clear();
-  const more = verbose ? [] : [`For each service and sidecar: npx cdktf-brokers status ${stack} --verbose`];
-  console.log(statusText(groups, { advice: advice.length > 0 ? advice : more, isVerbose: verbose }));
+  const more =
+    verbose || groups.length === 0
+      ? []
+      : [`For each service and sidecar: npx cdktf-brokers status ${stack} --verbose`];
+  console.log(
+    statusText(groups, { declarations, advice: advice.length > 0 ? advice : more, isVerbose: verbose }),
+  );
 }

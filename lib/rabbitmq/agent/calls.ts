@@ -27,17 +27,9 @@ export function loginCall(user: string): Call {
  * (rabbitmq/rabbitmq-management#627). It therefore gets only what needs an administrator anyway.
  */
 export function declaringCalls(document: DefinitionsDocument): readonly Call[] {
-  const { policies, exchanges, queues, bindings, ...imported } = document;
-  const kinds = Object.entries(imported).flatMap(([kind, items]) => (items.length > 0 ? [kind] : []));
-  const importing: Call = {
-    what: `declare ${kinds.join(', ')}`,
-    method: 'POST',
-    path: ['definitions'],
-    body: imported,
-    ways: { [UNAUTHORISED]: 'give management.user the tag administrator' },
-  };
+  const { policies, exchanges, queues, bindings, topic_permissions = [], ...imported } = document;
   return [
-    ...(kinds.length === 0 ? [] : [importing]),
+    ...importCalls(imported),
     ...policies.map(({ vhost, name, ...body }) => ({
       ...put('policy', 'policies', vhost, name, body),
       ways: {
@@ -46,6 +38,8 @@ export function declaringCalls(document: DefinitionsDocument): readonly Call[] {
       },
     })),
     ...exchanges.map(({ vhost, name, ...body }) => put('exchange', 'exchanges', vhost, name, body)),
+    // RabbitMQ 4.3 rejects a topic permission whose exchange does not exist.
+    ...importCalls({ topic_permissions }),
     ...queues.map(({ vhost, name, ...body }) => put('queue', 'queues', vhost, name, body)),
     ...bindings.map(({ vhost, source, destination, destination_type: type, ...body }): Call => ({
       what: `bind ${type} "${destination}" to "${source}" in vhost "${vhost}"`,
@@ -55,6 +49,18 @@ export function declaringCalls(document: DefinitionsDocument): readonly Call[] {
       ways: { [UNAUTHORISED]: 'let management.user read the source and write to the destination' },
     })),
   ];
+}
+
+function importCalls(imported: Partial<DefinitionsDocument>): readonly Call[] {
+  const kinds = Object.entries(imported).flatMap(([kind, items]) => (items.length > 0 ? [kind] : []));
+  const importing: Call = {
+    what: `declare ${kinds.join(', ')}`,
+    method: 'POST',
+    path: ['definitions'],
+    body: imported,
+    ways: { [UNAUTHORISED]: 'give management.user the tag administrator' },
+  };
+  return kinds.length === 0 ? [] : [importing];
 }
 
 function put(kind: string, collection: string, vhost: string, name: string, body: object): Call {

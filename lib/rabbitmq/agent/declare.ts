@@ -3,6 +3,7 @@ import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
 import { assertRedeclarable } from './default-type';
+import { findDrift } from './drift';
 import { ManagedObjects } from './managed-objects';
 import { Ask, send, Unreachable } from './management-api';
 import { assertNoOmissions } from './unset-options';
@@ -26,9 +27,9 @@ export async function declare(request: ManagementRequest, io: RollOutIo): Promis
   if (isEmpty && request.owner === undefined) return;
   try {
     const timeoutSeconds = isEmpty ? 0 : request.timeoutSeconds;
-    io.print(
-      `${request.name}: declared at ${await sendSomewhere({ ...request, timeoutSeconds }, document, io)}`,
-    );
+    const work = (ask: Ask): Promise<readonly string[]> => sendAll(request, document, ask, io);
+    const { url, lines } = await sendSomewhere({ ...request, timeoutSeconds }, work, io);
+    for (const line of [...lines, `declared at ${url}`]) io.print(`${request.name}: ${line}`);
   } catch (error) {
     if (isEmpty && error instanceof Unreachable) {
       io.print(
@@ -42,12 +43,25 @@ export async function declare(request: ManagementRequest, io: RollOutIo): Promis
   }
 }
 
-/** Returns the URL that took all calls. */
+/**
+ * Describes how the brokers differ from the declarations. Tries each URL once.
+ * @throws AgentError as `declare` does
+ */
+export async function compare(request: ManagementRequest, io: RollOutIo): Promise<readonly string[]> {
+  const work = (ask: Ask): Promise<readonly string[]> => findDrift(fillInSecrets(request), ask);
+  try {
+    return (await sendSomewhere({ ...request, timeoutSeconds: 0 }, work, io)).lines;
+  } catch (error) {
+    throw error instanceof AgentError ? new AgentError(maskSecrets(error.message, request)) : error;
+  }
+}
+
+/** Returns the URL that took all calls of `work`, and its result. */
 async function sendSomewhere(
   request: ManagementRequest,
-  document: DefinitionsDocument,
+  work: (ask: Ask) => Promise<readonly string[]>,
   io: RollOutIo,
-): Promise<string> {
+): Promise<{ readonly url: string; readonly lines: readonly string[] }> {
   const { urls, user, timeoutSeconds } = request;
   const deadline = io.now() + timeoutSeconds * 1000;
   for (;;) {
@@ -55,9 +69,7 @@ async function sendSomewhere(
     for (const url of urls) {
       try {
         await send(request, url, loginCall(user), LOGIN_SECONDS);
-        const lines = await sendAll(request, document, (call) => send(request, url, call, CALL_SECONDS));
-        for (const line of lines) io.print(`${request.name}: ${line}`);
-        return url;
+        return { url, lines: await work((call) => send(request, url, call, CALL_SECONDS)) };
       } catch (error) {
         if (!(error instanceof Unreachable)) throw error;
         reasons.push(error.message);
@@ -65,7 +77,7 @@ async function sendSomewhere(
     }
     if (io.now() >= deadline) {
       throw new Unreachable(
-        `no management API answered in ${timeoutSeconds} s (${reasons.join('; ')}): check that this computer can reach one`,
+        `no management API answered${timeoutSeconds > 0 ? ` in ${timeoutSeconds} s` : ''} (${reasons.join('; ')}): check that this computer can reach one`,
       );
     }
     await io.pause(RETRY_MILLISECONDS);
@@ -74,18 +86,18 @@ async function sendSomewhere(
 
 /** Declares, then removes what was removed from the code. Returns lines to print. */
 async function sendAll(
-  { owner, user }: ManagementRequest,
+  { owner, user, stack = '(unknown)' }: ManagementRequest,
   document: DefinitionsDocument,
   ask: Ask,
+  io: RollOutIo,
 ): Promise<readonly string[]> {
-  const managed = owner === undefined ? undefined : await ManagedObjects.of(ask, { owner, user }, document);
+  const managed =
+    owner === undefined ? undefined : await ManagedObjects.of(ask, { owner, stack, user }, document);
   await assertNoOmissions(document, ask, managed?.removed);
   await assertRedeclarable(document, ask);
-  await managed?.open();
+  await managed?.open(io);
+  const warnings = (await managed?.findOverwritten()) ?? [];
   for (const call of declaringCalls(document)) await ask(call);
-  return (
-    managed?.close() ?? [
-      'objects that are removed from the code are not deleted: give management.user the tag policymaker',
-    ]
-  );
+  if (managed !== undefined) return [...warnings, ...(await managed.close())];
+  return ['objects that are removed from the code are not deleted: give management.user the tag policymaker'];
 }

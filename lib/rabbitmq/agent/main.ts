@@ -1,17 +1,36 @@
 /** The program that applies the declarations of a stack to brokers that the stack does not run. */
 import { fail, IO } from '../../rollout/agent/console';
 import { AgentError } from '../../rollout/agent/engine';
-import { readRequest } from '../../rollout/agent/request';
-import { declare } from './declare';
+import { readRequest, variable } from '../../rollout/agent/request';
+import { Operation, OPERATION_VARIABLE } from '../../rollout/operator/operation';
+import { compare, declare } from './declare';
 import { runInBroker } from './platform-agent';
 import { ManagementRequest, PlatformRequest } from './request';
 
 type Request = ManagementRequest | PlatformRequest;
 
 async function main(action: string | undefined): Promise<void> {
-  if (action !== 'declare' && action !== 'destroy')
-    throw new AgentError(`unknown action ${action ?? '(none)'}: use declare or destroy`);
-  await apply(readRequest(process.env, action !== 'destroy') as unknown as Request, action);
+  if (action !== 'declare' && action !== 'destroy' && action !== 'operate')
+    throw new AgentError(`unknown action ${action ?? '(none)'}: use declare, destroy or operate`);
+  const request = readRequest(process.env, action !== 'destroy') as unknown as Request;
+  if (action !== 'operate') return apply(request, action);
+  const { command } = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as Operation;
+  if (command === 'repair') await repair(request);
+  else console.log(JSON.stringify(await listDrift(request)));
+}
+
+async function repair(request: Request): Promise<void> {
+  await apply(request, 'repair');
+  const left = await listDrift(request);
+  if (left.length > 0) throw new AgentError([`${request.name}: still differs:`, ...left].join('\n  '));
+  IO.print(`${request.name}: matches the code again`);
+}
+
+async function listDrift(request: Request): Promise<readonly string[]> {
+  if ('urls' in request) return compare(request, IO);
+  const lines: string[] = [];
+  await runInBroker(request, 'drift', (line) => lines.push(line));
+  return lines;
 }
 
 function apply(request: Request, action: 'declare' | 'destroy' | 'repair'): Promise<void> {

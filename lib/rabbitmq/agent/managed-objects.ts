@@ -1,150 +1,184 @@
-/** Records on the brokers which objects a stack manages, and removes what was removed from the code. */
-import { isDeepStrictEqual } from 'node:util';
-import { RemovalOptions } from '../../core/model/removal-policy';
-import { BindingDefinition, DefinitionsDocument, DefinitionValues } from '../config/definitions';
+/** Records on the brokers which objects a stack manages, and removes those that no stack declares. */
+import { RollOutIo } from '../../rollout/rules/control';
+import { DefinitionsDocument } from '../config/definitions';
+import { findChanges } from './drift';
+import { DeclaredObject, Entry, findName, isBinding, Item, keyOf, labelOf, listObjects } from './entries';
 import { Ask } from './management-api';
+import { GlobalParameters, mapOwners, parseRecords, SHARED_RECORD, StackRecord } from './records';
 
-/** Holds the entries of each Terraform state. `BROKER_PARAMETERS` reserves the name. */
-const PARAMETER = ['global-parameters', 'cdktf_brokers_managed'];
-const [UNAUTHORISED, NOT_FOUND, NOT_ALLOWED] = [401, 404, 405];
+const PARAMETERS = 'global-parameters';
+const [UNAUTHORISED, NOT_FOUND, NOT_ALLOWED, SERVER_ERROR] = [401, 404, 405, 500];
+/** How long to wait for another deploy to finish its removals. It may have been interrupted. */
+const REMOVAL_SECONDS = 30;
 
-/** Something that a deploy has declared. */
-export interface Entry {
-  /** Where the management API has it. */
-  readonly path: readonly string[];
-  /** Distinguishes a binding from the others at `path`. */
-  readonly binding?: Pick<BindingDefinition, 'routing_key' | 'arguments'>;
-  /** Whether it stays when it is removed from the code. @default false */
-  readonly stays?: boolean;
+/** The stack that a record belongs to. */
+interface Owner {
+  readonly owner: string;
+  readonly stack: string;
+  /** The API user, whose account and permissions are never removed. */
+  readonly user: string;
 }
 
-type EntriesByOwner = Readonly<Record<string, readonly Entry[] | undefined>>;
-
-/** Lists the entries of `document` in the order in which they can be removed. */
-export function entriesOf(document: DefinitionsDocument): readonly Entry[] {
-  const { parameters = [], topic_permissions: topics = [], global_parameters: globals = [] } = document;
-  const holding = ({ removalPolicy }: RemovalOptions, ...path: string[]): Entry => ({
-    path,
-    stays: removalPolicy !== 'delete',
-  });
-  return [
-    ...document.bindings.map(({ vhost, source, destination, destination_type: type, ...binding }) => ({
-      path: ['bindings', vhost, 'e', source, type.charAt(0), destination],
-      binding,
-    })),
-    ...[
-      ...parameters.map(({ component, vhost, name }) => ['parameters', component, vhost, name]),
-      ...globals.map(({ name }) => ['global-parameters', name]),
-      ...document.policies.map(({ vhost, name }) => ['policies', vhost, name]),
-      ...topics.map(({ vhost, user, exchange }) => ['topic-permissions', vhost, user, exchange]),
-      ...document.permissions.map(({ vhost, user }) => ['permissions', vhost, user]),
-      ...document.users.map(({ name }) => ['users', name]),
-    ].map((path) => ({ path })),
-    ...document.queues.map((queue) => holding(queue, 'queues', queue.vhost, queue.name)),
-    ...document.exchanges.map((exchange) => holding(exchange, 'exchanges', exchange.vhost, exchange.name)),
-    ...document.vhosts.map((vhost) => holding(vhost, 'vhosts', vhost.name)),
-  ];
-}
-
-/** The entries of one state on the brokers. */
+/**
+ * The entries of one state on the brokers. A deploy writes its own record before it reads the others, so of
+ * two parallel deploys at least one sees what the other is about to do.
+ */
 export class ManagedObjects {
+  private readonly declared: readonly Entry[];
+  /** What was removed from the code. */
+  private readonly dropped: readonly Entry[];
+
   private constructor(
     private readonly ask: Ask,
-    private readonly owner: string,
-    private readonly declared: readonly Entry[],
-    /** What was removed from the code. */
-    public readonly removed: readonly Entry[],
-  ) {}
+    private readonly own: Owner,
+    private readonly objects: readonly DeclaredObject[],
+    private parameters: GlobalParameters,
+  ) {
+    this.declared = objects.map(({ entry }) => entry);
+    const staying = new Set(this.declared.map(keyOf));
+    const { entries = [] } = parseRecords(parameters).find(({ owner }) => owner === own.owner) ?? {};
+    this.dropped = entries.filter(
+      (entry) => !staying.has(keyOf(entry)) && findName(entry, 'user') !== own.user,
+    );
+  }
 
-  /**
-   * Reads the record. Returns undefined if the user is not allowed to.
-   * @param user the API user, whose account and permissions are never removed
-   */
+  /** Reads the records. Returns undefined if the user is not allowed to. */
   public static async of(
     ask: Ask,
-    { owner, user }: { readonly owner: string; readonly user: string },
+    own: Owner,
     document: DefinitionsDocument,
   ): Promise<ManagedObjects | undefined> {
-    const what = 'list the global parameters';
-    if (
-      (await ask({ what, method: 'GET', path: PARAMETER.slice(0, 1), passes: [UNAUTHORISED] })) === undefined
-    )
-      return undefined;
-    const declared = entriesOf(document);
-    const staying = new Set(declared.map(keyOf));
-    const removed = ((await stored(ask))[owner] ?? []).filter(
-      (entry) => !staying.has(keyOf(entry)) && userOf(entry) !== user,
-    );
-    return new ManagedObjects(ask, owner, declared, removed);
+    const parameters = await readParameters(ask, [UNAUTHORISED]);
+    return parameters && new ManagedObjects(ask, own, listObjects(document), parameters);
   }
 
-  /** Records objects before they are created, so that an interrupted deploy loses track of none. */
-  public open(): Promise<void> {
-    return this.write([...this.removed, ...this.declared]);
+  /** What was removed from the code, and is declared by no other stack. */
+  public get removed(): readonly Entry[] {
+    const owners = mapOwners(this.others);
+    return this.dropped.filter((entry) => !owners.has(keyOf(entry)));
   }
 
-  /** Deletes the objects that were removed from the code, and returns a line for each. */
+  /**
+   * Records objects before they are created, so that an interrupted deploy loses track of none. Waits while
+   * another deploy deletes one of them.
+   */
+  public async open(io: RollOutIo): Promise<void> {
+    await this.write([...this.dropped.map((entry) => ({ ...entry, isRemoved: true })), ...this.declared]);
+    const keys = new Set(this.declared.map(keyOf));
+    const isDeleting = ({ entries }: StackRecord): boolean =>
+      entries.some((entry) => entry.isRemoved === true && keys.has(keyOf(entry)));
+    const deadline = io.now() + REMOVAL_SECONDS * 1000;
+    await this.refresh();
+    while (this.others.some(isDeleting) && io.now() < deadline) {
+      await io.pause(1000);
+      await this.refresh();
+    }
+  }
+
+  /** Warns of the values that the deploy changes in objects that another stack declares too. */
+  public async findOverwritten(): Promise<readonly string[]> {
+    const owners = mapOwners(this.others);
+    const lines: string[] = [];
+    for (const object of this.objects) {
+      const who = owners.get(keyOf(object.entry));
+      const changes = who === undefined ? [] : ((await findChanges(object, this.ask)) ?? []);
+      if (changes.length === 0) continue;
+      lines.push(
+        `WARNING: ${labelOf(object.entry)} is also declared by ${who}, and differs in ${changes.join(', ')}: ` +
+          "this stack's values now apply",
+      );
+    }
+    return lines;
+  }
+
+  /** Deletes the objects that no stack declares any more. Returns a line for each that this stack had. */
   public async close(): Promise<readonly string[]> {
+    await this.refresh();
     for (const entry of this.removed) if (entry.stays !== true) await this.remove(entry);
     await this.write(this.declared);
-    return this.removed.map(({ path, stays }) =>
-      stays === true
-        ? `${labelOf(path)} was removed from the code, but is kept: ` +
-          "to delete it, deploy it with removalPolicy: 'delete', and remove it again"
-        : `removed ${labelOf(path)}`,
-    );
+    await this.leaveSharedRecord();
+    const owners = mapOwners(this.others);
+    return this.dropped.map((entry) => {
+      const who = owners.get(keyOf(entry));
+      if (who !== undefined) return `${labelOf(entry)} is kept for ${who}`;
+      return entry.stays === true
+        ? `${labelOf(entry)} was removed from the code, but is kept: ` +
+            "to delete it, deploy it with removalPolicy: 'delete', and remove it again"
+        : `removed ${labelOf(entry)}`;
+    });
+  }
+
+  private get others(): readonly StackRecord[] {
+    return parseRecords(this.parameters).filter(({ owner }) => owner !== this.own.owner);
+  }
+
+  private async refresh(): Promise<void> {
+    this.parameters = (await readParameters(this.ask, [])) ?? this.parameters;
   }
 
   private async remove(entry: Entry): Promise<void> {
-    const call = { what: `remove ${labelOf(entry.path)}`, method: 'DELETE', passes: [NOT_FOUND] } as const;
+    const [collection = ''] = entry.path;
+    const user = findName(entry, 'user') ?? '';
+    const call = { what: `remove ${labelOf(entry)}`, method: 'DELETE', passes: [NOT_FOUND] } as const;
+    const hasUser = async (): Promise<boolean> =>
+      (await this.ask({ ...call, method: 'GET', path: ['users', user] })) !== undefined;
+    if (collection === 'user-limits' && !(await hasUser())) return;
     const keys = entry.binding === undefined ? [[]] : await this.keysOf(entry);
-    for (const key of keys) await this.ask({ ...call, path: [...entry.path, ...key] });
-    const user = userOf(entry);
+    for (const path of keys.map((key) => [...entry.path, ...key])) {
+      // A broker may fail if a parallel deploy deletes the same object. The second call then finds nothing.
+      await this.ask({ ...call, path, passes: [NOT_FOUND, SERVER_ERROR] });
+      await this.ask({ ...call, path });
+    }
     // RabbitMQ does not recheck the permissions of a running consumer.
-    if (user !== undefined && entry.path[0] !== 'topic-permissions')
+    if (['users', 'permissions'].includes(collection))
       await this.ask({ ...call, path: ['connections', 'username', user], passes: [NOT_FOUND, NOT_ALLOWED] });
   }
 
   /** Asks for the keys under which the API has a binding. */
-  private async keysOf({ path, binding }: Entry): Promise<readonly (readonly string[])[]> {
-    const found = await this.ask({ what: `list ${labelOf(path)}`, method: 'GET', path, passes: [NOT_FOUND] });
-    return ((found ?? []) as readonly LiveBinding[])
-      .filter(({ routing_key, arguments: values }) =>
-        isDeepStrictEqual({ routing_key, arguments: values }, binding),
-      )
-      .map(({ properties_key: key }) => [key]);
+  private async keysOf(entry: Entry): Promise<readonly (readonly string[])[]> {
+    const { path } = entry;
+    const found = await this.ask({
+      what: `list ${labelOf(entry)}`,
+      method: 'GET',
+      path,
+      passes: [NOT_FOUND],
+    });
+    return ((found ?? []) as readonly Item[])
+      .filter((item) => isBinding(entry, item))
+      .map((item) => [String(item['properties_key'])]);
   }
 
   private async write(entries: readonly Entry[]): Promise<void> {
-    const all = await stored(this.ask);
-    if (isDeepStrictEqual(all[this.owner] ?? [], entries)) return;
+    if (this.declared.length + this.dropped.length > 0)
+      await this.put(`${SHARED_RECORD}_${this.own.owner}`, { stack: this.own.stack, entries });
+  }
+
+  /** A parallel deploy may undo this. That does no harm, since a stack's own record takes precedence. */
+  private async leaveSharedRecord(): Promise<void> {
+    const text = (this.parameters.get(SHARED_RECORD) ?? '{}') as string;
+    const { [this.own.owner]: own, ...rest } = JSON.parse(text) as Record<string, unknown>;
+    if (own !== undefined) await this.put(SHARED_RECORD, rest);
+  }
+
+  private async put(name: string, record: object): Promise<void> {
     // Stored as a string, because the broker confuses empty objects with empty lists.
-    const body = { value: JSON.stringify({ ...all, [this.owner]: entries }) };
-    await this.ask({ what: 'record the declarations', method: 'PUT', path: PARAMETER, body });
+    const value = JSON.stringify(record);
+    if (this.parameters.get(name) === value) return;
+    await this.ask({
+      what: 'record the declarations',
+      method: 'PUT',
+      path: [PARAMETERS, name],
+      body: { value },
+    });
   }
 }
 
-interface LiveBinding {
-  readonly routing_key: string;
-  readonly arguments: DefinitionValues;
-  readonly properties_key: string;
-}
-
-async function stored(ask: Ask): Promise<EntriesByOwner> {
-  const call = { what: 'read the previous declarations', method: 'GET', path: PARAMETER } as const;
-  const answer = (await ask({ ...call, passes: [NOT_FOUND] })) as { readonly value: string } | undefined;
-  return JSON.parse(answer?.value ?? '{}') as EntriesByOwner;
-}
-
-function keyOf({ path, binding }: Entry): string {
-  return JSON.stringify([path, binding]);
-}
-
-function userOf({ path: [kind, ...names] }: Entry): string | undefined {
-  return kind === 'users' ? names[0] : kind?.endsWith('permissions') === true ? names[1] : undefined;
-}
-
-function labelOf([kind = '', ...names]: readonly string[]): string {
-  const singular = kind.replace(/ies$/, 'y').replace(/s$/, '').replace('-', ' ');
-  return `${singular} ${names.map((name) => JSON.stringify(name)).join(' ')}`;
+async function readParameters(ask: Ask, passes: readonly number[]): Promise<GlobalParameters | undefined> {
+  const listed = (await ask({
+    what: 'list the global parameters',
+    method: 'GET',
+    path: [PARAMETERS],
+    passes,
+  })) as readonly { readonly name: string; readonly value: unknown }[] | undefined;
+  return listed && new Map(listed.map(({ name, value }) => [name, value]));
 }

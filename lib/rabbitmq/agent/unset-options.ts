@@ -16,7 +16,7 @@ import {
 import { isReadable } from '../declarations/pattern';
 import { operatorPolicies, policiesIn } from '../declarations/policy-entries';
 import { RabbitMqVersion } from '../version';
-import { Entry } from './managed-objects';
+import { Entry } from './entries';
 import { Ask } from './management-api';
 
 const MAX_REPORTED = 5;

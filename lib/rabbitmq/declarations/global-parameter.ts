@@ -5,7 +5,7 @@ import { assertNoPlaceholder } from '../../core/model/secret';
 import { assertEntityName } from './entity-name';
 
 /** Global parameters that a broker sets itself, each with the reason. */
-export const BROKER_PARAMETERS: ReadonlyMap<string, string> = new Map([
+const BROKER_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['cluster_name', 'the cluster has a name of its own'],
   ['internal_cluster_id', 'each cluster generates its own id'],
   ['imported_definition_hash_value', 'the broker records its last import there'],
@@ -13,6 +13,11 @@ export const BROKER_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['cdktf_brokers_declared', 'a deploy lists there what it has declared'],
   ['cdktf_brokers_managed', 'other stacks list there what they have declared'],
 ]);
+
+/** Returns why a global parameter cannot be declared, if so. The record of a stack ends with its id. */
+export function findReservation(name: string): string | undefined {
+  return BROKER_PARAMETERS.get(name.replace(/^(cdktf_brokers_(?:declared|managed))_.*/, '$1'));
+}
 
 /**
  * Checks a global parameter and returns its definition.
@@ -24,7 +29,7 @@ export function globalParameterDefinition(
   value: JsonValue,
 ): GlobalParameterDefinition {
   assertEntityName(subject, 'name', name);
-  const reason = BROKER_PARAMETERS.get(name);
+  const reason = findReservation(name);
   if (reason !== undefined)
     throw new ValidationError(subject, `cannot be declared, since ${reason}: leave it out`);
   assertJson(subject, value);

@@ -60,9 +60,10 @@ export abstract class DeclarationsDeploy extends Construct {
 
   /** Creates the resource that runs the agent. A change of `triggers` runs it again. */
   protected createStep(
-    variables: Record<string, string>,
+    request: RequestFile<ManagedDeclarations>,
     triggers: object,
     after: readonly ITerraformDependable[],
+    variables: Record<string, string> = {},
   ): TerraformData {
     const { declarations } = this.props;
     const secrets = (): readonly NamedSecret[] => declarations().secrets;
@@ -76,9 +77,10 @@ export abstract class DeclarationsDeploy extends Construct {
     const step = new TerraformData(this, 'declarations', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),
-      provisioners: [this.agent.onCreate('declare', variables)],
+      provisioners: [this.agent.onCreate('declare', request.withValues(variables))],
     });
     new SecretConditions(this, 'secret-conditions', step, secrets);
+    this.agent.onCommand('declarations', step, 'operate', () => request.forCommands());
     return step;
   }
 }

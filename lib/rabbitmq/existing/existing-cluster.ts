@@ -43,12 +43,12 @@ const MAX_REPLICAS = 7;
  * An existing cluster that this library does not run; see `RabbitMqCluster.fromAttributes`.
  *
  * The `add…` methods take the same arguments as those of `RabbitMqCluster`, and need the attribute
- * `management`. A deploy sends all declarations again when one of them, a password or the URL changes. It
- * does not notice changes that others make on the brokers.
+ * `management`. A deploy sends all declarations again when one of them, a password or the URL changes. Only
+ * `status` and `repair` notice changes that others make on the brokers.
  *
  * Declarations that are removed from the code are handled as on any cluster, if the management user has the
- * tag `policymaker`. The global parameter `cdktf_brokers_managed` records what each Terraform state has
- * declared. Nothing is removed by `destroy`, or by removing the whole cluster from the stack.
+ * tag `policymaker`. A global parameter records what each Terraform state has declared.
+ * Nothing is removed by `destroy`, or by removing the whole cluster from the stack.
  */
 export class ExistingRabbitMqCluster extends DeclaringConstruct implements IExistingCluster {
   public readonly version: RabbitMqVersion;

@@ -31,6 +31,6 @@ export class ManagementDeploy extends DeclarationsDeploy {
       ...defined({ certificateAuthority: authority, serverName }),
       timeoutSeconds: props.timeoutSeconds ?? TIMEOUT_SECONDS,
     }));
-    this.declared = this.createStep(request.withValues(), { urls }, after);
+    this.declared = this.createStep(request, { urls }, after);
   }
 }

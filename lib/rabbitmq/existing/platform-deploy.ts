@@ -39,7 +39,7 @@ export class PlatformDeploy extends DeclarationsDeploy {
       dependsOn: dependsOn(this, [ready]),
       provisioners: [this.agent.onDestroy('destroy', request.withoutValues(stored))],
     });
-    const variables = request.withValues({ [OWNER_VARIABLE]: this.owner.id, [ACCESS_VARIABLE]: cluster });
-    this.declared = this.createStep(variables, { cluster }, [removal]);
+    const variables = { [OWNER_VARIABLE]: this.owner.id, [ACCESS_VARIABLE]: cluster };
+    this.declared = this.createStep(request, { cluster }, [removal], variables);
   }
 }

@@ -6,6 +6,7 @@ import { kindOf, REQUIRED_TEXT } from '../../core/model/option-kinds';
 import { assertKind } from '../../core/model/options';
 import { problemsIn } from '../../core/model/problems';
 import { ServedTls } from '../../core/model/tls';
+import { guardStack } from '../../core/terraform/guards';
 import { GroupAccess } from '../../rollout/delivery/group-access';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
@@ -43,6 +44,7 @@ export class RabbitMqDeclarations extends DeclaringConstruct {
     clusterDefinitions: DefinitionsBuilder,
   ) {
     super(stack, id);
+    guardStack(this);
     const access = GroupAccess.of(cluster.ready);
     if (access === undefined) {
       throw new ValidationError(

@@ -49,7 +49,7 @@ export abstract class Handle {
     if (other.owner.brokers === this.owner.brokers) return;
     throw new ValidationError(
       this.subject,
-      `${what} must belong to the same cluster, got ${other.kind} "${other.name}" of ${other.owner.brokers.node.path}: declare it here too`,
+      `${what} must belong to the same cluster and stack, got ${other.kind} "${other.name}" of ${other.owner.brokers.node.path}: declare it here too`,
     );
   }
 }

@@ -3,7 +3,7 @@ import { ValidationError } from '../../core/model/errors';
 import { OBJECT } from '../../core/model/option-kinds';
 import { JsonValue, ParameterValue } from '../config/definitions';
 import { assertEntityName } from '../declarations/entity-name';
-import { BROKER_PARAMETERS } from '../declarations/global-parameter';
+import { findReservation } from '../declarations/global-parameter';
 import { isReadable } from '../declarations/pattern';
 import { OPERATOR_POLICY, operatorPolicies } from '../declarations/policy-entries';
 import { ShovelledQueue } from '../declarations/shovel-wait';
@@ -106,7 +106,7 @@ function warnOfUris({ entry, label, builder, report }: Item): void {
 }
 
 export function importGlobalParameter({ entry, label, name, builder, secrets, report }: Item): void {
-  const reason = BROKER_PARAMETERS.get(name);
+  const reason = findReservation(name);
   if (reason !== undefined) {
     report.skip(label, reason);
     return;

@@ -48,7 +48,8 @@ records(_, _, _) -> [].
 
 -spec ids([map()]) -> [rabbitmq_items:id()].
 ids(Entries) ->
-  [Id || #{<<"path">> := [Collection | Path]} = Entry <- Entries, {Kind, Names} <- [names(Collection, Path)],
+  [Id || #{<<"path">> := [Collection | Path]} = Entry <- Entries, not maps:is_key(<<"isRemoved">>, Entry),
+    {Kind, Names} <- [names(Collection, Path)],
     Id <- maps:keys(declared(#{Kind => [maps:merge(Names, maps:get(<<"binding">>, Entry, #{}))]}))].
 
 %% Reads a path of the management API.

@@ -21,8 +21,11 @@ export const DEPLOYED_FOLDER = 'deployed';
 
 /** One call of an agent. Paths begin in the folder of the manifest. */
 export interface ManifestEntry {
-  /** What it works on: the hosts of a group, shared machines, published ports, or a cloud account. */
-  readonly kind: 'group' | 'machines' | 'ports' | 'account';
+  /**
+   * What it works on: the hosts of a group, shared machines, published ports, a cloud account, or
+   * declarations on a cluster that the stack does not run.
+   */
+  readonly kind: 'group' | 'machines' | 'ports' | 'account' | 'declarations';
   /** Name of a `terraform_data`: the roll-out of a group, or the owner of machines. */
   readonly resource: string;
   readonly program: string;

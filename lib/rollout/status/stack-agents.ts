@@ -37,6 +37,12 @@ export interface MachineAgent extends AgentCall {
   readonly addresses: readonly string[];
 }
 
+/** The agent of a stack's declarations on a cluster that it does not run. */
+export interface DeclarationsAgent extends AgentCall {
+  /** Name of the cluster. */
+  readonly name: string;
+}
+
 /** @param directory of the synthesised stack, e.g. `cdktf.out/stacks/prod` */
 export function groupAgents(directory: string): readonly GroupAgent[] {
   return agentsIn(directory, 'group').map((agent) => ({
@@ -52,6 +58,13 @@ export function machineAgents(directory: string): readonly MachineAgent[] {
     };
     return { ...agent, addresses: pool.machines.map(({ address }) => address) };
   });
+}
+
+export function declarationsAgents(directory: string): readonly DeclarationsAgent[] {
+  return agentsIn(directory, 'declarations').map((agent) => ({
+    ...agent,
+    name: (requestOf(agent) as { readonly name: string }).name,
+  }));
 }
 
 /** Lists the agents of one kind that the manifest in `directory` names. */

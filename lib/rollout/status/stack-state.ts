@@ -67,7 +67,7 @@ function readBackend(directory: string): Backend {
 }
 
 /** Commands synthesise into a temporary folder, but relative paths begin where `cdktf` runs Terraform. */
-function findDeployFolder(directory: string): string {
+export function findDeployFolder(directory: string): string {
   const { output = 'cdktf.out' } = readJson('cdktf.json') as { readonly output?: string };
   return resolve(output, 'stacks', basename(directory));
 }

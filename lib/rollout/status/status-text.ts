@@ -1,11 +1,14 @@
 import { isSidecar } from '../../core/model/sidecar';
 import { BackupStatus, GroupStatus, PUBLISHED_PORTS } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
+import { DeclarationsStatus, describeDeclarations } from './declarations-status';
 import { hostLines, wrapped } from './host-lines';
 import { serviceLines } from './service-lines';
 
 /** Says what follows the status, and how much it shows. */
 export interface StatusLayout {
+  /** @default none */
+  readonly declarations?: readonly DeclarationsStatus[];
   /** Sentences that each end with a command. @default none */
   readonly advice?: readonly string[];
   /** Whether each service has a line of any length. @default each host has one, of at most 100 columns */
@@ -15,7 +18,7 @@ export interface StatusLayout {
 /** Formats the state of the clusters, the worst first. Then their hosts, and then the advice. */
 export function statusText(
   groups: readonly GroupStatus[],
-  { advice = [], isVerbose = false }: StatusLayout = {},
+  { declarations = [], advice = [], isVerbose = false }: StatusLayout = {},
 ): string {
   const fitted = (lines: readonly string[], indent = ''): readonly string[] =>
     lines.flatMap((line) => (isVerbose ? indent + line : wrapped(line, indent)));
@@ -32,7 +35,10 @@ export function statusText(
       '  ',
     ),
   ]);
-  return [fitted(stateLines(groups)), sections.flat(), fitted(advice)]
+  const declared = declarations
+    .map(describeDeclarations)
+    .flatMap(([first, ...details]) => [first, ...fitted(details, '  ')]);
+  return [fitted(stateLines(groups)), sections.flat(), declared, fitted(advice)]
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n');

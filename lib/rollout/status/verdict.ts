@@ -1,4 +1,5 @@
 import { GroupStatus } from '../agent/drift';
+import { DeclarationsStatus } from './declarations-status';
 import { recoveryAdvice } from './recovery-advice';
 
 /** Exit code for a stack that is healthy but differs from the code. */
@@ -17,13 +18,18 @@ export function verdictOf(
   groups: readonly GroupStatus[],
   stack: string,
   undeclared: readonly string[] = [],
+  declarations: readonly DeclarationsStatus[] = [],
 ): { readonly code: number; readonly advice: readonly string[] } {
   const hosts = groups.flatMap((group) => group.hosts);
   const advice = hosts.some(({ differing }) => differing.length > 0)
     ? [`The hosts' files differ from the code. To deploy it: npx cdktf deploy ${stack}`]
-    : groups.some(({ drift }) => drift !== undefined)
+    : [...groups, ...declarations].some(({ drift = [] }) => drift.length > 0)
       ? [`The servers have drifted from the code. To revert that: npx cdktf-brokers repair ${stack}`]
       : [];
+  // The status of a stack with hosts needs no state, so declarations that were not compared do not count.
+  const required = groups.length === 0 ? declarations : [];
+  if (required.some(({ isUndeployed }) => isUndeployed))
+    advice.push(`To deploy them: npx cdktf deploy ${stack}`);
   const actions = groups.flatMap(({ backup }) =>
     backup?.problem === undefined ? [] : (backup.action ?? 'now'),
   );
@@ -45,6 +51,6 @@ export function verdictOf(
   const fails =
     outages.length > 0 ||
     hosts.some(({ problem }) => problem !== undefined) ||
-    groups.some(({ uncompared }) => uncompared !== undefined);
+    [...groups, ...required].some(({ uncompared }) => uncompared !== undefined);
   return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };
 }

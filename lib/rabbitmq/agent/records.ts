@@ -1,0 +1,65 @@
+/** Reads the records of managed objects of all stacks. rabbitmq_owners.erl lists them. */
+import { Entry, findName, keyOf, Kind, toEntry } from './entries';
+import { decodeTerm } from './erlang-binary';
+
+/** The record that all stacks of earlier releases share. Its name also begins those of single stacks. */
+export const SHARED_RECORD = 'cdktf_brokers_managed';
+const CLUSTER_RECORD = 'cdktf_brokers_declared';
+
+/** The values of a broker's global parameters, by name. */
+export type GlobalParameters = ReadonlyMap<string, unknown>;
+
+/** What one stack has declared. */
+export interface StackRecord {
+  /** Id of a stack that uses the management API. */
+  readonly owner?: string;
+  /** Names the stack in messages. */
+  readonly who: string;
+  readonly entries: readonly Entry[];
+}
+
+/** Skips a record that cannot be read, as a broker does. */
+export function parseRecords(parameters: GlobalParameters): readonly StackRecord[] {
+  return [...parameters.keys()].flatMap((name) => {
+    try {
+      return parseRecord(name, parameters);
+    } catch {
+      return [];
+    }
+  });
+}
+
+/**
+ * Maps the key of each object that `records` declare to a stack that declares it. Includes the vhosts of
+ * these objects, since deleting a vhost would delete them.
+ */
+export function mapOwners(records: readonly StackRecord[]): ReadonlyMap<string, string> {
+  return new Map(
+    records.flatMap(({ who, entries }) =>
+      entries
+        .filter(({ isRemoved }) => isRemoved !== true)
+        .flatMap((entry) => [entry, { path: ['vhosts', findName(entry, 'vhost') ?? ''] }])
+        .map((entry) => [keyOf(entry), who] as const),
+    ),
+  );
+}
+
+function parseRecord(name: string, parameters: GlobalParameters): readonly StackRecord[] {
+  const value = parameters.get(name) as string;
+  if (name === SHARED_RECORD) {
+    return Object.entries(JSON.parse(value) as Record<string, Entry[]>)
+      .filter(([owner]) => !parameters.has(`${name}_${owner}`))
+      .map(([owner, entries]) => ({ owner, who: `another stack (record ${name})`, entries }));
+  }
+  if (name.startsWith(`${SHARED_RECORD}_`)) {
+    const { stack, entries = [] } = JSON.parse(value) as { stack: string; entries?: Entry[] };
+    return [{ owner: name.slice(SHARED_RECORD.length + 1), who: `stack ${stack} (record ${name})`, entries }];
+  }
+  if (!name.startsWith(CLUSTER_RECORD)) return [];
+  type Stored = [cluster: string, ledger: Map<[Kind, Map<string, unknown>], unknown>, stack?: string];
+  const [cluster, ledger, stack] = decodeTerm(Buffer.from(value, 'base64')) as Stored;
+  // An import of another cluster's export brings its record along.
+  if (cluster !== (parameters.get('internal_cluster_id') ?? cluster)) return [];
+  const entries = [...ledger.keys()].map(([kind, names]) => toEntry(kind, Object.fromEntries(names)));
+  return [{ who: stack === undefined ? "the cluster's stack" : `stack ${stack} (record ${name})`, entries }];
+}

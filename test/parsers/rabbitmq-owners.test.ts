@@ -1,0 +1,209 @@
+// Hands objects over between stacks, which reach one real broker in each of the three ways.
+import { bashProgram } from '../../lib/core/node/program';
+import { compare, declare } from '../../lib/rabbitmq/agent/declare';
+import { listObjects } from '../../lib/rabbitmq/agent/entries';
+import { ManagementRequest } from '../../lib/rabbitmq/agent/request';
+import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
+import { vhostDefinition } from '../../lib/rabbitmq/declarations/vhost';
+import { erlangScript } from '../../lib/rabbitmq/node-scripts';
+import { IO } from '../../lib/rollout/agent/console';
+import { provideSeries } from '../e2e/support/test-images';
+import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
+
+const NODE = '/opt/brokers/bin/rabbitmq-node';
+const ALL = { configure: '.*', write: '.*', read: '.*' };
+const NOTHING: DefinitionsDocument = {
+  vhosts: [],
+  users: [],
+  permissions: [],
+  policies: [],
+  exchanges: [],
+  queues: [],
+  bindings: [],
+};
+
+let broker: Broker;
+
+/** Declares one object of each kind. All of them are deleted when they are removed from the code. */
+function declareEachKind(name: string, password = 'pässword'): DefinitionsDocument {
+  const [vhost, user] = [name, name];
+  const holder = {
+    vhost,
+    name,
+    durable: true,
+    auto_delete: false,
+    arguments: {},
+    removalPolicy: 'delete',
+  } as const;
+  const binding = { vhost, source: name, destination: name, destination_type: 'queue' } as const;
+  const definition = { 'max-length': 5 };
+  return {
+    vhosts: [vhostDefinition('test', vhost, { removalPolicy: 'delete' })],
+    users: [{ name, password, tags: ['monitoring', 'management'], limits: { 'max-channels': 3 } }],
+    permissions: [user, ADMINISTRATOR.name].map((each) => ({ user: each, vhost, ...ALL })),
+    topic_permissions: [{ user, vhost, exchange: name, write: '^a', read: '^b' }],
+    policies: [{ vhost, name, pattern: '.', 'apply-to': 'queues', priority: 0, definition }],
+    parameters: [{ vhost, component: 'vhost-limits', name: 'limits', value: { 'max-queues': 9 } }],
+    global_parameters: [{ name, value: { a: 1 } }],
+    exchanges: [{ ...holder, type: 'topic', internal: false }],
+    queues: [holder],
+    bindings: [
+      { ...binding, routing_key: '#', arguments: {} },
+      {
+        ...binding,
+        routing_key: '订单',
+        arguments: { z: true, a: -300, big: 2 ** 40, half: 0.5, text: 'ü' },
+      },
+    ],
+  };
+}
+
+function createRequest(owner: string, document: DefinitionsDocument): ManagementRequest {
+  const { name: user, password } = ADMINISTRATOR;
+  const access = { urls: [`http://${broker.address}:15672`], user, password, timeoutSeconds: 1 };
+  return { name: 'mq', owner, stack: owner, ...access, definitions: JSON.stringify(document), secrets: [] };
+}
+
+async function run(...command: string[]): Promise<string> {
+  const { code, stdout, stderr } = await broker.exec(...command);
+  if (code !== 0) throw new Error(stderr);
+  return stdout;
+}
+
+/** Deploys as the `cluster`'s stack, as an `api…` stack, or as one with `declareIn`. Returns the output. */
+async function deploy(stack: string, document = NOTHING, action = 'declare'): Promise<string> {
+  if (stack.startsWith('api')) {
+    const lines: string[] = [];
+    await declare(createRequest(stack, document), { ...IO, print: (line) => void lines.push(line) });
+    return lines.join('\n');
+  }
+  if (stack === 'cluster') {
+    const users = [{ ...ADMINISTRATOR, tags: ['administrator'] }, ...document.users];
+    broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ ...document, users }) });
+    return run(NODE, action);
+  }
+  const input = JSON.stringify({ ...document, owner: { id: stack, stack } });
+  return run('bash', '-c', '"$@" <<<"$0"', input, ...bashProgram('rabbitmq-stack', action));
+}
+
+const findDrift = (document: DefinitionsDocument) => compare(createRequest('reader', document), IO);
+
+async function expectGone(document: DefinitionsDocument): Promise<void> {
+  const missing = (await findDrift(document)).filter((line) => line.endsWith('is missing'));
+  expect(missing).toHaveLength(listObjects(document).length);
+}
+
+describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
+  beforeAll(async () => {
+    const files = {
+      '/etc/brokers/cluster': 'khepri\nrabbit@solo\n',
+      '/etc/rabbitmq/enabled_plugins': '[rabbitmq_management].',
+      '/etc/rabbitmq/rabbitmq.conf': `default_user = ${ADMINISTRATOR.name}\ndefault_pass = ${ADMINISTRATOR.password}\n`,
+    };
+    const options = ['--env', 'RABBITMQ_NODENAME=rabbit@solo'];
+    broker = await Broker.start('solo', files, options, await provideSeries(series));
+    await broker.overview();
+    await deploy('cluster');
+  });
+  afterAll(() => broker.remove());
+
+  it.each([
+    ['cluster', 'app'],
+    ['cluster', 'api'],
+    ['app', 'cluster'],
+    ['app', 'api'],
+    ['app', 'app-2'],
+    ['api', 'cluster'],
+    ['api', 'app'],
+    ['api', 'api-2'],
+  ])('keeps what %s hands to %s, until that removes it too', async (giver, taker) => {
+    const document = declareEachKind(`${giver}/${taker} ü`);
+    await deploy(giver, document);
+    expect(await deploy(taker, document)).not.toContain('WARNING');
+    expect(await deploy(giver)).toMatch(/user .* is kept for/);
+    expect(await findDrift(document)).toEqual([]);
+    await deploy(taker);
+    await expectGone(document);
+  });
+
+  it.each(['cluster', 'api'])('keeps a vhost of %s in which another stack has a queue', async (giver) => {
+    const document = declareEachKind(`used by ${giver}`);
+    const queue = { ...NOTHING, queues: document.queues };
+    await deploy(giver, { ...document, queues: [], bindings: [] });
+    await deploy('app', queue);
+    await deploy(giver);
+    expect(await findDrift(queue)).toEqual([]);
+    await deploy('app');
+  });
+
+  it('respects and takes over the record of an earlier release', async () => {
+    const document = { ...NOTHING, users: [{ name: 'old', password: 'old', tags: [] }] };
+    const value = JSON.stringify({ 'api-old': [{ path: ['users', 'old'] }] });
+    await broker.api('PUT', 'global-parameters/cdktf_brokers_managed', JSON.stringify({ value }));
+    for (const stack of ['cluster', 'api']) {
+      await deploy(stack, document);
+      expect(await deploy(stack)).toContain('is kept for another stack');
+    }
+    await deploy('api-old');
+    await expectGone(document);
+  });
+
+  it('loses no record when stacks deploy in parallel', async () => {
+    const stacks = ['api-a', 'api-b', 'api-c'];
+    const withUsers = (...names: string[]) => ({
+      ...NOTHING,
+      users: names.map((name) => ({ name, password: name, tags: [] })),
+    });
+    await deploy('api-a', withUsers('common'));
+    await Promise.all(stacks.map((stack) => deploy(stack, withUsers(stack, 'common'))));
+    await Promise.all(stacks.map((stack) => deploy(stack)));
+    await expectGone(withUsers(...stacks, 'common'));
+  });
+
+  it("rejects another stack's user with other values, and lets its owners change it", async () => {
+    const [first, second] = [declareEachKind('twice'), declareEachKind('twice', 'second')];
+    await deploy('app', first);
+    for (const stack of ['app-2', 'cluster'])
+      await expect(deploy(stack, second)).rejects.toThrow(
+        /user twice is also declared by stack app .* differs in password/,
+      );
+    await deploy('cluster');
+    expect(await findDrift(first)).toEqual([]);
+    await deploy('api', first);
+    expect(await deploy('app', second)).toContain('WARNING: user twice is also declared by stack api');
+    expect(await deploy('api', first)).toContain('WARNING: user "twice" is also declared by stack app');
+    for (const stack of ['api', 'app']) await deploy(stack);
+  });
+
+  it("leaves another stack's permission alone in a repair, and its user in an undo", async () => {
+    for (const name of ['rabbitmq_import', 'rabbitmq_backup_plan'])
+      broker.copy({ [`/opt/brokers/bin/${name}`]: erlangScript(name).text });
+    await run(NODE, 'import', 'export', '/tmp/before.json');
+    const document = declareEachKind('granted');
+    await deploy('app', document);
+    await run(NODE, 'import', 'restore', '/tmp/before.json', '0', 'undo');
+    await deploy('cluster', { ...NOTHING, users: document.users, vhosts: document.vhosts }, 'repair');
+    expect(await findDrift(document)).toEqual([]);
+    for (const stack of ['cluster', 'app']) await deploy(stack);
+  });
+
+  it('keeps a policy that protects messages when it is handed over, or its stack is destroyed', async () => {
+    const { policies, users } = declareEachKind('bounded');
+    const kept = {
+      ...NOTHING,
+      policies: policies.map((each) => ({ ...each, vhost: '/', definition: { overflow: 'reject-publish' } })),
+      queues: [
+        { vhost: '/', name: 'bounded', durable: true, auto_delete: false, arguments: { 'x-max-length': 5 } },
+      ],
+    };
+    await deploy('app', { ...kept, users });
+    for (const stack of ['cluster', 'api']) {
+      await deploy(stack, kept);
+      await deploy(stack);
+    }
+    await expect(deploy('app')).rejects.toThrow('would drop messages sooner');
+    expect(await deploy('app', NOTHING, 'destroy')).toContain('the policies of this stack are kept');
+    expect(await findDrift(kept)).toEqual([]);
+    await expectGone({ ...NOTHING, users });
+  });
+});
