@@ -93,10 +93,22 @@ function membersOf(checker, type) {
     const values = declared.flatMap((member) => alternativesOf(checker.getTypeOfSymbol(member)));
     const given = values.filter((value) => !(value.flags & TypeFlags.Undefined));
     const [kind, ...others] = new Set(given.map((value) => kindOf(checker, value)));
-    if (kind === undefined || others.length > 0) return `    '${name}': true,\n`;
+    if (kind === undefined || others.length > 0)
+      return `    '${name}': ${given.every(isNeverToken) ? 'kinds.INSTANCE' : 'true'},\n`;
     const required = declared.length === objects.length && given.length === values.length;
     return `    '${name}': { ...kinds.${kind}, required: ${required} },\n`;
   });
+}
+
+/**
+ * Returns whether no token can stand for `type`. Secrets have their own advice for tokens.
+ * @param {Type} type
+ */
+function isNeverToken(type) {
+  return (
+    (type.flags & (TypeFlags.Object | TypeFlags.BooleanLiteral | TypeFlags.TypeParameter)) !== 0 &&
+    type.getSymbol()?.name !== 'ISecret'
+  );
 }
 
 /** @param {Type} type */
@@ -113,6 +125,12 @@ function alternativesOf(type) {
 function kindOf(checker, type) {
   if (type.flags & TypeFlags.BooleanLiteral) return 'FLAG';
   if (type.flags & TypeFlags.String) return 'TEXT';
+  if (
+    checker.isArrayType(type) &&
+    type.isTypeReference() &&
+    checker.getTypeArguments(type).flatMap(alternativesOf).every(isNeverToken)
+  )
+    return 'OBJECT_LIST';
   if (checker.isArrayType(type) || checker.isTupleType(type)) return 'LIST';
   if (!(type.flags & TypeFlags.Object) || type.getCallSignatures().length > 0) return undefined;
   const { name = '', flags = 0 } = type.getSymbol() ?? {};

@@ -23,6 +23,8 @@ import { Overrides } from './overrides/overrides';
 import { defaultName } from './resource-name';
 import { assertAddresses } from './servers-by-address';
 import { IngressRegistry } from './ingress-registry';
+import { findOrigin } from '../core/connections/token-origin';
+import { addStackDependency } from '../core/connections/stack-cycle';
 
 /** Weight of every server. A change would replace the attachment, and take the server out meanwhile. */
 const WEIGHT = 100;
@@ -205,6 +207,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
     for (const { listener, serverGroupId, overrides } of groups) {
       for (const { name, address } of listener.target.nodes) {
         const instanceId = servers?.instanceId(name);
+        if (instanceId !== undefined && Construct.isConstruct(servers)) dependOnServer(this, instanceId);
         const attachment = this.attachServer(`server-${listener.name}-${name}`, {
           serverGroupId,
           serverId: instanceId ?? this.serverAt(address),
@@ -228,4 +231,12 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   protected markKind(kind: 'classic' | 'network'): ITerraformDependable {
     return new TerraformData(this, 'kind', { triggersReplace: kind });
   }
+}
+
+/** Explains the cycle that results if a server of another stack advertises an address from the cloud. */
+function dependOnServer(balancer: IConstruct, instanceId: string): void {
+  const fix =
+    'create the load balancer in the stack of its servers, or let them advertise a fixed address or name';
+  for (const stack of findOrigin(balancer, instanceId).stacks)
+    addStackDependency(balancer, stack, 'the load balancer', fix);
 }

@@ -39,6 +39,7 @@ import { PresentMachines } from './present-machines';
 import { SecurityGroup } from './security-group';
 import { UndeclaredRules } from './undeclared-rules';
 import { resourcesOf, IngressRegistry } from './ingress-registry';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** Settings that an `EcsGroup` gets from its platform. */
 export interface EcsGroupProps extends Pick<
@@ -166,7 +167,9 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
             group: { id: this.node.path, name },
             area: vswitch.vswitchId,
             machine: instanceType,
-            disks: topologyDisks(host, () => `disk ${dataDisk.size} GiB`),
+            disks: topologyDisks(host, () =>
+              isUnresolved(dataDisk.size) ? 'disk' : `disk ${dataDisk.size} GiB`,
+            ),
           }),
         );
       }),

@@ -5,7 +5,7 @@ import { GroupSpec, SingleContainerGroup, HostSpec, volumesOf } from '../core/mo
 import { FLOATING_INTERFACE, withServices } from '../compatibility/single-container';
 import { isAdded } from '../core/model/sidecar';
 import { assertServices } from '../core/model/services';
-import { assertOptions } from '../core/model/options';
+import { assertOptions, checkedProps } from '../core/model/options';
 import { RoleAccess } from '../core/savable';
 import { ITopologySource, Topology } from '../core/model/topology';
 import {
@@ -30,6 +30,7 @@ import { assertRolledOut, assertRollOutOptions } from './roll-out-options';
 import { OPTIONS } from './options.generated';
 import { assertOverrides } from './overrides/override-checks';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** The resource types that a group has besides those of its machines. */
 const GROUP_TYPES = [
@@ -75,7 +76,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     private readonly props: EcsPlatformProps,
   ) {
     super(scope, id);
-    if (new.target === EcsPlatform) assertOptions(this, props, OPTIONS.EcsPlatformProps);
+    assertOptions(this, props, checkedProps(OPTIONS.EcsPlatformProps, new.target === EcsPlatform));
     assertOverrides(this, props.overrides, [...MACHINE_TYPES, ...GROUP_TYPES]);
     this.machines = new MachineChoice(this, props.machines);
     this.#supply = new MachineSupply(this, props, 'agent');
@@ -120,10 +121,11 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return this.places.get(address)?.zone;
   }
 
-  /** Returns the size of the data disks of `group`, once it has addresses. */
+  /** Returns the size of the data disks of `group`, once it has addresses, unless it is a token. */
   public dataDiskGiBOf(group: string): number | undefined {
     const kinds = this.kinds.get(group);
-    return kinds && (this.machines.optionsFor(group, kinds).dataDisk ?? DATA_DISK).sizeGiB;
+    const size = kinds && (this.machines.optionsFor(group, kinds).dataDisk ?? DATA_DISK).sizeGiB;
+    return isUnresolved(size) ? undefined : size;
   }
 
   /** Lets the machines' RAM role keep backups in a folder of OSS. @throws ValidationError without a role */

@@ -3,7 +3,7 @@ import { havipAttachment, vpcHaVip } from '@cdktf/provider-alicloud';
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
-import { assertOptions, defined } from '../core/model/options';
+import { assertOptions, checkedProps, defined } from '../core/model/options';
 import { shareDependency } from '../core/terraform/dependencies';
 import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
@@ -139,7 +139,7 @@ export class HaVip extends HaVipHosts {
   public constructor(scope: Construct, id: string, props: HaVipProps) {
     super(scope, id);
     guardStack(this);
-    if (new.target === HaVip) assertOptions(this, props, OPTIONS.HaVipProps);
+    assertOptions(this, props, checkedProps(OPTIONS.HaVipProps, new.target === HaVip));
     const { vswitch, address, deletionProtection = false, tags, overrides } = props;
     assertOverrides(this, overrides, ['alicloud_vpc_ha_vip', 'alicloud_havip_attachment']);
     this.overrides = overrides;

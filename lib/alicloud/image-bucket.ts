@@ -28,6 +28,7 @@ import { Attachment, attachPolicy, createRole } from './ram-role';
 import { assertRegion } from './region';
 import { tagsOf } from './tags';
 import { markOwn } from './own-resources';
+import { assertTyped } from '../core/model/option-tokens';
 
 /** Settings that a company may put on every bucket. The provider would remove those that are not declared. */
 const SET_ELSEWHERE = [
@@ -209,6 +210,7 @@ export class ImageBucket extends Construct {
 /** @throws ValidationError for an unknown option, and for a malformed name or endpoint */
 export function assertExistingBucket(subject: ErrorSubject, bucket: ImageBucketOptions): void {
   assertOptions(subject, bucket, OPTIONS.ImageBucketOptions, 'imageBucket');
+  assertTyped(subject, { 'imageBucket.name': bucket.name, 'imageBucket.endpoint': bucket.endpoint });
   const { name, region, endpoint } = bucket;
   if (region !== undefined) assertRegion(subject, region);
   if (region !== undefined && name === undefined) {

@@ -19,6 +19,7 @@ import { assertReachable, managementCheck, tlsOn } from './listener-tls';
 import { OPTIONS } from './options.generated';
 import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
+import { assertKnown } from '../core/model/option-tokens';
 
 /** Idle limits of both load balancers; see "CreateLoadBalancerTCPListener" and NLB's "CreateListener". */
 const IDLE_SECONDS = { least: 10, most: 900 } as const;
@@ -279,6 +280,7 @@ export class LoadBalancerListener {
   private assertValid(): void {
     const subject = `listener ${this.name}`;
     assertHostName(subject, this.name);
+    assertKnown(subject, { targetPort: this.targetPort });
     for (const port of [this.port, this.targetPort, this.healthCheck.port]) Port.tcp(port);
     assertReachable(subject, this.target, this.targetPort, this.healthCheck);
     assertInteger(

@@ -9,7 +9,7 @@ import { Construct, IConstruct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { Listener } from '../core/listener';
 import { ValidationError } from '../core/model/errors';
-import { defined } from '../core/model/options';
+import { checkedProps, defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { shareDependency } from '../core/terraform/dependencies';
 import { assertIdentifiers } from '../core/terraform/identifiers';
@@ -30,10 +30,12 @@ import { IVswitch } from './network';
 import { OPTIONS } from './options.generated';
 import { applyOverrides } from './overrides/apply-overrides';
 import { regionOfZone } from './region';
-import { idPart } from './resource-name';
+import { networkIdPart } from './resource-name';
 import { InstancesByAddress } from './servers-by-address';
 import { billable } from './purchase-order';
 import { tagsOf } from './tags';
+import { checkNetworkToken } from './network-condition';
+import { assertKnown } from '../core/model/option-tokens';
 
 /** The network that the cloud probes and forwards from; see "CLB health checks" of Server Load Balancer. */
 const BALANCERS_NETWORK = '100.64.0.0/10';
@@ -90,7 +92,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
       scope,
       id,
       withOwnListeners(props),
-      new.target === LoadBalancer ? OPTIONS.LoadBalancerProps : undefined,
+      checkedProps(OPTIONS.LoadBalancerProps, new.target === LoadBalancer),
       {
         own: ['alicloud_slb_load_balancer'],
         ofListeners: CLASSIC_LISTENER_TYPES,
@@ -232,6 +234,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
   private slaveZone(master: IVswitch): string | undefined {
     const { network, slaveZone } = this.props;
     if (slaveZone === undefined) return network.vswitches.find(({ zone }) => zone !== master.zone)?.zone;
+    assertKnown(this, { slaveZone });
     regionOfZone(this, slaveZone);
     if (slaveZone !== master.zone) return slaveZone;
     throw new ValidationError(
@@ -256,8 +259,17 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
       name: `${this.name}-${name}`,
       ...tagsOf(this, this.props.tags),
     });
-    const entries = [NOBODY, ...networks.map(({ cidr }) => cidr)].map(
-      (entry) => new SlbAclEntryAttachment(this, `acl-${name}-${idPart(entry)}`, { aclId: acl.id, entry }),
+    // Two tokens may stand for the same expression.
+    const cidrs = new Map(
+      [NOBODY, ...networks.map(({ cidr }) => cidr)].map((cidr) => [networkIdPart(this, cidr), cidr]),
+    );
+    const entries = [...cidrs].map(
+      ([id, entry]) =>
+        new SlbAclEntryAttachment(this, `acl-${name}-${id}`, {
+          aclId: acl.id,
+          entry,
+          ...checkNetworkToken(entry),
+        }),
     );
     const declared = entries.map((entry) => `${entry.terraformResourceType}.${entry.friendlyUniqueId}.entry`);
     new Undeclared(this, `acl-${name}-undeclared`, {

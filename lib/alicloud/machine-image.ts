@@ -1,5 +1,6 @@
 // The package root loads this binding on first use. An image that is given by id needs no search.
 import { dataAlicloudImages } from '@cdktf/provider-alicloud';
+import { Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { MachineOs } from '../machine/boot/docker-install';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
@@ -34,7 +35,7 @@ export interface MachineImageOptions {
 export class MachineImage {
   /** Uses one id in every region, e.g. the dated name of a public image. */
   public static of(id: string, os: MachineOs, options: MachineImageOptions = {}): IMachineImage {
-    return { os, ...options, idIn: () => id };
+    return { os, ...options, idIn: () => Token.asString(id) };
   }
 
   /** Uses one id per region, e.g. for a custom image and its copies: `{ 'cn-hangzhou': 'm-bp1…' }`. */

@@ -22,6 +22,8 @@ import { ENGINE_SETTINGS } from '../machine/boot/engine-settings';
 import { mergedOverrides } from './overrides/apply-overrides';
 import { assertPayment } from './machine-payment';
 import { warnOfUnfixedBlocks, ZoneAddresses } from './zone-addresses';
+import { isToken } from '../core/model/unresolved';
+import { assertKnown } from '../core/model/option-tokens';
 
 export const ZONE_SPREAD = 3;
 export const DATA_DISK = { sizeGiB: 100 };
@@ -50,6 +52,13 @@ export class MachineSupply {
       ramRole: props.ramRole,
       httpTokens: props.httpTokens,
     });
+    if (isToken(props.tags)) {
+      throw new ValidationError(
+        platform,
+        'the keys of tags must be known at synth, got a token for the whole map: write e.g. { team: variable.stringValue }',
+      );
+    }
+    assertKnown(platform, { 'machineImage.os': props.machineImage.os });
     assertOptions(platform, props.engine, ENGINE_SETTINGS, 'engine');
     if (props.keyPair !== undefined && props.password !== undefined) {
       throw new ValidationError(platform, 'keyPair and password exclude each other: keep the key pair');

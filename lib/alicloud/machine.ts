@@ -1,3 +1,4 @@
+import { Token } from 'cdktf';
 import { ISecurityGroup } from '../core/connections/connections';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { has, kindOf } from '../core/model/option-kinds';
@@ -6,6 +7,7 @@ import { assertIdentifiers } from '../core/terraform/identifiers';
 import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
 import { Overrides } from './overrides/overrides';
+import { withTokenFlag } from '../core/model/option-tokens';
 
 /** A disk of a machine. */
 export interface DiskOptions {
@@ -144,7 +146,7 @@ const SMALLEST_GIB = { PL0: 20, PL1: 20, PL2: 461, PL3: 1261 };
  * @throws ValidationError for a size out of range, a level that the category does not have, or an unused key
  */
 export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, options: DiskOptions): Disk {
-  assertOptions(subject, options, OPTIONS.DiskOptions, name);
+  assertOptions(subject, options, withTokenFlag(OPTIONS.DiskOptions, 'encrypted'), name);
   assertIdentifiers(subject, { ...options });
   const { sizeGiB, category = 'cloud_essd', encrypted = true } = options;
   const essd = category === 'cloud_essd';
@@ -156,11 +158,12 @@ export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, op
   }
   const least = SMALLEST_GIB[options.performanceLevel ?? 'PL1'];
   const most = LARGEST_GIB[name];
-  if (!Number.isInteger(sizeGiB) || sizeGiB < least || sizeGiB > most) {
+  const isNumberToken = typeof sizeGiB === 'number' && isUnresolved(sizeGiB);
+  if (!isNumberToken && (!Number.isInteger(sizeGiB) || sizeGiB < least || sizeGiB > most)) {
     const level = least === 20 ? '' : ` with performanceLevel ${options.performanceLevel}`;
     throw new ValidationError(
       subject,
-      `${name}.sizeGiB must be a whole number from ${least} to ${most}${level}, got ${sizeGiB}`,
+      `${name}.sizeGiB must be a whole number from ${least} to ${most}${level}${isUnresolved(sizeGiB) ? ', or variable.numberValue' : ''}, got ${sizeGiB}`,
     );
   }
   if (options.kmsKeyId !== undefined && !encrypted) {
@@ -171,10 +174,10 @@ export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, op
   }
   return {
     size: sizeGiB,
-    category,
+    category: Token.asString(category),
     encrypted,
     ...defined({ kmsKeyId: options.kmsKeyId }),
-    ...(essd ? { performanceLevel: options.performanceLevel ?? 'PL1' } : {}),
+    ...(essd ? { performanceLevel: Token.asString(options.performanceLevel ?? 'PL1') } : {}),
   };
 }
 

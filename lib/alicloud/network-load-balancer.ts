@@ -36,6 +36,8 @@ import { billable } from './purchase-order';
 import { tagsOf } from './tags';
 import { warnOfRules } from './undeclared-rules';
 import { markOwn } from './own-resources';
+import { withTokenFlag } from '../core/model/option-tokens';
+import { checkedProps } from '../core/model/options';
 
 const LEAST_ZONES = 2;
 /** Wins over the cloud's own rule that admits everyone (100), and loses to every rule that opens a port. */
@@ -88,7 +90,10 @@ export class NetworkLoadBalancer
       scope,
       id,
       withOwnListeners(props),
-      new.target === NetworkLoadBalancer ? OPTIONS.NetworkLoadBalancerProps : undefined,
+      checkedProps(
+        withTokenFlag(OPTIONS.NetworkLoadBalancerProps, 'preserveClientIp'),
+        new.target === NetworkLoadBalancer,
+      ),
       { own: ['alicloud_nlb_load_balancer', 'alicloud_security_group'], ofListeners: NETWORK_LISTENER_TYPES },
     );
     if (props.preserveClientIp === true && props.servers === undefined) {

@@ -9,7 +9,7 @@ import { ITerraformDependable, TerraformProvider, TerraformStack, Token } from '
 import { Construct } from 'constructs';
 import { overlaps } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
-import { assertOptions, defined } from '../core/model/options';
+import { assertOptions, checkedProps, defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { shareDependency } from '../core/terraform/dependencies';
 import { guardStack } from '../core/terraform/guards';
@@ -76,7 +76,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
   ) {
     super(scope, id);
     guardStack(this);
-    if (new.target === NetworkPeering) assertOptions(this, props, OPTIONS.NetworkPeeringProps);
+    assertOptions(this, props, checkedProps(OPTIONS.NetworkPeeringProps, new.target === NetworkPeering));
     const { from, to, toAccountId, bandwidthMbps, overrides } = props;
     const accepter = toAccountId === undefined ? [] : ['alicloud_vpc_peer_connection_accepter'];
     assertOverrides(this, overrides, ['alicloud_vpc_peer_connection', ...accepter, 'alicloud_route_entry']);

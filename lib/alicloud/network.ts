@@ -6,7 +6,7 @@ import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { overlaps } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { assertOptions, defined } from '../core/model/options';
+import { assertOptions, checkedProps, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyArea } from '../core/model/topology';
 import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
@@ -23,6 +23,7 @@ import { applyOverrides } from './overrides/apply-overrides';
 import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
 import { assertExistingNetwork, ExistingNetworkProps, NetworkLookup } from './existing-network';
+import { withTokenFlag } from '../core/model/option-tokens';
 
 const TYPES = ['alicloud_vpc', 'alicloud_vswitch'];
 const NAT_TYPES = [
@@ -152,9 +153,14 @@ export class Network extends Construct implements INetwork, ITopologySource {
   ) {
     super(scope, id);
     guardStack(this);
-    if (new.target === Network) assertOptions(this, props, OPTIONS.NetworkProps);
+    assertOptions(this, props, checkedProps(OPTIONS.NetworkProps, new.target === Network));
     if (typeof props.natGateway === 'object')
-      assertOptions(this, props.natGateway, OPTIONS.NatGatewayOptions, 'natGateway');
+      assertOptions(
+        this,
+        props.natGateway,
+        withTokenFlag(OPTIONS.NatGatewayOptions, 'deletionProtection'),
+        'natGateway',
+      );
     const { natGateway = false, overrides } = props;
     assertOverrides(this, overrides, natGateway === false ? TYPES : [...TYPES, ...NAT_TYPES]);
     this.cidr = props.cidr;

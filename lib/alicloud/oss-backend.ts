@@ -7,6 +7,7 @@ import { AssumeRoleOptions, assertRole } from './provider';
 import { assertRegion } from './region';
 import { isMainland } from './agent/oss-endpoint';
 import { OPTIONS } from './options.generated';
+import { assertKnown } from '../core/model/option-tokens';
 
 const SUBJECT = 'state in OSS';
 /** Form of a bucket's name. */
@@ -77,6 +78,8 @@ export function keepStateInOss(scope: Construct, props: OssStateProps): OssBacke
   assertOptions(SUBJECT, props, { ...OPTIONS.OssStateProps, lockTable: true });
   assertOptions(SUBJECT, props.lockTable, OPTIONS.StateLockTable, 'lockTable');
   assertOptions(SUBJECT, props.assumeRole, OPTIONS.BackendRole, 'assumeRole');
+  // Terraform evaluates no expression in a backend.
+  for (const options of [props, props.lockTable, props.assumeRole]) assertKnown(SUBJECT, { ...options });
   const { bucket, region, encrypt = true, endpoint, assumeRole } = props;
   const stack = TerraformStack.of(scope);
   guardStack(stack);

@@ -1,9 +1,11 @@
 import { SecurityGroupRuleConfig } from '@cdktf/provider-alicloud/lib/security-group-rule';
+import { Token } from 'cdktf';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { terraformText } from '../core/terraform/text';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
+import { checkNetworkToken } from './network-condition';
 
 /** Protocols that a rule can name, besides `all`; see "AuthorizeSecurityGroup" in the ECS API reference. */
 const NAMED_PROTOCOLS = ['tcp', 'udp', 'icmp', 'gre'] as const;
@@ -60,9 +62,9 @@ function configure(
     nicType: 'intranet',
     policy: 'accept',
     ...options,
-    ...(text === undefined ? {} : { description: terraformText(text) }),
+    ...(text === undefined ? {} : { description: terraformText(Token.asString(text)) }),
     ...(rule.kind === 'ipv4'
-      ? { cidrIp: rule.cidr }
+      ? { cidrIp: rule.cidr, ...checkNetworkToken(rule.cidr) }
       : defined({ sourceSecurityGroupId: rule.securityGroupId, sourceGroupOwnerId: rule.accountId })),
   };
 }

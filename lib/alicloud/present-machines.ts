@@ -1,8 +1,9 @@
 import { DataAlicloudInstances } from '@cdktf/provider-alicloud/lib/data-alicloud-instances';
-import { Lazy, Precondition, TerraformLocal } from 'cdktf';
+import { Lazy, Op, Precondition, ref, TerraformLocal, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { dataDiskId } from './removed-disks';
 import { Disk } from './machine';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** No group can have this id, since host names have no capitals. */
 const ID = 'presentMachines';
@@ -79,7 +80,9 @@ export class PresentMachines extends Construct {
   private rule(subject: string, which: string, { size }: Disk): Precondition {
     const present = `max(0, [for disk in ${this.disks} : disk.size if ${which}]...)`;
     return {
-      condition: `\${${present} <= ${size}}`,
+      condition: isUnresolved(size)
+        ? Token.asString(Op.lte(ref(present), size))
+        : `\${${present} <= ${size}}`,
       errorMessage: `the ${subject} has \${${present}} GiB and cannot become smaller, got ${size}: revert that change`,
     };
   }

@@ -3,7 +3,7 @@ import { pvtzZone, pvtzZoneAttachment, pvtzZoneRecord } from '@cdktf/provider-al
 import { Construct } from 'constructs';
 import { Address4 } from 'ip-address/dist/ipv4';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { assertOptions } from '../core/model/options';
+import { assertOptions, checkedProps } from '../core/model/options';
 import { ITopologySource, Topology, TopologyName } from '../core/model/topology';
 import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
@@ -164,7 +164,7 @@ export class PrivateDns extends PrivateDnsRecords {
   public constructor(scope: Construct, id: string, props: PrivateDnsProps) {
     super(scope, id);
     guardStack(this);
-    if (new.target === PrivateDns) assertOptions(this, props, OPTIONS.PrivateDnsProps);
+    assertOptions(this, props, checkedProps(OPTIONS.PrivateDnsProps, new.target === PrivateDns));
     const { zoneName, networks, ttlSeconds = 60, tags, overrides } = props;
     assertOverrides(this, overrides, [
       'alicloud_pvtz_zone',

@@ -6,10 +6,10 @@ import { assertInteger } from '../core/config/values';
 import { Connections, IConnectable, ISecurityGroup } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
-import { addRuleDependency } from '../core/connections/stack-cycle';
+import { addStackDependency } from '../core/connections/stack-cycle';
 import { findOrigin, listStackNames } from '../core/connections/token-origin';
 import { ValidationError } from '../core/model/errors';
-import { assertOptions, defined } from '../core/model/options';
+import { assertOptions, checkedProps, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyRule } from '../core/model/topology';
 import { stackNameOf } from '../core/terraform/addresses';
 import { guardStack } from '../core/terraform/guards';
@@ -96,7 +96,8 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
     const { securityGroupId } = target;
     const fix =
       "use connections.allowFrom on the target, or call allowTo on SecurityGroup.fromSecurityGroupId in the application's stack";
-    for (const stack of findOrigin(this, securityGroupId).stacks) addRuleDependency(this, stack, fix);
+    for (const stack of findOrigin(this, securityGroupId).stacks)
+      addStackDependency(this, stack, 'a firewall rule', fix);
     const priority = this instanceof ImportedSecurityGroup ? this.options.rulePriority : undefined;
     for (const [name, config] of listRules({
       securityGroupId,
@@ -133,8 +134,8 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
     if (value === this.securityGroupId) return { from: 'members' };
     const { expression, stacks } = findOrigin(this, value);
     for (const stack of stacks) {
-      const fix = `replace allowFrom with group.connections.allowTo(target, port) on a security group of ${stack.node.id}`;
-      addRuleDependency(this, stack, fix);
+      const fix = `replace allowFrom with group.connections.allowTo(target, port) on a security group of ${stack.node.id}. If the rule admits a HaproxyPair, create the pair in the stack of its servers`;
+      addStackDependency(this, stack, 'a firewall rule', fix);
     }
     if (rule.kind === 'ipv4') return { from: networkIdPart(this, value) };
     const origins = listStackNames({ expression, stacks });
@@ -194,7 +195,7 @@ export class SecurityGroup extends SecurityGroupRules {
   public constructor(scope: Construct, id: string, props: SecurityGroupProps) {
     super(scope, id);
     guardStack(this);
-    if (new.target === SecurityGroup) assertOptions(this, props, OPTIONS.SecurityGroupProps);
+    assertOptions(this, props, checkedProps(OPTIONS.SecurityGroupProps, new.target === SecurityGroup));
     const { network, description, tags, overrides } = props;
     assertOverrides(this, overrides, ['alicloud_security_group']);
     const name = props.name ?? defaultName(this);

@@ -9,6 +9,7 @@ import { isUnresolved } from '../core/model/unresolved';
 import { EcsSettings } from './ecs-platform-props';
 import { IVswitch } from './network';
 import { registerVswitch, VswitchUse } from './vswitch-registry';
+import { assertKnown } from '../core/model/option-tokens';
 
 /** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
 const RESERVED_AT_END = 3;
@@ -27,6 +28,7 @@ export class ZoneAddresses {
     { network: { vpcId }, addressBlock }: EcsSettings,
     vswitch: IVswitch,
   ) {
+    assertKnown(platform, { "a vSwitch's cidr": vswitch.cidr });
     this.plan = new AddressPlan(platform, vswitch.cidr, RESERVED_AT_END);
     this.prefixLength = this.plan.prefixLength;
     this.addressBlock = addressBlock;

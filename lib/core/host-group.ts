@@ -102,7 +102,6 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   ) {
     super(scope, id);
     if (options !== undefined) assertOptions(this, props, options);
-    // A subclass of a product passes no `options`.
     assertKind(this, 'options', REQUIRED_OBJECT, props);
     assertKind(this, 'platform', PLATFORM, props.platform);
     assertSameStack(this, props.platform);

@@ -11,6 +11,7 @@ import { Ends, DiagramNode } from './ends';
 import { defined } from '../core/model/options';
 import { grouped } from './groups';
 import { tcpPort } from '../core/model/ports';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** A user's access to one port of a target. */
 export interface Use {
@@ -61,7 +62,9 @@ export class Users {
 
   /** Each use once, in the order of the topology. */
   public get uses(): readonly Use[] {
-    const all = [...this.ofLoadBalancers(), ...this.ofFirewalls(), ...this.ofOpenHosts()];
+    const all = [...this.ofLoadBalancers(), ...this.ofFirewalls(), ...this.ofOpenHosts()].map((use) =>
+      isUnresolved(use.user) ? { ...use, user: 'network from Terraform' } : use,
+    );
     const alike = grouped(all, ({ user, near = '', target, port }) =>
       [user, near, target.id, port.protocol, port.from].join(' '),
     );

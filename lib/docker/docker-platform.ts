@@ -8,7 +8,7 @@ import { AddressPlan } from '../core/model/addresses';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup } from '../core/model/host';
-import { assertOptions } from '../core/model/options';
+import { assertOptions, checkedProps } from '../core/model/options';
 import { assertServices } from '../core/model/services';
 import { ITopologySource, Topology } from '../core/model/topology';
 import {
@@ -84,7 +84,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     private readonly props: DockerPlatformProps = {},
   ) {
     super(scope, id);
-    if (new.target === DockerPlatform) assertOptions(this, props, DOCKER_PLATFORM_PROPS);
+    assertOptions(this, props, checkedProps(DOCKER_PLATFORM_PROPS, new.target === DockerPlatform));
     this.#mirrors = mirrorsOf(this, props.mirrors);
     const stack = TerraformStack.of(this);
     this.provider = chooseProvider(this, props);

@@ -1,4 +1,5 @@
 import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { assertKnown } from '../core/model/option-tokens';
 
 /**
  * Mirrors for building the package's images. Changing them does not change image names, so it replaces no
@@ -40,6 +41,7 @@ const FORMS = { registry: /^[\w.-]+(?::\d+)?(?:\/[\w.-]*)*$/, debian: ADDRESS, m
  * @throws ValidationError for an unknown value or key, or a malformed URL
  */
 export function mirrorsOf(subject: ErrorSubject, choice: unknown = {}): Mirrors {
+  assertKnown(subject, { mirrors: choice });
   if (choice === 'china') return CHINA;
   if (typeof choice !== 'object' || choice === null) {
     throw new ValidationError(

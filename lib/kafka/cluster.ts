@@ -5,7 +5,7 @@ import { MOST_HOSTS } from '../core/model/addresses';
 import { GroupSpec, HostAlias, HostSpec } from '../core/model/host';
 import { Login } from '../core/model/login';
 import { ProductMetrics } from '../core/model/metrics';
-import { defined, nameOf } from '../core/model/options';
+import { checkedProps, defined, nameOf } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { problemsIn } from '../core/model/problems';
 import { Problems } from '../core/model/problem-collector';
@@ -102,7 +102,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: KafkaClusterProps<number | KafkaMemory>) {
-    super(scope, id, props, KAFKA, new.target === KafkaCluster ? KAFKA_CLUSTER_PROPS : undefined);
+    super(scope, id, props, KAFKA, checkedProps(KAFKA_CLUSTER_PROPS, new.target === KafkaCluster));
     this.#props = props;
     const { servers, declared, dedicated } = Problems.gather(this, (problems) => this.#planServers(problems));
     const { settings } = servers;

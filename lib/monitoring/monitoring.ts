@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostAlias } from '../core/model/host';
-import { defined } from '../core/model/options';
+import { checkedProps, defined } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ServiceSpec } from '../core/model/service';
 import { sidecarPorts } from '../core/model/sidecar-ports';
@@ -83,7 +83,7 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
       ...MONITORING,
       commands: () => ({ tools: alertingTools(alertingPortsOn(props.platform)) }),
     };
-    super(scope, id, props, product, new.target === Monitoring ? OPTIONS.MonitoringProps : undefined);
+    super(scope, id, props, product, checkedProps(OPTIONS.MonitoringProps, new.target === Monitoring));
     this.#platform = props.platform;
     this.#wording = wordingOf(this, props);
     this.#retentionDays = props.retentionDays;

@@ -3,6 +3,7 @@ import { Construct } from 'constructs';
 import { assertOneOf } from '../core/config/values';
 import { ValidationError } from '../core/model/errors';
 import { AlertWording, INSTALLED_MANUAL } from './config/rule-groups';
+import { assertKnown } from '../core/model/option-tokens';
 
 /** Options for the text of alerts. */
 export interface WordingOptions {
@@ -30,6 +31,7 @@ export function assertPublicUrl(
   example: string,
 ): void {
   if (url === undefined || /^https?:\/\/[^\s#@]+$/.test(url)) return;
+  assertKnown(scope, { [option]: url });
   throw new ValidationError(
     scope,
     `${option} must be an HTTP URL without credentials or a #, such as ${example}`,

@@ -11,7 +11,7 @@ import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec } from '../core/model/host';
 import { LOG_FORMATS } from '../core/model/log-format';
 import { ProductMetrics } from '../core/model/metrics';
-import { assertOptions, defined, withDefaults } from '../core/model/options';
+import { assertOptions, checkedProps, defined, withDefaults } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { renamedOption } from '../core/model/renamed-option';
 import { ISecret } from '../core/model/secret';
@@ -34,6 +34,7 @@ import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 import { claimRouterId, routerId } from './router-id';
 import { openServers } from './server-rules';
 import { besideServers } from './shared-ports';
+import { assertKnown } from '../core/model/option-tokens';
 
 /** Default ports of the pair, besides those of its listeners. */
 const PORTS = { statistics: 1080, metrics: 8404, health: 8405 } as const;
@@ -84,7 +85,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
 
   /** @throws ValidationError for bad input, e.g. two listeners on one port */
   public constructor(scope: Construct, id: string, given: HaproxyPairProps<HaproxyListener | Listener>) {
-    super(scope, id, given, new.target === HaproxyPair ? HAPROXY_PAIR_PROPS : undefined);
+    super(scope, id, given, checkedProps(HAPROXY_PAIR_PROPS, new.target === HaproxyPair));
     const props = withOwnListeners(given);
     this.props = props;
     assertOptions(this, props.statistics, OPTIONS.StatisticsOptions, 'statistics');
@@ -92,6 +93,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     assertOptions(this, props.extraLines, OPTIONS.HaproxyExtraLines, 'extraLines');
     assertLimits(this, props);
     assertInteger(this, 'metricsPort', this.#metricsPort, 1, 65_535);
+    assertKnown(this, { healthPort: props.healthPort });
     assertOneOf(this, 'logFormat', props.logFormat ?? 'text', LOG_FORMATS);
     checkHaproxyVersion(this, props.version ?? DEFAULT_HAPROXY_VERSION);
     const { password, ...statistics } = props.statistics ?? {};

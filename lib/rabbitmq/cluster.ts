@@ -2,7 +2,7 @@ import { Construct } from 'constructs';
 import { Returned } from '../compatibility/returned';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
-import { assertOptions, defined } from '../core/model/options';
+import { assertOptions, checkedProps, defined } from '../core/model/options';
 import { renamedOption } from '../core/model/renamed-option';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
@@ -54,7 +54,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   /** Places the cluster on its platform. @throws ValidationError for bad input, naming the rule */
   public constructor(scope: Construct, id: string, props: RabbitMqClusterOptions) {
     super(scope, id, props, (subject) => {
-      if (new.target === RabbitMqCluster) assertOptions(subject, props, CLUSTER_PROPS);
+      assertOptions(subject, props, checkedProps(CLUSTER_PROPS, new.target === RabbitMqCluster));
       const hosts = sizeOf(subject, props);
       return { hosts, copies: hosts, ...defined({ metadataStore: props.metadataStore }) };
     });

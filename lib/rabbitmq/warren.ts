@@ -2,7 +2,7 @@ import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec } from '../core/model/host';
 import { Command, PortSpec, Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
-import { assertOptions, OptionNames } from '../core/model/options';
+import { assertOptions, checkedProps, OptionNames } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { Problems } from '../core/model/problem-collector';
@@ -16,6 +16,7 @@ import { RABBITMQ_PORTS } from './ports';
 import { QueueOptions } from './declarations/queue';
 import { UserOptions } from './declarations/user';
 import { OPTIONS } from './options.generated';
+import { LIST } from '../core/model/option-kinds';
 
 /** Where the two brokers of a `Warren` keep their messages. */
 export type WarrenStore = 'independent' | 'moving';
@@ -89,9 +90,11 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     super(
       scope,
       id,
-      store === 'moving' ? props : { ...props, plugins: [...plugins, ...PLUGINS_OF_HAND_BACK] },
+      store === 'moving' || !LIST.matches(plugins)
+        ? props
+        : { ...props, plugins: [...plugins, ...PLUGINS_OF_HAND_BACK] },
       (subject) => {
-        if (new.target === Warren) assertOptions(subject, props, WARREN_PROPS);
+        assertOptions(subject, props, checkedProps(WARREN_PROPS, new.target === Warren));
         return shapeOf(subject, props);
       },
     );

@@ -13,7 +13,7 @@ import { GroupSpec } from '../core/model/host';
 import { Login } from '../core/model/login';
 import { ProductMetrics } from '../core/model/metrics';
 import { has } from '../core/model/option-kinds';
-import { defined, nameOf, withDefaults } from '../core/model/options';
+import { checkedProps, defined, nameOf, withDefaults } from '../core/model/options';
 import { ClientPort } from '../core/model/product';
 import { Problems } from '../core/model/problem-collector';
 import { renamedOption } from '../core/model/renamed-option';
@@ -93,7 +93,7 @@ export class RocketMqCluster
     id: string,
     private readonly props: RocketMqClusterProps<string | ISecret, number | RocketMqMemory>,
   ) {
-    const options = new.target === RocketMqCluster ? ROCKETMQ_CLUSTER_PROPS : undefined;
+    const options = checkedProps(ROCKETMQ_CLUSTER_PROPS, new.target === RocketMqCluster);
     super(scope, id, withAdministratorPassword(id, withoutKeyAsText(props)), ROCKETMQ, options);
     const name = this.hostGroupName;
     const { openFiles, innerPassword, logFormat } = this.commonSettings;

@@ -6,6 +6,7 @@ import { GroupSpec } from '../core/model/host';
 import { TopologyFirewall, TopologyRule } from '../core/model/topology';
 import { isUnresolved } from '../core/model/unresolved';
 import { OpenPort } from './agent/request';
+import { assertKnown } from '../core/model/option-tokens';
 
 /** Prefix of an id, which continues with the name of the group and the addresses of its hosts. */
 const PREFIX = 'machines:';
@@ -34,6 +35,7 @@ export class GroupFirewall implements ISecurityGroup {
   public addIngress(peer: Peer, port: Port): void {
     const { protocol, from, to } = port;
     const { rule } = peer;
+    if (rule.kind === 'ipv4') assertKnown(this.subject, { "the cidr in a server's firewall": rule.cidr });
     const named = rule.kind === 'ipv4' ? { cidr: rule.cidr } : { firewall: rule.securityGroupId };
     this.allowed.push({ peer: named, protocol, from, to });
     for (const source of this.sourcesOf(peer)) {

@@ -6,7 +6,7 @@ import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup } from '../core/model/host';
 import { REQUIRED_OBJECT } from '../core/model/option-kinds';
-import { assertKind, assertOptions } from '../core/model/options';
+import { assertKind, assertOptions, checkedProps } from '../core/model/options';
 import { ITopologySource, Topology, TopologyArea } from '../core/model/topology';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { LOG_OPTIONS } from '../core/node/unit-options';
@@ -59,7 +59,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
   public constructor(scope: Construct, id: string, props: SshPlatformProps) {
     super(scope, id);
     assertKind(this, 'options', REQUIRED_OBJECT, props);
-    if (new.target === SshPlatform) assertOptions(this, props, OPTIONS.SshPlatformProps);
+    assertOptions(this, props, checkedProps(OPTIONS.SshPlatformProps, new.target === SshPlatform));
     const { sshConfig, openPorts: opensPorts = false } = props;
     const machines = machinesOf(this, props.machines);
     this.#assertOnlyPlatformOf(machines);

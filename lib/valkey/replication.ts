@@ -4,7 +4,7 @@ import { endpointAt, IFrontEnd, Listener, ListenerTarget } from '../core/listene
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { Login } from '../core/model/login';
 import { ProductMetrics } from '../core/model/metrics';
-import { withDefaults } from '../core/model/options';
+import { checkedProps, withDefaults } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { ClientAccess } from '../core/operator-spec';
@@ -75,7 +75,7 @@ export class ValkeyReplication
       id,
       props,
       VALKEY,
-      new.target === ValkeyReplication ? OPTIONS.ValkeyReplicationProps : undefined,
+      checkedProps(OPTIONS.ValkeyReplicationProps, new.target === ValkeyReplication),
     );
     const settings = settingsOf(this, props, this.commonSettings);
     this.#settings = settings;

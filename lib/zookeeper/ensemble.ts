@@ -2,7 +2,7 @@ import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { ProductMetrics } from '../core/model/metrics';
-import { defined } from '../core/model/options';
+import { checkedProps, defined } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { Problems } from '../core/model/problem-collector';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
@@ -52,7 +52,7 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
       id,
       props,
       ZOOKEEPER,
-      new.target === ZooKeeperEnsemble ? OPTIONS.ZooKeeperEnsembleProps : undefined,
+      checkedProps(OPTIONS.ZooKeeperEnsembleProps, new.target === ZooKeeperEnsemble),
     );
     const { settings, zooCfg } = Problems.gather(this, (problems) => {
       const read = settingsOf(problems, props, this.commonSettings);

@@ -1,7 +1,6 @@
 import { TerraformStack, TerraformVariable } from 'cdktf';
 import { Construct } from 'constructs';
 import { INetwork, IVswitch, Network, NetworkProps } from '../../lib/alicloud';
-import { Peer } from '../../lib/core/connections/peer';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { changed, ofType, Resources, resourcesOf, stackOf } from './synthesis';
@@ -262,7 +261,7 @@ describe('an existing network', () => {
           vswitches: [{ ...vswitch('vsw-1', '10.0.0.0/24'), ...own }],
         });
       expect(() => platformIn(stack, { network: existing({ cidr: stringValue }) })).toThrow(
-        `stack/ecs: subnet must be an IPv4 network, ${unknown} 172.29.0.0/24`,
+        "stack/ecs: a vSwitch's cidr must be a literal value, got a Terraform expression",
       );
       const scope = new Construct(stack, 'zones');
       expect(() =>
@@ -271,9 +270,6 @@ describe('an existing network', () => {
           platformIn(scope, { network: existing({ zone: stringValue }), ...broker({ zoneSpread: 1 }) }),
         ),
       ).toThrow(`stack/zones/ecs: zone must be a region and a letter, ${unknown} cn-hangzhou-h`);
-      expect(() => Peer.ipv4(stringValue)).toThrow(
-        `Peer.ipv4: cidr must be an IPv4 network or address, ${unknown}`,
-      );
       expect(() => new Network(stack, 'network', { cidr: stringValue, zones: ['cn-hangzhou-h'] })).toThrow(
         `stack/network: cidr must be an IPv4 network, ${unknown}`,
       );

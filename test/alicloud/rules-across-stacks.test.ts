@@ -215,6 +215,19 @@ describe('a cycle of stacks', () => {
     );
   });
 
+  it('through a load balancer that brokers advertise names the fix', () => {
+    const app = new SeveralStacks();
+    const platform = PLATFORMS.EcsPlatform(app.brokers, app.network);
+    const listeners = new brokers.KafkaCluster(app.brokers, 'events', { platform }).listeners();
+    new alicloud.NetworkLoadBalancer(app.shop, 'front', {
+      network: app.network,
+      servers: platform,
+      listeners,
+      allowFrom,
+    });
+    expect(() => app.synth(app.shop)).toThrow('create the load balancer in the stack of its servers');
+  });
+
   it('through allowTo in the network stack names allowFrom', () => {
     const app = new SeveralStacks();
     app.addGroup(app.base).connections.allowTo(app.addGroup(app.brokers), Port.amqp);

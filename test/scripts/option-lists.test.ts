@@ -36,7 +36,7 @@ describe('the lists of options of a new product', () => {
       "'queue': { ...kinds.TEXT, required: false }",
       "'tags': { ...kinds.OBJECT, required: false }",
       "'tls': { ...kinds.FLAG, required: false }",
-      "'version': true",
+      "'version': kinds.INSTANCE",
       "'vhost': { ...kinds.TEXT, required: true }",
       "'zones': { ...kinds.LIST, required: true }",
     ]);

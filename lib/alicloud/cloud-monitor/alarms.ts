@@ -4,7 +4,7 @@ import { assertOneOf } from '../../core/config/values';
 import { ValidationError } from '../../core/model/errors';
 import { HostAlias } from '../../core/model/host';
 import { has, kindOf } from '../../core/model/option-kinds';
-import { assertOptions } from '../../core/model/options';
+import { assertOptions, checkedProps } from '../../core/model/options';
 import { appIdsOf, pathDigestOf } from '../../core/terraform/addresses';
 import { claimName } from '../../core/terraform/default-names';
 import { guardStack } from '../../core/terraform/guards';
@@ -68,7 +68,11 @@ export class CloudMonitorAlarms extends Construct {
   public constructor(scope: Construct, id: string, props: CloudMonitorAlarmsProps) {
     super(scope, id);
     guardStack(this);
-    if (new.target === CloudMonitorAlarms) assertOptions(this, props, OPTIONS.CloudMonitorAlarmsProps);
+    assertOptions(
+      this,
+      props,
+      checkedProps(OPTIONS.CloudMonitorAlarmsProps, new.target === CloudMonitorAlarms),
+    );
     const { contactGroups = [], contacts = [], language = 'en', name = defaultName(this) } = props;
     assertOverrides(this, props.overrides, [ALARM_RULE]);
     assertOneOf(this, 'language', language, ['en', 'zh']);

@@ -4,7 +4,7 @@ import { AdvertisedAddresses } from '../../core/model/advertised-addresses';
 import { ValidationError } from '../../core/model/errors';
 import { GroupSpec, HostSpec, SingleContainerGroup } from '../../core/model/host';
 import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
-import { assertKind, assertOptions, defined } from '../../core/model/options';
+import { assertKind, assertOptions, checkedProps, defined } from '../../core/model/options';
 import { ITopologySource, Topology } from '../../core/model/topology';
 import { HOST_DIRECTORY } from '../../core/node/machine-folders';
 import {
@@ -77,7 +77,11 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
   public constructor(scope: Construct, id: string, props: SharedEcsPlatformProps) {
     super(scope, id);
     assertKind(this, 'options', REQUIRED_OBJECT, props);
-    if (new.target === SharedEcsPlatform) assertOptions(this, props, OPTIONS.SharedEcsPlatformProps);
+    assertOptions(
+      this,
+      props,
+      checkedProps(OPTIONS.SharedEcsPlatformProps, new.target === SharedEcsPlatform),
+    );
     // The pool keeps the label of the updates, so no user data has it.
     const { name = defaultName(this), systemUpdates: _, ...platform } = props;
     claimName(this, 'shared platforms', name);

@@ -1,8 +1,9 @@
+import { Token } from 'cdktf';
 import { Address4 } from 'ip-address/dist/ipv4';
 import { networkOf } from '../model/addresses';
 import { ValidationError } from '../model/errors';
 import { defined } from '../model/options';
-import { describeValue } from '../model/unresolved';
+import { describeValue, isCollectionToken, isResolvable, isUnresolved } from '../model/unresolved';
 
 /** The other side of a firewall rule. */
 export type PeerRule =
@@ -12,10 +13,19 @@ export type PeerRule =
 /** The other side of a connection: a network or the members of a security group. */
 export class Peer {
   /**
-   * An IPv4 network, e.g. `10.2.0.0/16`, or a single address.
+   * An IPv4 network, e.g. `10.2.0.0/16`, or a single address. On Alibaba Cloud it may be a string token for
+   * a network in CIDR form, which the plan then checks.
    * @throws ValidationError for anything else, and for 0.0.0.0/0: use `Peer.anyIpv4()` for that
    */
   public static ipv4(cidr: string): Peer {
+    if (isCollectionToken([cidr].flat())) {
+      throw new ValidationError(
+        'Peer.ipv4',
+        'cidr must be one network, got a list that is not known at synth: pass Fn.element(list, index) for each network',
+      );
+    }
+    if (isResolvable(cidr) || (typeof cidr === 'string' && isUnresolved(cidr)))
+      return new Peer({ kind: 'ipv4', cidr: Token.asString(cidr) });
     if (!Address4.isValid(cidr)) {
       throw new ValidationError(
         'Peer.ipv4',

@@ -6,15 +6,20 @@ import { ValidationError } from '../model/errors';
 const forbidden = new WeakMap<TerraformStack, Map<TerraformStack, ValidationError>>();
 
 /**
- * Makes the stack of `scope` depend on `other`, which one of its firewall rules refers to.
+ * Makes the stack of `scope` depend on `other`, which `cause` refers to.
  * @throws ValidationError with `fix`, now or at synth, if the stacks form a cycle. cdktf's own error would
- *   not name the rule.
+ *   not name the cause.
  */
-export function addRuleDependency(scope: IConstruct, other: TerraformStack, fix: string): void {
+export function addStackDependency(
+  scope: IConstruct,
+  other: TerraformStack,
+  cause: string,
+  fix: string,
+): void {
   const own = TerraformStack.of(scope);
   if (own === other) return;
   const [from, to] = [own.node.id, other.node.id];
-  const problem = `a firewall rule makes stack ${from} depend on stack ${to}, but ${to} also depends on ${from}`;
+  const problem = `${cause} makes stack ${from} depend on stack ${to}, but ${to} also depends on ${from}`;
   forbidDependency(other, own, new ValidationError(scope, `${problem}: ${fix}`));
   own.addDependency(other);
 }

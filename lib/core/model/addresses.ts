@@ -2,6 +2,7 @@ import { Address4 } from 'ip-address/dist/ipv4';
 import { isIPv4 } from 'node:net';
 import { ErrorSubject, ValidationError } from './errors';
 import { describeValue } from './unresolved';
+import { assertKnown } from './option-tokens';
 
 /** Distance between the address blocks of two groups. A group can grow without moving its neighbours. */
 const BLOCK_SIZE = 10;
@@ -131,6 +132,7 @@ export class AddressPlan {
           'set the option addresses',
       );
     }
+    assertKnown(this.subject, { [`each of the addresses of ${group}`]: fixed });
     // A group with explicit addresses still gets a block, so that pinning them moves no other group.
     this.reserveBlock(group);
     return this.claim(fixed ?? this.inBlock(group, number), `${group}-${number}`);
@@ -146,6 +148,7 @@ export class AddressPlan {
    * @throws ValidationError if the address is taken or outside the network, or if the network is full
    */
   public floating(group: string, fixed?: string): string {
+    assertKnown(this.subject, { [`floatingAddress of ${group}`]: fixed });
     return this.claim(fixed ?? this.inBlock(group, 0), `the virtual IP of ${group}`);
   }
 

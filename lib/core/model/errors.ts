@@ -1,3 +1,5 @@
+import { explainTokens } from './unresolved';
+
 /** The subject of an error: a construct, whose path is printed, or a string such as `listener amqp`. */
 export type ErrorSubject = string | { readonly node: { readonly path: string } };
 
@@ -13,7 +15,7 @@ export class ValidationError extends Error {
    * @param problem the rule, the actual value and the fix, starting in lower case
    */
   public constructor(subject: ErrorSubject, problem: string) {
-    const message = `${typeof subject === 'string' ? subject : subject.node.path}: ${problem}`;
+    const message = explainTokens(`${typeof subject === 'string' ? subject : subject.node.path}: ${problem}`);
     super(message);
     // cdktf would append the origin of each token to an error that is thrown while it resolves tokens.
     Object.defineProperty(this, 'message', { get: () => message, set: () => undefined });

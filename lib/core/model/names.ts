@@ -24,7 +24,22 @@ export function isDnsName(text: string): boolean {
  * @throws ValidationError unless it has at most 60 of a-z, 0-9 and inner hyphens, a letter first
  */
 export function assertHostName(subject: ErrorSubject, name: string): void {
-  assertLabel(subject, name, MAX_GROUP_LENGTH);
+  const isId = typeof subject !== 'string' && subject.node.path.endsWith(`/${name}`);
+  const fix = isId
+    ? `: the name defaults to the construct id, so set name, e.g. name: '${suggestName(name)}'`
+    : '';
+  assertLabel(subject, name, MAX_GROUP_LENGTH, 'name', fix);
+}
+
+/** Turns a construct id such as `OrdersCluster` into a host name. */
+function suggestName(id: string): string {
+  const words =
+    id
+      .replace(/([a-z\d])([A-Z])/g, '$1-$2')
+      .toLowerCase()
+      .match(/[a-z\d]+/g) ?? [];
+  const name = words.join('-');
+  return HOST_NAME.test(name) && name.length <= MAX_GROUP_LENGTH ? name : 'orders';
 }
 
 /**
@@ -43,10 +58,10 @@ export function assertServiceName(subject: ErrorSubject, name: string): void {
   assertLabel(subject, name, MAX_LENGTH, 'name of a service');
 }
 
-function assertLabel(subject: ErrorSubject, name: string, longest: number, what = 'name'): void {
+function assertLabel(subject: ErrorSubject, name: string, longest: number, what = 'name', fix = ''): void {
   if (typeof name === 'string' && HOST_NAME.test(name) && name.length <= longest) return;
   throw new ValidationError(
     subject,
-    `${what} must be a host name of at most ${longest} characters (a-z, 0-9, inner hyphens, a letter first), got "${name}"`,
+    `${what} must be a host name of at most ${longest} characters (a-z, 0-9, inner hyphens, a letter first), got "${name}"${fix}`,
   );
 }

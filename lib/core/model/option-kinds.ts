@@ -1,4 +1,4 @@
-import { isUnresolved } from './unresolved';
+import { isToken, isUnresolved, UNKNOWN_VALUE } from './unresolved';
 
 /** The values that an option accepts. Programs without type checking may pass others. */
 export interface OptionKind {
@@ -15,6 +15,14 @@ export const FLAG: OptionKind = {
   required: false,
 };
 export const LIST: OptionKind = { what: 'a list', matches: Array.isArray, required: false };
+/** A list whose elements are neither strings nor numbers. */
+export const OBJECT_LIST: OptionKind = { ...LIST, matches: (value) => Array.isArray(value) };
+/** A value that is neither a string nor a number. The code that reads it checks its type. */
+export const INSTANCE: OptionKind = {
+  what: 'a value from the program',
+  matches: () => true,
+  required: false,
+};
 
 /** Returns whether `value` is an object with `member`, whichever copy of a package it comes from. */
 export function has(value: unknown, member: string): boolean {
@@ -59,6 +67,7 @@ export function isOfKind(kind: OptionKind, value: unknown): boolean {
 export function kindOf(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (typeof value === 'string') return 'a string';
+  if (isToken(value)) return UNKNOWN_VALUE;
   if (typeof value === 'function') return 'a function';
   if (Array.isArray(value)) return 'a list';
   return typeof value === 'object' && value !== null ? 'an object' : `${value as number | boolean | null}`;

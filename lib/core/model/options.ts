@@ -1,6 +1,7 @@
 import { ErrorSubject, ValidationError } from './errors';
 import { nearest } from './nearest';
 import { has, isOfKind, kindOf, OptionKind, REQUIRED_OBJECT, REQUIRED_TEXT, TEXT } from './option-kinds';
+import { assertUsableToken } from './option-tokens';
 
 /** String options for which `null` counts as unset. Programs for earlier releases rely on that. */
 const NULLABLE_TEXTS = [
@@ -23,9 +24,22 @@ type NameOf<Options> = Options extends unknown ? keyof Options & string : never;
  */
 export type OptionNames<Options> = Readonly<Record<NameOf<Options>, unknown>>;
 
+const ofSubclasses = new WeakSet();
+
+/**
+ * Returns the list that a construct checks its props against. A subclass may pass on options of its own, so
+ * only its tokens are checked.
+ */
+export function checkedProps<Names extends object>(names: Names, isOwnClass: boolean): Names {
+  if (isOwnClass) return names;
+  const copy = { ...names };
+  ofSubclasses.add(copy);
+  return copy;
+}
+
 /**
  * Validates the names and types of `options`, for programs without type checking. An `undefined` value counts
- * as unset. Constructs skip this check for subclasses, which may pass on options of their own.
+ * as unset.
  * @param within the option that holds `options`, e.g. `statistics`
  * @throws ValidationError for a value of the wrong type, or an unknown name, suggesting the closest name
  */
@@ -40,6 +54,11 @@ export function assertOptions<Options extends object>(
   if (within !== '' && (given === undefined || given === null)) return;
   assertKind(subject, within === '' ? 'options' : within, REQUIRED_OBJECT, given);
   const members = given as Readonly<Record<string, unknown>>;
+  if (ofSubclasses.has(names)) {
+    for (const [name, kind] of Object.entries(names))
+      if (isOptionKind(kind)) assertUsableToken(subject, name, kind, members[name]);
+    return;
+  }
   for (const [name, value] of Object.entries(members)) {
     if (value === undefined || Object.hasOwn(names, name)) continue;
     const known = Object.keys(names);
@@ -64,6 +83,7 @@ function isOptionKind(kind: unknown): kind is OptionKind {
 
 /** @throws ValidationError for a value of another kind, and for a missing value that is required */
 export function assertKind(subject: ErrorSubject, option: string, kind: OptionKind, value: unknown): void {
+  assertUsableToken(subject, option, kind, value);
   if ((value === undefined && !kind.required) || isOfKind(kind, value)) return;
   throw new ValidationError(subject, `${option} must be ${kind.what}, got ${kindOf(value)}`);
 }

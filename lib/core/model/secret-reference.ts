@@ -1,5 +1,6 @@
 import { ErrorSubject, ValidationError } from './errors';
 import { isUnresolved } from './unresolved';
+import { assertTyped } from './option-tokens';
 
 /** How a machine reaches the service that stores a secret, and which part of the secret it uses. */
 export interface SecretFetchOptions {
@@ -108,6 +109,7 @@ export function assertReference(subject: ErrorSubject, reference: SecretReferenc
       throw new ValidationError(subject, problem);
   };
   const { store, name, region, endpoint, field } = reference;
+  assertTyped(subject, { name, region, endpoint, field });
   check(name, NAMES[store].form, `name must be ${NAMES[store].rule}, got "${name}"`);
   check(region, REGION, `region must look like cn-hangzhou, got "${region}"`);
   check(

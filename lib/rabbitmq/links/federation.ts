@@ -14,6 +14,7 @@ import { DEFAULT_VHOST } from '../declarations/vhost';
 import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
 import { assertOneOf } from '../../core/config/values';
+import { assertTyped } from '../../core/model/option-tokens';
 
 /** Type of the queue in which an upstream keeps messages until a federated exchange fetches them. */
 export type FederationQueueType = 'classic' | 'quorum';
@@ -312,6 +313,7 @@ function queueType(
   version: RabbitMqVersion,
   asked: FederationQueueType | undefined,
 ): ParameterSettings {
+  assertTyped(subject, { queueType: asked });
   if (version.quorumFederationQueues) return { 'queue-type': asked ?? 'quorum' };
   if (asked !== 'quorum') return {};
   throw new ValidationError(

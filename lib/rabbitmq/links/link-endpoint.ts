@@ -24,6 +24,7 @@ import { DEFAULT_VHOST } from '../declarations/vhost';
 import { isUnresolved } from '../../core/model/unresolved';
 import { RABBITMQ_PORTS } from '../ports';
 import { OPTIONS } from '../options.generated';
+import { assertKnown } from '../../core/model/option-tokens';
 
 export type { IExistingCluster, ILinkedCluster, ILinkGateway, IReachableCluster } from './linked-cluster';
 export type { ClusterLinkTls, LinkTls, LinkTlsOptions, OfferedTls } from './link-tls';
@@ -186,6 +187,7 @@ export class LinkEndpoint {
     }
     if (password !== undefined) assertSecret(subject, 'password', password);
     assertCount(subject, 'heartbeatSeconds', login.heartbeatSeconds ?? LINK_HEARTBEAT_SECONDS, 1, 60);
+    assertKnown(subject, { connectTimeoutSeconds: login.connectTimeoutSeconds });
     assertCount(
       subject,
       'connectTimeoutSeconds',

@@ -33,6 +33,7 @@ import {
 import { resolveStaticShovel, staticShovelConfig } from './static-shovel';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
+import { withTokenFlag } from '../../core/model/option-tokens';
 
 /** A declared shovel, upstream or set of upstreams. */
 export interface Link {
@@ -93,7 +94,7 @@ export class ClusterLinks implements LinkGraph {
 
   public addStaticShovel(name: string, options: StaticShovelOptions): Link {
     const subject = this.subject('static shovel', name);
-    assertOptions(subject, options, OPTIONS.StaticShovelOptions);
+    assertOptions(subject, options, withTokenFlag(OPTIONS.StaticShovelOptions, 'addForwardHeaders'));
     const shovel = resolveStaticShovel(subject, this.cluster, name, options);
     add(subject, this.staticShovels, name, shovel);
     this.enable('rabbitmq_shovel', 'rabbitmq_shovel_management');

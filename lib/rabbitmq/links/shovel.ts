@@ -10,6 +10,7 @@ import { assertCount } from '../numbers';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
 import { assertOneOf } from '../../core/config/values';
+import { assertTyped } from '../../core/model/option-tokens';
 
 /** A queue of one end of a shovel. */
 export interface ShovelQueue {
@@ -117,6 +118,7 @@ export function resolveShovel(
   // RabbitMQ's supervisor does not start a shovel again whose delay is 0.
   assertCount(subject, 'reconnectDelaySeconds', reconnectDelaySeconds, 1, 86_400);
   assertCount(subject, 'prefetchCount', prefetchCount, 1, MAX_PREFETCH);
+  assertTyped(subject, { deleteAfter });
   if (typeof deleteAfter === 'number') {
     assertCount(subject, 'deleteAfter', deleteAfter, 1);
     if (ackMode === 'no-ack') {

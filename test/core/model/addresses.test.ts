@@ -55,7 +55,7 @@ describe('AddressPlan', () => {
       'subnet must be an IPv4 network, got a Terraform expression, which is not known at synth: write e.g.',
     );
     expect(() => plan().hosts('orders', 1, ['${TfToken[TOKEN.1]}'])).toThrow(
-      'orders-1 needs an IPv4 address, got a Terraform expression, which is not known at synth: choose one inside',
+      'each of the addresses of orders must be a literal value, got a Terraform expression',
     );
   });
 

@@ -16,3 +16,15 @@ describe('assertHostName', () => {
     },
   );
 });
+
+describe('a construct id that is not a host name', () => {
+  it.each([
+    ['OrdersCluster', 'orders-cluster'],
+    ['my_cache', 'my-cache'],
+    ['1st', 'orders'],
+  ])('%s is rejected with a name to set', (id, name) => {
+    expect(() => {
+      assertHostName({ node: { path: `stack/${id}` } }, id);
+    }).toThrow(`so set name, e.g. name: '${name}'`);
+  });
+});

@@ -77,7 +77,7 @@ function itemsOf(account: Account): readonly Item[] {
   return [
     ...machines.map((machine) => ({
       title: `${machine.type ?? 'instance'}, ${machine.payment}, with a system disk of ${diskTitle(machine.systemDisk)}`,
-      ask: () => machinePrice(account, machine),
+      ask: async () => (machine.systemDisk.size === undefined ? undefined : machinePrice(account, machine)),
     })),
     ...machines.flatMap(({ dataDisk: disk, zone }) =>
       disk === undefined
@@ -85,7 +85,10 @@ function itemsOf(account: Account): readonly Item[] {
         : [
             {
               title: `data disk of ${diskTitle(disk)}`,
-              ask: () => ecsPrice(account, { ResourceType: 'disk', ZoneId: zone, DataDisk: [diskOf(disk)] }),
+              ask: async () =>
+                disk.size === undefined
+                  ? undefined
+                  : ecsPrice(account, { ResourceType: 'disk', ZoneId: zone, DataDisk: [diskOf(disk)] }),
             },
           ],
     ),
@@ -99,11 +102,13 @@ function itemsOf(account: Account): readonly Item[] {
 }
 
 function diskTitle({ size, category, performanceLevel }: WantedDisk): string {
-  return [size, 'GiB', category ?? [], performanceLevel ?? []].flat().join(' ');
+  return [size === undefined ? 'unknown size' : `${size} GiB`, category ?? [], performanceLevel ?? []]
+    .flat()
+    .join(' ');
 }
 
 function diskOf({ size, category, performanceLevel }: WantedDisk): Parameters {
-  return { Size: size, ...defined({ Category: category, PerformanceLevel: performanceLevel }) };
+  return defined({ Size: size, Category: category, PerformanceLevel: performanceLevel });
 }
 
 async function machinePrice(

@@ -6,7 +6,7 @@ export const FIREWALLS_VARIABLE = 'BROKERS_FIREWALLS';
 
 export interface WantedDisk {
   readonly category?: string;
-  readonly size: number;
+  readonly size?: number;
   readonly performanceLevel?: string;
 }
 
