@@ -4,7 +4,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { dirname, join, relative, sep } from 'node:path';
 
 const SOURCE = 'providers/alicloud';
-/** In a `node_modules` folder, TypeScript treats them and a user's own copy as one package. */
+/** The checkout's compiled stacks and examples find this copy by its name too. */
 const TARGET = 'dist/node_modules/@cdktf/provider-alicloud';
 const IMPORT = /(["'])@cdktf\/provider-alicloud(\/[\w./-]+)?\1/g;
 

@@ -1,6 +1,6 @@
 /** Chooses the files of a project that a bundle takes. */
 import { Dirent, existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { OWN_FOLDER } from './bundle-tools';
 
 /** A larger file is not searched for secrets, and is therefore left out. */
@@ -52,7 +52,7 @@ export class ProjectFiles {
     private readonly output: string,
     stacks: string,
   ) {
-    this.secrets = secretFilesIn(stacks);
+    this.secrets = secretFilesIn(stacks, output);
     this.walk('');
   }
 
@@ -107,9 +107,12 @@ function matching(rules: Rules, text: string): string | undefined {
 }
 
 /** Finds the paths in the two expressions that `Secret.fromFile` writes. */
-function secretFilesIn(stacks: string): readonly string[] {
+function secretFilesIn(stacks: string, output: string): readonly string[] {
+  // A relative path begins in the folder of its stack, and all stacks are equally deep.
+  const folder = join(output, 'stacks', 'any');
   return [...stacks.matchAll(/trimprefix\(file\((base64decode\()?\\"([^\\]+)\\"/g)]
     .map(([, encoded, path = '']) => (encoded === undefined ? path : Buffer.from(path, 'base64').toString()))
+    .map((path) => resolve(folder, path))
     .filter((path) => existsSync(path))
     .map((path) => realpathSync(path));
 }

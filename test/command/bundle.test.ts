@@ -1,4 +1,4 @@
-import { App, TerraformOutput, TerraformStack } from 'cdktf';
+import { App, TerraformOutput, TerraformStack, Testing } from 'cdktf';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { ProjectFiles } from '../../lib/command/bundle-files';
 import { Secret } from '../../lib/core/secret';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { BundleStore } from '../../lib/images/bundle-store';
@@ -178,4 +179,14 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
     expect(readdirSync(join(unpacked, 'node_modules'))).toEqual(['.bin', 'a']);
     expect(unfinished()).toEqual([]);
   });
+});
+
+it("a bundle leaves out a secret's file that the stack names by a relative path", () => {
+  const project = vi.spyOn(process, 'cwd').mockReturnValue(cwd);
+  const { value } = Secret.fromFile('password.txt');
+  project.mockRestore();
+  const stack = new TerraformStack(Testing.app(), 'mq');
+  new TerraformOutput(stack, 'password', { value });
+  const { leftOut } = new ProjectFiles(cwd, join(cwd, 'cdktf.out'), Testing.synth(stack, true));
+  expect(leftOut.get('secrets of the stack')).toEqual(['password.txt']);
 });

@@ -31,7 +31,10 @@ function enterComputer(context: string): string {
       Endpoints: { docker: { Host: `unix://${home}/docker.sock` } },
     }),
     [`contexts/tls/${id}/docker/ca.pem`]: authority,
-    'definitions.json': JSON.stringify({ rabbit_version: '4.3.0', vhosts: [{ name: 'shop' }] }),
+    'definitions.json': JSON.stringify({
+      rabbit_version: '4.3.0',
+      users: [{ name: 'imported', password: 'a-password-of-the-test', tags: [] }],
+    }),
     'later.ez': zipOf({ 'later-1.0.0/ebin/later.app': '{application, later, []}.' }),
     'key.pem': readFileSync(issued.key),
     password: 'a-password-of-the-test',

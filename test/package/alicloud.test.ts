@@ -9,7 +9,7 @@ import { vpc } from '@cdktf/provider-alicloud';
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
 import { App, TerraformStack } from 'cdktf';
-import { AlibabaCloudProvider, constrainAlicloudProvider, Network } from 'cdktf-brokers/alicloud';
+import { constrainAlicloudProvider, Network } from 'cdktf-brokers/alicloud';
 
 const app = new App();
 const stack = new TerraformStack(app, 'cloud');
@@ -19,7 +19,6 @@ new vpc.Vpc(stack, 'vpc', { cidrBlock: '10.0.0.0/16' });
 new Network(stack, 'network', { cidr: '10.1.0.0/16', zones: ['cn-hangzhou-h'], overrides: { alicloud_vswitch: { description: 'ours' } } });
 const instance: Instance = new Instance(stack, 'instance', { imageId: 'debian', instanceType: 'ecs.g7.large' });
 const id: string = instance.id;
-export const asProvider = (provider: AlibabaCloudProvider): AlicloudProvider => provider;
 app.synth();
 console.log(id.length);
 `;

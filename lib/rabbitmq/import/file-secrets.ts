@@ -1,8 +1,9 @@
-import { Fn, Lazy, TerraformLocal, Token } from 'cdktf';
+import { Fn, Lazy, TerraformLocal, TerraformStack, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { NamedSecret, secretPlaceholder } from '../../core/model/secret';
 import { secretNameOf } from '../../core/model/secret-name';
 import { Secret } from '../../core/secret';
+import { pathFromStack } from '../../core/terraform/project-path';
 import { terraformLiteral } from '../../core/terraform/text';
 import { JsonValue } from '../config/definitions';
 import { userSecretName } from '../declarations/user';
@@ -91,7 +92,11 @@ export class FileSecrets {
     const local = (id: string, expression: string): string =>
       `local.${new TerraformLocal(scope, id, `\${${expression}}`).friendlyUniqueId}`;
     const { path, encoding } = this.definitions;
-    const text = `textdecodebase64(filebase64(${terraformLiteral(path)}), "${encoding}")`;
+    const project = process.cwd();
+    const quoted = Lazy.stringValue({
+      produce: () => terraformLiteral(pathFromStack(TerraformStack.of(scope), project, path)),
+    });
+    const text = `textdecodebase64(filebase64(${quoted}), "${encoding}")`;
     const file = local('file', `sensitive(jsondecode(trimprefix(${text}, "\\ufeff")))`);
     const users = local('users', `try({ for each in ${file}.users : each.name => each... }, {})`);
     const secrets = new TerraformLocal(scope, 'secrets', Lazy.anyValue({ produce: () => this.expressions }));
