@@ -57,12 +57,13 @@ new Provider(stack, 'docker');
 new brokers.DockerPlatform(stack, 'engine', { subnet: '172.29.0.0/24' });
 alicloud.useProvider(stack, new Provider(stack, 'alicloud', { region: 'cn-hangzhou', profile: 'of-the-team' }));
 new TerraformResource(stack, 'own', { terraformResourceType: 'alicloud_oss_bucket' });
+const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 const platform = new alicloud.EcsPlatform(stack, 'ecs', {
-  network: new alicloud.Network(stack, 'network', { cidr: '10.0.0.0/16', zones: ['cn-hangzhou-h'] }),
+  network: new alicloud.Network(stack, 'network', { cidr: '10.0.0.0/16', zones }),
   machineImage: alicloud.MachineImage.of('debian_13_x64_20G_alibase_20260815.vhd', 'debian-13'),
   machines: { zookeeper: { instanceType: 'ecs.g8i.large' } },
 });
-new brokers.ZooKeeperEnsemble(stack, 'locks', { platform, hosts: 1 });
+new brokers.ZooKeeperEnsemble(stack, 'locks', { platform });
 app.synth();
 `;
 
