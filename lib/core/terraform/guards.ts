@@ -11,7 +11,7 @@ import { trackOutputFolder } from './project-path';
 import { RemovalGuard } from './removal-guard';
 import { RenameGuard } from './rename-guard';
 import { TerraformData } from './terraform-data';
-import { assertSameToolkit } from './toolkit';
+import { assertSameToolkit, shareAspects } from './toolkit';
 
 /** What a platform tells its guard. */
 export interface GuardedPlatform {
@@ -29,6 +29,7 @@ export function guardStack(construct: Construct): void {
   const stack = findStack(construct);
   if (stack === undefined) return;
   assertSameToolkit(stack);
+  shareAspects(stack);
   RemovalGuard.of(stack);
   KeyGuard.of(stack);
   trackOutputFolder(stack);

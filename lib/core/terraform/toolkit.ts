@@ -1,4 +1,6 @@
-import { TerraformStack } from 'cdktf';
+/** Handles a program whose stacks come from another copy of cdktf or cdktn than this library has loaded. */
+import { Aspects, IAspect, TerraformStack } from 'cdktf';
+import { IConstruct } from 'constructs';
 import { ValidationError } from '../model/errors';
 
 /** jsii marks each class with its package and version. */
@@ -17,6 +19,32 @@ export function assertSameToolkit(stack: TerraformStack): void {
     `this stack is from ${program.name} ${program.version}, but cdktf-brokers has loaded ${library.name} ` +
       `${library.version}: add "cdktf": "npm:cdktn@${version}" to the dependencies in package.json, and install again`,
   );
+}
+
+const adapted = new WeakSet<TerraformStack>();
+const visited = new WeakMap<IConstruct, Set<IAspect>>();
+
+/** Makes a stack of another copy run this library's aspects, since each copy sees only its own. */
+export function shareAspects(stack: TerraformStack): void {
+  const isOwnCopy: boolean = stack instanceof TerraformStack;
+  if (isOwnCopy || adapted.has(stack)) return;
+  adapted.add(stack);
+  // A synth calls these two after its aspects, and may skip the first.
+  for (const name of ['runAllValidations', 'toTerraform'] as const) {
+    const original: () => unknown = stack[name].bind(stack);
+    stack[name] = (): unknown => {
+      invokeAspects(stack, []);
+      return original();
+    };
+  }
+}
+
+function invokeAspects(construct: IConstruct, inherited: readonly IAspect[]): void {
+  const all = [...inherited, ...Aspects.of(construct).all];
+  const done = visited.get(construct);
+  visited.set(construct, new Set(all));
+  for (const aspect of all) if (done?.has(aspect) !== true) aspect.visit(construct);
+  for (const child of construct.node.children) invokeAspects(child, all);
 }
 
 function findToolkit(type: object | null): { readonly name: string; readonly version: string } | undefined {
