@@ -1,16 +1,16 @@
 import { DockerProvider, DockerProviderConfig } from '@cdktf/provider-docker/lib/provider';
 import { Testing } from 'cdktf';
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Images } from '../../lib/core/images';
+import { AgentGroup } from '../../lib/docker/agent/request';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { DockerPlatformProps } from '../../lib/docker/docker-platform-props';
+import { groupAgents } from '../../lib/rollout/status/stack-agents';
 import { errorOf } from '../error-of';
-import { synthWithRequests } from '../rollout/requests';
-import { agentRequests } from './agent-view';
-import { group, host, IMAGES, Resources, stack } from './fixture';
+import { group, host, IMAGES, stack } from './fixture';
 
 const ROOTLESS = 'unix:///run/user/1000/docker.sock';
 const REMOTE = 'tcp://engine.example.com:2376';
@@ -39,12 +39,11 @@ function engines(props: Pick<DockerPlatformProps, 'engine'> = {}, own?: DockerPr
     ...props,
     ...given,
   }).place(() => group(host('app-1')));
-  Testing.fullSynth(of);
-  const { provider, resource } = JSON.parse(synthWithRequests(of)) as {
+  const folder = join(Testing.fullSynth(of), 'stacks', of.node.id);
+  const { provider } = JSON.parse(readFileSync(join(folder, 'cdk.tf.json'), 'utf8')) as {
     provider: { docker: object[] };
-    resource: Resources;
   };
-  const [{ engine, context } = {}] = agentRequests(resource);
+  const [{ engine, context } = {}] = groupAgents(folder).map(({ request }) => request as AgentGroup);
   return { provider: provider.docker, agent: { engine, context } };
 }
 

@@ -152,13 +152,15 @@ class Markers {
   ) {}
 
   /** Returns undefined for a value without tokens. */
-  public markerOf(value: unknown): Marker | undefined {
+  public markerOf(value: unknown): Marker | string | undefined {
     if (typeof value !== 'string' && typeof value !== 'number') return undefined;
     if (this.secrets.has(String(value))) return { '@secret': [this.partOf(String(value))] };
     const pieces = String(value).split(TOKENS);
     if (pieces.length === 1) return undefined;
     // Every second piece is a token.
     const parts = pieces.map((piece, index) => (index % 2 === 0 ? piece : this.partOf(piece)));
+    // Commands read the file as it is, so a string that is known at synth gets no marker.
+    if (typeof value === 'string' && parts.every((part) => typeof part === 'string')) return parts.join('');
     const kind = typeof value === 'number' ? '@number' : '@text';
     return { [kind]: parts.filter((part) => part !== '') };
   }
