@@ -217,7 +217,8 @@ export class NetworkLoadBalancer
       cidrIp: '0.0.0.0/0',
       description: 'without a rule that denies, a network load balancer admits everyone',
     });
-    warnOfRules(firewall, { name: this.name, firewall, others: [markOwn(deny)] });
+    markOwn(deny);
+    warnOfRules(firewall, { name: this.name, firewall });
     const { deletionProtection = true } = this.props;
     const balancer = new nlbLoadBalancer.NlbLoadBalancer(this, 'load-balancer', {
       loadBalancerName: this.name,

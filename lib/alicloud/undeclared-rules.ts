@@ -1,7 +1,6 @@
 import { DataAlicloudSecurityGroupRules } from '@cdktf/provider-alicloud/lib/data-alicloud-security-group-rules';
-import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
-import { Construct, IConstruct } from 'constructs';
+import { ITerraformDependable, Lazy, TerraformResource, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { Undeclared } from '../core/terraform/undeclared';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
@@ -10,6 +9,7 @@ import { SecurityGroup } from './security-group';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { RequestFile } from '../rollout/delivery/request-file';
 
+const RULE = 'alicloud_security_group_rule';
 /** Expression for the properties that identify a rule `each`, as the cloud lists it. */
 const LISTED =
   'join(" ", [each.direction, each.ip_protocol, each.port_range, each.policy, each.priority, each.direction == "ingress" ? ' +
@@ -17,15 +17,13 @@ const LISTED =
 /** Expression for the same properties of a rule `each` that Terraform has created. */
 const MADE =
   'join(" ", [each.type, each.ip_protocol, each.port_range, each.policy, each.priority, ' +
-  'coalesce(each.cidr_ip, each.source_security_group_id)])';
+  'try(coalesce(each.cidr_ip, each.source_security_group_id), "")])';
 
-/** A security group, and what declares its rules. */
+/** A security group whose rules are compared with the code. */
 export interface RulesProps {
   /** Name of the group. */
   readonly name: string;
   readonly firewall: SecurityGroup;
-  /** Rules of the group that are no children of `firewall`. @default none */
-  readonly others?: readonly SecurityGroupRule[];
 }
 
 /** Settings of an `UndeclaredRules`. */
@@ -95,23 +93,32 @@ export function warnOfRules(
   return { found, texts };
 }
 
-/** Recognises a rule by its type, since the project may have its own bindings. */
-function isRule(construct: IConstruct): construct is SecurityGroupRule {
-  return (
-    TerraformResource.isTerraformResource(construct) &&
-    construct.terraformResourceType === SecurityGroupRule.tfResourceType
-  );
+/** Lists the stack's rules of the group, including the user's own. The list is complete only at synth. */
+function rulesOf({ firewall }: RulesProps): readonly TerraformResource[] {
+  return TerraformStack.of(firewall)
+    .node.findAll()
+    .filter((each) => TerraformResource.isTerraformResource(each))
+    .filter((rule) => {
+      if (rule.terraformResourceType !== RULE) return false;
+      const { security_group_id: group, description } = argumentsOf(rule);
+      const isKeptAnyway = rule.node.scope !== firewall && String(description).startsWith(DECLARED_ELSEWHERE);
+      return group === firewall.securityGroupId && !isKeptAnyway;
+    });
 }
 
-/** Lists the declared rules. The list is complete only at synth. */
-function rulesOf({ firewall, others = [] }: RulesProps): readonly SecurityGroupRule[] {
-  const rules = firewall.node.children.filter(isRule);
-  // `allowTo` adds children that are rules of other groups.
-  return [...rules.filter((rule) => rule.securityGroupIdInput === firewall.securityGroupId), ...others];
+/** Works for any bindings, and includes overrides. */
+function argumentsOf(rule: TerraformResource): Readonly<Record<string, unknown>> {
+  const { resource } = rule.toTerraform() as {
+    resource: Record<string, Record<string, Record<string, unknown>>>;
+  };
+  return resource[RULE]?.[rule.friendlyUniqueId] ?? {};
 }
 
 /** Returns an expression that lists `value` for each rule. */
-function eachOf(rules: readonly SecurityGroupRule[], value: string): string {
-  const addresses = rules.map((rule) => `${rule.terraformResourceType}.${rule.friendlyUniqueId}`);
-  return `[for each in [${addresses.join(', ')}] : ${value}]`;
+function eachOf(rules: readonly TerraformResource[], value: string): string {
+  const instances = rules.map((rule) => {
+    const address = `${RULE}.${rule.friendlyUniqueId}`;
+    return argumentsOf(rule)['for_each'] === undefined ? address : `values(${address})`;
+  });
+  return `[for each in flatten([${instances.join(', ')}]) : ${value}]`;
 }

@@ -9,7 +9,7 @@ import {
   Statement,
 } from '../alicloud/agent/permissions/policy-document';
 import { blocksIn } from '../rollout/status/stack-resources';
-import { requireAccountAgents } from './cloud-accounts';
+import { accountAgents } from './cloud-accounts';
 import { Project, Stack } from './project';
 import { command, known, UsageError } from './usage';
 
@@ -35,8 +35,10 @@ export function policyCommand(): Command {
 }
 
 function ofDeploy(stack: Stack): readonly Statement[] {
-  const platforms = requireAccountAgents(stack).map(({ request }) => request);
+  const platforms = accountAgents(stack).map(({ request }) => request);
   const blocks = blocksIn(stack.directory);
+  if (!blocks.some(({ type }) => type.startsWith('alicloud_')))
+    throw new Error(`Stack ${stack.name} has no machines on Alibaba Cloud, and no other resources there.`);
   const others = unknownTypes(blocks);
   if (others.length > 0) console.error(`Add the actions of your own resources: ${others.join(', ')}.`);
   return deployStatements(blocks, platforms);

@@ -75,6 +75,7 @@ describe('discard', () => {
     account.useNeighbours({ neighbours: ['stack'] });
     await exiting(0, account.deploy());
     await inShop('apply');
+    expect(await exiting(0, account.brokers('policy', 'shop'))).toContain('ecs:CreateSecurityGroup');
     account.useNeighbours({ neighbours: ['stack'], platform: 'dedicated' });
     account.cloud.provider.faults.add({ kind: 'no-stock' });
     await exiting(1, account.deploy());
@@ -84,6 +85,20 @@ describe('discard', () => {
     await exiting(0, account.brokers('discard', 'prod', '--yes'));
     expect(account.cloud.provider.size()).toBe(0);
   });
+});
+
+it("a deploy keeps the user's own rules in a cluster's security group, and removes one that was added by hand", async () => {
+  const { provider } = account.cloud;
+  account.useNeighbours({ platform: 'dedicated', neighbours: ['rules'] });
+  await exiting(0, account.deploy());
+  const declared = idsOf('security_group_rule');
+  await provider.add('alicloud_security_group_rule', {
+    ...{ security_group_id: idsOf('security_group').join(), type: 'ingress', nic_type: 'intranet' },
+    ...{ ip_protocol: 'tcp', port_range: '80/80', cidr_ip: '10.0.9.0/24', policy: 'accept', priority: 1 },
+  });
+  await exiting(0, account.deploy());
+  expect(idsOf('security_group_rule')).toEqual(declared);
+  await exiting(0, account.terraform('plan', '-detailed-exitcode'));
 });
 
 describe('two projects with one stack name', () => {

@@ -22,7 +22,7 @@ export interface NeighbourSettings {
   readonly dataGiB?: number;
   /** @default the stack creates its network */
   readonly existing?: { readonly vpcId: string; readonly vswitchId: string; readonly cidr: string };
-  readonly neighbours?: readonly ('resources' | 'old bucket' | 'stack')[];
+  readonly neighbours?: readonly ('resources' | 'old bucket' | 'stack' | 'rules')[];
 }
 
 export function synthesise({ platform, dataGiB = 100, existing, neighbours = [] }: NeighbourSettings): void {
@@ -47,7 +47,7 @@ export function synthesise({ platform, dataGiB = 100, existing, neighbours = [] 
       machineImage: MachineImage.of(IMAGE, 'ubuntu-24.04'),
       images: Images.fromRegistry({ rabbitmq: 'registry.example.com/rabbitmq:4.3' }),
     };
-    new RabbitMqCluster(stack, 'orders', {
+    const { connections } = new RabbitMqCluster(stack, 'orders', {
       name: 'orders',
       hosts: 3,
       platform:
@@ -55,6 +55,17 @@ export function synthesise({ platform, dataGiB = 100, existing, neighbours = [] 
           ? new SharedEcsPlatform(stack, 'ecs', { ...common, machines })
           : new EcsPlatform(stack, 'ecs', { ...common, machines: { rabbitmq: machines } }),
     });
+    if (neighbours.includes('rules')) {
+      declare(stack, 'security_group_rule', {
+        for_each: { metrics: '9100/9100', ssh: '22/22' },
+        security_group_id: connections.securityGroups[0]?.securityGroupId,
+        type: 'ingress',
+        nic_type: 'intranet',
+        ip_protocol: 'tcp',
+        port_range: '${each.value}',
+        cidr_ip: '10.0.9.0/24',
+      });
+    }
   }
   app.synth();
 }
