@@ -29,10 +29,18 @@ export class Project {
    * @throws Error when the stacks cannot be synthesised
    */
   public static synthesise(): Project {
-    const { app, context = {}, output: configured = OUTPUT } = settings();
+    const { app, context = {}, terraformModules = [], output: configured = OUTPUT } = settings();
     if (app === undefined) throw new Error('cdktf.json has no "app" command.');
     const output = temporaryFolder();
-    const env = { CDKTF_CONTEXT_JSON: JSON.stringify(context), ...process.env, CDKTF_OUTDIR: output };
+    // cdktf rejects a local module unless the context lists it.
+    const cdktfRelativeModules = terraformModules.filter((each) =>
+      /^\.\.?\//.test(typeof each === 'string' ? each : each.source),
+    );
+    const env = {
+      CDKTF_CONTEXT_JSON: JSON.stringify({ cdktfRelativeModules, ...context }),
+      ...process.env,
+      CDKTF_OUTDIR: output,
+    };
     const manifest = join(configured, 'manifest.json');
     const writtenAt = (): number | undefined =>
       existsSync(manifest) ? statSync(manifest).mtimeMs : undefined;
@@ -152,7 +160,12 @@ function temporaryFolder(): string {
 }
 
 /** Reads `cdktf.json`. @throws Error in a folder without one */
-function settings(): { readonly app?: string; readonly context?: object; readonly output?: string } {
+function settings(): {
+  readonly app?: string;
+  readonly context?: object;
+  readonly terraformModules?: readonly (string | { readonly source: string })[];
+  readonly output?: string;
+} {
   if (!existsSync('cdktf.json'))
     throw new Error('There is no cdktf.json here. Run this command in the project folder.');
   return JSON.parse(readFileSync('cdktf.json', 'utf8')) as ReturnType<typeof settings>;

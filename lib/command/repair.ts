@@ -10,9 +10,9 @@ vhosts). Objects that the stack never declared are left alone. Like a deploy, it
 reverting to an unset option would delete data, such as a longer retention that was set by
 hand.
 
-It also starts stopped services, but restarts nothing that is running. It needs no Terraform
-state, but the current code must be deployed to all hosts. Only what the stack declares with
-declareIn or fromAttributes needs its state and variables.
+It also starts stopped services, but restarts nothing that is running. The current code must
+be deployed to all hosts. What the stack declares with declareIn or fromAttributes needs its
+Terraform state and variables.
 
 Exit code: 0 all hosts are healthy and match the code, 1 something still differs or is
 unhealthy, 2 wrong usage.`;

@@ -76,6 +76,23 @@ describe('an app with an outdir of its own', () => {
   });
 });
 
+it('runs a program that uses a local Terraform module', () => {
+  const program = `const { App, TerraformHclModule, TerraformStack } = require(${JSON.stringify(require.resolve('cdktf'))});
+    require('node:fs').mkdirSync('reports', { recursive: true });
+    const app = new App();
+    new TerraformHclModule(new TerraformStack(app, 'mine'), 'reports', { source: './reports' });
+    app.synth();`;
+  onTestFinished(() => {
+    rmSync(join(cwd, 'cdktf.json'));
+  });
+  writeFileSync(join(cwd, 'main.cjs'), program);
+  writeFileSync(
+    join(cwd, 'cdktf.json'),
+    JSON.stringify({ app: 'node main.cjs', terraformModules: ['./reports'] }),
+  );
+  expect(call('status').stderr).toContain('Stack mine has no hosts');
+});
+
 describe('cdktf-brokers certificates', () => {
   it('creates one CA for concurrent commands, and prints where the keys are', async () => {
     const run = (...words: string[]): Promise<{ readonly stdout: string }> =>
