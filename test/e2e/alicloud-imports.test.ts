@@ -33,7 +33,7 @@ function filledIn(blocks: string, { resources }: State): string {
 }
 
 const backup = { to: { kind: 'oss', bucket: 'backups' }, snapshots: {} };
-const { hosts: _, frontEnd: __, ...NETWORK } = FILE;
+const { hosts: _, frontEnd: __, defaultQueueType: ___, ...NETWORK } = FILE;
 
 function environment(settings: object): TerraformStack {
   return new ProdStack(new App(), 'prod', parseSettings('test', settings));
