@@ -36,10 +36,10 @@ function managed(attributes: object = {}): {
 }
 
 describe('a cluster from attributes', () => {
-  it('creates no resource', () => {
+  it('creates only the guards of its stack', () => {
     const s = stack();
     expect(existing({}, s).endpoints).toEqual(['10.0.0.11:5672', 'mq-b.corp.example:5672']);
-    expect(resourcesOf(s)).toBeUndefined();
+    expect(Object.values(resourcesOf(s)).flatMap(Object.keys)).toEqual(['backupKeys', 'deletionProtection']);
   });
 
   it('has the ports of TLS with tls, and brackets around IPv6', () => {
