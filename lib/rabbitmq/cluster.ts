@@ -7,6 +7,7 @@ import { renamedOption } from '../core/model/renamed-option';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { describeValue, isUnresolved } from '../core/model/unresolved';
+import { bashProgram } from '../core/node/program';
 import { RabbitMqBrokers } from './brokers';
 import { CLUSTER_PROPS, RabbitMqClusterOptions } from './cluster-props';
 import { RabbitMqClusterAttributes } from './existing/cluster-attributes';
@@ -17,6 +18,7 @@ import { LinkGraph } from './links/link-graph';
 import { ClusterLinks, Link } from './links/links';
 import { ShovelOptions, StaticShovelOptions } from './links/shovel';
 import { nodeCommand, scriptWithModule } from './node-scripts';
+import { registerOwner, renderOtherStacks } from './other-stacks';
 import { RABBITMQ } from './product';
 import { assertRamNodes } from './ram-nodes';
 
@@ -62,6 +64,13 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
     assertRamNodes(this, this.metadataStore, ramNodes);
     this.ramNodes = this.nodes.map(({ name }) => name).filter((_, index) => ramNodes.includes(index + 1));
     this.links = new ClusterLinks(this, () => this.hasPlugin('rabbitmq_management'));
+    const administrator = { name: this.administratorName, passwordSecretName: 'unused' };
+    registerOwner(this, {
+      cluster: this,
+      addresses: this.nodes.flatMap(({ name, address }) => [name, address]),
+      password: this.administratorPassword,
+      document: () => this.definitions.toDocument(administrator, this.links.render().parameters),
+    });
     this.place();
   }
 
@@ -180,6 +189,10 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
       repairCommand: nodeCommand('repair'),
       leaveCommand: nodeCommand('leave'),
       settleCommand: nodeCommand('settle'),
+      otherStacks: () => {
+        const input = renderOtherStacks(this);
+        return input === undefined ? undefined : { wrapper: bashProgram('rabbitmq-other-stacks'), input };
+      },
       commandService: RABBITMQ.kind,
       // Slightly above the commands' own timeouts.
       limitSeconds: { joined: 2400, settle: 1200, leave: 3600 },

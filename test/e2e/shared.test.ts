@@ -8,7 +8,7 @@ const PASSWORD = 'p@ss "ü€" $& ${x} \\';
 
 describe('stacks that share a RabbitMQ cluster', () => {
   const deployment = new Deployment<SharedSettings>(
-    { prefix: 'e2e-shared', subnet: '172.27.23.0/24', owners: ['local', 'billing', 'remote'] },
+    { prefix: 'e2e-shared', subnet: '172.27.23.0/24', owners: ['local'] },
     'shared',
   );
   const control = (...args: string[]): Promise<string> =>
@@ -20,10 +20,9 @@ describe('stacks that share a RabbitMQ cluster', () => {
     deployment.cdktf('destroy', stack, '--auto-approve', '--ignore-missing-stack-dependencies');
   let startedAt: string;
 
-  async function deployAll(): Promise<string> {
+  async function deployAll(): Promise<void> {
     const { code, output } = await deployment.cdktf('deploy', '*', '--auto-approve', '--skip-provider-lock');
     expect(code, output).toBe(0);
-    return output;
   }
 
   beforeAll(async () => {
@@ -39,12 +38,15 @@ describe('stacks that share a RabbitMQ cluster', () => {
     expect(await deployment.fails('repair', 'remote')).toContain('the code is not deployed');
   });
 
-  it("keeps what the cluster's stack hands over", async () => {
-    await deployAll();
+  it("keeps what the cluster's stack hands over to stacks that deploy later", async () => {
     deployment.change({ owners: ['billing', 'remote'] });
-    expect(await deployAll()).toContain('user clerk is kept for stack');
+    expect(
+      (await deployment.cdktf('deploy', 'local', '--auto-approve', '--skip-provider-lock')).output,
+    ).toContain('user clerk is kept for stack');
+    expect(await deployment.succeeds('repair', 'local')).not.toContain('removed');
     expect(await control('list_bindings')).toMatch(/^shop\s+exchange\s+invoices/m);
     await control('authenticate_user', 'clerk', PASSWORD);
+    await deployAll();
   });
 
   it.each(['billing', 'remote'])('finds and repairs the drift of %s', async (stack) => {

@@ -2,7 +2,7 @@
 import { bashProgram } from '../../lib/core/node/program';
 import { compare, declare } from '../../lib/rabbitmq/agent/declare';
 import { listObjects } from '../../lib/rabbitmq/agent/entries';
-import { ManagementRequest } from '../../lib/rabbitmq/agent/request';
+import { ManagementRequest, OtherStacks } from '../../lib/rabbitmq/agent/request';
 import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
 import { vhostDefinition } from '../../lib/rabbitmq/declarations/vhost';
 import { erlangScript } from '../../lib/rabbitmq/node-scripts';
@@ -23,6 +23,15 @@ const NOTHING: DefinitionsDocument = {
 };
 
 let broker: Broker;
+/** What the stacks of one app declare in the code. All other stacks belong to apps of their own. */
+let program: Record<string, DefinitionsDocument> = {};
+
+function listOtherStacks(own: string): OtherStacks {
+  const others = Object.entries(program).filter(([stack]) => stack !== own);
+  return Object.fromEntries(
+    others.map(([stack, document]) => [stack, listObjects(document).map(({ entry }) => entry)]),
+  );
+}
 
 /** Declares one object of each kind. All of them are deleted when they are removed from the code. */
 function declareEachKind(name: string, password = 'pässword'): DefinitionsDocument {
@@ -70,20 +79,29 @@ async function run(...command: string[]): Promise<string> {
   return stdout;
 }
 
+function runWithInput(input: object, command: readonly string[]): Promise<string> {
+  broker.copy({ '/tmp/input.json': JSON.stringify(input) });
+  return run('bash', '-c', '"$@" <"$0"', '/tmp/input.json', ...command);
+}
+
 /** Deploys as the `cluster`'s stack, as an `api…` stack, or as one with `declareIn`. Returns the output. */
 async function deploy(stack: string, document = NOTHING, action = 'declare'): Promise<string> {
+  const otherStacks = listOtherStacks(stack);
   if (stack.startsWith('api')) {
+    const request = { ...createRequest(stack, document), otherStacks: JSON.stringify(otherStacks) };
+    if (action === 'drift') return (await compare(request, IO)).join('\n');
     const lines: string[] = [];
-    await declare(createRequest(stack, document), { ...IO, print: (line) => void lines.push(line) });
+    await declare(request, { ...IO, print: (line) => void lines.push(line) });
     return lines.join('\n');
   }
   if (stack === 'cluster') {
     const users = [{ ...ADMINISTRATOR, tags: ['administrator'] }, ...document.users];
     broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ ...document, users }) });
-    return run(NODE, action);
+    if (!(stack in program)) return run(NODE, action);
+    return runWithInput(otherStacks, bashProgram('rabbitmq-other-stacks', NODE, action));
   }
-  const input = JSON.stringify({ ...document, owner: { id: stack, stack } });
-  return run('bash', '-c', '"$@" <<<"$0"', input, ...bashProgram('rabbitmq-stack', action));
+  const input = { ...document, otherStacks, owner: { id: stack, stack } };
+  return runWithInput(input, bashProgram('rabbitmq-stack', action));
 }
 
 const findDrift = (document: DefinitionsDocument) => compare(createRequest('reader', document), IO);
@@ -106,6 +124,7 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
     await deploy('cluster');
   });
   afterAll(() => broker.remove());
+  afterEach(() => void (program = {}));
 
   it.each([
     ['cluster', 'app'],
@@ -124,6 +143,65 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
     expect(await findDrift(document)).toEqual([]);
     await deploy(taker);
     await expectGone(document);
+  });
+
+  it.each([
+    ['cluster', 'app'],
+    ['cluster', 'api'],
+    ['app', 'app-2'],
+    ['app', 'api'],
+    ['api', 'app'],
+  ])('moves objects from %s to %s and back, each in one change', async (giver, taker) => {
+    const name = `${giver} to ${taker} ü`;
+    const [before, after] = [declareEachKind(name), declareEachKind(name, 'new')];
+    await deploy(giver, before);
+    program = { [giver]: NOTHING, [taker]: after };
+    expect(await deploy(giver)).toContain(`is kept for stack ${taker}`);
+    expect(await findDrift(before)).toEqual([]);
+    expect(await deploy(taker, after)).not.toContain('WARNING');
+    expect(await findDrift(after)).toEqual([]);
+    // On the way back, the receiving stack deploys first.
+    program = { [giver]: before, [taker]: NOTHING };
+    expect(await deploy(giver, before)).not.toContain('WARNING');
+    await deploy(taker);
+    expect(await findDrift(before)).toEqual([]);
+    program = {};
+    await deploy(giver);
+    await expectGone(before);
+  });
+
+  it.each(['cluster', 'app', 'api'])('lets %s remove access that no stack has taken over', async (giver) => {
+    const document = declareEachKind(`offered by ${giver}`);
+    const { users, bindings, queues } = document;
+    const many = queues.flatMap((queue) =>
+      Array.from({ length: 5000 }, (_, n) => ({ ...queue, name: `q${n}` })),
+    );
+    await deploy(giver, document);
+    program = { [giver]: NOTHING, never: document, large: { ...NOTHING, queues: many } };
+    for (const action of ['declare', 'repair']) await deploy(giver, NOTHING, action);
+    expect(await deploy(giver, NOTHING, 'drift')).toBe('');
+    expect(await findDrift(document)).toEqual([]);
+    program = {};
+    expect(await deploy(giver, NOTHING, 'drift')).toMatch(/^user .* is not declared/m);
+    await deploy(giver, NOTHING, 'repair');
+    await expectGone({ ...NOTHING, users, bindings });
+    expect(await findDrift({ ...NOTHING, queues })).toEqual([]);
+  });
+
+  it.each([
+    ['cluster', 'app'],
+    ['cluster', 'api'],
+    ['api', 'app'],
+  ])('removes what %s has kept for %s once that drops it', async (giver, taker) => {
+    const document = declareEachKind(`${giver} kept for ${taker}`);
+    await deploy(giver, document);
+    program = { [giver]: NOTHING, [taker]: document };
+    await deploy(giver);
+    await deploy(taker, document);
+    program = {};
+    await deploy(taker);
+    await expectGone(document);
+    expect(await deploy(giver, NOTHING, 'drift')).toBe('');
   });
 
   it.each(['cluster', 'api'])('keeps a vhost of %s in which another stack has a queue', async (giver) => {

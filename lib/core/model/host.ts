@@ -83,6 +83,12 @@ export interface GroupSpec {
   readonly backup?: GroupBackup;
   /** Called at synth, when all users and front ends are known. @default no tools, credentials or drill */
   readonly operator?: () => OperatorSpec;
+  /**
+   * Tells the commands that check, apply or compare declarations what the app's other stacks declare on this
+   * group. Each runs as the arguments of `wrapper`, which reads `input`. Called at synth. Changes no plan.
+   * @default the commands run as they are
+   */
+  readonly otherStacks?: () => { readonly wrapper: Command; readonly input: string } | undefined;
 }
 
 /** A group of release f50f43c, in which each host had one container. */

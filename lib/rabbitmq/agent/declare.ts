@@ -6,6 +6,7 @@ import { assertRedeclarable } from './default-type';
 import { findDrift } from './drift';
 import { ManagedObjects } from './managed-objects';
 import { Ask, send, Unreachable } from './management-api';
+import { parseOtherStacks } from './records';
 import { assertNoOmissions } from './unset-options';
 import { ManagementRequest } from './request';
 import { fillInSecrets, maskSecrets } from './secrets';
@@ -48,7 +49,11 @@ export async function declare(request: ManagementRequest, io: RollOutIo): Promis
  * @throws AgentError as `declare` does
  */
 export async function compare(request: ManagementRequest, io: RollOutIo): Promise<readonly string[]> {
-  const work = (ask: Ask): Promise<readonly string[]> => findDrift(fillInSecrets(request), ask);
+  const work = async (ask: Ask): Promise<readonly string[]> => {
+    const document = fillInSecrets(request);
+    const managed = await readManaged(request, document, ask);
+    return [...(await findDrift(document, ask)), ...((await managed?.findUndeclared()) ?? [])];
+  };
   try {
     return (await sendSomewhere({ ...request, timeoutSeconds: 0 }, work, io)).lines;
   } catch (error) {
@@ -84,15 +89,23 @@ async function sendSomewhere(
   }
 }
 
+async function readManaged(
+  { owner, user, stack = '(unknown)', otherStacks }: ManagementRequest,
+  document: DefinitionsDocument,
+  ask: Ask,
+): Promise<ManagedObjects | undefined> {
+  if (owner === undefined) return undefined;
+  return ManagedObjects.of(ask, { owner, stack, user, planned: parseOtherStacks(otherStacks) }, document);
+}
+
 /** Declares, then removes what was removed from the code. Returns lines to print. */
 async function sendAll(
-  { owner, user, stack = '(unknown)' }: ManagementRequest,
+  request: ManagementRequest,
   document: DefinitionsDocument,
   ask: Ask,
   io: RollOutIo,
 ): Promise<readonly string[]> {
-  const managed =
-    owner === undefined ? undefined : await ManagedObjects.of(ask, { owner, stack, user }, document);
+  const managed = await readManaged(request, document, ask);
   await assertNoOmissions(document, ask, managed?.removed);
   await assertRedeclarable(document, ask);
   await managed?.open(io);

@@ -1,7 +1,17 @@
 /** Compares declarations with the management API, as rabbitmq_drift.erl does with a broker. */
 import { createHash } from 'node:crypto';
 import { DefinitionsDocument } from '../config/definitions';
-import { DeclaredObject, isBinding, Item, keyOf, labelOf, listObjects, toCanonicalJson } from './entries';
+import {
+  DeclaredObject,
+  Entry,
+  findName,
+  isBinding,
+  Item,
+  keyOf,
+  labelOf,
+  listObjects,
+  toCanonicalJson,
+} from './entries';
 import { Ask } from './management-api';
 
 const NOT_FOUND = 404;
@@ -39,6 +49,13 @@ export async function findChanges(object: DeclaredObject, ask: Ask): Promise<rea
   const live = await readLive(object, ask);
   const members = COMPARED[entry.path[0] ?? ''] ?? [];
   return live && members.filter((member) => member in item && !isSame(member, item, live));
+}
+
+/** Returns whether the brokers have the object of `entry`. */
+export async function exists(entry: Entry, ask: Ask): Promise<boolean> {
+  const name = entry.path.at(-1);
+  const live = await readLive({ entry, item: { name, exchange: name, user: findName(entry, 'user') } }, ask);
+  return (entry.path[0] === 'user-limits' ? live?.['value'] : live) !== undefined;
 }
 
 async function readLive({ entry, item }: DeclaredObject, ask: Ask): Promise<Item | undefined> {

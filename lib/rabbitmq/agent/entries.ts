@@ -14,6 +14,8 @@ export interface Entry {
   readonly stays?: boolean;
   /** Whether it was removed from the code, and a deploy is about to delete it. @default false */
   readonly isRemoved?: boolean;
+  /** Whether a removed object is kept instead, for a stack that has not deployed it yet. @default false */
+  readonly isPending?: boolean;
 }
 
 /** For each kind, its collection in the API and the members that follow it. Has the order of removal. */
@@ -54,13 +56,17 @@ export function toEntry(kind: Kind, item: Item): Entry {
   const [collection, ...members] = PATHS[kind];
   const read = (member: string): string => String(item[member]);
   const path = [collection, ...members.map(read)];
-  if (['queues', 'exchanges', 'vhosts'].includes(kind))
-    return { path, stays: item['removalPolicy'] !== 'delete' };
+  if (holdsData({ path })) return { path, stays: item['removalPolicy'] !== 'delete' };
   if (kind !== 'bindings') return { path };
   return {
     path: [...path, 'e', read('source'), read('destination_type').charAt(0), read('destination')],
     binding: { routing_key: item['routing_key'], arguments: item['arguments'] },
   };
+}
+
+/** Returns whether objects of this kind have a removal policy. */
+export function holdsData({ path: [collection = ''] }: Entry): boolean {
+  return ['queues', 'exchanges', 'vhosts'].includes(collection);
 }
 
 /** Returns the user or the vhost that an entry belongs to, if its kind has one. */

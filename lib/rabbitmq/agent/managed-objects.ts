@@ -1,8 +1,18 @@
 /** Records on the brokers which objects a stack manages, and removes those that no stack declares. */
 import { RollOutIo } from '../../rollout/rules/control';
 import { DefinitionsDocument } from '../config/definitions';
-import { findChanges } from './drift';
-import { DeclaredObject, Entry, findName, isBinding, Item, keyOf, labelOf, listObjects } from './entries';
+import { exists, findChanges } from './drift';
+import {
+  DeclaredObject,
+  Entry,
+  findName,
+  holdsData,
+  isBinding,
+  Item,
+  keyOf,
+  labelOf,
+  listObjects,
+} from './entries';
 import { Ask } from './management-api';
 import { GlobalParameters, mapOwners, parseRecords, SHARED_RECORD, StackRecord } from './records';
 
@@ -17,6 +27,8 @@ interface Owner {
   readonly stack: string;
   /** The API user, whose account and permissions are never removed. */
   readonly user: string;
+  /** What the app's other stacks declare in the code. */
+  readonly planned: readonly StackRecord[];
 }
 
 /**
@@ -54,8 +66,17 @@ export class ManagedObjects {
 
   /** What was removed from the code, and is declared by no other stack. */
   public get removed(): readonly Entry[] {
-    const owners = mapOwners(this.others);
+    const owners = mapOwners([...this.own.planned, ...this.others]);
     return this.dropped.filter((entry) => !owners.has(keyOf(entry)));
+  }
+
+  /** Describes the objects that the next deploy would remove. */
+  public async findUndeclared(): Promise<readonly string[]> {
+    const lines: string[] = [];
+    for (const entry of this.removed)
+      if (entry.stays !== true && (await exists(entry, this.ask)))
+        lines.push(`${labelOf(entry)} is not declared`);
+    return lines;
   }
 
   /**
@@ -63,10 +84,10 @@ export class ManagedObjects {
    * another deploy deletes one of them.
    */
   public async open(io: RollOutIo): Promise<void> {
-    await this.write([...this.dropped.map((entry) => ({ ...entry, isRemoved: true })), ...this.declared]);
+    await this.write([...this.markDropped(), ...this.declared]);
     const keys = new Set(this.declared.map(keyOf));
     const isDeleting = ({ entries }: StackRecord): boolean =>
-      entries.some((entry) => entry.isRemoved === true && keys.has(keyOf(entry)));
+      entries.some((entry) => entry.isRemoved === true && entry.isPending !== true && keys.has(keyOf(entry)));
     const deadline = io.now() + REMOVAL_SECONDS * 1000;
     await this.refresh();
     while (this.others.some(isDeleting) && io.now() < deadline) {
@@ -77,7 +98,7 @@ export class ManagedObjects {
 
   /** Warns of the values that the deploy changes in objects that another stack declares too. */
   public async findOverwritten(): Promise<readonly string[]> {
-    const owners = mapOwners(this.others);
+    const owners = mapOwners(this.others.map((record) => this.narrowToCode(record)));
     const lines: string[] = [];
     for (const object of this.objects) {
       const who = owners.get(keyOf(object.entry));
@@ -95,9 +116,13 @@ export class ManagedObjects {
   public async close(): Promise<readonly string[]> {
     await this.refresh();
     for (const entry of this.removed) if (entry.stays !== true) await this.remove(entry);
-    await this.write(this.declared);
+    const deployed = mapOwners(this.others);
+    const pending = this.markDropped().filter(
+      (entry) => entry.isPending === true && !deployed.has(keyOf(entry)),
+    );
+    await this.write([...pending, ...this.declared]);
     await this.leaveSharedRecord();
-    const owners = mapOwners(this.others);
+    const owners = mapOwners([...this.own.planned, ...this.others]);
     return this.dropped.map((entry) => {
       const who = owners.get(keyOf(entry));
       if (who !== undefined) return `${labelOf(entry)} is kept for ${who}`;
@@ -110,6 +135,23 @@ export class ManagedObjects {
 
   private get others(): readonly StackRecord[] {
     return parseRecords(this.parameters).filter(({ owner }) => owner !== this.own.owner);
+  }
+
+  /** Pending data is retained, for the reason that `pending` in rabbitmq_ledger.erl gives. */
+  private markDropped(): readonly Entry[] {
+    const planned = mapOwners(this.own.planned);
+    return this.dropped.map(({ isPending: _, ...entry }) => ({
+      ...entry,
+      isRemoved: true,
+      ...(planned.has(keyOf(entry)) && { isPending: true, stays: holdsData(entry) }),
+    }));
+  }
+
+  /** Leaves out what a stack of the app has removed from its code since its last deploy. */
+  private narrowToCode(record: StackRecord): StackRecord {
+    const inCode = this.own.planned.find(({ stack }) => stack === record.stack) ?? record;
+    const keys = new Set(inCode.entries.map(keyOf));
+    return { ...record, entries: record.entries.filter((entry) => keys.has(keyOf(entry))) };
   }
 
   private async refresh(): Promise<void> {

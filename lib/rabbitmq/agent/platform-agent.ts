@@ -36,7 +36,12 @@ export async function runInBroker(
   const args = [...request.command, action];
   const operation: RunOperation = { command: 'run', args, limitSeconds: LIMIT_SECONDS, ...ACTIONS[action] };
   const owner = { id: variable(process.env, OWNER_VARIABLE), stack: request.stack };
-  const input = JSON.stringify({ ...(action === 'destroy' ? {} : fillInSecrets(request)), owner });
+  const otherStacks: unknown = JSON.parse(request.otherStacks ?? '{}');
+  // A destroy ignores the code of other stacks, since they may be destroyed too.
+  const input = JSON.stringify({
+    ...(action === 'destroy' ? {} : { ...fillInSecrets(request), otherStacks }),
+    owner,
+  });
   const values = JSON.parse(variable(process.env, ACCESS_VARIABLE)) as object;
   const folder = mkdtempSync(join(tmpdir(), 'brokers-request-'));
   try {

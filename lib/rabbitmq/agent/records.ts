@@ -1,6 +1,7 @@
 /** Reads the records of managed objects of all stacks. rabbitmq_owners.erl lists them. */
 import { Entry, findName, keyOf, Kind, toEntry } from './entries';
 import { decodeTerm } from './erlang-binary';
+import { OtherStacks } from './request';
 
 /** The record that all stacks of earlier releases share. Its name also begins those of single stacks. */
 export const SHARED_RECORD = 'cdktf_brokers_managed';
@@ -13,6 +14,8 @@ export type GlobalParameters = ReadonlyMap<string, unknown>;
 export interface StackRecord {
   /** Id of a stack that uses the management API. */
   readonly owner?: string;
+  /** @default the record does not have the name of its stack */
+  readonly stack?: string;
   /** Names the stack in messages. */
   readonly who: string;
   readonly entries: readonly Entry[];
@@ -27,6 +30,15 @@ export function parseRecords(parameters: GlobalParameters): readonly StackRecord
       return [];
     }
   });
+}
+
+/** Returns the records that the app's other stacks will have once they are deployed. */
+export function parseOtherStacks(json = '{}'): readonly StackRecord[] {
+  return Object.entries(JSON.parse(json) as OtherStacks).map(([stack, entries]) => ({
+    stack,
+    who: `stack ${stack}`,
+    entries,
+  }));
 }
 
 /**
@@ -53,13 +65,18 @@ function parseRecord(name: string, parameters: GlobalParameters): readonly Stack
   }
   if (name.startsWith(`${SHARED_RECORD}_`)) {
     const { stack, entries = [] } = JSON.parse(value) as { stack: string; entries?: Entry[] };
-    return [{ owner: name.slice(SHARED_RECORD.length + 1), who: `stack ${stack} (record ${name})`, entries }];
+    return [
+      { owner: name.slice(SHARED_RECORD.length + 1), stack, who: `stack ${stack} (record ${name})`, entries },
+    ];
   }
   if (!name.startsWith(CLUSTER_RECORD)) return [];
-  type Stored = [cluster: string, ledger: Map<[Kind, Map<string, unknown>], unknown>, stack?: string];
+  type Stored = [cluster: string, ledger: Map<[Kind, Map<string, unknown>], unknown[]>, stack?: string];
   const [cluster, ledger, stack] = decodeTerm(Buffer.from(value, 'base64')) as Stored;
   // An import of another cluster's export brings its record along.
   if (cluster !== (parameters.get('internal_cluster_id') ?? cluster)) return [];
-  const entries = [...ledger.keys()].map(([kind, names]) => toEntry(kind, Object.fromEntries(names)));
-  return [{ who: stack === undefined ? "the cluster's stack" : `stack ${stack} (record ${name})`, entries }];
+  const entries = [...ledger]
+    .filter(([, [, digest]]) => digest !== 'pending')
+    .map(([[kind, names]]) => toEntry(kind, Object.fromEntries(names)));
+  if (stack === undefined) return [{ who: "the cluster's stack", entries }];
+  return [{ stack, who: `stack ${stack} (record ${name})`, entries }];
 }

@@ -1,9 +1,13 @@
 import { Command } from '../../core/model/service';
+import { Entry } from './entries';
 
 /** Variable with the id that identifies a stack's record. A destroy step gets no values of the request. */
 export const OWNER_VARIABLE = 'BROKERS_OWNER';
 /** Variable with the result of `GroupAccess.exportValues`. */
 export const ACCESS_VARIABLE = 'BROKERS_ACCESS';
+
+/** The objects that the app's other stacks declare in the code for one cluster, by the name of the stack. */
+export type OtherStacks = Readonly<Record<string, readonly Entry[]>>;
 
 /** What a stack declares on brokers that it does not run. */
 export interface DeclarationsRequest {
@@ -13,6 +17,8 @@ export interface DeclarationsRequest {
   readonly stack?: string;
   /** Definitions in RabbitMQ's JSON, with placeholders for `secrets`. */
   readonly definitions: string;
+  /** `OtherStacks` as JSON. @default no other stack declares on the cluster */
+  readonly otherStacks?: string;
   /** The values must never be printed. */
   readonly secrets: readonly { readonly name: string; readonly value: string }[];
 }

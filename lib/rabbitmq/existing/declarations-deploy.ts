@@ -1,7 +1,8 @@
 import { ITerraformDependable, Lazy, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { defined } from '../../core/model/options';
 import { NamedSecret } from '../../core/model/secret';
-import { dependsOn } from '../../core/terraform/dependencies';
+import { dependsOn, shareDependency } from '../../core/terraform/dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { terraformText } from '../../core/terraform/text';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
@@ -10,12 +11,15 @@ import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets'
 import { DeclarationsRequest, ManagementRequest, PlatformRequest } from '../agent/request';
 import { definitionsFile } from '../cluster-files';
 import { DefinitionsDocument } from '../config/definitions';
+import { Owner, registerOwner, renderOtherStacks } from '../other-stacks';
 import { ManagedDeclarations } from './managed-declarations';
 
 /** Settings of a `DeclarationsDeploy`. */
 export interface DeclarationsDeployProps {
   /** Name of the cluster in messages. */
   readonly name: string;
+  /** Identifies the cluster among those of the app. */
+  readonly target: Omit<Owner, 'document'>;
   /** Called at synth. Returns the same object until a declaration is added. */
   readonly declarations: () => ManagedDeclarations;
 }
@@ -37,6 +41,7 @@ export abstract class DeclarationsDeploy extends Construct {
     private readonly props: DeclarationsDeployProps,
   ) {
     super(scope, id);
+    registerOwner(this, { ...props.target, document: () => props.declarations().document });
   }
 
   /** @param transport is called at synth */
@@ -52,6 +57,7 @@ export abstract class DeclarationsDeploy extends Construct {
         stack: TerraformStack.of(this).node.id,
         ...transport(request),
         definitions: definitionsFile(document).text,
+        ...defined({ otherStacks: renderOtherStacks(this) }),
         secrets: secrets.map((each) => ({ name: each.name, value: request.secret(each.secret) })),
       }),
     );
@@ -81,7 +87,7 @@ export abstract class DeclarationsDeploy extends Construct {
     });
     new SecretConditions(this, 'secret-conditions', step, secrets);
     this.agent.onCommand('declarations', step, 'operate', () => request.forCommands());
-    return step;
+    return shareDependency(step);
   }
 }
 

@@ -198,6 +198,7 @@ export class ExistingRabbitMqCluster extends DeclaringConstruct implements IExis
     );
     const declarations = (): ReturnType<typeof latest> => latest(this.changes);
     this.node.addValidation({ validate: () => problemsIn(declarations) });
+    const urls = url === undefined ? this.managementUrls : [url];
     return new ManagementDeploy(this, 'management', {
       ...access,
       ...defined({
@@ -205,7 +206,11 @@ export class ExistingRabbitMqCluster extends DeclaringConstruct implements IExis
         serverName: url === undefined ? this.tls?.serverName : undefined,
       }),
       name: this.clusterName,
-      urls: url === undefined ? this.managementUrls : [url],
+      urls,
+      target: {
+        addresses: [...this.nodes.map(({ address }) => address), ...urls],
+        password: access.password,
+      },
       declarations,
     });
   }

@@ -69,7 +69,13 @@ export class RabbitMqDeclarations extends DeclaringConstruct {
     const latest = keepingLast((_: number) => this.collect());
     const declarations = (): ManagedDeclarations => latest(this.changes);
     this.node.addValidation({ validate: () => problemsIn(declarations) });
-    const props = { name: cluster.clusterName, ready: cluster.ready, access, declarations };
+    const props = {
+      name: cluster.clusterName,
+      ready: cluster.ready,
+      access,
+      declarations,
+      target: { cluster },
+    };
     this.declared = new PlatformDeploy(this, 'deploy', props).declared;
   }
 

@@ -40,8 +40,8 @@ minority=/var/lib/rabbitmq/minority
 # Sets `answer` and `code`. The code is 69 when the broker does not answer or the function crashes.
 ask() {
   local request
-  request=$(printf '%s\n' "$module" "${DECLARED_VERSION:-}" "$store $ram_nodes" "${nodes[*]}" "${@:2}" |
-    base64 -w0)
+  request=$(printf '%s\n' "$module" "${DECLARED_VERSION:-}" "$store $ram_nodes" "${nodes[*]}" \
+    "${OTHER_STACKS:-}" "${@:2}" | base64 -w0)
   code=69
   if output=$(LIMIT=$1 $bin/rabbitmq-eval "$(<$bin/rabbitmq_loader)(\"$request\")." 2>&1); then
     code=${output##*$'\n'} answer=$(sed '$d' <<<"$output")

@@ -7,7 +7,8 @@
 -export([declare/2, repair/2, restore/2, apply_file/2, import_items/2, revoke/3, conclude/3]).
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
--import(rabbitmq_ledger, [entries/1, left/2, handed_over/2]).
+-import(rabbitmq_ledger, [entries/1, left/2, handed_over/2, pending/2]).
+-import(rabbitmq_owners, [with_other_stacks/2]).
 -import(rabbitmq_vet, [assert_possible/4, overwritten/2]).
 -import(rabbitmq_removal, [remove/1, holds_messages/1, removal_message/1, narrowed/2, disconnect/1]).
 -import(rabbitmq_drift, [surplus/2, told/1]).
@@ -46,8 +47,9 @@ import_items(Items, Nodes) ->
 conclude(Action, Definitions, {Live, Left}) ->
   [remove({Id, Live}) || {Id, delete} <- Left, holds_messages(Id)],
   tell([removal_message(Each) || {Id, Policy} = Each <- Left, Policy =:= delete orelse maps:is_key(Id, Live)]),
-  tell([[label(Id), " is kept for ", Who] || {Id, Who} <- handed_over(rabbitmq_ledger:read(Definitions), Definitions)]),
-  rabbitmq_ledger:write(Definitions, entries(declared(Definitions))),
+  Ledger = rabbitmq_ledger:read(Definitions),
+  tell([[label(Id), " is kept for ", Who] || {Id, Who} <- handed_over(Ledger, Definitions)]),
+  rabbitmq_ledger:write(Definitions, maps:merge(pending(Ledger, Definitions), entries(declared(Definitions)))),
   tell([case Action of
       declare -> [label(Id), " is not declared, but is kept: cdktf-brokers repair removes it"];
       repair -> remove({Id, Live}), removal_message({Id, delete})
@@ -64,7 +66,8 @@ revoke(Declared, Live, Left) ->
 %% Returns the definitions, the items that the broker had before, and those that were removed from the code.
 -spec apply_file(all | differing, rabbitmq_node:context()) -> tuple().
 apply_file(Scope, #{nodes := Nodes} = Context) ->
-  {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
+  {Text, Own} = rabbitmq_items:read(?DEFINITIONS),
+  Definitions = with_other_stacks(Own, Context),
   {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read(Definitions)},
   {Stuck, Due} = lists:partition(fun({{Kind, _}, How}) -> is_fixed(Kind) andalso How =/= missing end,
     differing(Declared, Live)),
@@ -75,8 +78,7 @@ apply_file(Scope, #{nodes := Nodes} = Context) ->
   rabbitmq_ledger:write(Definitions, maps:merge(Ledger, entries(Declared))),
   (IsTaken andalso Due =:= []) orelse begin
     note(<<"unfinished">>),
-    import(case IsTaken of true -> definitions_of([Id || {Id, _} <- Due], Declared); false -> Definitions end,
-      Nodes),
+    import(case IsTaken of true -> definitions_of([Id || {Id, _} <- Due], Declared); false -> Own end, Nodes),
     assert_made(missing(Declared)),
     note(digest(Text))
   end,

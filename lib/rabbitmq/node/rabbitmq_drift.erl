@@ -4,10 +4,11 @@
 -import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, may_vanish/2, label/1, tell/1]).
 -import(rabbitmq_vet, [stuck/2]).
 -import(rabbitmq_ledger, [left/2]).
--import(rabbitmq_owners, [others/1]).
+-import(rabbitmq_owners, [others/1, planned/1, with_other_stacks/2]).
 
 -spec drift([], rabbitmq_node:context()) -> term().
-drift([], _) -> report(element(2, rabbitmq_items:read("/etc/rabbitmq/definitions.json"))).
+drift([], Context) ->
+  report(with_other_stacks(element(2, rabbitmq_items:read("/etc/rabbitmq/definitions.json")), Context)).
 
 -spec report(rabbitmq_items:definitions()) -> term().
 report(Definitions) ->
@@ -24,8 +25,9 @@ surplus(Definitions, Live) ->
   Known = maps:merge(others(Definitions), Declared),
   %% Other stacks use the vhosts of the cluster without declaring them.
   Vhosts = case Definitions of #{<<"owner">> := _} -> Known; _ -> Declared end,
+  Unplanned = maps:without(maps:keys(planned(Definitions)), Live),
   Has = fun(Kind, Name, Items) -> maps:is_key({Kind, #{<<"name">> => Name}}, Items) end,
-  [Id || {<<"permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost}} = Id <- lists:sort(maps:keys(Live)),
+  [Id || {<<"permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost}} = Id <- lists:sort(maps:keys(Unplanned)),
     not maps:is_key(Id, Known), Has(<<"users">>, User, Declared), Has(<<"vhosts">>, Vhost, Vhosts)].
 
 %% Names only the members that differ, since the values of a user or a link may be secret.

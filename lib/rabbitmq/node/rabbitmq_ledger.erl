@@ -4,17 +4,17 @@
 %% An object is recorded before it is created. Its record is removed only once all hosts are healthy. A deploy
 %% that is interrupted, or that misses a host, therefore loses track of nothing.
 -module(rabbitmq_ledger).
--export([ledger/2, read/1, write/2, entries/1, left/2, handed_over/2]).
+-export([ledger/2, read/1, write/2, entries/1, left/2, handed_over/2, pending/2]).
 -export_type([ledger/0]).
 -import(rabbitmq_items, [declared/1, is_fixed/1]).
--import(rabbitmq_owners, [parameter/1, decode/1, others/1]).
+-import(rabbitmq_owners, [parameter/1, decode/1, others/1, planned/1]).
 
 -define(ACTOR, <<"cdktf-brokers">>).
 %% Holds the definitions of a release that kept no record; see `rabbitmq-remember`.
 -define(PREVIOUS, "/var/lib/rabbitmq/former-definitions.json").
 
-%% Holds for each item its removal policy, and a digest of what cannot change.
--type ledger() :: #{rabbitmq_items:id() => {retain | delete, non_neg_integer()}}.
+%% Holds for each item its removal policy, and a digest of what cannot change; see also `pending`.
+-type ledger() :: #{rabbitmq_items:id() => {retain | delete, non_neg_integer() | pending}}.
 
 %% Starts the record of a cluster that has none.
 -spec ledger([], rabbitmq_node:context()) -> term().
@@ -62,14 +62,23 @@ digest(Kind, Item) ->
 %% Lists what was removed from the code and is declared by no other stack, each with its policy.
 -spec left(ledger(), rabbitmq_items:definitions()) -> [{rabbitmq_items:id(), retain | delete}].
 left(Ledger, Definitions) ->
-  Others = others(Definitions),
+  Others = maps:merge(planned(Definitions), others(Definitions)),
   [Each || {Id, _} = Each <- removed(Ledger, Definitions), not maps:is_key(Id, Others)].
 
 %% Lists the rest of what was removed from the code, each with a stack that declares it.
 -spec handed_over(ledger(), rabbitmq_items:definitions()) -> [{rabbitmq_items:id(), unicode:chardata()}].
 handed_over(Ledger, Definitions) ->
-  Others = others(Definitions),
+  Others = maps:merge(planned(Definitions), others(Definitions)),
   [{Id, Who} || {Id, _} <- removed(Ledger, Definitions), #{Id := Who} <- [Others]].
+
+%% Returns the entries of the objects that are kept for a stack which has not deployed them. They let this stack
+%% remove the access if that never happens. Other stacks ignore them.
+%% Data is retained: the other stack may deploy and remove it meanwhile, with another removal policy.
+-spec pending(ledger(), rabbitmq_items:definitions()) -> ledger().
+pending(Ledger, Definitions) ->
+  Others = others(Definitions),
+  maps:from_list([{Id, {policy(Kind, #{}), pending}}
+    || {{Kind, _} = Id, _} <- handed_over(Ledger, Definitions), not maps:is_key(Id, Others)]).
 
 %% The administrator keeps access to a retained vhost.
 -spec removed(ledger(), rabbitmq_items:definitions()) -> [{rabbitmq_items:id(), retain | delete}].

@@ -9,16 +9,19 @@
 -export_type([context/0, queue/0]).
 
 %% What is declared for this node. `load` loads a module of this library on another node.
+%% `other_stacks` is empty, or the path of the file that `rabbitmq-other-stacks` has written.
 -type context() :: #{
-  version := string(), store := mnesia | khepri, ram_nodes := [node()], nodes := [node()], load := load()}.
+  version := string(), store := mnesia | khepri, ram_nodes := [node()], nodes := [node()], load := load(),
+  other_stacks := string()}.
 -type load() :: fun((node(), Module :: string()) -> term()).
 -type queue() :: amqqueue:amqqueue().
 
 %% Runs the request of `rabbitmq-node` and returns the exit code.
 -spec run([string()], load()) -> byte().
-run([Module, Version, StoreAndRamNodes, Nodes, Action | Arguments], Load) ->
+run([Module, Version, StoreAndRamNodes, Nodes, OtherStacks, Action | Arguments], Load) ->
   [Store | RamNodes] = atoms(StoreAndRamNodes),
-  Context = #{version => Version, store => Store, ram_nodes => RamNodes, nodes => atoms(Nodes), load => Load},
+  Context = #{version => Version, store => Store, ram_nodes => RamNodes, nodes => atoms(Nodes), load => Load,
+    other_stacks => OtherStacks},
   try apply(list_to_atom(Module), list_to_atom(Action), [Arguments, Context]) of
     _ -> 0
   catch

@@ -6,7 +6,7 @@
 %%   cdktf_brokers_managed_OWNER   a stack with `fromAttributes`
 %%   cdktf_brokers_managed         all such stacks that an earlier release has deployed last
 -module(rabbitmq_owners).
--export([parameter/1, decode/1, others/1]).
+-export([parameter/1, decode/1, others/1, with_other_stacks/2, planned/1, staying/1]).
 -import(rabbitmq_items, [declared/1]).
 
 %% Names the record of the stack that has these definitions.
@@ -25,19 +25,48 @@ decode(Value) ->
   end.
 
 %% Maps each object that another stack declares to a description of that stack.
-%% Includes the vhosts of these objects, since deleting a vhost would delete them.
 -spec others(rabbitmq_items:definitions()) -> #{rabbitmq_items:id() => unicode:chardata()}.
-others(Definitions) ->
+others(Definitions) -> owners(recorded(Definitions)).
+
+%% Adds what the app's other stacks declare in the code. The file of a stack with `declareIn` has that already.
+-spec with_other_stacks(rabbitmq_items:definitions(), rabbitmq_node:context()) -> rabbitmq_items:definitions().
+with_other_stacks(Definitions, #{other_stacks := [_ | _] = Path}) ->
+  Definitions#{<<"otherStacks">> => element(2, rabbitmq_items:read(Path))};
+with_other_stacks(Definitions, _) -> Definitions.
+
+%% Like `others`, but for the code of the app's other stacks, which may not be deployed.
+-spec planned(rabbitmq_items:definitions()) -> #{rabbitmq_items:id() => unicode:chardata()}.
+planned(Definitions) -> owners(in_code(Definitions)).
+
+%% Like `others`, but without the objects that a stack of the app has removed from its code since its last deploy.
+-spec staying(rabbitmq_items:definitions()) -> #{rabbitmq_items:id() => unicode:chardata()}.
+staying(Definitions) ->
+  InCode = in_code(Definitions),
+  owners([{Who, Ids -- (Ids -- proplists:get_value(hd(Who), InCode, Ids))} || {Who, Ids} <- recorded(Definitions)]).
+
+%% Includes the vhosts of the objects, since deleting a vhost would delete them.
+-spec owners([{unicode:chardata(), [rabbitmq_items:id()]}]) -> #{rabbitmq_items:id() => unicode:chardata()}.
+owners(Stacks) ->
+  maps:from_list([{Claimed, Who} || {Who, Ids} <- Stacks, {_, Names} = Id <- Ids,
+    Claimed <- [Id | [{<<"vhosts">>, #{<<"name">> => Vhost}} || #{<<"vhost">> := Vhost} <- [Names]]]]).
+
+-spec in_code(rabbitmq_items:definitions()) -> [{unicode:chardata(), [rabbitmq_items:id()]}].
+in_code(Definitions) ->
+  [{["stack ", Stack], ids(Entries)}
+    || {Stack, Entries} <- maps:to_list(maps:get(<<"otherStacks">>, Definitions, #{}))].
+
+-spec recorded(rabbitmq_items:definitions()) -> [{unicode:chardata(), [rabbitmq_items:id()]}].
+recorded(Definitions) ->
   All = maps:from_list([{rabbit_data_coercion:to_binary(proplists:get_value(name, Each)),
     proplists:get_value(value, Each)} || Each <- rabbit_runtime_parameters:list_global()]),
-  maps:from_list([{Claimed, [Who, [[" (record ", Name, ")"] || Name =/= <<"cdktf_brokers_declared">>]]}
+  [{[Who, [[" (record ", Name, ")"] || Name =/= <<"cdktf_brokers_declared">>]], Ids}
     || {Name, Value} <- maps:to_list(maps:remove(atom_to_binary(parameter(Definitions)), All)),
-       {Who, Ids} <- records(Name, Value, All), {_, Names} = Id <- Ids,
-       Claimed <- [Id | [{<<"vhosts">>, #{<<"name">> => Vhost}} || #{<<"vhost">> := Vhost} <- [Names]]]]).
+       {Who, Ids} <- records(Name, Value, All)].
 
 -spec records(binary(), term(), map()) -> [{unicode:chardata(), [rabbitmq_items:id()]}].
 records(<<"cdktf_brokers_declared", _/binary>>, Value, _) ->
-  [{Who, maps:keys(Ledger)} || {Who, #{} = Ledger} <- [decode(Value)]];
+  [{Who, [Id || {Id, {_, Digest}} <- maps:to_list(Ledger), Digest =/= pending]}
+    || {Who, #{} = Ledger} <- [decode(Value)]];
 records(<<"cdktf_brokers_managed">>, Value, All) ->
   [{"another stack", ids(Entries)} || #{} = ByOwner <- [catch rabbit_json:decode(Value)],
     {Owner, Entries} <- maps:to_list(ByOwner), not maps:is_key(<<"cdktf_brokers_managed_", Owner/binary>>, All)];

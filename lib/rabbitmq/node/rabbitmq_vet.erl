@@ -4,7 +4,7 @@
 -import(rabbitmq_node, [fail/3]).
 -import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, label/1]).
 -import(rabbitmq_ledger, [entries/1, left/2]).
--import(rabbitmq_owners, [others/1]).
+-import(rabbitmq_owners, [staying/1, with_other_stacks/2]).
 -import(rabbitmq_default_type, [assert_redeclarable/1]).
 
 -define(MOST_TOLD, 5).
@@ -17,7 +17,7 @@
 %% Checks the definitions in the file `Path`.
 -spec vet([string()], rabbitmq_node:context()) -> term().
 vet([Path], Context) ->
-  {_, Definitions} = rabbitmq_items:read(Path),
+  Definitions = with_other_stacks(element(2, rabbitmq_items:read(Path)), Context),
   rabbit:is_running() andalso
     assert_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(Definitions), Context).
 
@@ -35,7 +35,8 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
   Rejected = [stuck(Id, Changes) || {Id, [_ | _] = Changes} <- differing(Changed, Live)],
   Rejected =:= [] orelse fail(3, "~ts", [lists:join("; ", lists:sublist(Rejected, ?MOST_TOLD))]),
   %% A stack that already has the object may change it. Otherwise no stack could be the first to do so.
-  Taken = [Text || {Id, Text} <- conflicts(Definitions, Live), not maps:is_key(Id, Ledger)],
+  Taken = [Text || {Id, Text} <- conflicts(Definitions, Live),
+    element(2, maps:get(Id, Ledger, {none, pending})) =:= pending],
   Taken =:= [] orelse
     fail(3, "~ts: declare the same values, choose another name, or first remove it from that stack. See "
       "node_modules/cdktf-brokers/docs/shared-rabbitmq.md", [lists:join("; ", lists:sublist(Taken, ?MOST_TOLD))]),
@@ -54,7 +55,7 @@ overwritten(Definitions, Live) ->
 
 -spec conflicts(rabbitmq_items:definitions(), rabbitmq_items:items()) -> [{rabbitmq_items:id(), unicode:chardata()}].
 conflicts(Definitions, Live) ->
-  Others = others(Definitions),
+  Others = staying(Definitions),
   [{Id, [label(Id), " is also declared by ", maps:get(Id, Others), ", and differs in ",
       lists:join(", ", [Key || {Key, _, _} <- Changes])]}
     || {{Kind, _} = Id, [_ | _] = Changes} <- differing(maps:with(maps:keys(Others), declared(Definitions)), Live),

@@ -8,6 +8,7 @@ import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-
 import { AgentError, CommandResult, Engine, lastLine, pause, problemOf, TIMED_OUT } from './engine';
 import { readyCommand } from './ready-command';
 import { DeclaredSecret, DeclaredService } from './request';
+import { execWithOtherStacks, requireOutput } from './service-command';
 import { ServiceStatus } from './service-status';
 import { STAGED, stagedCheck } from './staged-check';
 import { queryStatus } from './status-query';
@@ -77,7 +78,7 @@ export abstract class ContainerService implements IServiceControl {
     const staged = this.copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
     return this.unlessEnded(async () => {
       await copyInto(this.engine, this.container, staged);
-      return this.requireAnswer(command, this.limit(name));
+      return this.requireWithOtherStacks(command, this.limit(name));
     });
   }
 
@@ -141,7 +142,7 @@ export abstract class ContainerService implements IServiceControl {
   private async reloadFiles(): Promise<void> {
     const { reload } = this.declared.operations;
     if (reload === undefined) return;
-    const answer = await this.exec(reload, { limitSeconds: this.limit('reload', WORK_SECONDS) });
+    const answer = await execWithOtherStacks(this, reload, this.limit('reload', WORK_SECONDS));
     if (answer.code !== 0) throw new AgentError(`reload failed: ${lastLine(answer.stderr)}`);
   }
 
@@ -251,10 +252,12 @@ export abstract class ContainerService implements IServiceControl {
 
   /** Runs `command` and returns its output. @throws AgentError with its last line when it fails */
   public async requireAnswer(command: readonly string[], limitSeconds: number): Promise<string> {
-    const answer = await this.exec(command, { limitSeconds });
-    if (answer.code === 0) return answer.stdout.trim();
-    const silent = `a command in its container exited with code ${answer.code} and no output. Try again.`;
-    throw new AgentError(lastLine(answer.stderr) || lastLine(answer.stdout) || silent);
+    return requireOutput(await this.exec(command, { limitSeconds }));
+  }
+
+  /** Like `requireAnswer`, for a command that checks, applies or compares declarations. */
+  public async requireWithOtherStacks(command: readonly string[], limitSeconds: number): Promise<string> {
+    return requireOutput(await execWithOtherStacks(this, command, limitSeconds));
   }
 
   private limit(command: ServiceCommand, seconds = ASK_SECONDS): number {

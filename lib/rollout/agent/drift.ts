@@ -138,7 +138,7 @@ async function linesOf(
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const { prefix, service } of coordinators) {
-    const answer = await service.requireAnswer(command, limitSeconds);
+    const answer = await service.requireWithOtherStacks(command, limitSeconds);
     lines.push(...answer.split('\n').flatMap((line) => (line === '' ? [] : prefix + line)));
   }
   return lines;

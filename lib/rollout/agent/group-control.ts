@@ -26,7 +26,9 @@ export function groupControlOf(
     return async () => {
       const answers: string[] = [];
       for (const coordinator of asked)
-        answers.push(await coordinator.requireAnswer(command, group.limitSeconds?.[name] ?? WORK_SECONDS));
+        answers.push(
+          await coordinator.requireWithOtherStacks(command, group.limitSeconds?.[name] ?? WORK_SECONDS),
+        );
       return answers.join('\n');
     };
   };

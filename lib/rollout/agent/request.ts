@@ -42,6 +42,8 @@ export interface DeclaredService extends Pick<ServiceSpec, 'name' | 'isMain' | '
   readonly scripts: readonly ScriptSpec[];
   readonly secrets: readonly DeclaredSecret[];
   readonly operations: ServiceOperations;
+  /** Only the group's command service has it. @default no other stack declares on the group */
+  readonly otherStacks?: ReturnType<NonNullable<GroupSpec['otherStacks']>>;
 }
 
 /** A host of a request. */
@@ -54,7 +56,7 @@ export interface DeclaredHost {
 /** The part of a request that all platforms have. */
 export interface DeclaredGroup<Host extends DeclaredHost = DeclaredHost> extends Omit<
   GroupSpec,
-  'hosts' | 'operator'
+  'hosts' | 'operator' | 'otherStacks'
 > {
   readonly operator?: OperatorSpec;
   readonly stack: string;

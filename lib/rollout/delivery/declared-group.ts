@@ -13,13 +13,18 @@ export function declaredGroup<Host extends DeclaredHost>(
   group: GroupSpec,
   declare: (host: HostSpec) => Host,
 ): DeclaredGroup<Host> {
-  const { operator, ...plain } = group;
+  const { operator, otherStacks, ...plain } = group;
+  const commandService = group.commandService ?? group.hosts[0]?.services[0]?.name ?? '';
+  const others = defined({ otherStacks: otherStacks?.() });
   return {
     ...plain,
     ...defined({ operator: operator?.() }),
     stack: TerraformStack.of(request).node.id,
-    commandService: group.commandService ?? group.hosts[0]?.services[0]?.name ?? '',
-    hosts: group.hosts.map(declare),
+    commandService,
+    hosts: group.hosts.map(declare).map((host) => ({
+      ...host,
+      services: host.services.map((each) => (each.name === commandService ? { ...each, ...others } : each)),
+    })),
   };
 }
 

@@ -61,7 +61,13 @@ export class GroupAccess {
       hosts: hosts.map((host) => ({
         ...host,
         files: [],
-        services: host.services.map((service) => ({ ...service, files: [], scripts: [], secrets: [] })),
+        services: host.services.map((service) => ({
+          ...service,
+          files: [],
+          scripts: [],
+          secrets: [],
+          otherStacks: undefined,
+        })),
       })),
     };
   }

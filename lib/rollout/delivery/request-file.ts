@@ -16,6 +16,8 @@ const FOLDER = 'requests';
 const KEPT_MILLISECONDS = 24 * 3600 * 1000;
 /** Linux gives all variables of a process 2 MiB by default. A password of 64 characters takes 117 bytes. */
 const MOST_VALUES = 15_000;
+/** This member does not affect the file's name, so a change to one stack leaves the JSON of others alone. */
+const OTHER_STACKS = 'otherStacks';
 /** Captures a string token or a number token. */
 const TOKENS = new RegExp(String.raw`(${TOKEN.source}|-\d\.\d+e\+\d{3})`);
 
@@ -110,7 +112,13 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
   private render(spec: Spec, context: IResolveContext): Rendered {
     const request = this.declare(spec);
     const markers = new Markers(context, this.secrets);
-    const text = JSON.stringify(request, (_, value: unknown) => markers.markerOf(value) ?? value, 1);
+    const stringify = (omitted?: string): string =>
+      JSON.stringify(
+        request,
+        (key, value: unknown) => (key === omitted ? undefined : (markers.markerOf(value) ?? value)),
+        1,
+      );
+    const text = stringify();
     const { expressions } = markers;
     if (expressions.size > MOST_VALUES) {
       throw new ValidationError(
@@ -119,7 +127,8 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
           `${expressions.size}. Declare fewer users with their own password.`,
       );
     }
-    const digest = createHash('sha256').update(text).digest('hex').slice(0, 12);
+    const own = text.includes(OTHER_STACKS) ? stringify(OTHER_STACKS) : text;
+    const digest = createHash('sha256').update(own).digest('hex').slice(0, 12);
     return {
       path: `${FOLDER}/${request.name.replace(/[^\w-]/g, '-')}-${digest}.json`,
       text,

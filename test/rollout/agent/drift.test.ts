@@ -18,12 +18,15 @@ function hosts(changes: readonly Partial<HostStatus>[], ...answers: (string | Er
   const asked: string[] = [];
   const statuses = changes.map((change, index) => ({ ...SERVES, host: `mq-${index + 1}`, ...change }));
   const reached = statuses.map(({ host }) => {
-    const requireAnswer = (command: readonly string[]): Promise<string> => {
+    const requireWithOtherStacks = (command: readonly string[]): Promise<string> => {
       asked.push(`${host} ${command.join(' ')}`);
       const answer = answers.shift() ?? '';
       return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);
     };
-    return { name: host, services: [{ name: 'broker', requireAnswer } as unknown as ContainerService] };
+    return {
+      name: host,
+      services: [{ name: 'broker', requireWithOtherStacks } as unknown as ContainerService],
+    };
   });
   return { seen: { reached, statuses } satisfies SeenHosts, asked };
 }

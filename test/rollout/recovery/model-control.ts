@@ -158,6 +158,10 @@ export class ModelControl implements IServiceControl {
   }
 
   /** Answers the commands of the group, which find no drift. */
+  public requireWithOtherStacks(): Promise<string> {
+    return this.requireAnswer();
+  }
+
   public requireAnswer(): Promise<string> {
     return this.process.ask(() => {
       if (this.own.startedAt === undefined) throw new AgentError('the container does not run');

@@ -1,0 +1,28 @@
+/** Runs a product's command in the container of a service. */
+import { defined } from '../../core/model/options';
+import { Command } from '../../core/model/service';
+import { AgentError, CommandResult, Engine, lastLine } from './engine';
+import { DeclaredService } from './request';
+
+interface Container {
+  readonly engine: Engine;
+  readonly container: string;
+  readonly declared: DeclaredService;
+}
+
+/** Runs `command` as `GroupSpec.otherStacks` describes. */
+export function execWithOtherStacks(
+  { engine, container, declared }: Container,
+  command: Command,
+  limitSeconds: number,
+): Promise<CommandResult> {
+  const { wrapper = [], input } = declared.otherStacks ?? {};
+  return engine.exec(container, [...wrapper, ...command], { limitSeconds, ...defined({ input }) });
+}
+
+/** @throws AgentError with the last line of a command that has failed */
+export function requireOutput({ code, stdout, stderr }: CommandResult): string {
+  if (code === 0) return stdout.trim();
+  const silent = `a command in its container exited with code ${code} and no output. Try again.`;
+  throw new AgentError(lastLine(stderr) || lastLine(stdout) || silent);
+}
