@@ -113,7 +113,7 @@ it('loses one application without harm to the other', async () => {
   await succeeding(project.cdktf('destroy', 'shop', '--auto-approve'));
   editApp(/.*'shop'.*\n/, '');
   expect(listAdmitted()).toEqual(['billing-servers']);
-  const users = await succeeding(project.brokers('cli', 'rabbitmq-1', '--', 'rabbitmqctl', 'list_users'));
+  const users = await succeeding(project.brokers('cli', 'rabbitmq', '--', 'rabbitmqctl', 'list_users'));
   expect(users.match(/^(?:shop|billing)/gm)).toEqual(['billing']);
   await publishOrder('billing', 'afterwards');
   expect([await receiveOrder(), await receiveOrder()]).toEqual(['from the shop', 'afterwards']);
