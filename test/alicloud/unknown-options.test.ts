@@ -50,12 +50,10 @@ const CASES: readonly Misspelt[] = [
   ['machines', machines, 'instance_type', 'machines.rabbitmq.instanceType'],
   [
     'a disk',
-    (extra) =>
-      new RabbitMqCluster(newStack(), 'rabbit', {
-        hosts: 1,
-        version: RabbitMqVersion.V4_3,
-        platform: machines({ dataDisk: { sizeGiB: 20, ...extra } }),
-      }),
+    (extra) => {
+      const platform = machines({ dataDisk: { sizeGiB: 20, ...extra } });
+      return new RabbitMqCluster(platform, 'cluster', { name: 'rabbit', hosts: 1, version: RabbitMqVersion.V4_3, platform });
+    },
     'kmsKey',
     'dataDisk.kmsKeyId',
   ],

@@ -9,7 +9,7 @@ import { codeOf, composingSnippet, isApplication, pages, ROOT } from './reposito
 /** The declarations that the code snippets in the pages assume. */
 const GIVEN = `
 import { readFileSync } from 'node:fs';
-import { TerraformOutput, TerraformStack } from 'cdktf';
+import { App, TerraformOutput, TerraformStack } from 'cdktf';
 import { CommunityPlugin } from 'cdktf-brokers';
 import { Construct } from 'constructs';
 import { Definitions, KafkaCluster, ValkeyReplication, ValkeyVersion, ZooKeeperEnsemble, ZooKeeperVersion } from 'cdktf-brokers';
