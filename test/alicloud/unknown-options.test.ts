@@ -52,7 +52,12 @@ const CASES: readonly Misspelt[] = [
     'a disk',
     (extra) => {
       const platform = machines({ dataDisk: { sizeGiB: 20, ...extra } });
-      return new RabbitMqCluster(platform, 'cluster', { name: 'rabbit', hosts: 1, version: RabbitMqVersion.V4_3, platform });
+      return new RabbitMqCluster(platform, 'cluster', {
+        name: 'rabbit',
+        hosts: 1,
+        version: RabbitMqVersion.V4_3,
+        platform,
+      });
     },
     'kmsKey',
     'dataDisk.kmsKeyId',

@@ -1,4 +1,4 @@
-import { TerraformStack } from 'cdktf';
+import { Fn, TerraformStack } from 'cdktf';
 import { Backup, BackupProps, DeploySummary, Secret, SshPlatform, ValkeyReplication } from '../../lib';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { configurationOf, GuardedState, Program } from '../core/terraform/guarded-stack';
@@ -16,7 +16,7 @@ function saved(id = 'backup', more: (stack: TerraformStack) => Partial<BackupPro
     new Backup(stack, id, { of: [unsaved(stack)], to: Backup.folder('/mnt/backups'), ...more(stack) });
 }
 
-const givenKey = (): Partial<BackupProps> => ({ key: Secret.fromFile('.gitignore').derive('key') });
+const givenKey = (): Partial<BackupProps> => ({ key: Secret.of(Fn.file(__filename)).derive('key') });
 
 /** Returns the configuration that the release before the guard synthesised. */
 function unguarded(): object {

@@ -112,8 +112,9 @@ describe('a Monitoring', () => {
     expect(() => resourcesOf(scope)).toThrow(
       'watch accepts only clusters that this host can reach, got stack/cache in another network',
     );
+    const remote = new DockerPlatform(scope, 'remote', { subnet: '172.29.2.0/24', engine: 'ssh://remote' });
     expect(() => {
-      monitoring.watch(new ValkeyReplication(scope, 'twin', { platform: other, name: 'orders' }));
+      monitoring.watch(new ValkeyReplication(scope, 'twin', { platform: remote, name: 'orders' }));
     }).toThrow('Watched clusters must have different names, got orders for stack/orders and stack/twin');
   });
 });

@@ -83,6 +83,7 @@ const ENDS = [
 ].map((end) => `terraform_data.ecs_prod-rabbitmq_roll-out_machines_${end}`);
 
 const MEMBERS = [
+  'local.ecs_presentMachines_firewalls',
   'terraform_data.ecs_prod-rabbitmq_roll-out_first-deploy depends_on',
   ...ENDS,
   'terraform_data.deletionProtection for_each',

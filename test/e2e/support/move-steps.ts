@@ -62,7 +62,10 @@ export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
     deployment.change({ recorded: ALL });
     expect(await succeeding(move())).toContain('Moved ');
     expect(await succeeding(move())).toContain('Nothing is left to move');
-    expect(await succeeding(deployAll())).not.toMatch(/(?:must|will) be replaced|will be created/);
+    // Each stack has its own guard of pools.
+    expect(await succeeding(deployAll())).not.toMatch(
+      /(?:must|will) be replaced|(?<!poolPlatforms\)) will be created/,
+    );
     expect([await listRunIds(), await Promise.any(askEach('GET', 'kept'))]).toEqual([runIds, 'yes']);
     expect(readFileSync(join(deployment.directory, 'terraform.brokers.tfstate'), 'utf8')).toContain(
       first.password,

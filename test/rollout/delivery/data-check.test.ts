@@ -29,9 +29,13 @@ writeFileSync(
   join(folder, 'cdktf'),
   `process.exitCode = require('node:child_process').spawnSync(process.execPath, ['app.js'], { stdio: 'inherit' }).status;`,
 );
-// Answers every command in a container with the facts of a data folder.
+// Answers every command in a container with the facts of a data folder. Lists no network.
 mkdirSync(join(folder, 'bin'));
-writeFileSync(join(folder, 'bin/docker'), '#!/bin/sh\necho "$FACTS"\n[ -n "$FACTS" ]\n', { mode: 0o755 });
+writeFileSync(
+  join(folder, 'bin/docker'),
+  '#!/bin/sh\ncase $* in *"network ls"*) exit ;; esac\necho "$FACTS"\n[ -n "$FACTS" ]\n',
+  { mode: 0o755 },
+);
 
 afterAll(() => {
   rmSync(folder, { recursive: true });

@@ -169,6 +169,6 @@ describe('values of secrets in a plan', () => {
       { name: 'generated', secret: Secret.generate(stack, 'generated') },
       { name: 'fetched', secret: Secret.fromKms('fetched') },
     ]);
-    expect([locals, Object.values(resource.terraform_data)[0]]).toEqual([undefined, {}]);
+    expect([locals, resource.terraform_data['checked']]).toEqual([undefined, {}]);
   });
 });
