@@ -18,6 +18,11 @@ async function runLifeCycle(settings: Omit<DeclareInSettings, 'prefix'>, environ
     return output;
   };
   const control = (...args: string[]) => deployment.succeeds('cli', 'orders', '--', 'rabbitmqctl', ...args);
+  await cdktf('deploy', 'local');
+  deployment.change({ isMoved: true });
+  expect(await cdktf('deploy', 'local')).toContain('user billing is kept for stack billing');
+  expect(await control('list_users')).toContain('billing');
+  await deployment.succeeds('status', 'local');
   await cdktf('deploy', '*');
   await control('delete_user', 'shipping');
   expect(await deployment.succeeds('repair', 'shipping')).toContain('matches the code again');

@@ -7,6 +7,8 @@ import { Place, ServersPlace } from './stack';
 /** Settings of the app `declare-in`. */
 export interface DeclareInSettings extends Place {
   readonly image: string;
+  /** Whether the applications have moved from the cluster's stack to their own. @default false */
+  readonly isMoved?: boolean;
   readonly platform: ServersPlace | { readonly registry: string; readonly isShared: boolean };
 }
 
@@ -19,8 +21,10 @@ export function declare(app: App, settings: DeclareInSettings): void {
     hosts: 1,
     diskFreeLimit: { absoluteMiB: 100 },
   });
-  for (const name of ['billing', 'shipping'])
-    cluster.declareIn(new TerraformStack(app, name)).addApplication(name);
+  for (const name of ['billing', 'shipping']) {
+    const owner = settings.isMoved === true ? cluster.declareIn(new TerraformStack(app, name)) : cluster;
+    owner.addApplication(name);
+  }
 }
 
 function createPlatform(
