@@ -41,7 +41,7 @@ export interface Transfer {
  */
 export function planTransfer(request: TransferRequest): Transfer {
   const { source, target, remaining } = request;
-  const entries = request.entries.filter(({ stack }) => hasConstructsOf(source, stack));
+  const entries = selectEntries(request);
   const wanted = new Set(entries.filter(({ keys }) => keys === undefined).map(({ address }) => address));
   for (const address of remaining) wanted.delete(address);
   const moving = source.resources.filter((each) => isCreated(each) && wanted.has(blockOf(each)));
@@ -58,8 +58,17 @@ export function planTransfer(request: TransferRequest): Transfer {
   return { source: [...from.values()], target: [...to.values()], moved: moving.map(addressOf) };
 }
 
-/** A stack has its own constructs, and those of the platforms that were moved to it earlier. */
-function hasConstructsOf({ name, resources }: StackState, origin: string): boolean {
+/** Leaves out a platform with a wrong `fromStack`, whose volumes or machines would then be replaced. */
+function selectEntries({ entries, source }: TransferRequest): readonly MovedEntry[] {
+  const others = entries
+    .filter(({ address }) => address === `terraform_data.${RENAME_GUARDS.platform.names}`)
+    .map(({ stack }) => stack)
+    .filter((stack) => !hasPlatformsOf(source, stack));
+  return entries.filter(({ stack }) => !others.includes(stack));
+}
+
+/** A stack has its own platforms, and those that were moved to it earlier. */
+function hasPlatformsOf({ name, resources }: StackState, origin: string): boolean {
   const platforms = instancesIn(resources, RENAME_GUARDS.platform.names);
   return (
     name === origin || platforms.some(({ index_key: key }) => String(key).endsWith(originSuffix(origin)))
@@ -112,7 +121,7 @@ function assertNothingLeft({ source, remaining }: TransferRequest, resources: Re
   if (left.length === 0) return;
   throw new Error(
     `Nothing was moved, because the next deploy of ${source.name} would then delete:\n${formatList(left)}\n` +
-      'List their constructs in recordMoves too: a platform moves with all of its clusters. ' +
+      'List their constructs in recordMoves too, with the right fromStack. A platform moves with all of its clusters. ' +
       'Deploy any other change, including an upgrade of this package, before the move.',
   );
 }

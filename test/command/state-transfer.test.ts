@@ -70,6 +70,13 @@ it('moves a platform on to a third stack', () => {
   expect(planTransfer({ ...REQUEST, source: { name: 'second', resources } }).moved).toEqual(moved);
 });
 
+it('moves a secret that an earlier move has brought from a third stack', () => {
+  const entries = REQUEST.entries.map((each) =>
+    each.address === SECRET ? { ...each, stack: 'first' } : each,
+  );
+  expect(planTransfer({ ...REQUEST, entries }).moved).toContain(SECRET);
+});
+
 it('moves nothing from another stack with the same construct ids', () => {
   expect(planTransfer({ ...REQUEST, source: { ...REQUEST.source, name: 'staging' } }).moved).toEqual([]);
 });
