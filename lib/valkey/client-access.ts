@@ -1,3 +1,4 @@
+import { PEM } from '../core/model/certificate';
 import { ClientOutput, WayIn } from '../core/model/operator';
 import { ClientAccess } from '../core/operator-spec';
 import { VALKEY_PORTS } from './ports';
@@ -5,7 +6,6 @@ import { ValkeyTls } from './replication-props';
 
 const SPRING = 'spring.data.redis';
 const USER_INFO = '{user:uri}:{password:uri}';
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 const SENTINEL_URI_NOTE =
   'The sentinels need the credentials too, which no URI can express, so this one is not enough for Spring Boot, Lettuce or Celery. ' +
   'Use --as spring or --as env with the recipes in node_modules/cdktf-brokers/docs/applications.md, or add a HaproxyPair.';
@@ -104,7 +104,7 @@ function listSpringTls(tls: ValkeyTls | undefined): Record<string, string> {
 
 /** Returns the CA's certificates without the text around them, if they are known at synth. */
 function readCa({ authority }: ValkeyTls): string | undefined {
-  return authority?.match(CERTIFICATE)?.join('\n');
+  return authority?.match(PEM)?.join('\n');
 }
 
 /** Says for each format what TLS needs besides the printed settings. */

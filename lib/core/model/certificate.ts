@@ -6,7 +6,8 @@ import { assertNoPlaceholder, assertSecret, ISecret } from './secret';
 import { PRIVATE_KEY_FORM, SecretForm } from './secret-form';
 import { isUnresolved } from './unresolved';
 
-const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+/** Matches each certificate in PEM text. */
+export const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /** Form of a certificate that is given as a secret. */
 export const CERTIFICATE_FORM: SecretForm = {

@@ -1,4 +1,5 @@
 /** Rejects a new default queue type that would break clients, as rabbitmq_default_type.erl does. */
+import { abbreviate } from '../../core/model/abbreviated-list';
 import { AgentError } from '../../rollout/agent/engine';
 import { DefinitionsDocument } from '../config/definitions';
 import { Ask } from './management-api';
@@ -33,10 +34,9 @@ export async function assertRedeclarable(
     if (next !== undefined) names.push(...(await findAffectedQueues(name, next, ask)));
   }
   if (names.length === 0) return;
-  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
   throw new AgentError(
     'defaultQueueType cannot change yet: clients that redeclare these queues without a type would get ' +
-      `PRECONDITION_FAILED: ${names.slice(0, MAX_NAMES).join(', ')}${more}. To convert them with their messages, see ` +
+      `PRECONDITION_FAILED: ${abbreviate(names, MAX_NAMES)}. To convert them with their messages, see ` +
       'node_modules/cdktf-brokers/docs/rabbitmq.md#change-the-default-queue-type',
   );
 }

@@ -1,4 +1,5 @@
 /** Finds the queues or topics that are unavailable while one host is stopped. */
+import { abbreviate } from '../../core/model/abbreviated-list';
 import { SingleReplicas } from '../../core/model/operator';
 import { ContainerService } from './container-service';
 import { AgentError } from './engine';
@@ -37,6 +38,5 @@ export async function findSingleReplicas(
 
 /** Lists the first names. Clients choose them, so they may contain control characters. */
 function list(names: readonly string[], count: number): string {
-  const shown = names.slice(0, MAX_NAMES).map((name) => name.replace(/\p{Cc}/gu, '?'));
-  return shown.join(', ') + (count > shown.length ? ` and ${count - shown.length} more` : '');
+  return abbreviate(names, MAX_NAMES, count).replace(/\p{Cc}/gu, '?');
 }

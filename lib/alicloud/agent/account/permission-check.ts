@@ -1,4 +1,5 @@
 /** Compares the policies of the caller with the actions that the stack needs. */
+import { abbreviate } from '../../../core/model/abbreviated-list';
 import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { deployStatements, neededActions } from '../permissions/deploy-policy';
 import { AttachedStatement, mayAllow } from '../permissions/policy-evaluation';
@@ -40,6 +41,7 @@ function verdictOf(
       actions
         .filter((action) => !mayAllow(statements, action))
         .map((action) => (ON_ALL_RESOURCES.includes(action) ? `${action} on all resources` : action)),
+      MAX_NAMED,
     );
   const forOtherNames = deployStatements(resources, [request]).flatMap(({ Action, Resource = [] }) =>
     [Action]
@@ -56,14 +58,9 @@ function verdictOf(
   if (missing(first) !== '') return failure(`${caller} may not call ${missing(first)}`, fix);
   // A bucket policy may allow these.
   if (forOtherNames.length > 0)
-    return warning(`${caller} may call ${abbreviate(forOtherNames)} only on other resources`, fix);
+    return warning(`${caller} may call ${abbreviate(forOtherNames, MAX_NAMED)} only on other resources`, fix);
   if (missing(later) !== '') return warning(`later changes may need ${missing(later)}`, fix);
   return ok(`the policies of ${caller} allow all required actions`);
-}
-
-function abbreviate(actions: readonly string[]): string {
-  const more = actions.length - MAX_NAMED;
-  return actions.slice(0, MAX_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 /** Returns the statements of each policy of the caller. */
