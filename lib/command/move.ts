@@ -44,7 +44,7 @@ async function move(from: Stack, to: Stack, isConfirmed: boolean): Promise<void>
     entries,
     rollOuts: groupAgents(to.directory).map(({ resource }) => `terraform_data.${resource}`),
   });
-  const next = `Next: npx cdktf deploy ${from.name} ${to.name}`;
+  const next = `Next, deploy ${from.name}, ${to.name} and the stacks that use them, e.g. npx cdktf deploy '*'`;
   if (transfer.moved.length === 0) {
     const isDone = entries.some(({ address, stack }) => stack !== to.name && target.has(address));
     if (!isDone)

@@ -22,8 +22,15 @@ it('a deploy does not reuse a volume that something else has created', async () 
     hosts: [],
     volumes: ['mq-1-data'],
   };
-  await expect(preflight(listing('volume', 'mq-1-data\t\n'), request)).rejects.toThrow('mq-1-data is taken');
-  await expect(preflight(listing('volume', 'mq-1-data\tlocal\nother\t\n'), request)).resolves.toBeUndefined();
+  await expect(preflight(listing('volume', 'mq-1-data\t\t\n'), request)).rejects.toThrow(
+    'mq-1-data is taken',
+  );
+  await expect(preflight(listing('volume', 'mq-1-data\tshop\tshop\n'), request)).rejects.toThrow(
+    /belongs to stack shop.*renaming.md/,
+  );
+  await expect(
+    preflight(listing('volume', 'mq-1-data\tlocal\tlocal\nother\t\n'), request),
+  ).resolves.toBeUndefined();
 });
 
 it("a command rejects another stack's container that has the name of a host", async () => {

@@ -78,8 +78,7 @@ async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
   const ids = await engine.require(['network', 'ls', '--quiet'], 'the Docker engine does not answer');
   const [described] = await Promise.all([
     engine.run(['network', 'inspect', ...ids.split('\n').filter((id) => id !== '')]),
-    assertFreeNames(engine, request),
-    assertFreeVolumes(engine, request),
+    assertFreeNames(engine, request).then(() => assertFreeVolumes(engine, request)),
   ]);
   // `network inspect` fails if a network has just gone, but still prints the others.
   for (const other of JSON.parse(described.stdout || '[]') as NetworkDescription[]) {
@@ -93,10 +92,10 @@ async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
   }
 }
 
-/** Returns a format with one line per container: its name, then its labels. */
-function containerFormat(labels: Preflight['labels']): string {
+/** Returns a format with one line per container or volume: its name, then its labels. */
+function listFormat(name: 'Name' | 'Names', labels: Preflight['labels']): string {
   return [
-    '{{.Names}}',
+    `{{.${name}}}`,
     ...[STACK_LABEL, ...Object.keys(labels)].map((label) => `{{.Label "${label}"}}`),
   ].join('\t');
 }
@@ -106,30 +105,32 @@ export async function assertFreeNames(
   engine: Engine,
   { hosts, labels }: Pick<Preflight, 'hosts' | 'labels'>,
 ): Promise<void> {
-  const { stdout } = await engine.run(['ps', '--all', '--format', containerFormat(labels)]);
+  const { stdout } = await engine.run(['ps', '--all', '--format', listFormat('Names', labels)]);
   for (const line of stdout.split('\n')) {
     const [names = '', stack = '', ...values] = line.split('\t');
     const taken = names.split(',').find((name) => hosts.includes(name));
     if (taken === undefined || Object.values(labels).join('\t') === values.join('\t')) continue;
-    const owner = stack === '' ? 'something other than this library' : `stack ${stack}`;
-    throw new AgentError(
-      `host name ${taken} is taken: a container of that name on this engine belongs to ${owner}; ` +
-        'choose another name for the cluster or the pair',
-    );
+    throw new AgentError(`host name ${taken} is taken: ${describeOwner('container', stack)}`);
   }
 }
 
 /** The engine would reuse a volume that has the name of a new one, and a destroy would then delete it. */
 async function assertFreeVolumes(engine: Engine, { volumes = [], labels }: Preflight): Promise<void> {
-  const format = ['{{.Name}}', ...Object.keys(labels).map((label) => `{{.Label "${label}"}}`)].join('\t');
-  const { stdout } = await engine.run(['volume', 'ls', '--format', format]);
-  for (const [name = '', ...values] of stdout.split('\n').map((line) => line.split('\t'))) {
+  const { stdout } = await engine.run(['volume', 'ls', '--format', listFormat('Name', labels)]);
+  for (const [name = '', stack = '', ...values] of stdout.split('\n').map((line) => line.split('\t'))) {
     if (!volumes.includes(name) || values.join() === Object.values(labels).join()) continue;
-    throw new AgentError(
-      `volume name ${name} is taken: this stack has not created the volume of that name on this engine; ` +
-        'choose another name for the cluster, or remove the volume if nothing needs its data',
-    );
+    throw new AgentError(`volume name ${name} is taken: ${describeOwner('volume', stack)}`);
   }
+}
+
+/** @param stack the object's label, which is empty if this library has not created it */
+function describeOwner(kind: string, stack: string): string {
+  const owner = stack === '' ? 'something other than this library' : `stack ${stack}`;
+  const move = '. To move a cluster between stacks, see node_modules/cdktf-brokers/docs/renaming.md';
+  return (
+    `a ${kind} of that name on this engine belongs to ${owner}; ` +
+    `choose another name for the cluster or the pair${stack === '' ? '' : move}`
+  );
 }
 
 /** Whether two networks share an address: then one contains the first address of the other. */
