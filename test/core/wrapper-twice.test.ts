@@ -82,7 +82,9 @@ describe.each(Object.entries(PLATFORMS))(
       }).toThrow('shop/orders/cluster is "cluster" too: set name');
     });
 
-    it.skipIf(kind === 'Docker')('only warns of equal names without the feature flag', () => {
+    // One Docker engine always rejects equal names.
+    if (kind === 'Docker') return;
+    it('only warns of equal names without the feature flag', () => {
       const stack = createStack(false);
       declare(stack, false);
       const { metadata } = stack.node.findChild('billing').node.findChild('cluster').node;

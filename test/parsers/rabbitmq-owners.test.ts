@@ -135,13 +135,13 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
     ['api', 'cluster'],
     ['api', 'app'],
     ['api', 'api-2'],
-  ])('keeps what %s hands to %s, until that removes it too', async (giver, taker) => {
-    const document = declareEachKind(`${giver}/${taker} ü`);
-    await deploy(giver, document);
-    expect(await deploy(taker, document)).not.toContain('WARNING');
-    expect(await deploy(giver)).toMatch(/user .* is kept for/);
+  ])('keeps what %s hands to %s, until that removes it too', async (oldOwner, newOwner) => {
+    const document = declareEachKind(`${oldOwner}/${newOwner} ü`);
+    await deploy(oldOwner, document);
+    expect(await deploy(newOwner, document)).not.toContain('WARNING');
+    expect(await deploy(oldOwner)).toMatch(/user .* is kept for/);
     expect(await findDrift(document)).toEqual([]);
-    await deploy(taker);
+    await deploy(newOwner);
     await expectGone(document);
   });
 
@@ -151,65 +151,68 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
     ['app', 'app-2'],
     ['app', 'api'],
     ['api', 'app'],
-  ])('moves objects from %s to %s and back, each in one change', async (giver, taker) => {
-    const name = `${giver} to ${taker} ü`;
+  ])('moves objects from %s to %s and back, each in one change', async (oldOwner, newOwner) => {
+    const name = `${oldOwner} to ${newOwner} ü`;
     const [before, after] = [declareEachKind(name), declareEachKind(name, 'new')];
-    await deploy(giver, before);
-    program = { [giver]: NOTHING, [taker]: after };
-    expect(await deploy(giver)).toContain(`is kept for stack ${taker}`);
+    await deploy(oldOwner, before);
+    program = { [oldOwner]: NOTHING, [newOwner]: after };
+    expect(await deploy(oldOwner)).toContain(`is kept for stack ${newOwner}`);
     expect(await findDrift(before)).toEqual([]);
-    expect(await deploy(taker, after)).not.toContain('WARNING');
+    expect(await deploy(newOwner, after)).not.toContain('WARNING');
     expect(await findDrift(after)).toEqual([]);
     // On the way back, the receiving stack deploys first.
-    program = { [giver]: before, [taker]: NOTHING };
-    expect(await deploy(giver, before)).not.toContain('WARNING');
-    await deploy(taker);
+    program = { [oldOwner]: before, [newOwner]: NOTHING };
+    expect(await deploy(oldOwner, before)).not.toContain('WARNING');
+    await deploy(newOwner);
     expect(await findDrift(before)).toEqual([]);
     program = {};
-    await deploy(giver);
+    await deploy(oldOwner);
     await expectGone(before);
   });
 
-  it.each(['cluster', 'app', 'api'])('lets %s remove access that no stack has taken over', async (giver) => {
-    const document = declareEachKind(`offered by ${giver}`);
-    const { users, bindings, queues } = document;
-    const many = queues.flatMap((queue) =>
-      Array.from({ length: 5000 }, (_, n) => ({ ...queue, name: `q${n}` })),
-    );
-    await deploy(giver, document);
-    program = { [giver]: NOTHING, never: document, large: { ...NOTHING, queues: many } };
-    for (const action of ['declare', 'repair']) await deploy(giver, NOTHING, action);
-    expect(await deploy(giver, NOTHING, 'drift')).toBe('');
-    expect(await findDrift(document)).toEqual([]);
-    program = {};
-    expect(await deploy(giver, NOTHING, 'drift')).toMatch(/^user .* is not declared/m);
-    await deploy(giver, NOTHING, 'repair');
-    await expectGone({ ...NOTHING, users, bindings });
-    expect(await findDrift({ ...NOTHING, queues })).toEqual([]);
-  });
+  it.each(['cluster', 'app', 'api'])(
+    'lets %s remove access that no stack has taken over',
+    async (oldOwner) => {
+      const document = declareEachKind(`offered by ${oldOwner}`);
+      const { users, bindings, queues } = document;
+      const many = queues.flatMap((queue) =>
+        Array.from({ length: 5000 }, (_, n) => ({ ...queue, name: `q${n}` })),
+      );
+      await deploy(oldOwner, document);
+      program = { [oldOwner]: NOTHING, never: document, large: { ...NOTHING, queues: many } };
+      for (const action of ['declare', 'repair']) await deploy(oldOwner, NOTHING, action);
+      expect(await deploy(oldOwner, NOTHING, 'drift')).toBe('');
+      expect(await findDrift(document)).toEqual([]);
+      program = {};
+      expect(await deploy(oldOwner, NOTHING, 'drift')).toMatch(/^user .* is not declared/m);
+      await deploy(oldOwner, NOTHING, 'repair');
+      await expectGone({ ...NOTHING, users, bindings });
+      expect(await findDrift({ ...NOTHING, queues })).toEqual([]);
+    },
+  );
 
   it.each([
     ['cluster', 'app'],
     ['cluster', 'api'],
     ['api', 'app'],
-  ])('removes what %s has kept for %s once that drops it', async (giver, taker) => {
-    const document = declareEachKind(`${giver} kept for ${taker}`);
-    await deploy(giver, document);
-    program = { [giver]: NOTHING, [taker]: document };
-    await deploy(giver);
-    await deploy(taker, document);
+  ])('removes what %s has kept for %s once that drops it', async (oldOwner, newOwner) => {
+    const document = declareEachKind(`${oldOwner} kept for ${newOwner}`);
+    await deploy(oldOwner, document);
+    program = { [oldOwner]: NOTHING, [newOwner]: document };
+    await deploy(oldOwner);
+    await deploy(newOwner, document);
     program = {};
-    await deploy(taker);
+    await deploy(newOwner);
     await expectGone(document);
-    expect(await deploy(giver, NOTHING, 'drift')).toBe('');
+    expect(await deploy(oldOwner, NOTHING, 'drift')).toBe('');
   });
 
-  it.each(['cluster', 'api'])('keeps a vhost of %s in which another stack has a queue', async (giver) => {
-    const document = declareEachKind(`used by ${giver}`);
+  it.each(['cluster', 'api'])('keeps a vhost of %s in which another stack has a queue', async (oldOwner) => {
+    const document = declareEachKind(`used by ${oldOwner}`);
     const queue = { ...NOTHING, queues: document.queues };
-    await deploy(giver, { ...document, queues: [], bindings: [] });
+    await deploy(oldOwner, { ...document, queues: [], bindings: [] });
     await deploy('app', queue);
-    await deploy(giver);
+    await deploy(oldOwner);
     expect(await findDrift(queue)).toEqual([]);
     await deploy('app');
   });

@@ -34,8 +34,6 @@ export function allowProviderMirrors(scope: IConstruct): void {
 /** Adds the comment to the lock file of the synthesised stack in `folder`, where that is needed. */
 export function prepareLockFile(folder: string): void {
   const [configuration, lock] = [join(folder, 'cdk.tf.json'), join(folder, LOCK_FILE)];
-  // `cdktf synth --hcl` writes no JSON, and deploys nothing.
-  if (!existsSync(configuration)) return;
   const { terraform = {} } = JSON.parse(readFileSync(configuration, 'utf8')) as {
     readonly terraform?: TerraformSettings;
   };

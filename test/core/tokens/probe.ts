@@ -4,7 +4,7 @@ import { FLAG, LIST, OBJECT, OBJECT_LIST, OptionKind, TEXT } from '../../../lib/
 import { stackOf } from '../../alicloud/synthesis';
 
 /** Something that takes options: its name, the kinds of the options, and a call that passes them on. */
-export type Taker = readonly [
+export type TokenCase = readonly [
   name: string,
   options: Readonly<Record<string, unknown>>,
   take: (stack: TerraformStack, options: Readonly<Record<string, never>>) => unknown,
@@ -38,7 +38,7 @@ export interface Outcome {
 }
 
 /** Passes each kind of token to each option, and synthesises the stack. */
-export function probe([, options, take]: Taker): readonly Outcome[] {
+export function probe([, options, take]: TokenCase): readonly Outcome[] {
   // An invalid call would make every token look rejected.
   Testing.synth(
     stackOf((stack) => take(stack, {})),
@@ -50,7 +50,7 @@ export function probe([, options, take]: Taker): readonly Outcome[] {
   });
 }
 
-function classify(take: Taker[2], option: string, form: Form): Omit<Outcome, 'input'> {
+function classify(take: TokenCase[2], option: string, form: Form): Omit<Outcome, 'input'> {
   try {
     const stack = stackOf((scope) =>
       take(scope, { [option]: FORMS[form](new TerraformVariable(scope, 'probe', {})) as never }),

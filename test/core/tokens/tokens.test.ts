@@ -2,14 +2,14 @@ import { Fn, TerraformStack, TerraformVariable } from 'cdktf';
 import * as lib from '../../../lib';
 import * as cloud from '../../../lib/alicloud';
 import { PLATFORMS, SeveralStacks, ZONES } from '../../alicloud/several-stacks';
-import { PLATFORM_TAKERS } from './platform-takers';
+import { PLATFORM_CASES } from './platform-cases';
 import { probe } from './probe';
-import { PRODUCT_TAKERS } from './product-takers';
+import { PRODUCT_CASES } from './product-cases';
 
 describe('a token', () => {
   // The snapshots list every token that is not rejected with the option's name. An accepted one must stay so.
-  it.each([...PRODUCT_TAKERS, ...PLATFORM_TAKERS])('in %s is resolved or rejected', (...taker) => {
-    const outcomes = probe(taker);
+  it.each([...PRODUCT_CASES, ...PLATFORM_CASES])('in %s is resolved or rejected', (...tokenCase) => {
+    const outcomes = probe(tokenCase);
     expect(outcomes.filter(({ result }) => result === 'crashed' || result === 'garbled')).toEqual([]);
     const listed = outcomes.filter(({ result }) => result !== 'rejected');
     expect(listed.map(({ input, result }) => `${input}: ${result}`)).toMatchSnapshot();

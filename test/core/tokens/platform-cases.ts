@@ -9,7 +9,7 @@ import { OPTIONS as DOCKER } from '../../../lib/docker/options.generated';
 import { OPTIONS as MACHINE } from '../../../lib/machine/options.generated';
 import { OPTIONS as SSH } from '../../../lib/ssh/options.generated';
 import { PLATFORMS, ZONES } from '../../alicloud/several-stacks';
-import { Taker } from './probe';
+import { TokenCase } from './probe';
 
 type Stack = TerraformStack;
 const instanceType = 'ecs.g8i.large';
@@ -32,7 +32,7 @@ const front = (s: Stack, o = {}) => ({
   listeners: [cloud.LoadBalancerListener.amqp({ nodes: [{ name: 'a-1', address: '10.0.0.5' }] }, o)],
 });
 
-export const PLATFORM_TAKERS: readonly Taker[] = [
+export const PLATFORM_CASES: readonly TokenCase[] = [
   [
     'DockerPlatformProps',
     DOCKER.DockerPlatformProps,

@@ -10,7 +10,7 @@ import { OPTIONS as RABBITMQ } from '../../../lib/rabbitmq/options.generated';
 import { OPTIONS as ROCKETMQ } from '../../../lib/rocketmq/options.generated';
 import { OPTIONS as VALKEY } from '../../../lib/valkey/options.generated';
 import { OPTIONS as ZOOKEEPER } from '../../../lib/zookeeper/options.generated';
-import { Taker } from './probe';
+import { TokenCase } from './probe';
 
 type Stack = TerraformStack;
 const version = lib.RabbitMqVersion.V4_3;
@@ -56,7 +56,7 @@ function watched(s: Stack, method: 'addAlert' | 'addPanel' | 'addThreshold', opt
   watcher[method](cluster, options as never);
 }
 
-export const PRODUCT_TAKERS: readonly Taker[] = [
+export const PRODUCT_CASES: readonly TokenCase[] = [
   ['RabbitMqClusterOptions', RABBITMQ.RabbitMqClusterOptions, (s, o) => rabbit(s, o)],
   ['WarrenOptions', RABBITMQ.WarrenOptions, (s, o) => new lib.Warren(s, 'a', { ...on(s), version, ...o })],
   ['RabbitMqAdministrator', RABBITMQ.RabbitMqAdministrator, (s, o) => rabbit(s, { administrator: o })],
