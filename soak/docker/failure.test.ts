@@ -46,8 +46,9 @@ describe('a first deploy that is killed', () => {
   it('leaves nothing that a destroy does not remove, and else is gone on with by the next one', async () => {
     const prepared = prepare({ nodes: 1 });
     const made = (name: string): RegExp => new RegExp(`${PREFIX}-${name}: create\n`);
-    // The network exists on the engine, but is not in the Terraform state.
-    await prepared.deployUntil(made('rabbitmq-1'), made('brokers'));
+    // The network exists on the engine, but is not in the Terraform state. A provider that is frozen before
+    // the first start may still have an image or volume to create, and then no container would appear.
+    await prepared.deployUntil(made('rabbitmq-1'), [made('brokers'), /rabbitmq_first-start_\S+: Creating/]);
     expect(prepared.transcript).not.toMatch(/docker_network\.\S+: Creation complete/);
     expect(await prepared.leftovers()).toEqual(
       expect.arrayContaining([`${PREFIX}-rabbitmq-1`, `${PREFIX}-brokers`]),

@@ -114,11 +114,11 @@ export class Deployment<S extends CommonSettings = Settings> {
    * Deploys as `apply` does, and kills the deploy and all its child processes with SIGKILL as soon as `when`
    * matches its output or a Docker event of a container or network, e.g. `e2e-rabbitmq-1: destroy` or
    * `e2e-rabbitmq-1: exec_start: /opt/brokers/bin/rabbitmq-drain`.
-   * @param providerHalts matches the moment at which the Docker provider is frozen, and stops answering
+   * @param providerHalts once all of these have matched, the Docker provider is frozen, and stops answering
    * Terraform
    * @returns the commands that were killed
    */
-  public async deployUntil(when: RegExp, providerHalts?: RegExp): Promise<readonly string[]> {
+  public async deployUntil(when: RegExp, providerHalts?: readonly RegExp[]): Promise<readonly string[]> {
     const failed = await this.prepare();
     if (failed !== undefined) throw new Error(failed.output);
     const format = '{{.Actor.Attributes.name}}: {{.Action}}';
@@ -135,7 +135,8 @@ export class Deployment<S extends CommonSettings = Settings> {
     const look = (source: keyof typeof texts) => (text: string) => {
       texts[source] += text;
       if (state.ended !== undefined || child.pid === undefined) return;
-      if (providerHalts?.test(texts[source]) === true) haltChildren(child.pid, 'terraform-provider-docker');
+      if (providerHalts?.every((each) => each.test(texts.events + texts.output)) === true)
+        haltChildren(child.pid, 'terraform-provider-docker');
       if (when.test(texts[source])) state.ended = killTree(child.pid);
     };
     events.stdout.setEncoding('utf8').on('data', look('events'));
