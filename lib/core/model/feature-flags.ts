@@ -2,3 +2,16 @@
 
 /** Derives the default names of nested constructs from their path, and rejects equal names in a stack. */
 export const NAMES_FROM_PATHS = 'cdktf-brokers:namesFromPaths';
+
+/** Lets each plan ask the hosts. It needs the Terraform provider `hashicorp/external`. */
+export const PLAN_CHECKS_HOSTS = 'cdktf-brokers:planChecksHosts';
+
+/** A construct, as far as its context is concerned. */
+interface ContextScope {
+  readonly node: { tryGetContext(key: string): unknown };
+}
+
+/** Whether the context of `scope` turns `flag` on. */
+export function isEnabled({ node }: ContextScope, flag: string): boolean {
+  return String(node.tryGetContext(flag)) === 'true';
+}

@@ -2,7 +2,7 @@
 import { Annotations } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { ValidationError } from '../model/errors';
-import { NAMES_FROM_PATHS } from '../model/feature-flags';
+import { isEnabled, NAMES_FROM_PATHS } from '../model/feature-flags';
 import { findStack, idOf, idsOf, stackNameOf } from './addresses';
 
 /** The construct that has each name, by stack. */
@@ -24,7 +24,7 @@ export function nameFromPath(construct: IConstruct): string {
 
 /** Returns the one of these two names that the project's context selects. */
 export function chooseDefaultName(construct: IConstruct): string {
-  return usesPaths(construct) ? nameFromPath(construct) : nameFromId(construct);
+  return isEnabled(construct, NAMES_FROM_PATHS) ? nameFromPath(construct) : nameFromId(construct);
 }
 
 /**
@@ -42,10 +42,6 @@ export function claimName(construct: IConstruct, kind: string, name: string): vo
   const message =
     `${kind} of one stack need different names, but ${owner.node.path} is "${name}" too: ` +
     'set name on the one that is not deployed yet';
-  if (usesPaths(construct)) throw new ValidationError(construct, message);
+  if (isEnabled(construct, NAMES_FROM_PATHS)) throw new ValidationError(construct, message);
   Annotations.of(construct).addWarning(message);
-}
-
-function usesPaths({ node }: IConstruct): boolean {
-  return String(node.tryGetContext(NAMES_FROM_PATHS)) === 'true';
 }
