@@ -1,29 +1,28 @@
-// Provides Terraform's Docker provider: from the registry if it is reachable, otherwise from conda-forge,
-// otherwise built from the Go module proxy.
+// Provides the Terraform providers: from the registry if it is reachable, otherwise from conda-forge.
+// Without either, the Docker provider is built from the Go module proxy, and plans do not ask the hosts.
 import {
   existsSync,
   linkSync,
   mkdtempSync,
   readFileSync,
   readdirSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { must, run } from './command.mjs';
 import { hasCondaForge, unpack } from './conda-forge.mjs';
 import { fingerprint } from './fingerprint.mjs';
 import { ROOT, SETUP, WORK, made } from './paths.mjs';
-import { SetupError, step } from './report.mjs';
+import { SetupError, say, step } from './report.mjs';
 import { isAtLeast } from './system.mjs';
 
-const ADDRESS = 'kreuzwerker/docker';
+/** `packed` is the latest release on conda-forge. */
+const DOCKER = { title: 'Docker provider', namespace: 'kreuzwerker', type: 'docker', packed: '4.2.0' };
+const EXTERNAL = { title: 'external provider', namespace: 'hashicorp', type: 'external', packed: '2.4.0' };
 const HOSTS = ['registry.terraform.io', 'registry.opentofu.org'];
-/** The provider's latest release on conda-forge. */
-const PACKED_VERSION = '4.2.0';
 /** The version for a local build. The source pinned in scripts/setup/provider is a pre-release of it. */
 const BUILT_VERSION = '4.5.0';
 const PACKAGE = 'github.com/terraform-providers/terraform-provider-docker';
@@ -31,31 +30,21 @@ const RECIPE = join(ROOT, 'scripts/setup/provider');
 export const MIRROR = join(SETUP, 'providers');
 const CONFIG = join(SETUP, 'terraformrc');
 const IN_USE = join(SETUP, 'provider-in-use');
-const ANSWERED = join(SETUP, 'registry-answers');
-const NAME = 'terraform-provider-docker';
+const STAMP = join(MIRROR, 'recipe');
 /** Earlier versions cannot download the newer Go toolchain that the provider requires. */
 const OLDEST_GO = '1.21.0';
 const PROBE_SECONDS = 180;
 const PATIENCE = { TF_REGISTRY_CLIENT_TIMEOUT: '5', TF_REGISTRY_DISCOVERY_RETRY: '0' };
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
 
-const PROBE = `terraform {
-  required_providers {
-    docker = {
-      source = "${ADDRESS}"
-    }
-  }
-}
-`;
-
 /**
- * Makes sure that `terraform init` gets the provider. Resolves to the environment that it needs for that:
+ * Makes sure that `terraform init` gets the providers. Resolves to the environment that it needs for that:
  * empty if the registry is reachable.
  */
-export async function provideProvider({ binary }) {
-  if (await registryServes(binary)) {
+export async function provideProviders({ binary }) {
+  if (await registryServes(DOCKER, binary)) {
     forgetOtherBuilds('registry');
-    return {};
+    return (await registryServes(EXTERNAL, binary)) ? {} : disableHostChecks();
   }
   const architecture = ARCHITECTURES[process.arch];
   if (architecture === undefined) {
@@ -63,16 +52,38 @@ export async function provideProvider({ binary }) {
       `The Docker provider can't be built for ${process.arch}: make the Terraform registry reachable.`,
     );
   }
-  if (isThere()) await step('Docker provider', () => 'already installed');
-  else if (!(await packedProvider(architecture))) await buildProvider(architecture);
+  if (isThere()) await step(DOCKER.title, () => 'already installed');
+  else {
+    rmSync(STAMP, { force: true });
+    if (!(await packedProvider(DOCKER, architecture))) await buildProvider(architecture);
+    writeFileSync(STAMP, recipe());
+  }
+  const hasExternal =
+    HOSTS.every((host) =>
+      existsSync(join(MIRROR, host, programPath(EXTERNAL, EXTERNAL.packed, architecture))),
+    ) || (await packedProvider(EXTERNAL, architecture));
   writeFileSync(CONFIG, cliConfig(MIRROR));
-  forgetOtherBuilds(`made ${statSync(join(MIRROR, 'recipe')).mtimeMs}`);
-  return { TF_CLI_CONFIG_FILE: CONFIG, BROKERS_SKIP_PROVIDER_LOCK: '1' };
+  forgetOtherBuilds(`made ${statSync(STAMP).mtimeMs}`);
+  return {
+    TF_CLI_CONFIG_FILE: CONFIG,
+    BROKERS_SKIP_PROVIDER_LOCK: '1',
+    ...(hasExternal ? {} : disableHostChecks()),
+  };
 }
 
-/** Returns a CLI configuration that makes Terraform and OpenTofu install only this provider from `mirror`. */
+/** Returns the environment in which the checkout's stacks do not need the external provider. */
+function disableHostChecks() {
+  say(
+    `${addressOf(EXTERNAL)} is not available, so plans do not ask the hosts: make the Terraform registry reachable, or install micromamba`,
+  );
+  return { BROKERS_NO_EXTERNAL_PROVIDER: '1' };
+}
+
+/** Returns a CLI configuration that makes Terraform and OpenTofu install only these providers from `mirror`. */
 export function cliConfig(mirror) {
-  const names = `[${HOSTS.map((host) => JSON.stringify(`${host}/${ADDRESS}`)).join(', ')}]`;
+  const names = JSON.stringify(
+    [DOCKER, EXTERNAL].flatMap((provider) => HOSTS.map((host) => `${host}/${addressOf(provider)}`)),
+  );
   return `provider_installation {
   filesystem_mirror {
     path    = ${JSON.stringify(mirror)}
@@ -87,18 +98,20 @@ export function cliConfig(mirror) {
 
 // Probes with Terraform itself, because it knows this machine's proxies, mirrors and credentials, and because
 // downloads can fail even if the registry responds. The download stays in the plugin cache that cdktf uses.
-async function registryServes(binary) {
-  if (existsSync(ANSWERED)) {
-    await step('Docker provider', () => 'from the registry');
+async function registryServes(provider, binary) {
+  const answered = join(SETUP, `registry-serves-${provider.type}`);
+  if (existsSync(answered)) {
+    await step(provider.title, () => 'from the registry');
     return true;
   }
   removeAbandoned();
   const directory = workDirectory();
   const cache = process.env.TF_PLUGIN_CACHE_DIR || join(homedir(), '.terraform.d/plugin-cache');
   const own = process.env.TF_CLI_CONFIG_FILE === CONFIG ? { TF_CLI_CONFIG_FILE: '' } : {};
-  writeFileSync(join(directory, 'main.tf'), PROBE);
+  const terraform = { required_providers: { [provider.type]: { source: addressOf(provider) } } };
+  writeFileSync(join(directory, 'main.tf.json'), JSON.stringify({ terraform }));
   let served = false;
-  await step('Docker provider: asking the registry', async () => {
+  await step(`${provider.title}: asking the registry`, async () => {
     const { code } = await run(binary, ['init', '-input=false', '-no-color'], {
       cwd: directory,
       env: { ...own, ...PATIENCE, TF_PLUGIN_CACHE_DIR: made(cache), CHECKPOINT_DISABLE: '1' },
@@ -107,7 +120,7 @@ async function registryServes(binary) {
     });
     served = code === 0;
     // Do not remember success with a custom CLI configuration: its mirror may not be configured next time.
-    if (served && !process.env.TF_CLI_CONFIG_FILE) writeFileSync(ANSWERED, '');
+    if (served && !process.env.TF_CLI_CONFIG_FILE) writeFileSync(answered, '');
     return served ? 'it serves the provider' : 'not served';
   });
   rmSync(directory, { recursive: true });
@@ -133,19 +146,21 @@ function removeAbandoned() {
 }
 
 /** Installs the provider from conda-forge. Resolves to whether it was available. */
-async function packedProvider(architecture) {
+async function packedProvider(provider, architecture) {
   if (!hasCondaForge()) return false;
+  const { title, type, packed } = provider;
   const directory = workDirectory();
   const program = join(
     directory,
-    `plugins/${HOSTS[0]}/hashicorp/docker/${PACKED_VERSION}/linux_${architecture}`,
-    fileOf(PACKED_VERSION),
+    'plugins',
+    HOSTS[0],
+    programPath({ namespace: 'hashicorp', type }, packed, architecture),
   );
-  await step('Docker provider: from conda-forge', async () => {
-    await unpack(NAME, PACKED_VERSION, directory);
+  await step(`${title}: from conda-forge`, async () => {
+    await unpack(`terraform-provider-${type}`, packed, directory);
     if (!existsSync(program)) return 'not there';
-    intoMirror(program, PACKED_VERSION, architecture);
-    return PACKED_VERSION;
+    intoMirror(provider, program, packed, architecture);
+    return packed;
   });
   const found = existsSync(program);
   rmSync(directory, { recursive: true });
@@ -180,7 +195,7 @@ async function buildProvider(architecture) {
           },
         },
       );
-      intoMirror(program, BUILT_VERSION, architecture);
+      intoMirror(DOCKER, program, BUILT_VERSION, architecture);
       rmSync(directory, { recursive: true });
       return BUILT_VERSION;
     },
@@ -188,32 +203,23 @@ async function buildProvider(architecture) {
   );
 }
 
-/**
- * Puts the provider binary where Terraform finds it. The mirror is built in a temporary folder and then
- * renamed, so that a killed run leaves no partial mirror.
- */
-function intoMirror(program, version, architecture) {
-  const mirror = workDirectory();
+/** Puts the provider binary where Terraform finds it, in place of any other version. */
+function intoMirror(provider, program, version, architecture) {
   for (const host of HOSTS) {
-    linkSync(
-      program,
-      join(made(join(mirror, host, ADDRESS, version, `linux_${architecture}`)), fileOf(version)),
-    );
+    const target = join(MIRROR, host, programPath(provider, version, architecture));
+    rmSync(join(MIRROR, host, addressOf(provider)), { recursive: true, force: true });
+    made(dirname(target));
+    linkSync(program, target);
   }
-  writeFileSync(join(mirror, 'recipe'), recipe());
-  rmSync(MIRROR, { recursive: true, force: true });
-  renameSync(mirror, MIRROR);
 }
 
-function isThere() {
-  const file = join(MIRROR, 'recipe');
-  return existsSync(file) && readFileSync(file, 'utf8') === recipe();
-}
-
+const isThere = () => existsSync(STAMP) && readFileSync(STAMP, 'utf8') === recipe();
 const workDirectory = () => mkdtempSync(join(made(WORK), 'provider-'));
-const fileOf = (version) => `${NAME}_v${version}`;
+const addressOf = ({ namespace, type }) => `${namespace}/${type}`;
+const programPath = ({ namespace, type }, version, architecture) =>
+  `${namespace}/${type}/${version}/linux_${architecture}/terraform-provider-${type}_v${version}`;
 const recipe = () =>
-  fingerprint(process.arch, PACKED_VERSION, BUILT_VERSION, readFileSync(join(RECIPE, 'go.mod'), 'utf8'));
+  fingerprint(process.arch, DOCKER.packed, BUILT_VERSION, readFileSync(join(RECIPE, 'go.mod'), 'utf8'));
 
 async function goVersion() {
   const { code, stdout } = await run('go', ['env', 'GOVERSION']);

@@ -7,7 +7,7 @@ import { installDependencies } from './dependencies.mjs';
 import { provideEngine } from './engine.mjs';
 import { OLDER_SERIES, provideImages, provideSeries } from './images.mjs';
 import { exclusively } from './lock.mjs';
-import { provideProvider } from './provider.mjs';
+import { provideProviders } from './provider.mjs';
 import { SetupError, say, secondsSince, step } from './report.mjs';
 import { provideSimulatorImages } from './simulator-images.mjs';
 import { checkSystem } from './system.mjs';
@@ -63,11 +63,11 @@ async function allSteps({ engine, terraform, compile, ...images }) {
   return { CHECKPOINT_DISABLE: '1', ...credentialsByOldNames(process.env), ...found?.env, ...onEngine };
 }
 
-/** Resolves to the environment in which Terraform finds the engine and its provider. */
+/** Resolves to the environment in which Terraform finds the engine and the providers. */
 async function engineWith(terraform, images, prepared) {
   const environment = await provideEngine();
   const [provider] = await together(
-    () => provideProvider(terraform),
+    () => provideProviders(terraform),
     // The image builder is part of the compiled project.
     () => prepared.then(() => allImages(images)),
   );

@@ -6,6 +6,9 @@ export const NAMES_FROM_PATHS = 'cdktf-brokers:namesFromPaths';
 /** Lets each plan ask the hosts. It needs the Terraform provider `hashicorp/external`. */
 export const PLAN_CHECKS_HOSTS = 'cdktf-brokers:planChecksHosts';
 
+/** The entry of `required_providers` that `PLAN_CHECKS_HOSTS` adds. */
+export const EXTERNAL_PROVIDER = { source: 'hashicorp/external', version: '~> 2.2' } as const;
+
 /** A construct, as far as its context is concerned. */
 interface ContextScope {
   readonly node: { tryGetContext(key: string): unknown };

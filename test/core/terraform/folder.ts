@@ -65,7 +65,7 @@ export class TerraformFolder {
       [`-chdir=${this.directory}`, ...args],
       {
         encoding: 'utf8',
-        env: { ...process.env, CHECKPOINT_DISABLE: '1', TF_CLI_CONFIG_FILE: '/dev/null' },
+        env: { TF_CLI_CONFIG_FILE: '/dev/null', ...process.env, CHECKPOINT_DISABLE: '1' },
       },
     );
     return { status: status ?? -1, stdout, stderr };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { DockerPlatform, ZooKeeperEnsemble } from '../../../lib';
 import { completeIdentity } from '../../../lib/alicloud/agent/unknown-identity';
 import { providerIdentity } from '../../../lib/alicloud/provider-identity';
+import { requireExternalProvider } from '../../../lib/core/terraform/external-provider';
 import { UNKNOWN } from '../../../lib/rollout/agent/request';
 import { manifestIn } from '../../../lib/rollout/status/manifest';
 import { PLATFORMS } from '../platforms';
@@ -56,6 +57,36 @@ describe("a project's own Docker provider", () => {
     new DockerPlatform(stack, 'docker');
     provider.addOverride('host', 'ssh://mq');
     expect(() => Testing.fullSynth(stack)).toThrow("set it in the provider's constructor");
+  });
+});
+
+describe('the external provider', () => {
+  class PinnedProvider extends TerraformProvider {
+    public constructor() {
+      const terraformGeneratorMetadata = { providerName: 'external', providerVersion: '2.3.1' };
+      super(stack, 'own', {
+        terraformResourceType: 'external',
+        terraformProviderSource: 'hashicorp/external',
+        terraformGeneratorMetadata,
+      });
+    }
+  }
+
+  it('is required once', () => {
+    expect(requireExternalProvider(stack)).toBe(requireExternalProvider(stack));
+    expect(JSON.parse(Testing.synth(stack, true))).toEqual({
+      terraform: { required_providers: { external: { source: 'hashicorp/external', version: '~> 2.2' } } },
+    });
+  });
+
+  it.each(['before', 'after'])("leaves the version to a project's own that is created %s it", (order) => {
+    if (order === 'after') requireExternalProvider(stack);
+    new PinnedProvider();
+    requireExternalProvider(stack);
+    expect(JSON.parse(Testing.synth(stack, true))).toEqual({
+      provider: { external: [{}] },
+      terraform: { required_providers: { external: { source: 'hashicorp/external', version: '2.3.1' } } },
+    });
   });
 });
 
