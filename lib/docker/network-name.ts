@@ -1,12 +1,10 @@
 /** The name of a platform's network. It is a label on the volumes, so another name would replace them. */
-import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { rejectNetworkNameEarly } from '../compatibility/guard-rejections';
 import { ValidationError } from '../core/model/errors';
 import { describeValue, hasExpression } from '../core/model/unresolved';
 import { chooseDefaultName, nameFromId, nameFromPath } from '../core/terraform/default-names';
-import { rejectEarly } from '../core/terraform/early-rejection';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { instancesIn } from '../core/terraform/state-file';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformLiteral, terraformText } from '../core/terraform/text';
 
@@ -71,15 +69,5 @@ export function pinNetworkName(platform: NamedPlatform, record: TerraformData): 
       error_message: `${terraformText(problem)} ${describeFix(`\${${deployed}}`)}`,
     },
   ]);
-  rejectEarly(
-    TerraformStack.of(platform),
-    (state, isDestroy) => {
-      const [instance] = instancesIn(state, record.friendlyUniqueId);
-      // Terraform replaces the record of a first deploy that was rejected.
-      if (instance === undefined || instance.status === 'tainted' || isDestroy) return undefined;
-      const name = (instance.attributes.input?.value ?? earlier) as string;
-      return name === networkName ? undefined : `${problem} ${describeFix(name)}`;
-    },
-    { isFirst: true },
-  );
+  rejectNetworkNameEarly(record, { networkName, earlier }, (name) => `${problem} ${describeFix(name)}`);
 }

@@ -2,8 +2,8 @@ import { App, TerraformStack } from 'cdktf';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { assertCredentials } from '../alicloud/missing-credentials';
+import { findPlannedAction } from '../compatibility/cdktf-command';
 import { ValidationError } from '../core/model/errors';
-import { isAskedFor, plannedCommand } from '../core/terraform/cdktf-command';
 import { LOCK_FILE, prepareLockFile } from '../core/terraform/provider-lock';
 import { STAGING_PREFIX } from '../core/terraform/project-path';
 import { removeOldRequests } from '../rollout/delivery/request-file';
@@ -41,9 +41,8 @@ export function runApp(create: () => App): void {
 
 /** Finds the stacks that the running cdktf command is about to plan. */
 function plannedStacks(app: App): readonly TerraformStack[] {
-  const command = plannedCommand(process.env);
   const stacks = app.node.children.filter((child) => TerraformStack.isStack(child));
-  return stacks.filter((stack) => command !== undefined && isAskedFor(stack, command));
+  return stacks.filter((stack) => findPlannedAction(stack) !== undefined);
 }
 
 /**

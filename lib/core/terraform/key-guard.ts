@@ -1,11 +1,10 @@
 import { Construct, IConstruct } from 'constructs';
+import { rejectKeyLossEarly } from '../../compatibility/guard-rejections';
 import { instanceOf, joinIds, logicalId, pathOf } from './addresses';
 import { confirmedIn, KEY_COPIED_VARIABLE } from './confirmation';
-import { rejectEarly } from './early-rejection';
 import { Guard } from './guard';
 import { KEY_GUARD } from './guard-names';
 import { listGuardInstance } from './moves';
-import { keysIn, StateResource } from './state-file';
 import { TerraformData } from './terraform-data';
 import { terraformLiteral } from './text';
 
@@ -32,7 +31,7 @@ export class KeyGuard extends Guard {
   private constructor(scope: Construct) {
     super(scope, KEY_GUARD);
     this.expectBackup([]);
-    rejectEarly(this.cdktfStack, (state, isDestroy) => this.rejection(state, isDestroy));
+    rejectKeyLossEarly(this, this.keys, () => this.copied, instanceKey);
   }
 
   /** Guards the resource that generates a key. */
@@ -74,17 +73,6 @@ export class KeyGuard extends Guard {
         })),
       ],
     };
-  }
-
-  /** Says why the plan would be rejected. Also knows the keys that `inheritedMoves` cannot name. */
-  public rejection(state: readonly StateResource[], isDestroy: boolean): string | undefined {
-    const declared = new Map([...this.keys.keys()].map((each) => [each.friendlyUniqueId, pathOf(each)]));
-    const lost = keysIn(state)
-      .map(({ resource, path }) => declared.get(resource) ?? path)
-      .filter((path) => (isDestroy || ![...declared.values()].includes(path)) && !this.copied.includes(path));
-    if (lost.length === 0) return undefined;
-    const all = [...this.copied, ...lost].join(',');
-    return `This ${isDestroy ? 'destroy' : 'deploy'} would delete the generated key ${lost.join(', ')}. ${instanceKey(all)}`;
   }
 
   /**

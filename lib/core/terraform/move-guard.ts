@@ -1,11 +1,10 @@
 import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
+import { rejectMoveEarly } from '../../compatibility/guard-rejections';
 import { instanceOf } from './addresses';
 import { confirmedIn, NEW_VARIABLE } from './confirmation';
-import { rejectEarly } from './early-rejection';
 import { Guard } from './guard';
 import { MOVE_GUARD, RENAME_GUARDS } from './guard-names';
-import { instancesIn, StateResource } from './state-file';
 import { terraformText } from './text';
 
 const IDENTITIES = RENAME_GUARDS.cluster.names;
@@ -37,7 +36,7 @@ export class MoveGuard extends Guard {
 
   private constructor(scope: IConstruct) {
     super(scope, MOVE_GUARD);
-    rejectEarly(this.cdktfStack, (state) => this.rejection(state));
+    rejectMoveEarly(this, () => this.listOthers(), this.explain.bind(this));
   }
 
   /** Records a cluster of this stack. */
@@ -78,15 +77,6 @@ export class MoveGuard extends Guard {
       // Terraform's error shows only the address, so that holds the advice.
       moved: [...moves].map(([from, advice]) => ({ from, to: instanceOf(REJECTED, advice) })),
     };
-  }
-
-  /** Says why the plan would be rejected. */
-  public rejection(state: readonly StateResource[]): string | undefined {
-    const deployed = instancesIn(state, IDENTITIES).map(
-      ({ index_key: key }) => / \(([\w-]+)(?: on .*)?\)$/.exec(String(key))?.[1],
-    );
-    const moved = this.listOthers().find(({ name }) => deployed.includes(name));
-    return moved && this.explain(moved);
   }
 
   private listOwnNames(): readonly string[] {

@@ -1,9 +1,8 @@
 import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { rejectRenameEarly } from '../../compatibility/guard-rejections';
 import { confirmedIn, NEW_VARIABLE } from './confirmation';
-import { rejectEarly } from './early-rejection';
 import { RENAME_GUARDS } from './guard-names';
-import { instancesIn, StateResource } from './state-file';
 import { TerraformData } from './terraform-data';
 import { terraformLiteral } from './text';
 
@@ -44,7 +43,7 @@ export class RenameGuard extends TerraformElement {
     private readonly kind: Kind,
   ) {
     super(scope, RENAME_GUARDS[kind].names, 'terraform_data');
-    rejectEarly(this.cdktfStack, (state, isDestroy) => (isDestroy ? undefined : this.rejection(state)));
+    rejectRenameEarly(this, this.names, () => this.confirmed, this.message.bind(this));
   }
 
   /**
@@ -98,22 +97,6 @@ export class RenameGuard extends TerraformElement {
         },
       },
     };
-  }
-
-  /** Says why the plan would be rejected. */
-  public rejection(state: readonly StateResource[]): string | undefined {
-    const recorded = instancesIn(state, RENAME_GUARDS[this.kind].names).map(({ index_key: key }) =>
-      String(key),
-    );
-    const added = [...this.names]
-      .filter(([identity]) => !recorded.includes(identity))
-      .map(([, name]) => name);
-    const isAllowed =
-      recorded.every((identity) => this.names.has(identity)) ||
-      added.every((name) => this.confirmed.includes(name));
-    return isAllowed
-      ? undefined
-      : this.message(added.join(', '), [...new Set([...this.confirmed, ...added])].join(','));
   }
 
   /** A renamed platform renames its clusters too, and its error is the one to show. */

@@ -1,10 +1,10 @@
 import { Lazy, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { checkDataBeforeDeploy } from '../../compatibility/data-check';
 import { GroupSpec } from '../../core/model/host';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { CLUSTER_VARIABLE, FIRST_DEPLOY, missingDataMarker, startsEmpty } from '../agent/cluster-deploy';
 import { AgentProgram } from './agent-program';
-import { checkDataBeforeDeploy } from './data-check';
 import { triggerWhileMarked } from './marker-trigger';
 
 /**

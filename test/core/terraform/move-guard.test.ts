@@ -2,7 +2,7 @@ import { App, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import * as brokers from '../../../lib';
 import { MOVE_GUARD } from '../../../lib/core/terraform/guard-names';
-import { MoveGuard } from '../../../lib/core/terraform/move-guard';
+import { findRejection } from '../../../lib/compatibility/early-rejection';
 import { resourcesAlone } from '../../e2e/support/resources-alone';
 import { Configuration, GuardedState } from './guarded-stack';
 import { PLATFORMS } from './platforms';
@@ -72,5 +72,5 @@ it.each([
 ])('the synth checks a local state, with %j here and %j elsewhere', (own, others, advice) => {
   const instances = [{ index_key: 'old/it (cache on old/servers)', attributes: {} }];
   const state = [{ mode: 'managed', type: 'terraform_data', name: 'clusterNames', instances }];
-  expect(MoveGuard.of(createBase(own, others)).rejection(state)?.split(' ').at(-1)).toBe(advice);
+  expect(findRejection(createBase(own, others), state)?.split(' ').at(-1)).toBe(advice);
 });

@@ -3,12 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Backup, SshPlatform, ValkeyReplication } from '../../../lib';
-import { logicalId } from '../../../lib/core/terraform/addresses';
-import { KeyGuard } from '../../../lib/core/terraform/key-guard';
-import { RenameGuard } from '../../../lib/core/terraform/rename-guard';
-import { StateResource } from '../../../lib/core/terraform/state-file';
-import { ROOT } from '../../docs/repository';
+import { Backup, SshPlatform, ValkeyReplication } from '../../lib';
+import { logicalId } from '../../lib/core/terraform/addresses';
+import { findRejection } from '../../lib/compatibility/early-rejection';
+import { StateResource } from '../../lib/core/terraform/state-file';
+import { ROOT } from '../docs/repository';
 
 const MACHINES = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
 
@@ -35,7 +34,7 @@ it.each([
   [['a', 'c', 'd'], { BROKERS_NEW: 'd' }, 'BROKERS_NEW=d,c'],
   [['a', 'c', 'd'], { BROKERS_NEW: 'c,d' }, undefined],
 ])('the clusters %j with %j, in place of a and b', (clusters, variables, advice) => {
-  const reason = RenameGuard.of(stackOf(clusters, variables), 'cluster').rejection(CLUSTERS);
+  const reason = findRejection(stackOf(clusters, variables), CLUSTERS);
   expect(reason?.split(' ').at(-1)).toBe(advice);
 });
 
@@ -43,7 +42,7 @@ it('the key of an earlier release is noticed under any id', () => {
   const key = logicalId(stackOf([]), ['nightly', 'key']);
   const state = [resource(key), resource('nightly_link_0123ABCD')];
   const advice = (stack: TerraformStack, isDestroy = false): string | undefined =>
-    KeyGuard.of(stack).rejection(state, isDestroy)?.split(' ').at(-1);
+    findRejection(stack, state, isDestroy)?.split(' ').at(-1);
   expect(advice(stackOf(['a'], {}, 'nightly'))).toBeUndefined();
   expect(advice(stackOf(['a'], {}, 'nightly'), true)).toBe('BROKERS_KEY_COPIED=nightly/key');
   expect(advice(stackOf(['a']))).toBe('BROKERS_KEY_COPIED=nightly/key');

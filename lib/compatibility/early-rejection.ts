@@ -5,11 +5,11 @@
 import { TerraformStack } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ValidationError } from '../model/errors';
-import { afterSynth } from './beside-stack';
-import { isAskedFor, plannedCommand } from './cdktf-command';
-import { StateResource } from './state-file';
-import { shortenSynthErrors } from './synth-errors';
+import { ValidationError } from '../core/model/errors';
+import { afterSynth } from '../core/terraform/beside-stack';
+import { StateResource } from '../core/terraform/state-file';
+import { shortenSynthErrors } from '../core/terraform/synth-errors';
+import { findPlannedAction } from './cdktf-command';
 
 /** Returns why a deploy or a destroy must not be applied to a state with these resources. */
 export type Rejection = (state: readonly StateResource[], isDestroy: boolean) => string | undefined;
@@ -23,13 +23,24 @@ export function rejectEarly(stack: TerraformStack, rejection: Rejection, { isFir
   if (ofStacks.has(stack)) return;
   ofStacks.set(stack, all);
   afterSynth(stack, (folder) => {
-    const command = plannedCommand(process.env);
-    if (command === undefined || command.action === 'diff' || !isAskedFor(stack, command)) return;
-    const state = localState(folder);
-    const reason = all.map((each) => each(state, command.action === 'destroy')).find(Boolean);
+    const action = findPlannedAction(stack);
+    if (action === undefined || action === 'diff') return;
+    const reason = findRejection(stack, localState(folder), action === 'destroy');
     if (reason !== undefined) throw new ValidationError(stack, reason);
   });
   shortenSynthErrors(stack);
+}
+
+/** Returns the first reason not to apply `stack` to `state`. */
+export function findRejection(
+  stack: TerraformStack,
+  state: readonly StateResource[],
+  isDestroy = false,
+): string | undefined {
+  return ofStacks
+    .get(stack)
+    ?.map((each) => each(state, isDestroy))
+    .find(Boolean);
 }
 
 /** Returns nothing for a state that is elsewhere or cannot be read, since the plan decides in any case. */

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { missingDataMarker } from '../../../lib/rollout/agent/cluster-deploy';
-import { MARKER_FOLDER } from '../../../lib/rollout/agent/marker-files';
-import { ROOT } from '../../docs/repository';
+import { missingDataMarker } from '../../lib/rollout/agent/cluster-deploy';
+import { MARKER_FOLDER } from '../../lib/rollout/agent/marker-files';
+import { ROOT } from '../docs/repository';
 
 const ID = `${'a'.repeat(32)} bootstrapped server`;
 const folder = mkdtempSync(join(tmpdir(), 'data-check-'));
@@ -25,9 +25,14 @@ writeFileSync(
   if (process.env.PLAIN) create().synth();
   else load('cdktf-brokers/environments').runApp(create);`,
 );
+// Starts the app through many shells, as nested npm scripts do.
+writeFileSync(
+  join(folder, 'nest.sh'),
+  'if [ $1 = 0 ]; then node app.js; else sh nest.sh $(($1 - 1)); fi; exit $?',
+);
 writeFileSync(
   join(folder, 'cdktf'),
-  `process.exitCode = require('node:child_process').spawnSync(process.execPath, ['app.js'], { stdio: 'inherit' }).status;`,
+  `process.exitCode = require('node:child_process').spawnSync('sh', ['nest.sh', '8'], { stdio: 'inherit' }).status;`,
 );
 // Answers every command in a container with the facts of a data folder. Lists no network.
 mkdirSync(join(folder, 'bin'));

@@ -5,9 +5,9 @@
 import { TerraformStack } from 'cdktf';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterSynth } from '../../core/terraform/beside-stack';
-import { isAskedFor, plannedCommand } from '../../core/terraform/cdktf-command';
-import { askAgent, groupAgents } from '../status/stack-agents';
+import { afterSynth } from '../core/terraform/beside-stack';
+import { askAgent, groupAgents } from '../rollout/status/stack-agents';
+import { findPlannedAction } from './cdktf-command';
 
 /** Is longer than SSH waits for a machine that is down. */
 const LIMIT_SECONDS = 45;
@@ -21,8 +21,7 @@ export function checkDataBeforeDeploy(stack: TerraformStack): void {
   if (checked.has(stack)) return;
   checked.add(stack);
   afterSynth(stack, (folder) => {
-    const command = plannedCommand(process.env);
-    if (command?.action !== 'deploy' || !isAskedFor(stack, command)) return;
+    if (findPlannedAction(stack) !== 'deploy') return;
     // All requests are written only when the synth has ended. cdktf waits for the end of this process.
     setImmediate(() => void checkData(folder));
   });
