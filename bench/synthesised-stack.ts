@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentGroup } from '../lib/docker/agent/request';
-import { DeclaredGroup, readRequest, REQUEST_VARIABLE } from '../lib/rollout/agent/request';
+import { INPUT_VARIABLE } from '../lib/rollout/agent/input';
+import { DeclaredGroup, readRequest } from '../lib/rollout/agent/request';
+import { parseSynthesisedInput } from '../lib/rollout/status/synthesised-input';
 
 /** Resources of a synthesised stack by type and by name. */
 export type Resources = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
@@ -30,8 +32,11 @@ export function requestOf(folder: string, environment: LocalExec['environment'])
     const secret = /^\$\{nonsensitive\(sensitive\(base64encode\((.*)\)\)\)\}$/s.exec(value)?.[1];
     return [name, secret === undefined ? value : Buffer.from(secret).toString('base64')] as const;
   });
-  const file = join(folder, environment[REQUEST_VARIABLE] ?? '');
-  return readRequest({ ...Object.fromEntries(values), [REQUEST_VARIABLE]: file }, true);
+  const file = join(folder, parseSynthesisedInput(environment).request ?? '');
+  return readRequest(
+    { ...Object.fromEntries(values), [INPUT_VARIABLE]: JSON.stringify({ request: file }) },
+    true,
+  );
 }
 
 /** The output of `App.synth()` for one stack. */

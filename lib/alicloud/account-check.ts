@@ -7,15 +7,10 @@ import { listBesideStack } from '../core/terraform/beside-stack';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { UNKNOWN } from '../rollout/agent/request';
 import { AgentProgram } from '../rollout/delivery/agent-program';
-import {
-  ACCOUNT_VARIABLE,
-  AccountRequest,
-  FIREWALLS_VARIABLE,
-  OWN_RESOURCES_FILE,
-  WantedDisk,
-  WantedMachine,
-} from './agent/account/request';
+import { Computed } from '../rollout/delivery/input-template';
+import { AccountRequest, OWN_RESOURCES_FILE, WantedDisk, WantedMachine } from './agent/account/request';
 import { ProviderIdentity } from './agent/credentials';
+import { EcsInput } from './agent/input';
 import { EcsSettings } from './ecs-platform-props';
 import { markFoundMachines } from './first-deploy';
 import { HostMachine } from './host-machine';
@@ -62,28 +57,26 @@ export class AccountCheck extends Construct {
   ) {
     super(scope, id);
     const { agent } = props;
+    const account = (): AccountRequest =>
+      JSON.parse(JSON.stringify(this.request(), withoutExpressions)) as AccountRequest;
     this.step = new TerraformData(this, 'check', {
       triggersReplace: Lazy.anyValue({
         produce: () =>
           Object.fromEntries(this.machines.map(({ name, machine }) => [name, machine.instanceType])),
       }),
       provisioners: [
-        agent.onCreate('account', {
-          [ACCOUNT_VARIABLE]: Lazy.stringValue({
-            produce: () => JSON.stringify(this.request(), withoutExpressions),
-          }),
-          [FIREWALLS_VARIABLE]: Lazy.stringValue({
-            produce: () => [...new Set(this.machines.map(({ firewall }) => firewall))].join(),
-          }),
-          BROKERS_ROLE: Lazy.stringValue({ produce: () => JSON.stringify(this.identity ?? null) }),
+        agent.onCreate<EcsInput>('account', {
+          account,
+          firewalls: () => [...new Set(this.machines.map(({ firewall }) => firewall))],
+          identity: () => Computed.fromArguments(this.identity),
         }),
       ],
     });
     PurchaseOrder.of(this.step).addCheck(this.step);
     listBesideStack(this, OWN_RESOURCES_FILE, () => listOwnResources(TerraformStack.of(this)));
-    agent.onCommand('account', this.step, 'account', () => ({
-      [ACCOUNT_VARIABLE]: JSON.stringify(this.request(), withoutExpressions),
-      BROKERS_ROLE: JSON.stringify(this.identity ?? null, markExpressions),
+    agent.onCommand<EcsInput>('account', this.step, 'account', () => ({
+      account: account(),
+      identity: JSON.parse(JSON.stringify(this.identity ?? null, markExpressions)) as ProviderIdentity | null,
     }));
   }
 

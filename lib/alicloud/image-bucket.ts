@@ -12,9 +12,11 @@ import { Mirrors } from '../images/mirrors';
 import { buildSpecFor, RECIPES_FOLDER } from '../images/recipes';
 import { WantedImage } from '../images/wanted-image';
 import { AgentProgram } from '../rollout/delivery/agent-program';
+import { Computed } from '../rollout/delivery/input-template';
 import { BOOT_SCRIPTS_FILE, BootScripts, scriptsDigest } from './agent/boot-scripts';
 import { ProviderIdentity } from './agent/credentials';
 import type { ImageUpload } from './agent/image-upload';
+import { EcsInput } from './agent/input';
 import { endpointIn, isMainland, publicEndpointFix } from './agent/oss-endpoint';
 import { EcsPlatformProps, ImageBucketOptions } from './ecs-platform-props';
 import { Network } from './network';
@@ -178,7 +180,9 @@ export class ImageBucket extends Construct {
       }),
       input: Lazy.anyValue({ produce: request }),
       ...(reading && { dependsOn: [reading] }),
-      provisioners: [agent.onCreate('upload-images', { BROKERS_UPLOAD: '${jsonencode(self.input)}' })],
+      provisioners: [
+        agent.onCreate<EcsInput>('upload-images', { upload: Computed.fromExpression('self.input') }),
+      ],
     });
   }
 

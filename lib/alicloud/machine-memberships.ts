@@ -5,7 +5,9 @@ import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { TerraformData, TerraformDataConfig } from '../core/terraform/terraform-data';
+import { Computed } from '../rollout/delivery/input-template';
 import { ProviderIdentity } from './agent/credentials';
+import { EcsInput } from './agent/input';
 import { forceDeleteOf } from './machine-payment';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { RequestFile } from '../rollout/delivery/request-file';
@@ -30,7 +32,7 @@ export interface MachineMembershipsProps {
   /** Id of the security group of all machines. */
   readonly firewall: string;
   readonly agent: AgentProgram;
-  readonly request: Pick<RequestFile, 'withoutValues'>;
+  readonly request: Pick<RequestFile, 'path'>;
   readonly role: () => ProviderIdentity | undefined;
 }
 
@@ -78,7 +80,7 @@ export class MachineMemberships extends Construct {
   private createDissolution(membership: TerraformData): void {
     new TerraformData(this, `${membership.node.id}-dissolution`, {
       dependsOn: [membership],
-      provisioners: [this.props.agent.onDestroy('dissolve', this.props.request.withoutValues())],
+      provisioners: [this.props.agent.onDestroy('dissolve', { request: this.props.request.path })],
     });
   }
 
@@ -102,13 +104,11 @@ export class MachineMemberships extends Construct {
         produce: () => ({ host, firewall, ...defined({ forceDelete, role: role() }) }),
       }),
       provisioners: [
-        agent.onDestroy(
-          action,
-          request.withoutValues({
-            BROKERS_RELEASED: '${jsonencode(merge(self.input, self.triggers_replace))}',
-            BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
-          }),
-        ),
+        agent.onDestroy<EcsInput>(action, {
+          request: request.path,
+          released: Computed.fromExpression('merge(self.input, self.triggers_replace)'),
+          identity: Computed.fromExpression('try(self.input.role, null)'),
+        }),
       ],
     };
   }

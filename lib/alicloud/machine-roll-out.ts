@@ -8,7 +8,9 @@ import { dependsOn } from '../core/terraform/dependencies';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
+import { Computed } from '../rollout/delivery/input-template';
 import { ProviderIdentity } from './agent/credentials';
+import { EcsInput } from './agent/input';
 import { EcsSettings } from './ecs-platform-props';
 import { providerIdentity } from './provider-identity';
 import { DeclaredInstance } from './agent/instance';
@@ -99,7 +101,9 @@ export class MachineRollOut extends Construct {
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: Lazy.anyValue({ produce: (context) => ({ ...triggers, ...shown(context) }) }),
       dependsOn: dependsOn(this, [...steps, ...members, ...after]),
-      provisioners: [agent.onCreate('roll-out', this.request.withValues(record.variables))],
+      provisioners: [
+        agent.onCreate('roll-out', { request: this.request.path, ...record.input }, this.request.values),
+      ],
     });
     GroupAccess.register(this.ready, 'alicloud', this.request);
     record.comeJustBefore(this.ready);
@@ -123,15 +127,15 @@ export class MachineRollOut extends Construct {
       }),
       dependsOn: dependsOn(this, after),
       provisioners: [
-        agent.onDestroy(
-          'leave',
-          this.request.withoutValues({
-            BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}',
-            BROKERS_SERVICES: '${jsonencode(try(self.triggers_replace.services, {}))}',
-            BROKERS_MACHINES: '${jsonencode(try(self.input.machines, {}))}',
-            BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
-          }),
-        ),
+        agent.onDestroy<EcsInput>('leave', {
+          request: this.request.path,
+          previousGroup: {
+            hosts: Computed.fromExpression('self.triggers_replace.hosts'),
+            services: Computed.fromExpression('try(self.triggers_replace.services, {})'),
+            machines: Computed.fromExpression('try(self.input.machines, {})'),
+          },
+          identity: Computed.fromExpression('try(self.input.role, null)'),
+        }),
       ],
     });
   }

@@ -1,8 +1,10 @@
 import { DataAlicloudSecurityGroupRules } from '@cdktf/provider-alicloud/lib/data-alicloud-security-group-rules';
-import { ITerraformDependable, Lazy, TerraformResource, TerraformStack } from 'cdktf';
+import { ITerraformDependable, TerraformResource, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { Undeclared } from '../core/terraform/undeclared';
+import { Computed } from '../rollout/delivery/input-template';
+import { EcsInput } from './agent/input';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
 import { providerIdentity } from './provider-identity';
 import { SecurityGroup } from './security-group';
@@ -29,7 +31,7 @@ export interface RulesProps {
 /** Settings of an `UndeclaredRules`. */
 export interface UndeclaredRulesProps extends RulesProps {
   readonly agent: AgentProgram;
-  readonly request: Pick<RequestFile, 'withoutValues'>;
+  readonly request: Pick<RequestFile, 'path'>;
   /** Rules are removed only after this resource, because a departing host may need them until then. */
   readonly after: ITerraformDependable;
 }
@@ -49,20 +51,16 @@ export class UndeclaredRules extends Construct {
       triggersReplace: `\${length(${texts}) > 0 ? (timestamp() == "" ? "" : "none") : "none"}`,
       dependsOn: [after],
       provisioners: [
-        agent.onCreate(
-          'remove-rules',
-          request.withoutValues({
-            // Which provider reads the rules is known only at synth.
-            BROKERS_ROLE: Lazy.stringValue({
-              produce: () => JSON.stringify(providerIdentity(found) ?? null),
-            }),
-            BROKERS_SECURITY_GROUP: firewall.securityGroupId,
-            BROKERS_UNDECLARED: `\${length(${texts})}`,
-            BROKERS_RULES: Lazy.stringValue({
-              produce: () => `\${jsonencode(${eachOf(rulesOf(props), 'each.security_group_rule_id')})}`,
-            }),
-          }),
-        ),
+        agent.onCreate<EcsInput>('remove-rules', {
+          request: request.path,
+          // Which provider reads the rules is known only at synth.
+          identity: () => Computed.fromArguments(providerIdentity(found)),
+          firewall: firewall.securityGroupId,
+          rules: {
+            declaredIds: () => Computed.fromExpression(eachOf(rulesOf(props), 'each.security_group_rule_id')),
+            undeclaredCount: Computed.fromExpression(`length(${texts})`),
+          },
+        }),
       ],
     });
   }

@@ -1,4 +1,6 @@
-import { ACCOUNT_VARIABLE, AccountRequest } from '../alicloud/agent/account/request';
+import { AccountRequest } from '../alicloud/agent/account/request';
+import { EcsInput } from '../alicloud/agent/input';
+import { requireMember } from '../rollout/agent/input';
 import { AgentCall, agentsIn } from '../rollout/status/stack-agents';
 import { Stack } from './project';
 
@@ -10,7 +12,7 @@ export interface AccountAgent extends AgentCall {
 export function accountAgents({ directory }: Stack): readonly AccountAgent[] {
   return agentsIn(directory, 'account').map((agent) => ({
     ...agent,
-    request: JSON.parse(agent.environment[ACCOUNT_VARIABLE] ?? '') as AccountRequest,
+    request: requireMember<EcsInput, 'account'>(agent.input, 'account'),
   }));
 }
 

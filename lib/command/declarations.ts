@@ -1,6 +1,7 @@
 /** Runs `status` and `repair` for what a stack declares on clusters that it does not run. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
+import { readInput } from '../rollout/agent/input';
 import { DeclarationsStatus } from '../rollout/status/declarations-status';
 import {
   AgentCall,
@@ -88,7 +89,7 @@ async function prepare(terraform: Terraform, agent: DeclarationsAgent): Promise<
   if (found?.environment !== undefined) {
     const isDeployed = JSON.stringify(found.declared) === JSON.stringify(found.deployed);
     return isDeployed
-      ? { name, agent: { ...agent, environment: found.environment } }
+      ? { name, agent: { ...agent, input: readInput(found.environment), values: found.environment } }
       : { name, isUndeployed: true };
   }
   // The console treats a variable without a value like a resource that is not in the state.

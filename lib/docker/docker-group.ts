@@ -23,6 +23,7 @@ import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { EFFECTS } from '../rollout/delivery/effects';
 import { GroupAccess } from '../rollout/delivery/group-access';
+import { Computed } from '../rollout/delivery/input-template';
 import { RequestFile } from '../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest, unreachableSecrets } from '../rollout/delivery/secrets';
 import { shownGroup } from '../rollout/delivery/shown-group';
@@ -33,6 +34,7 @@ import {
   starterName,
   unfinishedName,
 } from './agent/container-name';
+import { DockerInput } from './agent/input';
 import { AgentGroup, AgentPlatform } from './agent/request';
 import { EngineContainers } from './engine-containers';
 import { EngineImages } from './engine-images';
@@ -175,13 +177,10 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
    */
   private createFirstStart(): TerraformData {
     const { agent, containerRemoval, groups, state } = this.props;
-    const environment = this.request.withValues({
-      BROKERS_DECLARED: Lazy.stringValue({ produce: () => JSON.stringify(groups()) }),
-      BROKERS_STATE: state,
-    });
+    const { path: request, values } = this.request;
     return new TerraformData(this, 'first-start', {
       dependsOn: [...this.volumes.values(), containerRemoval],
-      provisioners: [agent.onCreate('first-start', environment)],
+      provisioners: [agent.onCreate<DockerInput>('first-start', { request, groups, state }, values)],
     });
   }
 
@@ -192,7 +191,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       input: state,
       triggersReplace: { network: network.id },
       dependsOn: [...this.volumes.values(), declaredGroups, containerRemoval],
-      provisioners: [agent.onDestroy('remove', this.request.withoutValues(OWN_STATE))],
+      provisioners: [agent.onDestroy('remove', { request: this.request.path, ...OWN_STATE })],
     });
   }
 
@@ -202,7 +201,11 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
    */
   private createMembers(containers: TerraformData): TerraformData {
     // `self` has the previous hosts. The request has the hosts that remain.
-    const previous = { BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}', ...OWN_STATE };
+    const input = {
+      request: this.request.path,
+      members: Computed.fromExpression('self.triggers_replace.hosts'),
+      ...OWN_STATE,
+    };
     const produce = (): object => {
       const { hosts } = this.props.spec();
       return {
@@ -215,7 +218,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       input: this.props.state,
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: [containers],
-      provisioners: [this.props.agent.onDestroy('leave', this.request.withoutValues(previous))],
+      provisioners: [this.props.agent.onDestroy<DockerInput>('leave', input)],
     });
   }
 
@@ -241,7 +244,9 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     const rollOut = new TerraformData(this, 'roll-out', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: [firstStart, ...steps, ...dependsOn(this, after)],
-      provisioners: [agent.onCreate('roll-out', this.request.withValues(record.variables))],
+      provisioners: [
+        agent.onCreate('roll-out', { request: this.request.path, ...record.input }, this.request.values),
+      ],
     });
     record.comeJustBefore(rollOut);
     agent.onCommand('group', rollOut, 'operate', () => this.request.forCommands());
@@ -274,7 +279,7 @@ function containersOf(group: GroupSpec): readonly string[] {
 }
 
 /** Passes the state's id from a resource's `input` to its destroy step. Earlier releases set no `input`. */
-export const OWN_STATE = { BROKERS_STATE: '${self.input == null ? "" : self.input}' };
+export const OWN_STATE = { state: Computed.fromExpression('self.input') };
 
 /** Converts `labels` to the provider's form. */
 export function resourceLabels(labels: DockerGroupProps['labels']): { label: string; value: string }[] {

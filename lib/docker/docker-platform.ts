@@ -22,15 +22,15 @@ import { stackNameOf } from '../core/terraform/addresses';
 import { guardPlatform } from '../core/terraform/guards';
 import { allowProviderMirrors } from '../core/terraform/provider-lock';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { terraformText } from '../core/terraform/text';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
 import { EngineName } from '../rollout/agent/docker-command';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { containerNames } from './agent/container-name';
+import { DockerInput } from './agent/input';
 import { NETWORK_LABEL, STACK_LABEL, STATE_LABEL } from './agent/labels';
 import { Beginning } from './agent/ownership';
 import { Preflight } from './agent/preflight';
-import { AgentGroups, AgentPlatform } from './agent/request';
+import { AgentPlatform } from './agent/request';
 import { chooseSubnet, mayAskEngine, pinSubnet, usedNetworks } from './default-subnet';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { DOCKER_PLATFORM_PROPS, DockerPlatformProps } from './docker-platform-props';
@@ -275,9 +275,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return new TerraformData(this, 'preflight', {
       input: this.networkName,
       lifecycle: { ignoreChanges: ['triggers_replace', 'input'] },
-      provisioners: [
-        this.agent.onCreate('begin', { BROKERS_BEGINNING: terraformText(JSON.stringify(request)) }),
-      ],
+      provisioners: [this.agent.onCreate<DockerInput>('begin', { beginning: request })],
     });
   }
 
@@ -309,11 +307,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return new TerraformData(this, 'preflight-checks', {
       triggersReplace: Lazy.anyValue({ produce: triggers }),
       dependsOn: [this.beginning],
-      provisioners: [
-        this.agent.onCreate('preflight', {
-          BROKERS_PREFLIGHT: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(whole())) }),
-        }),
-      ],
+      provisioners: [this.agent.onCreate<DockerInput>('preflight', { preflight: whole })],
     });
   }
 
@@ -337,14 +331,14 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
    * removed group's volumes.
    */
   private createDeclaredGroups(): TerraformData {
-    const request = (): AgentGroups => ({ ...this.identity, groups: this.groupNames });
     return new TerraformData(this, 'declared-groups', {
       input: this.beginning.id,
       triggersReplace: Lazy.anyValue({ produce: () => ({ groups: this.groupNames }) }),
       dependsOn: [this.network],
       provisioners: [
-        this.agent.onDestroy('remove-others', {
-          BROKERS_GROUPS: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(request())) }),
+        this.agent.onDestroy<DockerInput>('remove-others', {
+          platform: () => this.identity,
+          groups: () => this.groupNames,
           ...OWN_STATE,
         }),
       ],
@@ -363,10 +357,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       input: this.beginning.id,
       dependsOn: [this.preflight],
       provisioners: [
-        this.agent.onDestroy('remove-platform', {
-          BROKERS_PLATFORM: terraformText(JSON.stringify(this.identity)),
-          ...OWN_STATE,
-        }),
+        this.agent.onDestroy<DockerInput>('remove-platform', { platform: this.identity, ...OWN_STATE }),
       ],
     });
   }

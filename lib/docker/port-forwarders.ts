@@ -3,11 +3,12 @@ import { DefaultTokenResolver, Lazy, StringConcat, Tokenization } from 'cdktf';
 import { Construct } from 'constructs';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { programs } from '../core/model/image-needs';
+import { defined } from '../core/model/options';
 import { SoftwareSpec } from '../core/model/service';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { terraformText } from '../core/terraform/text';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { forwarderName, watchdogName, unfinishedName } from './agent/container-name';
+import { DockerInput } from './agent/input';
 import { AgentForwarder, AgentPlatform, AgentPorts, AgentPortsGroup } from './agent/request';
 import { OWN_STATE } from './docker-group';
 import { EngineContainers } from './engine-containers';
@@ -110,12 +111,11 @@ export class PortForwarders extends Construct {
   /** Removes the containers when the stack is destroyed, and before the network is replaced. */
   private createContainers(): TerraformData {
     const { network, removals, agent, state } = this.props;
-    const request = terraformText(JSON.stringify(this.request));
     return new TerraformData(this, 'containers', {
       input: state,
       triggersReplace: { network: network.id },
       dependsOn: [...removals],
-      provisioners: [agent.onDestroy('unpublish', { BROKERS_PORTS: request, ...OWN_STATE })],
+      provisioners: [agent.onDestroy<DockerInput>('unpublish', { portsGroup: this.request, ...OWN_STATE })],
     });
   }
 
@@ -160,22 +160,20 @@ export class PortForwarders extends Construct {
     });
     const step = new TerraformData(this, id, {
       triggersReplace: Lazy.anyValue({ produce: triggers }),
-      provisioners: [
-        agent.onCreate(action, {
-          BROKERS_PORTS: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(request())) }),
-        }),
-      ],
+      provisioners: [agent.onCreate<DockerInput>(action, { ports: request })],
     });
     if (action === 'publish')
-      agent.onCommand('ports', step, 'publish-status', () => ({
-        BROKERS_PORTS: JSON.stringify({ ...request(), context: this.resolveContext() }),
+      agent.onCommand<DockerInput>('ports', step, 'publish-status', () => ({
+        ports: { ...request(), ...defined({ context: this.resolveContext() }) },
       }));
     return step;
   }
 
   /** The name of Docker's current context is a token, and commands run without Terraform. */
-  private resolveContext(): unknown {
+  private resolveContext(): string | undefined {
     const resolver = new DefaultTokenResolver(new StringConcat());
-    return Tokenization.resolve(this.props.identity.context, { scope: this, resolver, preparing: false });
+    return Tokenization.resolve(this.props.identity.context, { scope: this, resolver, preparing: false }) as
+      | string
+      | undefined;
   }
 }

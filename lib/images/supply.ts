@@ -4,7 +4,9 @@ import { join, posix } from 'node:path';
 import { ValidationError } from '../core/model/errors';
 import { DockerCommand, EngineName } from '../rollout/agent/docker-command';
 import { AgentError, Engine } from '../rollout/agent/engine';
+import { AgentInput } from '../rollout/agent/input';
 import { agentVariablesOf, resourcesIn } from '../rollout/status/stack-resources';
+import { parseSynthesisedInput } from '../rollout/status/synthesised-input';
 import { defaultArchitecture, TRANSFER_SECONDS } from './architectures';
 import { Mirrors } from './mirrors';
 import { BuildSpec } from './build-spec';
@@ -67,7 +69,9 @@ function ofServers(directory: string): readonly Job[] {
 
 function ofEngines(directory: string): readonly Job[] {
   return resourcesIn(directory).flatMap((resource) => {
-    const request = JSON.parse(agentVariablesOf(resource)['BROKERS_PREFLIGHT'] ?? '{}') as EngineBuildSpecs;
+    const { preflight: request = {} } = parseSynthesisedInput<AgentInput & { preflight: EngineBuildSpecs }>(
+      agentVariablesOf(resource),
+    );
     const { orders = [], mirrors = {} } = request;
     return orders.map((order) => ({ name: order.name, order, mirrors, engine: new DockerCommand(request) }));
   });

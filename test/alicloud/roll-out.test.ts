@@ -1,10 +1,12 @@
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
 import { TerraformStack } from 'cdktf';
+import { EcsInput } from '../../lib/alicloud/agent/input';
 import { EcsPlatformProps } from '../../lib/alicloud/ecs-platform-props';
 import { MachineAgentGroup } from '../../lib/alicloud/agent/request';
 import { AlibabaCloudProvider } from '../../lib/alicloud/provider';
 import { useProvider } from '../../lib/alicloud/provider-scope';
 import { Secret } from '../../lib/core/secret';
+import { parseSynthesisedInput } from '../../lib/rollout/status/synthesised-input';
 import { BROKER, platformIn, PROXY, topology } from './ecs-fixture';
 import { ofType, Resources, resourcesOf } from './synthesis';
 import { REQUESTS } from '../rollout/requests';
@@ -66,7 +68,9 @@ describe('the roll-out of a group of machines', () => {
     const { command, when, environment } = commandOf(made, 'hosts');
     expect(command).toMatch(/main\.js leave$/);
     expect(when).toBe('destroy');
-    expect(environment['BROKERS_MEMBERS']).toBe('${jsonencode(self.triggers_replace.hosts)}');
+    expect(parseSynthesisedInput<EcsInput>(environment).previousGroup?.hosts).toBe(
+      '${jsonencode(self.triggers_replace.hosts)}',
+    );
   });
 
   it.each<[string, Props]>([

@@ -1,5 +1,8 @@
 import { join } from 'node:path';
 import { GroupSpec } from '../../lib/core/model/host';
+import { DockerInput } from '../../lib/docker/agent/input';
+import { INPUT_VARIABLE } from '../../lib/rollout/agent/input';
+import { parseSynthesisedInput } from '../../lib/rollout/status/synthesised-input';
 import { provisionersOf } from './agent-view';
 import { addressOf, group, host, platformIn, Resources, resourcesOf, stack } from './fixture';
 import { REQUESTS } from '../rollout/requests';
@@ -91,18 +94,16 @@ describe('the resources of a group', () => {
       const expressions = [command, ...Object.values(environment)].flatMap(
         (text) => text.match(/(?<![$%])[$%]\{[^}]*\}/g) ?? [],
       );
-      const ofSelf = [
-        '${jsonencode(self.triggers_replace.hosts)}',
-        '${self.input == null ? "" : self.input}',
-      ];
+      const ofSelf = ['${jsonencode(self.triggers_replace.hosts)}', '${jsonencode(self.input)}'];
       expect(expressions.filter((text) => !ofSelf.includes(text))).toEqual([]);
     }
   });
 
   it('pass the remaining hosts only to the step that removes hosts', () => {
     const [leave] = provisionersOf(resources, 'one_members');
+    const { request = '' } = parseSynthesisedInput(leave?.environment ?? {});
     const stays = readRequest(
-      { BROKERS_REQUEST: join(REQUESTS, leave?.environment['BROKERS_REQUEST'] ?? '') },
+      { [INPUT_VARIABLE]: JSON.stringify({ request: join(REQUESTS, request) }) },
       false,
     );
     expect(stays).toMatchObject({
@@ -144,7 +145,7 @@ describe('the resources of a group', () => {
       expect.arrayContaining([...volumesOf('one'), ...volumesOf('two')]),
     );
     const environment = onlyEnd('container-removal', 'remove-platform');
-    expect(JSON.parse(environment['BROKERS_PLATFORM'] ?? '')).toEqual({
+    expect(parseSynthesisedInput<DockerInput>(environment).platform).toEqual({
       context: 'default',
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
     });
@@ -157,7 +158,8 @@ describe('the resources of a group', () => {
     for (const name of ['one', 'two'])
       expect([...outliving(resources, addressOf(resources, `${name}_containers`))]).toContain(groups);
     const environment = onlyEnd('declared-groups', 'remove-others');
-    expect(JSON.parse(environment['BROKERS_GROUPS'] ?? '')).toEqual({
+    const input = parseSynthesisedInput<DockerInput>(environment);
+    expect({ ...input.platform, groups: input.groups }).toEqual({
       context: 'default',
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
       groups: ['one', 'two'],

@@ -1,6 +1,6 @@
 import { assertOwnContainers } from '../../lib/docker/agent/ownership';
 import { preflight } from '../../lib/docker/agent/preflight';
-import { STATE_IDS_VARIABLE } from '../../lib/rollout/agent/deployment-owner';
+import { INPUT_VARIABLE } from '../../lib/rollout/agent/input';
 import { FakeEngine } from './fake-engine';
 
 const PLATFORM = { labels: { 'cdktf-brokers.stack': 'local' }, network: 'net' };
@@ -40,7 +40,7 @@ it("a command rejects another stack's container that has the name of a host", as
 });
 
 it('a command recognises the network of an earlier release, which has no owner, by its id', async () => {
-  vi.stubEnv(STATE_IDS_VARIABLE, JSON.stringify({ owners: ['abc'] }));
+  vi.stubEnv(INPUT_VARIABLE, JSON.stringify({ stateIds: { owners: ['abc'] } }));
   await expect(assertOwnContainers(listing('network', ' abc\n'), PLATFORM, [])).resolves.toBeUndefined();
   await expect(assertOwnContainers(listing('network', ' def\n'), PLATFORM, [])).rejects.toThrow(
     'BROKERS_DEPLOYMENT=def',

@@ -11,8 +11,11 @@ import {
   RocketMqCluster,
   Warren,
 } from '../../lib';
+import { DockerInput } from '../../lib/docker/agent/input';
 import { AgentPorts } from '../../lib/docker/agent/request';
 import { DEFAULT_HAPROXY_VERSION } from '../../lib/proxy/haproxy-version';
+import { requireMember } from '../../lib/rollout/agent/input';
+import { parseSynthesisedInput } from '../../lib/rollout/status/synthesised-input';
 import { synthWithRequests } from '../rollout/requests';
 import { IMAGES, one, resourcesOf, stack } from './fixture';
 
@@ -44,9 +47,9 @@ function rabbitMq(proxyProtocol = false): ReturnType<typeof platformWith> & {
 
 function requestOf(of: TerraformStack): AgentPorts {
   const { provisioner } = one(resourcesOf(of), 'terraform_data', 'publishing') as {
-    provisioner: [{ 'local-exec': { environment: { BROKERS_PORTS: string } } }];
+    provisioner: [{ 'local-exec': { environment: Record<string, string> } }];
   };
-  return JSON.parse(provisioner[0]['local-exec'].environment.BROKERS_PORTS) as AgentPorts;
+  return requireMember(parseSynthesisedInput<DockerInput>(provisioner[0]['local-exec'].environment), 'ports');
 }
 
 const serversOf = (of: TerraformStack): string[] =>

@@ -85,7 +85,7 @@ describe('a program that imports from cdktn', () => {
 
   it('shares its providers with the library and the agents, with that alias', async () => {
     const text = await synthesise(['cdktf@npm:cdktn@0.24.0']);
-    expect(text).toMatch(/"BROKERS_ROLE": .*of-the-team/);
+    expect(text).toMatch(/"BROKERS_INPUT": .*of-the-team/);
     expect(JSON.parse(text)).toMatchObject({
       provider: { docker: [{}] },
       resource: { alicloud_oss_bucket: { own: { provider: 'alicloud' } } },

@@ -186,7 +186,7 @@ describe('an application in another project', () => {
       execute(process.execPath, [join(stack, agent ?? ''), 'roll-out'], { cwd: alone, env: {} }),
     ).rejects.toMatchObject({
       code: 1,
-      stderr: 'BROKERS_REQUEST is not set. The agent must be started by Terraform.\n',
+      stderr: 'BROKERS_INPUT has no "request". The agent must be started by Terraform.\n',
     });
   });
 });

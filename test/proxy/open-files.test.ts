@@ -1,7 +1,9 @@
 import { App, TerraformStack } from 'cdktf';
 import { HaproxyListener, HaproxyPair, IPlatform, SshPlatform } from '../../lib';
-import { Preflight } from '../../lib/docker/agent/preflight';
+import { DockerInput } from '../../lib/docker/agent/input';
 import { assertUsable } from '../../lib/rollout/agent/image-check';
+import { requireMember } from '../../lib/rollout/agent/input';
+import { parseSynthesisedInput } from '../../lib/rollout/status/synthesised-input';
 import { FakeEngine } from '../docker/fake-engine';
 import * as docker from '../docker/fixture';
 
@@ -35,9 +37,10 @@ describe('the open files of a pair with four listeners', () => {
     addPair(stack, platform, 'small', [5672]);
     const { triggers_replace: triggers, provisioner } = findStep(stack, 'preflight-checks');
     expect(JSON.stringify(triggers)).toContain('33200 open files');
-    const { images } = JSON.parse(
-      provisioner[0]?.['local-exec'].environment['BROKERS_PREFLIGHT'] ?? '',
-    ) as Preflight;
+    const { images } = requireMember(
+      parseSynthesisedInput<DockerInput>(provisioner[0]?.['local-exec'].environment ?? {}),
+      'preflight',
+    );
     const engine = new FakeEngine((line) =>
       line.includes('nofile') ? { code: 125 } : { stdout: '20000\n' },
     );

@@ -1,7 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { REQUEST_VARIABLE } from '../../lib/rollout/agent/request';
 import { MANIFEST } from '../../lib/rollout/status/manifest';
 import { undeclaredGroups } from '../../lib/rollout/status/undeclared-groups';
 import { verdictOf } from '../../lib/rollout/status/verdict';
@@ -14,8 +13,8 @@ const IS_GONE = { problem: 'there is no container orders-1', isStopped: true };
 /** Writes the manifest of one group, whose agent reports `host`. */
 function stackWith(name: string, host: object): string {
   const folder = mkdtempSync(join(root, 'stack-'));
-  const environment = { [REQUEST_VARIABLE]: 'request.json' };
-  const entry = { kind: 'group', resource: name, program: 'agent.js', action: 'status', environment };
+  const input = { request: 'request.json' };
+  const entry = { kind: 'group', resource: name, program: 'agent.js', action: 'status', input };
   writeFileSync(join(folder, MANIFEST), JSON.stringify([entry]));
   writeFileSync(join(folder, 'request.json'), JSON.stringify({ name }));
   writeFileSync(join(folder, 'agent.js'), `console.log('${JSON.stringify({ name, hosts: [host] })}')`);

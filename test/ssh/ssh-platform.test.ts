@@ -4,7 +4,6 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import * as brokers from '../../lib';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
-import { REQUEST_VARIABLE } from '../../lib/rollout/agent/request';
 import { machineAgents } from '../../lib/rollout/status/stack-agents';
 import { errorOf } from '../error-of';
 
@@ -136,7 +135,7 @@ describe('SshPlatform', () => {
     const { stack } = placed({ sshConfig: '~/.ssh/brokers' });
     const directory = Testing.fullSynth(stack);
     const [agent] = machineAgents(join(directory, 'stacks/messaging'));
-    const path = join(agent?.directory ?? '', agent?.environment[REQUEST_VARIABLE] ?? '');
+    const path = join(agent?.directory ?? '', agent?.input.request ?? '');
     expect(JSON.parse(readFileSync(path, 'utf8'))).toHaveProperty(
       'access.config',
       join(homedir(), '.ssh/brokers'),

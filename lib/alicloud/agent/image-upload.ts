@@ -10,7 +10,6 @@ import { archiveProblem, saveImages } from '../../images/saved-images';
 import { ImageBuilder } from '../../images/image-builder';
 import { DockerCommand } from '../../rollout/agent/docker-command';
 import { Engine } from '../../rollout/agent/engine';
-import { variable } from '../../rollout/agent/request';
 import { RollOutIo } from '../../rollout/rules/control';
 import { BOOT_SCRIPTS_FILE, BootScripts, scriptsKey } from './boot-scripts';
 import { provenCredentials, ProviderIdentity } from './credentials';
@@ -18,7 +17,7 @@ import { BucketAddress, ObjectFile, OssApi } from './oss-api';
 
 const PROGRESS_MILLISECONDS = 10_000;
 
-/** Contents of `BROKERS_UPLOAD`. */
+/** Input of the action `upload-images`. */
 export interface ImageUpload extends BucketAddress {
   /** Account and role that the provider block names. */
   readonly identity?: ProviderIdentity;
@@ -35,9 +34,12 @@ export interface ImageUpload extends BucketAddress {
   }[];
 }
 
-/** Runs the upload that `variables` describe, with the local Docker engine and the provider's credentials. */
-export async function uploadImages(variables: NodeJS.ProcessEnv, io: RollOutIo): Promise<void> {
-  const request = JSON.parse(variable(variables, 'BROKERS_UPLOAD')) as ImageUpload;
+/** Runs an upload with the local Docker engine and the provider's credentials. */
+export async function uploadImages(
+  request: ImageUpload,
+  variables: NodeJS.ProcessEnv,
+  io: RollOutIo,
+): Promise<void> {
   const credential = await provenCredentials(variables, request.region, request.identity);
   const oss = new OssApi(request, () => credential.getCredential(), variables);
   if (request.scripts !== undefined) {

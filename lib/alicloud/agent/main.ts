@@ -5,6 +5,7 @@
  */
 import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../rollout/agent/engine';
+import { readInput, requireMember } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
 import { groupControlOf } from '../../rollout/agent/group-control';
@@ -21,6 +22,7 @@ import { assertAllDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { uploadImages } from './image-upload';
+import { EcsInput } from './input';
 import { Instance } from './instance';
 import { instanceLock } from './instance-lock';
 import { leave, stopMachine } from './leave';
@@ -28,14 +30,15 @@ import { Machine } from './machine';
 import { placedHost } from './placed-host';
 import { withPossibleChanges } from './possible-changes';
 import { MachineAgentGroup, PlacedMachine } from './request';
-import { release, ReleasedMachine } from './release';
+import { release } from './release';
 import { actOnShared } from './shared/actions';
 import { SharedRequest } from './shared/request';
-import { logIn, removeRules, stored } from './step';
+import { logIn, removeRules } from './step';
 import { foundMachines } from './status';
 import { clearMarkers, markDissolved } from './run-markers';
 import { taggedUntilDone } from './unfinished';
 
+const INPUT = readInput<EcsInput>();
 /** Actions that receive the resolved values of their request. */
 const DELIVERING = ['roll-out', 'resume', 'set-up', 'renew'];
 
@@ -45,7 +48,7 @@ async function main(action: string | undefined): Promise<void> {
     return;
   }
   if (action === 'account') return actOnAccount(process.env, IO);
-  if (action === 'upload-images') return uploadImages(process.env, IO);
+  if (action === 'upload-images') return uploadImages(requireMember(INPUT, 'upload'), process.env, IO);
   keepDeployedManifest();
   const group = readRequest(process.env, DELIVERING.includes(action ?? '')) as
     | MachineAgentGroup
@@ -78,22 +81,19 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     case 'remove-rules':
       return removeRules(api, group.name);
     case 'check-deletion': {
-      const { host, instance, forceDelete = false } = stored('BROKERS_RELEASED') as ReleasedMachine;
+      const { host, instance, forceDelete = false } = requireMember(INPUT, 'released');
       await assertAllDeletable(api, [[host, { instanceId: instance, forceDelete }]]);
       return;
     }
     case 'release': {
-      const released = stored('BROKERS_RELEASED') as ReleasedMachine;
+      const released = requireMember(INPUT, 'released');
       await release(api, assistant, group, released);
       return;
     }
     case 'leave': {
-      const several = stored('BROKERS_SERVICES') as Record<string, readonly string[]>;
+      const { hosts, services, machines } = requireMember(INPUT, 'previousGroup');
       const names = group.hosts[0]?.services.map(({ name }) => name) ?? [];
-      const before = (stored('BROKERS_MEMBERS') as string[]).map(
-        (host) => [host, several[host] ?? names] as const,
-      );
-      const machines = stored('BROKERS_MACHINES') as Record<string, PlacedMachine>;
+      const before = hosts.map((host) => [host, services[host] ?? names] as const);
       const isRemoved = (host: string): boolean => !group.hosts.some(({ name }) => name === host);
       await assertAllDeletable(
         api,

@@ -22,7 +22,7 @@ import { IO } from '../../rollout/agent/console';
  */
 export const OTHERS_SECONDS = 60;
 
-/** Contents of `BROKERS_RELEASED`: a machine that is about to be deleted. */
+/** A machine that is about to be deleted. */
 export interface ReleasedMachine {
   readonly host: string;
   readonly instance: string;

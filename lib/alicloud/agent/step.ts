@@ -1,19 +1,16 @@
 /** Reads what Terraform hands to a step of the agent, besides its request. */
 import { IO } from '../../rollout/agent/console';
 import { defined } from '../../core/model/options';
-import { UNKNOWN, variable } from '../../rollout/agent/request';
+import { readInput, requireMember } from '../../rollout/agent/input';
+import { UNKNOWN } from '../../rollout/agent/request';
 import { CloudAssistant } from './cloud-assistant';
-import { provenCredentials, ProviderIdentity } from './credentials';
+import { provenCredentials } from './credentials';
 import { EcsApi, IEcsApi } from './ecs-api';
+import { EcsInput } from './input';
 import { LargeInputs } from './large-inputs';
 import { OssApi } from './oss-api';
 import { MachineAgentGroup } from './request';
 import { removeUndeclaredRules } from './rule-removal';
-
-/** Parses a variable with values from Terraform's state. */
-export function stored(name: string): unknown {
-  return JSON.parse(variable(process.env, name));
-}
 
 type Access = Pick<MachineAgentGroup, 'region' | 'identity' | 'ossEndpoint'>;
 
@@ -24,8 +21,7 @@ export async function logIn(
 ): Promise<{ readonly api: EcsApi; readonly assistant: CloudAssistant }> {
   const variables = process.env;
   // An action without the request's values gets the identity from the state.
-  const identity =
-    'BROKERS_ROLE' in variables ? (stored('BROKERS_ROLE') as ProviderIdentity | null) : declared;
+  const { identity = declared } = readInput<EcsInput>();
   const credential = await provenCredentials(variables, region, identity ?? undefined);
   const api = new EcsApi(region, credential, variables);
   const endpoint = ossEndpoint?.includes(UNKNOWN) === true ? undefined : ossEndpoint;
@@ -42,9 +38,10 @@ export async function logIn(
 
 /** Removes the undeclared rules of the security group `name`. */
 export async function removeRules(api: IEcsApi, name: string): Promise<void> {
+  const input = readInput<EcsInput>();
+  const { declaredIds, undeclaredCount } = requireMember(input, 'rules');
   // There is nothing to remove, e.g. on a first deploy.
-  if (variable(process.env, 'BROKERS_UNDECLARED') === '0') return;
-  const declared = stored('BROKERS_RULES') as string[];
-  const removed = await removeUndeclaredRules(api, variable(process.env, 'BROKERS_SECURITY_GROUP'), declared);
+  if (undeclaredCount === 0) return;
+  const removed = await removeUndeclaredRules(api, requireMember(input, 'firewall'), declaredIds);
   for (const line of removed) IO.print(`${name}: ${line}`);
 }

@@ -21,6 +21,8 @@ import { claimName } from '../../core/terraform/default-names';
 import { MachinePool } from '../../machine/pool/machine-pool';
 import { pullCommand } from '../../machine/service-place';
 import { PoolGroup } from '../../machine/pool/pool-group';
+import { Computed, InputTemplate } from '../../rollout/delivery/input-template';
+import { EcsInput } from '../agent/input';
 import { CloudAccess } from '../agent/shared/request';
 import { markHealthy } from '../first-deploy';
 import { withTokens } from '../machine-roll-out';
@@ -102,6 +104,10 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
       tags: Object.entries(supply.tags()),
     });
     const revision = Lazy.stringValue({ produce: () => this.#steps.revision.id });
+    const input: InputTemplate<EcsInput> = {
+      firewall: firewall.securityGroupId,
+      identity: () => Computed.fromArguments(machines.role),
+    };
     const pool = new MachinePool(
       this,
       { ...props, name },
@@ -120,10 +126,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
         shown: () => ({ revision }),
         beforeStart: [`${HOST_DIRECTORY}/data-disk`],
         restoreImage: pullCommand,
-        variables: {
-          BROKERS_SECURITY_GROUP: firewall.securityGroupId,
-          BROKERS_ROLE: Lazy.stringValue({ produce: () => JSON.stringify(machines.role ?? null) }),
-        },
+        input,
       },
     );
     this.#steps = new SharedSteps(this, 'Steps', { machines, pool, agent, access });

@@ -8,9 +8,11 @@ import { triggerWhileDue } from '../../machine/pool/due-trigger';
 import { MachinePool } from '../../machine/pool/machine-pool';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { EFFECTS } from '../../rollout/delivery/effects';
+import { Computed } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { secretsDigest } from '../../rollout/delivery/secrets';
 import { shownOnce } from '../../rollout/delivery/shown-texts';
+import { EcsInput } from '../agent/input';
 import { CloudAccess, MACHINE_STEPS, MachinesRequest } from '../agent/shared/request';
 import { MachineMemberships } from '../machine-memberships';
 import { attribute, differencesOf, filesOf } from '../machine-roll-out';
@@ -81,7 +83,7 @@ export class SharedSteps extends Construct {
         work: triggerWhileDue(pool.settings, [MACHINE_STEPS.renew]),
       },
       dependsOn: [prepare],
-      provisioners: [agent.onCreate('renew', this.request.withValues())],
+      provisioners: [agent.onCreate('renew', { request: this.request.path }, this.request.values)],
     });
     update?.addDependency(this.renew);
     new UndeclaredRules(this, 'rules', {
@@ -121,15 +123,13 @@ export class SharedSteps extends Construct {
       }),
       dependsOn: [...after],
       provisioners: [
-        agent.onDestroy(
-          'leave',
-          pool.steps.request.withoutValues({
-            BROKERS_STATE: '${self.input.state}',
-            BROKERS_SECURITY_GROUP: '${self.input.firewall}',
-            BROKERS_MACHINES: '${jsonencode(self.input.machines)}',
-            BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
-          }),
-        ),
+        agent.onDestroy<EcsInput>('leave', {
+          request: pool.steps.request.path,
+          state: Computed.fromExpression('self.input.state'),
+          firewall: Computed.fromExpression('self.input.firewall'),
+          previousMachines: Computed.fromExpression('self.input.machines'),
+          identity: Computed.fromExpression('try(self.input.role, null)'),
+        }),
       ],
     });
     // The memberships depend on all other ingress resources.
@@ -160,7 +160,7 @@ export class SharedSteps extends Construct {
         work: triggerWhileDue(pool.settings, [MACHINE_STEPS.setUp]),
       },
       dependsOn: machines.bucket === undefined ? [] : [machines.bucket.filled],
-      provisioners: [agent.onCreate('set-up', this.request.withValues())],
+      provisioners: [agent.onCreate('set-up', { request: this.request.path }, this.request.values)],
     });
   }
 

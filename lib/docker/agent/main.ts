@@ -3,6 +3,7 @@
  * It needs Node.js and the `docker` command.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
+import { readInput, requireMember } from '../../rollout/agent/input';
 import { rollOut } from '../../rollout/rules/roll-out';
 import {
   beforeMoves,
@@ -15,7 +16,7 @@ import {
 import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { PUBLISHED_PORTS } from '../../rollout/agent/drift';
 import { AgentError, Engine } from '../../rollout/agent/engine';
-import { readRequest, variable } from '../../rollout/agent/request';
+import { readRequest } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
 import { isFromState } from '../../rollout/agent/deployment-owner';
 import { operate } from '../../rollout/operator/operate';
@@ -25,15 +26,17 @@ import { containerNames } from './container-name';
 import { engineLock } from './engine-lock';
 import { startFirst } from './first-start';
 import { openPorts, portStatuses, publish, unpublish } from './forwarders';
+import { DockerInput } from './input';
 import { leave } from './leave';
 import { markedUntilDone } from './unfinished';
-import { assertOwnContainers, Beginning, begin, isOwn } from './ownership';
-import { Preflight, preflight } from './preflight';
+import { assertOwnContainers, begin, isOwn } from './ownership';
+import { preflight } from './preflight';
 import { provideStarter } from './service-starter';
-import { AgentGroup, AgentGroups, AgentPlatform, AgentPorts, AgentPortsGroup } from './request';
+import { AgentGroup, AgentPlatform } from './request';
 
+const INPUT = readInput<DockerInput>();
 /** Id of the state that is applied. Empty where an earlier release has written the state. */
-const STATE = process.env['BROKERS_STATE'] ?? '';
+const STATE = INPUT.state ?? '';
 
 /** Runs `work`, which stops or removes things, unless another state has taken the deployment over. */
 async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise<void>): Promise<void> {
@@ -48,40 +51,40 @@ async function main(action: string | undefined): Promise<void> {
     return;
   }
   if (action === 'begin') {
-    const request = JSON.parse(variable(process.env, 'BROKERS_BEGINNING')) as Beginning;
+    const request = requireMember(INPUT, 'beginning');
     await begin(new DockerCommand(request), request, process.env['BROKERS_TAKE_OVER']);
     return;
   }
   if (action === 'preflight') {
-    const request = JSON.parse(variable(process.env, 'BROKERS_PREFLIGHT')) as Preflight;
+    const request = requireMember(INPUT, 'preflight');
     await preflight(new DockerCommand(request), request);
     return;
   }
   keepDeployedManifest();
   if (action === 'remove-others') {
-    const request = JSON.parse(variable(process.env, 'BROKERS_GROUPS')) as AgentGroups;
+    const request = { ...requireMember(INPUT, 'platform'), groups: requireMember(INPUT, 'groups') };
     await ending(request, (engine) => removeOtherGroups(engine, request));
     return;
   }
   if (action === 'remove-platform') {
-    const request = JSON.parse(variable(process.env, 'BROKERS_PLATFORM')) as AgentPlatform;
+    const request = requireMember(INPUT, 'platform');
     await ending(request, (engine) => removePlatform(engine, request));
     return;
   }
   if (action === 'open-ports' || action === 'publish') {
-    const request = JSON.parse(variable(process.env, 'BROKERS_PORTS')) as AgentPorts;
+    const request = requireMember(INPUT, 'ports');
     await (action === 'publish' ? publish : openPorts)(new DockerCommand(request), request);
     return;
   }
   if (action === 'publish-status') {
-    const request = JSON.parse(variable(process.env, 'BROKERS_PORTS')) as AgentPorts;
+    const request = requireMember(INPUT, 'ports');
     const hosts = await portStatuses(new DockerCommand(request), request);
     const state = hosts.some(({ problem }) => problem !== undefined) ? 'out of service' : 'healthy';
     console.log(JSON.stringify({ name: PUBLISHED_PORTS, state, hosts }));
     return;
   }
   if (action === 'unpublish') {
-    const request = JSON.parse(variable(process.env, 'BROKERS_PORTS')) as AgentPortsGroup;
+    const request = requireMember(INPUT, 'portsGroup');
     await ending(request, (engine) => unpublish(engine, request));
     return;
   }
@@ -96,12 +99,7 @@ async function main(action: string | undefined): Promise<void> {
 async function deploy(action: string | undefined, engine: Engine, group: AgentGroup): Promise<void> {
   switch (action) {
     case 'first-start':
-      await startFirst(
-        engine,
-        group,
-        JSON.parse(variable(process.env, 'BROKERS_DECLARED')) as string[],
-        STATE,
-      );
+      await startFirst(engine, group, requireMember(INPUT, 'groups'), STATE);
       return;
     case 'roll-out': {
       const control = groupControl(engine, group);
@@ -118,9 +116,7 @@ async function deploy(action: string | undefined, engine: Engine, group: AgentGr
       return;
     }
     case 'leave':
-      await ending(group, () =>
-        leave(engine, group, JSON.parse(variable(process.env, 'BROKERS_MEMBERS')) as string[]),
-      );
+      await ending(group, () => leave(engine, group, requireMember(INPUT, 'members')));
       return;
     case 'remove':
       await ending(group, () => removeHosts(engine, group));

@@ -7,7 +7,7 @@ import { STATE_LABEL } from './labels';
 import { assertFreeNames } from './preflight';
 import { AgentPlatform } from './request';
 
-/** Contents of `BROKERS_BEGINNING`. */
+/** Input of the action `begin`. */
 export interface Beginning extends AgentPlatform {
   readonly network: string;
 }

@@ -13,7 +13,7 @@ import { AgentPlatform } from './request';
 /** An image of hundreds of MB may be downloaded over a slow connection. */
 const PULL_SECONDS = 7200;
 
-/** Contents of `BROKERS_PREFLIGHT`. */
+/** Input of the action `preflight`. */
 export interface Preflight extends AgentPlatform {
   readonly network: string;
   readonly subnet: string;

@@ -1,13 +1,13 @@
 import { EngineName } from '../../rollout/agent/docker-command';
 import { DeclaredGroup } from '../../rollout/agent/request';
 
-/** Contents of `BROKERS_PLATFORM`. */
+/** Identifies a platform on its engine. */
 export interface AgentPlatform extends EngineName {
   /** Labels of everything that belongs to the platform. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Contents of `BROKERS_GROUPS`. */
+/** A platform and its groups. */
 export interface AgentGroups extends AgentPlatform {
   /** Names of all declared groups of the platform. */
   readonly groups: readonly string[];
@@ -20,13 +20,13 @@ export interface AgentGroup extends DeclaredGroup, AgentPlatform {
   readonly unpack: string;
 }
 
-/** The containers of a platform's published ports. Contents of `BROKERS_PORTS` for their removal. */
+/** The containers of a platform's published ports. */
 export interface AgentPortsGroup extends AgentPlatform {
   /** The group in their labels. */
   readonly name: string;
 }
 
-/** Contents of `BROKERS_PORTS`. */
+/** The published ports of a platform. */
 export interface AgentPorts extends AgentPortsGroup {
   readonly network: string;
   readonly subnet: string;

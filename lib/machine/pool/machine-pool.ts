@@ -17,6 +17,7 @@ import { stackNameOf } from '../../core/terraform/addresses';
 import { guardPlatform } from '../../core/terraform/guards';
 import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { InputTemplate } from '../../rollout/delivery/input-template';
 import { unreachableSecrets } from '../../rollout/delivery/secrets';
 import { PoolMachine, PoolRequest, PoolSettings } from '../agent/pool/request';
 import { DestroyGuard } from './destroy-guard';
@@ -42,7 +43,7 @@ export interface PoolProvision extends UnitProvision {
   /** Shows that addition in the plan. */
   readonly shown: () => object;
   /** Values of Terraform that the steps `prepare` and `update` get. @default none */
-  readonly variables?: Readonly<Record<string, string>>;
+  readonly input?: InputTemplate;
   /** A token that changes when a machine is replaced. All groups then roll out again. @default none */
   readonly revision?: string;
 }

@@ -1,4 +1,4 @@
-import { IResolveContext, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
+import { IResolveContext, ITerraformDependable, Lazy, LocalExecProvisioner, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections, ISecurityGroup } from '../../core/connections/connections';
 import { Port } from '../../core/connections/port';
@@ -14,9 +14,11 @@ import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { ClusterRecord } from '../../rollout/delivery/cluster-record';
 import { declaredGroup } from '../../rollout/delivery/declared-group';
 import { GroupAccess } from '../../rollout/delivery/group-access';
+import { Computed } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
 import { shownGroup } from '../../rollout/delivery/shown-group';
+import { PoolInput } from '../agent/pool/input';
 import { GroupRequest, PooledGroup, PoolSettings } from '../agent/pool/request';
 import { triggerWhileDue } from './due-trigger';
 import { pooledContainer, pooledHost, ServiceHome } from './pooled-host';
@@ -77,12 +79,13 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       ...record.triggers,
       ...shownGroup(context, spec().hosts, (host, service) => pooledContainer(home, host, service)),
     });
-    const variables = (rollOut: string): Record<string, string> =>
-      this.request.withValues({ BROKERS_STATE: state, BROKERS_ROLL_OUT: rollOut, ...record.variables });
+    const { path: request, values } = this.request;
+    const run = (action: string, rollOut: string | Computed): LocalExecProvisioner =>
+      agent.onCreate<PoolInput>(action, { request, state, rollOut, ...record.input }, values);
     this.rollOut = new TerraformData(this, 'roll-out', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),
-      provisioners: [agent.onCreate('roll-out', variables('${self.id}'))],
+      provisioners: [run('roll-out', Computed.fromExpression('self.id'))],
     });
     record.comeJustBefore(this.rollOut);
     agent.onCommand('group', this.rollOut, 'operate', () => this.request.forCommands());
@@ -90,7 +93,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
     // Terraform may record a resource before its provisioner ends. After a kill, this one is still missing.
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: this.rollOut.id,
-      provisioners: [agent.onCreate('resume', variables(this.rollOut.id))],
+      provisioners: [run('resume', this.rollOut.id)],
     });
     GroupAccess.register(this.ready, agent.platform, this.request);
   }

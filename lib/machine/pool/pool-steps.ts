@@ -1,11 +1,13 @@
-import { Fn, Lazy } from 'cdktf';
+import { Lazy } from 'cdktf';
 import { Construct } from 'constructs';
 import { shortDigest } from '../../core/model/digest';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { EFFECTS } from '../../rollout/delivery/effects';
+import { Computed, InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { STEPS } from '../agent/pool/due';
+import { PoolInput } from '../agent/pool/input';
 import { hostsAt, PoolRequest, PoolSettings, portText, servicesAt } from '../agent/pool/request';
 import { triggerWhileDue } from './due-trigger';
 
@@ -16,8 +18,8 @@ export interface PoolStepsProps {
   readonly request: () => PoolRequest;
   /** Texts of the platform that a plan shows. A change of one prepares the machines again. */
   readonly shown: () => object;
-  /** See `PoolProvision.variables`. */
-  readonly variables?: Readonly<Record<string, string>>;
+  /** See `PoolProvision.input`. */
+  readonly input?: InputTemplate;
   readonly systemUpdates: string | undefined;
 }
 
@@ -35,7 +37,7 @@ export class PoolSteps extends Construct {
 
   public constructor(scope: Construct, id: string, props: PoolStepsProps) {
     super(scope, id);
-    const { pool, agent, systemUpdates, variables } = props;
+    const { pool, agent, systemUpdates } = props;
     const request = new RequestFile(this, 'request', () => undefined, props.request);
     this.request = request;
     const owner = new TerraformData(this, 'owner', {
@@ -46,20 +48,18 @@ export class PoolSteps extends Construct {
     agent.onCommand('machines', owner, 'tend', () => request.forCommands());
     this.removal = new TerraformData(this, 'removal', {
       input: this.state,
-      provisioners: [agent.onDestroy('remove', request.withoutValues({ BROKERS_STATE: '${self.input}' }))],
+      provisioners: [
+        agent.onDestroy('remove', { request: request.path, state: Computed.fromExpression('self.input') }),
+      ],
     });
-    const first = Fn.jsonencode(owner.getStringAttribute('input'));
+    const input = { ...props.input, request: request.path };
+    const firstMachines = Computed.fromExpression(`${owner.address}.input`);
     this.prepare = new TerraformData(this, 'prepare', {
       triggersReplace: Lazy.anyValue({
         produce: () => ({ ...shownPool(props.request()), ...props.shown() }),
       }),
       dependsOn: [this.removal],
-      provisioners: [
-        agent.onCreate(
-          'prepare',
-          request.withoutValues({ ...variables, BROKERS_STATE: this.state, BROKERS_FIRST_MACHINES: first }),
-        ),
-      ],
+      provisioners: [agent.onCreate<PoolInput>('prepare', { ...input, state: this.state, firstMachines })],
     });
     this.update =
       systemUpdates === undefined
@@ -70,7 +70,7 @@ export class PoolSteps extends Construct {
               work: triggerWhileDue(pool, [STEPS.update]),
             },
             dependsOn: [this.prepare],
-            provisioners: [agent.onCreate('update', request.withoutValues(variables))],
+            provisioners: [agent.onCreate('update', input)],
           });
   }
 }

@@ -1,8 +1,9 @@
 /** The program that applies the declarations of a stack to brokers that the stack does not run. */
 import { fail, IO } from '../../rollout/agent/console';
 import { AgentError } from '../../rollout/agent/engine';
-import { readRequest, variable } from '../../rollout/agent/request';
-import { Operation, OPERATION_VARIABLE } from '../../rollout/operator/operation';
+import { readInput, requireMember } from '../../rollout/agent/input';
+import { readRequest } from '../../rollout/agent/request';
+import { CommandInput, Operation } from '../../rollout/operator/operation';
 import { compare, declare } from './declare';
 import { runInBroker } from './platform-agent';
 import { ManagementRequest, PlatformRequest } from './request';
@@ -14,7 +15,7 @@ async function main(action: string | undefined): Promise<void> {
     throw new AgentError(`unknown action ${action ?? '(none)'}: use declare, destroy or operate`);
   const request = readRequest(process.env, action !== 'destroy') as unknown as Request;
   if (action !== 'operate') return apply(request, action);
-  const { command } = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as Operation;
+  const { command } = requireMember(readInput<CommandInput<Operation>>(), 'operation');
   if (command === 'repair') await repair(request);
   else console.log(JSON.stringify(await listDrift(request)));
 }

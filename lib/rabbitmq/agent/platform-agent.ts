@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { AgentError } from '../../rollout/agent/engine';
-import { REQUEST_VARIABLE, variable } from '../../rollout/agent/request';
-import { OPERATION_VARIABLE, RunOperation } from '../../rollout/operator/operation';
-import { ACCESS_VARIABLE, OWNER_VARIABLE, PlatformRequest } from './request';
+import { INPUT_VARIABLE, readInput, requireMember } from '../../rollout/agent/input';
+import { CommandInput, RunOperation } from '../../rollout/operator/operation';
+import { DeclarationsInput, PlatformRequest } from './request';
 import { fillInSecrets, maskSecrets } from './secrets';
 
 /** Slightly above the timeout of `rabbitmq-node`. */
@@ -35,19 +35,23 @@ export async function runInBroker(
 ): Promise<void> {
   const args = [...request.command, action];
   const operation: RunOperation = { command: 'run', args, limitSeconds: LIMIT_SECONDS, ...ACTIONS[action] };
-  const owner = { id: variable(process.env, OWNER_VARIABLE), stack: request.stack };
+  const own = readInput<DeclarationsInput>();
+  const owner = { id: requireMember(own, 'owner'), stack: request.stack };
   const otherStacks: unknown = JSON.parse(request.otherStacks ?? '{}');
   // A destroy ignores the code of other stacks, since they may be destroyed too.
   const input = JSON.stringify({
     ...(action === 'destroy' ? {} : { ...fillInSecrets(request), otherStacks }),
     owner,
   });
-  const values = JSON.parse(variable(process.env, ACCESS_VARIABLE)) as object;
+  const values = JSON.parse(requireMember(own, 'access')) as object;
   const folder = mkdtempSync(join(tmpdir(), 'brokers-request-'));
   try {
     const path = join(folder, 'request.json');
     writeFileSync(path, JSON.stringify({ ...(JSON.parse(request.group) as object), ...values }));
-    const env = { ...process.env, [REQUEST_VARIABLE]: path, [OPERATION_VARIABLE]: JSON.stringify(operation) };
+    const env = {
+      ...process.env,
+      [INPUT_VARIABLE]: JSON.stringify({ ...own, request: path, operation } satisfies CommandInput),
+    };
     const child = spawn(process.execPath, [request.program, 'operate'], { env });
     process.once('exit', () => child.kill());
     // An agent that exits early closes the pipe. Its exit code reports the failure.

@@ -1,10 +1,14 @@
 import { Command } from '../../core/model/service';
+import { AgentInput } from '../../rollout/agent/input';
 import { Entry } from './entries';
 
-/** Variable with the id that identifies a stack's record. A destroy step gets no values of the request. */
-export const OWNER_VARIABLE = 'BROKERS_OWNER';
-/** Variable with the result of `GroupAccess.exportValues`. */
-export const ACCESS_VARIABLE = 'BROKERS_ACCESS';
+/** The input of the agent that applies declarations through a platform. */
+export interface DeclarationsInput extends AgentInput {
+  /** Identifies a stack's record. It is not in the request, whose values a destroy step does not get. */
+  readonly owner?: string;
+  /** The result of `GroupAccess.exportValues`. */
+  readonly access?: string;
+}
 
 /** The objects that the app's other stacks declare in the code for one cluster, by the name of the stack. */
 export type OtherStacks = Readonly<Record<string, readonly Entry[]>>;

@@ -6,9 +6,10 @@ import { dependsOn, shareDependency } from '../../core/terraform/dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { terraformText } from '../../core/terraform/text';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
-import { DeclarationsRequest, ManagementRequest, PlatformRequest } from '../agent/request';
+import { DeclarationsInput, DeclarationsRequest, ManagementRequest, PlatformRequest } from '../agent/request';
 import { definitionsFile } from '../cluster-files';
 import { DefinitionsDocument } from '../config/definitions';
 import { Owner, registerOwner, renderOtherStacks } from '../other-stacks';
@@ -69,7 +70,7 @@ export abstract class DeclarationsDeploy extends Construct {
     request: RequestFile<ManagedDeclarations>,
     triggers: object,
     after: readonly ITerraformDependable[],
-    variables: Record<string, string> = {},
+    input: InputTemplate<DeclarationsInput> = {},
   ): TerraformData {
     const { declarations } = this.props;
     const secrets = (): readonly NamedSecret[] => declarations().secrets;
@@ -83,7 +84,7 @@ export abstract class DeclarationsDeploy extends Construct {
     const step = new TerraformData(this, 'declarations', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),
-      provisioners: [this.agent.onCreate('declare', request.withValues(variables))],
+      provisioners: [this.agent.onCreate('declare', { request: request.path, ...input }, request.values)],
     });
     new SecretConditions(this, 'secret-conditions', step, secrets);
     this.agent.onCommand('declarations', step, 'operate', () => request.forCommands());

@@ -5,7 +5,8 @@ import { dependsOn } from '../../core/terraform/dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { GroupAccess } from '../../rollout/delivery/group-access';
-import { ACCESS_VARIABLE, OWNER_VARIABLE } from '../agent/request';
+import { Computed } from '../../rollout/delivery/input-template';
+import { DeclarationsInput } from '../agent/request';
 import { DeclarationsDeploy, DeclarationsDeployProps } from './declarations-deploy';
 
 /** Settings of a `PlatformDeploy`. */
@@ -32,14 +33,20 @@ export class PlatformDeploy extends DeclarationsDeploy {
       command: bashProgram('rabbitmq-stack'),
     }));
     const cluster = access.exportValues();
-    const stored = { [OWNER_VARIABLE]: '${self.input.owner}', [ACCESS_VARIABLE]: '${self.input.cluster}' };
+    const stored = {
+      request: request.path,
+      owner: Computed.fromExpression('self.input.owner'),
+      access: Computed.fromExpression('self.input.cluster'),
+    };
     // Runs nothing at creation: a failure would taint it, and Terraform would skip its destroy step.
     const removal = new TerraformData(this, 'removal', {
       input: { owner: this.owner.id, cluster },
       dependsOn: dependsOn(this, [ready]),
-      provisioners: [this.agent.onDestroy('destroy', request.withoutValues(stored))],
+      provisioners: [this.agent.onDestroy<DeclarationsInput>('destroy', stored)],
     });
-    const variables = { [OWNER_VARIABLE]: this.owner.id, [ACCESS_VARIABLE]: cluster };
-    this.declared = this.createStep(request, { cluster }, [removal], variables);
+    this.declared = this.createStep(request, { cluster }, [removal], {
+      owner: this.owner.id,
+      access: cluster,
+    });
   }
 }

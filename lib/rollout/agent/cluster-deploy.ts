@@ -4,11 +4,9 @@ import { shortDigest } from '../../core/model/digest';
 import { IGroupControl } from '../rules/control';
 import { ClusterDeploy, START_EMPTY_VARIABLE, withClusterId } from '../rules/identity-check';
 import { Run } from '../rules/targets';
+import { readInput, requireMember } from './input';
 import { addMarkerFile, hasMarkerFile, removeMarkerFile } from './marker-files';
-import { DeclaredGroup, variable } from './request';
-
-/** Holds the id of the resource that records the cluster, the time of its plan, and the time of this plan. */
-export const CLUSTER_VARIABLE = 'BROKERS_CLUSTER';
+import { DeclaredGroup } from './request';
 
 /** The action of every agent that calls `recordFirstDeploy`. */
 export const FIRST_DEPLOY = 'first-deploy';
@@ -42,7 +40,7 @@ export function recoveryOf({
  * The Terraform state has the cluster even if its first deploy fails before any disk has an id.
  */
 export function recordFirstDeploy(): void {
-  addMarkerFile(firstDeployMarker(variable(process.env, CLUSTER_VARIABLE)));
+  addMarkerFile(firstDeployMarker(requireMember(readInput(), 'cluster').id));
 }
 
 /** Calls `withClusterId` with the settings from this process's environment. */
@@ -52,7 +50,7 @@ export async function deployCluster(
   work: (group: IGroupControl) => Promise<void>,
   ofPlatform: Pick<ClusterDeploy, 'stopUnrecorded'> = {},
 ): Promise<void> {
-  const [resource = '', created = '', planned = ''] = (process.env[CLUSTER_VARIABLE] ?? '').split(' ');
+  const { id: resource = '', createdAt: created = '', plannedAt: planned = '' } = readInput().cluster ?? {};
   const deploy = {
     isNewInState: created === planned || hasMarkerFile(firstDeployMarker(resource)),
     startsEmpty: startsEmpty(group.name),

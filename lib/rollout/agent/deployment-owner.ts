@@ -1,26 +1,11 @@
 /** Decides whether the hosts that a command has found by name are those of this project's Terraform state. */
 import { AgentError } from './engine';
+import { readInput, StateIds } from './input';
 
-/** Variable in which a command gives an agent the `StateIds`, as JSON. */
-export const STATE_IDS_VARIABLE = 'BROKERS_STATE_IDS';
 /** Lists the ids of deployments that the user has chosen, for a command without their state. */
 export const DEPLOYMENT_VARIABLE = 'BROKERS_DEPLOYMENT';
 /** Begins the line that an agent prints when it uses hosts that no state confirms. */
 export const UNCONFIRMED_WARNING = 'Warning: found by name only:';
-
-/** What a command does with hosts. `recover` reads what a lost state had. */
-export type Purpose = 'read' | 'change' | 'recover';
-
-/** The ids in a Terraform state that identify its deployments. */
-export interface StateIds {
-  readonly purpose: Purpose;
-  /** ECS instances. */
-  readonly instances: readonly string[];
-  /** Docker networks, and the resources whose ids the engines and servers store as their owner. */
-  readonly owners: readonly string[];
-  /** Why the state cannot be read. */
-  readonly problem?: string;
-}
 
 /** A deployment that has the declared names. */
 export interface FoundDeployment {
@@ -36,7 +21,7 @@ export interface Ownership extends StateIds {
 }
 
 export function readOwnership(variables = process.env): Ownership {
-  const given = JSON.parse(variables[STATE_IDS_VARIABLE] ?? '{}') as Partial<StateIds>;
+  const given = readInput(variables).stateIds;
   const chosen = (variables[DEPLOYMENT_VARIABLE] ?? '').split(/[\s,]+/).filter(Boolean);
   return { purpose: 'change', instances: [], owners: [], ...given, chosen };
 }

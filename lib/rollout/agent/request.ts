@@ -10,9 +10,8 @@ import { ScriptSpec, ServiceOperations, ServiceSecret, ServiceSpec } from '../..
 import { DeliveredFile } from '../../core/node/bundle';
 import { ContainerSettings } from '../../core/node/container-options';
 import { AgentError } from './engine';
+import { readInput, requireMember } from './input';
 
-/** Variable with the path of the request, from the folder of the synthesised stack. */
-export const REQUEST_VARIABLE = 'BROKERS_REQUEST';
 /** Begins the name of the variable with a marker's value. The number of the value follows. */
 export const VALUE_VARIABLE = 'BROKERS_VALUE_';
 /** Stands for a marker's value where Terraform passes none: in `status`, and when it destroys a resource. */
@@ -65,7 +64,7 @@ export interface DeclaredGroup<Host extends DeclaredHost = DeclaredHost> extends
 }
 
 /** @throws AgentError when there is no such variable */
-export function variable(variables: NodeJS.ProcessEnv, name: string): string {
+function variable(variables: NodeJS.ProcessEnv, name: string): string {
   const value = variables[name];
   if (value === undefined)
     throw new AgentError(`${name} is not set. The agent must be started by Terraform.`);
@@ -73,13 +72,13 @@ export function variable(variables: NodeJS.ProcessEnv, name: string): string {
 }
 
 /**
- * Reads the request that `variables` name. Deletes the values from `variables`, so that no child process
+ * Reads the request that the input names. Deletes the values from `variables`, so that no child process
  * inherits a secret.
  * @param delivers whether the request reaches hosts, which needs every value
  * @throws AgentError when the file or a needed value is missing
  */
 export function readRequest(variables: NodeJS.ProcessEnv, delivers: boolean): DeclaredGroup {
-  const path = variable(variables, REQUEST_VARIABLE);
+  const path = requireMember(readInput(variables), 'request');
   if (!existsSync(path))
     throw new AgentError(
       `${path} is missing from the stack's folder. Synthesise and plan again, then deploy.`,

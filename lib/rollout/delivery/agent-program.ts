@@ -1,9 +1,12 @@
-import { AssetType, LocalExecProvisioner, TerraformAsset, TerraformElement } from 'cdktf';
+import { AssetType, Lazy, LocalExecProvisioner, Token, TerraformAsset, TerraformElement } from 'cdktf';
 import { Construct } from 'constructs';
 import { join } from 'node:path';
 import { LIBRARY_FOLDER } from '../../core/folder';
 import { listBesideStack } from '../../core/terraform/beside-stack';
+import { AgentInput, INPUT_VARIABLE } from '../agent/input';
 import { MANIFEST, ManifestEntry } from '../status/manifest';
+import { InputTemplate, renderInput } from './input-template';
+import { RequestFile } from './request-file';
 
 /** The agent of a platform. Synth copies it beside the stack, and Terraform runs it with Node.js. */
 export class AgentProgram extends TerraformAsset {
@@ -18,13 +21,13 @@ export class AgentProgram extends TerraformAsset {
 
   /**
    * Lists `action` in the manifest, for the commands of `cdktf-brokers`.
-   * @param environment is called at synth, and must return no secret
+   * @param input is called at synth, and must return no secret
    */
-  public onCommand(
+  public onCommand<Input extends AgentInput = AgentInput>(
     kind: ManifestEntry['kind'],
     resource: TerraformElement,
     action: string,
-    environment: () => Record<string, string>,
+    input: () => NoInfer<Input>,
   ): void {
     listBesideStack(this, MANIFEST, (): readonly ManifestEntry[] => [
       {
@@ -32,20 +35,32 @@ export class AgentProgram extends TerraformAsset {
         resource: resource.friendlyUniqueId,
         program: `${this.path}/main.js`,
         action,
-        environment: environment(),
+        input: input(),
       },
     ]);
   }
 
-  /** Runs `action` when Terraform creates the resource. */
-  public onCreate(action: string, environment: Record<string, string>): LocalExecProvisioner {
+  /**
+   * Runs `action` when Terraform creates the resource.
+   * @param values `RequestFile.values`, for an action that delivers the request
+   */
+  public onCreate<Input extends AgentInput = AgentInput>(
+    action: string,
+    input: NoInfer<InputTemplate<Input>>,
+    values?: RequestFile['values'],
+  ): LocalExecProvisioner {
+    const json = renderInput<Input>(input);
+    const environment = Token.asStringMap(
+      Lazy.anyValue({ produce: (context) => ({ [INPUT_VARIABLE]: json, ...values?.(context) }) }),
+    );
     return { type: 'local-exec', command: `node ${this.path}/main.js ${action}`, environment };
   }
 
-  /**
-   * Runs `action` when Terraform destroys or replaces the resource. `environment` may refer to `self` only.
-   */
-  public onDestroy(action: string, environment: Record<string, string>): LocalExecProvisioner {
-    return { ...this.onCreate(action, environment), when: 'destroy' };
+  /** Runs `action` when Terraform destroys or replaces the resource. `input` may refer to `self` only. */
+  public onDestroy<Input extends AgentInput = AgentInput>(
+    action: string,
+    input: NoInfer<InputTemplate<Input>>,
+  ): LocalExecProvisioner {
+    return { ...this.onCreate<Input>(action, input), when: 'destroy' };
   }
 }

@@ -3,8 +3,9 @@ import { Construct } from 'constructs';
 import { checkDataBeforeDeploy } from '../../compatibility/data-check';
 import { GroupSpec } from '../../core/model/host';
 import { TerraformData } from '../../core/terraform/terraform-data';
-import { CLUSTER_VARIABLE, FIRST_DEPLOY, missingDataMarker, startsEmpty } from '../agent/cluster-deploy';
+import { FIRST_DEPLOY, missingDataMarker, startsEmpty } from '../agent/cluster-deploy';
 import { AgentProgram } from './agent-program';
+import { Computed, InputTemplate } from './input-template';
 import { triggerWhileMarked } from './marker-trigger';
 
 /**
@@ -12,8 +13,8 @@ import { triggerWhileMarked } from './marker-trigger';
  * host then knows that the data is lost, even if all hosts are new. Creates nothing for a group without data.
  */
 export class ClusterRecord {
-  /** Variables for the roll-out's agent. */
-  public readonly variables: Readonly<Record<string, string>> = {};
+  /** Part of the input of the roll-out's agent. */
+  public readonly input: InputTemplate = {};
   /** Triggers that start the roll-out when the cluster is to start empty, or data was found missing. */
   public readonly triggers: Readonly<Record<string, string>> = {};
   private readonly resource: TerraformData | undefined;
@@ -23,10 +24,16 @@ export class ClusterRecord {
     this.resource = new TerraformData(scope, 'first-deploy', {
       input: '${plantimestamp()}',
       lifecycle: { ignoreChanges: ['input'] },
-      provisioners: [agent.onCreate(FIRST_DEPLOY, { [CLUSTER_VARIABLE]: '${self.id}' })],
+      provisioners: [agent.onCreate(FIRST_DEPLOY, { cluster: { id: Computed.fromExpression('self.id') } })],
     });
     const { address } = this.resource;
-    this.variables = { [CLUSTER_VARIABLE]: `\${${address}.id} \${${address}.output} \${plantimestamp()}` };
+    this.input = {
+      cluster: {
+        id: Computed.fromExpression(`${address}.id`),
+        createdAt: Computed.fromExpression(`${address}.output`),
+        plannedAt: Computed.fromExpression('plantimestamp()'),
+      },
+    };
     const stack = TerraformStack.of(scope);
     checkDataBeforeDeploy(stack);
     const note = missingDataMarker({ stack: stack.node.id, name });

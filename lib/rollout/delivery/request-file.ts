@@ -1,10 +1,11 @@
-import { IResolveContext, Lazy, TerraformStack, Token } from 'cdktf';
+import { IResolveContext, Lazy, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ValidationError } from '../../core/model/errors';
-import { DeclaredGroup, Marker, REQUEST_VARIABLE, VALUE_VARIABLE } from '../agent/request';
+import { AgentInput } from '../agent/input';
+import { DeclaredGroup, Marker, VALUE_VARIABLE } from '../agent/request';
 import { GroupSpec } from '../../core/model/host';
 import { TOKEN } from '../../core/terraform/text';
 import { ISecret } from '../../core/model/secret';
@@ -34,6 +35,10 @@ interface Rendered {
 
 /** Writes the request of a group at synth. `readRequest` reads it. */
 export class RequestFile<Spec = GroupSpec> extends Construct {
+  /** The `request` of an agent's input, a token. It refers to no resource, so destroy steps can use it. */
+  public readonly path = Lazy.stringValue({ produce: (context) => this.renderOnce(context).path });
+  /** Returns the variables with the values of the markers. */
+  public readonly values = (context: IResolveContext): Variables => this.renderOnce(context).values;
   /** Secrets by their placeholders. */
   private readonly secrets = new Map<string, ISecret>();
   private rendered: Rendered | undefined;
@@ -63,19 +68,9 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     return placeholder;
   }
 
-  /** Returns the variables of an agent that delivers the request. */
-  public withValues(others: Readonly<Variables> = {}): Variables {
-    return this.variables(({ values }) => ({ ...values, ...others }));
-  }
-
-  /** Returns variables that refer to no resource, as Terraform demands of a destroy-time provisioner. */
-  public withoutValues(others: Readonly<Variables> = {}): Variables {
-    return this.variables(() => others);
-  }
-
-  /** Returns the variables of an agent that a command starts. Call it after the stack is synthesised. */
-  public forCommands(): Variables {
-    return { [REQUEST_VARIABLE]: this.rendered?.path ?? '' };
+  /** Returns the input of an agent that a command starts. Call it after the stack is synthesised. */
+  public forCommands(): AgentInput {
+    return { request: this.rendered?.path ?? '' };
   }
 
   /** Returns the request with its tokens. Call it at synth. */
@@ -94,19 +89,16 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     removeOldRequests(directory);
   }
 
-  private variables(others: (rendered: Rendered) => Variables): Variables {
-    const produce = (context: IResolveContext): Variables => {
-      const spec = this.spec();
-      // A synth resolves a stack twice, and aspects may change the stack in between.
-      if (
-        this.rendered === undefined ||
-        this.rendered.spec !== spec ||
-        this.rendered.preparing !== context.preparing
-      )
-        this.rendered = this.render(spec, context);
-      return { [REQUEST_VARIABLE]: this.rendered.path, ...others(this.rendered) };
-    };
-    return Token.asStringMap(Lazy.anyValue({ produce }));
+  private renderOnce(context: IResolveContext): Rendered {
+    const spec = this.spec();
+    // A synth resolves a stack twice, and aspects may change the stack in between.
+    if (
+      this.rendered === undefined ||
+      this.rendered.spec !== spec ||
+      this.rendered.preparing !== context.preparing
+    )
+      this.rendered = this.render(spec, context);
+    return this.rendered;
   }
 
   private render(spec: Spec, context: IResolveContext): Rendered {

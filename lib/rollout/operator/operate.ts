@@ -1,7 +1,8 @@
 import { recoveryOf } from '../agent/cluster-deploy';
 import { IO } from '../agent/console';
 import { AgentError } from '../agent/engine';
-import { DeclaredGroup, variable } from '../agent/request';
+import { readInput, requireMember } from '../agent/input';
+import { DeclaredGroup } from '../agent/request';
 import { Lock } from '../lock/lock';
 import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
@@ -11,7 +12,7 @@ import { printCredentials } from './connect';
 import { drill } from './drill';
 import { heldSecrets } from './held-secrets';
 import { printLogs } from './logs';
-import { CliOperation, Operation, OPERATION_VARIABLE } from './operation';
+import { CliOperation, CommandInput, Operation } from './operation';
 import { FoundHosts, ReachedGroup } from './reached-group';
 import { repairGroup } from './repair';
 import { restartGroup, switchOver } from './restart';
@@ -24,7 +25,7 @@ import { supportFiles } from './support';
 const STARTING: readonly Operation['command'][] = ['repair', 'restart', 'restore-preview'];
 
 /**
- * Runs the operation that a `cdktf-brokers` command has passed in this process's environment.
+ * Runs the operation that a `cdktf-brokers` command has passed in this process's input.
  * @throws RollOutError with a message for the user
  */
 export async function operate(
@@ -32,7 +33,7 @@ export async function operate(
   hosts: FoundHosts,
   lock: Pick<Lock, 'hold'>,
 ): Promise<void> {
-  const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as Operation;
+  const operation = requireMember(readInput<CommandInput<Operation>>(), 'operation');
   const group = new ReachedGroup(declared, hosts);
   // Users see the steps of a restore as one command.
   const command = operation.command.replace(/^restore-.*/, 'restore');

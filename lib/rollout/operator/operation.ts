@@ -1,9 +1,11 @@
 import { RestoreFlag } from '../../core/model/backup';
 import { ClientFormat } from '../../core/model/operator';
-import { Purpose } from '../agent/deployment-owner';
+import { AgentInput, Purpose } from '../agent/input';
 
-/** Variable in which `cdktf-brokers` gives an agent its `Operation`, as JSON. */
-export const OPERATION_VARIABLE = 'BROKERS_OPERATION';
+/** The input of an agent that `cdktf-brokers` starts. */
+export interface CommandInput<Kind = Operation | MachineOperation | AccountOperation> extends AgentInput {
+  readonly operation?: Kind;
+}
 
 /** A command's request to the agent of one group. */
 export type Operation =

@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { REQUEST_VARIABLE } from '../agent/request';
-import { OPERATION_VARIABLE } from '../operator/operation';
+import { convertToInput } from '../../compatibility/agent-variables';
+import { AgentInput, readInput } from '../agent/input';
 import { BACKEND_FILE, renderBackend } from './stack-state';
 
 /** Name of the manifest in the folder of a synthesised stack. */
@@ -30,14 +30,18 @@ export interface ManifestEntry {
   readonly resource: string;
   readonly program: string;
   readonly action: string;
-  readonly environment: Readonly<Record<string, string>>;
+  readonly input: AgentInput;
+  /** Set only for the agent of an earlier release, which takes these variables in place of an input. */
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** Reads the entries in the order of their resources. A stack without hosts has none. */
 export function manifestIn(directory: string): readonly ManifestEntry[] {
   const path = join(directory, MANIFEST);
   const entries = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as ManifestEntry[]) : [];
-  return entries.sort((one, other) => (one.resource < other.resource ? -1 : 1));
+  return entries
+    .map((entry) => (entry.environment ? { ...entry, input: convertToInput(entry.environment) } : entry))
+    .sort((one, other) => (one.resource < other.resource ? -1 : 1));
 }
 
 /**
@@ -45,7 +49,7 @@ export function manifestIn(directory: string): readonly ManifestEntry[] {
  * Commands use that copy while the program does not compile. Does nothing for a command, and never fails.
  */
 export function keepDeployedManifest(directory = process.cwd()): void {
-  if (OPERATION_VARIABLE in process.env || basename(dirname(directory)) !== 'stacks') return;
+  if ('operation' in readInput() || basename(dirname(directory)) !== 'stacks') return;
   const folder = join(directory, '../..', DEPLOYED_FOLDER, basename(directory));
   try {
     const contentsOf = (each: string): string => JSON.stringify(manifestIn(each)) + renderBackend(each);
@@ -62,9 +66,7 @@ export function keepDeployedManifest(directory = process.cwd()): void {
 
 /** Copies a manifest, the files that it names, and the backend. Returns their paths within the folder. */
 export function copyManifest(from: string, to: string): readonly string[] {
-  const named = manifestIn(from).flatMap(({ program, environment }) =>
-    [program, environment[REQUEST_VARIABLE] ?? []].flat(),
-  );
+  const named = manifestIn(from).flatMap(({ program, input }) => [program, input.request ?? []].flat());
   // Tells Node.js the module type of an agent. Those of earlier releases have none.
   const types = manifestIn(from)
     .map(({ program }) => join(dirname(program), 'package.json'))

@@ -5,13 +5,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { STATE_IDS_VARIABLE, StateIds, UNCONFIRMED_WARNING } from '../agent/deployment-owner';
-import { DeclaredGroup, REQUEST_VARIABLE } from '../agent/request';
+import { convertToVariables } from '../../compatibility/agent-variables';
+import { UNCONFIRMED_WARNING } from '../agent/deployment-owner';
+import { INPUT_VARIABLE } from '../agent/input';
+import { DeclaredGroup } from '../agent/request';
 import {
   AccountOperation,
+  CommandInput,
   MachineOperation,
   Operation,
-  OPERATION_VARIABLE,
   purposeOf,
 } from '../operator/operation';
 import { ManifestEntry, manifestIn } from './manifest';
@@ -24,6 +26,8 @@ const warnings = new Set<string>();
 /** An agent with its action, and the folder of its stack. */
 export interface AgentCall extends ManifestEntry {
   readonly directory: string;
+  /** Variables with the values of the request's markers. @default none */
+  readonly values?: Readonly<Record<string, string>>;
 }
 
 /** A group of a synthesised stack, and its agent. */
@@ -72,8 +76,8 @@ export function agentsIn(directory: string, kind: ManifestEntry['kind']): readon
   return manifestIn(directory).flatMap((entry) => (entry.kind === kind ? [{ ...entry, directory }] : []));
 }
 
-function requestOf({ directory, environment }: AgentCall): unknown {
-  return JSON.parse(readFileSync(join(directory, environment[REQUEST_VARIABLE] ?? ''), 'utf8'));
+function requestOf({ directory, input }: AgentCall): unknown {
+  return JSON.parse(readFileSync(join(directory, input.request ?? ''), 'utf8'));
 }
 
 /** Runs an agent at this terminal, and resolves to its exit code. */
@@ -112,17 +116,17 @@ export async function askAgent(
 }
 
 async function start(
-  { program, action, environment, directory }: AgentCall,
+  { program, action, input, values, environment, directory }: AgentCall,
   operation: Operation | MachineOperation | AccountOperation,
   stdio: StdioOptions,
   timeout = 0,
 ): Promise<ChildProcess> {
-  const ids: StateIds = { ...(await readStateIds(directory)), purpose: purposeOf(operation) };
+  const stateIds = { ...(await readStateIds(directory)), purpose: purposeOf(operation) };
   const env = {
     ...process.env,
-    ...environment,
-    [OPERATION_VARIABLE]: JSON.stringify(operation),
-    [STATE_IDS_VARIABLE]: JSON.stringify(ids),
+    ...values,
+    ...(environment && convertToVariables(environment, operation, stateIds)),
+    [INPUT_VARIABLE]: JSON.stringify({ ...input, operation, stateIds } satisfies CommandInput),
   };
   return spawn(process.execPath, [program, action], { cwd: directory, env, stdio, timeout });
 }

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { StateIds } from '../agent/deployment-owner';
+import { StateIds } from '../agent/input';
 
 /** Stands in for `cdk.tf.json` beside a copied manifest, and has only the backend. */
 export const BACKEND_FILE = 'backend.json';

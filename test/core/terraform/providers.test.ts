@@ -2,9 +2,11 @@ import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
 import { App, TerraformProvider, TerraformStack, TerraformVariable, Testing } from 'cdktf';
 import { join } from 'node:path';
 import { DockerPlatform, ZooKeeperEnsemble } from '../../../lib';
+import { EcsInput } from '../../../lib/alicloud/agent/input';
 import { completeIdentity } from '../../../lib/alicloud/agent/unknown-identity';
 import { providerIdentity } from '../../../lib/alicloud/provider-identity';
 import { requireExternalProvider } from '../../../lib/core/terraform/external-provider';
+import { requireMember } from '../../../lib/rollout/agent/input';
 import { UNKNOWN } from '../../../lib/rollout/agent/request';
 import { manifestIn } from '../../../lib/rollout/status/manifest';
 import { PLATFORMS } from '../platforms';
@@ -107,7 +109,7 @@ describe("a project's own Alibaba Cloud provider", () => {
     const entry = manifestIn(join(Testing.fullSynth(stack), 'stacks/shop')).find(
       ({ kind }) => kind === 'account',
     );
-    const identity = JSON.parse(entry?.environment['BROKERS_ROLE'] ?? '{}') as object;
+    const identity = requireMember<EcsInput, 'identity'>(entry?.input ?? {}, 'identity');
     expect(() => completeIdentity(identity, {})).toThrow('set ALIBABA_CLOUD_ROLE_ARN');
   });
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { shProgram } from '../../../lib/core/node/program';
 import { deployCluster, recordFirstDeploy } from '../../../lib/rollout/agent/cluster-deploy';
 import { CLUSTER_ID_SCRIPT, DataFolder } from '../../../lib/rollout/agent/data-folder';
+import { INPUT_VARIABLE } from '../../../lib/rollout/agent/input';
 import { DeclaredGroup } from '../../../lib/rollout/agent/request';
 import { IGroupControl, IServiceControl, RollOutError } from '../../../lib/rollout/rules/control';
 import { assertDataKept, dataAdvice } from '../../../lib/rollout/rules/identity-check';
@@ -46,7 +47,10 @@ function deploy(
   work = (_: IGroupControl) => Promise.resolve(),
   ofPlatform = {},
 ): Promise<void> {
-  vi.stubEnv('BROKERS_CLUSTER', `resource ${FIRST} ${planned}`);
+  vi.stubEnv(
+    INPUT_VARIABLE,
+    JSON.stringify({ cluster: { id: 'resource', createdAt: FIRST, plannedAt: planned } }),
+  );
   return deployCluster(GROUP, run, work, ofPlatform);
 }
 
@@ -92,7 +96,7 @@ it('marks the data of an earlier release as upgraded', async () => {
 });
 
 it('repeats a first deploy that has failed, before or after it reached the hosts', async () => {
-  vi.stubEnv('BROKERS_CLUSTER', 'resource');
+  vi.stubEnv(INPUT_VARIABLE, JSON.stringify({ cluster: { id: 'resource' } }));
   recordFirstDeploy();
   await expect(deploy(LATER, () => Promise.reject(new RollOutError('slow')))).rejects.toThrow('slow');
   const id = idOf('mq-1');
@@ -105,7 +109,7 @@ it.each([
   ['disks', ['data'], 0],
   ['hosts', ['data', 'etc'], 1],
 ] as const)('starts nothing after the loss of all %s, until it is told to', async (_, folders, stops) => {
-  vi.stubEnv('BROKERS_CLUSTER', 'resource');
+  vi.stubEnv(INPUT_VARIABLE, JSON.stringify({ cluster: { id: 'resource' } }));
   recordFirstDeploy();
   await deploy(FIRST);
   const before = idOf('mq-1');

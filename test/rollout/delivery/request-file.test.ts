@@ -7,6 +7,7 @@ import { ServiceSpec } from '../../../lib/core/model/service';
 import { Secret } from '../../../lib/core/secret';
 import { TerraformData } from '../../../lib/core/terraform/terraform-data';
 import { readRequest, UNKNOWN } from '../../../lib/rollout/agent/request';
+import { parseSynthesisedInput } from '../../../lib/rollout/status/synthesised-input';
 import { applied } from '../../core/terraform/applied';
 import { group, host, platformIn } from '../../docker/fixture';
 
@@ -24,8 +25,9 @@ function synthesise(
   platformIn(stack).place(() => group(host('app-1', declared), host('app-2', declared)));
   app.synth();
   const made = new SynthesisedStack(outdir, 'stack');
-  const { BROKERS_REQUEST: path = '', ...values } = made.agentCommands('roll-out')[0]?.environment ?? {};
-  return { made, outdir, values, request: { BROKERS_REQUEST: join(made.folder, path) } };
+  const { BROKERS_INPUT = '', ...values } = made.agentCommands('roll-out')[0]?.environment ?? {};
+  const path = join(made.folder, parseSynthesisedInput({ BROKERS_INPUT }).request ?? '');
+  return { made, outdir, values, path, request: { BROKERS_INPUT: JSON.stringify({ request: path }) } };
 }
 
 describe('the request of a group', () => {
@@ -90,10 +92,10 @@ describe('the request of a group', () => {
   });
 
   it.each([
-    [{}, 'BROKERS_REQUEST is not set. The agent must be started by Terraform.'],
+    [{}, 'BROKERS_INPUT has no "request". The agent must be started by Terraform.'],
     [request, 'BROKERS_VALUE_0 is not set'],
     [
-      { BROKERS_REQUEST: 'requests/gone.json' },
+      { BROKERS_INPUT: '{"request":"requests/gone.json"}' },
       "requests/gone.json is missing from the stack's folder. Synthesise and plan again",
     ],
   ])('is not delivered when something is missing, case %#', (variables, message) => {
@@ -111,8 +113,8 @@ describe('the request of a group', () => {
     const first = synthesise(() => ({ environment: { A: 'first' } }));
     const change = () => synthesise(() => ({ environment: { A: 'second' } }), first.outdir);
     change();
-    expect(readFileSync(first.request.BROKERS_REQUEST, 'utf8')).toContain('"first"');
-    utimesSync(first.request.BROKERS_REQUEST, 0, Date.now() / 1000 - 25 * 3600);
+    expect(readFileSync(first.path, 'utf8')).toContain('"first"');
+    utimesSync(first.path, 0, Date.now() / 1000 - 25 * 3600);
     expect(readdirSync(join(change().made.folder, 'requests'))).toHaveLength(1);
   });
 });

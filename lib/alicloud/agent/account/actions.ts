@@ -2,20 +2,21 @@ import { existsSync } from 'node:fs';
 import { DockerCommand } from '../../../rollout/agent/docker-command';
 import { AgentError, problemOf } from '../../../rollout/agent/engine';
 import { Finding, hasFailed, tableOf } from '../../../rollout/agent/findings';
-import { variable } from '../../../rollout/agent/request';
-import { AccountOperation, OPERATION_VARIABLE } from '../../../rollout/operator/operation';
+import { readInput, requireMember } from '../../../rollout/agent/input';
+import { AccountOperation, CommandInput } from '../../../rollout/operator/operation';
 import { RollOutIo } from '../../../rollout/rules/control';
+import { EcsInput } from '../input';
 import { usesProvider } from '../permissions/deploy-policy';
 import { blocksIn } from '../../../rollout/status/stack-resources';
 import { CloudApi, CloudError } from '../cloud-api';
-import { provenCredentials, ProviderIdentity } from '../credentials';
+import { provenCredentials } from '../credentials';
 import { listInstances } from '../instance-search';
 import { OssApi } from '../oss-api';
 import { findOwnInstances } from '../own-instances';
 import { Account, distinct } from './account';
 import { checkAccount, IGNORED_VARIABLE } from './findings';
 import { priceTable } from './prices';
-import { ACCOUNT_VARIABLE, AccountRequest, FIREWALLS_VARIABLE } from './request';
+import { AccountRequest } from './request';
 import { unprotect } from './unprotect';
 import { findUnreachable } from './unreachable';
 
@@ -24,11 +25,12 @@ export async function actOnAccount(
   variables: NodeJS.ProcessEnv,
   io: Pick<RollOutIo, 'print'>,
 ): Promise<void> {
-  const request = JSON.parse(variable(variables, ACCOUNT_VARIABLE)) as AccountRequest;
-  const operation = JSON.parse(variables[OPERATION_VARIABLE] ?? 'null') as AccountOperation | null;
+  const input = readInput<EcsInput & CommandInput<AccountOperation>>(variables);
+  const request = requireMember(input, 'account');
+  const { operation, firewalls = [] } = input;
   const given = await accountOf(request, variables).catch((error: unknown) => {
     // The credentials may be in the provider block, which the agent cannot read.
-    if (operation !== null || request.needsApi) throw error;
+    if (operation !== undefined || request.needsApi) throw error;
     io.print(`Warning: the account is not checked: ${problemOf(error)}`);
   });
   if (given === undefined) return;
@@ -36,17 +38,17 @@ export async function actOnAccount(
     for (const { type, id } of operation.resources) await unprotect(given, type, id).catch(unlessGone);
     return;
   }
-  if (operation !== null && operation.command !== 'check') {
+  if (operation !== undefined && operation.command !== 'check') {
     io.print(JSON.stringify(await answerQuery(given, operation)));
     return;
   }
-  const isDeploy = operation === null;
+  const isDeploy = operation === undefined;
   const ignored = variables[IGNORED_VARIABLE] ?? '';
   const { findings, account } = await checkAccount(given, {
     isDeploy,
     engine: new DockerCommand(),
     ignored,
-    firewalls: variables[FIREWALLS_VARIABLE]?.split(',') ?? [],
+    firewalls,
   });
   const table = (rows: readonly Finding[]): string =>
     tableOf(rows, distinct(request.machines, ({ zone }) => zone).length, 'WHERE');
@@ -85,7 +87,7 @@ async function accountOf(
   request: AccountRequest,
   variables: NodeJS.ProcessEnv,
 ): Promise<Omit<Account, 'missing'>> {
-  const identity = JSON.parse(variable(variables, 'BROKERS_ROLE')) as ProviderIdentity | null;
+  const { identity } = readInput<EcsInput>(variables);
   const { region } = request;
   const credential = await provenCredentials(variables, region, identity ?? undefined);
   // A stack that was synthesised as HCL has no such file.

@@ -1,9 +1,5 @@
 /** What a stack needs from a cloud account. Values that only Terraform knows are left out. */
 
-export const ACCOUNT_VARIABLE = 'BROKERS_ACCOUNT';
-/** Lists the ids of a platform's security groups in a deploy, separated by commas. */
-export const FIREWALLS_VARIABLE = 'BROKERS_FIREWALLS';
-
 export interface WantedDisk {
   readonly category?: string;
   readonly size?: number;
@@ -30,7 +26,7 @@ export interface WantedBucket {
   readonly images: readonly string[];
 }
 
-/** Contents of `BROKERS_ACCOUNT`, for one platform. */
+/** What one platform needs. */
 export interface AccountRequest {
   readonly stack: string;
   /** The machines' tags. Users can replace `stack`. @default only Terraform knows them */

@@ -1,15 +1,14 @@
 import { actOnPool } from '../../../machine/agent/pool/actions';
 import { dueUntilDone } from '../../../machine/agent/pool/due';
 import { Pool } from '../../../machine/agent/pool/pool';
-import { PoolMachine } from '../../../machine/agent/pool/request';
 import { IO } from '../../../rollout/agent/console';
-import { variable } from '../../../rollout/agent/request';
-import { OPERATION_VARIABLE } from '../../../rollout/operator/operation';
+import { readInput, requireMember } from '../../../rollout/agent/input';
+import { CommandInput } from '../../../rollout/operator/operation';
+import { EcsInput } from '../input';
 import { idsOf, instanceLock } from '../instance-lock';
 import { findOwnInstances } from '../own-instances';
-import { ReleasedMachine } from '../release';
 import { isDissolved, clearMarkers, markDissolved } from '../run-markers';
-import { logIn, removeRules, stored } from '../step';
+import { logIn, removeRules } from '../step';
 import { Instances } from './instances';
 import { leavePool, releaseMachine } from './leave';
 import { renewMachines, setUpMachines } from './machines';
@@ -26,12 +25,13 @@ export async function actOnShared(action: string | undefined, request: SharedReq
   if (action === 'dissolve' || action === 'remove' || (action === 'release' && isDissolved(name))) return;
   const { api, assistant } = await logIn(access, action);
   if (action === 'remove-rules') return removeRules(api, name);
-  const released = action === 'release' ? (stored('BROKERS_RELEASED') as ReleasedMachine) : undefined;
-  const firewall = released?.firewall ?? process.env['BROKERS_SECURITY_GROUP'] ?? access.firewall;
+  const input = readInput<EcsInput & CommandInput>();
+  const { released } = input;
+  const firewall = released?.firewall ?? input.firewall ?? access.firewall;
   const hosts = settings.machines.map(({ login }) => login);
   const found = await findOwnInstances(api, { name, hosts, firewall, tags: access.tags });
   // Before the first deploy, there is only the account to check.
-  if (found.size === 0 && process.env[OPERATION_VARIABLE] === JSON.stringify({ command: 'check' })) return;
+  if (found.size === 0 && input.operation?.command === 'check') return;
   const instances = new Instances(api, found, 'machines' in request ? request.machines : [], assistant);
   const pool = new Pool(settings, instances, IO);
   const lock = instanceLock(assistant, name, idsOf(found));
@@ -44,8 +44,8 @@ export async function actOnShared(action: string | undefined, request: SharedReq
     return lock.hold({ isSerial: true }, () => releaseMachine(pool, instances, released));
   if (action === 'leave' && 'groups' in request) {
     const before = {
-      machines: stored('BROKERS_MACHINES') as PoolMachine[],
-      state: variable(process.env, 'BROKERS_STATE'),
+      machines: requireMember(input, 'previousMachines'),
+      state: requireMember(input, 'state'),
     };
     return lock.hold({}, () => leavePool(pool, instances, request, before));
   }

@@ -1,14 +1,16 @@
 import { fail } from '../../../rollout/agent/console';
 import { AgentError } from '../../../rollout/agent/engine';
-import { readRequest, variable } from '../../../rollout/agent/request';
+import { readInput, requireMember } from '../../../rollout/agent/input';
+import { readRequest } from '../../../rollout/agent/request';
 import { operate } from '../../../rollout/operator/operate';
-import { MachineOperation, OPERATION_VARIABLE } from '../../../rollout/operator/operation';
+import { CommandInput, MachineOperation } from '../../../rollout/operator/operation';
 import { dueUntilDone, STEPS } from './due';
 import { foundHosts, lockOf, rollOutGroup } from './group-actions';
+import { PoolInput } from './input';
 import { Pool } from './pool';
 import { rebootMachines, updateMachines } from './reboot';
 import { removePool } from './removal';
-import { DeploymentRecord, GroupRequest, PoolMachine, PoolRequest } from './request';
+import { DeploymentRecord, GroupRequest, PoolRequest } from './request';
 import { previousRecord, warnOfKeptData } from './tenancy';
 
 /** The work on a pool's machines that each platform does in its own way. */
@@ -33,12 +35,13 @@ export async function actOnPool(
   pool: Pool,
   preparationOf: (request: PoolRequest) => IPreparation,
 ): Promise<void> {
-  const state = (): string => variable(process.env, 'BROKERS_STATE');
+  const input = readInput<PoolInput>();
+  const state = (): string => requireMember(input, 'state');
   const step = (name: string, work: () => Promise<void>): Promise<void> =>
     dueUntilDone(pool.settings, name, work);
   if ('hosts' in request) {
     if (action === 'operate') return operate(request, await foundHosts(pool, request), lockOf(pool, request));
-    const id = variable(process.env, 'BROKERS_ROLL_OUT');
+    const id = requireMember(input, 'rollOut');
     return step(request.name, () => rollOutGroup(pool, request, state(), id)).catch((error: unknown) => {
       fail(error, request.stack);
     });
@@ -47,8 +50,7 @@ export async function actOnPool(
     case 'prepare':
       return step(STEPS.prepare, () =>
         pool.lock().hold({}, async () => {
-          const first = JSON.parse(variable(process.env, 'BROKERS_FIRST_MACHINES')) as PoolMachine[] | null;
-          const previous = await previousRecord(pool, state(), first ?? []);
+          const previous = await previousRecord(pool, state(), input.firstMachines ?? []);
           await preparationOf(request).prepare(previous, state());
           await warnOfKeptData(pool, request, previous);
         }),
@@ -67,7 +69,7 @@ export async function actOnPool(
 }
 
 async function runOperation(pool: Pool, preparation: IPreparation): Promise<void> {
-  const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as MachineOperation;
+  const operation = requireMember(readInput<CommandInput<MachineOperation>>(), 'operation');
   switch (operation.command) {
     case 'check':
       return pool

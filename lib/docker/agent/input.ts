@@ -1,0 +1,18 @@
+import { AgentInput } from '../../rollout/agent/input';
+import { Beginning } from './ownership';
+import { Preflight } from './preflight';
+import { AgentPlatform, AgentPorts, AgentPortsGroup } from './request';
+
+/** The input of the Docker agent. */
+export interface DockerInput extends AgentInput {
+  readonly beginning?: Beginning;
+  readonly preflight?: Preflight;
+  readonly platform?: AgentPlatform;
+  /** Names of all declared groups of the platform. */
+  readonly groups?: readonly string[];
+  /** Names of the group's hosts in the state. */
+  readonly members?: readonly string[];
+  readonly ports?: AgentPorts;
+  /** The published ports to remove. */
+  readonly portsGroup?: AgentPortsGroup;
+}

@@ -1,0 +1,68 @@
+/**
+ * The input is one JSON object that Terraform or a command passes to an agent. It has no secret.
+ * `renderInput` writes it, and each agent extends its type.
+ */
+import { readFileSync } from 'node:fs';
+import { AgentError } from './engine';
+
+/** Variable with the input. */
+export const INPUT_VARIABLE = 'BROKERS_INPUT';
+/** The action that an `external` data source runs. It sets no variables, and sends `{"input": "JSON"}`. */
+export const PLAN_ACTION = 'plan';
+
+/** What a command does with hosts. `recover` reads what a lost state had. */
+export type Purpose = 'read' | 'change' | 'recover';
+
+/** The ids in a Terraform state that identify its deployments. */
+export interface StateIds {
+  readonly purpose: Purpose;
+  /** ECS instances. */
+  readonly instances: readonly string[];
+  /** Docker networks, and the resources whose ids the engines and servers store as their owner. */
+  readonly owners: readonly string[];
+  /** Why the state cannot be read. */
+  readonly problem?: string;
+}
+
+/** What the Terraform state records about a cluster. */
+export interface ClusterInput {
+  /** Id of the resource that records the cluster. */
+  readonly id: string;
+  /** Time of the plan that created that resource. */
+  readonly createdAt?: string;
+  /** Time of this plan. */
+  readonly plannedAt?: string;
+}
+
+/** The members that all agents know. Each action gets only those that it needs. */
+export interface AgentInput {
+  /** Path of the request, from the folder of the synthesised stack. */
+  readonly request?: string;
+  /** Id of the Terraform state. Null in a destroy step of a resource that was stored without it. */
+  readonly state?: string | null;
+  /** Set only for a group with data. */
+  readonly cluster?: ClusterInput;
+  /** Set by commands. */
+  readonly stateIds?: StateIds;
+}
+
+let query: { readonly input?: string } | undefined;
+
+/** Returns the input of this process, or an empty one. */
+export function readInput<Input extends AgentInput = AgentInput>(variables = process.env): Partial<Input> {
+  const json = variables[INPUT_VARIABLE];
+  if (json === undefined && process.argv[2] === PLAN_ACTION)
+    query ??= JSON.parse(readFileSync(0, 'utf8')) as typeof query;
+  return JSON.parse(json ?? query?.input ?? '{}') as Partial<Input>;
+}
+
+/** @throws AgentError if `input` does not have the member */
+export function requireMember<Input extends AgentInput, Name extends keyof Input & string>(
+  input: Input,
+  name: Name,
+): NonNullable<Input[Name]> {
+  const value = input[name];
+  if (value === undefined || value === null)
+    throw new AgentError(`${INPUT_VARIABLE} has no "${name}". The agent must be started by Terraform.`);
+  return value;
+}

@@ -1,0 +1,71 @@
+import { TerraformOutput, TerraformStack, TerraformVariable, Testing } from 'cdktf';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { EcsInput } from '../../../lib/alicloud/agent/input';
+import { INPUT_VARIABLE, PLAN_ACTION } from '../../../lib/rollout/agent/input';
+import { Computed, renderInput } from '../../../lib/rollout/delivery/input-template';
+import { MANIFEST } from '../../../lib/rollout/status/manifest';
+import { askAgent, groupAgents } from '../../../lib/rollout/status/stack-agents';
+import { parseSynthesisedInput } from '../../../lib/rollout/status/synthesised-input';
+import { applied } from '../../core/terraform/applied';
+
+const AWKWARD = 'a "quote", a \\ and\na line with 表';
+const LITERAL = `\${x} %{y} $\${z} } ${AWKWARD}`;
+
+describe('the input of an agent', () => {
+  const stack = new TerraformStack(Testing.app(), 'stack');
+  const { stringValue } = new TerraformVariable(stack, 'text', { default: AWKWARD });
+  new TerraformVariable(stack, 'role', { default: 'deployer' });
+  const json = renderInput<EcsInput>({
+    request: LITERAL,
+    state: () => undefined,
+    firewalls: () => [`id ${stringValue}`],
+    identity: Computed.fromArguments({ roleArn: '${var.role}', policy: stringValue }),
+    rules: { declaredIds: [], undeclaredCount: Computed.fromExpression('length({ a = 1 })') },
+  });
+  new TerraformOutput(stack, 'texts', { value: [json] });
+  const configuration = JSON.parse(Testing.synth(stack, true)) as { output: { texts: { value: [string] } } };
+
+  it('keeps literal strings, and gets the values of tokens and expressions', () => {
+    expect(JSON.parse(applied(configuration)[0] ?? '')).toEqual({
+      request: LITERAL,
+      firewalls: [`id ${AWKWARD}`],
+      identity: { roleArn: 'deployer', policy: AWKWARD },
+      rules: { declaredIds: [], undeclaredCount: 1 },
+    });
+  });
+
+  it('can be read without Terraform', () => {
+    expect(parseSynthesisedInput({ [INPUT_VARIABLE]: configuration.output.texts.value[0] })).toMatchObject({
+      request: LITERAL,
+      identity: { roleArn: '${var.role}' },
+      rules: { undeclaredCount: '${jsonencode(length({ a = 1 }))}' },
+    });
+  });
+
+  it('comes from standard input in a plan', () => {
+    const program = `const { readInput } = require(process.argv[1]); readInput(); readInput().request`;
+    const args = ['-p', program, resolve('dist/lib/rollout/agent/input.js'), PLAN_ACTION];
+    const input = JSON.stringify({ input: JSON.stringify({ request: LITERAL }) });
+    expect(execFileSync(process.execPath, args, { input, encoding: 'utf8' })).toBe(`${LITERAL}\n`);
+  });
+
+  it('is passed as separate variables to the deployed agent of an earlier release', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'deployed-'));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    const environment = { BROKERS_REQUEST: 'request.json' };
+    const entry = { kind: 'group', resource: 'mq', program: 'agent.js', action: 'operate', environment };
+    writeFileSync(join(folder, MANIFEST), JSON.stringify([entry]));
+    writeFileSync(join(folder, 'request.json'), '{}');
+    const names = ['REQUEST', 'OPERATION', 'STATE_IDS'].map((name) => `process.env.BROKERS_${name}`);
+    writeFileSync(join(folder, 'agent.js'), `console.log(JSON.stringify([${names.join()}]))`);
+    const answers = groupAgents(folder).map((agent) => askAgent(agent, { command: 'status' }));
+    expect(await Promise.all(answers)).toEqual([
+      ['request.json', '{"command":"status"}', expect.stringContaining('"purpose":"read"')],
+    ]);
+  });
+});
