@@ -70,9 +70,10 @@ export function synthesise(variables: Record<string, string | undefined>, create
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       renameSync(join(own, path), join(folder, path));
     }
-    for (const path of locks) prepareLockFile(join(folder, dirname(path)));
-    for (const path of files.filter((file) => basename(file) === 'cdk.tf.json'))
+    for (const path of files.filter((file) => basename(file) === 'cdk.tf.json')) {
+      prepareLockFile(join(folder, dirname(path)));
       removeOldRequests(join(folder, dirname(path)));
+    }
   } finally {
     variables[FOLDER] = folder;
     rmSync(own, { recursive: true });

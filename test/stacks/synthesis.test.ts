@@ -68,6 +68,8 @@ describe('a synthesis', () => {
   });
 
   it('prepares the lock file for a mirror, and keeps what Terraform has locked', () => {
+    vi.stubEnv('TF_CLI_ARGS_init', '-plugin-dir=/providers');
+    onTestFinished(() => void vi.unstubAllEnvs());
     const create = (): App => {
       const app = new App({ outdir: variables['CDKTF_OUTDIR'] ?? '' });
       const stack = new TerraformStack(app, 'stack');
@@ -79,8 +81,13 @@ describe('a synthesis', () => {
     const provider = 'provider "registry.terraform.io/kreuzwerker/docker"';
     synthesise(variables, create);
     expect(readFileSync(path, 'utf8')).toContain(provider);
+    const comment = readFileSync(path, 'utf8');
     const locked = `${provider} {\n  version = "4.2.0"\n}\n`;
     writeFileSync(path, locked);
+    synthesise(variables, create);
+    expect(readFileSync(path, 'utf8')).toBe(locked);
+    vi.stubEnv('TF_CLI_ARGS_init', '').stubEnv('TF_CLI_CONFIG_FILE', '/dev/null');
+    writeFileSync(path, comment + locked);
     synthesise(variables, create);
     expect(readFileSync(path, 'utf8')).toBe(locked);
   });

@@ -1,6 +1,7 @@
 import { TerraformProvider, TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { EXTERNAL_PROVIDER } from '../model/feature-flags';
+import { allowProviderMirrors } from './provider-lock';
 import { listProviders } from './providers';
 
 const TYPE = 'external';
@@ -10,6 +11,7 @@ const ID = 'brokers-external-provider';
 class ExternalProvider extends TerraformProvider {
   public constructor(stack: TerraformStack) {
     super(stack, ID, { terraformResourceType: TYPE, terraformGeneratorMetadata: { providerName: TYPE } });
+    allowProviderMirrors(stack);
   }
 
   public override toTerraform(): object {

@@ -6,13 +6,17 @@
  */
 import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findStack } from './addresses';
 import { afterSynth } from './beside-stack';
+import { completeSource, isMirrored } from './provider-mirrors';
 
 export const LOCK_FILE = '.terraform.lock.hcl';
 const HEADING = 'Tells CDKTF not to ask the registry for checksums. Terraform ignores this comment.';
+const COMMENT = new RegExp(String.raw`/\* ${HEADING}[^*]*\*/\r?\n`, 'g');
+/** CDKTF assumes it for OpenTofu too. */
+const REGISTRY = 'registry.terraform.io';
 
 /** The `terraform` block of a synthesised stack. */
 export interface TerraformSettings {
@@ -31,31 +35,34 @@ export function allowProviderMirrors(scope: IConstruct): void {
   afterSynth(stack, prepareLockFile);
 }
 
-/** Adds the comment to the lock file of the synthesised stack in `folder`, where that is needed. */
+/** Adds the comment to the lock file of the stack in `folder`, or removes it if no mirror needs it. */
 export function prepareLockFile(folder: string): void {
   const [configuration, lock] = [join(folder, 'cdk.tf.json'), join(folder, LOCK_FILE)];
   const { terraform = {} } = JSON.parse(readFileSync(configuration, 'utf8')) as {
     readonly terraform?: TerraformSettings;
   };
   const before = existsSync(lock) ? readFileSync(lock, 'utf8') : '';
-  const after = lockFileFor(terraform, before);
-  if (after !== before) writeFileSync(lock, after);
+  const context = { folder, variables: process.env, platform: process.platform };
+  // The command locks all providers if any is missing, so one mirror needs a mention of each.
+  const isNeeded = listSources(terraform).some((source) => isMirrored(source, context));
+  const after = isNeeded ? lockFileFor(terraform, before) : before.replace(COMMENT, '');
+  if (after === before) return;
+  if (after === '') rmSync(lock, { force: true });
+  else writeFileSync(lock, after);
 }
 
 /** Returns the lock file `text` with a comment for the providers that CDKTF would not find in it. */
 export function lockFileFor(settings: TerraformSettings, text: string): string {
   // Remote runs need the checksums for Linux, which only that command adds.
   if (settings.cloud !== undefined || settings.backend?.remote !== undefined) return text;
-  const missing = Object.entries(settings.required_providers ?? {})
-    .map(([name, { source = name }]) => `provider "${addressOf(source)}"`)
+  const missing = listSources(settings)
+    .map((source) => `provider "${completeSource(source, REGISTRY)}"`)
     .filter((line) => !text.includes(line));
   if (missing.length === 0) return text;
   const entries = missing.map((line) => `${line} {\n  constraints = ">= 0"\n}\n`);
   return `/* ${HEADING}\n${entries.join('')}*/\n${text}`;
 }
 
-/** Completes a source address as CDKTF does, which assumes Terraform's registry for OpenTofu too. */
-function addressOf(source: string): string {
-  const parts = source.split('/');
-  return [...['registry.terraform.io', 'hashicorp'].slice(0, 3 - parts.length), ...parts].join('/');
+function listSources(settings: TerraformSettings): readonly string[] {
+  return Object.entries(settings.required_providers ?? {}).map(([name, { source = name }]) => source);
 }

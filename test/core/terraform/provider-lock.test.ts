@@ -1,5 +1,5 @@
 import { App, TerraformStack } from 'cdktf';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DockerPlatform, ValkeyReplication } from '../../../lib';
@@ -41,7 +41,9 @@ describe('the lock file of a stack', () => {
     },
   );
 
-  it('is written by the synth of a cluster, and of a stack that only has the cloud provider', () => {
+  it('is written for a cluster and for the cloud provider alone, while there is a mirror', () => {
+    vi.stubEnv('TF_CLI_ARGS_init', '-plugin-dir=/providers');
+    onTestFinished(() => void vi.unstubAllEnvs());
     const outdir = mkdtempSync(join(tmpdir(), 'lock-'));
     onTestFinished(() => {
       rmSync(outdir, { recursive: true });
@@ -56,5 +58,8 @@ describe('the lock file of a stack', () => {
       ['registry.terraform.io/kreuzwerker/docker'],
       ['registry.terraform.io/aliyun/alicloud'],
     ]);
+    vi.stubEnv('TF_CLI_ARGS_init', '').stubEnv('TF_CLI_CONFIG_FILE', '/dev/null');
+    app.synth();
+    expect(locks.filter(existsSync)).toEqual([]);
   });
 });

@@ -1,0 +1,10 @@
+import { existsSync, statSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+
+/** Returns the path of the program `name`, which is a path itself or is on the PATH. */
+export function findExecutable(name: string, variables = process.env): string | undefined {
+  const folders = name.includes('/') ? ['.'] : (variables['PATH'] ?? '').split(delimiter);
+  return folders
+    .map((folder) => resolve(folder, name))
+    .find((path) => existsSync(path) && statSync(path).isFile());
+}
