@@ -9,6 +9,7 @@ import { run } from './setup/command.mjs';
 import { mayHaveEngine, provideEngine } from './setup/engine.mjs';
 import { exclusively } from './setup/lock.mjs';
 import { ROOT, SETUP, made } from './setup/paths.mjs';
+import { chooseFlags } from './setup/provider.mjs';
 import { SetupError, runMain, say, secondsSince, step } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
@@ -59,7 +60,7 @@ async function up() {
   );
   if (!existsSync(STATE)) assertMemory();
   const environment = await setUp({ simulator: true });
-  writeProject();
+  writeProject(environment);
   const simulator = await commands();
   let isNew = false;
   await step('simulator', async () => {
@@ -104,11 +105,14 @@ function assertMemory() {
 }
 
 /** Uses a separate folder, so that the environments of this checkout and their state are not touched. */
-function writeProject() {
+function writeProject(environment) {
   made(join(FOLDER, 'environments'));
   const app = `node ${join(ROOT, 'dist/stacks/main.js')}`;
   const project = { language: 'typescript', app, projectId: 'demo-prod', sendCrashReports: 'false' };
-  writeFileSync(join(FOLDER, 'cdktf.json'), JSON.stringify(project));
+  writeFileSync(
+    join(FOLDER, 'cdktf.json'),
+    JSON.stringify({ ...project, context: chooseFlags(environment) }),
+  );
   if (!existsSync(ENVIRONMENT)) writeFileSync(ENVIRONMENT, SETTINGS);
 }
 

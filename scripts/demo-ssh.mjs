@@ -6,6 +6,7 @@ import { cdktfWithProgress, withOutputs } from './setup/cdktf-run.mjs';
 import { run } from './setup/command.mjs';
 import { mayHaveEngine, provideEngine } from './setup/engine.mjs';
 import { ROOT, SETUP } from './setup/paths.mjs';
+import { chooseFlags } from './setup/provider.mjs';
 import { SetupError, say, secondsSince, step } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
@@ -23,7 +24,7 @@ export async function up() {
   const environment = await setUp({ simulator: true, products: ['valkey'] });
   const servers = await provideServers();
   say(`servers: ${servers.logins.join(', ')}`);
-  writeProject(servers);
+  writeProject(servers, environment);
   const outputs = await withOutputs(STACK, (options) => deploy(environment, options));
   const { code } = await run(process.execPath, [join(ROOT, 'dist/scripts/demo-client.js')], {
     input: JSON.stringify(outputs),
@@ -60,13 +61,16 @@ async function provideServers() {
   return Servers.start(NETWORK.name, NETWORK.subnet, { folder, ramDisk: false });
 }
 
-function writeProject({ logins: machines, sshConfig, network }) {
+function writeProject({ logins: machines, sshConfig, network }, environment) {
   const project = {
     language: 'typescript',
     app: `node "${join(ROOT, 'dist/scripts/demo-ssh-app.js')}"`,
     projectId: NETWORK.name,
     sendCrashReports: 'false',
-    context: { servers: { machines, sshConfig, floatingAddress: network.addressAt(FLOATING_HOST) } },
+    context: {
+      ...chooseFlags(environment),
+      servers: { machines, sshConfig, floatingAddress: network.addressAt(FLOATING_HOST) },
+    },
   };
   writeFileSync(join(FOLDER, 'cdktf.json'), JSON.stringify(project, undefined, 2));
 }

@@ -39,6 +39,9 @@ const TAKEN = ['local', ...ARCHITECTURE_NAMES, 'federation', 'shovel', 'rocketmq
  */
 export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments'): App {
   const app = new App();
+  // The set-up sets this variable where it cannot get hashicorp/external.
+  if (variables['BROKERS_NO_EXTERNAL_PROVIDER'] === '1')
+    app.node.setContext('cdktf-brokers:planChecksHosts', false);
   const images = localImages();
   new LocalStack(app, 'local', { images, defaultQueueType: 'quorum' });
   for (const [architecture, subnet] of Object.entries(SUBNETS) as [ArchitectureName, string][]) {

@@ -1,9 +1,10 @@
 /** The programs in a bundle, and the script that runs them. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, delimiter, resolve } from 'node:path';
+import { readFileSync, realpathSync } from 'node:fs';
+import { basename } from 'node:path';
 import { shellQuote } from '../core/node/container-options';
 import { sourceOf } from '../core/node/script';
+import { findExecutable } from '../core/terraform/executable';
 
 /** Runs a command with the programs and images of the bundle. */
 export const LAUNCHER = 'offline';
@@ -14,17 +15,17 @@ export const OWN_FOLDER = '.offline';
 const USUAL_LIBRARY =
   /^(linux-vdso|ld-|ld64|libnss_|lib(c|m|dl|rt|pthread|resolv|atomic|gcc_s|stdc\+\+)[.-])/;
 
-/** Writes the launcher of the bundle whose list of files is called `id`. */
-export function launcherOf(id: string): string {
-  const values = `id=${shellQuote(id)} architecture=${process.arch}`;
-  return sourceOf('bundle-launcher.sh').replace("id='' architecture=''", () => values);
+/** Writes the launcher of the bundle whose list of files is called `id`. Synth writes to `stacks`. */
+export function launcherOf(id: string, stacks: string): string {
+  const values = `id=${shellQuote(id)} architecture=${process.arch} stacks=${shellQuote(stacks)}`;
+  return sourceOf('bundle-launcher.sh').replace("id='' architecture='' stacks=''", () => values);
 }
 
 /**
  * Finds this machine's executables, by their names in a bundle.
  * @throws Error where they would not run on another Linux machine
  */
-export function executables(): Readonly<Record<string, string>> {
+export function executables(): Readonly<Record<'node' | 'terraform', string>> {
   if (process.platform !== 'linux') {
     throw new Error(
       `A bundle includes this computer's programs, so it must be created on Linux, not on ${process.platform}. Use WSL or a virtual machine.`,
@@ -46,10 +47,7 @@ function portableNode(): string {
 
 function portableTerraform(): string {
   const name = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
-  const folders = name.includes('/') ? ['.'] : (process.env['PATH'] ?? '').split(delimiter);
-  const found = folders
-    .map((folder) => resolve(folder, name))
-    .find((path) => existsSync(path) && statSync(path).isFile());
+  const found = findExecutable(name);
   if (found === undefined) throw new Error(`There is no ${name} on the PATH. Install Terraform.`);
   const path = realpathSync(found);
   // Version managers put a wrapper there, which does not contain the built-in provider.

@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { createGzip } from 'node:zlib';
 import { nodeScript } from '../core/node/script';
 import { storeEntries } from '../images/bundle-store';
@@ -11,7 +11,9 @@ import { RECIPES_FOLDER } from '../images/recipes';
 import { transferredImages } from '../images/supply';
 import { fileEntry, TarEntry, writeTar } from '../images/tar-file';
 import { DockerCommand } from '../rollout/agent/docker-command';
+import { findDeployFolder } from '../rollout/status/stack-state';
 import { ProjectFiles } from './bundle-files';
+import { assertNoDownloads, packProviders } from './bundle-providers';
 import { executables, LAUNCHER, launcherOf, OWN_FOLDER } from './bundle-tools';
 import { Project, Stack } from './project';
 import { command, UsageError } from './usage';
@@ -24,8 +26,9 @@ OpenSSH client:
   ./${LAUNCHER} cdktf deploy
 
 State files, .git, cdktf.out, .env, tfvars and private keys are left out and listed. To
-update, unpack a newer bundle over the old folder, which keeps the state. Only stacks without
-a Terraform provider can be bundled, such as those that use SshPlatform.`;
+update, unpack a newer bundle over the old folder, which keeps the state. The provider
+hashicorp/external is packed if the stack needs it. A stack with any other provider cannot be
+bundled, so use SshPlatform.`;
 const ARCHITECTURES = ['amd64', 'arm64'];
 const UNFINISHED = '.unfinished-bundle-';
 /** Higher levels take several times as long, and save little. */
@@ -57,7 +60,9 @@ async function bundle(name: string | undefined, options: Options): Promise<void>
   const programs = executables();
   const files = filesOf(stack);
   const work = workFolder(dirname(output));
+  const stacks = relative('.', dirname(findDeployFolder(stack.directory)));
   const entries = async function* (): AsyncGenerator<TarEntry> {
+    yield* packProviders(stack, programs.terraform, work);
     for (const each of architecture) yield* imageEntries(stack, each, work);
     console.log(`Packing ${files.taken.length} files, Node.js and Terraform ...`);
     for (const { path, link } of files.taken)
@@ -66,7 +71,7 @@ async function bundle(name: string | undefined, options: Options): Promise<void>
       yield fileEntry(`${OWN_FOLDER}/bin/${program}`, path);
     yield { name: `${OWN_FOLDER}/bin/npx`, content: nodeScript('bundle-npx').text, mode: 0o755 };
   };
-  await writeTar(join(work, 'bundle'), withLauncher(folder, entries()), createGzip(GZIP));
+  await writeTar(join(work, 'bundle'), withLauncher(folder, stacks, entries()), createGzip(GZIP));
   renameSync(join(work, 'bundle'), output);
   for (const [reason, paths] of files.leftOut) console.log(`Left out ${reason}: ${paths.join(', ')}`);
   if (files.leftOut.has('states'))
@@ -93,24 +98,6 @@ function assertOutput(output: string): void {
     throw new UsageError(
       `--output must be in an existing folder, got ${output}. Create ${dirname(output)} first.`,
     );
-}
-
-/** Rejects a stack for which `terraform init` would need a registry. */
-function assertNoDownloads({ name, directory }: Stack): void {
-  const { terraform, module = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
-    readonly terraform?: { readonly required_providers?: object };
-    readonly module?: Readonly<Record<string, { readonly source: string }>>;
-  };
-  const needed = [
-    ...Object.keys(terraform?.required_providers ?? {}).map((provider) => `the provider ${provider}`),
-    ...Object.entries(module).flatMap(([id, { source }]) =>
-      source.startsWith('.') ? [] : `the module ${id}`,
-    ),
-  ];
-  if (needed.length === 0) return;
-  throw new Error(
-    `Stack ${name} needs ${needed.join(' and ')}, which a bundle cannot include. Move what runs on SshPlatform into its own stack.`,
-  );
 }
 
 /** @throws Error for a project that would not run from its own folder alone */
@@ -174,7 +161,11 @@ async function* imageEntries(stack: Stack, architecture: string, work: string): 
 }
 
 /** Puts `entries` into `folder`, followed by their list and the launcher. */
-async function* withLauncher(folder: string, entries: AsyncIterable<TarEntry>): AsyncGenerator<TarEntry> {
+async function* withLauncher(
+  folder: string,
+  stacks: string,
+  entries: AsyncIterable<TarEntry>,
+): AsyncGenerator<TarEntry> {
   let list = '';
   for await (const entry of entries) {
     if (!entry.name.includes('\n')) list += `${entry.name}\n`;
@@ -182,5 +173,5 @@ async function* withLauncher(folder: string, entries: AsyncIterable<TarEntry>): 
   }
   const id = randomUUID();
   yield { name: `${folder}/${OWN_FOLDER}/lists/${id}`, content: list };
-  yield { name: `${folder}/${LAUNCHER}`, content: launcherOf(id), mode: 0o755 };
+  yield { name: `${folder}/${LAUNCHER}`, content: launcherOf(id, stacks), mode: 0o755 };
 }

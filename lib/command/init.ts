@@ -1,8 +1,9 @@
 import { Command, Option } from 'commander';
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
+import { EXTERNAL_PROVIDER, PLAN_CHECKS_HOSTS } from '../core/model/feature-flags';
 import { spelledAs } from '../core/model/spelling';
 import { STARTERS } from '../products/starters';
 import { parseLogin } from '../ssh/agent/login';
@@ -10,12 +11,14 @@ import { machinesOf } from '../ssh/machines';
 import { SshPlatformProps } from '../ssh/ssh-platform-props';
 import { missingInstalls, provideCli, SETTINGS } from './cdktf-cli';
 import { NpmProject } from './npm-project';
+import { downloadProviders } from './provider-download';
 import { memoryNote, Place, programOf } from './starters';
 import { command, unknown, UsageError, withChoices } from './usage';
 
 const KINDS = Object.keys(STARTERS);
 const MORE = `Writes main.ts and cdktf.json into this folder, and adds state files to .gitignore. It fails
-if either file exists.
+if either file exists. If Terraform can get the provider ${EXTERNAL_PROVIDER.source}, it turns on the
+flag ${PLAN_CHECKS_HOSTS}, with which each plan checks the hosts.
 
 It installs cdktf-cli and tsx unless they already work, with an override in package.json so
 that no compiler is needed. If this folder has no package.json or is in a workspace, it
@@ -26,6 +29,7 @@ needs. In a Yarn or pnpm project, it uses that package manager.
 In --machines, a server that you reach by name also needs its address: ops@mq-1=10.0.0.11.`;
 const LOGINS = 'ops@10.0.0.11,ops@10.0.0.12,ops@10.0.0.13';
 const HOSTS = 3;
+const PROBE_SECONDS = 30;
 const ALLOW_GIT = 'allow-git=root';
 /** A state and a saved plan hold the passwords. */
 const IGNORED = ['node_modules/', 'cdktf.out/', '*.tfstate', '*.tfstate.*'];
@@ -51,27 +55,28 @@ export function initCommand(): Command {
       const kind = spelledAs(product, KINDS);
       const starter = Object.hasOwn(STARTERS, kind) ? STARTERS[kind] : undefined;
       if (starter === undefined) throw unknown('product', kind, KINDS);
-      const files = {
-        'main.ts': programOf(kind, starter, {
-          platform,
-          machines: serversIn(machines, platform),
-          isInChina: mirrors !== undefined,
-        }),
-        'cdktf.json': `${JSON.stringify(SETTINGS, null, 2)}\n`,
-      };
-      const present = Object.keys(files).find((name) => existsSync(name));
+      const program = programOf(kind, starter, {
+        platform,
+        machines: serversIn(machines, platform),
+        isInChina: mirrors !== undefined,
+      });
+      const present = ['main.ts', 'cdktf.json'].find((name) => existsSync(name));
       if (present !== undefined)
         throw new Error(`${present} already exists. Run init in a folder without it.`);
       const project = new NpmProject();
       allowGit(project);
       // An install that fails leaves no file in the way of the next try.
       if (install) provideCli(project);
-      for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
+      const terraform = findTerraform();
+      const failure = probeProvider(terraform);
+      const context = { ...SETTINGS.context, [PLAN_CHECKS_HOSTS]: failure === undefined };
+      writeFileSync('main.ts', program);
+      writeFileSync('cdktf.json', `${JSON.stringify({ ...SETTINGS, context }, null, 2)}\n`);
       addLines('.gitignore', IGNORED);
       const runner = project.manager?.isPlugAndPlay === true ? 'yarn' : 'npx';
       const steps = [
         ...(install ? [] : missingInstalls(project)),
-        ...terraformSteps(),
+        ...terraformSteps(terraform),
         ...(platform === 'docker' ? [] : [`${runner} cdktf-brokers check`]),
         `${runner} cdktf deploy`,
         `${runner} cdktf-brokers connect ${kind} --user app`,
@@ -82,6 +87,7 @@ export function initCommand(): Command {
         ...(platform === 'alicloud'
           ? ['The machines cost money. The check below prints their monthly price.']
           : []),
+        ...(failure === undefined ? [] : [explainDisabledChecks(failure)]),
       ];
       console.log(`${summary.join('\n')}\nNext:\n\n  ${steps.join('\n  ')}`);
     });
@@ -136,12 +142,44 @@ function addLines(path: string, wanted: readonly string[]): void {
   if (lines !== '') appendFileSync(path, /[^\n]$/.test(text) ? `\n${lines}` : lines);
 }
 
+/** Returns the name of Terraform or OpenTofu, if one is installed. */
+function findTerraform(): string | undefined {
+  const options = { env: { ...process.env, CHECKPOINT_DISABLE: '1' }, timeout: PROBE_SECONDS * 1000 };
+  return (
+    process.env['TERRAFORM_BINARY_NAME'] ??
+    ['terraform', 'tofu'].find((name) => spawnSync(name, ['version'], options).status === 0)
+  );
+}
+
+/** Returns why `program` cannot get the provider that `PLAN_CHECKS_HOSTS` needs, if it cannot. */
+function probeProvider(program: string | undefined): string | undefined {
+  if (program === undefined) return 'Terraform is not installed';
+  // Below the project, where a version manager finds its settings.
+  const folder = mkdtempSync('.cdktf-brokers-');
+  try {
+    return downloadProviders(folder, {
+      program,
+      providers: { external: EXTERNAL_PROVIDER },
+      limitSeconds: PROBE_SECONDS,
+    });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function explainDisabledChecks(failure: string): string {
+  return `
+Plans will not check the hosts, because the Terraform provider ${EXTERNAL_PROVIDER.source} is not available:
+  ${failure}
+Deploys work without it. Once Terraform can get it, set "${PLAN_CHECKS_HOSTS}" to true in
+cdktf.json. For mirrors, see node_modules/cdktf-brokers/docs/commands.md#provider-mirrors
+`;
+}
+
 /** Lists what must be done before CDKTF finds Terraform or OpenTofu. */
-function terraformSteps(): readonly string[] {
-  const isThere = (program: string): boolean =>
-    spawnSync(program, ['version'], { env: { ...process.env, CHECKPOINT_DISABLE: '1' } }).status === 0;
-  if (process.env['TERRAFORM_BINARY_NAME'] !== undefined || isThere('terraform')) return [];
-  if (!isThere('tofu')) return ['# Install Terraform. For OpenTofu, also set TERRAFORM_BINARY_NAME=tofu.'];
+function terraformSteps(found: string | undefined): readonly string[] {
+  if (found === undefined) return ['# Install Terraform. For OpenTofu, also set TERRAFORM_BINARY_NAME=tofu.'];
+  if (found === (process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform')) return [];
   return [
     process.platform === 'win32' ? "$env:TERRAFORM_BINARY_NAME='tofu'" : 'export TERRAFORM_BINARY_NAME=tofu',
   ];

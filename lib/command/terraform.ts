@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { findPreparedFolder } from '../rollout/status/stack-state';
 import { Stack } from './project';
 
-const LOCK_FILE = '.terraform.lock.hcl';
+export const LOCK_FILE = '.terraform.lock.hcl';
 
 /** Terraform in the folder of one stack. */
 export class Terraform {

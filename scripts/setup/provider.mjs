@@ -79,6 +79,11 @@ function disableHostChecks() {
   return { BROKERS_NO_EXTERNAL_PROVIDER: '1' };
 }
 
+/** Returns the feature flags for the `cdktf.json` of a demo that runs in `environment`. */
+export function chooseFlags(environment) {
+  return { 'cdktf-brokers:planChecksHosts': environment.BROKERS_NO_EXTERNAL_PROVIDER !== '1' };
+}
+
 /** Returns a CLI configuration that makes Terraform and OpenTofu install only these providers from `mirror`. */
 export function cliConfig(mirror) {
   const names = JSON.stringify(

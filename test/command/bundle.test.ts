@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ProjectFiles } from '../../lib/command/bundle-files';
 import { Secret } from '../../lib/core/secret';
+import { requireExternalProvider } from '../../lib/core/terraform/external-provider';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { BundleStore } from '../../lib/images/bundle-store';
 import { TRANSFERRED_FILE, TransferredImage } from '../../lib/images/wanted-image';
@@ -25,6 +26,7 @@ const root = mkdtempSync(join(tmpdir(), 'bundle-'));
 const [cwd, unpacked] = [join(root, 'project'), join(root, 'there too/mq-bundle')];
 const COMMAND = [join(ROOT, 'dist/lib/command/main.js'), 'bundle'];
 const env = { PATH: `${root}/tools:${process.env['PATH'] ?? ''}` };
+const PROVIDER = 'registry.terraform.io/hashicorp/external/2.4.0/linux_amd64/terraform-provider-external';
 const SECRETS = {
   'terraform.mq.tfstate': '',
   'terraform.mq.tfstate.backup': '',
@@ -74,7 +76,7 @@ beforeAll(async () => {
   symlinkSync('../a/cli.js', join(cwd, 'node_modules/.bin/cdktf'));
   const app = new App({ outdir: join(root, 'made') });
   const value = ['password.txt', 'other password.txt'].map((file) => Secret.fromFile(join(cwd, file)).value);
-  new TerraformOutput(new TerraformStack(app, 'mq'), 'passwords', { value });
+  requireExternalProvider(new TerraformOutput(new TerraformStack(app, 'mq'), 'passwords', { value }));
   new DockerPlatform(new TerraformStack(app, 'local'), 'docker', { subnet: '10.1.0.0/24' });
   app.synth();
   const manifest = ['a', 'b'].map((name) => ({
@@ -93,7 +95,8 @@ beforeAll(async () => {
   write(root, {
     [`made/stacks/mq/${TRANSFERRED_FILE}`]: JSON.stringify(['a:1', 'docker.io/library/b:1'].map(imageOf)),
     'tools/docker': `#!/bin/sh\n[ "$1" != save ] || tar -cf "\${2#*=}" -C '${root}/saved' .\necho amd64`,
-    'tools/terraform': 'terraform_remote_state',
+    'tools/terraform': `#!/bin/sh\n# terraform_remote_state\n[ -z "$OFFLINE" ] && mkdir .terraform && ln -s '${root}/mirror' .terraform/providers`,
+    [`mirror/${PROVIDER}`]: 'program',
   });
   printed = await bundleAndUnpack();
 }, 120_000);
@@ -114,6 +117,14 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
   it('runs commands with its own Node.js and images', async () => {
     expect(await must(join(unpacked, 'offline'), 'npx', '--yes', 'cdktf')).toBe(
       `${unpacked}/.offline/bin/node ${unpacked}/.offline/images`,
+    );
+  });
+
+  it('has the provider, and points Terraform to it', async () => {
+    const folder = `${unpacked}/.offline/providers`;
+    expect(readFileSync(join(folder, PROVIDER), 'utf8')).toBe('program');
+    expect(await must(join(unpacked, 'offline'), 'printenv', 'TF_CLI_ARGS_init')).toBe(
+      `-plugin-dir="${folder}"`,
     );
   });
 
@@ -140,6 +151,7 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
 
   it.each([
     ['local', {}, 1, 'needs the provider docker'],
+    ['mq', { OFFLINE: '1' }, 1, 'Cannot get the provider hashicorp/external'],
     ['mq --architecture x86', {}, 2, 'Expected amd64, arm64'],
     ['mq --architecture arm64', {}, 1, 'image a:1 is for amd64'],
     ['mq --output cdktf.json', {}, 2, 'ends with .tar.gz'],
@@ -171,11 +183,13 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
   });
 
   it('replaces the files of an earlier bundle, and keeps the state', async () => {
-    write(unpacked, { 'terraform.mq.tfstate': 'deployed' });
+    const lock = 'cdktf.out/stacks/mq/.terraform.lock.hcl';
+    write(unpacked, { 'terraform.mq.tfstate': 'deployed', [lock]: '' });
     rmSync(join(cwd, 'node_modules/former'), { recursive: true });
     expect(await bundleAndUnpack()).toContain('Left out archives: mq-bundle.tar.gz');
     await must(join(unpacked, 'offline'), 'cdktf');
     expect(readFileSync(join(unpacked, 'terraform.mq.tfstate'), 'utf8')).toBe('deployed');
+    expect(existsSync(join(unpacked, lock))).toBe(false);
     expect(readdirSync(join(unpacked, 'node_modules'))).toEqual(['.bin', 'a']);
     expect(unfinished()).toEqual([]);
   });

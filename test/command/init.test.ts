@@ -150,6 +150,24 @@ Next:
     expect(folder.read(overrides)).toContain(REPLACEMENT);
   });
 
+  it.each(['terraform', 'tofu'])('lets plans check the hosts if %s gets the provider', (program) => {
+    const folder = new Folder(tools(''), [program]);
+    expect(folder.init('--no-install').status).toBe(0);
+    expect(folder.read('infra/cdktf.json')).toContain('"cdktf-brokers:planChecksHosts": true');
+  });
+
+  it.each([
+    ['Terraform is not installed', {}],
+    [
+      'no such host',
+      { 'bin/terraform': `#!/bin/sh\nprintf 'Error: Failed\n\nno such\nhost\n' >&2; [ "$1" = version ]` },
+    ],
+  ])('leaves that flag off, and says why: %s', (reason, files) => {
+    const folder = new Folder({ ...tools(''), ...files }, []);
+    expect(folder.init().stdout).toContain(`hashicorp/external is not available:\n  ${reason}\n`);
+    expect(folder.read('infra/cdktf.json')).toContain('"cdktf-brokers:planChecksHosts": false');
+  });
+
   it('replaces a CLI of another series, and names OpenTofu where only that is installed', () => {
     const { stdout } = new Folder(tools('', '0.20.11'), ['tofu']).init('--no-install');
     expect(stdout).toMatch(

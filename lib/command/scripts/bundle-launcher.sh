@@ -1,8 +1,8 @@
 #!/bin/sh
 # Runs a command with the Node.js, the Terraform and the images of this folder.
 set -eu
-# The command `bundle` fills in the name of its list of files, and the architecture of its Node.js.
-id='' architecture=''
+# The command `bundle` fills in its list of files, the architecture of its Node.js, and the folder of the stacks.
+id='' architecture='' stacks=''
 if [ $# = 0 ]; then
   echo "Usage: $0 cdktf deploy, or $0 cdktf-brokers COMMAND" >&2
   exit 2
@@ -13,6 +13,8 @@ own=$PWD/.offline
 # Removes the files that only an earlier bundle had. No list has a state.
 for list in "$own"/lists/*; do
   [ "$list" != "$own/lists/$id" ] || continue
+  # Terraform has locked the earlier bundle's provider, and would reject another version or build.
+  if grep -q '^[.]offline/providers/' "$list"; then rm -f "./$stacks"/*/.terraform.lock.hcl; fi
   LC_ALL=C grep -Fxvf "$own/lists/$id" "$list" | while IFS= read -r file; do
     if rm -f "./$file" 2>/dev/null; then rmdir -p "$(dirname "./$file")" 2>/dev/null || true; fi
   done
@@ -25,4 +27,9 @@ if ! "$own/bin/node" --version >/dev/null; then
 fi
 export PATH="$own/bin:$PWD/node_modules/.bin:$PATH" BROKERS_BUNDLE="$own/images"
 export TERRAFORM_BINARY_NAME=terraform CHECKPOINT_DISABLE=1 DISABLE_VERSION_CHECK=1
+if [ -d "$own/providers" ]; then
+  # Terraform splits this variable as a shell does. A plugin cache would keep links into this folder.
+  providers=$(printf %s "$own/providers" | sed 's/["\\]/\\&/g')
+  export TF_CLI_ARGS_init="-plugin-dir=\"$providers\" ${TF_CLI_ARGS_init:-}" CDKTF_DISABLE_PLUGIN_CACHE_ENV=1
+fi
 exec "$@"
