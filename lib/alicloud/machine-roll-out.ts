@@ -8,6 +8,8 @@ import { dependsOn } from '../core/terraform/dependencies';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
+import { triggerWhile } from '../core/terraform/trigger';
+import { checkHostsInPlan } from '../rollout/delivery/host-check';
 import { Computed } from '../rollout/delivery/input-template';
 import { ProviderIdentity } from './agent/credentials';
 import { EcsInput } from './agent/input';
@@ -93,16 +95,27 @@ export class MachineRollOut extends Construct {
         .map((made) => attribute(made, 'id')),
     ];
     const record = new ClusterRecord(this, spec(), agent);
+    const check = checkHostsInPlan<EcsInput>(this, {
+      group: spec(),
+      agent,
+      request: this.request,
+      isDeployed: record.isDeployed,
+      input: { firewall: props.firewall, identity: () => Computed.fromArguments(this.role()) },
+    });
     const triggers = {
       follows: `\${sha256(join(" ", [${follows.join(', ')}]))}`,
-      state: this.triggerWhileUnfinished(),
+      state: triggerWhile([...this.listConditions(), ...check.rollOut], 'serve'),
       ...record.triggers,
     };
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: Lazy.anyValue({ produce: (context) => ({ ...triggers, ...shown(context) }) }),
       dependsOn: dependsOn(this, [...steps, ...members, ...after]),
       provisioners: [
-        agent.onCreate('roll-out', { request: this.request.path, ...record.input }, this.request.values),
+        agent.onCreate(
+          'roll-out',
+          { request: this.request.path, ...record.input, ...check.input },
+          this.request.values,
+        ),
       ],
     });
     GroupAccess.register(this.ready, 'alicloud', this.request);
@@ -155,17 +168,12 @@ export class MachineRollOut extends Construct {
     );
   }
 
-  /**
-   * Returns a trigger that is unknown in the plan while a machine differs or has the unfinished tag.
-   * It always resolves to the same text, so the next plan is empty.
-   */
-  private triggerWhileUnfinished(): string {
+  /** Lists conditions that hold while a machine differs or has the unfinished tag. */
+  private listConditions(): readonly string[] {
     const { machines } = this.props;
     const tags = machines.map(({ instance }) => attribute(instance, 'tags'));
     const marked = `anytrue([for each in [${tags.join(', ')}] : each != null && contains(keys(coalesce(each, {})), "${UNFINISHED_TAG}")])`;
-    const differing = machines.flatMap(differencesOf);
-    // `timestamp()` is unknown during a plan.
-    return `\${${[marked, ...differing].join(' || ')} ? (timestamp() == "" ? "" : "serve") : "serve"}`;
+    return [marked, ...machines.flatMap(differencesOf)];
   }
 
   private declare(spec: GroupSpec): MachineAgentGroup {

@@ -2,6 +2,7 @@ import { DataAlicloudSecurityGroupRules } from '@cdktf/provider-alicloud/lib/dat
 import { ITerraformDependable, TerraformResource, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { TerraformData } from '../core/terraform/terraform-data';
+import { triggerWhile } from '../core/terraform/trigger';
 import { Undeclared } from '../core/terraform/undeclared';
 import { Computed } from '../rollout/delivery/input-template';
 import { EcsInput } from './agent/input';
@@ -47,8 +48,7 @@ export class UndeclaredRules extends Construct {
     // The warning also appears in the deploy that removes the rules, so its wording must fit both cases.
     const { found, texts } = warnOfRules(this, props, 'a deploy removes rules');
     new TerraformData(this, 'removal', {
-      // `timestamp()` is unknown during a plan. The result is constant, so the next plan is empty.
-      triggersReplace: `\${length(${texts}) > 0 ? (timestamp() == "" ? "" : "none") : "none"}`,
+      triggersReplace: triggerWhile([`length(${texts}) > 0`], 'none'),
       dependsOn: [after],
       provisioners: [
         agent.onCreate<EcsInput>('remove-rules', {

@@ -3,11 +3,14 @@
  * change for a cluster whose disks or machines are empty. The agents leave marker files that the plan sees.
  */
 import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { GroupSpec, storesData } from '../core/model/host';
 import { afterSynth } from '../core/terraform/beside-stack';
 import { askAgent, groupAgents } from '../rollout/status/stack-agents';
 import { findPlannedAction } from './cdktf-command';
+import { listMarkerConditions, nameDataMarker } from './marker-files';
 
 /** Is longer than SSH waits for a machine that is down. */
 const LIMIT_SECONDS = 45;
@@ -16,8 +19,16 @@ const checked = new WeakSet<TerraformStack>();
 
 /**
  * Runs that check after the synth of `cdktf deploy`. Changes no synthesised file, and never fails the synth.
+ * @returns Terraform conditions that hold while the data of the group was found missing
  */
-export function checkDataBeforeDeploy(stack: TerraformStack): void {
+export function checkDataBeforeDeploy(scope: Construct, { name, hosts }: GroupSpec): readonly string[] {
+  if (!storesData(hosts)) return [];
+  const stack = TerraformStack.of(scope);
+  scheduleCheck(stack);
+  return listMarkerConditions([nameDataMarker({ stack: stack.node.id, name })]);
+}
+
+function scheduleCheck(stack: TerraformStack): void {
   if (checked.has(stack)) return;
   checked.add(stack);
   afterSynth(stack, (folder) => {

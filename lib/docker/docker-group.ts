@@ -23,6 +23,7 @@ import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { EFFECTS } from '../rollout/delivery/effects';
 import { GroupAccess } from '../rollout/delivery/group-access';
+import { checkHostsInPlan } from '../rollout/delivery/host-check';
 import { Computed } from '../rollout/delivery/input-template';
 import { RequestFile } from '../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest, unreachableSecrets } from '../rollout/delivery/secrets';
@@ -230,9 +231,20 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   private createRollOut(firstStart: TerraformData, steps: readonly TerraformData[]): TerraformData {
     const { spec, after, agent, engineContainers, network } = this.props;
     const record = new ClusterRecord(this, spec(), agent);
+    const check = checkHostsInPlan(this, {
+      group: spec(),
+      agent,
+      request: this.request,
+      isDeployed: record.isDeployed,
+      input: { state: this.props.state },
+    });
     const produce = (context: IResolveContext): object => ({
       follows: `\${sha256(join(" ", [${steps.map(({ address }) => `${address}.id`).join(', ')}]))}`,
-      containers: engineContainers.triggerWhileMissing(containersOf(spec()), unfinishedName(spec().name)),
+      containers: engineContainers.triggerWhileMissing(
+        containersOf(spec()),
+        unfinishedName(spec().name),
+        check.rollOut,
+      ),
       ...record.triggers,
       ...shownGroup(context, spec().hosts, (host, service) => ({
         settings: this.settingsOf(host, service),
@@ -245,7 +257,11 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: [firstStart, ...steps, ...dependsOn(this, after)],
       provisioners: [
-        agent.onCreate('roll-out', { request: this.request.path, ...record.input }, this.request.values),
+        agent.onCreate(
+          'roll-out',
+          { request: this.request.path, ...record.input, ...check.input },
+          this.request.values,
+        ),
       ],
     });
     record.comeJustBefore(rollOut);

@@ -1,5 +1,6 @@
 import { ITerraformDependable, TerraformDataSource, TerraformProvider } from 'cdktf';
 import { Construct } from 'constructs';
+import { triggerWhile } from '../core/terraform/trigger';
 
 /**
  * The data source `docker_containers`: the engine's containers at plan time.
@@ -25,16 +26,21 @@ export class EngineContainers extends TerraformDataSource {
    * Returns a trigger that is unknown in the plan while one of `containers` is down or `unfinished` exists.
    * It always resolves to the same text, so the next plan is empty.
    * @param unfinished name of a container that exists, running or not, while work remains
+   * @param others further conditions that have the same effect
    */
-  public triggerWhileMissing(containers: readonly string[], unfinished: string): string {
-    const done = `!contains(${this.names}, "/${unfinished}")`;
+  public triggerWhileMissing(
+    containers: readonly string[],
+    unfinished: string,
+    others: readonly string[] = [],
+  ): string {
+    const isUnfinished = `contains(${this.names}, "/${unfinished}")`;
     const atWork = `flatten([for each in ${this.found} : each.names if contains(["running", "restarting", "paused"], each.state)])`;
-    return unknownUnless(`${allAmong(containers, atWork)} && ${done}`);
+    return triggerWhile([`!${allAmong(containers, atWork)}`, isUnfinished, ...others], 'there');
   }
 
   /** Returns such a trigger that is unknown only while one of `containers` does not exist. */
   public triggerWhileAbsent(containers: readonly string[]): string {
-    return unknownUnless(allAmong(containers, this.names));
+    return triggerWhile([`!${allAmong(containers, this.names)}`], 'there');
   }
 
   private get found(): string {
@@ -48,9 +54,4 @@ export class EngineContainers extends TerraformDataSource {
 
 function allAmong(containers: readonly string[], names: string): string {
   return `alltrue([for name in ${JSON.stringify(containers)} : contains(${names}, "/\${name}")])`;
-}
-
-function unknownUnless(condition: string): string {
-  // `timestamp()` is unknown during a plan.
-  return `\${${condition} ? "there" : (timestamp() == "" ? "" : "there")}`;
 }

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { missingDataMarker } from '../../lib/rollout/agent/cluster-deploy';
-import { MARKER_FOLDER } from '../../lib/rollout/agent/marker-files';
+import { nameDataMarker } from '../../lib/compatibility/marker-files';
 import { ROOT } from '../docs/repository';
 
+const MARKER_FOLDER = '.cache/cdktf-brokers/due';
 const ID = `${'a'.repeat(32)} bootstrapped server`;
 const folder = mkdtempSync(join(tmpdir(), 'data-check-'));
 
@@ -65,6 +65,6 @@ it.each([
   const words = ['cdktf', ...command.split(' ')];
   const { status, stderr } = spawnSync(process.execPath, words, { cwd: folder, env, encoding: 'utf8' });
   expect([status, stderr]).toEqual([0, '']);
-  const marker = join(home, MARKER_FOLDER, missingDataMarker({ stack: 'prod', name: 'cache' }));
+  const marker = join(home, MARKER_FOLDER, String(nameDataMarker({ stack: 'prod', name: 'cache' })));
   expect(existsSync(marker)).toBe(plansRollOut);
 });

@@ -5,12 +5,14 @@
  */
 import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../rollout/agent/engine';
-import { readInput, requireMember } from '../../rollout/agent/input';
+import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { Lock } from '../../rollout/lock/lock';
 import { operate } from '../../rollout/operator/operate';
+import { answerPlan } from '../../rollout/plan/check';
+import { rollOutWithRepairs } from '../../rollout/plan/repairs';
 import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { RollOutError } from '../../rollout/rules/control';
 import { admitOneOlderDisk } from '../../rollout/rules/older-disks';
@@ -28,6 +30,7 @@ import { instanceLock } from './instance-lock';
 import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
+import { checkInstances } from './plan';
 import { withPossibleChanges } from './possible-changes';
 import { MachineAgentGroup, PlacedMachine } from './request';
 import { release } from './release';
@@ -49,6 +52,8 @@ async function main(action: string | undefined): Promise<void> {
   }
   if (action === 'account') return actOnAccount(process.env, IO);
   if (action === 'upload-images') return uploadImages(requireMember(INPUT, 'upload'), process.env, IO);
+  if (action === PLAN_ACTION)
+    return answerPlan(() => checkInstances(readRequest(process.env, false) as MachineAgentGroup, INPUT));
   keepDeployedManifest();
   const group = readRequest(process.env, DELIVERING.includes(action ?? '')) as
     | MachineAgentGroup
@@ -149,7 +154,9 @@ async function rollOutMachines(
         stopMachine(new Machine(assistant, name, instanceId), { forGood: true }),
       );
     };
-    await deployCluster(group, run, work, { stopUnrecorded });
+    await deployCluster(group, run, () => rollOutWithRepairs({ group, hosts: controls, io: IO }, work), {
+      stopUnrecorded,
+    });
   });
 }
 

@@ -21,12 +21,17 @@ export async function taggedUntilDone(
   work: (resumed: boolean) => Promise<void>,
 ): Promise<void> {
   const resources = { ResourceType: 'instance', ResourceId: instances };
-  const found = (await api.request('ListTagResources', {
-    ...resources,
-    Tag: [{ Key: UNFINISHED_TAG }],
-  })) as TagList;
-  const resumed = (found.TagResources?.TagResource ?? []).length > 0;
+  const resumed = await hasUnfinishedTag(api, instances);
   await api.request('TagResources', { ...resources, Tag: [{ Key: UNFINISHED_TAG, Value: 'unfinished' }] });
   await work(resumed);
   await api.request('UntagResources', { ...resources, TagKey: [UNFINISHED_TAG] });
+}
+
+export async function hasUnfinishedTag(api: IEcsApi, instances: readonly string[]): Promise<boolean> {
+  const found = (await api.request('ListTagResources', {
+    ResourceType: 'instance',
+    ResourceId: instances,
+    Tag: [{ Key: UNFINISHED_TAG }],
+  })) as TagList;
+  return (found.TagResources?.TagResource ?? []).length > 0;
 }

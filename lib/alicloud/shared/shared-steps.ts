@@ -4,7 +4,7 @@ import { defined } from '../../core/model/options';
 import { nodeScript } from '../../core/node/script';
 import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
-import { triggerWhileDue } from '../../machine/pool/due-trigger';
+import { triggerWhile } from '../../core/terraform/trigger';
 import { MachinePool } from '../../machine/pool/machine-pool';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { EFFECTS } from '../../rollout/delivery/effects';
@@ -70,6 +70,7 @@ export class SharedSteps extends Construct {
         machines: `\${sha256(join(" ", concat(${ids.join(', ')})))}`,
         state: triggerWhile(
           machines.all.map(({ instance }) => `${attribute(instance, 'status')} != "Running"`),
+          'as declared',
         ),
       },
     });
@@ -79,8 +80,8 @@ export class SharedSteps extends Construct {
       triggersReplace: {
         files: setUp.id,
         [EFFECTS.restart]: { instance: machines.first.instanceTraits },
-        state: triggerWhile(machines.all.flatMap(differencesOf)),
-        work: triggerWhileDue(pool.settings, [MACHINE_STEPS.renew]),
+        state: triggerWhile(machines.all.flatMap(differencesOf), 'as declared'),
+        work: pool.steps.triggerWhileDue([MACHINE_STEPS.renew]),
       },
       dependsOn: [prepare],
       provisioners: [agent.onCreate('renew', { request: this.request.path }, this.request.values)],
@@ -157,7 +158,7 @@ export class SharedSteps extends Construct {
       triggersReplace: {
         follows: [this.revision.id, hosts.id, secrets.id],
         machines: Lazy.anyValue({ produce }),
-        work: triggerWhileDue(pool.settings, [MACHINE_STEPS.setUp]),
+        work: pool.steps.triggerWhileDue([MACHINE_STEPS.setUp]),
       },
       dependsOn: machines.bucket === undefined ? [] : [machines.bucket.filled],
       provisioners: [agent.onCreate('set-up', { request: this.request.path }, this.request.values)],
@@ -180,9 +181,4 @@ export class SharedSteps extends Construct {
       })),
     };
   }
-}
-
-/** Returns a trigger that is unknown in the plan while one of `conditions` holds. The next plan is empty. */
-function triggerWhile(conditions: readonly string[]): string {
-  return `\${${conditions.join(' || ')} ? (timestamp() == "" ? "" : "as declared") : "as declared"}`;
 }

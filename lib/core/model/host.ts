@@ -170,3 +170,8 @@ export function severalServices(hosts: readonly HostSpec[]): {
     ),
   };
 }
+
+/** Whether any service of `hosts` has data of its cluster. */
+export function storesData(hosts: readonly HostSpec[]): boolean {
+  return hosts.some(({ services }) => services.some(({ stores }) => stores !== undefined));
+}

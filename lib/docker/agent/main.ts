@@ -3,7 +3,9 @@
  * It needs Node.js and the `docker` command.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
-import { readInput, requireMember } from '../../rollout/agent/input';
+import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
+import { answerPlan } from '../../rollout/plan/check';
+import { rollOutWithRepairs } from '../../rollout/plan/repairs';
 import { rollOut } from '../../rollout/rules/roll-out';
 import {
   beforeMoves,
@@ -28,6 +30,7 @@ import { startFirst } from './first-start';
 import { openPorts, portStatuses, publish, unpublish } from './forwarders';
 import { DockerInput } from './input';
 import { leave } from './leave';
+import { checkContainers } from './plan';
 import { markedUntilDone } from './unfinished';
 import { assertOwnContainers, begin, isOwn } from './ownership';
 import { preflight } from './preflight';
@@ -60,6 +63,8 @@ async function main(action: string | undefined): Promise<void> {
     await preflight(new DockerCommand(request), request);
     return;
   }
+  if (action === PLAN_ACTION)
+    return answerPlan(() => checkContainers(readRequest(process.env, false) as AgentGroup, INPUT));
   keepDeployedManifest();
   if (action === 'remove-others') {
     const request = { ...requireMember(INPUT, 'platform'), groups: requireMember(INPUT, 'groups') };
@@ -107,7 +112,9 @@ async function deploy(action: string | undefined, engine: Engine, group: AgentGr
         await deployCluster(group, { group: control, io: IO }, async () => {
           const first = await beforeMoves(engine, group);
           if (first !== undefined) await rollOut({ ...first, resumed }, IO);
-          await rollOut({ ...control, resumed }, IO);
+          await rollOutWithRepairs({ group, hosts: control.hosts, io: IO }, () =>
+            rollOut({ ...control, resumed }, IO),
+          );
         });
         await provideStarter(engine, group);
       }).catch((error: unknown) => {

@@ -6,6 +6,7 @@ import { isHostAddress } from '../../core/model/addresses';
 import { AdvertisedAddresses } from '../../core/model/advertised-addresses';
 import { shortDigest } from '../../core/model/digest';
 import { ValidationError } from '../../core/model/errors';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../../core/model/feature-flags';
 import { GroupSpec, HostSpec, SingleContainerGroup, volumesOf } from '../../core/model/host';
 import { assertServices } from '../../core/model/services';
 import { topologyDisks, topologyHost, TopologyHost } from '../../core/model/topology';
@@ -68,12 +69,20 @@ export class MachinePool implements IPlatform {
     assertPoolProps(platform, { ...props, name });
     const machines = provision.machines.map(({ address, login }) => ({ address, login }));
     const key = shortDigest([name, ...machines.map(({ address }) => address)].join(' '));
-    this.settings = { name, stack, machines, dataDirectory, key };
+    this.settings = {
+      name,
+      stack,
+      machines,
+      dataDirectory,
+      key,
+      ...(isEnabled(platform, PLAN_CHECKS_HOSTS) && { planChecksHosts: true }),
+    };
     // No group has a capital letter in its name.
     this.steps = new PoolSteps(platform, 'Machines', {
       ...provision,
       pool: this.settings,
       request: () => this.request(),
+      checks: () => this.groups.map(({ check }) => check),
       systemUpdates,
     });
     guardPlatform(platform, { claim: this.steps.prepare });
@@ -152,6 +161,7 @@ export class MachinePool implements IPlatform {
       added: provision.addedToGroups,
       agent: provision.agent,
       state: steps.state,
+      input: provision.input,
       firewall: provision.firewallOf(spec()),
       floatingAddress: this.floating.get(name),
     });

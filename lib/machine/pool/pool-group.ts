@@ -1,5 +1,6 @@
 import { IResolveContext, ITerraformDependable, Lazy, LocalExecProvisioner, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
+import { listMarkerConditions, nameStepMarker } from '../../compatibility/marker-files';
 import { Connections, ISecurityGroup } from '../../core/connections/connections';
 import { Port } from '../../core/connections/port';
 import { GroupSpec, portsOf, secretsOf } from '../../core/model/host';
@@ -10,17 +11,18 @@ import { IPlacedGroup } from '../../core/platform';
 import { dependsOn } from '../../core/terraform/dependencies';
 import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
+import { triggerWhile } from '../../core/terraform/trigger';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { ClusterRecord } from '../../rollout/delivery/cluster-record';
 import { declaredGroup } from '../../rollout/delivery/declared-group';
 import { GroupAccess } from '../../rollout/delivery/group-access';
-import { Computed } from '../../rollout/delivery/input-template';
+import { checkHostsInPlan, HostCheck } from '../../rollout/delivery/host-check';
+import { Computed, InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
 import { shownGroup } from '../../rollout/delivery/shown-group';
 import { PoolInput } from '../agent/pool/input';
 import { GroupRequest, PooledGroup, PoolSettings } from '../agent/pool/request';
-import { triggerWhileDue } from './due-trigger';
 import { pooledContainer, pooledHost, ServiceHome } from './pooled-host';
 
 /** Settings that a `PoolGroup` gets from its pool. */
@@ -38,6 +40,8 @@ export interface PoolGroupProps {
   readonly agent: AgentProgram;
   /** Id of the state, a token. */
   readonly state: string;
+  /** See `PoolProvision.input`. */
+  readonly input: InputTemplate | undefined;
   /** See `PoolProvision.revision`. */
   readonly revision: string | undefined;
   readonly firewall: ISecurityGroup;
@@ -49,6 +53,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
   public readonly ready: TerraformData;
   public readonly connections: Connections;
   public readonly rollOut: TerraformData;
+  public readonly check: HostCheck;
   /** Comes after all secrets of the group. */
   public readonly secrets: TerraformData;
   private readonly request: RequestFile;
@@ -72,16 +77,25 @@ export class PoolGroup extends Construct implements IPlacedGroup {
     }));
     this.secrets = secretsDigest(this, 'secrets', () => secretsOf(spec().hosts));
     const record = new ClusterRecord(this, spec(), agent);
+    const check = checkHostsInPlan(this, {
+      group: spec(),
+      agent,
+      request: this.request,
+      isDeployed: record.isDeployed,
+      input: { ...props.input, state },
+    });
+    this.check = check;
+    const marked = listMarkerConditions([nameStepMarker(pool, spec().name)]);
     const produce = (context: IResolveContext): object => ({
       secrets: this.secrets.id,
       ...defined({ machines: props.revision }),
-      work: triggerWhileDue(pool, [spec().name]),
+      work: triggerWhile([...marked, ...check.rollOut], 'done'),
       ...record.triggers,
       ...shownGroup(context, spec().hosts, (host, service) => pooledContainer(home, host, service)),
     });
     const { path: request, values } = this.request;
     const run = (action: string, rollOut: string | Computed): LocalExecProvisioner =>
-      agent.onCreate<PoolInput>(action, { request, state, rollOut, ...record.input }, values);
+      agent.onCreate<PoolInput>(action, { request, state, rollOut, ...record.input, ...check.input }, values);
     this.rollOut = new TerraformData(this, 'roll-out', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),

@@ -1,21 +1,25 @@
 import { Lazy } from 'cdktf';
 import { Construct } from 'constructs';
+import { listMarkerConditions, nameStepMarker } from '../../compatibility/marker-files';
 import { shortDigest } from '../../core/model/digest';
 import { TerraformData } from '../../core/terraform/terraform-data';
+import { triggerWhile } from '../../core/terraform/trigger';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { EFFECTS } from '../../rollout/delivery/effects';
+import { HostCheck } from '../../rollout/delivery/host-check';
 import { Computed, InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
-import { STEPS } from '../agent/pool/due';
+import { STEPS } from '../agent/pool/steps';
 import { PoolInput } from '../agent/pool/input';
 import { hostsAt, PoolRequest, PoolSettings, portText, servicesAt } from '../agent/pool/request';
-import { triggerWhileDue } from './due-trigger';
 
 /** Settings of `PoolSteps`. Its functions are called at synth. */
 export interface PoolStepsProps {
   readonly pool: PoolSettings;
   readonly agent: AgentProgram;
   readonly request: () => PoolRequest;
+  /** What the plan finds for each group. */
+  readonly checks: () => readonly HostCheck[];
   /** Texts of the platform that a plan shows. A change of one prepares the machines again. */
   readonly shown: () => object;
   /** See `PoolProvision.input`. */
@@ -23,7 +27,7 @@ export interface PoolStepsProps {
   readonly systemUpdates: string | undefined;
 }
 
-/** The resources that run the agent for all machines of a pool. None needs a provider. */
+/** The resources that run the agent for all machines of a pool. */
 export class PoolSteps extends Construct {
   /** Id of the state, a token. The machines store it, and reject deploys from any other state. */
   public readonly state: string;
@@ -35,7 +39,11 @@ export class PoolSteps extends Construct {
   /** Comes after all roll-outs. */
   public readonly update: TerraformData | undefined;
 
-  public constructor(scope: Construct, id: string, props: PoolStepsProps) {
+  public constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: PoolStepsProps,
+  ) {
     super(scope, id);
     const { pool, agent, systemUpdates } = props;
     const request = new RequestFile(this, 'request', () => undefined, props.request);
@@ -56,7 +64,11 @@ export class PoolSteps extends Construct {
     const firstMachines = Computed.fromExpression(`${owner.address}.input`);
     this.prepare = new TerraformData(this, 'prepare', {
       triggersReplace: Lazy.anyValue({
-        produce: () => ({ ...shownPool(props.request()), ...props.shown() }),
+        produce: () => {
+          const declared = props.request();
+          const steps = [STEPS.prepare, ...declared.groups.map(({ name }) => name)];
+          return { ...shownPool(declared), work: this.triggerWhileDue(steps, 'prepare'), ...props.shown() };
+        },
       }),
       dependsOn: [this.removal],
       provisioners: [agent.onCreate<PoolInput>('prepare', { ...input, state: this.state, firstMachines })],
@@ -67,11 +79,20 @@ export class PoolSteps extends Construct {
         : new TerraformData(this, 'update', {
             triggersReplace: {
               [EFFECTS.restart]: { systemUpdates },
-              work: triggerWhileDue(pool, [STEPS.update]),
+              work: this.triggerWhileDue([STEPS.update]),
             },
             dependsOn: [this.prepare],
             provisioners: [agent.onCreate('update', input)],
           });
+  }
+
+  /** Returns a trigger that repeats a step while one of `steps` has work left. */
+  public triggerWhileDue(steps: readonly string[], finding: 'prepare' | 'poolSteps' = 'poolSteps'): string {
+    const { pool, checks } = this.props;
+    const marked = listMarkerConditions(steps.map((step) => nameStepMarker(pool, step)));
+    return Lazy.stringValue({
+      produce: () => triggerWhile([...marked, ...checks().flatMap((check) => check[finding])], 'done'),
+    });
   }
 }
 
@@ -97,6 +118,5 @@ function shownPool({ pool, groups }: PoolRequest): object {
     data: `${pool.dataDirectory}/${pool.name}`,
     machines: Object.fromEntries(machines),
     floatingAddresses: groups.flatMap(({ floatingAddress }) => floatingAddress ?? []),
-    work: triggerWhileDue(pool, [STEPS.prepare, ...groups.map(({ name }) => name)]),
   };
 }

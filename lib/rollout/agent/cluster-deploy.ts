@@ -1,22 +1,21 @@
 /** Passes to a roll-out what the Terraform state and the environment variables say about its cluster. */
 import { randomBytes } from 'node:crypto';
-import { shortDigest } from '../../core/model/digest';
 import { IGroupControl } from '../rules/control';
 import { ClusterDeploy, START_EMPTY_VARIABLE, withClusterId } from '../rules/identity-check';
 import { Run } from '../rules/targets';
 import { readInput, requireMember } from './input';
-import { addMarkerFile, hasMarkerFile, removeMarkerFile } from './marker-files';
+import {
+  addMarkerFile,
+  hasMarkerFile,
+  nameDataMarker,
+  removeMarkerFile,
+} from '../../compatibility/marker-files';
 import { DeclaredGroup } from './request';
 
 /** The action of every agent that calls `recordFirstDeploy`. */
 export const FIRST_DEPLOY = 'first-deploy';
 
 type NamedGroup = Pick<DeclaredGroup, 'name' | 'stack'>;
-
-/** Names the marker file that makes the next plan start the roll-out of a group whose data is missing. */
-export function missingDataMarker({ stack, name }: NamedGroup): string {
-  return `due/data-${shortDigest(stack)}-${name}`;
-}
 
 /** Whether `BROKERS_START_EMPTY` names the cluster. */
 export function startsEmpty(name: string): boolean {
@@ -60,9 +59,9 @@ export async function deployCluster(
   };
   await withClusterId(run, { ...deploy, ...ofPlatform }, work);
   removeMarkerFile(firstDeployMarker(resource));
-  removeMarkerFile(missingDataMarker(group));
+  removeMarkerFile(nameDataMarker(group));
 }
 
 function firstDeployMarker(resource: string): string {
-  return `due/first-deploy-${resource}`;
+  return `first-deploy-${resource}`;
 }

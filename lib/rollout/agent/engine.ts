@@ -38,7 +38,9 @@ export const TIMED_OUT = 124;
  * Feeds a command a fixed number of input bytes. A busy engine may miss that its client closed the input
  * before the command began. Reading to the end would then hang.
  */
-const FED = ['sh', '-c', 'head -c "$0" | "$@"'];
+export function feed(input: string | Buffer, command: readonly string[]): readonly string[] {
+  return ['sh', '-c', 'head -c "$0" | "$@"', String(Buffer.byteLength(input)), ...command];
+}
 
 /** Chooses lines of a log. */
 export interface LogQuery {
@@ -83,8 +85,7 @@ export abstract class Engine {
   ): Promise<CommandResult> {
     const { input, limitSeconds } = options;
     if (input === undefined) return this.run(['exec', host, ...command], input, limitSeconds);
-    const whole = [...FED, String(Buffer.byteLength(input)), ...command];
-    return this.run(['exec', '--interactive', host, ...whole], input, limitSeconds);
+    return this.run(['exec', '--interactive', host, ...feed(input, command)], input, limitSeconds);
   }
 
   /** Runs `command` like `exec`, but no transport records its arguments or output, which may be secret. */

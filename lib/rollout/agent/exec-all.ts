@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { defined } from '../../core/model/options';
 import { shellQuote } from '../../core/node/container-options';
 import { CommandResult, Engine } from './engine';
 
@@ -14,12 +15,13 @@ export async function execAll<Commands extends readonly Arguments[]>(
   container: string,
   commands: readonly [...Commands],
   limitSeconds: number,
+  input?: string,
 ): Promise<{ readonly [Index in keyof Commands]: CommandResult }> {
   const mark = randomUUID();
   const script = commands
     .map((args) => `(${args.map(shellQuote).join(' ')}); echo "${mark} $?"; echo ${mark} >&2`)
     .join('\n');
-  const whole = await engine.exec(container, ['sh', '-c', script], { limitSeconds });
+  const whole = await engine.exec(container, ['sh', '-c', script], { limitSeconds, ...defined({ input }) });
   const outputs = whole.stdout.split(new RegExp(`${mark} (\\d+)\n`));
   const errors = whole.stderr.split(`${mark}\n`);
   const unfinished = { code: whole.code || 1, stdout: '', stderr: errors.at(-1) ?? '' };

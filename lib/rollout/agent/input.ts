@@ -34,6 +34,14 @@ export interface ClusterInput {
   readonly plannedAt?: string;
 }
 
+/** What the plan has named, and a roll-out would not revert by itself. */
+export interface Repairs {
+  /** The services with edited files, as `HOST/SERVICE`. @default none */
+  readonly files?: readonly string[];
+  /** Whether the servers differ from their declarations. @default false */
+  readonly declarations?: boolean;
+}
+
 /** The members that all agents know. Each action gets only those that it needs. */
 export interface AgentInput {
   /** Path of the request, from the folder of the synthesised stack. */
@@ -42,6 +50,10 @@ export interface AgentInput {
   readonly state?: string | null;
   /** Set only for a group with data. */
   readonly cluster?: ClusterInput;
+  /** Whether the code of the hosts has changed since the last deploy. Set by a plan. */
+  readonly isChanged?: boolean;
+  /** Set for a roll-out, if the plan has asked the hosts. */
+  readonly repairs?: Repairs;
   /** Set by commands. */
   readonly stateIds?: StateIds;
 }

@@ -1,32 +1,33 @@
-import { Lazy, TerraformStack } from 'cdktf';
+import { Lazy } from 'cdktf';
 import { Construct } from 'constructs';
-import { checkDataBeforeDeploy } from '../../compatibility/data-check';
-import { GroupSpec } from '../../core/model/host';
+import { GroupSpec, storesData } from '../../core/model/host';
 import { TerraformData } from '../../core/terraform/terraform-data';
-import { FIRST_DEPLOY, missingDataMarker, startsEmpty } from '../agent/cluster-deploy';
+import { triggerWhile } from '../../core/terraform/trigger';
+import { FIRST_DEPLOY, startsEmpty } from '../agent/cluster-deploy';
 import { AgentProgram } from './agent-program';
 import { Computed, InputTemplate } from './input-template';
-import { triggerWhileMarked } from './marker-trigger';
 
 /**
  * Records in the state that a cluster has been deployed, and when. A later roll-out that finds no data on any
- * host then knows that the data is lost, even if all hosts are new. Creates nothing for a group without data.
+ * host then knows that the data is lost, even if all hosts are new.
  */
 export class ClusterRecord {
   /** Part of the input of the roll-out's agent. */
-  public readonly input: InputTemplate = {};
-  /** Triggers that start the roll-out when the cluster is to start empty, or data was found missing. */
+  public readonly input: InputTemplate;
+  /** Triggers that start the roll-out when the cluster is to start empty. */
   public readonly triggers: Readonly<Record<string, string>> = {};
-  private readonly resource: TerraformData | undefined;
+  /** A Terraform condition that is known in a plan, and false in the one that creates the group. */
+  public readonly isDeployed: string;
+  private readonly resource: TerraformData;
 
   public constructor(scope: Construct, { name, hosts }: GroupSpec, agent: AgentProgram) {
-    if (hosts.every(({ services }) => services.every(({ stores }) => stores === undefined))) return;
     this.resource = new TerraformData(scope, 'first-deploy', {
       input: '${plantimestamp()}',
       lifecycle: { ignoreChanges: ['input'] },
       provisioners: [agent.onCreate(FIRST_DEPLOY, { cluster: { id: Computed.fromExpression('self.id') } })],
     });
     const { address } = this.resource;
+    this.isDeployed = `${address}.input != plantimestamp()`;
     this.input = {
       cluster: {
         id: Computed.fromExpression(`${address}.id`),
@@ -34,14 +35,11 @@ export class ClusterRecord {
         plannedAt: Computed.fromExpression('plantimestamp()'),
       },
     };
-    const stack = TerraformStack.of(scope);
-    checkDataBeforeDeploy(stack);
-    const note = missingDataMarker({ stack: stack.node.id, name });
-    this.triggers = { data: triggerWhileMarked([note], startsEmpty(name)) };
+    if (storesData(hosts)) this.triggers = { data: triggerWhile(startsEmpty(name) ? ['true'] : [], 'done') };
   }
 
   /** Copies the dependencies of `rollOut`, so that a first deploy that fails earlier leaves no record. */
   public comeJustBefore(rollOut: TerraformData): void {
-    this.resource?.addOverride('depends_on', Lazy.anyValue({ produce: () => rollOut.dependsOn }));
+    this.resource.addOverride('depends_on', Lazy.anyValue({ produce: () => rollOut.dependsOn }));
   }
 }

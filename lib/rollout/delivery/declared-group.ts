@@ -1,4 +1,5 @@
 import { TerraformStack } from 'cdktf';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../../core/model/feature-flags';
 import { GroupSpec, HostSpec } from '../../core/model/host';
 import { defined } from '../../core/model/options';
 import { ServiceSpec } from '../../core/model/service';
@@ -20,6 +21,7 @@ export function declaredGroup<Host extends DeclaredHost>(
     ...plain,
     ...defined({ operator: operator?.() }),
     stack: TerraformStack.of(request).node.id,
+    ...(isEnabled(request, PLAN_CHECKS_HOSTS) && { planChecksHosts: true }),
     commandService,
     hosts: group.hosts.map(declare).map((host) => ({
       ...host,

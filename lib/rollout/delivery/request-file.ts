@@ -3,6 +3,7 @@ import { Construct } from 'constructs';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { shortDigest } from '../../core/model/digest';
 import { ValidationError } from '../../core/model/errors';
 import { AgentInput } from '../agent/input';
 import { DeclaredGroup, Marker, VALUE_VARIABLE } from '../agent/request';
@@ -37,6 +38,10 @@ interface Rendered {
 export class RequestFile<Spec = GroupSpec> extends Construct {
   /** The `request` of an agent's input, a token. It refers to no resource, so destroy steps can use it. */
   public readonly path = Lazy.stringValue({ produce: (context) => this.renderOnce(context).path });
+  /** A token that changes with the declared hosts, their services and their files. */
+  public readonly hostsDigest = Lazy.stringValue({
+    produce: (context) => digestHosts(this.renderOnce(context).text),
+  });
   /** Returns the variables with the values of the markers. */
   public readonly values = (context: IResolveContext): Variables => this.renderOnce(context).values;
   /** Secrets by their placeholders. */
@@ -131,6 +136,13 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
       preparing: context.preparing,
     };
   }
+}
+
+function digestHosts(request: string): string {
+  const { hosts } = JSON.parse(request) as DeclaredGroup;
+  return shortDigest(
+    JSON.stringify(hosts, (key, value: unknown) => (key === OTHER_STACKS ? undefined : value)),
+  );
 }
 
 /** Removes the requests that no synth has written for a day from the folder of a synthesised stack. */

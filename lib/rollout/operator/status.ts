@@ -1,9 +1,9 @@
+import { addMarkerFile, nameDataMarker } from '../../compatibility/marker-files';
 import { defined } from '../../core/model/options';
-import { missingDataMarker, recoveryOf } from '../agent/cluster-deploy';
+import { recoveryOf } from '../agent/cluster-deploy';
 import { IO } from '../agent/console';
 import { GroupStatus, groupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
-import { addMarkerFile } from '../agent/marker-files';
 import { dataAdvice } from '../rules/identity-check';
 import { Backups } from './backups';
 import { outageOf, stateOf } from './cluster-state';
@@ -35,7 +35,7 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
 /** Says what to do about missing data, and puts the roll-out into the next plan. */
 export async function missingDataOf({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
   const advice = await dataAdvice({ group: wholeControl, io: IO }, recoveryOf(declared));
-  if (advice !== undefined) addMarkerFile(missingDataMarker(declared));
+  if (advice !== undefined) addMarkerFile(nameDataMarker(declared));
   return advice;
 }
 

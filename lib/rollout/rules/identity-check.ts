@@ -61,7 +61,8 @@ export async function assertDataKept(run: Run, recovery: readonly string[]): Pro
 /** Says what to do about data that services wait for, or returns undefined if none does. Changes nothing. */
 export async function dataAdvice(run: Run, recovery: readonly string[]): Promise<string | undefined> {
   const { stores, decision } = await examine(run);
-  if (decision.kind === 'lost' || decision.kind === 'mixed') return rejectionOf(run, decision, recovery);
+  if (decision.kind === 'lost' || decision.kind === 'mixed')
+    return describeRejection(run.group.name, decision, recovery);
   const waiting = stores.filter(({ problem }) => problem !== undefined);
   const first = waiting.find(({ folder }) => folder === 'unmounted') ?? waiting[0];
   return first && `${first.host}: ${first.problem}`;
@@ -139,10 +140,11 @@ function assertStartable(
   recovery: readonly string[],
 ): asserts decision is Exclude<IdentityDecision, Rejected> {
   if (decision.kind === 'lost' || decision.kind === 'mixed')
-    throw new RollOutError(rejectionOf(run, decision, recovery));
+    throw new RollOutError(describeRejection(run.group.name, decision, recovery));
 }
 
-function rejectionOf({ group: { name } }: Run, decision: Rejected, recovery: readonly string[]): string {
+/** Says why the cluster `name` must not start, and what to do. */
+export function describeRejection(name: string, decision: Rejected, recovery: readonly string[]): string {
   if (decision.kind === 'mixed') {
     const found = [...decision.hostsById].map(([id, hosts]) => `cluster ${id}: ${hosts.join(', ')}`);
     return (

@@ -5,7 +5,6 @@ import { shortDigest } from '../../core/model/digest';
 import { shellQuote } from '../../core/node/container-options';
 import { Unreachable } from '../../machine/agent/pool/pool';
 import { AgentError, lastLine, pause } from '../../rollout/agent/engine';
-import { MARKER_FOLDER } from '../../rollout/agent/marker-files';
 import { parseLogin } from './login';
 import { SshAccess } from './request';
 
@@ -140,7 +139,7 @@ export class SshClient {
 
 /** Returns undefined if connections cannot be shared. Each process then has its own. */
 function socketFor(target: readonly string[]): string | undefined {
-  const folder = join(homedir(), MARKER_FOLDER, 'ssh');
+  const folder = join(homedir(), '.cache/cdktf-brokers/ssh');
   const path = join(folder, shortDigest(target.join(' ')));
   if (process.platform === 'win32' || Buffer.byteLength(path) > MOST_SOCKET_BYTES) return undefined;
   return isMade(folder, true) ? path : undefined;

@@ -6,15 +6,20 @@
 import { actOnPool, poolRequestOf } from '../../machine/agent/pool/actions';
 import { machinesOf } from '../../machine/agent/pool/group-actions';
 import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
+import { GroupRequest } from '../../machine/agent/pool/request';
 import { assertOwnTenants } from '../../machine/agent/pool/tenancy';
 import { FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { fail, IO } from '../../rollout/agent/console';
 import { isFromState } from '../../rollout/agent/deployment-owner';
+import { PLAN_ACTION, readInput } from '../../rollout/agent/input';
+import { readRequest } from '../../rollout/agent/request';
+import { answerPlan } from '../../rollout/plan/check';
 import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { removeAdditions } from './additions';
 import { SshClient } from './client';
 import { closePorts } from './firewall';
 import { removeImages } from './images';
+import { checkServers } from './plan';
 import { Preparation } from './preparation';
 import { SshAccess, SshRequest } from './request';
 import { restoreImages } from './restored-images';
@@ -25,6 +30,10 @@ async function main(action: string | undefined): Promise<void> {
     recordFirstDeploy();
     return;
   }
+  if (action === PLAN_ACTION)
+    return answerPlan(() =>
+      checkServers(readRequest(process.env, false) as GroupRequest<SshAccess>, readInput()),
+    );
   keepDeployedManifest();
   const request = poolRequestOf(action);
   const machines = new Map<string, SshMachine>();

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest';
+import { PLAN_CHECKS_HOSTS } from '../../../lib/core/model/feature-flags';
 import { EFFECTS } from '../../../lib/rollout/delivery/effects';
 import { ODD_CURVE, RSA_1024 } from '../../certificates/pairs';
 import { announced } from '../../rollout/announced';
@@ -42,6 +43,7 @@ export function describeLifeCycle<Site extends ISite>(
         users: ['app', 'leaver'],
         hasExtras: true,
       });
+      life.cluster.setContext({ [PLAN_CHECKS_HOSTS]: true });
       await commandLines.during(life.cluster.mustApply());
     });
 
@@ -59,6 +61,7 @@ export function describeLifeCycle<Site extends ISite>(
 
     servingSteps(life);
     changeSteps(life, hasMonitoring);
+    planSteps(life);
     secretsStep(life);
     moreSteps(life);
 
@@ -77,7 +80,7 @@ export function describeLifeCycle<Site extends ISite>(
 function servingSteps(life: LifeCycle): void {
   smokeStep('completes a round trip when its deploy ends, and has an empty second diff', async () => {
     await life.cluster.expectRoundTrip('leaver');
-    expect((await life.cluster.plan()).output).toContain('No changes.');
+    await life.cluster.expectEmptyPlan();
   });
 
   step('is not changed by the commands of another project with the same names', async () => {
@@ -177,7 +180,48 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     expect(status.code, status.output).toBe(3);
     // The command compares the servers with the code again before it prints this.
     expect(await commandLines.during(cluster.succeeds('repair'))).toContain('matches the code again');
-    expect((await cluster.plan()).output).toContain('No changes.');
+    await cluster.expectEmptyPlan();
+  });
+}
+
+function planSteps(life: LifeCycle): void {
+  step('has a plan that names drift and a stopped service on any computer, and a deploy that fixes both', async () => {
+    const { site, cluster } = life;
+    const [stopped = '', ...others] = [...cluster.servers].reverse();
+    const before = await site.restartsOf(others);
+    await cluster.row.drift(await described(life));
+    await site.stop(stopped);
+    cluster.changeComputer();
+    const { code, output } = await cluster.diff();
+    expect(code, output).toBe(0);
+    expect(output).toMatch(/-it-\S+: service \S+ is stopped/);
+    for (const line of cluster.row.drifted) expect(output).toMatch(line);
+    await cluster.mustApply();
+    await cluster.expectEmptyPlan();
+    expect(await site.restartsOf(others)).toEqual(before);
+  });
+
+  step('has a plan that names an edited file, and a deploy that reverts it', async () => {
+    const { site, cluster } = life;
+    const server = await site.serverOf(cluster.servers[0] ?? '');
+    const manifest = await server.exec('cat', '/etc/brokers/manifest');
+    const [, path = ''] = /(?:reload|restart) (\S+\.(?:conf|cfg|properties))$/m.exec(manifest) ?? [];
+    await server.exec('sh', '-c', 'echo "# edited" >>"$0"', path);
+    expect((await cluster.plan()).output).toContain(`${path} differs from the code; reverting it`);
+    await cluster.mustApply();
+    expect(await server.exec('cat', path)).not.toContain('# edited');
+    await cluster.expectEmptyPlan();
+  });
+
+  step('restarts nothing when the plan stops asking the hosts, and begins again', async () => {
+    const { site, cluster } = life;
+    const before = await site.restartsOf(cluster.servers);
+    for (const isOn of [false, true]) {
+      cluster.setContext({ [PLAN_CHECKS_HOSTS]: isOn });
+      expect(await cluster.outputOf({}), 'no agent runs').toBe('');
+      await cluster.expectEmptyPlan();
+    }
+    expect(await site.restartsOf(cluster.servers)).toEqual(before);
   });
 }
 

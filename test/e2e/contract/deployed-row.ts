@@ -78,6 +78,13 @@ export class DeployedRow extends Deployment<ContractSettings> {
     expect(await traffic.stop()).toMatchObject({ lost: [] });
   }
 
+  /** Expects a plan without changes and without warnings. */
+  public async expectEmptyPlan(): Promise<void> {
+    const { output } = await this.plan();
+    expect(output).toContain('No changes.');
+    expect(output).not.toContain('Warning:');
+  }
+
   public override async remove(): Promise<void> {
     await super.remove();
     this.pairs.remove();

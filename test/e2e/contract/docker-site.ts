@@ -20,6 +20,7 @@ export function dockerSite(product: Product, subnet: string, series?: string): I
       address: await addressOf(await networkOwnerOf(name)),
       exec: (...words) => must('docker', 'exec', name, ...words),
     }),
+    stop: (name) => must('docker', 'stop', name),
     restartsOf: containers,
     publicTexts: async (servers) => {
       const listed = await must('docker', 'ps', '--all', `--filter=name=^${prefix}-`, '--format={{.Names}}');

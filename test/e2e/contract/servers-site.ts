@@ -59,6 +59,11 @@ export class ServersSite implements ISite {
     };
   }
 
+  public async stop(name: string): Promise<unknown> {
+    const { machine, container } = await this.find(name);
+    return machine.must(`systemctl stop ${container}.service`);
+  }
+
   /** Asks the systemd units, because each start creates a new container. */
   public restartsOf(names: readonly string[]): Promise<Restart[]> {
     return Promise.all(

@@ -20,6 +20,8 @@ export type Restart = Pick<Container, 'stoppedAt' | 'startedAt'>;
 export interface ISite {
   readonly place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'front' | 'series'>;
   serverOf(name: string): Promise<RunningServer>;
+  /** Stops a server as an operator would. */
+  stop(name: string): Promise<unknown>;
   restartsOf(names: readonly string[]): Promise<Restart[]>;
   /**
    * Collects the logs, process lists and other text that the platform exposes while `servers` are running.

@@ -73,6 +73,8 @@ export class Deployment<S extends CommonSettings = Settings> {
   public transcript = '';
   /** Additional environment variables for `cdktf` and Terraform. */
   public environment: NodeJS.ProcessEnv = {};
+  /** The context of the app, however it is started. */
+  private context: object = {};
   /** File and arguments of the app. */
   private app: readonly string[] = [];
 
@@ -95,8 +97,24 @@ export class Deployment<S extends CommonSettings = Settings> {
         app: `node ${this.app.join(' ')}`,
         projectId: 'e2e',
         sendCrashReports: 'false',
+        context: this.context,
       }),
     );
+  }
+
+  /** Sets the context for all following commands. A feature flag may need another provider. */
+  public setContext(context: object): void {
+    const [file = '', ...words] = this.app;
+    this.context = context;
+    this.environment['CDKTF_CONTEXT_JSON'] = JSON.stringify(context);
+    this.use(file, ...words);
+    rmSync(join(this.stack, '.terraform'), { recursive: true, force: true });
+  }
+
+  /** Continues as in a fresh clone on a computer with an empty home folder. Only the state is kept. */
+  public changeComputer(): void {
+    rmSync(join(this.directory, 'cdktf.out'), { recursive: true });
+    this.environment['HOME'] = mkdtempSync(join(this.directory, 'home-'));
   }
 
   /** Changes settings for all following commands. */

@@ -1,6 +1,6 @@
 import { actOnPool } from '../../../machine/agent/pool/actions';
-import { dueUntilDone } from '../../../machine/agent/pool/due';
 import { Pool } from '../../../machine/agent/pool/pool';
+import { runStep } from '../../../machine/agent/pool/steps';
 import { IO } from '../../../rollout/agent/console';
 import { readInput, requireMember } from '../../../rollout/agent/input';
 import { CommandInput } from '../../../rollout/operator/operation';
@@ -38,7 +38,7 @@ export async function actOnShared(action: string | undefined, request: SharedReq
   if ('machines' in request) {
     const [step, work] =
       action === 'set-up' ? [MACHINE_STEPS.setUp, setUpMachines] : [MACHINE_STEPS.renew, renewMachines];
-    return dueUntilDone(settings, step, () => lock.hold({}, () => work(pool, instances, request)));
+    return runStep(pool, step, () => lock.hold({}, () => work(pool, instances, request)));
   }
   if (released !== undefined)
     return lock.hold({ isSerial: true }, () => releaseMachine(pool, instances, released));

@@ -1,10 +1,11 @@
+import { nameStepMarker, runWithMarkerFiles } from '../../../compatibility/marker-files';
 import { fail } from '../../../rollout/agent/console';
 import { AgentError } from '../../../rollout/agent/engine';
 import { readInput, requireMember } from '../../../rollout/agent/input';
 import { readRequest } from '../../../rollout/agent/request';
 import { operate } from '../../../rollout/operator/operate';
 import { CommandInput, MachineOperation } from '../../../rollout/operator/operation';
-import { dueUntilDone, STEPS } from './due';
+import { runStep, STEPS } from './steps';
 import { foundHosts, lockOf, rollOutGroup } from './group-actions';
 import { PoolInput } from './input';
 import { Pool } from './pool';
@@ -37,26 +38,30 @@ export async function actOnPool(
 ): Promise<void> {
   const input = readInput<PoolInput>();
   const state = (): string => requireMember(input, 'state');
-  const step = (name: string, work: () => Promise<void>): Promise<void> =>
-    dueUntilDone(pool.settings, name, work);
   if ('hosts' in request) {
     if (action === 'operate') return operate(request, await foundHosts(pool, request), lockOf(pool, request));
     const id = requireMember(input, 'rollOut');
-    return step(request.name, () => rollOutGroup(pool, request, state(), id)).catch((error: unknown) => {
+    return runWithMarkerFiles([nameStepMarker(pool.settings, request.name)], () =>
+      rollOutGroup(pool, request, state(), id),
+    ).catch((error: unknown) => {
       fail(error, request.stack);
     });
   }
   switch (action) {
     case 'prepare':
-      return step(STEPS.prepare, () =>
-        pool.lock().hold({}, async () => {
-          const previous = await previousRecord(pool, state(), input.firstMachines ?? []);
-          await preparationOf(request).prepare(previous, state());
-          await warnOfKeptData(pool, request, previous);
-        }),
+      return runStep(
+        pool,
+        STEPS.prepare,
+        () =>
+          pool.lock().hold({}, async () => {
+            const previous = await previousRecord(pool, state(), input.firstMachines ?? []);
+            await preparationOf(request).prepare(previous, state());
+            await warnOfKeptData(pool, request, previous);
+          }),
+        state(),
       );
     case 'update':
-      return step(STEPS.update, () =>
+      return runStep(pool, STEPS.update, () =>
         pool.lock().hold({ isMachineWide: true }, () => updateMachines(pool, request)),
       );
     case 'remove':

@@ -1,18 +1,17 @@
+import { addMarkerFile, nameStepMarker } from '../../../compatibility/marker-files';
 import { deployCluster } from '../../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../../rollout/agent/engine';
 import { ContainerHost, groupControlOf } from '../../../rollout/agent/group-control';
 import { Lock } from '../../../rollout/lock/lock';
 import { FoundHosts } from '../../../rollout/operator/reached-group';
+import { rollOutWithRepairs } from '../../../rollout/plan/repairs';
 import { rollOut } from '../../../rollout/rules/roll-out';
 import { inParallel } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
-import { markDue } from './due';
 import { assertAllReachable, MissingMachine, Pool, Reached, Survey } from './pool';
 import { homeOf, PooledGroup, PoolMachine, runsSame, servicesAt } from './request';
 import { sharedHost } from './shared-host';
-
-/** A group's mark during its roll-out. Afterwards the mark is the id of that roll-out. */
-const UNFINISHED = 'unfinished';
+import { UNFINISHED } from './steps';
 
 /**
  * Rolls out a group, unless the roll-out `id` has already finished.
@@ -42,7 +41,9 @@ async function rollOutLocked(pool: Pool, group: PooledGroup, state: string, id: 
   const hosts = hostsOf(group, survey);
   const control = { ...groupControlOf(group, hosts), resumed: marks.includes(UNFINISHED) };
   const { io } = pool;
-  await deployCluster(group, { group: control, io }, (usable) => rollOut(usable, io));
+  await deployCluster(group, { group: control, io }, (usable) =>
+    rollOutWithRepairs({ group, hosts, io }, () => rollOut(usable, io)),
+  );
   await inParallel(reached, async (each) => {
     // Units and files must survive a power cut.
     const flush = `sync --file-system ${homeOf(pool.settings.name)} /opt/brokers`;
@@ -59,7 +60,9 @@ export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundH
   const incomplete = survey.reached.filter(({ address, units }) =>
     servicesAt([group], address).some(({ container }) => !units.includes(container)),
   );
-  const repeatRollOut = (): void => void markDue(pool.settings, group.name);
+  const repeatRollOut = (): void => {
+    addMarkerFile(nameStepMarker(pool.settings, group.name));
+  };
   if (incomplete.length > 0) repeatRollOut();
   const problems = new Map([
     ...survey.unreachable.map(

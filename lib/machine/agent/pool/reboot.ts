@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { nameStepMarker, runWithMarkerFiles } from '../../../compatibility/marker-files';
 import { AgentError } from '../../../rollout/agent/engine';
 import { groupControlOf } from '../../../rollout/agent/group-control';
 import { withoutMachine } from '../../../rollout/rules/machine-stop';
 import { labelled, inParallel } from '../../../rollout/rules/targets';
 import { must, scriptCommand, update, UPDATE_SECONDS, withArguments } from '../commands';
 import { assertMountsReturn } from '../mounts';
-import { markDue, STEPS } from './due';
+import { STEPS } from './steps';
 import { assertAllReachable, Pool, Reached } from './pool';
 import { lastingFolders, PooledGroup, PoolRequest, servicesAt } from './request';
 import { sharedHost } from './shared-host';
@@ -72,9 +73,8 @@ export async function reboot(
     await awaitBoot(pool, target);
   };
   // The next deploy restarts a host that an interrupted run has left drained or stopped.
-  const markers = (target.own?.record?.groups ?? []).map(({ name }) => markDue(pool.settings, name));
-  await withoutMachine(residents, pool.io, outage);
-  for (const undo of markers) undo();
+  const markers = (target.own?.record?.groups ?? []).map(({ name }) => nameStepMarker(pool.settings, name));
+  await runWithMarkerFiles(markers, () => withoutMachine(residents, pool.io, outage));
   pool.io.print(`${login}: is back, and its hosts are healthy`);
 }
 

@@ -47,6 +47,8 @@ export interface PoolSettings {
   readonly dataDirectory: string;
   /** Distinguishes this pool's marker files from those of other pools on the deploying computer. */
   readonly key: string;
+  /** Set by the feature flag of this name. */
+  readonly planChecksHosts?: true;
 }
 
 /** The request of a group in a pool. `access` has what its platform needs to reach machines. */

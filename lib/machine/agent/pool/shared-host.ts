@@ -78,7 +78,7 @@ class SharedHost extends UnitHost {
   }
 }
 
-function unitOf({ container, unit }: PooledService): Copy {
+export function unitOf({ container, unit }: PooledService): Copy {
   return { to: unitPath(container), text: unit, mode: 0o644 };
 }
 

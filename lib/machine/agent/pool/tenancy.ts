@@ -3,7 +3,7 @@ import { shellQuote } from '../../../core/node/container-options';
 import { assertOwned } from '../../../rollout/agent/deployment-owner';
 import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, must, scriptCommand } from '../commands';
-import { STEPS } from './due';
+import { STEPS } from './steps';
 import { Pool, Reached } from './pool';
 import { DATA_MARK, DeploymentRecord, homeOf, PoolMachine, PoolRequest } from './request';
 

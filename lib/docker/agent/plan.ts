@@ -1,0 +1,98 @@
+/** Asks the containers of a group for a plan. */
+import { defined } from '../../core/model/options';
+import { shProgram } from '../../core/node/program';
+import { CLUSTER_ID_SCRIPT, dataStateIn, RECORD_FOLDER } from '../../rollout/agent/data-folder';
+import { DockerCommand } from '../../rollout/agent/docker-command';
+import { AgentError, Engine, TIMED_OUT } from '../../rollout/agent/engine';
+import { execAll } from '../../rollout/agent/exec-all';
+import { AgentInput, requireMember } from '../../rollout/agent/input';
+import { DeclaredService } from '../../rollout/agent/request';
+import { checkGroup } from '../../rollout/plan/check';
+import {
+  describeInspection,
+  HOST_SECONDS,
+  INSPECT_SCRIPT,
+  parseService,
+  ServiceFacts,
+} from '../../rollout/plan/facts';
+import { PlanResult } from '../../rollout/plan/result';
+import { containerName, holderName, unfinishedName } from './container-name';
+import { dockerData } from './docker-data';
+import { labelFilters } from './docker-hosts';
+import { GROUP_LABEL } from './labels';
+import { isOwn } from './ownership';
+import { AgentGroup } from './request';
+
+/** The container of a service. */
+interface Container {
+  readonly engine: Engine;
+  readonly name: string;
+  readonly declared: DeclaredService;
+}
+
+/** @throws AgentError if the engine does not answer, or another state has taken the deployment over */
+export async function checkContainers(group: AgentGroup, input: AgentInput): Promise<PlanResult> {
+  const engine = new DockerCommand(group);
+  const [found, isOurs] = await Promise.all([
+    listContainers(engine, group),
+    isOwn(engine, group.labels, requireMember(input, 'state')),
+  ]);
+  if (!isOurs)
+    throw new AgentError('the deployment on this Docker engine belongs to another Terraform state');
+  const isRunning = (name: string): boolean => found.get(name)?.state === 'running';
+  return checkGroup(group, input, async (host, compares) => {
+    const services = host.services.map(async (declared): Promise<ServiceFacts> => {
+      const name = containerName(host, declared);
+      // A service has no network without the container that holds its host's address.
+      const holder = holderName(host) ?? name;
+      if (isRunning(name) && (isRunning(holder) || (input.isChanged === true && !found.has(holder))))
+        return inspectRunning({ engine, name, declared }, group, compares);
+      const { image } = found.get(name) ?? [...found.values()][0] ?? declared.settings;
+      const folder = dockerData(engine, name, { ...declared, settings: { ...declared.settings, image } });
+      // Only Terraform knows the declared image, so a volume cannot be read without any container.
+      const data = await folder?.inspect(0).catch(() => undefined);
+      return { declared, state: found.has(name) ? 'stopped' : 'missing', ...defined({ data }) };
+    });
+    return {
+      name: host.name,
+      services: await Promise.all(services),
+      isUnfinished: found.has(unfinishedName(group.name)),
+    };
+  });
+}
+
+async function listContainers(
+  engine: Engine,
+  group: AgentGroup,
+): Promise<ReadonlyMap<string, { readonly state: string; readonly image: string }>> {
+  const filters = labelFilters({ ...group.labels, [GROUP_LABEL]: group.name });
+  const listing = await engine.require(
+    ['ps', '--all', ...filters, '--format', '{{.Names}} {{.State}} {{.Image}}'],
+    'the Docker engine does not answer',
+    { limitSeconds: HOST_SECONDS },
+  );
+  const rows = listing.split('\n').flatMap((line) => (line === '' ? [] : [line.split(' ')]));
+  return new Map(rows.map(([name = '', state = '', image = '']) => [name, { state, image }]));
+}
+
+async function inspectRunning(
+  { engine, name, declared }: Container,
+  group: AgentGroup,
+  compares: boolean,
+): Promise<ServiceFacts> {
+  const { args, input } = describeInspection(group, declared, compares);
+  const { data } = declared;
+  const readData = data && shProgram(CLUSTER_ID_SCRIPT, 'inspect', data.path, RECORD_FOLDER, '0');
+  const [service, folder] = await execAll(
+    engine,
+    name,
+    [shProgram(INSPECT_SCRIPT, ...args), readData ?? ['false']],
+    HOST_SECONDS,
+    input || undefined,
+  );
+  if (service.code === TIMED_OUT) throw new AgentError(`container ${name} does not answer`);
+  return {
+    ...parseService(declared, service.stdout),
+    ...(folder.code === 0 && { data: dataStateIn(folder.stdout) }),
+  };
+}

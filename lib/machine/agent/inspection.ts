@@ -1,0 +1,84 @@
+/** Asks a machine for everything that a plan needs to know of one host, with a single command. */
+import { defined } from '../../core/model/options';
+import { shellQuote } from '../../core/node/container-options';
+import { nodeScript } from '../../core/node/script';
+import { CLUSTER_ID_SCRIPT, dataFoldersOf, dataStateIn } from '../../rollout/agent/data-folder';
+import { AgentError } from '../../rollout/agent/engine';
+import { DeclaredGroup } from '../../rollout/agent/request';
+import {
+  describeInspection,
+  findDiffering,
+  HOST_SECONDS,
+  HostFacts,
+  INSPECT_SCRIPT,
+  listComparable,
+  listValues,
+  parseService,
+} from '../../rollout/plan/facts';
+import { commandLine, must, scriptCommand } from './commands';
+import { DeclaredMachine, IMachine } from './machine';
+
+/** A longer command does not fit into one request to Cloud Assistant, so it is sent as input. */
+const MAX_COMMAND_BYTES = 10_000;
+/** The first line of the output. Cloud Assistant drops the beginning of a long one. */
+const BEGIN = 'begin';
+
+/** What to ask a machine. */
+export interface Inspection {
+  readonly group: DeclaredGroup;
+  /** Its `files` include the units. */
+  readonly host: Pick<DeclaredMachine, 'name' | 'services' | 'files'>;
+  readonly comparesDeclarations: boolean;
+  /** The folder of a pool, and the id of the state that must own it. @default the host owns the machine */
+  readonly pool?: { readonly folder: string; readonly state: string };
+}
+
+/** The facts of a host, and the names of the pool's unfinished steps. */
+export interface MachineFacts extends HostFacts {
+  readonly unfinished: readonly string[];
+}
+
+/** @throws AgentError if the machine does not answer, or another state has deployed on it */
+export async function inspectMachine(machine: IMachine, inspection: Inspection): Promise<MachineFacts> {
+  const script = renderScript(inspection);
+  const isShort = Buffer.byteLength(shellQuote(script)) <= MAX_COMMAND_BYTES;
+  const output = await must(machine, isShort ? script : 'sh', 'cannot be inspected', {
+    limitSeconds: HOST_SECONDS,
+    ...(!isShort && { input: script }),
+  });
+  const [own = '', ...sections] = output.split(/^service .*$/m);
+  if (/^foreign$/m.test(own)) throw new AgentError('belongs to another Terraform state');
+  const { name, services, files } = inspection.host;
+  if (!own.startsWith(BEGIN) || sections.length !== services.length)
+    throw new AgentError('its answer is incomplete');
+  return {
+    name,
+    differing: findDiffering(files, own),
+    unfinished: listValues(own, 'unfinished'),
+    services: services.map((service, index) => {
+      const section = sections[index] ?? '';
+      return {
+        ...parseService(service, section),
+        ...defined({ data: service.data && dataStateIn(section) }),
+      };
+    }),
+  };
+}
+
+function renderScript({ group, host, comparesDeclarations, pool }: Inspection): string {
+  const calls = [
+    ['echo', BEGIN],
+    ...(pool === undefined ? [] : [['print_pool', pool.folder, pool.state]]),
+    ['print_sums', ...listComparable(host.files).map(({ to }) => to)],
+    ...host.services.flatMap((service) => {
+      const { args, input } = describeInspection(group, service, comparesDeclarations);
+      const folders = dataFoldersOf(service);
+      return [
+        ['print_service', service.container ?? service.name, input, ...args],
+        ...(folders === undefined ? [] : [['print_data', ...folders]]),
+      ];
+    }),
+  ];
+  const scripts = [INSPECT_SCRIPT, CLUSTER_ID_SCRIPT].map((name) => nodeScript(name).text);
+  return scriptCommand('machine-inspect', ...scripts) + calls.map((call) => commandLine(...call)).join('\n');
+}

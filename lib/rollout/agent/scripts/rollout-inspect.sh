@@ -1,0 +1,41 @@
+#!/bin/sh
+# Prints what a plan needs to know of a running container, one fact a line. Changes nothing.
+# Without arguments, it does not compare the declarations.
+# $1: the names of the declared scripts
+# $2: the checksum of those scripts together
+# Further arguments: the command that prints the drift of the declarations
+set -eu
+root=/etc/brokers bin=/opt/brokers/bin max_lines=100
+
+# Compares each installed file with what the host's own installer would write.
+print_edited_files() {
+  [ -f $root/manifest ] && [ -f $bin/install-files ] || return 0
+  renderer=$(sed -n '/^render() {$/,/^}$/p' $bin/install-files)
+  [ -n "$renderer" ] || return 0
+  eval "from=''; $renderer"
+  while read -r _ _ _ path; do
+    [ -f "$root/delivered$path" ] || continue
+    cmp -s "$root/delivered$path" "$path" || render "$root/delivered$path" | cmp -s - "$path" ||
+      echo "edited $path"
+  done <$root/manifest
+}
+
+print_drift() {
+  # The scripts of another release may take the same arguments for a change.
+  # shellcheck disable=SC2086 # Each name is a word.
+  [ "$(cd $bin && cat $1 | sha256sum)" = "$2  -" ] || return 0
+  shift 2
+  drift=$("$@") || return 0
+  echo compared
+  printf '%s\n' "$drift" | sed -n "1,${max_lines}s/^./drift &/p"
+}
+
+# An error message may quote a secret.
+exec 2>/dev/null
+[ -e /run/brokers/started ] || { echo 'state starting' && exit; }
+[ ! -e /run/brokers/unapplied ] || echo unapplied
+find -L $root/manifest $root/hosts $root/delivered $bin -type f -exec sha256sum {} + |
+  sed 's/^\(.\{12\}\)[^ ]* /sum \1/'
+print_edited_files
+[ $# = 0 ] || print_drift "$@"
+echo 'state running'

@@ -1,0 +1,99 @@
+/** Lets the plan ask the hosts of a group, and repeat the roll-out while they differ from the code. */
+import { TerraformDataSource, TerraformLocal, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { checkDataBeforeDeploy } from '../../compatibility/data-check';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../../core/model/feature-flags';
+import { GroupSpec } from '../../core/model/host';
+import { requireExternalProvider } from '../../core/terraform/external-provider';
+import { TerraformCheck } from '../../core/terraform/terraform-check';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { terraformText } from '../../core/terraform/text';
+import { AgentInput, PLAN_ACTION } from '../agent/input';
+import { PlanResult } from '../plan/result';
+import { AgentProgram } from './agent-program';
+import { Computed, InputTemplate, renderInput } from './input-template';
+import { RequestFile } from './request-file';
+
+/** What the check needs to know of its group. */
+export interface HostCheckProps<Input> {
+  readonly group: GroupSpec;
+  readonly agent: AgentProgram;
+  readonly request: RequestFile;
+  /** See `ClusterRecord.isDeployed`. */
+  readonly isDeployed: string;
+  /** What identifies the hosts. While one of its values is unknown, the plan does not ask them. */
+  readonly input: InputTemplate<Input>;
+}
+
+/** What the plan has found, for the steps of a deploy. The conditions are those of `triggerWhile`. */
+export interface HostCheck {
+  readonly rollOut: readonly string[];
+  readonly prepare: readonly string[];
+  readonly poolSteps: readonly string[];
+  /** Part of the input of the roll-out's agent. */
+  readonly input: InputTemplate;
+}
+
+export function checkHostsInPlan<Input extends AgentInput = AgentInput>(
+  scope: Construct,
+  props: HostCheckProps<NoInfer<Input>>,
+): HostCheck {
+  if (!isEnabled(scope, PLAN_CHECKS_HOSTS))
+    return { rollOut: checkDataBeforeDeploy(scope, props.group), prepare: [], poolSteps: [], input: {} };
+  // The capital letter avoids a clash with the construct ids of hosts.
+  const own = new Construct(scope, 'Plan');
+  const { friendlyUniqueId } = createDataSource(own, props);
+  const read = (name: keyof PlanResult): string => `data.external.${friendlyUniqueId}.result.${name}`;
+  const { group, isDeployed } = props;
+  const warn = (id: 'differences' | 'unchecked', heading: string, advice: string): void => {
+    // A warning prints its condition and the values in it.
+    const isEmpty = new TerraformLocal(own, `no-${id}`, `\${${isDeployed} ? ${read(id)} == "" : true}`);
+    const errorMessage = `${heading}\n\${${read(id)}}\n${terraformText(advice)}`;
+    new TerraformCheck(own, id, [{ condition: `\${local.${isEmpty.friendlyUniqueId}}`, errorMessage }]);
+  };
+  // The apply prints the warnings again, after its repairs.
+  warn(
+    'differences',
+    `When the plan was made, ${group.name} differed from the code:`,
+    'The plan includes its roll-out.',
+  );
+  warn(
+    'unchecked',
+    `The plan could not check all of ${group.name}:`,
+    `For details: npx cdktf-brokers status ${TerraformStack.of(scope).node.id}`,
+  );
+  const holds = (name: keyof PlanResult): readonly string[] => [`${read(name)} == "true"`];
+  return {
+    rollOut: holds('rollOut'),
+    prepare: holds('prepare'),
+    poolSteps: holds('poolSteps'),
+    input: { repairs: Computed.fromExpression(`jsondecode(${isDeployed} ? ${read('repairs')} : "{}")`) },
+  };
+}
+
+function createDataSource(
+  scope: Construct,
+  { agent, request, input }: HostCheckProps<AgentInput>,
+): TerraformDataSource {
+  // Holds the time of the last plan that changed the code of the hosts.
+  const change = new TerraformData(scope, 'last-change', {
+    triggersReplace: request.hostsDigest,
+    input: '${plantimestamp()}',
+    lifecycle: { ignoreChanges: ['input'] },
+  });
+  const isChanged = Computed.fromExpression(`${change.address}.input == plantimestamp()`);
+  // A data source that refers directly to a changing resource is read only at apply.
+  const query = new TerraformLocal(
+    scope,
+    'input',
+    renderInput({ ...input, request: request.path, isChanged }),
+  );
+  const source = new TerraformDataSource(scope, 'hosts', {
+    terraformResourceType: 'external',
+    terraformGeneratorMetadata: { providerName: 'external' },
+    provider: requireExternalProvider(scope),
+  });
+  source.addOverride('program', ['node', `${agent.path}/main.js`, PLAN_ACTION]);
+  source.addOverride('query', { input: `\${local.${query.friendlyUniqueId}}` });
+  return source;
+}

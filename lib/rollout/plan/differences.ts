@@ -1,0 +1,189 @@
+/** Decides what a plan says about a group, and which steps it repeats. */
+import { abbreviate } from '../../core/model/abbreviated-list';
+import { SCRIPTS_DIRECTORY } from '../../core/model/service';
+import { HOSTS_PATH } from '../../core/node/bundle';
+import { Repairs } from '../agent/input';
+import { DeclaredGroup } from '../agent/request';
+import { decideIdentity } from '../rules/identity';
+import { describeRejection } from '../rules/identity-check';
+import { HostFacts, ServiceFacts } from './facts';
+import { PlanResult } from './result';
+
+const MAX_LINES = 30;
+const MAX_SCRIPTS = 3;
+const EFFECTS = {
+  none: '',
+  reload: '; reverting it reloads the service',
+  restart: '; reverting it restarts the service',
+};
+
+/** What a plan knows of a group apart from its hosts. */
+export interface PlanContext {
+  readonly group: Pick<DeclaredGroup, 'name' | 'driftCommand' | 'commandService' | 'joinsEachHost'>;
+  /** Whether the code of the hosts has changed since the last deploy. The diff itself shows that change. */
+  readonly isChanged: boolean;
+  /** The commands that start the cluster empty and restore it. */
+  readonly recovery: readonly string[];
+}
+
+interface Service extends ServiceFacts {
+  readonly host: string;
+}
+
+export function decidePlan(hosts: readonly HostFacts[], context: PlanContext): PlanResult {
+  const services = hosts.flatMap(({ name: host, services: own }) => own.map((each) => ({ ...each, host })));
+  const drift = services.flatMap(({ host, drift: lines = [] }) =>
+    lines.map((line) => (context.group.joinsEachHost === true ? `${host}: ${line}` : line)),
+  );
+  const poolSteps = hosts.some(({ isPoolUnfinished }) => isPoolUnfinished);
+  const isUnfinished = hosts.some((host) => host.isUnfinished) || services.some((each) => each.isUnapplied);
+  const differences = [
+    ...describeData(hosts, services, context),
+    ...(isUnfinished || poolSteps ? ['the last roll-out has not finished'] : []),
+    ...describeOutages(hosts, services, context),
+    ...describeFiles(hosts, services, context),
+    ...drift,
+  ];
+  const repairs: Repairs = {
+    files: services.flatMap(({ host, declared, edited = [] }) =>
+      edited.length > 0 ? `${host}/${declared.name}` : [],
+    ),
+    declarations: drift.length > 0,
+  };
+  // The machine of such a service may have lost Docker or the image.
+  const isDown = services.some(({ state }) => state === 'missing' || state === 'stopped');
+  return {
+    rollOut: `${differences.length > 0}`,
+    prepare: `${poolSteps || isDown}`,
+    poolSteps: `${poolSteps}`,
+    differences: formatLines(differences),
+    unchecked: formatLines(describeUnchecked(hosts, services, context)),
+    repairs: JSON.stringify(repairs),
+  };
+}
+
+/** Returns the result for a group of which nothing is known. */
+export function describeFailure(reason: string): PlanResult {
+  return {
+    rollOut: 'false',
+    prepare: 'false',
+    poolSteps: 'false',
+    differences: '',
+    unchecked: formatLines([reason]),
+    repairs: '{}',
+  };
+}
+
+/** Whether a service runs the declared scripts, and so can compare the declarations of `group`. */
+export function canCompare(group: PlanContext['group'], service: ServiceFacts): boolean {
+  const { declared, state, differing = [] } = service;
+  if (group.driftCommand === undefined || declared.name !== group.commandService) return false;
+  return state === 'running' && !differing.some(isScript);
+}
+
+function describeData(
+  hosts: readonly HostFacts[],
+  services: readonly Service[],
+  { group, recovery, isChanged }: PlanContext,
+): readonly string[] {
+  const unread = { folder: 'unknown', hasOlderFiles: false } as const;
+  const stores = services.flatMap(({ host, declared, data = unread }) =>
+    declared.data === undefined ? [] : { ...data, host, replicaSet: declared.data.replicaSet },
+  );
+  const unreachable = hosts.filter((host) => host.services.length === 0).map(({ name }) => name);
+  const decision = decideIdentity(stores, { isNewInState: false, startsEmpty: false, unreachable });
+  if (decision.kind === 'lost' || decision.kind === 'mixed')
+    return [describeRejection(group.name, decision, recovery)];
+  return services.flatMap(({ host, declared, data }) => {
+    if (data === undefined) return [];
+    if (data.problem !== undefined) return `${host}: ${data.problem}`;
+    if (data.folder === 'unknown') return `${host}: the data disk is not mounted, or was replaced`;
+    const mayBeNew = isChanged && data.record === undefined;
+    if (data.stored !== undefined || mayBeNew) return [];
+    return `${host}: service ${declared.name} has lost its data since the last deploy`;
+  });
+}
+
+function describeOutages(
+  hosts: readonly HostFacts[],
+  services: readonly Service[],
+  { isChanged }: PlanContext,
+): readonly string[] {
+  // What the code has just added is not missing. A new host changes the host names that the others have.
+  const knowsAllHosts = services.filter(({ differing }) => differing?.includes(HOSTS_PATH) === false);
+  const wasDeployed = (service?: string): boolean =>
+    !isChanged || knowsAllHosts.some(({ declared }) => declared.name === (service ?? declared.name));
+  return [
+    ...hosts.flatMap(({ name, machine }) =>
+      machine === 'stopped' || (machine === 'missing' && wasDeployed())
+        ? `${name}: the machine is ${machine}`
+        : [],
+    ),
+    ...services.flatMap(({ host, declared: { name }, state }) =>
+      state === 'stopped' || (state === 'missing' && wasDeployed(name))
+        ? `${host}: service ${name} is ${state}`
+        : [],
+    ),
+  ];
+}
+
+function describeFiles(
+  hosts: readonly HostFacts[],
+  services: readonly Service[],
+  { isChanged }: PlanContext,
+): readonly string[] {
+  const files = services.flatMap(({ host, declared, edited = [], differing = [] }) =>
+    declared.files
+      .filter(
+        ({ path, deliveredTo }) => edited.includes(path) || (!isChanged && differing.includes(deliveredTo)),
+      )
+      .map(({ path, onChange }) => `${host}: ${path} differs from the code${EFFECTS[onChange]}`),
+  );
+  if (isChanged) return files;
+  const scripts = services.flatMap(({ host, differing = [] }) =>
+    differing.some(isScript)
+      ? `${host}: scripts differ from the code: ${abbreviate(differing.filter(isScript), MAX_SCRIPTS)}`
+      : [],
+  );
+  const ofMachines = hosts.flatMap(({ name, differing = [], services: own }) =>
+    own.every(({ state }) => state === 'missing')
+      ? []
+      : differing.map((path) => `${name}: ${path} differs from the code; reverting it may restart services`),
+  );
+  return [...files, ...scripts, ...ofMachines];
+}
+
+function describeUnchecked(
+  hosts: readonly HostFacts[],
+  services: readonly Service[],
+  { group }: PlanContext,
+): readonly string[] {
+  const reasons = [...new Set(hosts.flatMap(({ unreachable }) => unreachable ?? []))];
+  const namesOf = (reason: string): string =>
+    hosts.flatMap(({ name, unreachable }) => (unreachable === reason ? name : [])).join(', ');
+  const servers = services.filter(({ declared }) => declared.name === group.commandService);
+  const hasFailed = servers.some((each) => canCompare(group, each) && each.drift === undefined);
+  const isUncompared = servers.every(({ drift }) => drift === undefined)
+    ? hasFailed || (servers.length > 0 && servers.every(({ state }) => state !== 'running'))
+    : hasFailed && group.joinsEachHost === true;
+  return [
+    ...reasons.map((reason) => `${namesOf(reason)}: ${reason}`),
+    ...services.flatMap(({ host, declared, state }) =>
+      state === 'starting' ? `${host}: service ${declared.name} is still starting` : [],
+    ),
+    ...(isUncompared && group.driftCommand !== undefined
+      ? ['the declarations were not compared, because a server did not answer']
+      : []),
+  ];
+}
+
+function isScript(path: string): boolean {
+  return path.startsWith(`${SCRIPTS_DIRECTORY}/`);
+}
+
+/** Indents the lines, which keeps Terraform from wrapping them. Names on a server may have any character. */
+function formatLines(texts: readonly string[]): string {
+  const lines = [...new Set(texts)].flatMap((text) => text.split('\n'));
+  const shown = lines.length > MAX_LINES ? [...lines.slice(0, MAX_LINES), 'and more'] : lines;
+  return shown.map((line) => `  ${line.replace(/\p{Cc}/gu, '?')}`).join('\n');
+}

@@ -1,0 +1,102 @@
+/** What a plan finds on the hosts of a group, and the script that collects it in a container. */
+import { defined } from '../../core/model/options';
+import { digestOfText } from '../agent/checksums';
+import { Copy } from '../agent/copies';
+import { fileCopies, scriptCopies } from '../agent/declared-copies';
+import { feed } from '../agent/engine';
+import { DeclaredGroup, DeclaredService, UNKNOWN } from '../agent/request';
+import { DataState } from '../rules/control';
+
+export const INSPECT_SCRIPT = 'rollout-inspect';
+/** How long a plan waits for one host. */
+export const HOST_SECONDS = 25;
+const DRIFT_SECONDS = 18;
+/** The scripts shorten checksums to this length, because Cloud Assistant limits their output. */
+const SUM_LENGTH = 12;
+const STATES = ['running', 'starting', 'stopped', 'missing'] as const;
+
+/** One service, as a plan has found it. */
+export interface ServiceFacts {
+  readonly declared: DeclaredService;
+  readonly state: (typeof STATES)[number];
+  /** Whether a roll-out has delivered files or drained it, and then ended. @default false */
+  readonly isUnapplied?: boolean;
+  /** Paths of the delivered files and scripts that are not as declared. @default none */
+  readonly differing?: readonly string[];
+  /** Paths of the installed files that are not as delivered. @default none */
+  readonly edited?: readonly string[];
+  /** How the server differs from its declarations. @default they were not compared */
+  readonly drift?: readonly string[];
+  /** @default it has no data, or that was not read */
+  readonly data?: DataState;
+}
+
+/** One host, as a plan has found it. */
+export interface HostFacts {
+  readonly name: string;
+  /** Is empty if the host could not be asked. */
+  readonly services: readonly ServiceFacts[];
+  /** Why the host could not be asked, if a deploy does not fix that. */
+  readonly unreachable?: string;
+  /** The state of a cloud machine that a deploy creates or starts. @default it runs */
+  readonly machine?: 'missing' | 'stopped';
+  /** Paths of the machine's own files, such as units, that are not as declared. @default none */
+  readonly differing?: readonly string[];
+  /** Whether the last roll-out of the group has not finished. @default false */
+  readonly isUnfinished?: boolean;
+  /** Whether a step for all machines of a pool has not finished. @default false */
+  readonly isPoolUnfinished?: boolean;
+}
+
+/** Returns the arguments and the standard input of `INSPECT_SCRIPT` for a service. */
+export function describeInspection(
+  { driftCommand, commandService }: DeclaredGroup,
+  { name, scripts, otherStacks }: DeclaredService,
+  comparesDeclarations: boolean,
+): { readonly args: readonly string[]; readonly input: string } {
+  if (!comparesDeclarations || driftCommand === undefined || name !== commandService)
+    return { args: [], input: '' };
+  const { wrapper = [], input = '' } = otherStacks ?? {};
+  const args = [
+    scripts.map((script) => script.name).join(' '),
+    digestOfText(scripts.map(({ text }) => text).join('')),
+    ...feed(input, ['timeout', String(DRIFT_SECONDS), ...wrapper, ...driftCommand]),
+  ];
+  return { args, input };
+}
+
+/** Reads the output of `INSPECT_SCRIPT`. Output without a state is that of a container that has ended. */
+export function parseService(declared: DeclaredService, output: string): ServiceFacts {
+  const state = STATES.find((each) => each === listValues(output, 'state').at(-1)) ?? 'stopped';
+  if (state !== 'running') return { declared, state };
+  const lines = output.split('\n');
+  return {
+    declared,
+    state,
+    isUnapplied: lines.includes('unapplied'),
+    differing: findDiffering([...fileCopies(declared), ...scriptCopies(declared)], output),
+    edited: listValues(output, 'edited'),
+    ...defined({ drift: lines.includes('compared') ? listValues(output, 'drift') : undefined }),
+  };
+}
+
+/** Leaves out the files with secrets or other values that only Terraform knows. */
+export function listComparable<File extends Pick<Copy, 'text'>>(files: readonly File[]): readonly File[] {
+  return files.filter(({ text }) => !text.includes(UNKNOWN));
+}
+
+/** Lists the paths of the `files` whose checksums `output` does not have. */
+export function findDiffering(
+  files: readonly Pick<Copy, 'to' | 'text'>[],
+  output: string,
+): readonly string[] {
+  const sums = new Set(listValues(output, 'sum'));
+  return listComparable(files)
+    .filter(({ to, text }) => !sums.has(`${digestOfText(text).slice(0, SUM_LENGTH)} ${to}`))
+    .map(({ to }) => to);
+}
+
+/** Lists the rest of each line that begins with `key`. */
+export function listValues(output: string, key: string): readonly string[] {
+  return output.split('\n').flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
+}

@@ -1,0 +1,40 @@
+import { UNAPPLIED } from '../agent/checksums';
+import { repair } from '../agent/drift';
+import { ContainerHost } from '../agent/group-control';
+import { hostStatuses } from '../agent/host-status';
+import { readInput, Repairs } from '../agent/input';
+import { DeclaredGroup } from '../agent/request';
+import { RollOutError, RollOutIo } from '../rules/control';
+import { inParallel } from '../rules/targets';
+
+/** A group that is being deployed. */
+interface DeployedGroup {
+  readonly group: DeclaredGroup;
+  readonly hosts: readonly ContainerHost[];
+  readonly io: RollOutIo;
+}
+
+/**
+ * Runs `rollOut`, and reverts the manual changes that the plan has named. A declaration that cannot be
+ * reverted, such as the type of a queue, gives a warning and blocks no other change.
+ */
+export async function rollOutWithRepairs(
+  { group, hosts, io }: DeployedGroup,
+  rollOut: () => Promise<void>,
+  { files = [], declarations = false }: Repairs = readInput().repairs ?? {},
+): Promise<void> {
+  const reached = hosts.filter(({ unreachable }) => unreachable === undefined);
+  const edited = reached.flatMap((host) =>
+    host.services.filter(({ name }) => files.includes(`${host.name}/${name}`)),
+  );
+  // The roll-out then installs their files again. A container that has stopped does so when it starts.
+  await inParallel(edited, ({ engine, container }) => engine.exec(container, ['touch', UNAPPLIED]));
+  await rollOut();
+  if (!declarations) return;
+  try {
+    await repair(group, { reached, statuses: await hostStatuses(reached) }, io);
+  } catch (error) {
+    if (!(error instanceof RollOutError)) throw error;
+    io.print(`WARNING: ${error.message}`);
+  }
+}
