@@ -17,6 +17,8 @@ export { DockerPlatform } from './docker/docker-platform';
 export { SshPlatform } from './ssh/ssh-platform';
 export { type IImageSource, type ImageName, type ImageNames, Images } from './core/images';
 export { ValidationError } from './core/model/errors';
+export type { Confirmations } from './core/model/confirmation';
+export { confirm } from './core/terraform/confirmation';
 export { type ConstructMove, type MoveOptions, recordMoves } from './core/terraform/moves';
 export { Secret } from './core/secret';
 export type { ServerProperties } from './core/config/given-properties';

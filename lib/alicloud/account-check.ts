@@ -4,6 +4,7 @@ import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { hasExpression, isUnresolved } from '../core/model/unresolved';
 import { listBesideStack } from '../core/terraform/beside-stack';
+import { StackConfirmations } from '../core/terraform/confirmation';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { UNKNOWN } from '../rollout/agent/request';
 import { AgentProgram } from '../rollout/delivery/agent-program';
@@ -59,6 +60,7 @@ export class AccountCheck extends Construct {
     const { agent } = props;
     const account = (): AccountRequest =>
       JSON.parse(JSON.stringify(this.request(), withoutExpressions)) as AccountRequest;
+    const confirmations = StackConfirmations.of(this);
     this.step = new TerraformData(this, 'check', {
       triggersReplace: Lazy.anyValue({
         produce: () =>
@@ -67,6 +69,7 @@ export class AccountCheck extends Construct {
       provisioners: [
         agent.onCreate<EcsInput>('account', {
           account,
+          confirmed: () => ({ ignoreChecks: confirmations.listAll('ignoreChecks') }),
           firewalls: () => [...new Set(this.machines.map(({ firewall }) => firewall))],
           identity: () => Computed.fromArguments(this.identity),
         }),
@@ -76,6 +79,7 @@ export class AccountCheck extends Construct {
     listBesideStack(this, OWN_RESOURCES_FILE, () => listOwnResources(TerraformStack.of(this)));
     agent.onCommand<EcsInput>('account', this.step, 'account', () => ({
       account: account(),
+      confirmed: { ignoreChecks: confirmations.listInCode('ignoreChecks') },
       identity: JSON.parse(JSON.stringify(this.identity ?? null, markExpressions)) as ProviderIdentity | null,
     }));
   }

@@ -117,8 +117,8 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     if (hosts.some((host) => volumesOf(host).length > 0)) keepDisks(this, gone, props.platform.deleteDisks);
     if (props.floatingAddress !== undefined) members.push(this.createHaVip(props.floatingAddress, group));
     if (props.rollOut === undefined) warnOfPendingChanges(this, 'pending', this.machines);
-    const ready = this.createReady(group, members);
-    new SecretConditions(this, 'secret-conditions', ready, () => secretsOf(props.spec().hosts));
+    const { ready, first = ready } = this.createReady(group, members);
+    new SecretConditions(this, 'secret-conditions', first, () => secretsOf(props.spec().hosts));
     this.ready = ready;
     markHealthy(this, ready);
     this.node.addValidation({
@@ -180,14 +180,17 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     };
   }
 
-  private createReady(firewall: SecurityGroup, members: readonly ITerraformDependable[]): TerraformData {
+  private createReady(
+    firewall: SecurityGroup,
+    members: readonly ITerraformDependable[],
+  ): { ready: TerraformData; first?: TerraformData } {
     const { spec, rollOut, after } = this.props;
     const shown = (context: IResolveContext): object =>
       rollOut === undefined
         ? this.shown(context, this.onMachines(spec()), EFFECTS.newMachines)
         : this.shown(context, spec());
     if (rollOut !== undefined) {
-      const { ready, request } = new MachineRollOut(this, 'roll-out', {
+      const { ready, firstDeploy, request } = new MachineRollOut(this, 'roll-out', {
         ...this.props,
         ...rollOut,
         members,
@@ -201,12 +204,13 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         ],
       });
       new UndeclaredRules(this, 'rules', { ...rollOut, request, name: spec().name, firewall, after: ready });
-      return ready;
+      return { ready, first: firstDeploy };
     }
-    return new TerraformData(this, 'members', {
+    const ready = new TerraformData(this, 'members', {
       triggersReplace: Lazy.anyValue({ produce: shown }),
       dependsOn: [...members],
     });
+    return { ready };
   }
 
   /** Lists what must be done before a machine asks for an image. */

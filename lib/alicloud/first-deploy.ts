@@ -1,8 +1,9 @@
 /** Records in the state whether a stack was ever healthy, so that `discard` never deletes one that was. */
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
+import { HAS_SERVED, HEALTH_RECORD } from '../core/terraform/guard-names';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { FOUND_MACHINES, HAS_SERVED } from './agent/account/first-deploy-markers';
+import { FOUND_MACHINES } from './agent/account/first-deploy-markers';
 import { PresentMachines } from './present-machines';
 
 /** Records how many machines existed when this marker was created. In an older deployment, some did. */
@@ -13,8 +14,8 @@ export function markFoundMachines(scope: Construct, present: PresentMachines): T
   });
 }
 
-/** Adds a marker that exists from the first time that a group was `ready`. */
+/** Records that a group has been `ready`, unless its `ClusterRecord` does. */
 export function markHealthy(group: Construct, ready: ITerraformDependable): void {
-  // The capital letter avoids a clash with the construct ids of hosts.
-  new TerraformData(group, 'Served', { input: { [HAS_SERVED]: true }, dependsOn: [ready] });
+  if (group.node.tryFindChild(HEALTH_RECORD) !== undefined) return;
+  new TerraformData(group, HEALTH_RECORD, { input: { [HAS_SERVED]: true }, dependsOn: [ready] });
 }

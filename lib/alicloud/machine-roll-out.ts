@@ -64,6 +64,8 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
  */
 export class MachineRollOut extends Construct {
   public readonly ready: TerraformData;
+  /** Comes before every roll-out. */
+  public readonly firstDeploy: TerraformData;
   public readonly request: RequestFile;
 
   public constructor(
@@ -94,7 +96,12 @@ export class MachineRollOut extends Construct {
         .filter((made) => made !== undefined)
         .map((made) => attribute(made, 'id')),
     ];
-    const record = new ClusterRecord(this, spec(), agent);
+    const record = new ClusterRecord(
+      this,
+      spec(),
+      (input) => agent.onCreate('roll-out', { request: this.request.path, ...input }, this.request.values),
+      scope,
+    );
     const check = checkHostsInPlan<EcsInput>(this, {
       group: spec(),
       agent,
@@ -119,6 +126,7 @@ export class MachineRollOut extends Construct {
       ],
     });
     GroupAccess.register(this.ready, 'alicloud', this.request);
+    this.firstDeploy = record.firstDeploy;
     record.comeJustBefore(this.ready);
     agent.onCommand('group', this.ready, 'operate', () => this.request.forCommands());
   }

@@ -1,7 +1,8 @@
 /**
  * Decides from a state whether a stack on ECS has never been healthy, so that destroying it loses no data.
  */
-import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/agent/account/first-deploy-markers';
+import { FOUND_MACHINES } from '../alicloud/agent/account/first-deploy-markers';
+import { HAS_SERVED } from '../core/terraform/guard-names';
 import { addressOf, StateResource } from '../core/terraform/state-file';
 import { Answers } from '../rollout/status/stack-status';
 
@@ -9,7 +10,7 @@ import { Answers } from '../rollout/status/stack-status';
 const MACHINES = ['alicloud_instance', 'alicloud_ecs_disk'];
 
 /** The name of a group's roll-out, on any platform. */
-const ROLL_OUT = /_(?:roll-out|hosts-serve)_[0-9A-F]{8}$/;
+const ROLL_OUT = /_(?:bootstrap|roll-out|hosts-serve)_[0-9A-F]{8}$/;
 
 /** What the program declares. */
 export interface Declared {
@@ -31,7 +32,7 @@ export function whyMayHoldData(
 ): string | undefined {
   const present = resources.filter(({ mode, instances }) => mode === 'managed' && instances.length > 0);
   const inputs = present
-    .filter(({ type }) => type === 'terraform_data')
+    .filter(({ type, instances }) => type === 'terraform_data' && instances[0]?.status !== 'tainted')
     .map(
       ({ instances }) => Object(instances[0]?.attributes.input?.value) as Readonly<Record<string, unknown>>,
     );

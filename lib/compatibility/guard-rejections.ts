@@ -1,7 +1,9 @@
 /** Repeats the decisions of the guards on a local state, for `rejectEarly`. */
 import { TerraformElement } from 'cdktf';
+import { adviseContext, isEntryFor, labelWithTime } from '../core/model/confirmation';
 import { pathOf } from '../core/terraform/addresses';
-import { RENAME_GUARDS } from '../core/terraform/guard-names';
+import { StackConfirmations } from '../core/terraform/confirmation';
+import { MOVE_GUARD, RENAME_GUARDS } from '../core/terraform/guard-names';
 import { instancesIn, keysIn } from '../core/terraform/state-file';
 import { rejectEarly } from './early-rejection';
 
@@ -19,13 +21,15 @@ export function rejectKeyLossEarly(
       .map(({ resource, path }) => declared.get(resource) ?? path)
       .filter((path) => (isDestroy || ![...declared.values()].includes(path)) && !copied.includes(path));
     if (lost.length === 0) return undefined;
-    const advice = advise([...copied, ...lost].join(','));
+    const advice = `${advise([...copied, ...lost].join(','))} or ${adviseContext(guard.cdktfStack.node.id, 'keyCopied', lost)}`;
     return `This ${isDestroy ? 'destroy' : 'deploy'} would delete the generated key ${lost.join(', ')}. ${advice}`;
   });
 }
 
 /** Rejects a state with a cluster that only other stacks declare. */
-export function rejectMoveEarly<Cluster extends { readonly name: string }>(
+export function rejectMoveEarly<
+  Cluster extends { readonly name: string; readonly confirmationKey: string | undefined },
+>(
   guard: TerraformElement,
   listOthers: () => readonly Cluster[],
   explain: (cluster: Cluster) => string,
@@ -34,7 +38,10 @@ export function rejectMoveEarly<Cluster extends { readonly name: string }>(
     const deployed = instancesIn(state, RENAME_GUARDS.cluster.names).map(
       ({ index_key: key }) => / \(([\w-]+)(?: on .*)?\)$/.exec(String(key))?.[1],
     );
-    const moved = listOthers().find(({ name }) => deployed.includes(name));
+    const used = instancesIn(state, MOVE_GUARD).map(({ index_key: key }) => key);
+    const moved = listOthers().find(({ name, confirmationKey }) =>
+      confirmationKey === undefined ? deployed.includes(name) : used.includes(confirmationKey),
+    );
     return moved && explain(moved);
   });
 }
@@ -42,24 +49,32 @@ export function rejectMoveEarly<Cluster extends { readonly name: string }>(
 /**
  * Rejects a deploy that both removes and adds a cluster, or a platform.
  * @param names the name of each declared identity
+ * @param usedBlock has an instance for each confirmation that a deploy has used
  */
 export function rejectRenameEarly(
   guard: TerraformElement,
   names: ReadonlyMap<string, string>,
-  listConfirmed: () => readonly string[],
-  explain: (added: string, confirmation: string) => string,
+  usedBlock: string,
+  explain: (added: string, variable: string, entries: string) => string,
 ): void {
   rejectEarly(guard.cdktfStack, (state, isDestroy) => {
-    const confirmed = listConfirmed();
+    const confirmations = StackConfirmations.of(guard);
+    const confirmed = confirmations.listInVariable('new');
+    const used = instancesIn(state, usedBlock).map(({ index_key: key }) => key);
+    const unused = confirmations.listInCode('new').filter((entry) => !used.includes(entry));
     const recorded = instancesIn(state, guard.node.id).map(({ index_key: key }) => String(key));
     const added = [...names].filter(([identity]) => !recorded.includes(identity)).map(([, name]) => name);
     const isAllowed =
       isDestroy ||
       recorded.every((identity) => names.has(identity)) ||
-      added.every((name) => confirmed.includes(name));
+      added.every((name) => confirmed.includes(name) || unused.some((entry) => isEntryFor(entry, name)));
     return isAllowed
       ? undefined
-      : explain(added.join(', '), [...new Set([...confirmed, ...added])].join(','));
+      : explain(
+          added.join(', '),
+          [...new Set([...confirmed, ...added])].join(','),
+          added.map(labelWithTime).join(','),
+        );
   });
 }
 

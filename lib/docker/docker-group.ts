@@ -102,7 +102,6 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     const containers = this.createContainers();
     this.members = this.createMembers(containers);
     const rollOut = this.createRollOut(firstStart, [secrets, containers, this.members]);
-    new SecretConditions(this, 'secret-conditions', rollOut, () => secretsOf(this.props.spec().hosts));
     GroupAccess.register(rollOut, 'docker', this.request);
     this.ready = rollOut;
   }
@@ -230,7 +229,9 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
    */
   private createRollOut(firstStart: TerraformData, steps: readonly TerraformData[]): TerraformData {
     const { spec, after, agent, engineContainers, network } = this.props;
-    const record = new ClusterRecord(this, spec(), agent);
+    const record = new ClusterRecord(this, spec(), (input) =>
+      agent.onCreate('roll-out', { request: this.request.path, ...input }, this.request.values),
+    );
     const check = checkHostsInPlan(this, {
       group: spec(),
       agent,
@@ -265,6 +266,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       ],
     });
     record.comeJustBefore(rollOut);
+    new SecretConditions(this, 'secret-conditions', record.firstDeploy, () => secretsOf(spec().hosts));
     agent.onCommand('group', rollOut, 'operate', () => this.request.forCommands());
     return rollOut;
   }

@@ -19,6 +19,7 @@ import {
   RoleAddressRequest,
 } from '../core/platform';
 import { stackNameOf } from '../core/terraform/addresses';
+import { StackConfirmations } from '../core/terraform/confirmation';
 import { guardPlatform } from '../core/terraform/guards';
 import { allowProviderMirrors } from '../core/terraform/provider-lock';
 import { TerraformData } from '../core/terraform/terraform-data';
@@ -271,11 +272,16 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
    * id, so its states keep their deployments.
    */
   private createBeginning(): TerraformData {
-    const request: Beginning = { ...this.identity, network: this.networkName };
+    const beginning: Beginning = { ...this.identity, network: this.networkName };
+    const input = {
+      beginning,
+      stack: TerraformStack.of(this).node.id,
+      confirmed: () => StackConfirmations.of(this).selectForTakeOver(),
+    };
     return new TerraformData(this, 'preflight', {
       input: this.networkName,
       lifecycle: { ignoreChanges: ['triggers_replace', 'input'] },
-      provisioners: [this.agent.onCreate<DockerInput>('begin', { beginning: request })],
+      provisioners: [this.agent.onCreate<DockerInput>('begin', input)],
     });
   }
 

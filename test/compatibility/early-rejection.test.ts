@@ -42,7 +42,7 @@ it('the key of an earlier release is noticed under any id', () => {
   const key = logicalId(stackOf([]), ['nightly', 'key']);
   const state = [resource(key), resource('nightly_link_0123ABCD')];
   const advice = (stack: TerraformStack, isDestroy = false): string | undefined =>
-    findRejection(stack, state, isDestroy)?.split(' ').at(-1);
+    findRejection(stack, state, isDestroy)?.match(/BROKERS_\S+/)?.[0];
   expect(advice(stackOf(['a'], {}, 'nightly'))).toBeUndefined();
   expect(advice(stackOf(['a'], {}, 'nightly'), true)).toBe('BROKERS_KEY_COPIED=nightly/key');
   expect(advice(stackOf(['a']))).toBe('BROKERS_KEY_COPIED=nightly/key');

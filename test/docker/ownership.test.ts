@@ -13,10 +13,34 @@ const used = (): FakeEngine =>
     return undefined;
   });
 
+afterEach(() => {
+  vi.unstubAllEnvs();
+});
+
 describe('the first deploy from a state', () => {
+  it('takes over with the entries that its errors print, but not a second time', async () => {
+    const attempt = (networkId: string, confirmed: object): Promise<string> => {
+      vi.stubEnv('BROKERS_INPUT', JSON.stringify({ confirmed }));
+      const engine = new FakeEngine((line) => {
+        if (line.startsWith('ps ')) return { stdout: 'cache-1-backup cache-1 cache\n' };
+        if (line.startsWith('network ls')) return { stdout: 'brokers\n' };
+        return line.startsWith('network inspect') ? { stdout: networkId } : undefined;
+      });
+      return begin(engine, REQUEST, 'local').then(() => '', String);
+    };
+    const adviceIn = (error: string): object =>
+      JSON.parse(/\{"local":(.*)\}/.exec(error)?.[1] ?? '') as object;
+    const takeOver = adviceIn(await attempt('first', {}));
+    const both = { ...takeOver, ...adviceIn(await attempt('first', takeOver)) };
+    expect(await attempt('first', both)).toBe('');
+    const again = await attempt('second', both);
+    expect(again).toContain('already exist');
+    expect(await attempt('second', { ...both, ...adviceIn(again) })).toContain('last copy of the backup key');
+  });
+
   it('continues if the engine has nothing from the stack', async () => {
     const engine = new FakeEngine(() => undefined);
-    await begin(engine, REQUEST, undefined);
+    await begin(engine, REQUEST, 'local');
     expect(engine.with('network')).toEqual([
       'network ls --filter=label=cdktf-brokers.stack=local --filter=label=cdktf-brokers.network=brokers --format {{.Name}}',
     ]);
@@ -26,7 +50,8 @@ describe('the first deploy from a state', () => {
     'does not touch what another state has created (%j)',
     async (takenOver) => {
       const engine = used();
-      await expect(begin(engine, REQUEST, takenOver)).rejects.toThrow(
+      vi.stubEnv('BROKERS_TAKE_OVER', takenOver);
+      await expect(begin(engine, REQUEST, 'local')).rejects.toThrow(
         /^2 containers, 1 network, 1 volume of brokers already exist on this Docker engine, .* deploy with BROKERS_TAKE_OVER=brokers in the environment$/,
       );
       expect(engine.asked.filter((line) => /\b(stop|rm|create)\b/.test(line))).toEqual([]);
@@ -36,7 +61,8 @@ describe('the first deploy from a state', () => {
   it('takes over on request, removing containers and network but keeping volumes', async () => {
     const print = vi.spyOn(console, 'log').mockReturnValue();
     const engine = used();
-    await begin(engine, REQUEST, 'brokers');
+    vi.stubEnv('BROKERS_TAKE_OVER', 'others, brokers');
+    await begin(engine, REQUEST, 'local');
     expect(engine.with('rm')).toEqual(['rm --force --volumes rabbitmq-1', 'rm --force --volumes proxy-1']);
     expect(engine.with('network').at(-1)).toBe('network rm brokers');
     expect(engine.with('volume').filter((line) => !line.startsWith('volume ls'))).toEqual([]);
@@ -53,10 +79,11 @@ describe('the first deploy from a state', () => {
     const engine = new FakeEngine((line) =>
       line.startsWith('ps ') ? { stdout: 'cache-1-backup cache-1 cache\n' } : undefined,
     );
-    await expect(begin(engine, REQUEST, 'brokers')).rejects.toThrow('BROKERS_KEY_COPIED=backup/key');
+    vi.stubEnv('BROKERS_TAKE_OVER', 'brokers');
+    await expect(begin(engine, REQUEST, 'local')).rejects.toThrow('BROKERS_KEY_COPIED=backup/key');
     expect(engine.with('rm')).toEqual([]);
     vi.stubEnv('BROKERS_KEY_COPIED', 'backup/key');
-    await begin(engine, REQUEST, 'brokers');
+    await begin(engine, REQUEST, 'local');
     expect(engine.with('rm')).toEqual(['rm --force --volumes cache-1-backup']);
   });
 
@@ -64,7 +91,7 @@ describe('the first deploy from a state', () => {
     const engine = new FakeEngine((line) =>
       line.startsWith('volume') ? { code: 1, stderr: 'Cannot connect' } : undefined,
     );
-    await expect(begin(engine, REQUEST, undefined)).rejects.toThrow(
+    await expect(begin(engine, REQUEST, 'local')).rejects.toThrow(
       'the Docker engine does not answer: Cannot connect',
     );
   });

@@ -3,7 +3,7 @@
  * It needs Node.js and the provider's Alibaba Cloud credentials.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
-import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
+import { deployCluster, isStepSkipped } from '../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../rollout/agent/engine';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
@@ -46,10 +46,7 @@ const INPUT = readInput<EcsInput>();
 const DELIVERING = ['roll-out', 'resume', 'set-up', 'renew'];
 
 async function main(action: string | undefined): Promise<void> {
-  if (action === FIRST_DEPLOY) {
-    recordFirstDeploy();
-    return;
-  }
+  if (isStepSkipped()) return;
   if (action === 'account') return actOnAccount(process.env, IO);
   if (action === 'upload-images') return uploadImages(requireMember(INPUT, 'upload'), process.env, IO);
   if (action === PLAN_ACTION)

@@ -6,11 +6,16 @@ export const REMOVAL_GUARD = 'deletionProtection';
 /** Each instance has the name of a key's resource as its input. */
 export const KEY_GUARD = 'backupKeys';
 
-/** The two blocks of each `RenameGuard`. */
+/** The blocks of each `RenameGuard`. */
 export const RENAME_GUARDS = {
-  platform: { names: 'platformNames', count: 'platformCount' },
-  cluster: { names: 'clusterNames', count: 'clusterCount' },
+  platform: { names: 'platformNames', count: 'platformCount', confirmed: 'platformNamesConfirmed' },
+  cluster: { names: 'clusterNames', count: 'clusterCount', confirmed: 'clusterNamesConfirmed' },
 } as const;
 
 /** Has an instance for the name of each cluster. */
 export const MOVE_GUARD = 'clustersOfStack';
+
+/** The construct id of the record that a group has been healthy. No host's id has a capital letter. */
+export const HEALTH_RECORD = 'Served';
+/** The key in the `input` of that record. */
+export const HAS_SERVED = 'hasServed';

@@ -1,12 +1,13 @@
 import { Construct, IConstruct } from 'constructs';
 import { rejectKeyLossEarly } from '../../compatibility/guard-rejections';
+import { CONFIRM_CONTEXT, CONFIRMATION_VARIABLES } from '../model/confirmation';
 import { instanceOf, joinIds, logicalId, pathOf } from './addresses';
-import { confirmedIn, KEY_COPIED_VARIABLE } from './confirmation';
+import { StackConfirmations } from './confirmation';
 import { Guard } from './guard';
 import { KEY_GUARD } from './guard-names';
 import { listGuardInstance } from './moves';
 import { TerraformData } from './terraform-data';
-import { terraformLiteral } from './text';
+import { terraformLiteral, terraformText } from './text';
 
 /** The construct id of the `Backup` in environments and in the manual. */
 const USUAL_BACKUP = 'backup';
@@ -22,7 +23,7 @@ export class KeyGuard extends Guard {
     return existing instanceof KeyGuard ? existing : new KeyGuard(scope);
   }
 
-  private readonly copied = confirmedIn(KEY_COPIED_VARIABLE);
+  private readonly confirmations = StackConfirmations.of(this);
   /** Each key's resource, with whether it holds the key itself and not what the key is derived from. */
   private readonly keys = new Map<TerraformData, boolean>();
   /** Construct ids of each `Backup` that a state from before this guard may have, by their path. */
@@ -31,14 +32,22 @@ export class KeyGuard extends Guard {
   private constructor(scope: Construct) {
     super(scope, KEY_GUARD);
     this.expectBackup([]);
-    rejectKeyLossEarly(this, this.keys, () => this.copied, instanceKey);
+    rejectKeyLossEarly(this, this.keys, () => this.copied, previousKey);
+  }
+
+  private get copied(): readonly string[] {
+    return this.confirmations.listAll('keyCopied');
   }
 
   /** Guards the resource that generates a key. */
   public add(resource: TerraformData, isTheKey: boolean): void {
     this.keys.set(resource, isTheKey);
-    listGuardInstance(resource, KEY_GUARD, instanceKey(pathOf(resource)));
-    if (!this.copied.includes(pathOf(resource))) resource.addOverride('lifecycle.prevent_destroy', true);
+    const path = pathOf(resource);
+    listGuardInstance(resource, KEY_GUARD, instanceKey(path), previousKey(path));
+    if (!this.copied.includes(path)) resource.addOverride('lifecycle.prevent_destroy', true);
+    this.confirmations.watchCode('keyCopied', (entry) => {
+      if (entry === path) releaseExistingKey(resource);
+    });
   }
 
   /** Guards the key that an earlier release may have generated for the `Backup` with these ids. */
@@ -67,6 +76,10 @@ export class KeyGuard extends Guard {
       },
       moved: [
         ...this.inheritedMoves(),
+        ...[...new Set([...[...this.keys.keys()].map(pathOf), ...this.copied])].map((path) => ({
+          from: instanceOf(block, previousKey(path)),
+          to: instanceOf(block, instanceKey(path)),
+        })),
         ...this.copied.map((path) => ({
           from: instanceOf(block, instanceKey(path)),
           to: instanceOf(`${block}-released`, path),
@@ -87,9 +100,24 @@ export class KeyGuard extends Guard {
       const source = guarded.has(path) ? 'key-notice' : 'key';
       if (this.copied.includes(path) || isDeclared(stack, [...ids, source])) return [];
       const from = `terraform_data.${logicalId(stack, [...ids, source])}`;
-      return [{ from, to: instanceOf(this.friendlyUniqueId, instanceKey(path)) }];
+      return [{ from, to: instanceOf(this.friendlyUniqueId, previousKey(path)) }];
     });
   }
+}
+
+/** Allows the deletion of a key, but not its creation, since nobody has a copy of a new key. */
+function releaseExistingKey(resource: TerraformData): void {
+  const path = pathOf(resource);
+  const message =
+    `This plan generates a new backup key ${path}, but keyCopied still confirms a copy of an earlier one. ` +
+    `Remove "${path}" from keyCopied in cdktf.json or in the code. ` +
+    `To replace a key, use ${CONFIRMATION_VARIABLES.keyCopied}=${path} instead.`;
+  resource.addOverride('input', '${plantimestamp()}');
+  resource.addOverride('lifecycle', {
+    prevent_destroy: false,
+    ignore_changes: ['triggers_replace', 'input'],
+    postcondition: [{ condition: '${self.input != plantimestamp()}', error_message: terraformText(message) }],
+  });
 }
 
 function isDeclared(stack: IConstruct, ids: readonly string[]): boolean {
@@ -98,8 +126,13 @@ function isDeclared(stack: IConstruct, ids: readonly string[]): boolean {
 
 /** Terraform's error shows only the address, so that holds the advice. States store it: never change it. */
 function instanceKey(path: string): string {
+  return `${previousKey(path)} or add that path to context.${CONFIRM_CONTEXT}.STACK.keyCopied in cdktf.json`;
+}
+
+/** The instance key in the states of release 0.4.0. */
+function previousKey(path: string): string {
   return (
     'No backup opens without this key. Copy it with npx cdktf-brokers backup key, ' +
-    `then repeat with ${KEY_COPIED_VARIABLE}=${path}`
+    `then repeat with ${CONFIRMATION_VARIABLES.keyCopied}=${path}`
   );
 }

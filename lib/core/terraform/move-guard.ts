@@ -1,8 +1,10 @@
 import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { rejectMoveEarly } from '../../compatibility/guard-rejections';
+import { adviseContext, CONFIRMATION_VARIABLES, isEntryFor } from '../model/confirmation';
+import { shortDigest } from '../model/digest';
 import { instanceOf } from './addresses';
-import { confirmedIn, NEW_VARIABLE } from './confirmation';
+import { StackConfirmations } from './confirmation';
 import { Guard } from './guard';
 import { MOVE_GUARD, RENAME_GUARDS } from './guard-names';
 import { terraformText } from './text';
@@ -24,6 +26,9 @@ const ofApps = new WeakMap<IConstruct, DeclaredCluster[]>();
  * Makes Terraform reject a plan that removes a cluster whose name another stack of the app declares.
  * Every stack of the app gets this guard, because the previous stack may have no construct of this library
  * left. It creates nothing in a stack without clusters.
+ *
+ * A confirmation in the code that is deployed while the stack still has the cluster gets an instance too.
+ * That instance then rejects the removal, so a confirmation counts only if it comes with the removal.
  */
 export class MoveGuard extends Guard {
   /** Returns the guard of the stack of `scope`. */
@@ -32,7 +37,7 @@ export class MoveGuard extends Guard {
     return existing instanceof MoveGuard ? existing : new MoveGuard(scope);
   }
 
-  private readonly confirmed = confirmedIn(NEW_VARIABLE);
+  private readonly confirmations = StackConfirmations.of(this);
 
   private constructor(scope: IConstruct) {
     super(scope, MOVE_GUARD);
@@ -54,16 +59,20 @@ export class MoveGuard extends Guard {
   }
 
   public override toTerraform(): object {
-    const names = this.listOwnNames();
+    const names = this.listOwnNames().flatMap((name) => [name, ...this.listConfirmationKeys(name)]);
     const own = {
       for_each: `\${toset(${terraformText(JSON.stringify(names))})}`,
       depends_on: [`terraform_data.${IDENTITIES}`],
     };
     const moves = new Map(
-      this.listOthers().flatMap((cluster) => [
-        [instanceOf(MOVE_GUARD, cluster.name), this.explain(cluster)],
-        [instanceOf(IDENTITIES, cluster.identity), this.explain(cluster, cluster.identity)],
-      ]),
+      this.listOthers().flatMap((cluster): [string, string][] =>
+        cluster.confirmationKey === undefined
+          ? [
+              [instanceOf(MOVE_GUARD, cluster.name), this.explain(cluster)],
+              [instanceOf(IDENTITIES, cluster.identity), this.explain(cluster, cluster.identity)],
+            ]
+          : [[instanceOf(MOVE_GUARD, cluster.confirmationKey), this.explain(cluster)]],
+      ),
     );
     if (names.length === 0 && moves.size === 0) return {};
     const rejected = { for_each: '${toset([])}', lifecycle: { prevent_destroy: true } };
@@ -84,18 +93,28 @@ export class MoveGuard extends Guard {
     return all.filter(({ stack }) => stack === this.cdktfStack).map(({ name }) => name);
   }
 
+  private listConfirmationKeys(name: string): readonly string[] {
+    const entries = this.confirmations.listInCode('new').filter((entry) => isEntryFor(entry, name));
+    return entries.map((entry) => `confirmation ${entry}`);
+  }
+
   /** Lists the clusters that this stack's state must not have. */
-  private listOthers(): readonly DeclaredCluster[] {
-    const allowed = [...this.listOwnNames(), ...this.confirmed];
-    return (ofApps.get(this.node.root) ?? []).filter(({ name }) => !allowed.includes(name));
+  private listOthers(): readonly (DeclaredCluster & { readonly confirmationKey: string | undefined })[] {
+    const allowed = [...this.listOwnNames(), ...this.confirmations.listInVariable('new')];
+    return (ofApps.get(this.node.root) ?? [])
+      .filter(({ name }) => !allowed.includes(name))
+      .map((cluster) => ({ ...cluster, confirmationKey: this.listConfirmationKeys(cluster.name).at(-1) }));
   }
 
   private explain({ name, stack }: DeclaredCluster, shown = name): string {
+    const entry = `${name}@${shortDigest([stack.node.id, ...this.listConfirmationKeys(name)].join())}`;
+    const variable = [...this.confirmations.listInVariable('new'), name].join(',');
     return (
       `This plan removes the cluster ${shown}, which stack ${stack.node.id} declares. Its data would not move there. ` +
       `To move it, call recordMoves and run npx cdktf-brokers move ${this.cdktfStack.node.id} ${stack.node.id}: ` +
       'see node_modules/cdktf-brokers/docs/renaming.md. If they are different clusters, and this one is to be ' +
-      `removed, repeat with ${NEW_VARIABLE}=${[...this.confirmed, name].join(',')}`
+      `removed, ${adviseContext(this.cdktfStack.node.id, 'new', [entry])}, ` +
+      `or repeat with ${CONFIRMATION_VARIABLES.new}=${variable}`
     );
   }
 }

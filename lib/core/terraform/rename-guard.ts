@@ -1,7 +1,8 @@
 import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { rejectRenameEarly } from '../../compatibility/guard-rejections';
-import { confirmedIn, NEW_VARIABLE } from './confirmation';
+import { adviseContext, CONFIRMATION_VARIABLES, isEntryFor } from '../model/confirmation';
+import { StackConfirmations } from './confirmation';
 import { RENAME_GUARDS } from './guard-names';
 import { TerraformData } from './terraform-data';
 import { terraformLiteral } from './text';
@@ -24,6 +25,7 @@ const CONSEQUENCES: Readonly<Record<Kind, string>> = {
  * No expression can see what a plan removes, so the guard counts. One block has an instance for each name,
  * the other one for each number up to the count of names. Each instance keeps the time of the plan that
  * created it. Fewer old names than old numbers mean that a new name has taken the place of an old one.
+ * A third block records each confirmation in the code, which counts only in the plan that adds it.
  */
 export class RenameGuard extends TerraformElement {
   /** Returns a guard of the stack of `scope`. */
@@ -33,7 +35,7 @@ export class RenameGuard extends TerraformElement {
     return existing instanceof RenameGuard ? existing : new RenameGuard(stack, kind);
   }
 
-  private readonly confirmed = confirmedIn(NEW_VARIABLE);
+  private readonly confirmations = StackConfirmations.of(this);
   /** The name of each identity. */
   private readonly names = new Map<string, string>();
   private readonly claims: TerraformData[] = [];
@@ -43,7 +45,7 @@ export class RenameGuard extends TerraformElement {
     private readonly kind: Kind,
   ) {
     super(scope, RENAME_GUARDS[kind].names, 'terraform_data');
-    rejectRenameEarly(this, this.names, () => this.confirmed, this.message.bind(this));
+    rejectRenameEarly(this, this.names, RENAME_GUARDS[kind].confirmed, this.message.bind(this));
   }
 
   /**
@@ -62,20 +64,39 @@ export class RenameGuard extends TerraformElement {
   }
 
   public override toTerraform(): object {
-    const { names, count } = RENAME_GUARDS[this.kind];
+    const { names, count, confirmed: used } = RENAME_GUARDS[this.kind];
     const created = { input: '${plantimestamp()}', lifecycle: { ignore_changes: ['input'] } };
     const entries = [...this.names].map((entry) => entry.map(terraformLiteral).join(' = '));
     const declared = `local.${names}`;
     // In a refresh, the instances are those of the state, and not the declared ones.
     const added = `[for key, made in terraform_data.${names} : lookup(${declared}, key, key) if made.input == plantimestamp()]`;
-    const confirmed = `[${this.confirmed.map(terraformLiteral).join(', ')}]`;
-    const isConfirmed = `length(setsubtract(local.${names}Added, ${confirmed})) == 0`;
+    const confirmed = renderList(this.confirmations.listInVariable('new'));
+    const inCode = this.confirmations.listInCode('new').map((entry) => {
+      const named = [...this.names.values()].filter((name) => isEntryFor(entry, name));
+      return `${terraformLiteral(entry)} = ${renderList(named)}`;
+    });
+    const hasCode = inCode.length > 0;
+    const unused = `[for key, made in terraform_data.${used} : try({${inCode.join(', ')}}[key], []) if made.input == plantimestamp()]`;
+    const allowed = hasCode ? `flatten([${confirmed}, ${unused}])` : confirmed;
+    const isConfirmed = `length(setsubtract(local.${names}Added, ${allowed})) == 0`;
     const kept = `${this.names.size} - length(local.${names}Added)`;
     return {
-      locals: { [names]: `\${{${entries.join(', ')}}}`, [`${names}Added`]: `\${${added}}` },
+      locals: {
+        [names]: `\${{${entries.join(', ')}}}`,
+        [`${names}Added`]: `\${${added}}`,
+        [`${names}Entries`]: `\${join(",", formatlist("%s@%s", local.${names}Added, plantimestamp()))}`,
+      },
       resource: {
         terraform_data: {
           [names]: { ...created, for_each: `\${${declared}}`, depends_on: this.before() },
+          ...(hasCode && {
+            // Comes after the names, so that a deploy that fails before them has not used the confirmation.
+            [used]: {
+              ...created,
+              for_each: `\${{${inCode.join(', ')}}}`,
+              depends_on: [`terraform_data.${names}`],
+            },
+          }),
           [count]: {
             ...created,
             count: this.names.size,
@@ -89,6 +110,7 @@ export class RenameGuard extends TerraformElement {
                   error_message: this.message(
                     `\${join(", ", local.${names}Added)}`,
                     `\${join(",", setunion(${confirmed}, local.${names}Added))}`,
+                    `\${local.${names}Entries}`,
                   ),
                 },
               ],
@@ -109,14 +131,22 @@ export class RenameGuard extends TerraformElement {
     ];
   }
 
-  /** @param confirmation is the value of the variable that allows the plan */
-  private message(added: string, confirmation: string): string {
+  /**
+   * @param variable is the value of the variable that allows the plan
+   * @param entries is the comma-separated list that allows it in the code
+   */
+  private message(added: string, variable: string, entries: string): string {
     const { kind } = this;
     return (
       `This plan removes a ${kind} and adds ${added}. ${CONSEQUENCES[kind]} ` +
       `To get another name, add the new ${kind} beside the old one, move the data and the clients, ` +
       'and remove the old one in a later deploy. ' +
-      `To replace it with an empty one on purpose, repeat with ${NEW_VARIABLE}=${confirmation}`
+      `To replace it with an empty one on purpose, ${adviseContext(this.cdktfStack.node.id, 'new', [entries])}, ` +
+      `or repeat with ${CONFIRMATION_VARIABLES.new}=${variable}`
     );
   }
+}
+
+function renderList(names: readonly string[]): string {
+  return `[${names.map(terraformLiteral).join(', ')}]`;
 }

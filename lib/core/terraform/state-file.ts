@@ -40,7 +40,7 @@ export function instancesIn(resources: readonly StateResource[], name: string): 
 export function keysIn(resources: readonly StateResource[]): readonly StoredKey[] {
   const guarded = instancesIn(resources, KEY_GUARD).map(({ index_key: key, attributes }) => ({
     resource: String(attributes.input?.value),
-    path: String(key).replace(/^[^=]*=/, ''),
+    path: String(key).replace(/^[^=]*=| or add that path .*$/g, ''),
   }));
   const secrets = resources.map(({ name }) => OF_BACKUP.exec(name) ?? []);
   const linked = secrets.filter(([, , id]) => id === 'link').map(([, scope]) => scope);

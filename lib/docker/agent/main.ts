@@ -15,7 +15,7 @@ import {
   removeOtherGroups,
   removePlatform,
 } from './docker-hosts';
-import { deployCluster, FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
+import { deployCluster, isStepSkipped } from '../../rollout/agent/cluster-deploy';
 import { PUBLISHED_PORTS } from '../../rollout/agent/drift';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest } from '../../rollout/agent/request';
@@ -49,13 +49,10 @@ async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise
 }
 
 async function main(action: string | undefined): Promise<void> {
-  if (action === FIRST_DEPLOY) {
-    recordFirstDeploy();
-    return;
-  }
+  if (isStepSkipped()) return;
   if (action === 'begin') {
     const request = requireMember(INPUT, 'beginning');
-    await begin(new DockerCommand(request), request, process.env['BROKERS_TAKE_OVER']);
+    await begin(new DockerCommand(request), request, requireMember(INPUT, 'stack'));
     return;
   }
   if (action === 'preflight') {

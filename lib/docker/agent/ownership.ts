@@ -1,5 +1,7 @@
 import { BACKUP_SIDECAR } from '../../core/model/backup';
-import { confirmedIn, KEY_COPIED_VARIABLE } from '../../core/terraform/confirmation';
+import { adviseContext, CONFIRMATION_VARIABLES } from '../../core/model/confirmation';
+import { shortDigest } from '../../core/model/digest';
+import { listConfirmed } from '../../rollout/agent/confirmed';
 import { assertOwned } from '../../rollout/agent/deployment-owner';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { labelFilters, labelled, removeContainers } from './docker-hosts';
@@ -14,15 +16,11 @@ export interface Beginning extends AgentPlatform {
 
 /**
  * Runs first, and once per state. Anything already on the engine belongs to another state, and is not touched
- * unless `takenOver` names its network. A take-over removes the containers and the network, and keeps the
+ * unless a confirmation names its network. A take-over removes the containers and the network, and keeps the
  * volumes for the new containers.
  * @throws AgentError if the engine already has objects of this deployment
  */
-export async function begin(
-  engine: Engine,
-  { network, labels }: Beginning,
-  takenOver: string | undefined,
-): Promise<void> {
+export async function begin(engine: Engine, { network, labels }: Beginning, stack: string): Promise<void> {
   const containers = await labelled(engine, labels);
   const [networks, volumes] = await Promise.all([
     namesOf(engine, 'network', labels),
@@ -34,21 +32,25 @@ export async function begin(
     counted(volumes.length, 'volume'),
   ].filter((each) => each !== '');
   if (found.length === 0) return;
-  if (takenOver !== network) {
+  const entry = `${network}@${await identifyDeployment(engine, networks, volumes)}`;
+  if (!listConfirmed('takeOver').some((each) => each === network || each === entry)) {
     throw new AgentError(
       `${found.join(', ')} of ${network} already exist on this Docker engine, and were not created from ` +
         'this Terraform state. ' +
         'If another project deployed them, deploy from there, or give this stack another networkName. ' +
         'If their state is lost, run npx cdktf-brokers adopt. To recreate them on the existing data, with ' +
-        `new passwords and a new backup key, deploy with BROKERS_TAKE_OVER=${network} in the environment`,
+        `new passwords and a new backup key, ${adviseContext(stack, 'takeOver', [entry])}, ` +
+        `or deploy with ${CONFIRMATION_VARIABLES.takeOver}=${network} in the environment`,
     );
   }
   const holder = containers.find(({ name, host }) => name === `${host}-${BACKUP_SIDECAR}`);
-  if (holder !== undefined && confirmedIn(KEY_COPIED_VARIABLE).length === 0) {
+  const isCopied = listConfirmed('keyCopied').some((each) => each === entry || !each.includes('@'));
+  if (holder !== undefined && !isCopied) {
     throw new AgentError(
       `${holder.name} may have the last copy of the backup key, and backups cannot be read without it. ` +
         'Run npx cdktf-brokers adopt to keep the key. ' +
-        `Or copy it with npx cdktf-brokers backup key, then repeat with ${KEY_COPIED_VARIABLE}=backup/key`,
+        `Or copy it with npx cdktf-brokers backup key, then ${adviseContext(stack, 'keyCopied', [entry])}, ` +
+        `or repeat with ${CONFIRMATION_VARIABLES.keyCopied}=backup/key`,
     );
   }
   await removeContainers(engine, containers);
@@ -97,6 +99,20 @@ export async function assertOwnContainers(
   ]);
   const ids = stdout.split(/\s+/).filter(Boolean);
   if (ids.length > 0) assertOwned({ title: `${network} on this Docker engine`, ids });
+}
+
+/** Returns an id that a take-over changes, since that replaces the network. */
+async function identifyDeployment(
+  engine: Engine,
+  networks: readonly string[],
+  volumes: readonly string[],
+): Promise<string> {
+  const [kind, format, names] =
+    networks.length > 0 ? ['network', '{{.Id}}', networks] : ['volume', '{{.Name}} {{.CreatedAt}}', volumes];
+  const command = [kind, 'inspect', '--format', format, ...[...names].sort()];
+  return shortDigest(
+    names.length === 0 ? '' : await engine.require(command, 'the Docker engine does not answer'),
+  );
 }
 
 async function namesOf(

@@ -56,6 +56,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
   public readonly check: HostCheck;
   /** Comes after all secrets of the group. */
   public readonly secrets: TerraformData;
+  private readonly firstDeploy: TerraformData;
   private readonly request: RequestFile;
 
   public constructor(
@@ -76,7 +77,12 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       ...props.added?.(),
     }));
     this.secrets = secretsDigest(this, 'secrets', () => secretsOf(spec().hosts));
-    const record = new ClusterRecord(this, spec(), agent);
+    const { path: request, values } = this.request;
+    const ownId = Computed.fromExpression('self.id');
+    const record = new ClusterRecord(this, spec(), (input) =>
+      agent.onCreate<PoolInput>('roll-out', { request, state, rollOut: ownId, ...input }, values),
+    );
+    this.firstDeploy = record.firstDeploy;
     const check = checkHostsInPlan(this, {
       group: spec(),
       agent,
@@ -93,17 +99,16 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       ...record.triggers,
       ...shownGroup(context, spec().hosts, (host, service) => pooledContainer(home, host, service)),
     });
-    const { path: request, values } = this.request;
     const run = (action: string, rollOut: string | Computed): LocalExecProvisioner =>
       agent.onCreate<PoolInput>(action, { request, state, rollOut, ...record.input, ...check.input }, values);
     this.rollOut = new TerraformData(this, 'roll-out', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),
-      provisioners: [run('roll-out', Computed.fromExpression('self.id'))],
+      provisioners: [run('roll-out', ownId)],
     });
     record.comeJustBefore(this.rollOut);
     agent.onCommand('group', this.rollOut, 'operate', () => this.request.forCommands());
-    new SecretConditions(this, 'secret-conditions', this.rollOut, () => secretsOf(spec().hosts));
+    new SecretConditions(this, 'secret-conditions', this.firstDeploy, () => secretsOf(spec().hosts));
     // Terraform may record a resource before its provisioner ends. After a kill, this one is still missing.
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: this.rollOut.id,
@@ -117,7 +122,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
   }
 
   public comeAfter(ingress: ITerraformDependable): void {
-    if (TerraformResource.isTerraformResource(ingress)) dependAtSynth(this.rollOut, () => [ingress]);
+    if (TerraformResource.isTerraformResource(ingress)) dependAtSynth(this.firstDeploy, () => [ingress]);
   }
 
   public servicesChanged(): void {

@@ -1,8 +1,11 @@
 import { Lazy } from 'cdktf';
 import { Construct } from 'constructs';
 import { listMarkerConditions, nameStepMarker } from '../../compatibility/marker-files';
+import { Confirmations, isEntryFor } from '../../core/model/confirmation';
 import { shortDigest } from '../../core/model/digest';
+import { StackConfirmations } from '../../core/terraform/confirmation';
 import { TerraformData } from '../../core/terraform/terraform-data';
+import { terraformText } from '../../core/terraform/text';
 import { triggerWhile } from '../../core/terraform/trigger';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { EFFECTS } from '../../rollout/delivery/effects';
@@ -53,11 +56,20 @@ export class PoolSteps extends Construct {
       lifecycle: { ignoreChanges: ['input'] },
     });
     this.state = owner.id;
-    agent.onCommand('machines', owner, 'tend', () => request.forCommands());
+    const confirmations = StackConfirmations.of(this);
+    const confirmed = (): Confirmations => ({ without: confirmations.listAll('without') });
+    agent.onCommand('machines', owner, 'tend', () => ({
+      ...request.forCommands(),
+      confirmed: { without: confirmations.listInCode('without') },
+    }));
     this.removal = new TerraformData(this, 'removal', {
       input: this.state,
       provisioners: [
-        agent.onDestroy('remove', { request: request.path, state: Computed.fromExpression('self.input') }),
+        agent.onDestroy('remove', {
+          request: request.path,
+          state: Computed.fromExpression('self.input'),
+          confirmed,
+        }),
       ],
     });
     const input = { ...props.input, request: request.path };
@@ -67,11 +79,17 @@ export class PoolSteps extends Construct {
         produce: () => {
           const declared = props.request();
           const steps = [STEPS.prepare, ...declared.groups.map(({ name }) => name)];
-          return { ...shownPool(declared), work: this.triggerWhileDue(steps, 'prepare'), ...props.shown() };
+          return {
+            ...shownPool(declared, confirmations),
+            work: this.triggerWhileDue(steps, 'prepare'),
+            ...props.shown(),
+          };
         },
       }),
       dependsOn: [this.removal],
-      provisioners: [agent.onCreate<PoolInput>('prepare', { ...input, state: this.state, firstMachines })],
+      provisioners: [
+        agent.onCreate<PoolInput>('prepare', { ...input, state: this.state, firstMachines, confirmed }),
+      ],
     });
     this.update =
       systemUpdates === undefined
@@ -97,7 +115,7 @@ export class PoolSteps extends Construct {
 }
 
 /** Shows what each machine gets. */
-function shownPool({ pool, groups }: PoolRequest): object {
+function shownPool({ pool, groups }: PoolRequest, confirmations: StackConfirmations): object {
   const machines = pool.machines.map(({ address, login }) => {
     const services = servicesAt(groups, address);
     const shown = services.map(({ container, image, ports }): [string, string] => [
@@ -113,9 +131,17 @@ function shownPool({ pool, groups }: PoolRequest): object {
   const memory = pool.machines.map(({ address }) =>
     hostsAt(groups, address).reduce((sum, host) => sum + host.memoryMiB, 0),
   );
+  // The machines of a cluster that starts empty may have been reinstalled.
+  const isOfPool = (entry: string): boolean => groups.some(({ name }) => isEntryFor(entry, name));
+  const startsEmpty = confirmations.listInVariable('startEmpty').some(isOfPool);
+  const confirmed = [
+    ...confirmations.listInCode('startEmpty').filter(isOfPool),
+    ...confirmations.listInCode('without'),
+  ];
   return {
+    ...(confirmed.length > 0 && { confirmed: confirmed.map(terraformText) }),
     neededMemoryMiB: memory.join(', '),
-    data: `${pool.dataDirectory}/${pool.name}`,
+    data: `${pool.dataDirectory}/${pool.name}${triggerWhile(startsEmpty ? ['true'] : [], '')}`,
     machines: Object.fromEntries(machines),
     floatingAddresses: groups.flatMap(({ floatingAddress }) => floatingAddress ?? []),
   };

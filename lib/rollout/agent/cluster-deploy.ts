@@ -1,45 +1,34 @@
 /** Passes to a roll-out what the Terraform state and the environment variables say about its cluster. */
 import { randomBytes } from 'node:crypto';
-import { IGroupControl } from '../rules/control';
-import { ClusterDeploy, START_EMPTY_VARIABLE, withClusterId } from '../rules/identity-check';
-import { Run } from '../rules/targets';
-import { readInput, requireMember } from './input';
+import { nameDataMarker, removeMarkerFile } from '../../compatibility/marker-files';
 import {
-  addMarkerFile,
-  hasMarkerFile,
-  nameDataMarker,
-  removeMarkerFile,
-} from '../../compatibility/marker-files';
+  adviseContext,
+  CONFIRMATION_VARIABLES,
+  labelWithTime,
+  readVariable,
+} from '../../core/model/confirmation';
+import { IGroupControl } from '../rules/control';
+import { ClusterDeploy, Recovery, withClusterId } from '../rules/identity-check';
+import { Run } from '../rules/targets';
+import { readInput } from './input';
 import { DeclaredGroup } from './request';
-
-/** The action of every agent that calls `recordFirstDeploy`. */
-export const FIRST_DEPLOY = 'first-deploy';
 
 type NamedGroup = Pick<DeclaredGroup, 'name' | 'stack'>;
 
-/** Whether `BROKERS_START_EMPTY` names the cluster. */
-export function startsEmpty(name: string): boolean {
-  return (process.env[START_EMPTY_VARIABLE] ?? '').split(/[\s,]+/).includes(name);
+/** Says how to start a cluster without its data, and to restore its backup. */
+export function recoveryOf({ name, stack, backup }: NamedGroup & Pick<DeclaredGroup, 'backup'>): Recovery {
+  return {
+    commands: [
+      `${CONFIRMATION_VARIABLES.startEmpty}=${name} npx cdktf deploy ${stack}`,
+      ...(backup === undefined ? [] : [`npx cdktf-brokers restore ${stack} ${name}`]),
+    ],
+    inCode: adviseContext(stack, 'startEmpty', [labelWithTime(name)]),
+  };
 }
 
-/** Lists the commands that start a cluster without its data, and restore its backup. */
-export function recoveryOf({
-  name,
-  stack,
-  backup,
-}: NamedGroup & Pick<DeclaredGroup, 'backup'>): readonly string[] {
-  return [
-    `${START_EMPTY_VARIABLE}=${name} npx cdktf deploy ${stack}`,
-    ...(backup === undefined ? [] : [`npx cdktf-brokers restore ${stack} ${name}`]),
-  ];
-}
-
-/**
- * Records on this computer that a cluster is new, until its roll-out succeeds.
- * The Terraform state has the cluster even if its first deploy fails before any disk has an id.
- */
-export function recordFirstDeploy(): void {
-  addMarkerFile(firstDeployMarker(requireMember(readInput(), 'cluster').id));
+/** Whether the agent has nothing to do, because the roll-out belongs to another step. See `ClusterRecord`. */
+export function isStepSkipped(): boolean {
+  return readInput().cluster?.isSkipped === true;
 }
 
 /** Calls `withClusterId` with the settings from this process's environment. */
@@ -49,19 +38,14 @@ export async function deployCluster(
   work: (group: IGroupControl) => Promise<void>,
   ofPlatform: Pick<ClusterDeploy, 'stopUnrecorded'> = {},
 ): Promise<void> {
-  const { id: resource = '', createdAt: created = '', plannedAt: planned = '' } = readInput().cluster ?? {};
+  const { createdAt = '', isNew = false, startsEmpty = false } = readInput().cluster ?? {};
   const deploy = {
-    isNewInState: created === planned || hasMarkerFile(firstDeployMarker(resource)),
-    startsEmpty: startsEmpty(group.name),
-    sinceSeconds: Date.parse(created) / 1000 || 0,
+    isNewInState: isNew,
+    startsEmpty: startsEmpty || readVariable('startEmpty').includes(group.name),
+    sinceSeconds: Date.parse(createdAt) / 1000 || 0,
     recovery: recoveryOf(group),
     newId: () => randomBytes(16).toString('hex'),
   };
   await withClusterId(run, { ...deploy, ...ofPlatform }, work);
-  removeMarkerFile(firstDeployMarker(resource));
   removeMarkerFile(nameDataMarker(group));
-}
-
-function firstDeployMarker(resource: string): string {
-  return `first-deploy-${resource}`;
 }

@@ -1,4 +1,5 @@
 /** Decides whether the hosts that a command has found by name are those of this project's Terraform state. */
+import { parseList } from '../../core/model/confirmation';
 import { AgentError } from './engine';
 import { readInput, StateIds } from './input';
 
@@ -22,7 +23,7 @@ export interface Ownership extends StateIds {
 
 export function readOwnership(variables = process.env): Ownership {
   const given = readInput(variables).stateIds;
-  const chosen = (variables[DEPLOYMENT_VARIABLE] ?? '').split(/[\s,]+/).filter(Boolean);
+  const chosen = parseList(variables[DEPLOYMENT_VARIABLE]);
   return { purpose: 'change', instances: [], owners: [], ...given, chosen };
 }
 

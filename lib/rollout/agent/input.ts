@@ -3,6 +3,7 @@
  * `renderInput` writes it, and each agent extends its type.
  */
 import { readFileSync } from 'node:fs';
+import { Confirmations } from '../../core/model/confirmation';
 import { AgentError } from './engine';
 
 /** Variable with the input. */
@@ -26,12 +27,14 @@ export interface StateIds {
 
 /** What the Terraform state records about a cluster. */
 export interface ClusterInput {
-  /** Id of the resource that records the cluster. */
-  readonly id: string;
-  /** Time of the plan that created that resource. */
-  readonly createdAt?: string;
-  /** Time of this plan. */
-  readonly plannedAt?: string;
+  /** Time of the first plan that had the cluster. */
+  readonly createdAt: string;
+  /** Whether this step leaves the roll-out to another step. */
+  readonly isSkipped: boolean;
+  /** Whether the cluster has never been healthy. @default false */
+  readonly isNew?: boolean;
+  /** Whether the plan confirms a start without the data. @default false */
+  readonly startsEmpty?: boolean;
 }
 
 /** What the plan has named, and a roll-out would not revert by itself. */
@@ -54,6 +57,8 @@ export interface AgentInput {
   readonly isChanged?: boolean;
   /** Set for a roll-out, if the plan has asked the hosts. */
   readonly repairs?: Repairs;
+  /** The confirmations of the synth. In a request, they would change the name of its file. */
+  readonly confirmed?: Confirmations;
   /** Set by commands. */
   readonly stateIds?: StateIds;
 }

@@ -1,45 +1,123 @@
-import { Lazy } from 'cdktf';
+import { Lazy, LocalExecProvisioner } from 'cdktf';
 import { Construct } from 'constructs';
+import { isEntryFor } from '../../core/model/confirmation';
+import { shortDigest } from '../../core/model/digest';
 import { GroupSpec, storesData } from '../../core/model/host';
+import { StackConfirmations } from '../../core/terraform/confirmation';
+import { HAS_SERVED, HEALTH_RECORD } from '../../core/terraform/guard-names';
 import { TerraformData } from '../../core/terraform/terraform-data';
+import { terraformText } from '../../core/terraform/text';
 import { triggerWhile } from '../../core/terraform/trigger';
-import { FIRST_DEPLOY, startsEmpty } from '../agent/cluster-deploy';
-import { AgentProgram } from './agent-program';
+import { ClusterInput } from '../agent/input';
 import { Computed, InputTemplate } from './input-template';
 
+const PLAN_TIME = '${plantimestamp()}';
+const ONCE = { lifecycle: { ignoreChanges: ['input', 'triggers_replace'] } };
+
 /**
- * Records in the state that a cluster has been deployed, and when. A later roll-out that finds no data on any
- * host then knows that the data is lost, even if all hosts are new.
+ * Records in the state whether a cluster has ever been healthy.
+ *
+ * A roll-out cannot refer to a record that comes after it. So the usual roll-out never starts a cluster on
+ * empty disks by itself. That is left to steps before it, which Terraform repeats until they succeed:
+ * - `bootstrap` does the first roll-out.
+ * - `Served` is the record. A killed Terraform may have stored `bootstrap` before its provisioner ended, so
+ *   this step repeats the roll-out if `bootstrap` is from an earlier plan.
+ * - One step for each `startEmpty` confirmation in the code.
+ *
+ * A group without data gets only `first-deploy`.
  */
 export class ClusterRecord {
+  /** Comes before every roll-out, and keeps the time of the first plan. */
+  public readonly firstDeploy: TerraformData;
+  /**
+   * A bare expression that the plan knows. It is false until the cluster has been healthy, or in the first
+   * plan of a group without data. The provisioner of the record's own steps must not refer to it.
+   */
+  public readonly isDeployed: string;
   /** Part of the input of the roll-out's agent. */
-  public readonly input: InputTemplate;
+  public readonly input: InputTemplate = {};
   /** Triggers that start the roll-out when the cluster is to start empty. */
   public readonly triggers: Readonly<Record<string, string>> = {};
-  /** A Terraform condition that is known in a plan, and false in the one that creates the group. */
-  public readonly isDeployed: string;
-  private readonly resource: TerraformData;
+  private readonly last: TerraformData;
+  private readonly startsEmpty: boolean;
+  private readonly emptyStarts: TerraformData[] = [];
 
-  public constructor(scope: Construct, { name, hosts }: GroupSpec, agent: AgentProgram) {
-    this.resource = new TerraformData(scope, 'first-deploy', {
-      input: '${plantimestamp()}',
-      lifecycle: { ignoreChanges: ['input'] },
-      provisioners: [agent.onCreate(FIRST_DEPLOY, { cluster: { id: Computed.fromExpression('self.id') } })],
+  /**
+   * @param rollOut returns a provisioner that rolls the group out, with `input` added to its own
+   * @param group is the scope of the resource `Served`
+   */
+  public constructor(
+    scope: Construct,
+    { name, hosts }: GroupSpec,
+    rollOut: (input: InputTemplate) => LocalExecProvisioner,
+    group = scope,
+  ) {
+    const confirmations = StackConfirmations.of(scope);
+    this.startsEmpty = confirmations.listInVariable('startEmpty').includes(name);
+    this.firstDeploy = new TerraformData(scope, 'first-deploy', {
+      ...ONCE,
+      input: PLAN_TIME,
+      triggersReplace: 'bootstrap',
     });
-    const { address } = this.resource;
-    this.isDeployed = `${address}.input != plantimestamp()`;
-    this.input = {
+    const { address: first } = this.firstDeploy;
+    if (!storesData(hosts)) {
+      this.isDeployed = `(${first}.input != plantimestamp())`;
+      this.last = this.firstDeploy;
+      return;
+    }
+    const inputOf = (isSkipped: string, more: Partial<ClusterInput> = {}): InputTemplate => ({
       cluster: {
-        id: Computed.fromExpression(`${address}.id`),
-        createdAt: Computed.fromExpression(`${address}.output`),
-        plannedAt: Computed.fromExpression('plantimestamp()'),
+        createdAt: Computed.fromExpression(`${first}.output`),
+        isSkipped: Computed.fromExpression(isSkipped),
+        ...(this.startsEmpty && { startsEmpty: true }),
+        ...more,
       },
-    };
-    if (storesData(hosts)) this.triggers = { data: triggerWhile(startsEmpty(name) ? ['true'] : [], 'done') };
+    });
+    // Release 0.4.0 stored `first-deploy` without a trigger. Its clusters count as having been healthy.
+    const isUpgraded = `${first}.triggers_replace == null`;
+    const bootstrap = new TerraformData(scope, 'bootstrap', {
+      ...ONCE,
+      input: PLAN_TIME,
+      dependsOn: [this.firstDeploy],
+      provisioners: [rollOut(inputOf(isUpgraded, { isNew: true }))],
+    });
+    const served = new TerraformData(group, HEALTH_RECORD, {
+      ...ONCE,
+      input: { [HAS_SERVED]: PLAN_TIME },
+      dependsOn: [bootstrap],
+      provisioners: [
+        rollOut(inputOf(`${isUpgraded} || ${bootstrap.address}.input == plantimestamp()`, { isNew: true })),
+      ],
+    });
+    this.isDeployed = `(${isUpgraded} || ${served.address}.input.${HAS_SERVED} != plantimestamp())`;
+    this.last = served;
+    this.input = inputOf(`!${this.isDeployed}`);
+    confirmations.watchCode('startEmpty', (entry) => {
+      if (!isEntryFor(entry, name)) return;
+      const step = new TerraformData(scope, `start-empty-${shortDigest(entry)}`, {
+        ...ONCE,
+        input: { confirmation: terraformText(entry), plannedAt: PLAN_TIME },
+        dependsOn: [served, ...this.emptyStarts],
+        provisioners: [rollOut(inputOf(`!${this.isDeployed}`, { startsEmpty: true }))],
+      });
+      this.emptyStarts.push(step);
+    });
+    this.triggers = { data: this.triggerWhileStartingEmpty() };
   }
 
-  /** Copies the dependencies of `rollOut`, so that a first deploy that fails earlier leaves no record. */
+  /** Puts the record's steps between `rollOut` and its dependencies. */
   public comeJustBefore(rollOut: TerraformData): void {
-    this.resource.addOverride('depends_on', Lazy.anyValue({ produce: () => rollOut.dependsOn }));
+    const produce = (): unknown => rollOut.dependsOn?.filter((each) => each !== this.last.address);
+    this.firstDeploy.addOverride('depends_on', Lazy.anyValue({ produce }));
+    rollOut.addDependency(this.last);
+  }
+
+  /** Returns a trigger that is unknown in a plan that may start the cluster empty. */
+  private triggerWhileStartingEmpty(): string {
+    const produce = (): string => {
+      const unused = this.emptyStarts.map(({ address }) => `${address}.input.plannedAt == plantimestamp()`);
+      return triggerWhile(this.startsEmpty ? ['true', ...unused] : unused, 'done');
+    };
+    return Lazy.stringValue({ produce });
   }
 }

@@ -5,7 +5,7 @@ import { HOSTS_PATH } from '../../core/node/bundle';
 import { Repairs } from '../agent/input';
 import { DeclaredGroup } from '../agent/request';
 import { decideIdentity } from '../rules/identity';
-import { describeRejection } from '../rules/identity-check';
+import { describeRejection, Recovery } from '../rules/identity-check';
 import { HostFacts, ServiceFacts } from './facts';
 import { PlanResult } from './result';
 
@@ -23,7 +23,7 @@ export interface PlanContext {
   /** Whether the code of the hosts has changed since the last deploy. The diff itself shows that change. */
   readonly isChanged: boolean;
   /** The commands that start the cluster empty and restore it. */
-  readonly recovery: readonly string[];
+  readonly recovery: Recovery;
 }
 
 interface Service extends ServiceFacts {

@@ -4,13 +4,17 @@ import { DataFacts, decideIdentity, IdentityContext, IdentityDecision, replicaSe
 import { lines } from './readiness';
 import { labelled, Run, inParallel, targetsOf } from './targets';
 
-/** Lists the clusters that may start without their data, separated by commas. */
-export const START_EMPTY_VARIABLE = 'BROKERS_START_EMPTY';
+/** How to go on after the loss of a cluster's data. */
+export interface Recovery {
+  /** The commands that start the cluster empty and restore it. */
+  readonly commands: readonly string[];
+  /** Says how to confirm the empty start without a variable, as a clause. */
+  readonly inCode: string;
+}
 
 /** What a deploy knows of its cluster. */
 export interface ClusterDeploy extends Omit<IdentityContext, 'unreachable'> {
-  /** The commands that start the cluster empty and restore it. */
-  readonly recovery: readonly string[];
+  readonly recovery: Recovery;
   /** Data with files from before this time is that of an earlier release. In seconds since 1970. */
   readonly sinceSeconds: number;
   /** Returns a new random id. */
@@ -44,7 +48,7 @@ export async function withClusterId(
   const identity = before ?? (await identify(run, deploy, await read()));
   if (identity === undefined) return;
   const reason = `no host has the data of ${run.group.name}, and it does not start empty by itself`;
-  const advice = `Bring the disks back. If they are lost, run ${deploy.recovery.join(' and then ')}`;
+  const advice = `Bring the disks back. If they are lost, run ${deploy.recovery.commands.join(' and then ')}`;
   await writeAll(run, stores, (data) => data.record(identity, `${reason}. ${advice}`));
 }
 
@@ -52,14 +56,14 @@ export async function withClusterId(
  * Prepares a command that starts services: creates missing data folders that other hosts can fill.
  * @throws RollOutError when all replicas are lost, or the hosts have different clusters
  */
-export async function assertDataKept(run: Run, recovery: readonly string[]): Promise<void> {
+export async function assertDataKept(run: Run, recovery: Recovery): Promise<void> {
   const { stores, decision } = await examine(run);
   assertStartable(run, decision, recovery);
   if (decision.kind === 'known') await createFolders(run, stores);
 }
 
 /** Says what to do about data that services wait for, or returns undefined if none does. Changes nothing. */
-export async function dataAdvice(run: Run, recovery: readonly string[]): Promise<string | undefined> {
+export async function dataAdvice(run: Run, recovery: Recovery): Promise<string | undefined> {
   const { stores, decision } = await examine(run);
   if (decision.kind === 'lost' || decision.kind === 'mixed')
     return describeRejection(run.group.name, decision, recovery);
@@ -131,20 +135,20 @@ function startedEmpty(decision: IdentityDecision): string {
   if (decision.kind === 'unnamed' && decision.origin === 'bootstrapped') return 'starts empty, with a new id';
   if (decision.kind === 'known' && decision.restarted.length > 0)
     return `${decision.restarted.join(', ')} starts empty`;
-  return `${START_EMPTY_VARIABLE} deletes nothing, and the data on the hosts is kept`;
+  return 'the confirmation to start empty deletes nothing, and the data on the hosts is kept';
 }
 
 function assertStartable(
   run: Run,
   decision: IdentityDecision,
-  recovery: readonly string[],
+  recovery: Recovery,
 ): asserts decision is Exclude<IdentityDecision, Rejected> {
   if (decision.kind === 'lost' || decision.kind === 'mixed')
     throw new RollOutError(describeRejection(run.group.name, decision, recovery));
 }
 
 /** Says why the cluster `name` must not start, and what to do. */
-export function describeRejection(name: string, decision: Rejected, recovery: readonly string[]): string {
+export function describeRejection(name: string, decision: Rejected, recovery: Recovery): string {
   if (decision.kind === 'mixed') {
     const found = [...decision.hostsById].map(([id, hosts]) => `cluster ${id}: ${hosts.join(', ')}`);
     return (
@@ -156,7 +160,8 @@ export function describeRejection(name: string, decision: Rejected, recovery: re
   return (
     `${name}: all data of ${what} is gone. It has run before, so it will not start empty.\n` +
     'If a disk or volume still has the data, attach or mount it, and deploy again.\n' +
-    lines('Otherwise start it empty, and restore its backup if it has one:', recovery)
+    lines('Otherwise start it empty, and restore its backup if it has one:', recovery.commands) +
+    `\nInstead of setting the variable, you can ${recovery.inCode}`
   );
 }
 

@@ -14,7 +14,7 @@ export interface DataFacts extends DataState {
 
 /** What is known of a group apart from its disks. */
 export interface IdentityContext {
-  /** Whether the Terraform state has never deployed this cluster with an id. */
+  /** Whether the Terraform state has no record that this cluster was healthy. */
   readonly isNewInState: boolean;
   /** Whether the user has asked to start without the data that is gone. */
   readonly startsEmpty: boolean;

@@ -8,7 +8,7 @@ import { machinesOf } from '../../machine/agent/pool/group-actions';
 import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
 import { GroupRequest } from '../../machine/agent/pool/request';
 import { assertOwnTenants } from '../../machine/agent/pool/tenancy';
-import { FIRST_DEPLOY, recordFirstDeploy } from '../../rollout/agent/cluster-deploy';
+import { isStepSkipped } from '../../rollout/agent/cluster-deploy';
 import { fail, IO } from '../../rollout/agent/console';
 import { isFromState } from '../../rollout/agent/deployment-owner';
 import { PLAN_ACTION, readInput } from '../../rollout/agent/input';
@@ -26,10 +26,7 @@ import { restoreImages } from './restored-images';
 import { SshMachine } from './ssh-machine';
 
 async function main(action: string | undefined): Promise<void> {
-  if (action === FIRST_DEPLOY) {
-    recordFirstDeploy();
-    return;
-  }
+  if (isStepSkipped()) return;
   if (action === PLAN_ACTION)
     return answerPlan(() =>
       checkServers(readRequest(process.env, false) as GroupRequest<SshAccess>, readInput()),

@@ -50,7 +50,7 @@ async function check({ machines = [MACHINE], policy = POLICY, ask = api } = {}):
   const request = { stack: 'prod', region: REGION, needsApi: true, machines };
   const { findings } = await checkAccount(
     { request, resources: RESOURCES, api: ask, oss: () => expect.unreachable() },
-    { isDeploy: false, engine: new FakeEngine(() => ({})), ignored: '' },
+    { isDeploy: false, engine: new FakeEngine(() => ({})), ignored: [] },
   );
   return findings.flatMap(({ topic, verdict, text }) =>
     verdict === 'ok' ? [] : `${topic} ${verdict}: ${text}`,

@@ -37,14 +37,17 @@ export class GuardedState {
 
   /** Resolves to Terraform's error on one line, or to an empty string on success. */
   public async apply(configuration: object, ...options: readonly string[]): Promise<string> {
+    let hasApplied = true;
     try {
       this.folder.write(configuration);
       this.folder.apply(...options);
-      // The guards distinguish plans by their timestamps, which are whole seconds. Wait for the next second.
-      await setTimeout(1010 - (Date.now() % 1000));
       return '';
     } catch (error) {
+      hasApplied = (error as Error).message.includes('provisioner error');
       return (error as Error).message.replace(/\s+/g, ' ');
+    } finally {
+      // The guards distinguish plans by their timestamps, which are whole seconds. Wait for the next second.
+      if (hasApplied) await setTimeout(1010 - (Date.now() % 1000));
     }
   }
 }

@@ -4,16 +4,16 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { shProgram } from '../../../lib/core/node/program';
-import { deployCluster, recordFirstDeploy } from '../../../lib/rollout/agent/cluster-deploy';
+import { deployCluster, recoveryOf } from '../../../lib/rollout/agent/cluster-deploy';
 import { CLUSTER_ID_SCRIPT, DataFolder } from '../../../lib/rollout/agent/data-folder';
-import { INPUT_VARIABLE } from '../../../lib/rollout/agent/input';
+import { ClusterInput, INPUT_VARIABLE } from '../../../lib/rollout/agent/input';
 import { DeclaredGroup } from '../../../lib/rollout/agent/request';
 import { IGroupControl, IServiceControl, RollOutError } from '../../../lib/rollout/rules/control';
 import { assertDataKept, dataAdvice } from '../../../lib/rollout/rules/identity-check';
 import { Run } from '../../../lib/rollout/rules/targets';
 
 const HOSTS = ['mq-1', 'mq-2', 'mq-3'];
-const [FIRST, LATER] = ['2020-01-01T00:00:00Z', '2020-06-01T00:00:00Z'];
+const [FIRST, LATER] = [{ isNew: true }, { isNew: false }];
 const GROUP = { name: 'mq', stack: 'prod', backup: {} } as DeclaredGroup;
 let root: string;
 let run: Run;
@@ -41,16 +41,12 @@ function empty(folder: 'data' | 'etc', hosts = HOSTS): void {
   }
 }
 
-/** @param planned is `FIRST` in the deploy that adds the cluster to the state */
 function deploy(
-  planned: string,
+  step: Partial<ClusterInput>,
   work = (_: IGroupControl) => Promise.resolve(),
   ofPlatform = {},
 ): Promise<void> {
-  vi.stubEnv(
-    INPUT_VARIABLE,
-    JSON.stringify({ cluster: { id: 'resource', createdAt: FIRST, plannedAt: planned } }),
-  );
+  vi.stubEnv(INPUT_VARIABLE, JSON.stringify({ cluster: { createdAt: '2020-01-01T00:00:00Z', ...step } }));
   return deployCluster(GROUP, run, work, ofPlatform);
 }
 
@@ -95,13 +91,10 @@ it('marks the data of an earlier release as upgraded', async () => {
   expect(new Set(HOSTS.map(idOf))).toEqual(new Set([expect.stringMatching(/ upgraded$/)]));
 });
 
-it('repeats a first deploy that has failed, before or after it reached the hosts', async () => {
-  vi.stubEnv(INPUT_VARIABLE, JSON.stringify({ cluster: { id: 'resource' } }));
-  recordFirstDeploy();
-  await expect(deploy(LATER, () => Promise.reject(new RollOutError('slow')))).rejects.toThrow('slow');
+it('keeps the id when a failed first deploy is repeated', async () => {
+  await expect(deploy(FIRST, () => Promise.reject(new RollOutError('slow')))).rejects.toThrow('slow');
   const id = idOf('mq-1');
-  vi.stubEnv('HOME', join(root, 'another computer'));
-  await deploy(LATER);
+  await deploy(FIRST);
   expect(idOf('mq-3')).toBe(id);
 });
 
@@ -109,8 +102,6 @@ it.each([
   ['disks', ['data'], 0],
   ['hosts', ['data', 'etc'], 1],
 ] as const)('starts nothing after the loss of all %s, until it is told to', async (_, folders, stops) => {
-  vi.stubEnv(INPUT_VARIABLE, JSON.stringify({ cluster: { id: 'resource' } }));
-  recordFirstDeploy();
   await deploy(FIRST);
   const before = idOf('mq-1');
   for (const folder of folders) empty(folder);
@@ -118,11 +109,11 @@ it.each([
   const [work, stopUnrecorded] = [vi.fn(() => Promise.resolve()), vi.fn(() => Promise.resolve())];
   vi.stubEnv('BROKERS_START_EMPTY', 'other,mq-1');
   await expect(deploy(LATER, work, { stopUnrecorded })).rejects.toThrow(
-    /all data of this cluster is gone[^]*START_EMPTY=mq npx cdktf deploy prod\n {2}npx cdktf-brokers restore prod mq$/,
+    /all data of this cluster is gone[^]*START_EMPTY=mq npx cdktf deploy prod\n {2}npx cdktf-brokers restore prod mq\n.*\{"prod":\{"startEmpty":\["mq@/,
   );
   expect([work.mock.calls.length, stopUnrecorded.mock.calls.length]).toEqual([0, stops]);
 
-  vi.stubEnv('BROKERS_START_EMPTY', 'other,mq');
+  vi.stubEnv('BROKERS_START_EMPTY', 'other, mq');
   await deploy(LATER, () => {
     expect(existsSync(pathOf('mq-1', 'etc/no-bootstrap'))).toBe(false);
     return Promise.resolve();
@@ -131,16 +122,21 @@ it.each([
   expect(printed).toEqual(['mq: starts empty, with a new id']);
 });
 
+it('starts empty if only the plan has the confirmation', async () => {
+  await deploy({ startsEmpty: true });
+  expect(printed).toEqual(['mq: starts empty, with a new id']);
+});
+
 it('holds a service without its folder until a command finds the data elsewhere', async () => {
   await deploy(FIRST);
-  expect(await dataAdvice(run, [])).toBeUndefined();
+  expect(await dataAdvice(run, recoveryOf(GROUP))).toBeUndefined();
   rmSync(pathOf('mq-1', 'data'), { recursive: true });
-  expect(await dataAdvice(run, [])).toMatch(/^mq-1: the data folder .* is missing/);
-  await assertDataKept(run, []);
+  expect(await dataAdvice(run, recoveryOf(GROUP))).toMatch(/^mq-1: the data folder .* is missing/);
+  await assertDataKept(run, recoveryOf(GROUP));
   expect(script('mq-1', 'check').code).toBe(0);
 
   for (const host of HOSTS) rmSync(pathOf(host, 'data'), { recursive: true });
-  await expect(assertDataKept(run, [])).rejects.toThrow('is gone');
+  await expect(assertDataKept(run, recoveryOf(GROUP))).rejects.toThrow('is gone');
   expect(existsSync(pathOf('mq-1', 'data'))).toBe(false);
 });
 

@@ -1,4 +1,6 @@
 import { existsSync } from 'node:fs';
+import { adviseContext, CONFIRMATION_VARIABLES } from '../../../core/model/confirmation';
+import { listConfirmed } from '../../../rollout/agent/confirmed';
 import { DockerCommand } from '../../../rollout/agent/docker-command';
 import { AgentError, problemOf } from '../../../rollout/agent/engine';
 import { Finding, hasFailed, tableOf } from '../../../rollout/agent/findings';
@@ -14,7 +16,7 @@ import { listInstances } from '../instance-search';
 import { OssApi } from '../oss-api';
 import { findOwnInstances } from '../own-instances';
 import { Account, distinct } from './account';
-import { checkAccount, IGNORED_VARIABLE } from './findings';
+import { checkAccount } from './findings';
 import { priceTable } from './prices';
 import { AccountRequest } from './request';
 import { unprotect } from './unprotect';
@@ -43,7 +45,7 @@ export async function actOnAccount(
     return;
   }
   const isDeploy = operation === undefined;
-  const ignored = variables[IGNORED_VARIABLE] ?? '';
+  const ignored = listConfirmed('ignoreChecks', variables);
   const { findings, account } = await checkAccount(given, {
     isDeploy,
     engine: new DockerCommand(),
@@ -101,12 +103,13 @@ async function accountOf(
 }
 
 function afterFailure(stack: string, failed: readonly Finding[]): readonly string[] {
-  const topics = distinct(failed, ({ topic }) => topic).join(',');
+  const topics = distinct(failed, ({ topic }) => topic);
   return [
     'This deploy has bought nothing. Fix the failures above, and deploy again.',
     `All findings: npx cdktf-brokers check ${stack}`,
     `To abandon a first deploy: npx cdktf-brokers discard ${stack}`,
-    `If a check is wrong, set ${IGNORED_VARIABLE}='${topics}'.`,
+    `If a check is wrong, set ${CONFIRMATION_VARIABLES.ignoreChecks}='${topics.join(',')}'.`,
+    `Or ${adviseContext(stack, 'ignoreChecks', topics)}.`,
   ];
 }
 

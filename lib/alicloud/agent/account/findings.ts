@@ -9,11 +9,8 @@ import { permissionFindings } from './permission-check';
 import { quotaFindings } from './quota-check';
 import { stockFindings } from './stock-check';
 
-/** Lists the checks whose failures only warn, e.g. `permissions,quotas`. */
-export const IGNORED_VARIABLE = 'BROKERS_IGNORE_CHECKS';
-
 /** A later deploy may need none of these, so their failures only warn then. */
-const OF_FIRST_DEPLOY = 'permissions,OSS,Docker';
+const OF_FIRST_DEPLOY = ['permissions', 'OSS', 'Docker'];
 
 /** The result of all checks. */
 export interface Outcome {
@@ -27,8 +24,8 @@ export interface CheckOptions {
   /** A deploy that buys no machine is not checked, so that no check can keep it from repairing a cluster. */
   readonly isDeploy: boolean;
   readonly engine: Pick<Engine, 'run'>;
-  /** Value of `BROKERS_IGNORE_CHECKS`. */
-  readonly ignored: string;
+  /** The checks whose failures only warn. */
+  readonly ignored: readonly string[];
   /** Ids of the platform's security groups. @default not known, as in a command */
   readonly firewalls?: readonly string[];
 }
@@ -56,7 +53,7 @@ export async function checkAccount(given: Omit<Account, 'missing'>, options: Che
   const all = [{ ...ok('the cloud accepts them'), ...row }, ...named.findings, ...findings.flat()];
   const isFirst = account.missing.length === machines.length;
   return {
-    findings: withIgnored(all, isFirst ? options.ignored : `${options.ignored},${OF_FIRST_DEPLOY}`),
+    findings: withIgnored(all, isFirst ? options.ignored : [...options.ignored, ...OF_FIRST_DEPLOY]),
     account,
   };
 }
@@ -67,8 +64,8 @@ function credentialsFix(error: CloudError, stack: string): string {
   return 'set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY to an active AccessKey, and check the clock';
 }
 
-function withIgnored(findings: readonly Finding[], ignored: string): readonly Finding[] {
-  const topics = ignored.split(',').map((topic) => topic.trim().toLowerCase());
+function withIgnored(findings: readonly Finding[], ignored: readonly string[]): readonly Finding[] {
+  const topics = ignored.map((topic) => topic.toLowerCase());
   return findings.map((each) =>
     hasFailed(each) && topics.includes(each.topic.toLowerCase()) ? { ...each, verdict: 'warning' } : each,
   );

@@ -2,5 +2,3 @@
 
 /** How many machines of a platform existed when its marker was created. */
 export const FOUND_MACHINES = 'foundMachines';
-/** All hosts of a group have been healthy at least once. */
-export const HAS_SERVED = 'hasServed';

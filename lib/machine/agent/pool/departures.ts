@@ -5,8 +5,9 @@ import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
 import { MachineEngine } from '../machine-engine';
+import { GoneMachines } from './gone-machines';
 import { hostsOf } from './group-actions';
-import { UnreachableMachine, isExcluded, Pool, Reached, Survey, WITHOUT_VARIABLE } from './pool';
+import { UnreachableMachine, Pool, Reached, Survey } from './pool';
 import { removeServices, vacate, warnOfPasswords } from './removal';
 import { DeploymentRecord, PooledGroup, PooledHost, PoolMachine, PoolRequest, servicesAt } from './request';
 import { Objection } from './tenancy';
@@ -30,11 +31,12 @@ export async function moveObjections(
   const moved = previous.groups
     .flatMap(({ hosts }) => hosts)
     .filter((host) => host.hasData && (addresses.get(host.name) ?? host.address) !== host.address);
+  const gone = await GoneMachines.of(pool, previous);
   const objections = await inParallel(moved, async (host) => {
     const old = [...reached, ...unreachable].find(({ address }) => address === host.address);
     if (old === undefined) return [];
-    if ('problem' in old && !old.problem.isSilent && !isExcluded(old)) {
-      const fix = `if that machine is gone, deploy with ${WITHOUT_VARIABLE}=${old.address}`;
+    if ('problem' in old && !old.problem.isSilent && !gone.has(old)) {
+      const fix = `if that machine is gone, ${gone.advise('deploy', [old])}`;
       return [
         { machine: old.login, text: `${host.name} may still run here, but ${old.problem.reason}`, fix },
       ];

@@ -180,10 +180,3 @@ export function assertAllReachable(
     [...unreachable.map(({ login, problem }) => `${login}: ${problem.message}`), ...advice].join('\n'),
   );
 }
-
-/** Lists the addresses of machines that the user knows to be gone. */
-export const WITHOUT_VARIABLE = 'BROKERS_WITHOUT';
-
-export function isExcluded({ address }: UnreachableMachine): boolean {
-  return (process.env[WITHOUT_VARIABLE] ?? '').split(',').includes(address);
-}

@@ -1,6 +1,7 @@
 import { inParallel } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must, scriptCommand } from '../commands';
-import { assertAllReachable, isExcluded, Pool, Reached, WITHOUT_VARIABLE } from './pool';
+import { GoneMachines } from './gone-machines';
+import { assertAllReachable, Pool, Reached } from './pool';
 import { DATA_MARK, PooledGroup, PoolRequest } from './request';
 import { previousRecord } from './tenancy';
 
@@ -41,12 +42,14 @@ export async function vacate(pool: Pool, reached: Reached, deletesData: boolean)
  * @throws AgentError if a machine is unreachable; nothing is removed then
  */
 export async function removePool(pool: Pool, { deletesData }: PoolRequest, state: string): Promise<void> {
-  const known = [...((await previousRecord(pool, state))?.machines ?? []), ...pool.settings.machines];
+  const previous = await previousRecord(pool, state);
+  const gone = await GoneMachines.of(pool, previous);
+  const known = [...(previous?.machines ?? []), ...pool.settings.machines];
   const machines = [...new Map(known.map((each) => [each.address, each])).values()];
   const { reached, unreachable } = await pool.survey(machines);
   assertAllReachable(
-    unreachable.filter((each) => !isExcluded(each)),
-    `Nothing was removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${unreachable.map(({ address }) => address).join()}`,
+    unreachable.filter((each) => !gone.has(each)),
+    `Nothing was removed. To leave these machines as they are, ${gone.advise('destroy', unreachable)}`,
   );
   const removed = await inParallel(reached, async (each) => {
     const tenants = [each.own ?? [], each.others].flat();

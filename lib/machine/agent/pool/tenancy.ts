@@ -3,6 +3,7 @@ import { shellQuote } from '../../../core/node/container-options';
 import { assertOwned } from '../../../rollout/agent/deployment-owner';
 import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, must, scriptCommand } from '../commands';
+import { GoneMachines } from './gone-machines';
 import { STEPS } from './steps';
 import { Pool, Reached } from './pool';
 import { DATA_MARK, DeploymentRecord, homeOf, PoolMachine, PoolRequest } from './request';
@@ -126,9 +127,13 @@ export async function writeRecord(
   const numbered = (serial: number): string =>
     JSON.stringify({ ...pool.settings, groups, serial } satisfies DeploymentRecord);
   const { serial = 0 } = previous ?? {};
-  const input = numbered(numbered(serial) === JSON.stringify(previous) ? serial : serial + 1);
-  const path = shellQuote(`${homeOf(pool.settings.name)}/deployment.json`);
   const { reached } = await pool.survey();
+  const gone = await GoneMachines.of(pool, previous);
+  // A new serial number ends the confirmation for a machine that has come back.
+  const isSame =
+    numbered(serial) === JSON.stringify(previous) && !reached.some((each) => gone.hasInCode(each));
+  const input = numbered(isSame ? serial : serial + 1);
+  const path = shellQuote(`${homeOf(pool.settings.name)}/deployment.json`);
   await inParallel(
     reached.filter(({ own }) => JSON.stringify(own?.record) !== input),
     ({ machine, login }) =>

@@ -1,0 +1,63 @@
+/** The confirmations by which a user allows a step that would be rejected, and their syntax. */
+
+/** The context key that holds the confirmations of each stack. */
+export const CONFIRM_CONTEXT = 'cdktf-brokers:confirm';
+
+/** What is confirmed for one stack. The error that asks for a confirmation prints the entry to add. */
+export interface Confirmations {
+  /** Clusters and platforms that replace removed ones, as `NAME` or `NAME@LABEL`. @default none */
+  readonly new?: readonly string[];
+  /** Construct paths of generated backup keys of which you have a copy. @default none */
+  readonly keyCopied?: readonly string[];
+  /** Clusters that may start without their lost data, as `NAME` or `NAME@LABEL`. @default none */
+  readonly startEmpty?: readonly string[];
+  /** Docker networks of a lost state that this state takes over, as `NETWORK@ID`. @default none */
+  readonly takeOver?: readonly string[];
+  /** Servers that are gone, as `ADDRESS@ID`. @default none */
+  readonly without?: readonly string[];
+  /** Checks of the cloud account whose failures only warn, e.g. `permissions`. @default none */
+  readonly ignoreChecks?: readonly string[];
+}
+
+export type ConfirmationKind = keyof Confirmations;
+
+/** The environment variable of each kind. */
+export const CONFIRMATION_VARIABLES: Readonly<Record<ConfirmationKind, string>> = {
+  new: 'BROKERS_NEW',
+  keyCopied: 'BROKERS_KEY_COPIED',
+  startEmpty: 'BROKERS_START_EMPTY',
+  takeOver: 'BROKERS_TAKE_OVER',
+  without: 'BROKERS_WITHOUT',
+  ignoreChecks: 'BROKERS_IGNORE_CHECKS',
+};
+
+/** Construct paths and the names of checks may contain spaces. */
+const WITH_SPACES: readonly ConfirmationKind[] = ['new', 'keyCopied', 'ignoreChecks'];
+
+/** Splits a list such as `a, b`. Whitespace also separates, unless the names of `kind` may contain it. */
+export function parseList(text: string | undefined, kind?: ConfirmationKind): readonly string[] {
+  const separator = kind !== undefined && WITH_SPACES.includes(kind) ? ',' : /[\s,]/;
+  const entries = (text ?? '').split(separator).map((entry) => entry.trim());
+  return [...new Set(entries)].filter((entry) => entry !== '');
+}
+
+/** Lists the entries of the environment variable of `kind`. */
+export function readVariable(kind: ConfirmationKind, variables = process.env): readonly string[] {
+  return parseList(variables[CONFIRMATION_VARIABLES[kind]], kind);
+}
+
+/** Whether `entry` is `name`, with or without a label. */
+export function isEntryFor(entry: string, name: string): boolean {
+  return entry === name || entry.startsWith(`${name}@`);
+}
+
+/** Returns an entry that no earlier deploy has used. */
+export function labelWithTime(name: string): string {
+  return `${name}@${new Date().toISOString().replace(/\.\d+/, '')}`;
+}
+
+/** Says what to add to `cdktf.json`, as a clause. */
+export function adviseContext(stack: string, kind: ConfirmationKind, entries: readonly string[]): string {
+  const value = JSON.stringify({ [stack]: { [kind]: entries } });
+  return `add "${CONFIRM_CONTEXT}":${value} to the context in cdktf.json`;
+}

@@ -1,0 +1,7 @@
+import { ConfirmationKind, readVariable } from '../../core/model/confirmation';
+import { readInput } from './input';
+
+/** Lists the confirmations that the plan carries, and those in the variables of this process. */
+export function listConfirmed(kind: ConfirmationKind, variables = process.env): readonly string[] {
+  return [...(readInput(variables).confirmed?.[kind] ?? []), ...readVariable(kind, variables)];
+}
