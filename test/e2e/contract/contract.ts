@@ -185,21 +185,25 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
 }
 
 function planSteps(life: LifeCycle): void {
-  step('has a plan that names drift and a stopped service on any computer, and a deploy that fixes both', async () => {
-    const { site, cluster } = life;
-    const [stopped = '', ...others] = [...cluster.servers].reverse();
-    const before = await site.restartsOf(others);
-    await cluster.row.drift(await described(life));
-    await site.stop(stopped);
-    cluster.changeComputer();
-    const { code, output } = await cluster.diff();
-    expect(code, output).toBe(0);
-    expect(output).toMatch(/-it-\S+: service \S+ is stopped/);
-    for (const line of cluster.row.drifted) expect(output).toMatch(line);
-    await cluster.mustApply();
-    await cluster.expectEmptyPlan();
-    expect(await site.restartsOf(others)).toEqual(before);
-  });
+  step(
+    'has a plan that names drift and a stopped service on any computer, and a deploy that fixes both',
+    async () => {
+      const { site, cluster } = life;
+      const stopped = cluster.servers[(await cluster.row.findSpare?.(await described(life))) ?? 0] ?? '';
+      const others = cluster.servers.filter((name) => name !== stopped);
+      const before = await site.restartsOf(others);
+      await cluster.row.drift(await described(life));
+      await site.stop(stopped);
+      cluster.changeComputer();
+      const { code, output } = await cluster.diff();
+      expect(code, output).toBe(0);
+      expect(output).toMatch(/-it-\S+: service \S+ is stopped/);
+      for (const line of cluster.row.drifted) expect(output).toMatch(line);
+      await cluster.mustApply();
+      await cluster.expectEmptyPlan();
+      expect(await site.restartsOf(others)).toEqual(before);
+    },
+  );
 
   step('has a plan that names an edited file, and a deploy that reverts it', async () => {
     const { site, cluster } = life;

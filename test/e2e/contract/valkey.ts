@@ -49,6 +49,10 @@ export const ROW: Row = {
     await ask(loginOf(administrator), 'CONFIG', 'SET', 'appendfsync', 'no');
   },
   drifted: [/user app has different permissions/, /appendfsync is no, but the code declares always/],
+  findSpare: async ({ administrator, servers: [first] }) => {
+    const role = await ask({ ...loginOf(administrator), host: first?.address ?? '', port: TLS_PORT }, 'ROLE');
+    return String(role).startsWith('master') ? 1 : 0;
+  },
   tlsPorts: [TLS_PORT, 26_380],
   client: (login, recovered) => valkeyClient(loginOf(login), recovered ? 'replica' : 'primary'),
   errorOf: (login) => reasonOf(ask(loginOf(login), 'PING')),

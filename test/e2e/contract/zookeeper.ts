@@ -2,12 +2,17 @@ import assert from 'node:assert';
 import { FrugalZooKeeper } from '../apps/frugal-java';
 import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
 import { PATIENT } from '../zookeeper/deployed-ensemble';
-import { Row, RunningServer } from './row';
+import { Deployed, Row, RunningServer } from './row';
 
 const NODE = '/opt/brokers/bin/zookeeper-node';
 
 const answerOf = (server: RunningServer, word: string): Promise<string> =>
   server.exec('bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/2181; echo ${word} >&3; cat <&3`);
+
+async function findFollower({ servers: [, second] }: Deployed): Promise<number> {
+  assert(second);
+  return (await answerOf(second, 'srvr')).includes('Mode: leader') ? 2 : 1;
+}
 
 export const ROW: Row = {
   declare: (stack, { common, users, value, props }) => {
@@ -30,12 +35,16 @@ export const ROW: Row = {
         return Number(/^maxClientCnxns=(\d+)/m.exec(settings)?.[1]);
       }),
     ),
-  drift: async ({ servers: [first, second] }) => {
-    assert(first && second);
-    // Remove a follower, because a leader that is removed closes all connections before it has replied.
-    const follower = (await answerOf(second, 'srvr')).includes('Mode: leader') ? '3' : '2';
-    await first.exec(NODE, 'client', 'reconfig', '-remove', follower);
-  },
+  // Remove a follower, because a leader that is removed closes all connections before it has replied.
+  drift: async (deployed) =>
+    deployed.servers[0]?.exec(
+      NODE,
+      'client',
+      'reconfig',
+      '-remove',
+      String((await findFollower(deployed)) + 1),
+    ),
+  findSpare: findFollower,
   drifted: [/-[23] has no vote/],
   tlsPorts: [2181],
   client: ({ endpoint: servers, user, password }) => zooKeeperClient({ servers, user, password }),
