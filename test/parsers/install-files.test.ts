@@ -1,7 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { shProgram } from '../../lib/core/node/program';
 import { nodeScript } from '../../lib/core/node/script';
+import { digestOfText } from '../../lib/rollout/agent/checksums';
+import { INSPECT_SCRIPT, listValues } from '../../lib/rollout/plan/facts';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 
@@ -242,5 +245,37 @@ describe('install-files', () => {
       expect(await changes()).toEqual(['restart /etc/app/before.conf']);
       expect(await missing('/etc/app/before.conf')).toEqual(['/etc/app/before.conf']);
     });
+  });
+});
+
+describe('the inspection by a plan', () => {
+  const inspect = (...args: string[]): Promise<string> =>
+    must('docker', 'exec', NAME, ...shProgram(INSPECT_SCRIPT, ...args));
+
+  it('finds edited files with and without secrets, and prints no secret', async () => {
+    await deliver({
+      '/run/brokers/started': '',
+      '/etc/brokers/manifest': MANIFEST,
+      '/etc/brokers/secrets/cookie': 'plain-cookie',
+      '/etc/brokers/delivered/etc/app/secret.json': '"@@secret-json:cookie@@"\n',
+      '/etc/brokers/delivered/etc/app/plain.conf': 'a = 1\n',
+    });
+    await install();
+    expect(listValues(await inspect(), 'edited')).toEqual([]);
+    await must('docker', 'exec', NAME, 'sh', '-c', 'cd /etc/app && echo >>secret.json && rm plain.conf');
+    const output = await inspect();
+    expect(listValues(output, 'edited')).toEqual(['/etc/app/secret.json', '/etc/app/plain.conf']);
+    expect(output).not.toContain('plain-cookie');
+  });
+
+  it('compares the declarations only with the declared scripts, and drops the output of a failure', async () => {
+    const sum = digestOfText(nodeScript('install-files').text);
+    expect(await inspect('install-files', sum, 'echo', 'a is missing')).toContain(
+      'compared\ndrift a is missing',
+    );
+    expect(await inspect('install-files', 'other', 'echo', 'a is missing')).not.toMatch(/compared|drift/);
+    expect(await inspect('install-files', sum, 'sh', '-c', 'echo crash; exit 1')).not.toMatch(
+      /compared|crash/,
+    );
   });
 });

@@ -16,6 +16,7 @@ mkdir -p /run/brokers
 
 # Replaces markers literally, so no character of a secret is special.
 # Reads the secrets from files, so they appear in no environment or process list.
+# rollout-inspect.sh reads this function from here.
 render() {
   LC_ALL=C awk -v secrets="$from$root/secrets" '
     function secret(name, encoding,   path, line, value, count, got) {

@@ -79,6 +79,7 @@ export function describeLifeCycle<Site extends ISite>(
 
 function servingSteps(life: LifeCycle): void {
   smokeStep('completes a round trip when its deploy ends, and has an empty second diff', async () => {
+    expect(life.cluster.transcript).not.toContain('Check block');
     await life.cluster.expectRoundTrip('leaver');
     await life.cluster.expectEmptyPlan();
   });
@@ -260,7 +261,9 @@ async function expectAsAnnounced(
   change: Partial<ContractSettings>,
 ): Promise<void> {
   const [began, before] = [Date.now(), await cluster.rollOuts()];
+  const start = cluster.transcript.length;
   await commandLines.during(cluster.outputOf(change));
+  expect(cluster.transcript.slice(start), 'a change of the code is no drift').not.toContain('differed from');
   const services = announced(before, await cluster.rollOuts());
   const names = containerNames(services);
   const restarts = await site.restartsOf(names);

@@ -73,6 +73,7 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
       await expectStartOnlyWhenTold(life.cluster);
       await product.restoreIntoEmptyCluster(restore);
       await life.cluster.expectRoundTrip();
+      await life.cluster.expectEmptyPlan();
     },
   );
   return () => backup().then(() => folder);

@@ -22,6 +22,9 @@ describeLifeCycle(
         for (const machine of servers.machines.slice(-1)) {
           await machine.powerOff();
           await traffic.goesOn();
+          const plan = await life.cluster.plan();
+          expect(plan.code, plan.output).toBe(0);
+          expect(plan.output).toMatch(/No changes\.[^]*The plan could not check all of \S+:\s+\S+-3: /);
           await machine.boot();
           await servers.waitFor(machine);
         }
@@ -37,6 +40,7 @@ describeLifeCycle(
         life.site.servers.logins.flatMap((login) => [`${login}: rebooting`, `${login}: is back`]),
       );
       expect(new Set([...before, ...(await bootIds())]).size).toBe(6);
+      await life.cluster.expectEmptyPlan();
     });
   },
   { hasMonitoring: false },

@@ -76,13 +76,14 @@ export async function expectStartOnlyWhenTold(cluster: DeployedRow): Promise<voi
     expect([code, output]).toEqual([1, expect.stringContaining(command)]);
     return true;
   });
+  expect((await cluster.plan()).output).toMatch(new RegExp(`all data of this cluster is gone[^]*${command}`));
   expect(await cluster.errorOf({})).toMatch(new RegExp(`all data of this cluster is gone.*${command}`));
 
   cluster.environment['BROKERS_START_EMPTY'] = cluster.group;
   expect(await cluster.outputOf({})).toContain('starts empty, with a new id');
   cluster.environment['BROKERS_START_EMPTY'] = undefined;
   await cluster.succeeds('status');
-  expect((await cluster.plan()).output).toContain('No changes.');
+  await cluster.expectEmptyPlan();
   const after = await hosts.clusterIds();
   expect(after).toEqual([expect.stringMatching(/^[0-9a-f]{32} bootstrapped$/)]);
   expect(after).not.toContain(before);

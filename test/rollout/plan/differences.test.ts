@@ -1,0 +1,107 @@
+import { HOSTS_PATH } from '../../../lib/core/node/bundle';
+import { recoveryOf } from '../../../lib/rollout/agent/cluster-deploy';
+import { decidePlan } from '../../../lib/rollout/plan/differences';
+import { HostFacts } from '../../../lib/rollout/plan/facts';
+import { PlanResult } from '../../../lib/rollout/plan/result';
+import { BROKER, CONFIGURATION, createHost, EMPTY, GROUP, IDENTITY } from './hosts';
+
+type Host = Omit<HostFacts, 'name'>;
+
+const COMPARED = createHost({ drift: [] });
+const SILENT = { services: [], unreachable: 'no answer' };
+const EMPTIED = createHost({ data: { ...EMPTY, record: IDENTITY } });
+const RESTART = 'mq-2: /etc/mq.conf differs from the code; reverting it restarts the service';
+
+function decide(hosts: readonly Host[], isChanged = false): PlanResult {
+  const named = hosts.map((host, index) => ({ ...host, name: `mq-${index + 1}` }));
+  return decidePlan(named, { group: GROUP, isChanged, recovery: recoveryOf(GROUP) });
+}
+
+describe('what a plan says of its hosts', () => {
+  it('is nothing while they are as declared', () => {
+    expect(decide([COMPARED, createHost()])).toMatchObject({
+      rollOut: 'false',
+      prepare: 'false',
+      poolSteps: 'false',
+      differences: '',
+      unchecked: '',
+    });
+  });
+
+  it.each<[string, Host]>([
+    ['mq-2: service broker is stopped', createHost({ state: 'stopped' })],
+    ['mq-2: service broker is missing', createHost({ state: 'missing' })],
+    ['mq-2: the machine is stopped', { services: [], machine: 'stopped' }],
+    ['mq-2: the machine is missing', { services: [], machine: 'missing' }],
+    ['mq-2: service broker has lost its data since the last deploy', EMPTIED],
+    ['mq-2: not mounted', createHost({ data: { ...EMPTY, folder: 'unmounted', problem: 'not mounted' } })],
+    ['the last roll-out has not finished', { ...createHost(), isUnfinished: true }],
+    ['the last roll-out has not finished', createHost({ isUnapplied: true })],
+    [RESTART, createHost({ edited: [CONFIGURATION.path] })],
+    ['queue orders is missing', createHost({ drift: ['queue orders is missing'] })],
+  ])('is "%s", also beside a change of the code', (line, host) => {
+    for (const isChanged of [false, true])
+      expect(decide([COMPARED, host], isChanged)).toMatchObject({
+        rollOut: 'true',
+        differences: `  ${line}`,
+      });
+  });
+
+  it.each<[string, Host]>([
+    [RESTART, createHost({ differing: [CONFIGURATION.deliveredTo] })],
+    ['scripts differ from the code: /opt/brokers/bin/a', createHost({ differing: ['/opt/brokers/bin/a'] })],
+    ['mq-2: /a.service differs', { ...createHost(), differing: ['/a.service'] }],
+    [
+      'service exporter is missing',
+      createHost({ state: 'missing', declared: { ...BROKER, name: 'exporter' } }),
+    ],
+  ])('is "%s" only if the code has not changed', (line, host) => {
+    expect(decide([COMPARED, host]).differences).toContain(line);
+    expect(decide([COMPARED, host], true).differences).toBe('');
+  });
+
+  it('is nothing of hosts that the code has just added', () => {
+    const old = createHost({ differing: [HOSTS_PATH], drift: [] });
+    const added: Host[] = [
+      createHost({ state: 'missing', data: EMPTY }),
+      { services: [], machine: 'missing' },
+    ];
+    expect(decide([old, ...added], true)).toMatchObject({ differences: '', unchecked: '' });
+  });
+
+  it('is that all data is lost, with the confirmation, unless a silent host may have it', () => {
+    const replaced = createHost({ state: 'missing', data: EMPTY });
+    expect(decide([replaced, replaced]).differences).toMatch(/all data .* is gone[^]*BROKERS_START_EMPTY=mq/);
+    expect(decide([EMPTIED, SILENT]).differences).not.toContain('is gone');
+  });
+
+  it('is only a warning for hosts that cannot be asked', () => {
+    expect(decide([SILENT, SILENT])).toMatchObject({
+      rollOut: 'false',
+      prepare: 'false',
+      differences: '',
+      unchecked: '  mq-1, mq-2: no answer',
+    });
+    expect(decide([createHost()]).unchecked).toContain('the declarations were not compared');
+  });
+
+  it('lets the deploy revert only what it has named', () => {
+    const hosts = [createHost({ drift: ['a'] }), createHost({ edited: [CONFIGURATION.path] })];
+    expect(JSON.parse(decide(hosts).repairs)).toEqual({ files: ['mq-2/broker'], declarations: true });
+    expect(JSON.parse(decide([COMPARED]).repairs)).toEqual({ files: [], declarations: false });
+  });
+
+  it('repeats the steps of a pool that have work left', () => {
+    expect(decide([createHost({ state: 'missing' })])).toMatchObject({ prepare: 'true', poolSteps: 'false' });
+    expect(decide([{ ...COMPARED, isPoolUnfinished: true }])).toMatchObject({
+      prepare: 'true',
+      poolSteps: 'true',
+    });
+  });
+
+  it('is limited in length, and has no control characters', () => {
+    const drift = Array.from({ length: 99 }, (_, index) => `queue \u001B[2J${index} is missing`);
+    const lines = decide([createHost({ drift })]).differences.split('\n');
+    expect([lines.length, lines[0], lines.at(-1)]).toEqual([31, '  queue ?[2J0 is missing', '  and more']);
+  });
+});
