@@ -1,7 +1,7 @@
 /** Decides which resources of a state `discard` destroys: those of the library that nothing else uses. */
 import { posix } from 'node:path';
 import { KEY_GUARD, REMOVAL_GUARD } from '../core/terraform/guard-names';
-import { referencesIn } from '../core/terraform/late-dependencies';
+import { referencesIn } from '../core/terraform/references';
 import { addressOf, StateResource } from '../core/terraform/state-file';
 import { StackConfiguration } from './stack-configuration';
 

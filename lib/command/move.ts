@@ -2,8 +2,8 @@ import { Command } from 'commander';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MovedEntry, MOVES_FILE } from '../core/terraform/moved-entries';
+import { ConfigurationFile, References } from '../core/terraform/references';
 import { groupAgents } from '../rollout/status/stack-agents';
-import { resourcesIn } from '../rollout/status/stack-resources';
 import { confirm } from './confirm';
 import { Project, Stack } from './project';
 import { planTransfer } from './state-transfer';
@@ -37,10 +37,11 @@ async function move(from: Stack, to: Stack, isConfirmed: boolean): Promise<void>
   const entries = readEntries(to);
   const source = await TerraformState.pull(await Terraform.forState(from));
   const target = await TerraformState.pull(await Terraform.forState(to));
+  const configuration = readFileSync(join(from.directory, 'cdk.tf.json'), 'utf8');
   const transfer = planTransfer({
     source: { name: from.name, resources: source.all },
     target: { name: to.name, resources: target.all },
-    remaining: listBlocks(from),
+    remaining: new References(JSON.parse(configuration) as ConfigurationFile).listBlocks(),
     entries,
     rollOuts: groupAgents(to.directory).map(({ resource }) => `terraform_data.${resource}`),
   });
@@ -72,15 +73,4 @@ async function move(from: Stack, to: Stack, isConfirmed: boolean): Promise<void>
 function readEntries({ directory }: Stack): readonly MovedEntry[] {
   const path = join(directory, MOVES_FILE);
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as readonly MovedEntry[]) : [];
-}
-
-/** Lists the addresses of the stack's resources and modules. */
-function listBlocks({ directory }: Stack): readonly string[] {
-  const { module: modules = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
-    readonly module?: object;
-  };
-  return [
-    ...resourcesIn(directory).map(({ type, name }) => `${type}.${name}`),
-    ...Object.keys(modules).map((name) => `module.${name}`),
-  ];
 }

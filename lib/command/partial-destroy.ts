@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { referencesIn } from '../core/terraform/late-dependencies';
+import { referencesIn } from '../core/terraform/references';
 import { addressOf, StateResource } from '../core/terraform/state-file';
 import { StackConfiguration } from './stack-configuration';
 import { Terraform } from './terraform';

@@ -7,15 +7,13 @@ import { Construct } from 'constructs';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { GroupSpec, storesData } from '../core/model/host';
-import { afterSynth } from '../core/terraform/beside-stack';
+import { afterSynth } from '../core/terraform/synth-hook';
 import { askAgent, groupAgents } from '../rollout/status/stack-agents';
 import { findPlannedAction } from './cdktf-command';
 import { listMarkerConditions, nameDataMarker } from './marker-files';
 
 /** Is longer than SSH waits for a machine that is down. */
 const LIMIT_SECONDS = 45;
-
-const checked = new WeakSet<TerraformStack>();
 
 /**
  * Runs that check after the synth of `cdktf deploy`. Changes no synthesised file, and never fails the synth.
@@ -24,18 +22,14 @@ const checked = new WeakSet<TerraformStack>();
 export function checkDataBeforeDeploy(scope: Construct, { name, hosts }: GroupSpec): readonly string[] {
   if (!storesData(hosts)) return [];
   const stack = TerraformStack.of(scope);
-  scheduleCheck(stack);
+  afterSynth(stack, startCheck);
   return listMarkerConditions([nameDataMarker({ stack: stack.node.id, name })]);
 }
 
-function scheduleCheck(stack: TerraformStack): void {
-  if (checked.has(stack)) return;
-  checked.add(stack);
-  afterSynth(stack, (folder) => {
-    if (findPlannedAction(stack) !== 'deploy') return;
-    // All requests are written only when the synth has ended. cdktf waits for the end of this process.
-    setImmediate(() => void checkData(folder));
-  });
+function startCheck(folder: string, stack: TerraformStack): void {
+  if (findPlannedAction(stack) !== 'deploy') return;
+  // All requests are written only when the synth has ended. cdktf waits for the end of this process.
+  setImmediate(() => void checkData(folder));
 }
 
 async function checkData(written: string): Promise<void> {

@@ -6,29 +6,27 @@ import { TerraformStack } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ValidationError } from '../core/model/errors';
-import { afterSynth } from '../core/terraform/beside-stack';
 import { StateResource } from '../core/terraform/state-file';
-import { shortenSynthErrors } from '../core/terraform/synth-errors';
+import { afterSynth, oncePer } from '../core/terraform/synth-hook';
 import { findPlannedAction } from './cdktf-command';
 
 /** Returns why a deploy or a destroy must not be applied to a state with these resources. */
 export type Rejection = (state: readonly StateResource[], isDestroy: boolean) => string | undefined;
 
-const ofStacks = new WeakMap<TerraformStack, Rejection[]>();
+const rejectionsOf = oncePer((): Rejection[] => []);
 
 /** Has the synth of `cdktf deploy` and `cdktf destroy` throw the first of its stack's rejections. */
 export function rejectEarly(stack: TerraformStack, rejection: Rejection, { isFirst = false } = {}): void {
-  const all = ofStacks.get(stack) ?? [];
+  const all = rejectionsOf(stack);
   all.splice(isFirst ? 0 : all.length, 0, rejection);
-  if (ofStacks.has(stack)) return;
-  ofStacks.set(stack, all);
-  afterSynth(stack, (folder) => {
-    const action = findPlannedAction(stack);
-    if (action === undefined || action === 'diff') return;
-    const reason = findRejection(stack, localState(folder), action === 'destroy');
-    if (reason !== undefined) throw new ValidationError(stack, reason);
-  });
-  shortenSynthErrors(stack);
+  afterSynth(stack, assertNotRejected);
+}
+
+function assertNotRejected(folder: string, stack: TerraformStack): void {
+  const action = findPlannedAction(stack);
+  if (action === undefined || action === 'diff') return;
+  const reason = findRejection(stack, localState(folder), action === 'destroy');
+  if (reason !== undefined) throw new ValidationError(stack, reason);
 }
 
 /** Returns the first reason not to apply `stack` to `state`. */
@@ -37,9 +35,8 @@ export function findRejection(
   state: readonly StateResource[],
   isDestroy = false,
 ): string | undefined {
-  return ofStacks
-    .get(stack)
-    ?.map((each) => each(state, isDestroy))
+  return rejectionsOf(stack)
+    .map((each) => each(state, isDestroy))
     .find(Boolean);
 }
 

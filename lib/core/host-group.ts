@@ -24,7 +24,6 @@ import { claimName } from './terraform/default-names';
 import { guardCluster, guardStack } from './terraform/guards';
 import { allowProviderMirrors } from './terraform/provider-lock';
 import { AdvertisedAddresses } from './model/advertised-addresses';
-import { shortenSynthErrors } from './terraform/synth-errors';
 import { IWatchable, WatchedGroup } from './watching/watchable';
 import { watchedHosts } from './watching/watched-hosts';
 
@@ -106,7 +105,6 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     assertKind(this, 'platform', PLATFORM, props.platform);
     assertSameStack(this, props.platform);
     guardStack(this);
-    shortenSynthErrors(this);
     allowProviderMirrors(this);
     this.#props = props;
     this.hostGroupName = props.name ?? idOf(this);

@@ -17,7 +17,7 @@ import {
 } from './model/secret-reference';
 import { evaluateBeside } from './terraform/derived-value';
 import { guardStack } from './terraform/guards';
-import { pathFromStack, trackOutputFolder } from './terraform/project-path';
+import { pathFromStack } from './terraform/project-path';
 import { TerraformData } from './terraform/terraform-data';
 import { describeValue, isUnresolved } from './model/unresolved';
 import { OPTIONS } from './options.generated';
@@ -147,9 +147,8 @@ export class Secret implements ISecret {
         `path must name a file, but there is no file "${absolute}"`,
       );
     const project = process.cwd();
-    const produce = ({ scope, preparing }: IResolveContext): string => {
+    const produce = ({ scope }: IResolveContext): string => {
       const stack = TerraformStack.of(scope);
-      if (preparing) trackOutputFolder(stack);
       const found = pathFromStack(stack, project, path);
       // Base64 keeps quotes, backslashes and `${` out of the expression.
       return Fn.file(

@@ -4,6 +4,7 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { defined } from '../core/model/options';
 import { describeValue, hasExpression } from '../core/model/unresolved';
 import { readArguments } from '../core/terraform/providers';
+import { hookSynth } from '../core/terraform/synth-hook';
 import { terraformText } from '../core/terraform/text';
 import { EngineName } from '../rollout/agent/docker-command';
 import { currentContext, DEFAULT_CONTEXT, findContext } from './docker-contexts';
@@ -43,15 +44,10 @@ export function shareEngine(platform: Construct, provider: TerraformProvider, na
   if (context !== undefined) return named;
   if (host === undefined && named.engine !== undefined) provider.addOverride('host', named.engine);
   let current = DEFAULT_CONTEXT;
-  const stack = TerraformStack.of(platform);
-  const { synthesizer } = stack;
-  stack.synthesizer = {
-    synthesize: (session) => {
-      if (named.engine === undefined) current = followDocker(platform, provider, process.env);
-      else assertFollowable(platform, named.engine, process.env);
-      synthesizer.synthesize(session);
-    },
-  };
+  hookSynth(TerraformStack.of(platform)).before.add(() => {
+    if (named.engine === undefined) current = followDocker(platform, provider, process.env);
+    else assertFollowable(platform, named.engine, process.env);
+  });
   return named.engine === undefined ? { context: Lazy.stringValue({ produce: () => current }) } : named;
 }
 

@@ -1,9 +1,17 @@
 import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { ValidationError } from '../model/errors';
+import { oncePer, wrapMethod } from '../terraform/synth-hook';
 
 /** For each stack, the stacks that it must not depend on, with the error that says why. */
-const forbidden = new WeakMap<TerraformStack, Map<TerraformStack, ValidationError>>();
+const forbiddenFor = oncePer((stack: TerraformStack) => {
+  const errors = new Map<TerraformStack, ValidationError>();
+  wrapMethod(stack, 'addDependency', (add) => (dependency) => {
+    for (const [target, error] of errors) forbidDependency(dependency, target, error);
+    add(dependency);
+  });
+  return errors;
+});
 
 /**
  * Makes the stack of `scope` depend on `other`, which `cause` refers to.
@@ -26,19 +34,8 @@ export function addStackDependency(
 
 function forbidDependency(stack: TerraformStack, target: TerraformStack, error: ValidationError): void {
   if (stack === target) throw error;
-  const errors = forbidden.get(stack) ?? watchDependencies(stack);
+  const errors = forbiddenFor(stack);
   if (errors.has(target)) return;
   for (const dependency of stack.dependencies) forbidDependency(dependency, target, error);
   errors.set(target, error);
-}
-
-function watchDependencies(stack: TerraformStack): Map<TerraformStack, ValidationError> {
-  const errors = new Map<TerraformStack, ValidationError>();
-  forbidden.set(stack, errors);
-  const add = stack.addDependency.bind(stack);
-  stack.addDependency = (dependency) => {
-    for (const [target, error] of errors) forbidDependency(dependency, target, error);
-    add(dependency);
-  };
-  return errors;
 }

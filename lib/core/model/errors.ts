@@ -18,6 +18,10 @@ export class ValidationError extends Error {
     const message = explainTokens(`${typeof subject === 'string' ? subject : subject.node.path}: ${problem}`);
     super(message);
     // cdktf would append the origin of each token to an error that is thrown while it resolves tokens.
-    Object.defineProperty(this, 'message', { get: () => message, set: () => undefined });
+    // The trace of such an error names no line of the user's program, so it is dropped too.
+    const dropTrace = (): void => {
+      this.stack = `${this.name}: ${message}`;
+    };
+    Object.defineProperty(this, 'message', { get: () => message, set: dropTrace });
   }
 }

@@ -7,9 +7,9 @@ import { KeyGuard } from './key-guard';
 import { MoveGuard } from './move-guard';
 import { originSuffix } from './moved-entries';
 import { listGuardInstance } from './moves';
-import { trackOutputFolder } from './project-path';
 import { RemovalGuard } from './removal-guard';
 import { RenameGuard } from './rename-guard';
+import { hookSynth } from './synth-hook';
 import { TerraformData } from './terraform-data';
 import { assertSameToolkit, shareAspects } from './toolkit';
 
@@ -32,7 +32,7 @@ export function guardStack(construct: Construct): void {
   shareAspects(stack);
   RemovalGuard.of(stack);
   KeyGuard.of(stack);
-  trackOutputFolder(stack);
+  hookSynth(stack);
 }
 
 /** Guards a platform. */

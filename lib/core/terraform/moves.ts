@@ -19,6 +19,7 @@ import {
 } from './addresses';
 import { listBesideStack } from './beside-stack';
 import { MovedEntry, MOVES_FILE } from './moved-entries';
+import { oncePer, wrapMethod } from './synth-hook';
 
 /** The paths of a construct, within its stack. */
 export interface ConstructMove {
@@ -35,7 +36,6 @@ export interface MoveOptions {
 }
 
 const SUBJECT = 'recordMoves';
-const prepared = new WeakSet<TerraformStack>();
 
 /**
  * Lets deployed constructs move into a wrapper construct, or get another id, with an empty plan. They and
@@ -71,7 +71,7 @@ export function recordMoves(
     const missing = `${SUBJECT}: the stack has no construct "${move.to}": correct the path, or remove the move`;
     stack.node.addValidation({ validate: () => (findConstruct(stack, target) ? [] : [missing]) });
   }
-  prepareStack(stack);
+  applyMoves(stack);
 }
 
 /**
@@ -84,18 +84,15 @@ export function listGuardInstance(construct: IConstruct, block: string, ...keys:
   listBesideStack(construct, MOVES_FILE, () => [entry]);
 }
 
-function prepareStack(stack: TerraformStack): void {
-  if (prepared.has(stack)) return;
-  prepared.add(stack);
-  const allocate = stack.getLogicalId.bind(stack);
-  stack.getLogicalId = (element) => {
+const applyMoves = oncePer((stack: TerraformStack) => {
+  wrapMethod(stack, 'getLogicalId', (allocate) => (element) => {
     // An asset passes its node.
     const owner = 'scopes' in element && !Construct.isConstruct(element) ? element.scopes.at(-1) : element;
     return owner && findMove(owner) ? logicalId(stack, idsOf(owner)) : allocate(element);
-  };
+  });
   stack.node.addValidation({ validate: () => findCollisions(stack) });
   listBesideStack(stack, MOVES_FILE, () => listMovedElements(stack).flatMap(describeElement));
-}
+});
 
 function listMovedElements(stack: TerraformStack): readonly TerraformElement[] {
   return listElements(stack).filter((element) => findMove(element) !== undefined);

@@ -2,31 +2,20 @@
 import { TerraformStack } from 'cdktf';
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { hookSynth } from './synth-hook';
 
 /** Begins the name of the temporary folder from which `runApp` moves the files up into the output folder. */
 export const STAGING_PREFIX = '.synthesis-';
 
-/** The output folder of each stack that is being written. `Testing.synth` writes none. */
-const outputs = new WeakMap<TerraformStack, string | undefined>();
-
-/** Lets `pathFromStack` know where `stack` is written. Call it before that happens. May be repeated. */
-export function trackOutputFolder(stack: TerraformStack): void {
-  if (outputs.has(stack)) return;
-  outputs.set(stack, undefined);
-  const { synthesizer } = stack;
-  stack.synthesizer = {
-    synthesize: (session) => {
-      const { outdir } = session;
-      outputs.set(stack, basename(outdir).startsWith(STAGING_PREFIX) ? dirname(outdir) : outdir);
-      synthesizer.synthesize(session);
-      outputs.set(stack, undefined);
-    },
-  };
+/** Returns the final output folder while `stack` is being written. */
+export function findOutputFolder(stack: TerraformStack): string | undefined {
+  const { outdir } = hookSynth(stack);
+  return outdir !== undefined && basename(outdir).startsWith(STAGING_PREFIX) ? dirname(outdir) : outdir;
 }
 
 /** Whether `stack` is being written to a folder, which `Testing.synth` does not do. */
 export function isBeingWritten(stack: TerraformStack): boolean {
-  return outputs.get(stack) !== undefined;
+  return findOutputFolder(stack) !== undefined;
 }
 
 /**
@@ -36,7 +25,7 @@ export function isBeingWritten(stack: TerraformStack): boolean {
  */
 export function pathFromStack(stack: TerraformStack, project: string, path: string): string {
   const file = resolve(project, path);
-  const written = outputs.get(stack);
+  const written = findOutputFolder(stack);
   const output = written === undefined ? join(project, 'cdktf.out') : resolve(written);
   // The operating system resolves `..` from the target of a symbolic link.
   const real = written !== undefined && existsSync(output) ? realpathSync(output) : output;

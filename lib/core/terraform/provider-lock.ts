@@ -4,12 +4,11 @@
  * provider. It reads that file line by line, so a mention in a comment is enough. `terraform init` still
  * selects, verifies and locks providers.
  */
-import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findStack } from './addresses';
-import { afterSynth } from './beside-stack';
+import { afterSynth } from './synth-hook';
 import { completeSource, isMirrored } from './provider-mirrors';
 
 export const LOCK_FILE = '.terraform.lock.hcl';
@@ -25,14 +24,10 @@ export interface TerraformSettings {
   readonly cloud?: object;
 }
 
-const prepared = new WeakSet<TerraformStack>();
-
 /** Lets the stack of `scope` deploy with a provider mirror alone. May be repeated. */
 export function allowProviderMirrors(scope: IConstruct): void {
   const stack = findStack(scope);
-  if (stack === undefined || prepared.has(stack)) return;
-  prepared.add(stack);
-  afterSynth(stack, prepareLockFile);
+  if (stack !== undefined) afterSynth(stack, prepareLockFile);
 }
 
 /** Adds the comment to the lock file of the stack in `folder`, or removes it if no mirror needs it. */

@@ -2,6 +2,7 @@
 import { Aspects, IAspect, TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { ValidationError } from '../model/errors';
+import { oncePer, wrapMethod } from './synth-hook';
 
 /** jsii marks each class with its package and version. */
 const TYPE_INFORMATION = Symbol.for('jsii.rtti');
@@ -21,29 +22,31 @@ export function assertSameToolkit(stack: TerraformStack): void {
   );
 }
 
-const adapted = new WeakSet<TerraformStack>();
-const visited = new WeakMap<IConstruct, Set<IAspect>>();
+const aspectsRunOn = oncePer(() => new Set<IAspect>());
 
 /** Makes a stack of another copy run this library's aspects, since each copy sees only its own. */
-export function shareAspects(stack: TerraformStack): void {
+export const shareAspects = oncePer((stack: TerraformStack) => {
   const isOwnCopy: boolean = stack instanceof TerraformStack;
-  if (isOwnCopy || adapted.has(stack)) return;
-  adapted.add(stack);
-  // A synth calls these two after its aspects, and may skip the first.
-  for (const name of ['runAllValidations', 'toTerraform'] as const) {
-    const original: () => unknown = stack[name].bind(stack);
-    stack[name] = (): unknown => {
-      invokeAspects(stack, []);
-      return original();
-    };
-  }
-}
+  if (isOwnCopy) return;
+  const validate = (): string[] => {
+    invokeAspects(stack, []);
+    return [];
+  };
+  // A synth validates after its aspects, but may skip that.
+  stack.node.addValidation({ validate });
+  wrapMethod(stack, 'toTerraform', (render) => (): unknown => {
+    validate();
+    return render();
+  });
+});
 
 function invokeAspects(construct: IConstruct, inherited: readonly IAspect[]): void {
   const all = [...inherited, ...Aspects.of(construct).all];
-  const done = visited.get(construct);
-  visited.set(construct, new Set(all));
-  for (const aspect of all) if (done?.has(aspect) !== true) aspect.visit(construct);
+  const done = aspectsRunOn(construct);
+  for (const aspect of all.filter((each) => !done.has(each))) {
+    done.add(aspect);
+    aspect.visit(construct);
+  }
   for (const child of construct.node.children) invokeAspects(child, all);
 }
 

@@ -8,6 +8,7 @@ import { ValidationError } from '../../core/model/errors';
 import { AgentInput } from '../agent/input';
 import { DeclaredGroup, Marker, VALUE_VARIABLE } from '../agent/request';
 import { GroupSpec } from '../../core/model/host';
+import { afterSynth } from '../../core/terraform/synth-hook';
 import { TOKEN } from '../../core/terraform/text';
 import { ISecret } from '../../core/model/secret';
 import { secretExpression } from './secrets';
@@ -56,14 +57,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     private readonly declare: (spec: Spec) => Pick<DeclaredGroup, 'name'>,
   ) {
     super(scope, id);
-    const stack = TerraformStack.of(this);
-    const { synthesizer } = stack;
-    stack.synthesizer = {
-      synthesize: (session) => {
-        synthesizer.synthesize(session);
-        this.write(join(session.outdir, session.manifest.forStack(stack).workingDirectory));
-      },
-    };
+    afterSynth(TerraformStack.of(this), this.write.bind(this));
   }
 
   /** Returns the string that stands for the value of `secret` in a declared group. */
