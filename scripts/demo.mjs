@@ -12,7 +12,7 @@ import { ROOT, SETUP } from './setup/paths.mjs';
 import { SetupError, progressTo, runMain, say, secondsSince, step } from './setup/report.mjs';
 import { removeResources, resourcesOf, summary, unknownTo } from './setup/resources.mjs';
 import { setUp } from './setup/setup.mjs';
-import { readState, stateFile, untilUnlocked } from './setup/state.mjs';
+import { readState, restoreTruncatedState, stateFile, untilUnlocked } from './setup/state.mjs';
 
 /** The available demos, by stack name. */
 const DEMOS = {
@@ -133,6 +133,7 @@ async function up() {
   const started = performance.now();
   const environment = await setUp(demo.needs);
   await untilUnlocked(stack);
+  await restoreTruncatedState(stack);
   await recover();
   const outputs = await withOutputs(stack, (options) => deploy(environment, options));
   const client = await run(process.execPath, [join(ROOT, `dist/scripts/${demo.client}.js`)], {

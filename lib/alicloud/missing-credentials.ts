@@ -1,7 +1,9 @@
 import { TerraformStack } from 'cdktf';
-import { ValidationError } from '../core/model/errors';
+import { rejectBeforePlan } from '../compatibility/early-rejection';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../core/model/feature-flags';
 import { listProviders, readArguments } from '../core/terraform/providers';
-import { NO_CREDENTIALS, VARIABLES } from './agent/credential-variables';
+import { queryRunner } from '../core/terraform/runner-query';
+import { describeMissingCredentials } from './agent/credential-variables';
 
 const SOURCES = [
   'access_key',
@@ -12,20 +14,16 @@ const SOURCES = [
   'assume_role_with_oidc',
 ];
 
-/**
- * Checks that the providers of Alibaba Cloud in `stack` have a source of credentials. Tries none of them.
- * @throws ValidationError with the variables to set
- */
-export function assertCredentials(stack: TerraformStack, variables: NodeJS.ProcessEnv): void {
-  const has = (setting: keyof typeof VARIABLES): boolean =>
-    VARIABLES[setting].some((name) => (variables[name] ?? '').trim() !== '');
-  if ((has('accessKey') && has('secretKey')) || has('profile') || has('ecsRoleName') || has('credentialsUri'))
-    return;
-  const incomplete = listProviders(stack, 'alicloud')
+/** Whether a provider of Alibaba Cloud in `stack` takes its credentials from environment variables. */
+export function needsCredentials(stack: TerraformStack): boolean {
+  return listProviders(stack, 'alicloud')
     .map(readArguments)
     .some((block) => SOURCES.every((name) => block[name] === undefined));
-  if (!incomplete) return;
-  if (!has('accessKey') && !has('secretKey')) throw new ValidationError(stack, NO_CREDENTIALS);
-  const [missing] = VARIABLES[has('accessKey') ? 'secretKey' : 'accessKey'];
-  throw new ValidationError(stack, `Alibaba Cloud credentials need both keys, got one: set ${missing}`);
+}
+
+/** Makes a plan of `stack` without credentials fail with the variables to set. */
+export function requireCredentials(stack: TerraformStack): void {
+  if (!needsCredentials(stack)) return;
+  if (isEnabled(stack, PLAN_CHECKS_HOSTS)) queryRunner(stack, 'cloud-credentials');
+  else rejectBeforePlan(stack, describeMissingCredentials(process.env));
 }

@@ -139,11 +139,20 @@ async function networkOf(
   const network = String(values['name']);
   const group = agents.map(({ request }) => request as AgentGroup).find((each) => each.network === network);
   const output = await new DockerCommand(group).require(
-    ['network', 'inspect', `--format={{.Id}} {{index .Labels "${STATE_LABEL}"}}`, network],
+    [
+      'network',
+      'inspect',
+      `--format={{.Id}} {{(index .IPAM.Config 0).Subnet}} {{index .Labels "${STATE_LABEL}"}}`,
+      network,
+    ],
     `Cannot find the network ${network} on the Docker engine`,
   );
   // A network of an earlier release has no owner.
-  const [id = '', ownerId = randomUUID()] = output.trim().split(' ');
+  const [id = '', subnet = '', ownerId = randomUUID()] = output.trim().split(' ');
+  if (!JSON.stringify(values['ipam_config']).includes(`"${subnet}"`))
+    throw new Error(
+      `The network ${network} has another subnet than the program. Set subnet: '${subnet}' on its platform.`,
+    );
   const [, owner = ''] = /terraform_data\.([\w-]+)\.id/.exec(JSON.stringify(values['labels'])) ?? [];
   return { address: `${type}.${name}`, id, network, owner, ownerId };
 }

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { SKIP_STATE_CHECK } from '../core/terraform/truncated-state';
 import { DEPLOYED_FOLDER, MANIFEST } from '../rollout/status/manifest';
 import { GroupAgent, groupAgents, MachineAgent, machineAgents } from '../rollout/status/stack-agents';
 import { SynthCache } from './synth-cache';
@@ -36,9 +37,11 @@ export class Project {
     const cdktfRelativeModules = terraformModules.filter((each) =>
       /^\.\.?\//.test(typeof each === 'string' ? each : each.source),
     );
+    const given = process.env['CDKTF_CONTEXT_JSON'];
+    const all = given ? (JSON.parse(given) as object) : { cdktfRelativeModules, ...context };
     const env = {
-      CDKTF_CONTEXT_JSON: JSON.stringify({ cdktfRelativeModules, ...context }),
       ...process.env,
+      CDKTF_CONTEXT_JSON: JSON.stringify({ ...all, [SKIP_STATE_CHECK]: true }),
       CDKTF_OUTDIR: output,
     };
     const manifest = join(configured, 'manifest.json');

@@ -1,10 +1,8 @@
 /** Runs Terraform on a synthesised stack, for the commands that need its state. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { copyFileSync, existsSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { findPreparedFolder } from '../rollout/status/stack-state';
+import { assertWholeState, findPreparedFolder } from '../rollout/status/stack-state';
+import { runTerraform } from '../rollout/status/terraform-process';
 import { Stack } from './project';
 
 export const LOCK_FILE = '.terraform.lock.hcl';
@@ -13,12 +11,14 @@ export const LOCK_FILE = '.terraform.lock.hcl';
 export class Terraform {
   /** Takes the folder that a deploy has prepared, since a new one needs a download of the providers. */
   public static async forState(stack: Stack): Promise<Terraform> {
+    assertWholeState(stack.directory);
     const prepared = findPreparedFolder(stack.directory);
     return prepared === undefined ? Terraform.initialised(stack.directory) : new Terraform(prepared);
   }
 
   /** Works in the stack's own folder, with the providers and the backend that a deploy has prepared. */
   public static async withProvidersOfDeploy(stack: Stack): Promise<Terraform> {
+    assertWholeState(stack.directory);
     const prepared = findPreparedFolder(stack.directory);
     if (prepared === undefined || prepared === resolve(stack.directory))
       return Terraform.initialised(stack.directory);
@@ -47,18 +47,6 @@ export class Terraform {
 
   /** Resolves to its output. @throws Error with its error output */
   public async run(args: readonly string[], input = ''): Promise<string> {
-    const program = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
-    const env = { ...process.env, ...this.variables, TF_INPUT: '0', TF_CLI_ARGS: '-no-color' };
-    const child = spawn(program, args, { cwd: this.directory, env });
-    child.stdin.on('error', () => undefined).end(input);
-    const [stdout, stderr] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'close'),
-    ]).catch(() => {
-      throw new Error(`Cannot start ${program}. Install Terraform.`);
-    });
-    if (child.exitCode !== 0) throw new Error(`${program} ${args[0] ?? ''} failed:\n${stderr.trim()}`);
-    return stdout;
+    return runTerraform(this.directory, args, { variables: this.variables, input });
   }
 }

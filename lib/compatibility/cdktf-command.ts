@@ -3,6 +3,7 @@ import { TerraformStack } from 'cdktf';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isEnabled, PLAN_CHECKS_HOSTS } from '../core/model/feature-flags';
+import { SKIP_STATE_CHECK } from '../core/terraform/truncated-state';
 
 type Action = 'diff' | 'deploy' | 'destroy';
 
@@ -27,18 +28,27 @@ export interface AppCommand {
   readonly args: readonly string[];
 }
 
+/** Returns what the running cdktf command is about to do with `stack`. */
+export function findPlannedAction(stack: TerraformStack): Action | undefined {
+  const command = findCommand(stack);
+  return command !== undefined && isAskedFor(stack, command) ? command.action : undefined;
+}
+
 /**
- * Returns what the running cdktf command is about to do with `stack`. cdktf does not tell that to an app.
+ * Searches the parent processes, because cdktf does not tell an app which command runs.
  * @returns undefined with the flag `PLAN_CHECKS_HOSTS`, or if the operating system has no process list
  */
-export function findPlannedAction(stack: TerraformStack): Action | undefined {
-  if (isEnabled(stack, PLAN_CHECKS_HOSTS) || process.env['CDKTF_CONTEXT_JSON'] === undefined)
+export function findCommand(stack: TerraformStack): AppCommand | undefined {
+  if (
+    [PLAN_CHECKS_HOSTS, SKIP_STATE_CHECK].some((key) => isEnabled(stack, key)) ||
+    process.env['CDKTF_CONTEXT_JSON'] === undefined
+  )
     return undefined;
   // Any number of shells and package managers may be in between. In a container, cdktf may be process 1.
   for (let id = process.ppid; id > 0;) {
     const { parent, args } = processOf(id);
     const command = parseCommand(args);
-    if (command !== undefined) return isAskedFor(stack, command) ? command.action : undefined;
+    if (command !== undefined) return command;
     id = parent;
   }
   return undefined;
@@ -46,7 +56,6 @@ export function findPlannedAction(stack: TerraformStack): Action | undefined {
 
 /** Parses the arguments of a process. Returns undefined for a program that does not run the app. */
 export function parseCommand(line: readonly string[]): AppCommand | undefined {
-  if (line.some((each) => each.endsWith('bin/cdktf-brokers'))) return { action: undefined, args: [] };
   const program = line.findIndex((each) => /(^|\/)cdkt[fn](\.js)?$/.test(each));
   const position = line.findIndex(
     (each, index) => index > program && ACTIONS.has(each) && !VALUE_OPTION.test(line[index - 1] ?? ''),

@@ -3,12 +3,11 @@
  * error, and `cdktf deploy` then drops the end of a long plan, which has that error.
  */
 import { TerraformStack } from 'cdktf';
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { ValidationError } from '../core/model/errors';
 import { StateResource } from '../core/terraform/state-file';
 import { afterSynth, oncePer } from '../core/terraform/synth-hook';
 import { findPlannedAction } from './cdktf-command';
+import { readLocalState } from './unguarded-state';
 
 /** Returns why a deploy or a destroy must not be applied to a state with these resources. */
 export type Rejection = (state: readonly StateResource[], isDestroy: boolean) => string | undefined;
@@ -25,7 +24,7 @@ export function rejectEarly(stack: TerraformStack, rejection: Rejection, { isFir
 function assertNotRejected(folder: string, stack: TerraformStack): void {
   const action = findPlannedAction(stack);
   if (action === undefined || action === 'diff') return;
-  const reason = findRejection(stack, localState(folder), action === 'destroy');
+  const reason = findRejection(stack, readLocalState(folder), action === 'destroy');
   if (reason !== undefined) throw new ValidationError(stack, reason);
 }
 
@@ -40,16 +39,8 @@ export function findRejection(
     .find(Boolean);
 }
 
-/** Returns nothing for a state that is elsewhere or cannot be read, since the plan decides in any case. */
-function localState(folder: string): readonly StateResource[] {
-  const read = (path: string): unknown => JSON.parse(readFileSync(resolve(folder, path), 'utf8'));
-  try {
-    const { terraform } = read('cdk.tf.json') as {
-      readonly terraform: { readonly backend?: { readonly local?: { readonly path?: string } } };
-    };
-    const path = terraform.backend?.local?.path;
-    return path === undefined ? [] : ((read(path) as { resources?: StateResource[] }).resources ?? []);
-  } catch {
-    return [];
-  }
+/** @throws ValidationError with `problem`, if there is one and cdktf is about to plan `stack` */
+export function rejectBeforePlan(stack: TerraformStack, problem: string | undefined): void {
+  if (problem !== undefined && findPlannedAction(stack) !== undefined)
+    throw new ValidationError(stack, problem);
 }

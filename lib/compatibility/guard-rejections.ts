@@ -3,9 +3,10 @@ import { TerraformElement } from 'cdktf';
 import { adviseContext, isEntryFor, labelWithTime } from '../core/model/confirmation';
 import { pathOf } from '../core/terraform/addresses';
 import { StackConfirmations } from '../core/terraform/confirmation';
-import { MOVE_GUARD, RENAME_GUARDS } from '../core/terraform/guard-names';
+import { MOVE_GUARD } from '../core/terraform/guard-names';
 import { instancesIn, keysIn } from '../core/terraform/state-file';
 import { rejectEarly } from './early-rejection';
+import { listClusterNames } from './unguarded-state';
 
 /** Rejects the deletion of a generated backup key. Also knows the keys that the guard cannot name. */
 export function rejectKeyLossEarly(
@@ -35,9 +36,7 @@ export function rejectMoveEarly<
   explain: (cluster: Cluster) => string,
 ): void {
   rejectEarly(guard.cdktfStack, (state) => {
-    const deployed = instancesIn(state, RENAME_GUARDS.cluster.names).map(
-      ({ index_key: key }) => / \(([\w-]+)(?: on .*)?\)$/.exec(String(key))?.[1],
-    );
+    const deployed = listClusterNames(state);
     const used = instancesIn(state, MOVE_GUARD).map(({ index_key: key }) => key);
     const moved = listOthers().find(({ name, confirmationKey }) =>
       confirmationKey === undefined ? deployed.includes(name) : used.includes(confirmationKey),

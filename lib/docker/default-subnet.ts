@@ -1,23 +1,13 @@
 import { Construct } from 'constructs';
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { networkInterfaces } from 'node:os';
 import { ValidationError } from '../core/model/errors';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../core/model/feature-flags';
 import { TerraformData } from '../core/terraform/terraform-data';
+import { terraformText } from '../core/terraform/text';
 import { EngineName, engineOptions } from '../rollout/agent/docker-command';
-import { NetworkDescription, overlaps } from './agent/preflight';
+import { findFreeSubnet, listUsedNetworks, RANGE, UsedNetwork } from './agent/subnets';
 
-/** This range is outside the pools from which Docker allocates its own networks. */
-const RANGE = '10.213';
-const SUBNETS = 256;
 const ANSWER_MILLISECONDS = 20_000;
-
-/** A network whose addresses are in use. */
-export interface UsedNetwork {
-  /** Set only for a Docker network. */
-  readonly name?: string;
-  readonly subnet: string;
-}
 
 /**
  * Returns the current subnet of the network `name`, or else the first free one. The search starts at a
@@ -27,9 +17,7 @@ export interface UsedNetwork {
 export function chooseSubnet(subject: Construct, name: string, used: readonly UsedNetwork[]): string {
   const own = used.find((each) => each.name === name && !each.subnet.includes(':'));
   if (own !== undefined) return own.subnet;
-  const first = createHash('sha256').update(name).digest().readUInt8();
-  const all = Array.from({ length: SUBNETS }, (_, step) => `${RANGE}.${(first + step) % SUBNETS}.0/24`);
-  const free = all.find((subnet) => !used.some((each) => overlaps(subnet, each.subnet)));
+  const free = findFreeSubnet(name, used);
   if (free !== undefined) return free;
   throw new ValidationError(subject, `all of ${RANGE}.0.0/16 is in use: set subnet to a free network`);
 }
@@ -37,10 +25,11 @@ export function chooseSubnet(subject: Construct, name: string, used: readonly Us
 /**
  * Whether `cdktf` or `cdktf-brokers` has started the app. Any other app may be a unit test, which must start
  * no program. Constructs need their addresses before it is known how they will be synthesised.
+ * With `PLAN_CHECKS_HOSTS`, no synth asks, and the deploy reports a subnet that is taken.
  */
 export function mayAskEngine({ node }: Construct): boolean {
   const isTestApp = node.tryGetContext('cdktfVersion') === 'stubbed';
-  return process.env['CDKTF_OUTDIR'] !== undefined && !isTestApp;
+  return process.env['CDKTF_OUTDIR'] !== undefined && !isTestApp && !isEnabled({ node }, PLAN_CHECKS_HOSTS);
 }
 
 /** Lists the networks of the engine and of this machine. An engine that does not answer has none. */
@@ -51,21 +40,16 @@ export function usedNetworks(engine: EngineName): readonly UsedNetwork[] {
     return error === undefined ? stdout.trim() : '';
   };
   const ids = ask('ls', '--quiet');
-  const described = JSON.parse((ids && ask('inspect', ...ids.split('\n'))) || '[]') as NetworkDescription[];
-  return [
-    ...described.flatMap(({ Name: name, IPAM }) =>
-      (IPAM.Config ?? []).flatMap(({ Subnet: subnet }) => (subnet === undefined ? [] : [{ name, subnet }])),
-    ),
-    ...Object.values(networkInterfaces())
-      .flat()
-      .flatMap((each) => (each?.cidr ? [{ subnet: each.cidr }] : [])),
-  ];
+  return listUsedNetworks(ids && ask('inspect', ...ids.split('\n')));
 }
 
 /**
  * Stores the chosen subnet in the state and rejects a plan with another, since servers store their addresses.
  */
 export function pinSubnet(scope: Construct, subnet: string): TerraformData {
+  const advice = isEnabled(scope, PLAN_CHECKS_HOSTS)
+    ? `but the default subnet is ${subnet}: on the platform ${terraformText(scope.node.path)},`
+    : 'and the synth did not find that network on the engine: start the engine and use the cdktf command, or';
   return new TerraformData(scope, 'chosenSubnet', {
     input: subnet,
     lifecycle: {
@@ -73,9 +57,7 @@ export function pinSubnet(scope: Construct, subnet: string): TerraformData {
       postcondition: [
         {
           condition: `\${self.input == "${subnet}"}`,
-          errorMessage:
-            'the hosts have their addresses in ${self.input}, and the synth did not find that network on the engine: ' +
-            "start the engine and use the cdktf command, or set subnet: '${self.input}'",
+          errorMessage: `the hosts have their addresses in \${self.input}, ${advice} set subnet: '\${self.input}'`,
         },
       ],
     },

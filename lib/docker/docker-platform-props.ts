@@ -16,11 +16,11 @@ export interface DockerPlatformProps {
   /**
    * The IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine.
    *
-   * By default, `cdktf` commands choose a subnet that neither the engine nor this machine's interfaces use.
-   * Unit tests and programs that you start directly derive it from `networkName` alone. Neither can
-   * see the routes of a VPN. Servers store their addresses in their data, so the state records the choice,
-   * and a plan with another subnet is rejected.
-   * @default a free /24 of 10.213.0.0/16
+   * The default follows from `networkName`. Without the context `cdktf-brokers:planChecksHosts`, `cdktf`
+   * commands skip subnets that the engine or this machine's interfaces use. With it, the deploy reports them.
+   * Neither can see the routes of a VPN. Servers store their addresses in their data, so the state records
+   * the choice, and a plan with another subnet is rejected.
+   * @default a /24 of 10.213.0.0/16
    */
   readonly subnet?: string;
   /** Where the images come from. @default the deploy pulls or builds the images of this package */
@@ -36,10 +36,9 @@ export interface DockerPlatformProps {
   /**
    * The address of the Docker engine, as in `DOCKER_HOST`, e.g. `ssh://user@host`.
    *
-   * Without it, synth reads the current Docker context, including its certificates, and writes its address
-   * into the stack. Rootless Docker, Colima and Docker Desktop each set a context. Terraform's provider
-   * prefers `DOCKER_CONTEXT` to any address and looks it up only in `~/.docker`, so synth fails if that
-   * variable would send the provider to another engine.
+   * Without it, the deploy follows the current Docker context, including its certificates. Rootless Docker,
+   * Colima and Docker Desktop each set a context. Terraform's provider prefers `DOCKER_CONTEXT` to any
+   * address and looks it up only in `~/.docker`, so it is an error if that variable names another engine.
    * @default the engine of `provider`, or else the one that the `docker` command uses
    */
   readonly engine?: string;

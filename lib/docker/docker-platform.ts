@@ -7,6 +7,7 @@ import { FLOATING_INTERFACE, withServices } from '../compatibility/single-contai
 import { AddressPlan } from '../core/model/addresses';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../core/model/feature-flags';
 import { GroupSpec, SingleContainerGroup } from '../core/model/host';
 import { assertOptions, checkedProps } from '../core/model/options';
 import { assertServices } from '../core/model/services';
@@ -33,6 +34,7 @@ import { Beginning } from './agent/ownership';
 import { Preflight } from './agent/preflight';
 import { AgentPlatform } from './agent/request';
 import { chooseSubnet, mayAskEngine, pinSubnet, usedNetworks } from './default-subnet';
+import { DEFAULT_CONTEXT } from './docker-contexts';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { DOCKER_PLATFORM_PROPS, DockerPlatformProps } from './docker-platform-props';
 import { EngineContainers } from './engine-containers';
@@ -303,9 +305,12 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       mirrors: this.#mirrors,
       memory: this.#memory(),
       volumes: this.#groups.volumes,
+      ...(this.props.subnet === undefined && isEnabled(this, PLAN_CHECKS_HOSTS) && { isDefaultSubnet: true }),
     });
     const whole = (): Preflight => ({ ...request(), ...unshown() });
     const triggers = (): object => ({
+      // States have this value, also where the request names no context.
+      ...(this.#engine.engine === undefined && { context: DEFAULT_CONTEXT }),
       ...request(),
       images: this.images.shown,
       containers: this.engineContainers.triggerWhileAbsent([...this.containerNames.keys()]),

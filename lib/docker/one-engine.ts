@@ -1,13 +1,15 @@
 import { Lazy, TerraformProvider, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../core/model/feature-flags';
 import { defined } from '../core/model/options';
 import { describeValue, hasExpression } from '../core/model/unresolved';
 import { readArguments } from '../core/terraform/providers';
-import { hookSynth } from '../core/terraform/synth-hook';
+import { queryRunner } from '../core/terraform/runner-query';
+import { hookSynth, oncePer } from '../core/terraform/synth-hook';
 import { terraformText } from '../core/terraform/text';
 import { EngineName } from '../rollout/agent/docker-command';
-import { currentContext, DEFAULT_CONTEXT, findContext } from './docker-contexts';
+import { DEFAULT_CONTEXT, resolveEngine } from './docker-contexts';
 
 /**
  * Returns the engine that the program names. It is empty for Docker's current one.
@@ -36,72 +38,43 @@ export function readEngine(
  * Points the provider and the agent at the same engine, and returns the agent's name for it. A provider
  * without an address gets that of Docker's current context, which it would not look up itself.
  *
- * Docker's configuration is read only when the stack is written, so `Testing.synth` has the same result on
- * every computer. That synth fails for a context that does not exist, or would send the provider elsewhere.
+ * With `PLAN_CHECKS_HOSTS`, the plan looks that context up, and the agent's `docker` follows it by itself.
+ * Otherwise the synth does, but not `Testing.synth`, which must have the same result on every computer.
  */
 export function shareEngine(platform: Construct, provider: TerraformProvider, named: EngineName): EngineName {
   const { host, context } = readArguments(provider);
   if (context !== undefined) return named;
   if (host === undefined && named.engine !== undefined) provider.addOverride('host', named.engine);
+  const stack = TerraformStack.of(platform);
+  const { engine } = named;
+  if (isEnabled(platform, PLAN_CHECKS_HOSTS)) {
+    const result = queryRunner(stack, 'docker-engine', ...(engine === undefined ? [] : [engine]));
+    if (engine !== undefined) return named;
+    const given = readArguments(provider)['cert_path'];
+    hookSynth(stack).before.add(() => {
+      assertNoEngine(provider);
+      provider.addOverride('host', `\${lookup(${result}, "address", null)}`);
+      if (given === undefined)
+        provider.addOverride('cert_path', `\${lookup(${result}, "certificates", null)}`);
+    });
+    return named;
+  }
   let current = DEFAULT_CONTEXT;
-  hookSynth(TerraformStack.of(platform)).before.add(() => {
-    if (named.engine === undefined) current = followDocker(platform, provider, process.env);
-    else assertFollowable(platform, named.engine, process.env);
+  hookSynth(stack).before.add(() => {
+    if (engine === undefined) assertNoEngine(provider);
+    const { name, address, certificates } = resolveEngine(platform, engine, process.env);
+    current = name;
+    if (address !== undefined) provider.addOverride('host', terraformText(address));
+    if (certificates !== undefined) provider.addOverride('cert_path', terraformText(certificates));
   });
-  return named.engine === undefined ? { context: Lazy.stringValue({ produce: () => current }) } : named;
+  return engine === undefined ? { context: Lazy.stringValue({ produce: () => current }) } : named;
 }
 
-/** The providers that have got the address of the current context. */
-const following = new WeakSet<TerraformProvider>();
-
-/** Returns the name of the current context. */
-function followDocker(
-  subject: ErrorSubject,
-  provider: TerraformProvider,
-  variables: NodeJS.ProcessEnv,
-): string {
-  if (!following.has(provider) && Object.keys(readEngine(subject, provider, undefined)).length > 0) {
-    throw new ValidationError(
-      subject,
-      `${provider.node.path} got its host or context after this platform was created: set it in the provider's constructor`,
-    );
-  }
-  const name = currentContext(variables);
-  if (name === DEFAULT_CONTEXT) {
-    assertFollowable(subject, variables['DOCKER_HOST'], variables);
-    return name;
-  }
-  const context = findContext(name, variables);
-  if (context === undefined) {
-    throw new ValidationError(
-      subject,
-      `the Docker context must exist, got "${name}": choose one of \`docker context ls\` with \`docker context use\``,
-    );
-  }
-  assertFollowable(subject, context.address, variables);
-  following.add(provider);
-  provider.addOverride('host', terraformText(context.address));
-  if (context.certificates !== undefined)
-    provider.addOverride('cert_path', terraformText(context.certificates));
-  return name;
-}
-
-/** The provider prefers `DOCKER_CONTEXT` to any address, and looks it up only in `~/.docker`. */
-function assertFollowable(
-  subject: ErrorSubject,
-  address: string | undefined,
-  variables: NodeJS.ProcessEnv,
-): void {
-  const name = variables['DOCKER_CONTEXT'] ?? '';
-  if (
-    name === '' ||
-    (address !== undefined &&
-      findContext(name, { ...variables, DOCKER_CONFIG: undefined })?.address === address)
-  )
-    return;
+/** Runs once, since the provider then gets the address of the current context. */
+const assertNoEngine = oncePer((provider: TerraformProvider) => {
+  if (Object.keys(readEngine(provider, provider, undefined)).length === 0) return;
   throw new ValidationError(
-    subject,
-    `DOCKER_CONTEXT must name a context in ~/.docker that leads to ${address ?? 'the local socket'}, got "${name}", ` +
-      "which Terraform's provider would follow: unset it, and choose a context with `docker context use`",
+    provider,
+    "it got its host or context after its platform was created: set it in the provider's constructor",
   );
-}
+});

@@ -1,13 +1,12 @@
 import { App, TerraformStack } from 'cdktf';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { assertCredentials } from '../alicloud/missing-credentials';
-import { findPlannedAction } from '../compatibility/cdktf-command';
+import { requireCredentials } from '../alicloud/missing-credentials';
 import { ValidationError } from '../core/model/errors';
 import { LOCK_FILE, prepareLockFile } from '../core/terraform/provider-lock';
 import { STAGING_PREFIX } from '../core/terraform/project-path';
+import { guardLocalState } from '../core/terraform/state-check';
 import { removeOldRequests } from '../rollout/delivery/request-file';
-import { restoreCutOffStates } from './cut-off-state';
 
 const FOLDER = 'CDKTF_OUTDIR';
 const MANIFEST = 'manifest.json';
@@ -15,20 +14,21 @@ const MANIFEST = 'manifest.json';
 /**
  * Synthesises the app that `create` returns. Use it instead of `app.synth()`.
  *
- * - It restores a local state that was truncated because Terraform was killed.
+ * - It checks the local state of every stack for truncation, also of those without this library's constructs.
  * - It prints invalid input without a stack trace, and sets the exit code to 1.
  * - It stops `diff`, `deploy` and `destroy` of an Alibaba Cloud stack that has no credentials, and names the
- * variables to set. On Windows, or with a pattern instead of a stack name, the Terraform provider reports
- * this instead.
+ * variables to set.
  *
  * If the `App` has an `outdir`, set `output` in `cdktf.json` to the same folder.
  */
 export function runApp(create: () => App): void {
   try {
-    for (const sentence of restoreCutOffStates('.')) console.error(sentence);
     synthesise(process.env, () => {
       const app = create();
-      for (const stack of plannedStacks(app)) assertCredentials(stack, process.env);
+      for (const stack of app.node.findAll().filter((each) => TerraformStack.isStack(each))) {
+        requireCredentials(stack);
+        guardLocalState(stack);
+      }
       return app;
     });
   } catch (error) {
@@ -37,12 +37,6 @@ export function runApp(create: () => App): void {
     console.error(sentence);
     process.exitCode = 1;
   }
-}
-
-/** Finds the stacks that the running cdktf command is about to plan. */
-function plannedStacks(app: App): readonly TerraformStack[] {
-  const stacks = app.node.children.filter((child) => TerraformStack.isStack(child));
-  return stacks.filter((stack) => findPlannedAction(stack) !== undefined);
 }
 
 /**

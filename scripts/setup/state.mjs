@@ -1,9 +1,9 @@
 // The Terraform state of a stack.
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ROOT } from './paths.mjs';
-import { step } from './report.mjs';
+import { say, step } from './report.mjs';
 
 export const stateFile = (stack) => join(ROOT, `terraform.${stack}.tfstate`);
 
@@ -14,6 +14,17 @@ export function readState(stack) {
   } catch {
     return undefined;
   }
+}
+
+/** Restores the state of `stack` if a killed deploy or a full disk has truncated it. Needs the build. */
+export async function restoreTruncatedState(stack) {
+  const { findTruncatedState, restoreState } = await import(
+    join(ROOT, 'dist/lib/core/terraform/truncated-state.js')
+  );
+  const found = findTruncatedState(stateFile(stack), join(ROOT, 'cdktf.out/stacks', stack));
+  if (found?.copy !== undefined) say(restoreState(found.path, found.copy));
+  // Without a state, the demo removes what the interrupted run has left.
+  else if (found !== undefined) rmSync(found.path);
 }
 
 /**

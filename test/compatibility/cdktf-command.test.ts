@@ -7,7 +7,7 @@ it.each([
   ['node --no-warnings --import tsx cdktf destroy', { action: 'destroy', args: [] }],
   ['node cdktf --output deploy diff', { action: 'diff', args: [] }],
   ['node cdktf output deploy', { action: undefined, args: ['deploy'] }],
-  ['node /p/.bin/cdktf-brokers status deploy', { action: undefined, args: [] }],
+  ['node /p/.bin/cdktf-brokers status deploy', undefined],
   ['node tsx cdktf.js', undefined],
   ['npm run deploy', undefined],
 ])('parses %s', (line, command) => {

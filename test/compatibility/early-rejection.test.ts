@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Backup, SshPlatform, ValkeyReplication } from '../../lib';
 import { logicalId } from '../../lib/core/terraform/addresses';
 import { findRejection } from '../../lib/compatibility/early-rejection';
+import { findUnguardedLoss } from '../../lib/compatibility/unguarded-state';
 import { StateResource } from '../../lib/core/terraform/state-file';
 import { ROOT } from '../docs/repository';
 
@@ -47,6 +48,20 @@ it('the key of an earlier release is noticed under any id', () => {
   expect(advice(stackOf(['a'], {}, 'nightly'), true)).toBe('BROKERS_KEY_COPIED=nightly/key');
   expect(advice(stackOf(['a']))).toBe('BROKERS_KEY_COPIED=nightly/key');
   expect(advice(stackOf(['a'], { BROKERS_KEY_COPIED: 'nightly/key' }))).toBeUndefined();
+});
+
+it('the plan notices such a key too', () => {
+  const state = [resource(logicalId(stackOf([]), ['nightly', 'key'])), resource('nightly_link_0123ABCD')];
+  const stacks = [
+    stackOf(['a']),
+    stackOf(['a'], {}, 'nightly'),
+    stackOf(['a'], { BROKERS_KEY_COPIED: 'nightly/key' }),
+  ];
+  expect(stacks.map((stack) => findUnguardedLoss(stack.toTerraform() as object, state))).toEqual([
+    expect.stringContaining('BROKERS_KEY_COPIED=nightly/key'),
+    undefined,
+    undefined,
+  ]);
 });
 
 it('the synth fails only for a cdktf command that would apply the stack', () => {

@@ -1,4 +1,4 @@
-import { overlaps } from '../../lib/docker/agent/preflight';
+import { overlaps } from '../../lib/docker/agent/subnets';
 
 describe('agent', () => {
   it.each([

@@ -1,4 +1,5 @@
 import { App, TerraformStack, Testing } from 'cdktf';
+import { describeSubnetConflict } from '../../lib/docker/agent/subnets';
 import { chooseSubnet } from '../../lib/docker/default-subnet';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 
@@ -15,6 +16,17 @@ describe('the default subnet', () => {
     const next = chooseSubnet(app, 'shop', [{ name: 'other', subnet: FIRST.replace('.0/24', '.128/25') }]);
     expect(next).not.toBe(FIRST);
     expect(chooseSubnet(app, 'shop', [{ name: 'shop', subnet: next }])).toBe(next);
+  });
+
+  it('that is taken is reported with a free one', () => {
+    const given = { network: 'shop', subnet: FIRST };
+    const declared = { ...given, isDefaultSubnet: true } as const;
+    const local = { subnet: FIRST };
+    const advice = `subnet: '${chooseSubnet(app, 'shop', [local])}'`;
+    expect(describeSubnetConflict(given, [{ ...local, name: 'other' }])).toContain(advice);
+    expect(describeSubnetConflict(declared, [local])).toContain(advice);
+    expect(describeSubnetConflict(given, [local])).toBeUndefined();
+    expect(describeSubnetConflict(declared, [{ ...local, name: 'shop' }, local])).toBeUndefined();
   });
 
   it('is rejected where all are in use', () => {

@@ -3,12 +3,10 @@
  * of the synth time.
  */
 import { App } from 'cdktf';
-import { restoreCutOffStates } from '../../lib/environments/cut-off-state';
 import { readEnvironments } from '../../lib/environments/environments';
 import { ProdStack } from '../../stacks/prod';
 import { addDevices } from './support/devices';
 
-for (const sentence of restoreCutOffStates('.')) console.error(sentence);
 const app = new App();
 for (const environment of readEnvironments('environments', process.env)) {
   addDevices(

@@ -4,24 +4,20 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AlibabaCloudProvider } from '../../lib/alicloud';
-import { assertCredentials } from '../../lib/alicloud/missing-credentials';
+import { describeMissingCredentials } from '../../lib/alicloud/agent/credential-variables';
+import { needsCredentials } from '../../lib/alicloud/missing-credentials';
 import { ROOT } from '../docs/repository';
 
 describe('a stack on Alibaba Cloud', () => {
   const stack = new TerraformStack(new App(), 'prod');
   new AlibabaCloudProvider(stack, 'alicloud', { region: 'cn-beijing' });
-  const check =
-    (variables: NodeJS.ProcessEnv, checked = stack) =>
-    () => {
-      assertCredentials(checked, variables);
-    };
 
   it.each([
-    [{}, 'prod: no Alibaba Cloud credentials were found: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY'],
+    [{}, 'no Alibaba Cloud credentials were found: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY'],
     [{ ALICLOUD_ACCESS_KEY: 'a', ALICLOUD_SECRET_KEY: '' }, 'got one: set ALICLOUD_SECRET_KEY'],
     [{ ALIBABA_CLOUD_ACCESS_KEY_SECRET: 'b' }, 'got one: set ALICLOUD_ACCESS_KEY'],
   ])('says what is missing from %j', (variables, message) => {
-    expect(check(variables)).toThrow(message);
+    expect(describeMissingCredentials(variables)).toContain(message);
   });
 
   it.each([
@@ -29,13 +25,13 @@ describe('a stack on Alibaba Cloud', () => {
     { ALICLOUD_PROFILE: 'ops' },
     { ALICLOUD_ECS_ROLE_NAME: 'deploy' },
   ])('accepts %j', (variables) => {
-    expect(check(variables)).not.toThrow();
+    expect(describeMissingCredentials(variables)).toBeUndefined();
   });
 
   it('accepts a profile in its provider', () => {
     const other = new TerraformStack(new App(), 'prod');
     new AlibabaCloudProvider(other, 'alicloud', { region: 'cn-beijing' }).profile = 'ops';
-    expect(check({}, other)).not.toThrow();
+    expect([stack, other].map(needsCredentials)).toEqual([true, false]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { App } from 'cdktf';
 import { parse } from 'yaml';
-import { assertCredentials } from '../../lib/alicloud/missing-credentials';
+import { needsCredentials } from '../../lib/alicloud/missing-credentials';
 import { parseSettings, parseSitesSettings } from '../../lib/environments';
 import { ProdStack } from '../../stacks/prod';
 import { codeOf, sectionsOf } from '../docs/repository';
@@ -14,7 +14,7 @@ const PAIR = { frontEnd: 'haproxy-keepalived' };
 
 function built(settings: object): Synthesised {
   const stack = new ProdStack(new App(), 'prod', parseSettings('prod.yaml', { ...SERVERS, ...settings }));
-  assertCredentials(stack, {});
+  expect(needsCredentials(stack)).toBe(false);
   return synthesised(stack);
 }
 

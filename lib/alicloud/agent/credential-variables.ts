@@ -15,3 +15,14 @@ export const VARIABLES = {
 /** The error for missing credentials. */
 export const NO_CREDENTIALS =
   'no Alibaba Cloud credentials were found: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY, or set ALICLOUD_PROFILE to a CLI profile';
+
+/** Says which variables to set, unless they name a source of credentials. Tries none of them. */
+export function describeMissingCredentials(variables: NodeJS.ProcessEnv): string | undefined {
+  const has = (setting: keyof typeof VARIABLES): boolean =>
+    VARIABLES[setting].some((name) => (variables[name] ?? '').trim() !== '');
+  if ((has('accessKey') && has('secretKey')) || has('profile') || has('ecsRoleName') || has('credentialsUri'))
+    return undefined;
+  if (!has('accessKey') && !has('secretKey')) return NO_CREDENTIALS;
+  const [missing] = VARIABLES[has('accessKey') ? 'secretKey' : 'accessKey'];
+  return `Alibaba Cloud credentials need both keys, got one: set ${missing}`;
+}

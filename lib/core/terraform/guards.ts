@@ -1,6 +1,7 @@
 /** Gives a stack the guards against a removal, a rename, a move, and the loss of a backup key. */
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../model/feature-flags';
 import { findStack, idsOf, pathOf, stackNameOf } from './addresses';
 import { MOVE_GUARD, RENAME_GUARDS } from './guard-names';
 import { KeyGuard } from './key-guard';
@@ -9,7 +10,9 @@ import { originSuffix } from './moved-entries';
 import { listGuardInstance } from './moves';
 import { RemovalGuard } from './removal-guard';
 import { RenameGuard } from './rename-guard';
-import { hookSynth } from './synth-hook';
+import { queryRunner } from './runner-query';
+import { guardLocalState } from './state-check';
+import { hookSynth, oncePer, PrepareStep } from './synth-hook';
 import { TerraformData } from './terraform-data';
 import { assertSameToolkit, shareAspects } from './toolkit';
 
@@ -33,7 +36,27 @@ export function guardStack(construct: Construct): void {
   RemovalGuard.of(stack);
   KeyGuard.of(stack);
   hookSynth(stack);
+  guardPlans(stack);
 }
+
+/** Rejects a truncated state, and lets the user see the errors of the guards. */
+function guardPlans(stack: TerraformStack): void {
+  guardLocalState(stack);
+  if (isEnabled(stack, PLAN_CHECKS_HOSTS)) queryRunner(stack, 'plan');
+}
+
+/** The stack from which a cluster has moved may have no construct of this library left. */
+const guardOtherStacks = oncePer(
+  (own: TerraformStack) =>
+    new PrepareStep(own, 'cdktf-brokers.otherStacks', () => {
+      for (const stack of own.node.root.node.findAll().filter((each) => TerraformStack.isStack(each))) {
+        MoveGuard.of(stack);
+        // Another backend may run Terraform on a computer without Node.js.
+        const { backend } = stack.ensureBackendExists().toMetadata() as { readonly backend?: string };
+        if (backend === 'local') guardPlans(stack);
+      }
+    }),
+);
 
 /** Guards a platform. */
 export function guardPlatform(platform: Construct, { network, claim }: GuardedPlatform = {}): void {
@@ -59,6 +82,7 @@ export function guardCluster(cluster: Construct, name: string, platform: object)
   const identity = `${pathOf(cluster)} (${name}${place})`;
   RenameGuard.of(scope, 'cluster').add(name, identity);
   MoveGuard.of(scope).add(name, identity);
+  guardOtherStacks(TerraformStack.of(scope));
   listGuardInstance(scope, RENAME_GUARDS.cluster.names, identity);
   listGuardInstance(scope, MOVE_GUARD, name);
 }

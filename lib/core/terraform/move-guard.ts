@@ -7,6 +7,7 @@ import { instanceOf } from './addresses';
 import { StackConfirmations } from './confirmation';
 import { Guard } from './guard';
 import { MOVE_GUARD, RENAME_GUARDS } from './guard-names';
+import { oncePer } from './synth-hook';
 import { terraformText } from './text';
 
 const IDENTITIES = RENAME_GUARDS.cluster.names;
@@ -20,7 +21,7 @@ interface DeclaredCluster {
   readonly identity: string;
 }
 
-const ofApps = new WeakMap<IConstruct, DeclaredCluster[]>();
+const clustersOfApp = oncePer((): DeclaredCluster[] => []);
 
 /**
  * Makes Terraform reject a plan that removes a cluster whose name another stack of the app declares.
@@ -46,16 +47,7 @@ export class MoveGuard extends Guard {
 
   /** Records a cluster of this stack. */
   public add(name: string, identity: string): void {
-    const [{ root }, stack] = [this.node, this.cdktfStack];
-    const others = ofApps.get(root) ?? [];
-    ofApps.set(root, [...others, { stack, name, identity }]);
-    if (others.length > 0) return;
-    // An app prepares all stacks before it writes the first.
-    const prepare = stack.prepareStack.bind(stack);
-    stack.prepareStack = () => {
-      for (const each of root.node.findAll()) if (TerraformStack.isStack(each)) MoveGuard.of(each);
-      prepare();
-    };
+    clustersOfApp(this.node.root).push({ stack: this.cdktfStack, name, identity });
   }
 
   public override toTerraform(): object {
@@ -89,7 +81,7 @@ export class MoveGuard extends Guard {
   }
 
   private listOwnNames(): readonly string[] {
-    const all = ofApps.get(this.node.root) ?? [];
+    const all = clustersOfApp(this.node.root);
     return all.filter(({ stack }) => stack === this.cdktfStack).map(({ name }) => name);
   }
 
@@ -101,7 +93,7 @@ export class MoveGuard extends Guard {
   /** Lists the clusters that this stack's state must not have. */
   private listOthers(): readonly (DeclaredCluster & { readonly confirmationKey: string | undefined })[] {
     const allowed = [...this.listOwnNames(), ...this.confirmations.listInVariable('new')];
-    return (ofApps.get(this.node.root) ?? [])
+    return clustersOfApp(this.node.root)
       .filter(({ name }) => !allowed.includes(name))
       .map((cluster) => ({ ...cluster, confirmationKey: this.listConfirmationKeys(cluster.name).at(-1) }));
   }

@@ -2,7 +2,7 @@
  * The only code that assigns to a member of the user's stack. Prefer an aspect, a validation or a lazy value.
  * The hook is the stack's `synthesizer`, which cdktf offers for this purpose. `Testing.synth` skips it.
  */
-import { TerraformStack } from 'cdktf';
+import { IResolveContext, Lazy, TerraformElement, TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { join } from 'node:path';
 import { ValidationError } from '../model/errors';
@@ -55,6 +55,25 @@ export const hookSynth = oncePer((stack: TerraformStack) => {
 /** Calls `step` with the folder of `stack` each time it has been synthesised. */
 export function afterSynth(stack: TerraformStack, step: AfterSynth): void {
   hookSynth(stack).after.add(step);
+}
+
+/** Calls `step` while the app prepares its stacks, which it does for all before it writes the first. */
+export class PrepareStep extends TerraformElement {
+  public constructor(
+    stack: TerraformStack,
+    id: string,
+    private readonly step: () => void,
+  ) {
+    super(stack, id);
+  }
+
+  public override toTerraform(): object {
+    const produce = ({ preparing }: IResolveContext): undefined => {
+      if (preparing) this.step();
+    };
+    // cdktf omits a member whose value is undefined.
+    return { locals: Lazy.anyValue({ produce }) };
+  }
 }
 
 /**

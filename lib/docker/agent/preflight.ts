@@ -1,4 +1,3 @@
-import { BlockList } from 'node:net';
 import { NeededImage } from '../../core/model/image-needs';
 import { Mirrors } from '../../images/mirrors';
 import { BuildSpec } from '../../images/build-spec';
@@ -9,14 +8,13 @@ import { inParallel } from '../../rollout/rules/targets';
 import { assertMemory, HostMemory } from './engine-memory';
 import { STACK_LABEL } from './labels';
 import { AgentPlatform } from './request';
+import { DeclaredNetwork, describeSubnetConflict, listUsedNetworks } from './subnets';
 
 /** An image of hundreds of MB may be downloaded over a slow connection. */
 const PULL_SECONDS = 7200;
 
 /** Input of the action `preflight`. */
-export interface Preflight extends AgentPlatform {
-  readonly network: string;
-  readonly subnet: string;
+export interface Preflight extends AgentPlatform, DeclaredNetwork {
   readonly images: readonly NeededImage[];
   /** Whether a missing image is pulled. */
   readonly pulls: boolean;
@@ -31,12 +29,6 @@ export interface Preflight extends AgentPlatform {
   readonly volumes?: readonly string[];
   /** The memory of the hosts of all the stack's platforms on this engine. @default none */
   readonly memory?: HostMemory;
-}
-
-/** A network as `docker network inspect` prints it. */
-export interface NetworkDescription {
-  readonly Name: string;
-  readonly IPAM: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }
 
 /**
@@ -74,22 +66,14 @@ async function pull(engine: Engine, image: string, allowed: boolean): Promise<vo
 }
 
 async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
-  const { network, subnet } = request;
   const ids = await engine.require(['network', 'ls', '--quiet'], 'the Docker engine does not answer');
   const [described] = await Promise.all([
     engine.run(['network', 'inspect', ...ids.split('\n').filter((id) => id !== '')]),
     assertFreeNames(engine, request).then(() => assertFreeVolumes(engine, request)),
   ]);
   // `network inspect` fails if a network has just gone, but still prints the others.
-  for (const other of JSON.parse(described.stdout || '[]') as NetworkDescription[]) {
-    for (const { Subnet: taken } of other.IPAM.Config ?? []) {
-      if (other.Name !== network && taken !== undefined && overlaps(subnet, taken)) {
-        throw new AgentError(
-          `subnet ${subnet} is taken: Docker network ${other.Name} has ${taken}; choose another subnet for the platform`,
-        );
-      }
-    }
-  }
+  const conflict = describeSubnetConflict(request, listUsedNetworks(described.stdout));
+  if (conflict !== undefined) throw new AgentError(conflict);
 }
 
 /** Returns a format with one line per container or volume: its name, then its labels. */
@@ -131,18 +115,4 @@ function describeOwner(kind: string, stack: string): string {
     `a ${kind} of that name on this engine belongs to ${owner}; ` +
     `choose another name for the cluster or the pair${stack === '' ? '' : move}`
   );
-}
-
-/** Whether two networks share an address: then one contains the first address of the other. */
-export function overlaps(one: string, other: string): boolean {
-  return contains(one, other) || contains(other, one);
-}
-
-function contains(outer: string, inner: string): boolean {
-  const [network = '', prefix = ''] = outer.split('/');
-  const [first = ''] = inner.split('/');
-  if (network.includes(':') || first.includes(':')) return false;
-  const list = new BlockList();
-  list.addSubnet(network, Number(prefix), 'ipv4');
-  return list.check(first, 'ipv4');
 }

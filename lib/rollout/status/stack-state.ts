@@ -1,21 +1,21 @@
 /** Reads the Terraform state of a synthesised stack. Needs no provider, takes no lock, and never writes. */
-import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
+import {
+  Backend,
+  describeTruncatedState,
+  findLocalState,
+  findTruncatedState,
+} from '../../core/terraform/truncated-state';
 import { StateIds } from '../agent/input';
+import { runTerraform, TerraformError } from './terraform-process';
 
 /** Stands in for `cdk.tf.json` beside a copied manifest, and has only the backend. */
 export const BACKEND_FILE = 'backend.json';
 const LIMIT_MILLISECONDS = 20_000;
 /** The agents of one command share a download, but `status --watch` must notice a deploy. */
 const REUSE_MILLISECONDS = 30_000;
-
-interface Backend {
-  readonly backend?: { readonly local?: { readonly path?: string } } | undefined;
-  readonly cloud?: object | undefined;
-}
 
 interface Resource {
   readonly mode: string;
@@ -76,15 +76,21 @@ function readJson(path: string | undefined): unknown {
   return path !== undefined && existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 }
 
+/** @throws Error with the fix, if the local state of the stack in `directory` is truncated */
+export function assertWholeState(directory: string): void {
+  const folder = findDeployFolder(directory);
+  const truncated = findTruncatedState(findLocalState(readBackend(directory), folder), folder);
+  if (truncated !== undefined) throw new Error(describeTruncatedState(truncated));
+}
+
 /** Returns the state as JSON, or an empty string without one. @throws Error if it cannot be read */
 export async function readState(directory: string): Promise<string> {
-  const { backend, cloud } = readBackend(directory);
   const folder = findDeployFolder(directory);
-  const isLocal = cloud === undefined && (backend === undefined || backend.local !== undefined);
+  const path = findLocalState(readBackend(directory), folder);
   const hasWorkspace =
     Boolean(process.env['TF_WORKSPACE']) || existsSync(join(folder, '.terraform/environment'));
-  if (isLocal && !hasWorkspace) {
-    const path = resolve(folder, backend?.local?.path ?? 'terraform.tfstate');
+  if (path !== undefined && !hasWorkspace) {
+    assertWholeState(directory);
     return existsSync(path) ? readFileSync(path, 'utf8') : '';
   }
   const last = downloads.get(directory);
@@ -96,41 +102,26 @@ export async function readState(directory: string): Promise<string> {
 
 async function downloadState(directory: string): Promise<string> {
   const prepared = existsSync(join(directory, '.terraform')) ? directory : findPreparedFolder(directory);
-  if (prepared !== undefined) return runTerraform(prepared, 'state', 'pull');
+  if (prepared !== undefined) return runBriefly(prepared, 'state', 'pull');
   const folder = mkdtempSync(join(tmpdir(), 'brokers-state-'));
   try {
     writeFileSync(join(folder, 'cdk.tf.json'), renderBackend(directory));
     // `init` sets up the backend before it fails to find the providers, which a pull does not need.
-    const failure = await runTerraform(folder, 'init', '-plugin-dir=.').then(
+    const failure = await runBriefly(folder, 'init', '-plugin-dir=.').then(
       () => undefined,
       (error: unknown) => error as Error,
     );
     if (failure !== undefined && !existsSync(join(folder, '.terraform/terraform.tfstate'))) throw failure;
-    return await runTerraform(folder, 'state', 'pull');
+    return await runBriefly(folder, 'state', 'pull');
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function runTerraform(cwd: string, ...args: readonly string[]): Promise<string> {
-  const program = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
-  const env = { ...process.env, TF_INPUT: '0', TF_CLI_ARGS: '-no-color', TF_DATA_DIR: '.terraform' };
-  const options = {
-    cwd,
-    env,
-    timeout: LIMIT_MILLISECONDS,
-    killSignal: 'SIGKILL',
-    maxBuffer: Infinity,
-  } as const;
-  try {
-    return (await promisify(execFile)(program, args, options)).stdout;
-  } catch (error) {
-    const {
-      stderr = '',
-      killed = false,
-      code,
-    } = error as { stderr?: string; killed?: boolean; code?: string };
-    const reason = killed ? 'timed out' : (/^(?:Error|Failed).*/m.exec(stderr)?.[0] ?? `failed with ${code}`);
-    throw new Error(`${program} ${args[0]}: ${reason}`, { cause: error });
-  }
+/** @throws Error with a reason of one line */
+async function runBriefly(directory: string, ...args: readonly string[]): Promise<string> {
+  const options = { variables: { TF_DATA_DIR: '.terraform' }, limitMilliseconds: LIMIT_MILLISECONDS };
+  return runTerraform(directory, args, options).catch((error: unknown) => {
+    throw error instanceof TerraformError ? new Error(error.summary, { cause: error }) : error;
+  });
 }

@@ -3,6 +3,7 @@ import { Construct } from 'constructs';
 import * as brokers from '../../../lib';
 import { MOVE_GUARD } from '../../../lib/core/terraform/guard-names';
 import { findRejection } from '../../../lib/compatibility/early-rejection';
+import { findUnguardedLoss } from '../../../lib/compatibility/unguarded-state';
 import { resourcesAlone } from '../../e2e/support/resources-alone';
 import { Configuration, GuardedState } from './guarded-stack';
 import { PLATFORMS } from './platforms';
@@ -69,8 +70,11 @@ it.each([
   [[], ['cache'], 'BROKERS_NEW=cache'],
   [['cache'], ['cache'], undefined],
   [[], ['sessions'], undefined],
-])('the synth checks a local state, with %j here and %j elsewhere', (own, others, advice) => {
+])('the synth or the plan checks a local state, with %j here and %j elsewhere', (own, others, advice) => {
   const instances = [{ index_key: 'old/it (cache on old/servers)', attributes: {} }];
   const state = [{ mode: 'managed', type: 'terraform_data', name: 'clusterNames', instances }];
-  expect(findRejection(createBase(own, others), state)?.split(' ').at(-1)).toBe(advice);
+  const stack = createBase(own, others);
+  const reasons = [findRejection(stack, state), findUnguardedLoss(stack.toTerraform() as object, state)];
+  for (const reason of reasons)
+    expect(/which stack brokers declares.* (\S+)$/.exec(reason ?? '')?.[1]).toBe(advice);
 });

@@ -46,7 +46,9 @@ it('reads a local state, also for a copied manifest, and does not quote a damage
   copyManifest(folder, join(folder, 'copy'));
   expect(await readStateIds(join(folder, 'copy'))).toEqual({ instances: ['i-1'], owners: [] });
   writeFileSync(path, 'password');
-  expect(await readStateIds(folder)).toMatchObject({ problem: 'it is not valid JSON' });
+  expect(await readStateIds(folder)).toMatchObject({
+    problem: expect.stringContaining('is truncated') as string,
+  });
 });
 
 it.each([

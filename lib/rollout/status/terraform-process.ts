@@ -1,0 +1,44 @@
+import { execFile } from 'node:child_process';
+
+interface RunOptions {
+  readonly variables: Readonly<Record<string, string>>;
+  readonly input?: string;
+  /** @default no limit */
+  readonly limitMilliseconds?: number;
+}
+
+/** A failure of Terraform. Its message has the whole error output, and its `summary` one line. */
+export class TerraformError extends Error {
+  public constructor(
+    message: string,
+    public readonly summary = message,
+  ) {
+    super(message);
+  }
+}
+
+/** Runs Terraform or OpenTofu in `cwd`, and resolves to its output. @throws TerraformError */
+export function runTerraform(
+  cwd: string,
+  args: readonly string[],
+  { variables, input = '', limitMilliseconds: timeout = 0 }: RunOptions,
+): Promise<string> {
+  const program = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
+  const env = { ...process.env, ...variables, TF_INPUT: '0', TF_CLI_ARGS: '-no-color' };
+  const options = { cwd, env, timeout, killSignal: 'SIGKILL', maxBuffer: Infinity } as const;
+  const name = `${program} ${args[0] ?? ''}`;
+  return new Promise((resolve, reject) => {
+    const child = execFile(program, args, options, (error, stdout, stderr) => {
+      if (error === null) resolve(stdout);
+      else if (child.pid === undefined)
+        reject(new TerraformError(`Cannot start ${program}. Install Terraform.`));
+      else {
+        const reason = child.killed
+          ? 'timed out'
+          : (/^(?:Error|Failed).*/m.exec(stderr)?.[0] ?? `failed with ${error.code}`);
+        reject(new TerraformError(`${name} failed:\n${stderr.trim()}`, `${name}: ${reason}`));
+      }
+    });
+    child.stdin?.on('error', () => undefined).end(input);
+  });
+}

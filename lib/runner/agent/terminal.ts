@@ -1,0 +1,23 @@
+import { spawn } from 'node:child_process';
+import { openSync, realpathSync } from 'node:fs';
+
+/** The kernel sends SIGHUP when Terraform exits, which ends the first `sleep`. */
+const WAIT = 'trap : HUP; sleep 7200; sleep 2';
+
+/**
+ * Keeps the pseudo-terminal of `cdktf deploy` and `cdktf destroy` open for two seconds longer than Terraform.
+ * On Linux, cdktf stops reading when the last process closes it, and drops the error after a long plan.
+ */
+export function keepTerminalOpen({ TF_APPEND_USER_AGENT = '', PWD = '/', PATH }: NodeJS.ProcessEnv): void {
+  if (process.platform !== 'linux' || !/^cdkt[fn]\//.test(TF_APPEND_USER_AGENT)) return;
+  try {
+    // cdktf sets `PWD` only in its own terminal. `cdktf diff` has the user's, which sends no signal.
+    if (realpathSync(PWD) !== process.cwd()) return;
+    const terminal = openSync('/dev/tty', 'w');
+    spawn('sh', ['-c', WAIT], { cwd: '/', env: { PATH }, stdio: ['ignore', terminal, 'ignore'] })
+      .on('error', () => undefined)
+      .unref();
+  } catch {
+    // Without a terminal, no output is lost.
+  }
+}

@@ -1,0 +1,36 @@
+import { TestProject } from './project';
+
+const STATE = 'terraform.shop.tfstate';
+const BACKUP = '{"serial": 7}';
+const PLATFORM = "new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24' });";
+const COMMAND = 'node_modules/cdktf-brokers/dist/lib/command/main.js';
+
+function truncate(project: TestProject): TestProject {
+  project.write(STATE, '');
+  project.write(`${STATE}.backup`, BACKUP);
+  return project;
+}
+
+it.each([
+  ['cdktf.js diff', false, 'Restore it with: cp'],
+  ['cdktf.js deploy', true, 'Restore it with: cp'],
+  [`${COMMAND} status`, false, 'has no hosts'],
+])('%s, with the flag %s, does not write a truncated state', (line, hasFlag, message) => {
+  const project = truncate(new TestProject(PLATFORM, hasFlag));
+  const { status, output } = project.run(line.split(' '));
+  expect(output).toContain(message);
+  expect([status, project.read(STATE)]).toEqual([1, '']);
+});
+
+it('a deploy without the flag restores it, and says so', () => {
+  const project = truncate(new TestProject(PLATFORM, false));
+  expect(project.run(['cdktf.js', 'deploy']).output).toContain('has been restored');
+  expect(project.read(STATE)).toBe(BACKUP);
+});
+
+it('a plan without a new synth rejects it', () => {
+  const project = new TestProject(PLATFORM);
+  project.run(['cdktf.js', 'synth']);
+  const { status, output } = truncate(project).query('brokers-plan');
+  expect([status, output]).toEqual([1, expect.stringContaining('Restore it with: cp')]);
+});
