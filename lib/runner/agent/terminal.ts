@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { openSync, realpathSync } from 'node:fs';
+import { openSync } from 'node:fs';
+import { basename } from 'node:path';
 
 /** The kernel sends SIGHUP when Terraform exits, which ends the first `sleep`. */
 const WAIT = 'trap : HUP; sleep 7200; sleep 2';
@@ -10,9 +11,9 @@ const WAIT = 'trap : HUP; sleep 7200; sleep 2';
  */
 export function keepTerminalOpen({ TF_APPEND_USER_AGENT = '', PWD = '/', PATH }: NodeJS.ProcessEnv): void {
   if (process.platform !== 'linux' || !/^cdkt[fn]\//.test(TF_APPEND_USER_AGENT)) return;
+  // cdktf sets `PWD`, to a relative path, only in its own terminal. `cdktf diff` has the user's.
+  if (!PWD.endsWith(`/stacks/${basename(process.cwd())}`)) return;
   try {
-    // cdktf sets `PWD` only in its own terminal. `cdktf diff` has the user's, which sends no signal.
-    if (realpathSync(PWD) !== process.cwd()) return;
     const terminal = openSync('/dev/tty', 'w');
     spawn('sh', ['-c', WAIT], { cwd: '/', env: { PATH }, stdio: ['ignore', terminal, 'ignore'] })
       .on('error', () => undefined)
