@@ -277,7 +277,6 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     const beginning: Beginning = { ...this.identity, network: this.networkName };
     const input = {
       beginning,
-      stack: TerraformStack.of(this).node.id,
       confirmed: () => StackConfirmations.of(this).selectForTakeOver(),
     };
     return new TerraformData(this, 'preflight', {

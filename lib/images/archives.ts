@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DockerCommand } from '../rollout/agent/docker-command';
 import { Engine } from '../rollout/agent/engine';
 import { SerialQueue } from '../rollout/agent/serial-queue';
+import { createTemporaryFolder } from '../rollout/agent/shutdown';
 import { BUNDLE_VARIABLE, BundleStore } from './bundle-store';
 import { EngineStore } from './engine-store';
 import { TransferredImage, IImageStore, ImageArchive } from './wanted-image';
@@ -37,7 +37,7 @@ export class ImageArchives {
    */
   public of(images: readonly TransferredImage[], architecture: string): Promise<ImageArchive> {
     const key = [architecture, ...images.map(({ name }) => name).sort()].join(' ');
-    this.folder ??= mkdtempSync(join(tmpdir(), 'brokers-archives-'));
+    this.folder ??= createTemporaryFolder('brokers-archives-');
     const path = join(this.folder, `${this.archives.size}.tar`);
     const archive =
       this.archives.get(key) ??

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { AgentError, Engine, engineReason } from '../rollout/agent/engine';
 import { SerialQueue } from '../rollout/agent/serial-queue';
+import { createTemporaryFolder } from '../rollout/agent/shutdown';
 import { engineArchitecture, hasImage, Pulls, TRANSFER_SECONDS } from './architectures';
 import { seriesMismatch, writeContext } from './build-context';
 import { buildDebianBase } from './debian-base';
@@ -122,7 +121,7 @@ export class ImageBuilder {
       ...(order.jars === undefined ? {} : { JARS: order.jars, MAVEN_MIRROR: maven }),
       ...(order.programs === undefined ? {} : { ...programs, GO_MIRROR: go }),
     };
-    const context = mkdtempSync(join(tmpdir(), 'brokers-image-'));
+    const context = createTemporaryFolder('brokers-image-');
     try {
       // The build goes through the same proxy as this machine.
       const authorities = process.env['NODE_EXTRA_CA_CERTS'] ?? '';

@@ -1,5 +1,10 @@
+import { VolumeStore } from '../../lib/docker/agent/engine-lock';
 import { Holder, ownHolder } from '../../lib/rollout/lock/holder';
-import { ILockStore, Lock } from '../../lib/rollout/lock/lock';
+import { Lock } from '../../lib/rollout/lock/lock';
+import { ILockStore } from '../../lib/rollout/lock/lock-stores';
+import { disrupt } from '../../lib/rollout/rules/safe-point';
+import { FakeEngine } from '../docker/fake-engine';
+import { FakeGroup } from './rules/fake-group';
 
 const RESTART = { command: 'restart' };
 const SINCE = '2026-12-30T03:04:05.000Z';
@@ -20,7 +25,7 @@ class Store implements ILockStore {
 }
 
 /**
- * Sets up two hosts, of which the first is down. `other` holds the lock, and releases it after
+ * Sets up three hosts. One is down, and two share `store`. `other` holds the lock, and releases it after
  * `releasesAfter` pauses.
  */
 function setUp(other?: Partial<Holder>, releasesAfter = Infinity) {
@@ -39,7 +44,7 @@ function setUp(other?: Partial<Holder>, releasesAfter = Infinity) {
   let pauses = 0;
   const pause = (): Promise<void> => store.remove(++pauses >= releasesAfter ? [holder.id] : []);
   const io = { print: (line: string) => printed.push(line), now: () => Date.now() + pauses * 60_000, pause };
-  const lock = new Lock('prod', [down, store], io, (reason) => aborted.push(reason));
+  const lock = new Lock('prod', [down, store, store], io, (reason) => aborted.push(reason));
   return { lock, store, holder, printed, aborted };
 }
 
@@ -76,6 +81,7 @@ describe('the lock', () => {
   it.each([
     ['a reboot of another deployment', { scope: 'test', command: 'reboot', isMachineWide: true }, RESTART],
     ['a serial step of the same deploy', { computer, isSerial: true }, { isSerial: true }],
+    ['a cancelled deploy from the same folder', { computer, isCancelled: true }, {}],
     ['a command of this computer', { computer, command: 'drill' }, {}],
   ])('waits for %s', async (_, other, claim) => {
     expect(await setUp(other, 5).lock.hold(claim, hasWaited)).toBe(true);
@@ -100,4 +106,75 @@ describe('the lock', () => {
     });
     expect(aborted).toEqual([expect.stringContaining('the lock has expired, and is now held by a deploy')]);
   });
+});
+
+describe('stopping a service', () => {
+  const io = { print: () => undefined, now: Date.now, pause: () => Promise.resolve() };
+  const stop = (): Promise<string> => disrupt(() => Promise.resolve('stopped'));
+  const createEngine = (stderr: string): ILockStore =>
+    new VolumeStore(new FakeEngine((line) => (line.includes('create') ? { code: 1, stderr } : {})));
+  const HOSTS = {
+    up: () => new Store(),
+    silent: () => Object.assign(new Store(), { isDown: true }),
+    off: () => ({ exchange: () => Promise.resolve(undefined), remove: () => Promise.resolve() }),
+    full: () => createEngine('mkdir: no space left on device'),
+    denied: () => createEngine('authorization denied'),
+  };
+
+  it.each([
+    [['up', 'up', 'silent'], {}, /^stopped$/],
+    [['up', 'off', 'off'], {}, /^stopped$/],
+    [['full'], {}, /^stopped$/],
+    [['full'], RESTART, /no space left on device\nNo running service/],
+    [['denied'], {}, /authorization denied\nNo running service/],
+    [['up', 'silent'], {}, /1 of 2 hosts[^]*No running service/],
+    [['silent', 'silent'], {}, /0 of 2 hosts[^]*No running service/],
+    [['up', 'silent', 'silent'], RESTART, /1 of 3 hosts[^]*No running service/],
+    [['up', 'silent', 'silent'], { command: 'drill' }, /Nothing was changed/],
+    [['silent'], RESTART, /Nothing was changed/],
+  ] as const)('on hosts that are %j, for %j, gives %s', async (hosts, claim, outcome) => {
+    const lock = new Lock(
+      'prod',
+      hosts.map((kind) => HOSTS[kind]()),
+      io,
+    );
+    expect(await lock.hold(claim, stop).catch(String)).toMatch(outcome);
+  });
+
+  it('is rejected when only the second request finds the holder', async () => {
+    const { lock, store } = setUp(RESTART);
+    vi.spyOn(store, 'exchange').mockRejectedValueOnce(new Error()).mockRejectedValueOnce(new Error());
+    await expect(lock.hold({ command: 'drill' }, hasWaited)).rejects.toThrow(
+      'locked by cdktf-brokers restart',
+    );
+  });
+
+  it.each([
+    ['come back', true, undefined, /^stopped$/],
+    ['come back with a new holder', true, { isAcquiring: true }, /is also held by/],
+    ['have got a second holder', false, {}, /is also held by/],
+    ['have a process that waits', false, { isAcquiring: true }, /^stopped$/],
+  ])('checks the lock again on hosts that %s', async (_, wasDown, other, outcome) => {
+    const { lock, store, holder } = setUp();
+    store.isDown = wasDown;
+    const result = lock.hold({}, () => {
+      store.isDown = false;
+      if (other) store.entries.set(holder.id, { ...holder, ...other });
+      return stop();
+    });
+    expect(await result.catch(String)).toMatch(outcome);
+  });
+
+  it.each([{ files: { '/x.conf': '2' } }, { settings: { image: '2' } }, { cookie: 'new' }])(
+    'needs the lock in a roll-out of %j, but starting one does not',
+    async (change) => {
+      const lock = new Lock('prod', [HOSTS.silent()], io);
+      const group = await new FakeGroup(['a', 'b', 'c']).deployed();
+      await group.service('a').stop();
+      expect(await lock.hold({}, () => group.run())).toBe(true);
+      group.forget().declare(change);
+      expect(await lock.hold({}, () => group.failure())).toContain('The lock cannot be stored');
+      expect(group.actions.filter((call) => !call.endsWith(' put'))).toEqual([]);
+    },
+  );
 });

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, createWriteStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createReadStream, createWriteStream, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
@@ -10,6 +9,7 @@ import { archiveProblem, saveImages } from '../../images/saved-images';
 import { ImageBuilder } from '../../images/image-builder';
 import { DockerCommand } from '../../rollout/agent/docker-command';
 import { Engine } from '../../rollout/agent/engine';
+import { createTemporaryFolder } from '../../rollout/agent/shutdown';
 import { RollOutIo } from '../../rollout/rules/control';
 import { BOOT_SCRIPTS_FILE, BootScripts, scriptsKey } from './boot-scripts';
 import { provenCredentials, ProviderIdentity } from './credentials';
@@ -112,7 +112,7 @@ function storedProblem(oss: OssApi, key: string, architecture: string): Promise<
 }
 
 async function inTemporaryFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'brokers-archive-'));
+  const folder = createTemporaryFolder('brokers-archive-');
   try {
     return await work(folder);
   } finally {

@@ -4,6 +4,7 @@ import { otherMainService } from '../../rollout/agent/main-service';
 import { PlannedStops } from '../../rollout/agent/planned-stops';
 import { mainServiceOf } from '../../core/model/host';
 import { DATA_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
+import { disrupt } from '../../rollout/rules/safe-point';
 import { CloudAssistant } from './cloud-assistant';
 import { Machine } from './machine';
 import { scriptCommand } from '../../machine/agent/commands';
@@ -107,7 +108,7 @@ function stopping(units: readonly string[], forGood: boolean, unmounted = ''): s
 /** Skips a machine that does not answer: it has stopped, or is about to be deleted. */
 async function stop(machine: Machine, command: string): Promise<void> {
   if (!(await machine.answers(0))) return;
-  const { code, stderr } = await machine.exec(command, { limitSeconds: STOP_SECONDS });
+  const { code, stderr } = await disrupt(() => machine.exec(command, { limitSeconds: STOP_SECONDS }));
   if (code === 0) return;
   throw new AgentError(
     `cannot release ${machine.name}, because its services did not stop or its data disk is still in use: ${lastLine(stderr)}\n` +

@@ -3,6 +3,7 @@
  * It needs Node.js and the provider's Alibaba Cloud credentials.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
+import { runAgentProcess } from '../../rollout/agent/agent-process';
 import { deployCluster, isStepSkipped } from '../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../rollout/agent/engine';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
@@ -157,4 +158,4 @@ async function rollOutMachines(
   });
 }
 
-main(process.argv[2]).catch(fail);
+runAgentProcess(main);

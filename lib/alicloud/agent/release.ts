@@ -1,9 +1,11 @@
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutError } from '../../rollout/rules/control';
-import { passSafetyChecks } from '../../rollout/rules/safety-checks';
+import { restartIfCancelled } from '../../rollout/rules/machine-stop';
+import { disrupt } from '../../rollout/rules/safe-point';
+import { awaitSafetyChecks, handOver, warnOfUnavailable } from '../../rollout/rules/safety-checks';
 import { brokenOf } from '../../rollout/rules/order';
-import { labelled, targetsOf } from '../../rollout/rules/targets';
+import { labelled, Target, targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { assertDeletable } from './deletion';
 import { IEcsApi } from './ecs-api';
@@ -96,15 +98,19 @@ async function drainAndStop(
   for (const service of hosts.find(({ name }) => name === machine.name)?.services ?? [])
     if (!broken.some((target) => target.service === service))
       await labelled(machine.name, () => service.checkFit());
-  try {
-    await passSafetyChecks(run, others, machine.name, own, (target) => !broken.includes(target));
-  } catch (error) {
+  const isHealthy = (target: Target): boolean => !broken.includes(target);
+  const keepMachine = (error: unknown): never => {
     if (!(error instanceof RollOutError)) throw error;
     throw new AgentError(
       `${error.message}\n${machine.name} keeps its machine: deploy until all hosts are healthy, then replace one machine per deploy`,
     );
-  }
-  await run.group.plannedStops?.leaveStopped([machine.name], 'restart');
-  IO.print(`${machine.name}: stopping, because its machine is being replaced`);
-  await stopMachine(machine, { forGood: false });
+  };
+  await warnOfUnavailable(run, machine.name, own.filter(isHealthy));
+  await awaitSafetyChecks(run, others, machine.name, own, isHealthy).catch(keepMachine);
+  await disrupt(async () => {
+    for (const target of own) await handOver(run, target, isHealthy(target)).catch(keepMachine);
+    await run.group.plannedStops?.leaveStopped([machine.name], 'restart');
+    IO.print(`${machine.name}: stopping, because its machine is being replaced`);
+    await stopMachine(machine, { forGood: false }).finally(() => restartIfCancelled(own));
+  });
 }

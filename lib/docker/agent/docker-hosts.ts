@@ -2,6 +2,7 @@ import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { ContainerHost, groupControlOf } from '../../rollout/agent/group-control';
 import { SerialQueue } from '../../rollout/agent/serial-queue';
 import { FoundHosts } from '../../rollout/operator/reached-group';
+import { disrupt } from '../../rollout/rules/safe-point';
 import { removeContainer } from './container';
 import { containerName, holderBesideMain, holderName } from './container-name';
 import { DockerService } from './docker-service';
@@ -157,9 +158,12 @@ export async function removeContainers(
   containers: readonly FoundContainer[],
   stopSeconds = STOP_SECONDS,
 ): Promise<void> {
+  if (containers.length === 0) return;
   // The holder of a shared network goes last. Without a main service it has its host's name.
   const holders = containers.filter(({ name, host }) => name === host || name === holderBesideMain(host));
-  for (const each of [containers.filter((container) => !holders.includes(container)), holders]) {
-    await Promise.all(each.map(({ name }) => removeContainer(engine, name, stopSeconds)));
-  }
+  await disrupt(async () => {
+    for (const each of [containers.filter((container) => !holders.includes(container)), holders]) {
+      await Promise.all(each.map(({ name }) => removeContainer(engine, name, stopSeconds)));
+    }
+  });
 }

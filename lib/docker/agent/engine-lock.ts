@@ -1,11 +1,14 @@
 import { shortDigest } from '../../core/model/digest';
 import { IO } from '../../rollout/agent/console';
-import { Engine } from '../../rollout/agent/engine';
+import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
 import { decodeHolder, encodeHolder, Holder } from '../../rollout/lock/holder';
-import { EXPIRY_SECONDS, ILockStore, Lock } from '../../rollout/lock/lock';
+import { EXPIRY_SECONDS, Lock } from '../../rollout/lock/lock';
+import { DiskFull, ILockStore } from '../../rollout/lock/lock-stores';
 import { LOCK_LABEL } from './labels';
 
 const PREFIX = 'cdktf-brokers-lock';
+/** The kernel's messages for ENOSPC and EDQUOT. Docker has no exit code for them. */
+const NO_SPACE = /no space left on device|disk quota exceeded/i;
 const DETAILS = `{{.Name}} {{.CreatedAt}} {{index .Labels "${LOCK_LABEL}"}}`;
 
 /**
@@ -24,10 +27,26 @@ export class VolumeStore implements ILockStore {
 
   public async exchange(own: Holder): Promise<readonly Holder[]> {
     const name = `${PREFIX}-${own.id}-${this.renewals++}`;
-    // An engine with a full disk must still allow a deploy, and can still list the other holders.
-    await this.engine.run(['volume', 'create', `--label=${LOCK_LABEL}=${encodeHolder(own)}`, name]);
+    const { code, stderr } = await this.engine.run([
+      'volume',
+      'create',
+      `--label=${LOCK_LABEL}=${encodeHolder(own)}`,
+      name,
+    ]);
+    if (code === 0) return this.list(own, name);
+    const reason = `The Docker engine cannot create a volume: ${engineReason(stderr)}`;
+    throw NO_SPACE.test(stderr) ? new DiskFull(reason, await this.list(own)) : new AgentError(reason);
+  }
+
+  public async remove(ids: readonly string[]): Promise<void> {
     const names = await this.names();
-    if (names.every((each) => each === name)) return [own];
+    await this.delete(names.filter((name) => ids.some((id) => name.startsWith(`${PREFIX}-${id}-`))));
+  }
+
+  /** Lists the entries, and deletes outdated ones. @param name the volume that now has the entry of `own` */
+  private async list(own: Holder, name?: string): Promise<readonly Holder[]> {
+    const names = await this.names();
+    if (names.every((each) => each === name)) return names.map(() => own);
     // The command fails for a volume that has gone meanwhile, and prints the others.
     const { stdout } = await this.engine.run(['volume', 'inspect', '--format', DETAILS, ...names]);
     const entries = stdout.split('\n').flatMap((line) => {
@@ -37,15 +56,10 @@ export class VolumeStore implements ILockStore {
     const now = entries.find(({ volume }) => volume === name)?.created ?? Date.now();
     const outdated = entries.filter(
       ({ volume, created, holder }) =>
-        now - created > EXPIRY_SECONDS * 1000 || (holder?.id === own.id && volume !== name),
+        now - created > EXPIRY_SECONDS * 1000 || (holder?.id === own.id && volume !== (name ?? volume)),
     );
     await this.delete(outdated.map(({ volume }) => volume));
     return entries.flatMap((entry) => (outdated.includes(entry) ? [] : (entry.holder ?? [])));
-  }
-
-  public async remove(ids: readonly string[]): Promise<void> {
-    const names = await this.names();
-    await this.delete(names.filter((name) => ids.some((id) => name.startsWith(`${PREFIX}-${id}-`))));
   }
 
   private async names(): Promise<readonly string[]> {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { AgentError, Engine, engineReason, pause, stateInWords } from '../../rollout/agent/engine';
 import { HostStatus } from '../../rollout/agent/host-status';
+import { disrupt } from '../../rollout/rules/safe-point';
 import { helperOptions, removeContainer, valueOf } from './container';
 import { watchdogName } from './container-name';
 import { labelled, labelFilters, removeContainers } from './docker-hosts';
@@ -58,7 +59,7 @@ export async function publish(engine: Engine, ports: AgentPorts): Promise<void> 
     const found = await forwardersOn(engine, ports);
     const kept = await open(engine, ports, missingOf(ports, found), found);
     for (const each of kept.filter((one) => !forwarders.some((other) => isCurrent(ports, one, other)))) {
-      await removeContainer(engine, each.name, STOP_SECONDS);
+      await disrupt(() => removeContainer(engine, each.name, STOP_SECONDS));
       console.log(`${each.name}: port closed, because it is no longer declared`);
     }
     await provideWatcher(engine, {
@@ -127,17 +128,20 @@ async function open(
   found: readonly Found[],
 ): Promise<readonly Found[]> {
   const conflicting = new Set(forwarders.flatMap((forwarder) => conflictsOf(forwarder, found)));
-  for (const each of conflicting) await removeContainer(engine, each.name, STOP_SECONDS);
-  const others = found.filter((each) => !conflicting.has(each));
-  const kept = await renamed(engine, ports, forwarders, others);
-  const taken = [...ports.reserved, ...kept.map(({ address }) => address)];
-  for (const forwarder of forwarders) {
-    const address = await freeAddress(engine, ports, taken);
-    taken.push(address);
-    await create(engine, ports, forwarder, address);
-    console.log(`${forwarder.title}: published on ${forwarder.at}`);
-  }
-  return kept;
+  const replace = async (): Promise<readonly Found[]> => {
+    for (const each of conflicting) await removeContainer(engine, each.name, STOP_SECONDS);
+    const others = found.filter((each) => !conflicting.has(each));
+    const kept = await renamed(engine, ports, forwarders, others);
+    const taken = [...ports.reserved, ...kept.map(({ address }) => address)];
+    for (const forwarder of forwarders) {
+      const address = await freeAddress(engine, ports, taken);
+      taken.push(address);
+      await create(engine, ports, forwarder, address);
+      console.log(`${forwarder.title}: published on ${forwarder.at}`);
+    }
+    return kept;
+  };
+  return [...conflicting].some(({ running }) => running) ? disrupt(replace) : replace();
 }
 
 /**

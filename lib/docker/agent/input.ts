@@ -6,8 +6,6 @@ import { AgentPlatform, AgentPorts, AgentPortsGroup } from './request';
 /** The input of the Docker agent. */
 export interface DockerInput extends AgentInput {
   readonly beginning?: Beginning;
-  /** Name of the stack, for messages. */
-  readonly stack?: string;
   readonly preflight?: Preflight;
   readonly platform?: AgentPlatform;
   /** Names of all declared groups of the platform. */

@@ -3,6 +3,7 @@
  * It needs Node.js and the `docker` command.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
+import { runAgentProcess } from '../../rollout/agent/agent-process';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { answerPlan } from '../../rollout/plan/check';
 import { rollOutWithRepairs } from '../../rollout/plan/repairs';
@@ -29,6 +30,7 @@ import { engineLock } from './engine-lock';
 import { startFirst } from './first-start';
 import { openPorts, portStatuses, publish, unpublish } from './forwarders';
 import { DockerInput } from './input';
+import { NETWORK_LABEL } from './labels';
 import { leave } from './leave';
 import { checkContainers } from './plan';
 import { markedUntilDone } from './unfinished';
@@ -48,11 +50,19 @@ async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise
   else console.log('skipped: the deployment on this Docker engine belongs to another Terraform state');
 }
 
+/** Runs `work` under the lock that the platform's groups use. */
+function holdPlatformLock(platform: AgentPlatform, work: () => Promise<void>): Promise<void> {
+  const network = platform.labels[NETWORK_LABEL] ?? '';
+  return engineLock(new DockerCommand(platform), requireMember(INPUT, 'stack'), network).hold({}, work);
+}
+
 async function main(action: string | undefined): Promise<void> {
   if (isStepSkipped()) return;
   if (action === 'begin') {
     const request = requireMember(INPUT, 'beginning');
-    await begin(new DockerCommand(request), request, requireMember(INPUT, 'stack'));
+    await holdPlatformLock(request, () =>
+      begin(new DockerCommand(request), request, requireMember(INPUT, 'stack')),
+    );
     return;
   }
   if (action === 'preflight') {
@@ -65,17 +75,19 @@ async function main(action: string | undefined): Promise<void> {
   keepDeployedManifest();
   if (action === 'remove-others') {
     const request = { ...requireMember(INPUT, 'platform'), groups: requireMember(INPUT, 'groups') };
-    await ending(request, (engine) => removeOtherGroups(engine, request));
+    await holdPlatformLock(request, () => ending(request, (engine) => removeOtherGroups(engine, request)));
     return;
   }
   if (action === 'remove-platform') {
     const request = requireMember(INPUT, 'platform');
-    await ending(request, (engine) => removePlatform(engine, request));
+    await holdPlatformLock(request, () => ending(request, (engine) => removePlatform(engine, request)));
     return;
   }
   if (action === 'open-ports' || action === 'publish') {
     const request = requireMember(INPUT, 'ports');
-    await (action === 'publish' ? publish : openPorts)(new DockerCommand(request), request);
+    await holdPlatformLock(request, () =>
+      (action === 'publish' ? publish : openPorts)(new DockerCommand(request), request),
+    );
     return;
   }
   if (action === 'publish-status') {
@@ -87,7 +99,7 @@ async function main(action: string | undefined): Promise<void> {
   }
   if (action === 'unpublish') {
     const request = requireMember(INPUT, 'portsGroup');
-    await ending(request, (engine) => unpublish(engine, request));
+    await holdPlatformLock(request, () => ending(request, (engine) => unpublish(engine, request)));
     return;
   }
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
@@ -132,4 +144,4 @@ async function deploy(action: string | undefined, engine: Engine, group: AgentGr
   }
 }
 
-main(process.argv[2]).catch(fail);
+runAgentProcess(main);

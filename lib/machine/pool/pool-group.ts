@@ -8,6 +8,7 @@ import { defined } from '../../core/model/options';
 import { distinctPorts } from '../../core/model/ports';
 import { PortSpec } from '../../core/model/service';
 import { IPlacedGroup } from '../../core/platform';
+import { StackConfirmations } from '../../core/terraform/confirmation';
 import { dependsOn } from '../../core/terraform/dependencies';
 import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
@@ -99,8 +100,14 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       ...record.triggers,
       ...shownGroup(context, spec().hosts, (host, service) => pooledContainer(home, host, service)),
     });
+    // Machines that are gone do not count towards the majority of the lock.
+    const confirmed = { without: StackConfirmations.of(this).listInVariable('without') };
     const run = (action: string, rollOut: string | Computed): LocalExecProvisioner =>
-      agent.onCreate<PoolInput>(action, { request, state, rollOut, ...record.input, ...check.input }, values);
+      agent.onCreate<PoolInput>(
+        action,
+        { request, state, rollOut, confirmed, ...record.input, ...check.input },
+        values,
+      );
     this.rollOut = new TerraformData(this, 'roll-out', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),

@@ -1,5 +1,6 @@
 /** The program that applies the declarations of a stack to brokers that the stack does not run. */
-import { fail, IO } from '../../rollout/agent/console';
+import { runAgentProcess } from '../../rollout/agent/agent-process';
+import { IO } from '../../rollout/agent/console';
 import { AgentError } from '../../rollout/agent/engine';
 import { readInput, requireMember } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
@@ -41,4 +42,4 @@ function apply(request: Request, action: 'declare' | 'destroy' | 'repair'): Prom
   });
 }
 
-main(process.argv[2]).catch(fail);
+runAgentProcess(main);

@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { AgentError } from '../../rollout/agent/engine';
 import { INPUT_VARIABLE, readInput, requireMember } from '../../rollout/agent/input';
+import { createTemporaryFolder, onShutdown } from '../../rollout/agent/shutdown';
 import { CommandInput, RunOperation } from '../../rollout/operator/operation';
 import { DeclarationsInput, PlatformRequest } from './request';
 import { fillInSecrets, maskSecrets } from './secrets';
@@ -44,7 +44,7 @@ export async function runInBroker(
     owner,
   });
   const values = JSON.parse(requireMember(own, 'access')) as object;
-  const folder = mkdtempSync(join(tmpdir(), 'brokers-request-'));
+  const folder = createTemporaryFolder('brokers-request-');
   try {
     const path = join(folder, 'request.json');
     writeFileSync(path, JSON.stringify({ ...(JSON.parse(request.group) as object), ...values }));
@@ -53,11 +53,13 @@ export async function runInBroker(
       [INPUT_VARIABLE]: JSON.stringify({ ...own, request: path, operation } satisfies CommandInput),
     };
     const child = spawn(process.execPath, [request.program, 'operate'], { env });
-    process.once('exit', () => child.kill());
+    const closed = once(child, 'close');
+    // The child releases its lock before it exits.
+    onShutdown(() => child.kill() && closed);
     // An agent that exits early closes the pipe. Its exit code reports the failure.
     child.stdin.on('error', () => undefined).end(input);
     createInterface(child.stdout).on('line', onLine);
-    const [stderr] = await Promise.all([text(child.stderr), once(child, 'close')]);
+    const [stderr] = await Promise.all([text(child.stderr), closed]);
     if (child.exitCode !== 0) throw new AgentError(`${request.name}: ${maskSecrets(stderr.trim(), request)}`);
   } finally {
     rmSync(folder, { recursive: true, force: true });

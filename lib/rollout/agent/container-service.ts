@@ -2,6 +2,7 @@ import { defined } from '../../core/model/options';
 import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { shProgram } from '../../core/node/program';
 import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
+import { disrupt } from '../rules/safe-point';
 import { changeIn, comparison, Difference, differenceIn, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
@@ -170,7 +171,7 @@ export abstract class ContainerService implements IServiceControl {
       try {
         const changes = (await this.install()).filter(({ path }) => restored.includes(path));
         if (changes.some(({ effect }) => effect === 'restart')) {
-          await this.restart();
+          await disrupt(() => this.restart());
           await this.ready({ without: [], waitSeconds: START_TIMEOUT_SECONDS });
         } else await this.reloadFiles();
         await this.certificates('listeners');

@@ -47,6 +47,8 @@ export interface Repairs {
 
 /** The members that all agents know. Each action gets only those that it needs. */
 export interface AgentInput {
+  /** Name of the stack. Set for every provisioner. */
+  readonly stack?: string;
   /** Path of the request, from the folder of the synthesised stack. */
   readonly request?: string;
   /** Id of the Terraform state. Null in a destroy step of a resource that was stored without it. */

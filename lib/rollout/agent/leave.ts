@@ -1,6 +1,7 @@
 import { mainServiceOf } from '../../core/model/host';
 import { isAdded } from '../../core/model/sidecar';
 import { IPlannedStops } from '../rules/control';
+import { disrupt } from '../rules/safe-point';
 import { UNAPPLIED } from './checksums';
 import { WORK_SECONDS } from './container-service';
 import { AgentError, CommandResult, Engine, lastLine } from './engine';
@@ -54,7 +55,7 @@ export async function takeOut(
     coordinator.engine.exec(coordinator.container, [...leaveCommand, ...words, ...ending], {
       limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS,
     });
-  for (const member of [...leaving].reverse()) {
+  const remove = async (member: Member): Promise<void> => {
     const { host } = member;
     console.log(`${name}: ${host} leaves`);
     const others = leaving.map((other) => other.host).filter((other) => other !== host);
@@ -65,9 +66,10 @@ export async function takeOut(
     if (answer.code === STAYS) await cancelRestart();
     if (answer.code !== 0) throw new AgentError(`${host} cannot leave ${name}: ${lastLine(answer.stderr)}`);
     console.log(answer.stdout.trim());
-  }
+  };
+  for (const member of [...leaving].reverse()) await disrupt(() => remove(member));
   if (leaving.length > 0) return;
-  const { code, stdout, stderr } = await ask();
+  const { code, stdout, stderr } = await disrupt(() => ask());
   if (code !== 0) throw new AgentError(`${name} cannot remove ${ending.join(', ')}: ${lastLine(stderr)}`);
   if (stdout.trim() !== '') console.log(stdout.trim());
 }

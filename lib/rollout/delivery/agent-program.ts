@@ -1,4 +1,12 @@
-import { AssetType, Lazy, LocalExecProvisioner, Token, TerraformAsset, TerraformElement } from 'cdktf';
+import {
+  AssetType,
+  Lazy,
+  LocalExecProvisioner,
+  Token,
+  TerraformAsset,
+  TerraformElement,
+  TerraformStack,
+} from 'cdktf';
 import { Construct } from 'constructs';
 import { join } from 'node:path';
 import { LIBRARY_FOLDER } from '../../core/folder';
@@ -49,7 +57,7 @@ export class AgentProgram extends TerraformAsset {
     input: NoInfer<InputTemplate<Input>>,
     values?: RequestFile['values'],
   ): LocalExecProvisioner {
-    const json = renderInput<Input>(input);
+    const json = renderInput<Input>({ stack: TerraformStack.of(this).node.id, ...input });
     const environment = Token.asStringMap(
       Lazy.anyValue({ produce: (context) => ({ [INPUT_VARIABLE]: json, ...values?.(context) }) }),
     );

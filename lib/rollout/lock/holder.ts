@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname, networkInterfaces, userInfo } from 'node:os';
 import { shortDigest } from '../../core/model/digest';
+import { isRunning } from '../agent/parent-process';
 
 /** What a process wants the lock for. */
 export interface Claim {
@@ -28,6 +29,10 @@ export interface Holder extends Claim {
   readonly folder: string;
   /** As ISO 8601. */
   readonly since: string;
+  /** Set until the first renewal. The process may only be waiting, and has stopped nothing. */
+  readonly isAcquiring?: boolean;
+  /** Whether it is only finishing a change. The next deploy from its folder must wait for it. */
+  readonly isCancelled?: boolean;
 }
 
 /** Describes this process as the holder of `claim`. */
@@ -48,6 +53,7 @@ export function excludes(own: Holder, other: Holder): boolean {
   if (own.id === other.id) return false;
   const isSameDeploy =
     [own, other].every(({ command }) => command === undefined) &&
+    other.isCancelled !== true &&
     own.computer === other.computer &&
     own.folder === other.folder;
   if (isSameDeploy) return own.scope === other.scope && own.isSerial === true && other.isSerial === true;
@@ -56,13 +62,7 @@ export function excludes(own: Holder, other: Holder): boolean {
 
 /** Whether `other` was a process on this computer that has exited. Its lock need not expire first. */
 export function hasEnded(own: Holder, other: Holder): boolean {
-  if (own.computer !== other.computer) return false;
-  try {
-    process.kill(other.pid, 0);
-    return false;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ESRCH';
-  }
+  return own.computer === other.computer && !isRunning(other.pid);
 }
 
 /** Says who holds the lock, for what, and since when. */

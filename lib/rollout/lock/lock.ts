@@ -1,32 +1,31 @@
 /**
  * Prevents deploys and commands from running at the same time, on any computer. The hosts store the lock.
- * A process writes its entry on all hosts that answer, and then reads the other entries. Of two processes
- * that share a host, at least one therefore sees the other.
+ * A process writes its entry on all hosts that answer, and then reads the other entries. It does so again
+ * before each stop of a service, and then needs a majority. Two majorities share a host, so at least one of
+ * two processes sees the other.
  */
 import { randomInt } from 'node:crypto';
 import { AgentError } from '../agent/engine';
+import { onShutdown, shutDown } from '../agent/shutdown';
 import { RollOutIo } from '../rules/control';
-import { Claim, describeHolder, excludes, hasEnded, Holder, ownHolder } from './holder';
+import { CANCELLED, haltIfCancelled, isAtSafePoint, withLockCheck } from '../rules/safe-point';
+import { Claim, describeHolder, Holder, ownHolder } from './holder';
+import { Exchange, ILockStore, LockStores } from './lock-stores';
 
 /** An entry that is not renewed for this long is ignored. The clock is that of its host. */
 export const EXPIRY_SECONDS = 90;
 const RENEW_SECONDS = 30;
 /** How long to wait for another holder. */
 const TIMEOUT_SECONDS = 3600;
-/** Two commands that start together both back off. Each tries this many times, with a random pause. */
-const COMMAND_TRIES = 3;
+/** For a write that fails, and for a command: two that start together both back off, with a random pause. */
+const MAX_ATTEMPTS = 3;
 const PAUSE_MILLISECONDS = { first: 500, longest: 15_000 };
-
-/** A place that stores entries, such as a machine. A call may fail, since any host may be down. */
-export interface ILockStore {
-  /** Writes or renews the entry of `own`. Then lists the entries that have not expired. */
-  exchange(own: Holder): Promise<readonly Holder[]>;
-  remove(ids: readonly string[]): Promise<void>;
-}
+/** These commands begin while most hosts are unreachable, since they report or start what is down. */
+const RECOVERY_COMMANDS = ['check', 'repair', 'restart'];
 
 /** The lock of one deployment. */
 export class Lock {
-  /** @param abort ends this process, which has lost the lock. That is safe at any time */
+  /** @param abort ends this process, which has lost the lock */
   public constructor(
     private readonly scope: string,
     private readonly stores: readonly ILockStore[],
@@ -36,80 +35,156 @@ export class Lock {
 
   /**
    * Runs `work` under the lock. A deploy waits for it. A command waits only for other deployments.
+   * A deploy begins even if no host stores the lock, so that it can start machines. `disrupt` then fails.
    * @param work receives whether it had to wait for another holder
-   * @throws AgentError that names the holder
+   * @throws AgentError that names the holder, or the hosts that do not store the lock
    */
   public async hold<Result>(
     claim: Omit<Claim, 'scope'>,
     work: (hasWaited: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const { own, hasWaited } = await this.acquire({ ...claim, scope: this.scope });
-    let [renewal, renewedAt] = [Promise.resolve(), this.io.now()];
-    const renew = async (): Promise<void> => {
-      // A computer that has slept, or has reached no host, may have been replaced.
-      const mayHaveExpired = this.io.now() - renewedAt > EXPIRY_SECONDS * 1000;
-      const { rival, isStored } = await this.exchange(own);
-      if (isStored) renewedAt = this.io.now();
-      if (mayHaveExpired && rival !== undefined)
-        this.abort(`Stopped: the lock has expired, and is now held by ${describeHolder(rival)}.`);
+    const lease = new Lease({ ...claim, scope: this.scope }, new LockStores(this.stores), this.io);
+    const renew = (): void =>
+      void lease.renew().catch((error: unknown) => {
+        this.abort((error as Error).message);
+      });
+    const announceCancel = (): void => {
+      if (!isAtSafePoint()) renew();
     };
-    // A machine that reboots answers late, and must not delay the renewal on the others.
-    const timer = setInterval(() => {
-      renewal = Promise.all([renewal, renew()]).then(() => undefined);
-    }, RENEW_SECONDS * 1000);
-    try {
-      return await work(hasWaited);
-    } finally {
+    let timer: NodeJS.Timeout | undefined;
+    const release = (): Promise<void> => {
       clearInterval(timer);
-      await renewal;
-      await this.remove([own.id]);
+      CANCELLED.removeEventListener('abort', announceCancel);
+      return lease.release();
+    };
+    const unregister = onShutdown(release);
+    try {
+      const hasWaited = await lease.acquire();
+      await haltIfCancelled();
+      timer = setInterval(renew, RENEW_SECONDS * 1000);
+      CANCELLED.addEventListener('abort', announceCancel);
+      return await withLockCheck(
+        () => lease.assertStored(),
+        () => work(hasWaited),
+      );
+    } finally {
+      await release();
+      unregister();
     }
   }
+}
 
-  private async acquire(claim: Claim): Promise<{ readonly own: Holder; readonly hasWaited: boolean }> {
-    const deadline = this.io.now() + TIMEOUT_SECONDS * 1000;
+/** The entry of one process, from its first attempt to its release. */
+class Lease {
+  private own: Holder;
+  /** When a majority last stored the entry. */
+  private storedAt = -Infinity;
+  private isReleased = false;
+
+  public constructor(
+    private readonly claim: Claim,
+    private readonly stores: LockStores,
+    private readonly io: RollOutIo,
+  ) {
+    this.own = ownHolder(claim);
+  }
+
+  /** Resolves to whether it had to wait for another holder. */
+  public async acquire(): Promise<boolean> {
+    const { claim, io } = this;
+    const deadline = io.now() + TIMEOUT_SECONDS * 1000;
     const named = new Set<string>();
-    for (let tries = 1; ; tries++) {
-      const own = ownHolder(claim);
-      const { rival } = await this.exchange(own);
-      if (rival === undefined) return { own, hasWaited: tries > 1 };
-      await this.remove([own.id]);
+    for (let attempt = 1; ; attempt++) {
+      // The id stays, so that the release also removes an entry that an earlier attempt has left.
+      this.own = { ...this.own, since: new Date().toISOString() };
+      const {
+        rivals: [rival],
+        stored,
+        summary,
+      } = await this.retry(() => this.stores.exchange({ ...this.own, isAcquiring: true }));
+      if (rival === undefined) {
+        if (!mayBegin(claim, stored))
+          throw new AgentError(`${summary}\nNothing was changed. Fix that, and try again.`);
+        if (stored === 'majority') this.storedAt = io.now();
+        return attempt > 1;
+      }
       const waits = claim.command === undefined || rival.scope !== claim.scope;
-      if (waits ? this.io.now() > deadline : tries === COMMAND_TRIES) {
+      if (waits ? io.now() > deadline : attempt >= MAX_ATTEMPTS) {
         throw new AgentError(
           `The cluster is locked by ${describeHolder(rival)}. Try again when that has finished. ` +
             `If its process is dead, the lock expires within ${EXPIRY_SECONDS} s.`,
         );
       }
+      await this.stores.remove([this.own.id]);
       const process = `${rival.computer} ${rival.pid}`;
       if (waits && !named.has(process))
-        this.io.print(`waiting for the lock, which is held by ${describeHolder(rival)}`);
+        io.print(`waiting for the lock, which is held by ${describeHolder(rival)}`);
       named.add(process);
-      const pause = Math.min(PAUSE_MILLISECONDS.first * tries, PAUSE_MILLISECONDS.longest);
-      await this.io.pause(randomInt(pause / 2, pause));
+      await this.backOff(attempt);
     }
   }
 
-  /** Writes `own`, and finds the oldest holder that excludes it. */
-  private async exchange(
-    own: Holder,
-  ): Promise<{ readonly rival: Holder | undefined; readonly isStored: boolean }> {
-    const answers = await Promise.allSettled(this.stores.map((store) => store.exchange(own)));
-    const all = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
-    const ended = all.filter((other) => hasEnded(own, other));
-    if (ended.length > 0) await this.remove([...new Set(ended.map(({ id }) => id))]);
-    const [rival] = all
-      .filter((other) => !ended.includes(other) && excludes(own, other))
-      .sort((one, other) => one.since.localeCompare(other.since));
-    return { rival, isStored: all.some(({ id }) => id === own.id) };
+  /** @throws AgentError if another process holds the lock */
+  public async renew(): Promise<Exchange> {
+    // A computer that has slept, or has reached too few hosts, may have been replaced.
+    const mayHaveExpired = this.io.now() - this.storedAt > EXPIRY_SECONDS * 1000;
+    const exchange = await this.stores.exchange({ ...this.own, isCancelled: CANCELLED.aborted });
+    // A process that is still acquiring sees this entry before it stops anything.
+    const rival = exchange.rivals.find(({ isAcquiring }) => mayHaveExpired || isAcquiring !== true);
+    if (rival !== undefined && !this.isReleased) {
+      const cause = mayHaveExpired && this.storedAt > -Infinity ? 'has expired, and is now' : 'is also';
+      throw new AgentError(
+        `Stopped: the lock ${cause} held by ${describeHolder(rival)}. Try again when that has finished.`,
+      );
+    }
+    if (exchange.stored === 'majority') this.storedAt = this.io.now();
+    return { ...exchange, rivals: [] };
   }
 
-  private async remove(ids: readonly string[]): Promise<void> {
-    await Promise.allSettled(this.stores.map((store) => store.remove(ids)));
+  /** @throws AgentError unless this process may stop a service now */
+  public async assertStored(): Promise<void> {
+    const { stored, summary } = await this.retry(() => this.renew());
+    if (stored === 'majority') return;
+    // A deploy may be what frees the disk. Commands fail here, and Terraform's state lock excludes deploys.
+    if (stored === 'disk-full' && this.claim.command === undefined)
+      this.io.print(
+        'Warning: the disk is too full to store the lock. Continuing, since nobody else holds it.',
+      );
+    else
+      throw new AgentError(
+        `${summary}\nNo running service is stopped without the lock. Fix that, and try again.`,
+      );
   }
+
+  public release(): Promise<void> {
+    this.isReleased = true;
+    return this.stores.remove([this.own.id]);
+  }
+
+  /** Repeats `write` while too few hosts store the entry, and none has a rival. */
+  private async retry(write: () => Promise<Exchange>): Promise<Exchange> {
+    for (let attempt = 1; ; attempt++) {
+      await haltIfCancelled();
+      const exchange = await write();
+      if (exchange.stored === 'majority' || exchange.rivals.length > 0 || attempt === MAX_ATTEMPTS)
+        return exchange;
+      await this.backOff(attempt);
+    }
+  }
+
+  private backOff(attempt: number): Promise<void> {
+    const pause = Math.min(PAUSE_MILLISECONDS.first * attempt, PAUSE_MILLISECONDS.longest);
+    return this.io.pause(randomInt(pause / 2, pause));
+  }
+}
+
+/** A command begins on a full disk too, since deleting backups may free it. */
+function mayBegin({ command }: Claim, stored: Exchange['stored']): boolean {
+  if (command === undefined) return true;
+  return stored === 'minority' ? RECOVERY_COMMANDS.includes(command) : stored !== 'none';
 }
 
 function exitWith(reason: string): void {
   console.error(reason);
-  process.exit(1);
+  void shutDown(1);
 }

@@ -5,6 +5,7 @@ import { ContainerService } from '../agent/container-service';
 import { AgentError, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
 import { awaitHealthy } from '../rules/readiness';
+import { disrupt } from '../rules/safe-point';
 import { targetsOf } from '../rules/targets';
 import { drillReport } from './drill-report';
 import { ReachedGroup } from './reached-group';
@@ -100,17 +101,11 @@ async function whileSending(
 
 /** Restarts the service even after Ctrl-C. */
 async function killAndRevive({ engine, container }: ContainerService, io: RollOutIo): Promise<void> {
-  const deferExit = (): void => {
-    io.print(`Starting ${container} again before exiting.`);
-  };
-  process.on('SIGINT', deferExit).on('SIGTERM', deferExit);
-  try {
+  await disrupt(async () => {
     await engine.require(['kill', container], `Cannot kill ${container}`);
     await io.pause(AWAY_MILLISECONDS);
     await engine.revive(container);
-  } finally {
-    process.off('SIGINT', deferExit).off('SIGTERM', deferExit);
-  }
+  });
 }
 
 async function answerOf({ engine, container }: ContainerService, command: Command): Promise<string> {

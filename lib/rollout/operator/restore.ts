@@ -6,6 +6,7 @@ import { isAdded } from '../../core/model/sidecar';
 import { AgentError, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
 import { awaitHealthy } from '../rules/readiness';
+import { disrupt } from '../rules/safe-point';
 import { targetsOf } from '../rules/targets';
 import { answerOf, Backups, Counts } from './backups';
 import { suppliedFile } from './supplied-file';
@@ -90,13 +91,17 @@ export class Restore {
     const restore = [...program, 'restore', staged, String(Math.floor(Date.now() / 60_000)), ...flags];
     if (restoresOn === 'live') {
       for (const receiver of receivers) {
-        const output = await answerOf(receiver, restore).finally(() => this.tell(receiver, 'release'));
+        const output = await disrupt(() =>
+          answerOf(receiver, restore).finally(() => this.tell(receiver, 'release')),
+        );
         for (const line of output.split('\n')) this.io.print(`${this.name}: ${line}`);
       }
     } else {
-      await this.stopAll();
-      await Promise.all(this.servers.map((server) => answerOf(server, restore)));
-      await Promise.all(this.servers.map((server) => this.tell(server, 'release')));
+      await disrupt(async () => {
+        await this.stopAll();
+        await Promise.all(this.servers.map((server) => answerOf(server, restore)));
+        await Promise.all(this.servers.map((server) => this.tell(server, 'release')));
+      });
       this.io.print(`${this.name}: starting with the restored data`);
       await this.awaitHealthy();
     }

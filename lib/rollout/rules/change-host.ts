@@ -1,4 +1,5 @@
 import { Effect, PutChange } from './control';
+import { disrupt, haltIfCancelled } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { Found } from './missing-services';
 import { Run, Target, ask, isServer } from './targets';
@@ -38,6 +39,7 @@ export async function changeHost(
   own: readonly Found[],
   counted: (target: Target) => boolean,
 ): Promise<Change> {
+  await haltIfCancelled();
   const steps: Step[] = [];
   for (const target of own) steps.push(await prepare(run, target));
   const stops = steps.filter(({ effect }) => effect === 'restart' || effect === 'replace');
@@ -49,9 +51,12 @@ export async function changeHost(
   const others = all.filter((target) => target.host !== host && counted(target));
   await warnOfUnavailable(run, host, [...targets, ...along].filter(counted));
   await awaitSafetyChecks(run, others, host, [...targets, ...along], counted);
-  if (stops.length > 0) await run.group.plannedStops?.begin(host);
-  for (const target of targets) await handOver(run, target, counted(target));
-  for (const step of steps) await act(run, step);
+  const apply = async (): Promise<void> => {
+    if (stops.length > 0) await run.group.plannedStops?.begin(host);
+    for (const target of targets) await handOver(run, target, counted(target));
+    for (const step of steps) await act(run, step);
+  };
+  await (stops.length > 0 ? disrupt(apply) : apply());
   const awaited = [...own, ...(own.some(isServer) ? beside : along)];
   return {
     services: all.filter((target) => awaited.includes(target)),

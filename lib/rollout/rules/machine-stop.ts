@@ -1,4 +1,5 @@
 import { IGroupControl, RollOutIo } from './control';
+import { CANCELLED, disrupt } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { brokenOf } from './order';
 import { awaitHealthy } from './readiness';
@@ -14,16 +15,18 @@ export interface Resident {
 /**
  * Runs `outage`, which stops and starts a machine, once each of its groups passes the safety checks.
  * No host hands over its work before all groups pass. Resolves when all are healthy again.
+ * @param awaitBoot waits for a machine that comes back by itself, so a cancel need not wait
  * @throws RollOutError when a host must not stop, or does not come back
  */
 export async function withoutMachine(
   residents: readonly Resident[],
   io: RollOutIo,
   outage: () => Promise<void>,
+  awaitBoot?: () => Promise<void>,
 ): Promise<void> {
   try {
-    await prepareMachineStop(residents, io);
-    await outage();
+    await drainMachine(residents, io, outage);
+    await awaitBoot?.();
     await inParallel(residents, async ({ group }) => {
       await awaitHealthy({ group, io }, targetsOf(group), true);
       await settle({ group, io });
@@ -34,10 +37,14 @@ export async function withoutMachine(
 }
 
 /**
- * Waits until all groups of a machine pass the safety checks, and makes its hosts hand over their work.
+ * Waits until all groups of a machine pass the safety checks, drains its hosts, and calls `stop`.
  * @throws RollOutError when a host must not stop
  */
-export async function prepareMachineStop(residents: readonly Resident[], io: RollOutIo): Promise<void> {
+export async function drainMachine(
+  residents: readonly Resident[],
+  io: RollOutIo,
+  stop: (drained: readonly Target[]) => Promise<void>,
+): Promise<void> {
   const parts = await inParallel(residents, async ({ group, host }) => {
     const [run, all] = [{ group, io }, targetsOf(group)];
     const own = all.filter((target) => target.host === host);
@@ -50,18 +57,26 @@ export async function prepareMachineStop(residents: readonly Resident[], io: Rol
   await inParallel(parts, ({ check }) => check());
   // One group may have waited long, and the answers of the others may be stale.
   if (parts.length > 1) await inParallel(parts, ({ check }) => check());
-  await inParallel(residents, async ({ group, host }) => group.plannedStops?.begin(host));
-  const drained: Target[] = [];
-  try {
-    await inParallel(parts, async ({ run, own, isHealthy }) => {
-      for (const target of own) {
-        await handOver(run, target, isHealthy(target));
-        drained.push(target);
-      }
-    });
-  } catch (error) {
-    // Only a restart undoes a hand-over.
-    await Promise.allSettled(drained.map((target) => ask(target, (service) => service.restart())));
-    throw error;
-  }
+  await disrupt(async () => {
+    await inParallel(residents, async ({ group, host }) => group.plannedStops?.begin(host));
+    const drained: Target[] = [];
+    try {
+      await inParallel(parts, async ({ run, own, isHealthy }) => {
+        for (const target of own) {
+          await handOver(run, target, isHealthy(target));
+          drained.push(target);
+        }
+      });
+    } catch (error) {
+      // Only a restart undoes a hand-over.
+      await Promise.allSettled(drained.map((target) => ask(target, (service) => service.restart())));
+      throw error;
+    }
+    await stop(drained);
+  });
+}
+
+/** Restarts the services that were stopped for Terraform to replace their machine, if Terraform has ended. */
+export async function restartIfCancelled(stopped: readonly Target[]): Promise<void> {
+  if (CANCELLED.aborted) await inParallel(stopped, (target) => ask(target, (service) => service.restart()));
 }

@@ -1,4 +1,5 @@
 import { RollOutError, ServiceState } from './control';
+import { disrupt, haltIfCancelled, runUninterrupted } from './safe-point';
 import { Run, Target, ask, hostsOf, inParallel } from './targets';
 
 /** A service and its state at the start of the run. */
@@ -29,6 +30,24 @@ function mustStop(state: ServiceState): boolean {
  */
 export async function createMissing(run: Run, all: readonly Found[]): Promise<Made> {
   const stops = all.filter(({ state }) => state.presence === 'running' && mustStop(state));
+  const work = (): Promise<Made> => stopAndCreate(run, all, stops);
+  const renewed = all.filter(({ state }) => state.presence !== 'running' && state.settings.length > 0);
+  if (stops.length > 0 || renewed.some((found) => mayStopOthers(found, all))) return disrupt(work);
+  await haltIfCancelled();
+  return renewed.length > 0 ? runUninterrupted(work) : work();
+}
+
+/** A setting that also differs for a running service may be one of their machine, which must restart. */
+function mayStopOthers({ host, state: { settings } }: Found, all: readonly Found[]): boolean {
+  return all.some(
+    ({ host: other, state }) =>
+      other === host &&
+      state.presence === 'running' &&
+      state.settings.some((name) => settings.includes(name)),
+  );
+}
+
+async function stopAndCreate(run: Run, all: readonly Found[], stops: readonly Found[]): Promise<Made> {
   if (stops.length > 0) {
     const secrets = [...new Set(stops.flatMap(({ state }) => state.fullStop))].join(', ');
     run.io.print(

@@ -7,19 +7,6 @@ const MAY_STOP_SECONDS = 300;
 /** Pause before a service is asked again whether it may stop. */
 const POLL_MILLISECONDS = 1000;
 
-/** Waits for the safety checks, then makes `stops` hand over their work. */
-export async function passSafetyChecks(
-  run: Run,
-  others: readonly Target[],
-  host: string,
-  stops: readonly Target[],
-  isHealthy: (target: Target) => boolean,
-): Promise<void> {
-  await warnOfUnavailable(run, host, stops.filter(isHealthy));
-  await awaitSafetyChecks(run, others, host, stops, isHealthy);
-  for (const target of stops) await handOver(run, target, isHealthy(target));
-}
-
 /** Prints what clients cannot use while `stops`, services of `host`, are stopped. */
 export async function warnOfUnavailable(
   { group, io }: Run,

@@ -8,8 +8,9 @@ import { machinesOf } from '../../machine/agent/pool/group-actions';
 import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
 import { GroupRequest } from '../../machine/agent/pool/request';
 import { assertOwnTenants } from '../../machine/agent/pool/tenancy';
+import { runAgentProcess } from '../../rollout/agent/agent-process';
 import { isStepSkipped } from '../../rollout/agent/cluster-deploy';
-import { fail, IO } from '../../rollout/agent/console';
+import { IO } from '../../rollout/agent/console';
 import { isFromState } from '../../rollout/agent/deployment-owner';
 import { PLAN_ACTION, readInput } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
@@ -62,4 +63,4 @@ async function main(action: string | undefined): Promise<void> {
   }
 }
 
-main(process.argv[2]).catch(fail);
+runAgentProcess(main);

@@ -35,7 +35,7 @@ class Machines extends CloudAssistant {
     return this.isOnline(instance);
   }
 
-  public override run(instance: string, name: string): Promise<Execution> {
+  public override run(instance: string, name: string, script: string): Promise<Execution> {
     if (name.includes('create an encryption key'))
       return Promise.resolve({ status: 'Success', output: KEY, problem: '' });
     const command = name.replace('cdktf-brokers: ', '').replace('docker exec app ', '');
@@ -43,7 +43,9 @@ class Machines extends CloudAssistant {
     const reason = Object.entries(this.refuses).find(([start]) =>
       `${instance} ${command}`.startsWith(start),
     )?.[1];
-    const printed = ['ActiveState=active\nNRestarts=0\n', reason ?? ''];
+    // The entry of a lock is JSON in Base64.
+    const entry = command === '# machine-lock' ? /eyJ[\w-]+/.exec(script)?.[0] : undefined;
+    const printed = [entry ?? 'ActiveState=active\nNRestarts=0\n', reason ?? ''];
     const packed = printed.map((text) => gzipSync(text).toString('base64'));
     const output = [reason === undefined ? 0 : 1, ...packed].join('\n');
     return Promise.resolve({ status: 'Success', output, problem: '' });
@@ -129,6 +131,12 @@ describe('a machine that Terraform is about to delete', () => {
       'app-1 is protected against deletion: deploy with deletionProtection: false, then replace or remove its machine',
     );
     expect(machines.asked.join()).not.toContain('systemctl stop');
+  });
+
+  it.each([1, 3])('stays when most machines do not store the lock: host %i', async (host) => {
+    machines.refuses = { 'i-1 # machine-lock': 'timed out', 'i-2 # machine-lock': 'timed out' };
+    await expect(end(host)).rejects.toThrow('The lock is stored on');
+    expect(done().join()).not.toMatch(/drain|leave|systemctl/);
   });
 
   it('leaves the group first when its host is no longer declared', async () => {

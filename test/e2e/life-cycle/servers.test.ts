@@ -4,6 +4,7 @@ import { describeLifeCycle } from '../contract/contract';
 import { ServersSite } from '../contract/servers-site';
 import { step } from '../contract/step';
 import { unconsumedTraffic } from '../recovery/scenario';
+import { cancelSteps } from './cancel';
 
 // Valkey is the lightest product. Using one proxy without a virtual IP saves three containers.
 describeLifeCycle(
@@ -32,6 +33,13 @@ describeLifeCycle(
         expect(await traffic.stop()).toMatchObject({ lost: [] });
       },
     );
+
+    cancelSteps(life, async () => {
+      const entries = life.site.servers.machines.map((each) =>
+        each.must("find /run/brokers-agent -name 'lock.*' -exec cat {} +"),
+      );
+      return (await Promise.all(entries)).join('\n');
+    });
 
     step('reboots all servers in turn, with nothing lost', async () => {
       const before = await bootIds();

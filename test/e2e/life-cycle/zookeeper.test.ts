@@ -9,6 +9,7 @@ import { soakStep, step } from '../contract/step';
 import { anonymously } from '../zookeeper/deployed-ensemble';
 import { installKazoo, Kazoo } from '../zookeeper/kazoo';
 import { backupSteps } from './backup';
+import { cancelSteps } from './cancel';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
@@ -48,6 +49,7 @@ describeLifeCycle(
       await eventually('three voters', 60, () => expectVoters(3).then(() => true));
     });
 
+    cancelSteps(life);
     growthStep(life, {
       props: { hosts: 5 },
       added: /-it-[45]/,

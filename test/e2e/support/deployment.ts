@@ -168,6 +168,28 @@ export class Deployment<S extends CommonSettings = Settings> {
     return state.ended;
   }
 
+  /** Starts a deploy in a new process group. Resolves to its process id once its output matches `when`. */
+  public async startDeploy(program: 'cdktf' | 'terraform', when: RegExp): Promise<number> {
+    const failed = await this.prepare();
+    if (failed !== undefined) throw new Error(failed.output);
+    const options = { ...this.options(), detached: true };
+    const child =
+      program === 'cdktf'
+        ? spawn(process.execPath, [CDKTF, 'deploy', 'local', '--auto-approve', ...skipLock()], options)
+        : spawn('terraform', [`-chdir=${this.stack}`, 'apply', '-auto-approve', ...PLAIN], options);
+    let output = '';
+    return new Promise((resolve, reject) => {
+      for (const stream of [child.stdout, child.stderr])
+        stream.on('data', (data) => {
+          output += String(data);
+          if (when.test(output)) resolve(child.pid ?? NaN);
+        });
+      child.on('close', () => {
+        reject(new Error(`the deploy ended before ${String(when)}:\n${output}`));
+      });
+    });
+  }
+
   public diff(): Promise<CommandResult> {
     return this.cdktf('diff', 'local', ...skipLock());
   }

@@ -17,6 +17,11 @@ export function killTree(root: number): readonly string[] {
   return [...found.values()];
 }
 
+/** Lists `root` and all its descendants. */
+export function listTree(root: number): readonly number[] {
+  return [root, ...childrenOf(new Map([[root, '']])).flatMap(listTree)];
+}
+
 /** Sends SIGSTOP to the children of `parent` whose command line contains `name`. */
 export function haltChildren(parent: number, name: string): void {
   for (const pid of childrenOf(new Map([[parent, '']])))
@@ -37,7 +42,8 @@ function parentOf(pid: number): number {
   return Number(/^.*\) \S (\d+)/s.exec(read(pid, 'stat'))?.[1] ?? 0);
 }
 
-function commandOf(pid: number): string {
+/** Is empty for a process that has exited. */
+export function commandOf(pid: number): string {
   return read(pid, 'cmdline').replaceAll('\0', ' ').trim();
 }
 

@@ -9,6 +9,8 @@ import { BareMachine } from './request';
 
 /** The instances of a pool, as the agent found them when it started. */
 export class Instances implements IPoolPlatform {
+  public readonly usesCloudApi = true;
+
   /**
    * @param found by name
    * @param declared the properties to apply at a restart. Machines that are not listed keep theirs

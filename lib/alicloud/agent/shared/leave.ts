@@ -12,7 +12,7 @@ import {
 import { previousRecord, writeRecord } from '../../../machine/agent/pool/tenancy';
 import { AgentError } from '../../../rollout/agent/engine';
 import { RollOutError } from '../../../rollout/rules/control';
-import { prepareMachineStop } from '../../../rollout/rules/machine-stop';
+import { drainMachine, restartIfCancelled } from '../../../rollout/rules/machine-stop';
 import { assertDeletable } from '../deletion';
 import { stopMachine } from '../leave';
 import { OTHERS_SECONDS, ReleasedMachine } from '../release';
@@ -92,21 +92,23 @@ export async function releaseMachine(
   assertDeletable(name, found, declared.length > 0);
   // The hosts of an undeclared machine have left.
   const [target] = (await pool.survey(declared)).reached;
-  if (target?.own?.record !== undefined) {
-    const { reached, unreachable } = await pool.survey(target.own.record.machines);
-    const advice = `${name} was not replaced: deploy until all hosts are healthy, then replace one machine per deploy`;
-    const absent = [...unreachable, ...reached.filter(({ own }) => own?.record === undefined)];
-    if (absent.length > 0)
-      throw new AgentError(`no healthy host on ${absent.map(({ login }) => login).join(', ')}\n${advice}`);
-    const residents = residentsOf(target, reached).map(({ host, group }) => ({
-      host,
-      group: { ...group, readyTimeoutSeconds: OTHERS_SECONDS },
-    }));
-    await prepareMachineStop(residents, pool.io).catch((error: unknown) => {
-      throw error instanceof RollOutError ? new AgentError(`${error.message}\n${advice}`) : error;
-    });
+  const stop = (): Promise<void> =>
+    stopMachine(machine, { forGood: false }, [`${pool.settings.name}.*.service`]);
+  if (target?.own?.record === undefined) return stop();
+  const { reached, unreachable } = await pool.survey(target.own.record.machines);
+  const advice = `${name} was not replaced: deploy until all hosts are healthy, then replace one machine per deploy`;
+  const absent = [...unreachable, ...reached.filter(({ own }) => own?.record === undefined)];
+  if (absent.length > 0)
+    throw new AgentError(`no healthy host on ${absent.map(({ login }) => login).join(', ')}\n${advice}`);
+  const residents = residentsOf(target, reached).map(({ host, group }) => ({
+    host,
+    group: { ...group, readyTimeoutSeconds: OTHERS_SECONDS },
+  }));
+  await drainMachine(residents, pool.io, async (drained) => {
     for (const { host, group } of residents) await group.plannedStops?.leaveStopped([host], 'restart');
     pool.io.print(`${name}: stopping its hosts, because the machine is being replaced`);
-  }
-  await stopMachine(machine, { forGood: false }, [`${pool.settings.name}.*.service`]);
+    await stop().finally(() => restartIfCancelled(drained));
+  }).catch((error: unknown) => {
+    throw error instanceof RollOutError ? new AgentError(`${error.message}\n${advice}`) : error;
+  });
 }

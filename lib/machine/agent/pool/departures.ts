@@ -1,6 +1,7 @@
 /** Removes the hosts, services and machines that are deployed but no longer in the code. */
 import { Member, takeOut } from '../../../rollout/agent/leave';
 import { PlannedStops } from '../../../rollout/agent/planned-stops';
+import { disrupt } from '../../../rollout/rules/safe-point';
 import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
@@ -81,12 +82,17 @@ export async function depart(
     const before = previous.groups.find((each) => each.name === group.name);
     if (before !== undefined) await leave(name, group, before, survey);
   }
-  await inParallel(survey.reached, (each) =>
-    removeServices(pool, each, {
-      kept: servicesAt(groups, each.address).map(({ folder }) => folder),
-      groups: groups.map((group) => group.name),
-    }),
+  const remove = (): Promise<unknown> =>
+    inParallel(survey.reached, (each) =>
+      removeServices(pool, each, {
+        kept: servicesAt(groups, each.address).map(({ folder }) => folder),
+        groups: groups.map((group) => group.name),
+      }),
+    );
+  const stopsServices = survey.reached.some(({ address, units }) =>
+    units.some((unit) => !servicesAt(groups, address).some(({ container }) => container === unit)),
   );
+  await (stopsServices ? disrupt(remove) : remove());
   warnOfPasswords(
     pool,
     previous.groups.filter((before) => !groups.some((each) => each.name === before.name)),

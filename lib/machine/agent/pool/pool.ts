@@ -1,11 +1,14 @@
 import { gunzipSync } from 'node:zlib';
+import { CONFIRMATION_VARIABLES } from '../../../core/model/confirmation';
 import { hasDnsLabels } from '../../../core/model/names';
 import { AgentError } from '../../../rollout/agent/engine';
 import { Lock } from '../../../rollout/lock/lock';
+import { ILockStore } from '../../../rollout/lock/lock-stores';
 import { RollOutIo } from '../../../rollout/rules/control';
 import { commandLine, must, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
 import { MachineStore } from '../machine-lock';
+import { GoneMachines } from './gone-machines';
 import { DeploymentRecord, homeOf, PooledGroup, PoolMachine, PoolSettings } from './request';
 
 /** The reason why a machine cannot run commands. */
@@ -25,6 +28,8 @@ export class MissingMachine extends Unreachable {}
 
 /** The steps in which the platforms of pools differ. */
 export interface IPoolPlatform {
+  /** Whether all computers reach the same machines, through a cloud's API. @default false */
+  readonly usesCloudApi?: boolean;
   /** @throws Unreachable */
   reach(machine: PoolMachine): Promise<IMachine>;
   /** Brings back removed images before a roll-out. @default each unit fetches its own */
@@ -97,7 +102,10 @@ export class Pool {
   public lock(machines = this.settings.machines): Pick<Lock, 'hold'> {
     return {
       hold: async (claim, work) => {
-        const stores = (await this.survey(machines)).reached.map(({ machine }) => new MachineStore(machine));
+        const { reached } = await this.survey(machines);
+        // Without any machine, the work can only report why they are unreachable.
+        const stores =
+          reached.length === 0 ? [] : machines.map((machine) => this.createLockStore(machine, machines));
         // Commands read the standard output as JSON.
         const io = claim.command === undefined ? this.io : { ...this.io, print: console.error };
         return new Lock(this.settings.name, stores, io).hold(claim, (hasWaited) => {
@@ -113,6 +121,26 @@ export class Pool {
   public async mark({ machine }: Reached, name: string, value: string): Promise<void> {
     const command = commandLine('ln', '-sfn', '--', value, `${homeOf(this.settings.name)}/${name}.mark`);
     await must(machine, command, `cannot write a marker file on ${machine.name}`);
+  }
+
+  /** Follows the survey, which is repeated after a wait for the lock. */
+  private createLockStore(machine: PoolMachine, all: readonly PoolMachine[]): ILockStore {
+    const open = async (): Promise<ILockStore | undefined> => {
+      const { reached, unreachable } = await this.survey([machine]);
+      if (reached[0] !== undefined) return new MachineStore(reached[0].machine);
+      if (this.platform.usesCloudApi === true) return undefined;
+      const records = (await this.survey(all)).reached.flatMap(({ own }) => own?.record ?? []);
+      const gone = await GoneMachines.of(this, records.sort((one, other) => other.serial - one.serial)[0]);
+      if (unreachable.every((each) => gone.has(each))) return undefined;
+      // Another computer may reach the machine, and hold the lock there.
+      throw new AgentError(
+        `${machine.login} is unreachable. If it is off, add ${machine.address} to ${CONFIRMATION_VARIABLES.without}.`,
+      );
+    };
+    return {
+      exchange: async (own) => (await open())?.exchange(own),
+      remove: async (ids) => (await open())?.remove(ids),
+    };
   }
 
   private async visit({ address, login }: PoolMachine): Promise<Reached | UnreachableMachine> {

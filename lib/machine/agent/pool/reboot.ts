@@ -70,11 +70,12 @@ export async function reboot(
     pool.io.print(`${login}: rebooting, with ${residents.map(({ host }) => host).join(', ') || 'no host'}`);
     await must(machine, command, `${login} was not rebooted`, { limitSeconds: UPDATE_SECONDS });
     await pool.platform.restart?.(target);
-    await awaitBoot(pool, target);
   };
   // The next deploy restarts a host that an interrupted run has left drained or stopped.
   const markers = (target.own?.record?.groups ?? []).map(({ name }) => nameStepMarker(pool.settings, name));
-  await runWithMarkerFiles(markers, () => withoutMachine(residents, pool.io, outage));
+  await runWithMarkerFiles(markers, () =>
+    withoutMachine(residents, pool.io, outage, () => awaitBoot(pool, target)),
+  );
   pool.io.print(`${login}: is back, and its hosts are healthy`);
 }
 

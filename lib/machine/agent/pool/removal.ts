@@ -1,3 +1,4 @@
+import { disrupt } from '../../../rollout/rules/safe-point';
 import { inParallel } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must, scriptCommand } from '../commands';
 import { GoneMachines } from './gone-machines';
@@ -51,16 +52,18 @@ export async function removePool(pool: Pool, { deletesData }: PoolRequest, state
     unreachable.filter((each) => !gone.has(each)),
     `Nothing was removed. To leave these machines as they are, ${gone.advise('destroy', unreachable)}`,
   );
-  const removed = await inParallel(reached, async (each) => {
-    const tenants = [each.own ?? [], each.others].flat();
-    // The name in the code may have changed since the deploy.
-    const own = tenants.find(({ owner }) => owner === state);
-    if (own === undefined) return [];
-    const deployed = new Pool({ ...(own.record ?? pool.settings), name: own.name }, pool.platform, pool.io);
-    await removeServices(deployed, each, { kept: [], groups: [] });
-    await vacate(deployed, { ...each, own, others: tenants.filter((other) => other !== own) }, deletesData);
-    return [own];
-  });
+  const removed = await disrupt(() =>
+    inParallel(reached, async (each) => {
+      const tenants = [each.own ?? [], each.others].flat();
+      // The name in the code may have changed since the deploy.
+      const own = tenants.find(({ owner }) => owner === state);
+      if (own === undefined) return [];
+      const deployed = new Pool({ ...(own.record ?? pool.settings), name: own.name }, pool.platform, pool.io);
+      await removeServices(deployed, each, { kept: [], groups: [] });
+      await vacate(deployed, { ...each, own, others: tenants.filter((other) => other !== own) }, deletesData);
+      return [own];
+    }),
+  );
   const tenants = removed.flat();
   if (tenants.length === 0) pool.io.print(nothingRemoved(pool, reached));
   else if (!deletesData)
