@@ -1,3 +1,4 @@
+import { abbreviate } from '../../core/model/abbreviated-list';
 import { nearest } from '../../core/model/nearest';
 import { KafkaVersion } from '../version';
 import { LACKING, OF_BOTH, OF_BROKERS, OF_CONTROLLERS, OF_TOPICS } from './known-properties';
@@ -51,5 +52,5 @@ function listed(unknown: readonly string[], known: readonly string[]): string {
     const meant = nearest(name, known);
     return meant === undefined ? name : `${name} (did you mean ${meant}?)`;
   });
-  return named.join(', ') + (unknown.length > MOST_NAMED ? ` and ${unknown.length - MOST_NAMED} more` : '');
+  return abbreviate(named, MOST_NAMED, unknown.length);
 }

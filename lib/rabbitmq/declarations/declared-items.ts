@@ -1,4 +1,5 @@
 /** Keeps declarations of one kind in a map. */
+import { abbreviate } from '../../core/model/abbreviated-list';
 import { ValidationError } from '../../core/model/errors';
 
 /** No deploy takes this many, however short their names. The limit makes a runaway loop fail at once. */
@@ -26,7 +27,8 @@ export function key(...names: readonly string[]): string {
 
 /** Lists the first names for an error message, and counts the others. */
 export function quoted(names: Iterable<string>): string {
-  const all = [...names];
-  const shown = all.slice(0, MOST_NAMES).map((name) => `"${name}"`);
-  return shown.join(', ') + (all.length > MOST_NAMES ? ` and ${all.length - MOST_NAMES} more` : '');
+  return abbreviate(
+    [...names].map((name) => `"${name}"`),
+    MOST_NAMES,
+  );
 }

@@ -6,6 +6,7 @@ import { kindOf, REQUIRED_TEXT } from '../../core/model/option-kinds';
 import { assertKind } from '../../core/model/options';
 import { problemsIn } from '../../core/model/problems';
 import { ServedTls } from '../../core/model/tls';
+import { findStack } from '../../core/terraform/addresses';
 import { guardStack } from '../../core/terraform/guards';
 import { GroupAccess } from '../../rollout/delivery/group-access';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
@@ -131,12 +132,12 @@ export function provideDeclarations(
   definitions: DefinitionsBuilder,
 ): RabbitMqDeclarations {
   const isConstruct = Construct.isConstruct(scope);
-  if (!isConstruct || !scope.node.scopes.some((each) => TerraformStack.isStack(each))) {
+  const stack = isConstruct ? findStack(scope) : undefined;
+  if (stack === undefined) {
     const got = isConstruct ? 'a construct outside any stack' : kindOf(scope);
     throw new ValidationError(cluster, `declareIn needs a stack or a construct in one, got ${got}`);
   }
   assertKind(cluster, 'id', REQUIRED_TEXT, id);
-  const stack = TerraformStack.of(scope);
   const found = stack.node.tryFindChild(id);
   if (found === undefined) return new RabbitMqDeclarations(stack, id, cluster, definitions);
   if (found instanceof RabbitMqDeclarations && found.cluster === cluster) return found;

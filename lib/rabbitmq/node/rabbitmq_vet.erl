@@ -38,8 +38,9 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
   Taken = [Text || {Id, Text} <- conflicts(Definitions, Live),
     element(2, maps:get(Id, Ledger, {none, pending})) =:= pending],
   Taken =:= [] orelse
-    fail(3, "~ts: declare the same values, choose another name, or first remove it from that stack. See "
-      "node_modules/cdktf-brokers/docs/shared-rabbitmq.md", [lists:join("; ", lists:sublist(Taken, ?MOST_TOLD))]),
+    fail(3, "~ts: declare the same values, choose another name, or first remove it from that stack "
+      "and deploy that stack. See node_modules/cdktf-brokers/docs/shared-rabbitmq.md",
+      [lists:join("; ", lists:sublist(Taken, ?MOST_TOLD))]),
   assert_redeclarable(Definitions),
   Leaving = [Id || {Id, _} <- left(Ledger, Definitions), is_policy(Id)],
   %% Other stacks are spared the compiler.
