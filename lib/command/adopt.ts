@@ -34,7 +34,7 @@ export function adoptCommand(): Command {
       const stack = project.stack(name);
       const [agents, resources] = [project.groups(stack), resourcesIn(stack.directory)];
       const terraform = await Terraform.forState(stack);
-      const state = await TerraformState.pull(terraform);
+      const state = await TerraformState.pullForChange(terraform, stack.name);
       if (agents.some(({ resource }) => state.has(`terraform_data.${resource}`)))
         throw new Error(
           `The state of ${stack.name} already has its clusters, so there is nothing to adopt. Run: npx cdktf deploy ${stack.name}`,
@@ -61,6 +61,8 @@ export function adoptCommand(): Command {
         state.setId(agent.resource, String(await askAgent(agent, { command: 'owner' })));
       // Only on servers does a renamed platform leave no resource behind that the next deploy would delete.
       if (!resources.some(({ type }) => /^(?:docker|alicloud)_/.test(type))) state.forgetNames();
+      if (networks.length > 0) await terraform.installExternalProvider();
+      state.recordFormat();
       await state.push();
       for (const { address, id } of networks)
         if (!state.has(address)) await terraform.run(['import', address, id]);

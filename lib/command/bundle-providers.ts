@@ -52,10 +52,12 @@ export function packProviders(stack: Stack, program: string, work: string): read
   );
 }
 
-/** Follows the links that Terraform makes to a mirror or to its cache. */
+/** Follows the links that Terraform makes to a mirror or to its cache. Skips OpenTofu's file locks. */
 function listEntries(name: string, path: string): readonly TarEntry[] {
   if (statSync(path).isFile()) return [fileEntry(name, path)];
-  return readdirSync(path).flatMap((child) => listEntries(`${name}/${child}`, join(path, child)));
+  return readdirSync(path)
+    .filter((child) => !child.endsWith('.lock'))
+    .flatMap((child) => listEntries(`${name}/${child}`, join(path, child)));
 }
 
 function readConfiguration({ directory }: Stack): Configuration {

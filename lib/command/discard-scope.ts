@@ -1,5 +1,6 @@
 /** Decides which resources of a state `discard` destroys: those of the library that nothing else uses. */
 import { posix } from 'node:path';
+import { FORMAT_GUARD } from '../core/model/deployment-format';
 import { KEY_GUARD, REMOVAL_GUARD } from '../core/terraform/guard-names';
 import { referencesIn } from '../core/terraform/references';
 import { addressOf, StateResource } from '../core/terraform/state-file';
@@ -89,6 +90,8 @@ function guardsAny(
   { index_key: key, attributes }: StateResource['instances'][number],
   staying: readonly string[],
 ): boolean {
+  if (address === `terraform_data.${FORMAT_GUARD}`)
+    return staying.some((each) => configuration.own.has(each) || configuration.findBlock(each) === undefined);
   if (address === `terraform_data.${KEY_GUARD}`)
     return staying.includes(`terraform_data.${String(attributes.input?.value)}`);
   if (address !== `terraform_data.${REMOVAL_GUARD}`) return false;

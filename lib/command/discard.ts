@@ -56,7 +56,7 @@ export function discardCommand(): Command {
 async function discard(stack: CloudStack, { yes = false, deleteData = false }: Options): Promise<void> {
   const { name, configuration } = stack;
   const terraform = await Terraform.withProvidersOfDeploy(stack);
-  const state = await TerraformState.pull(terraform);
+  const state = await TerraformState.pullForChange(terraform, name);
   const present = state.managed;
   if (present.length === 0) {
     console.log(`${name} has no resources.`);

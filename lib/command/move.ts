@@ -35,8 +35,8 @@ export function moveCommand(): Command {
 
 async function move(from: Stack, to: Stack, isConfirmed: boolean): Promise<void> {
   const entries = readEntries(to);
-  const source = await TerraformState.pull(await Terraform.forState(from));
-  const target = await TerraformState.pull(await Terraform.forState(to));
+  const source = await TerraformState.pullForChange(await Terraform.forState(from), from.name);
+  const target = await TerraformState.pullForChange(await Terraform.forState(to), to.name);
   const configuration = readFileSync(join(from.directory, 'cdk.tf.json'), 'utf8');
   const transfer = planTransfer({
     source: { name: from.name, resources: source.all },

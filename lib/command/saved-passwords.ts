@@ -21,8 +21,9 @@ export async function takePasswords(
       ((await askAgent(agent, { command: 'backup-record', ...backup, names })) as BackupRecord).passwords,
   );
   if (values.size === 0) return;
-  const state = await TerraformState.pull(
+  const state = await TerraformState.pullForChange(
     await Terraform.forState({ name: stack, directory: agent.directory }),
+    stack,
   );
   const known = [...values].filter(([resource]) => state.has(`terraform_data.${resource}`));
   if (known.length === 0)

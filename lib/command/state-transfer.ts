@@ -1,11 +1,12 @@
 /** Decides which resources the command `move` transfers from one Terraform state to another. */
+import { FORMAT_GUARD } from '../core/model/deployment-format';
 import { MOVE_GUARD, RENAME_GUARDS } from '../core/terraform/guard-names';
 import { MovedEntry, originSuffix } from '../core/terraform/moved-entries';
 import { addressOf, instancesIn, StateResource } from '../core/terraform/state-file';
 
 const COUNTS: readonly string[] = Object.values(RENAME_GUARDS).map(({ count }) => count);
 /** Guards that a stack loses with its last platform or cluster, and that protect nothing after the move. */
-const OBSOLETE_GUARDS = [...COUNTS, MOVE_GUARD, 'poolPlatforms'];
+const OBSOLETE_GUARDS = [...COUNTS, FORMAT_GUARD, MOVE_GUARD, 'poolPlatforms'];
 
 type Resources = readonly StateResource[];
 
@@ -53,6 +54,7 @@ export function planTransfer(request: TransferRequest): Transfer {
     to.set(addressOf(resource), resource);
   }
   for (const entry of entries) transferInstance(entry, from, to);
+  copyFormat(from, to);
   for (const state of [from, to]) recount(state);
   assertNothingLeft(request, [...from.values()]);
   return { source: [...from.values()], target: [...to.values()], moved: moving.map(addressOf) };
@@ -86,6 +88,14 @@ function transferInstance(
   const others = to.get(address)?.instances.filter((each) => each.index_key !== key) ?? [];
   from.set(address, { ...block, instances: block.instances.filter((each) => each !== instance) });
   to.set(address, { ...block, instances: [...others, { ...instance, index_key: key }] });
+}
+
+/** Gives the target the newer of the two formats, which is the one with more instances. */
+function copyFormat(from: ReadonlyMap<string, StateResource>, to: Map<string, StateResource>): void {
+  const address = `terraform_data.${FORMAT_GUARD}`;
+  const block = from.get(address);
+  if (block !== undefined && block.instances.length > (to.get(address)?.instances.length ?? 0))
+    to.set(address, block);
 }
 
 /** A `RenameGuard` needs one numbered instance for each name. */

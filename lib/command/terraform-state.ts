@@ -1,5 +1,6 @@
 /** Reads and changes the resources of type `terraform_data` in a state. */
 import { randomUUID } from 'node:crypto';
+import { checkFormat, FORMAT_GUARD, listFormats } from '../core/model/deployment-format';
 import { RENAME_GUARDS } from '../core/terraform/guard-names';
 import { addressOf, keysIn, StateResource } from '../core/terraform/state-file';
 import { Terraform } from './terraform';
@@ -25,6 +26,14 @@ export class TerraformState {
       ...stored,
       ...(stored.lineage ? {} : { lineage: randomUUID() }),
     });
+  }
+
+  /** Works as `pull`. @throws Error for a deployment of a newer format */
+  public static async pullForChange(terraform: Terraform, stack: string): Promise<TerraformState> {
+    const state = await TerraformState.pull(terraform);
+    const rejection = checkFormat(stack, state.all);
+    if (rejection !== undefined) throw new Error(rejection);
+    return state;
   }
 
   private readonly resources: Map<string, StateResource>;
@@ -86,20 +95,32 @@ export class TerraformState {
     this.set(name, { attributes: { id, input: stored, output: stored, triggers_replace: null } });
   }
 
+  /** Records this release's format, as a deploy does. */
+  public recordFormat(): void {
+    const instances = listFormats().map((value) => {
+      const input = { value, type: 'string' };
+      return {
+        index_key: value,
+        attributes: { id: randomUUID(), input, output: input, triggers_replace: null },
+      };
+    });
+    this.set(FORMAT_GUARD, ...instances);
+  }
+
   /** Terraform fails if somebody has changed the state since it was read. */
   public async push(resources = this.all): Promise<void> {
     const changed = { ...this.file, serial: this.file.serial + 1, resources };
     await this.terraform.run(['state', 'push', '-'], JSON.stringify(changed));
   }
 
-  private set(name: string, { attributes, ...marks }: Record<string, object> & { attributes: object }): void {
-    const instance = {
+  private set(name: string, ...given: readonly (Record<string, unknown> & { attributes: object })[]): void {
+    const instances = given.map(({ attributes, ...marks }) => ({
       schema_version: 0,
       attributes: { input: null, output: null, ...attributes },
       ...marks,
-    };
+    }));
     const provider = 'provider["terraform.io/builtin/terraform"]';
-    const resource = { mode: 'managed', type: TYPE, name, provider, instances: [instance] };
+    const resource = { mode: 'managed', type: TYPE, name, provider, instances };
     this.resources.set(`${TYPE}.${name}`, resource);
   }
 }

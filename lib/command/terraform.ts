@@ -1,9 +1,10 @@
 /** Runs Terraform on a synthesised stack, for the commands that need its state. */
-import { copyFileSync, existsSync, symlinkSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { assertWholeState, findPreparedFolder } from '../rollout/status/stack-state';
 import { runTerraform } from '../rollout/status/terraform-process';
 import { Stack } from './project';
+import { readSetting } from './project-settings';
 
 export const LOCK_FILE = '.terraform.lock.hcl';
 
@@ -27,7 +28,9 @@ export class Terraform {
     // Terraform records downloaded modules by paths that begin with this name.
     const link = join(stack.directory, '.terraform');
     if (!existsSync(link)) symlinkSync(join(prepared, '.terraform'), link, 'junction');
-    return new Terraform(stack.directory, { TF_DATA_DIR: '.terraform' });
+    const terraform = new Terraform(stack.directory, { TF_DATA_DIR: '.terraform' });
+    await terraform.installExternalProvider();
+    return terraform;
   }
 
   /** @param variables more variables of its process */
@@ -44,6 +47,17 @@ export class Terraform {
     private readonly directory: string,
     private readonly variables: Readonly<Record<string, string>> = {},
   ) {}
+
+  /** Installs `hashicorp/external` if the stack needs it, and the last deploy from this folder did not. */
+  public async installExternalProvider(): Promise<void> {
+    const [configuration, lock] = [join(this.directory, 'cdk.tf.json'), join(this.directory, LOCK_FILE)];
+    const isLocked = existsSync(lock) && /\/external" \{\s+version/.test(readFileSync(lock, 'utf8'));
+    if (
+      !isLocked &&
+      readSetting(configuration, ['terraform', 'required_providers', 'external']) !== undefined
+    )
+      await this.run(['init', '-backend=false']);
+  }
 
   /** Resolves to its output. @throws Error with its error output */
   public async run(args: readonly string[], input = ''): Promise<string> {

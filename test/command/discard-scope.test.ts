@@ -96,6 +96,12 @@ it.each([
   expect(kinds).not.toContain(removed);
 });
 
+it('keeps the record of the format while a resource of the library stays', () => {
+  const listRemoved = ({ removed }: DiscardScope): readonly string[] => removed.map(({ name }) => name);
+  expect(listRemoved(decideWithUserOf('vswitch'))).not.toContain('deploymentFormat');
+  expect(listRemoved(decide(createStack()))).toContain('deploymentFormat');
+});
+
 it('keeps the protection of a load balancer that stays', () => {
   const guard = decideWithUserOf('slb_load_balancer').removed.find(
     ({ name }) => name === 'deletionProtection',

@@ -60,6 +60,20 @@ it('moves the listed resources and modules with their guards, and keeps all othe
   ]);
 });
 
+it.each([
+  [['6'], [], ['6']],
+  [['6', '7'], ['6'], ['6', '7']],
+  [['6'], ['6', '7'], ['6', '7']],
+])('moves from the formats %j into %j, which gives %j', (ofSource, ofTarget, expected) => {
+  const resources = [...REQUEST.source.resources, guard('deploymentFormat', ...ofSource)];
+  const { source, target } = planTransfer({
+    ...into(guard('deploymentFormat', ...ofTarget)),
+    source: { name: 'base', resources },
+  });
+  expect(source).toContainEqual(guard('deploymentFormat', ...ofSource));
+  expect(target).toContainEqual(guard('deploymentFormat', ...expected));
+});
+
 it('finishes a move that has written only the target', () => {
   const whole = planTransfer(REQUEST);
   expect(planTransfer(into(...whole.target))).toEqual(whole);

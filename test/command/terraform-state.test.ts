@@ -15,7 +15,7 @@ function stateOf(instances: Readonly<Record<string, object>>): Promise<Terraform
     instances: [{ attributes }],
   }));
   const terraform: Pick<Terraform, 'run'> = { run: () => Promise.resolve(JSON.stringify({ resources })) };
-  return TerraformState.pull(terraform as Terraform);
+  return TerraformState.pullForChange(terraform as Terraform, 'shop');
 }
 
 const secret = (value: string): object => ({ triggers_replace: { value } });
@@ -33,6 +33,15 @@ it('finds the keys of backups in a state, with or without their guard, and no ot
     nightly_key_0123ABCD: 'beside a link',
   });
 });
+
+it.each(['deploymentFormat', 'deploymentFormatAbove6'])(
+  'rejects a change to a state with a newer %s',
+  async (name) => {
+    await expect(stateOf({ [name]: { input: { value: '99' } } })).rejects.toThrow(
+      'Stack shop was deployed in format 99',
+    );
+  },
+);
 
 it('finds which secrets on the hosts are derived from a generated one', () => {
   const outdir = mkdtempSync(join(tmpdir(), 'brokers-derived-'));

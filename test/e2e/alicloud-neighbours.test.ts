@@ -1,4 +1,5 @@
 // Runs the commands in a stack and an account that also hold other things. No broker runs.
+import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/feature-flags';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -40,6 +41,10 @@ async function contactedBy(project: NewAccount, ...args: readonly string[]): Pro
 }
 
 describe('discard', () => {
+  beforeEach(() => {
+    account.variables = { CDKTF_CONTEXT_JSON: JSON.stringify({ [PLAN_CHECKS_HOSTS]: true }) };
+  });
+
   it.each(['dedicated', 'shared'] as const)(
     "removes %s machines, and leaves the user's resources as they were",
     async (platform) => {

@@ -1,8 +1,9 @@
-/** Gives a stack the guards against a removal, a rename, a move, and the loss of a backup key. */
+/** Gives a stack the guards against a removal, a rename, a move, a downgrade, and the loss of a backup key. */
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { isEnabled, PLAN_CHECKS_HOSTS } from '../model/feature-flags';
 import { findStack, idsOf, pathOf, stackNameOf } from './addresses';
+import { FormatGuard } from './format-guard';
 import { MOVE_GUARD, RENAME_GUARDS } from './guard-names';
 import { KeyGuard } from './key-guard';
 import { MoveGuard } from './move-guard';
@@ -35,6 +36,7 @@ export function guardStack(construct: Construct): void {
   shareAspects(stack);
   RemovalGuard.of(stack);
   KeyGuard.of(stack);
+  FormatGuard.of(stack);
   hookSynth(stack);
   guardPlans(stack);
 }

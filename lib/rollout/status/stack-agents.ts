@@ -17,10 +17,10 @@ import {
   purposeOf,
 } from '../operator/operation';
 import { ManifestEntry, manifestIn } from './manifest';
-import { readStateIds } from './stack-state';
+import { checkStateFormat, readStateIds } from './stack-state';
 
 const INTERRUPTED = 130;
-/** The agents' warnings that this process has printed. */
+/** The warnings that this process has printed. */
 const warnings = new Set<string>();
 
 /** An agent with its action, and the folder of its stack. */
@@ -108,11 +108,14 @@ export async function askAgent(
   const read = async (stream: Readable | null): Promise<string> => (stream === null ? '' : text(stream));
   const [stdout, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, 'close')]);
   if (child.exitCode !== 0) throw new Error(stderr.trim());
-  for (const line of stderr.split('\n').filter((each) => each.startsWith(UNCONFIRMED_WARNING))) {
-    if (!warnings.has(line)) console.error(line);
-    warnings.add(line);
-  }
+  for (const line of stderr.split('\n').filter((each) => each.startsWith(UNCONFIRMED_WARNING)))
+    warnOnce(line);
   return JSON.parse(stdout);
+}
+
+function warnOnce(line: string): void {
+  if (!warnings.has(line)) console.error(line);
+  warnings.add(line);
 }
 
 async function start(
@@ -122,6 +125,11 @@ async function start(
   timeout = 0,
 ): Promise<ChildProcess> {
   const stateIds = { ...(await readStateIds(directory)), purpose: purposeOf(operation) };
+  const rejection = await checkStateFormat(directory);
+  if (rejection !== undefined) {
+    if (stateIds.purpose === 'change') throw new Error(rejection);
+    warnOnce(`Warning: ${rejection}`);
+  }
   const env = {
     ...process.env,
     ...values,

@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
+import { checkFormat, FormatResource } from '../../core/model/deployment-format';
 import {
   Backend,
   describeTruncatedState,
@@ -44,6 +45,18 @@ export async function readStateIds(directory: string): Promise<Omit<StateIds, 'p
     // The parser's message quotes the state, which has secrets.
     const problem = error instanceof SyntaxError ? 'it is not valid JSON' : (error as Error).message;
     return { instances: [], owners: [], problem };
+  }
+}
+
+/** Works as `checkFormat`. A state that cannot be read passes, since `readStateIds` reports that. */
+export async function checkStateFormat(directory: string): Promise<string | undefined> {
+  try {
+    const { resources } = JSON.parse(await readState(directory)) as {
+      readonly resources: readonly FormatResource[];
+    };
+    return checkFormat(basename(directory), resources);
+  } catch {
+    return undefined;
   }
 }
 

@@ -5,6 +5,7 @@ import { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { copyManifest } from '../../../lib/rollout/status/manifest';
+import { AgentCall, askAgent } from '../../../lib/rollout/status/stack-agents';
 import { readStateIds } from '../../../lib/rollout/status/stack-state';
 
 const STATE = JSON.stringify({
@@ -37,6 +38,22 @@ afterEach(() => {
 function useBackend(backend: object): void {
   writeFileSync(join(folder, 'cdk.tf.json'), JSON.stringify({ terraform: { backend } }));
 }
+
+it('lets a command read the hosts of a newer format with a warning, but not change them', async () => {
+  const [path, program] = [join(folder, 'state'), join(folder, 'agent.js')];
+  const instances = ['6', '99'].map((value) => ({ attributes: { input: { value } } }));
+  useBackend({ local: { path } });
+  writeFileSync(
+    path,
+    JSON.stringify({ resources: [{ type: 'terraform_data', name: 'deploymentFormat', instances }] }),
+  );
+  writeFileSync(program, 'console.log(true)');
+  const agent = { program, action: 'operate', directory: folder } as AgentCall;
+  const warn = vi.spyOn(console, 'error').mockReturnValueOnce();
+  await expect(askAgent(agent, { command: 'restart' })).rejects.toThrow('was deployed in format 99');
+  expect(await askAgent(agent, { command: 'status' })).toBe(true);
+  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/^Warning: .* format 99/));
+});
 
 it('reads a local state, also for a copied manifest, and does not quote a damaged one', async () => {
   const path = join(folder, 'state');
