@@ -1,12 +1,12 @@
 /** Decides which resources the command `move` transfers from one Terraform state to another. */
 import { FORMAT_GUARD } from '../core/model/deployment-format';
-import { MOVE_GUARD, RENAME_GUARDS } from '../core/terraform/guard-names';
+import { DESTROY_GUARD, MOVE_GUARD, RENAME_GUARDS } from '../core/terraform/guard-names';
 import { MovedEntry, originSuffix } from '../core/terraform/moved-entries';
 import { addressOf, instancesIn, StateResource } from '../core/terraform/state-file';
 
 const COUNTS: readonly string[] = Object.values(RENAME_GUARDS).map(({ count }) => count);
 /** Guards that a stack loses with its last platform or cluster, and that protect nothing after the move. */
-const OBSOLETE_GUARDS = [...COUNTS, FORMAT_GUARD, MOVE_GUARD, 'poolPlatforms'];
+const OBSOLETE_GUARDS = [...COUNTS, FORMAT_GUARD, MOVE_GUARD, DESTROY_GUARD];
 
 type Resources = readonly StateResource[];
 

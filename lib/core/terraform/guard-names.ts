@@ -15,6 +15,9 @@ export const RENAME_GUARDS = {
 /** Has an instance for the name of each cluster. */
 export const MOVE_GUARD = 'clustersOfStack';
 
+/** Has the construct paths of the platforms with a pool as its input. */
+export const DESTROY_GUARD = 'poolPlatforms';
+
 /** The construct id of the record that a group has been healthy. No host's id has a capital letter. */
 export const HEALTH_RECORD = 'Served';
 /** The key in the `input` of that record. */

@@ -1,10 +1,10 @@
 import { Lazy, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { pathOf } from '../../core/terraform/addresses';
+import { DESTROY_GUARD } from '../../core/terraform/guard-names';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { terraformLiteral, terraformText } from '../../core/terraform/text';
 
-const ID = 'poolPlatforms';
 const PROGRAM = 'if (process.env.REFUSAL) { console.error(process.env.REFUSAL); process.exit(1); }';
 
 /**
@@ -15,7 +15,7 @@ export class DestroyGuard extends TerraformData {
   /** Guards `platform`. A failed destroy keeps `prepare` and all that it depends on. */
   public static add(platform: Construct, prepare: TerraformData): void {
     const stack = TerraformStack.of(platform);
-    const made = stack.node.tryFindChild(ID);
+    const made = stack.node.tryFindChild(DESTROY_GUARD);
     const guard = made instanceof DestroyGuard ? made : new DestroyGuard(stack, []);
     guard.paths.push(pathOf(platform));
     guard.addDependency(prepare);
@@ -25,7 +25,7 @@ export class DestroyGuard extends TerraformData {
     scope: Construct,
     private readonly paths: string[],
   ) {
-    super(scope, ID, {
+    super(scope, DESTROY_GUARD, {
       input: Lazy.listValue({ produce: () => paths.map(terraformText) }),
       provisioners: [
         {
