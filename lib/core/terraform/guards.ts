@@ -1,4 +1,4 @@
-/** Gives a stack the guards against a removal, a rename, a move, a downgrade, and the loss of a backup key. */
+/** Gives a stack the guards against a removal, a rename, a move, a downgrade, and a lost backup key. */
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { isEnabled, PLAN_CHECKS_HOSTS } from '../model/feature-flags';

@@ -39,7 +39,12 @@ describe('a cluster from attributes', () => {
   it('creates only the guards of its stack', () => {
     const s = stack();
     expect(existing({}, s).endpoints).toEqual(['10.0.0.11:5672', 'mq-b.corp.example:5672']);
-    expect(Object.values(resourcesOf(s)).flatMap(Object.keys)).toEqual(['backupKeys', 'deletionProtection']);
+    expect(Object.values(resourcesOf(s)).flatMap(Object.keys)).toEqual([
+      'backupKeys',
+      'deletionProtection',
+      'deploymentFormat',
+      'deploymentFormatAbove6',
+    ]);
   });
 
   it('has the ports of TLS with tls, and brackets around IPv6', () => {
