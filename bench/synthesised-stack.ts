@@ -71,6 +71,7 @@ export class SynthesisedStack {
   public rollOutTexts(group: string): RollOutTexts {
     for (const { provisioner = [], triggers_replace: triggers } of this.data) {
       const { command = '', environment = {} } = provisioner[0]?.['local-exec'] ?? {};
+      if (triggers === undefined) continue;
       if (!command.endsWith(' roll-out') || requestOf(this.folder, environment).name !== group) continue;
       const { services, machines } = triggers as Readonly<Record<string, object>>;
       return { shown: { services, machines } };
@@ -80,10 +81,14 @@ export class SynthesisedStack {
 
   /** The local commands that run `action` of the agent, in the order of their resources. */
   public agentCommands(action: string): readonly LocalExec[] {
-    return this.data
-      .flatMap(({ provisioner = [] }) => provisioner)
-      .map((each) => each['local-exec'])
-      .filter(({ command }) => command.endsWith(` ${action}`));
+    return (
+      this.data
+        // The steps that run only once repeat the command of their group's roll-out.
+        .filter(({ triggers_replace: triggers }) => action !== 'roll-out' || triggers !== undefined)
+        .flatMap(({ provisioner = [] }) => provisioner)
+        .map((each) => each['local-exec'])
+        .filter(({ command }) => command.endsWith(` ${action}`))
+    );
   }
 }
 

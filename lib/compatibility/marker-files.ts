@@ -45,10 +45,6 @@ export function addMarkerFile(name: Marker): void {
   }
 }
 
-export function hasMarkerFile(name: string): boolean {
-  return existsSync(pathOf(name));
-}
-
 export function removeMarkerFile(name: Marker): void {
   if (name !== undefined && existsSync(pathOf(name))) rmSync(pathOf(name), { force: true });
 }

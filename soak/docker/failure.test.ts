@@ -54,7 +54,7 @@ describe('a first deploy that is killed', () => {
       expect.arrayContaining([`${PREFIX}-rabbitmq-1`, `${PREFIX}-brokers`]),
     );
     await destroyed(prepared);
-    await prepared.deployUntil(/rabbitmq_roll-out_\S+: Provisioning with/);
+    await prepared.deployUntil(/rabbitmq_bootstrap_\S+: Provisioning with/);
     await prepared.mustApply();
     await destroyed(prepared);
   });

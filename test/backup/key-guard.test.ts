@@ -1,5 +1,13 @@
 import { Fn, TerraformStack } from 'cdktf';
-import { Backup, BackupProps, DeploySummary, Secret, SshPlatform, ValkeyReplication } from '../../lib';
+import {
+  Backup,
+  BackupProps,
+  confirm,
+  DeploySummary,
+  Secret,
+  SshPlatform,
+  ValkeyReplication,
+} from '../../lib';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { configurationOf, GuardedState, Program } from '../core/terraform/guarded-stack';
 
@@ -28,6 +36,11 @@ function unguarded(): object {
   return { ...configuration, resource: { terraform_data: blocks }, moved: undefined };
 }
 
+function withPreviousGuard(): object {
+  const text = JSON.stringify({ ...configurationOf(saved()), moved: undefined });
+  return JSON.parse(text.replace(/ or add that path .*?cdktf\.json/, '')) as object;
+}
+
 const LOSSES: Readonly<Record<string, Program>> = {
   'no Backup': unsaved,
   'no cluster': platformOnly,
@@ -38,6 +51,7 @@ const LOSSES: Readonly<Record<string, Program>> = {
 describe('a generated key', () => {
   it.each([
     ['this release', () => configurationOf(saved())],
+    ['release 0.4.0', withPreviousGuard],
     ['the release before', unguarded],
   ])('of %s is kept until its copy is confirmed', async (_, first) => {
     const state = new GuardedState();
@@ -79,6 +93,22 @@ describe('a generated key', () => {
       configurationOf(saved('backup', (stack) => ({ key: keyOf(Secret.generate(stack, id)) })));
     expect(await state.apply(own('master'))).toBe('');
     expect(await state.apply(own('renamed'))).toContain(`${ADVICE}master`);
+  });
+
+  it('goes with a confirmation in the code, which must be removed before there is a new key', async () => {
+    const confirmed = (program: Program): object =>
+      configurationOf((stack) => {
+        program(stack);
+        confirm(stack, { keyCopied: ['backup/key'] });
+      });
+    const state = new GuardedState();
+    expect(await state.apply(withPreviousGuard())).toBe('');
+    expect(await state.apply(configurationOf(saved()))).toBe('');
+    expect(await state.apply(configurationOf(unsaved))).toContain('STACK.keyCopied');
+    expect(await state.apply(confirmed(saved()))).toBe('');
+    expect(state.folder.plan()).toBe('empty');
+    expect(await state.apply(confirmed(saved()), '-destroy')).toBe('');
+    expect(await state.apply(confirmed(saved()))).toContain('Remove "backup/key" from keyCopied');
   });
 
   it('is named in an output, unless the summary of the deploy names it', () => {

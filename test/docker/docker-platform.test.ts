@@ -305,7 +305,7 @@ describe('DockerPlatform', () => {
     const resources = resourcesOf(s);
     const steps = ['app_secrets', 'app_containers', 'app_members'].map((part) => addressOf(resources, part));
     expect(one(resources, 'terraform_data', 'roll-out')).toMatchObject({
-      depends_on: [addressOf(resources, 'first-start'), ...steps],
+      depends_on: [addressOf(resources, 'first-start'), ...steps, addressOf(resources, 'first-deploy')],
       triggers_replace: {
         follows: `\${sha256(join(" ", [${steps.map((step) => `${step}.id`).join(', ')}]))}`,
       },

@@ -48,6 +48,20 @@ it('a plan cannot remove a cluster that another stack declares, at any path, unt
   expect(await state.apply(synthesise([], ['cache']))).toBe('');
 });
 
+it('a confirmation in the context counts only if it comes with the removal', async () => {
+  const setEntries = (...entries: readonly string[]): void => {
+    vi.stubEnv('CDKTF_CONTEXT_JSON', JSON.stringify({ 'cdktf-brokers:confirm': { base: { new: entries } } }));
+  };
+  const state = new GuardedState();
+  setEntries('cache');
+  expect(await state.apply(synthesise(['cache'], []))).toBe('');
+  const [entry = ''] = /cache@\w+/.exec(await state.apply(synthesise([], ['cache']))) ?? [];
+  expect(entry).not.toBe('');
+  setEntries('cache', entry);
+  expect(await state.apply(synthesise([], ['cache']))).toBe('');
+  expect(state.folder.plan()).toBe('empty');
+});
+
 it('the state of release 0.4.0 is protected before its first deploy', async () => {
   const state = new GuardedState();
   const current = synthesise(['cache'], []);

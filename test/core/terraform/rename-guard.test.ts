@@ -95,6 +95,23 @@ describe('a rename', () => {
     expect(await state.apply(guardsOf(caches('b', 'a'), { BROKERS_NEW: 'b,c' }))).toContain('adds a.');
   });
 
+  it('passes once for each entry in the code, and not for one that was deployed before', async () => {
+    const confirmed = (id: string, ...entries: readonly string[]): object =>
+      guardsOf((stack) => {
+        caches(id)(stack);
+        brokers.confirm(stack, { new: entries });
+      });
+    const state = new GuardedState();
+    await state.apply(confirmed('a', 'b'));
+    const [, entry = ''] =
+      /\{"shop":\{"new":\["(b@.+?)"\]\}\}/.exec(await state.apply(confirmed('b', 'b'))) ?? [];
+    expect(entry).not.toBe('');
+    expect(await state.apply(confirmed('b', 'b', entry))).toBe('');
+    expect(state.folder.plan()).toBe('empty');
+    expect(await state.apply(confirmed('a', entry, 'a'))).toBe('');
+    expect(await state.apply(confirmed('b', entry, 'a'))).toContain('adds b.');
+  });
+
   it('is not checked during an import or refresh, whose state may have no names or other ones', async () => {
     const state = new GuardedState();
     const withImported = (id: string): object => {

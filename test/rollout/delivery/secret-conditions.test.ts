@@ -91,12 +91,12 @@ describe('the secrets of a stack', () => {
     });
     const after = 'give it another value.';
     expect(checked).toEqual([
-      `terraform_data.docker/rabbitmq/roll-out: Secret erlang-cookie ${COOKIE_FORM.rule}: ${after}`,
-      `terraform_data.docker/rabbitmq/roll-out: Secret administrator-password ${PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/rabbitmq/roll-out: Secret user-shop ${PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/proxy/roll-out: Secret statistics-password ${PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/mq/roll-out: Secret inner-password ${INNER_PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/mq/roll-out: Secret proxy-tls-key ${PRIVATE_KEY_FORM.rule}: ${after}`,
+      `terraform_data.docker/rabbitmq/first-deploy: Secret erlang-cookie ${COOKIE_FORM.rule}: ${after}`,
+      `terraform_data.docker/rabbitmq/first-deploy: Secret administrator-password ${PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/rabbitmq/first-deploy: Secret user-shop ${PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/proxy/first-deploy: Secret statistics-password ${PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/mq/first-deploy: Secret inner-password ${INNER_PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/mq/first-deploy: Secret proxy-tls-key ${PRIVATE_KEY_FORM.rule}: ${after}`,
     ]);
   });
 
@@ -108,7 +108,7 @@ describe('the secrets of a stack', () => {
       new RabbitMqCluster(stack, 'rabbitmq', { platform, hosts: 3, version, innerPassword: erlangCookie });
     });
     expect(checked).toEqual([
-      `terraform_data.ecs/rabbitmq/${rollOut ? 'roll-out/hosts-serve' : 'members'}: Secret erlang-cookie ${COOKIE_FORM.rule}: give it another value.`,
+      `terraform_data.ecs/rabbitmq/${rollOut ? 'roll-out/first-deploy' : 'members'}: Secret erlang-cookie ${COOKIE_FORM.rule}: give it another value.`,
     ]);
   });
 });
