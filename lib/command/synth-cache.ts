@@ -30,7 +30,8 @@ export class SynthCache {
     if (this.entry === undefined) return undefined;
     try {
       if (Math.abs(Date.now() - statSync(this.entry).mtimeMs) > MAX_AGE_SECONDS * 1000) return undefined;
-      const stacks = newFolder();
+      // Relative paths in the requests need the depth that the synth had.
+      const stacks = join(newFolder(), 'stacks');
       cpSync(this.entry, stacks, { recursive: true });
       // Another command renames an entry before it deletes its files.
       return existsSync(this.entry) ? stacks : undefined;

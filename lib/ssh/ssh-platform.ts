@@ -1,7 +1,5 @@
 import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { homedir } from 'node:os';
-import { resolve } from 'node:path';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup } from '../core/model/host';
@@ -23,7 +21,7 @@ import { MachinePool } from '../machine/pool/machine-pool';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { exclusionFiles } from './agent/additions';
 import { portsNotice } from './agent/firewall';
-import { OpenPort, SshAccess, SshPreparation } from './agent/request';
+import { IN_HOME, OpenPort, SshAccess, SshPreparation } from './agent/request';
 import { loadCommand } from './agent/saved-images';
 import { CarriedImages } from './carried-images';
 import { GroupFirewall } from './group-firewall';
@@ -168,13 +166,14 @@ function accessOf(platform: Construct, sshConfig: string | undefined): () => Ssh
       platform,
       'sshConfig must be the path of a file, got an empty string: leave it out',
     );
-  // No shell reads this path.
-  const absolute = resolve(sshConfig.replace(/^~(?=[/\\])/, homedir));
-  const stack = TerraformStack.of(platform);
-  // The result of `Testing.synth` has a digest of the request, which must be the same in every clone.
-  return () => ({
-    config: isBeingWritten(stack) ? absolute : pathFromStack(stack, process.cwd(), sshConfig),
-  });
+  // The request's name has a digest of this path, which must be the same in every clone and for every user.
+  if (IN_HOME.test(sshConfig)) return () => ({ config: sshConfig });
+  return () => {
+    // Another stack gets the path too if it declares objects on a cluster of this platform.
+    const stacks = platform.node.root.node.findAll().filter((each) => TerraformStack.isStack(each));
+    const stack = stacks.find(isBeingWritten) ?? TerraformStack.of(platform);
+    return { config: pathFromStack(stack, process.cwd(), sshConfig) };
+  };
 }
 
 function scripts(): SshPreparation['scripts'] {

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import * as brokers from '../../lib';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
 import { machineAgents } from '../../lib/rollout/status/stack-agents';
+import { SshClient } from '../../lib/ssh/agent/client';
+import { SshRequest } from '../../lib/ssh/agent/request';
 import { errorOf } from '../error-of';
 
 const MACHINES = ['ops@10.0.0.11', 'ops@10.0.0.12:2222', { login: 'third', address: '10.0.0.13' }];
@@ -136,10 +138,9 @@ describe('SshPlatform', () => {
     const directory = Testing.fullSynth(stack);
     const [agent] = machineAgents(join(directory, 'stacks/messaging'));
     const path = join(agent?.directory ?? '', agent?.input.request ?? '');
-    expect(JSON.parse(readFileSync(path, 'utf8'))).toHaveProperty(
-      'access.config',
-      join(homedir(), '.ssh/brokers'),
-    );
+    const { access } = JSON.parse(readFileSync(path, 'utf8')) as SshRequest;
+    expect(access.config).toBe('~/.ssh/brokers');
+    expect(new SshClient('third', access).argumentsFor()).toContain(join(homedir(), '.ssh/brokers'));
   });
 
   it('lets RocketMQ detect that anybody could connect without credentials', () => {

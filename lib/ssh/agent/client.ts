@@ -1,12 +1,12 @@
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { shortDigest } from '../../core/model/digest';
 import { shellQuote } from '../../core/node/container-options';
 import { Unreachable } from '../../machine/agent/pool/pool';
 import { AgentError, lastLine, pause } from '../../rollout/agent/engine';
 import { parseLogin } from './login';
-import { SshAccess } from './request';
+import { IN_HOME, SshAccess } from './request';
 
 /** The exit code of `ssh` for its own failures. Any other is that of the command. */
 export const OF_SSH = 255;
@@ -53,7 +53,7 @@ export class SshClient {
       throw new AgentError(`the deployment record has an invalid login: ${JSON.stringify(login)}`);
     const { destination, port } = parts;
     this.target = [
-      ...(config === undefined ? [] : ['-F', config]),
+      ...(config === undefined ? [] : ['-F', resolve(config.replace(IN_HOME, homedir))]),
       ...(port === undefined ? [] : ['-p', port]),
       destination,
     ];

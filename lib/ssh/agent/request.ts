@@ -2,9 +2,12 @@ import { PortSpec } from '../../core/model/service';
 import { TransferredImage } from '../../images/wanted-image';
 import { PoolRequest } from '../../machine/agent/pool/request';
 
+/** Matches the start of a path in the user's home folder. No shell expands it. */
+export const IN_HOME = /^~(?=[/\\])/;
+
 /** How the agent reaches the machines. */
 export interface SshAccess {
-  /** Absolute path of the file for `ssh -F`. @default the user's */
+  /** The file for `ssh -F`. A relative path begins in the stack's folder. @default the user's */
   readonly config?: string;
 }
 
