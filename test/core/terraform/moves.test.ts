@@ -76,9 +76,10 @@ describe.each(Object.entries(PLATFORMS))('on %s', (name, create) => {
     // The names of marker files are in conditions, which are false for both.
     const parse = (json: string): unknown => JSON.parse(json.replace(/due\/data-\w+/g, 'marker'));
     expect(text).toContain(' from stack shop');
-    expect(parse(text.replace(' from stack shop', ''))).toEqual(
-      parse(JSON.stringify(resourcesAlone(createUnmoved()))),
-    );
+    // Error messages name the stack that needs a confirmation.
+    expect(
+      parse(text.replace(' from stack shop', '').replaceAll('confirm\\":{\\"brokers', 'confirm\\":{\\"shop')),
+    ).toEqual(parse(JSON.stringify(resourcesAlone(createUnmoved()))));
   });
 });
 
