@@ -31,7 +31,7 @@ import { SshPlatformProps } from './ssh-platform-props';
 
 /**
  * Runs hosts on existing Linux servers with systemd. All groups share the servers. The `ssh` command must be
- * on the path when the stack is applied. Terraform needs no provider.
+ * on the path when the stack is applied. Only the flag `cdktf-brokers:planChecksHosts` needs a provider.
  *
  * Secrets are encrypted for the machine inside the SSH connection, so a recorded session does not reveal
  * them. This excludes images, the input and output of `cli`, and inputs above 16 MiB, such as a dump. Secrets
