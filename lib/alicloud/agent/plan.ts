@@ -8,6 +8,8 @@ import { PLAN_ACTION, requireMember } from '../../rollout/agent/input';
 import { checkGroup } from '../../rollout/plan/check';
 import { HostFacts } from '../../rollout/plan/facts';
 import { PlanResult } from '../../rollout/plan/result';
+import { isDenied } from './account/account';
+import { CloudError } from './cloud-api';
 import { CloudAssistant } from './cloud-assistant';
 import { EcsInput } from './input';
 import { findMembers, FoundInstance } from './instance-search';
@@ -21,7 +23,7 @@ export function checkInstances(
   group: MachineAgentGroup | GroupRequest<CloudAccess>,
   input: EcsInput,
 ): Promise<PlanResult> {
-  return 'pool' in group ? checkShared(group, input) : checkDedicated(group, input);
+  return ('pool' in group ? checkShared(group, input) : checkDedicated(group, input)).catch(explainDenial);
 }
 
 async function checkDedicated(group: MachineAgentGroup, input: EcsInput): Promise<PlanResult> {
@@ -48,9 +50,11 @@ async function checkShared(group: GroupRequest<CloudAccess>, input: EcsInput): P
   const found = await findMembers(api, requireMember(input, 'firewall'), group.pool.name, names);
   const state = requireMember(input, 'state');
   return checkGroup(group, input, (host, compares) =>
-    inspectInstance(assistant, host.name, found.get(findLogin(group, host)), (machine) =>
-      inspectPooledHost(machine, { group, host, state }, compares),
-    ),
+    inspectInstance(assistant, host.name, found.get(findLogin(group, host)), async (machine) => {
+      const facts = await inspectPooledHost(machine, { group, host, state }, compares);
+      // The set-up comes before the claim, so it cannot mark a new machine as unfinished.
+      return facts.isUnclaimed ? { ...facts, isPoolUnfinished: true } : facts;
+    }),
   );
 }
 
@@ -63,7 +67,14 @@ async function inspectInstance(
   if (instance === undefined) return { name, services: [], machine: 'missing' };
   if (instance.status === 'Stopped') return { name, services: [], machine: 'stopped' };
   if (instance.status !== 'Running') throw new AgentError(`the machine is ${instance.status.toLowerCase()}`);
-  if (!(await assistant.isOnline(instance.id)))
+  if (!(await assistant.isOnline(instance.id).catch(explainDenial)))
     throw new AgentError('the Cloud Assistant agent does not respond');
-  return inspect(new Machine(assistant, instance.name, instance.id));
+  return inspect(new Machine(assistant, instance.name, instance.id)).catch(explainDenial);
+}
+
+/** The cloud's own message has a request id, so a plan would repeat it for each host. */
+function explainDenial(error: unknown): never {
+  if (!(error instanceof CloudError) || !isDenied(error)) throw error;
+  const [action = ''] = error.message.split(':');
+  throw new AgentError(`the credentials do not allow ecs:${action}`);
 }

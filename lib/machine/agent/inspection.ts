@@ -1,4 +1,5 @@
 /** Asks a machine for everything that a plan needs to know of one host, with a single command. */
+import { gzipSync } from 'node:zlib';
 import { defined } from '../../core/model/options';
 import { shellQuote } from '../../core/node/container-options';
 import { nodeScript } from '../../core/node/script';
@@ -36,15 +37,21 @@ export interface Inspection {
 /** The facts of a host, and the names of the pool's unfinished steps. */
 export interface MachineFacts extends HostFacts {
   readonly unfinished: readonly string[];
+  /** Whether no state has prepared the machine for its pool. */
+  readonly isUnclaimed: boolean;
 }
 
 /** @throws AgentError if the machine does not answer, or another state has deployed on it */
 export async function inspectMachine(machine: IMachine, inspection: Inspection): Promise<MachineFacts> {
   const script = renderScript(inspection);
-  const isShort = Buffer.byteLength(shellQuote(script)) <= MAX_COMMAND_BYTES;
-  const output = await must(machine, isShort ? script : 'sh', 'cannot be inspected', {
+  // The declarations of other stacks make the script long.
+  const compressed = `echo ${gzipSync(script).toString('base64')} | base64 -d | gzip -d | sh`;
+  const command = [script, compressed].find(
+    (each) => Buffer.byteLength(shellQuote(each)) <= MAX_COMMAND_BYTES,
+  );
+  const output = await must(machine, command ?? 'sh', 'cannot be inspected', {
     limitSeconds: HOST_SECONDS,
-    ...(!isShort && { input: script }),
+    ...(command === undefined && { input: script }),
   });
   const [own = '', ...sections] = output.split(/^service .*$/m);
   if (/^foreign$/m.test(own)) throw new AgentError('belongs to another Terraform state');
@@ -55,6 +62,7 @@ export async function inspectMachine(machine: IMachine, inspection: Inspection):
     name,
     differing: findDiffering(files, own),
     unfinished: listValues(own, 'unfinished'),
+    isUnclaimed: /^unclaimed$/m.test(own),
     services: services.map((service, index) => {
       const section = sections[index] ?? '';
       return {

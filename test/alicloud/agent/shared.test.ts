@@ -6,7 +6,9 @@ import { Preparation } from '../../../lib/alicloud/agent/shared/preparation';
 import { Machine } from '../../../lib/alicloud/agent/machine';
 import { Pool } from '../../../lib/machine/agent/pool/pool';
 import { PoolRequest } from '../../../lib/machine/agent/pool/request';
+import { runStep } from '../../../lib/machine/agent/pool/steps';
 import { IO } from '../../../lib/rollout/agent/console';
+import { AgentError } from '../../../lib/rollout/agent/engine';
 import { FakeApi, TYPE } from './fake-api';
 
 const machines = [1, 2].map((number) => ({ address: `10.0.0.${number}`, login: `own-${number}` }));
@@ -41,6 +43,26 @@ async function cloudWith(second: object = {}, count = 2): Promise<readonly [Pool
 }
 
 afterEach(() => vi.restoreAllMocks());
+
+describe('a step of shared machines', () => {
+  it.each(['Stopped', 'Starting', 'Running'])(
+    'runs while a machine is %s and takes no command',
+    async (Status) => {
+      const [, instances] = await cloudWith({ Status });
+      const events: string[] = [];
+      vi.spyOn(Machine.prototype, 'exec').mockImplementation(function (this: Machine, command) {
+        if (this.name === 'own-2') return Promise.reject(new AgentError('ClientNotRunning'));
+        events.push(...(/\w*finished/.exec(command) ?? []));
+        return Promise.resolve({ code: 0, stdout: 'tenant own state', stderr: '' });
+      });
+      await runStep(new Pool({ ...settings, planChecksHosts: true }, instances, IO), 'set-up', () => {
+        events.push('work');
+        return Promise.resolve();
+      });
+      expect(events).toEqual(['unfinished', 'work', 'finished']);
+    },
+  );
+});
 
 describe('the agent of shared machines touches nothing', () => {
   it('when a host would move away from its data', async () => {

@@ -38,7 +38,12 @@ export async function actOnShared(action: string | undefined, request: SharedReq
   if ('machines' in request) {
     const [step, work] =
       action === 'set-up' ? [MACHINE_STEPS.setUp, setUpMachines] : [MACHINE_STEPS.renew, renewMachines];
-    return runStep(pool, step, () => lock.hold({}, () => work(pool, instances, request)));
+    return runStep(pool, step, () =>
+      // The other holder may have changed the machines since `runStep` read them.
+      lock.hold({}, (hasWaited) =>
+        work(hasWaited ? new Pool(settings, instances, IO) : pool, instances, request),
+      ),
+    );
   }
   if (released !== undefined)
     return lock.hold({ isSerial: true }, () => releaseMachine(pool, instances, released));

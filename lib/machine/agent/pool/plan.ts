@@ -1,5 +1,4 @@
-import { HostFacts } from '../../../rollout/plan/facts';
-import { inspectMachine } from '../inspection';
+import { inspectMachine, MachineFacts } from '../inspection';
 import { IMachine } from '../machine';
 import { GroupRequest, homeOf, PooledHost } from './request';
 import { unitOf } from './shared-host';
@@ -15,7 +14,7 @@ export async function inspectPooledHost(
   machine: IMachine,
   { group, host, state }: { readonly group: GroupRequest; readonly host: PooledHost; readonly state: string },
   comparesDeclarations: boolean,
-): Promise<HostFacts> {
+): Promise<Omit<MachineFacts, 'unfinished'>> {
   const { unfinished, ...facts } = await inspectMachine(machine, {
     group,
     host: { ...host, files: [...host.files, ...host.services.map(unitOf)] },

@@ -1,7 +1,9 @@
 /** Records that a step of a pool has work left. Terraform may store a resource before its step ends. */
 import { nameStepMarker, runWithMarkerFiles } from '../../../compatibility/marker-files';
+import { AgentError } from '../../../rollout/agent/engine';
 import { inParallel } from '../../../rollout/rules/targets';
-import { Pool } from './pool';
+import { Pool, Reached } from './pool';
+import { PoolMachine } from './request';
 
 /** Names the steps of the pool itself. Other steps have the name of their group, which has no dot. */
 export const STEPS = { prepare: 'pool.prepare', update: 'pool.update' } as const;
@@ -22,10 +24,20 @@ export async function runStep(
 ): Promise<void> {
   if (pool.settings.planChecksHosts !== true)
     return runWithMarkerFiles([nameStepMarker(pool.settings, step)], work);
-  const machines = (await pool.survey()).reached.filter(
-    ({ own }) => own && own.owner === (state ?? own.owner),
-  );
-  await inParallel(machines, (each) => pool.mark(each, POOL_MARK, UNFINISHED));
+  const marked = await inParallel(pool.settings.machines, (each) => markUnfinished(pool, each, state));
   await work();
-  await inParallel(machines, (each) => pool.mark(each, POOL_MARK, 'finished'));
+  await inParallel(marked.flat(), (each) => pool.mark(each, POOL_MARK, 'finished'));
+}
+
+/** Returns the machine if it was marked. The step itself deals with one that does not answer. */
+async function markUnfinished(pool: Pool, machine: PoolMachine, state?: string): Promise<readonly Reached[]> {
+  try {
+    const [found] = (await pool.survey([machine])).reached;
+    if (found?.own === undefined || found.own.owner !== (state ?? found.own.owner)) return [];
+    await pool.mark(found, POOL_MARK, UNFINISHED);
+    return [found];
+  } catch (error) {
+    if (error instanceof AgentError) return [];
+    throw error;
+  }
 }

@@ -8,7 +8,8 @@ inspect=$1 cluster_id=$2
 
 # $1: the folder of a pool. $2: the id of the state. Ends the script if another state owns the folder.
 print_pool() {
-  [ "$(readlink "$1/state.owner" || echo "$2")" = "$2" ] || { echo foreign && exit; }
+  owner=$(readlink "$1/state.owner") || echo unclaimed
+  [ "${owner:-$2}" = "$2" ] || { echo foreign && exit; }
   for mark in "$1"/*.mark; do
     [ "$(readlink "$mark")" != unfinished ] || echo "unfinished $(basename "$mark" .mark)"
   done
