@@ -1,7 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/feature-flags';
 import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../simulator/lib';
 import { engineImages } from '../../scripts/engine-images';
 import type { SharedMachinesOutputs, SharedMachinesSettings } from '../../test/e2e/apps/shared-machines';
+import { describePlans, HOST_WARNING } from '../../test/e2e/ecs/plans';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { frugalImages } from '../../test/e2e/support/test-images';
 import { rabbitMqClient } from '../../test/e2e/traffic/rabbitmq';
@@ -29,6 +31,7 @@ beforeAll(async () => {
     'shared-machines',
   );
   deployment.environment = { ...cloud.environment, HOME: deployment.directory };
+  deployment.setContext({ [PLAN_CHECKS_HOSTS]: true });
 });
 
 afterAll(async () => {
@@ -79,6 +82,7 @@ async function underTraffic(change: () => Promise<string>): Promise<string> {
 describe('three products on three shared machines', () => {
   it('are healthy after a deploy, keep their data on the data disks, and have no changes', async () => {
     await deployment.mustApply();
+    expect(deployment.transcript).not.toMatch(HOST_WARNING);
     expect(new Set(valuesOf('instance', 'availability_zone')).size).toBe(3);
     expect([...valuesOf('instance', 'host_name')].sort()).toEqual(MACHINES);
     const [first] = await onEach('cd /var/lib/brokers/data && mountpoint -q . && ls shared');
@@ -110,21 +114,45 @@ describe('three products on three shared machines', () => {
   });
 
   it('grow and shrink, and keep the disks of the previous machines', async () => {
+    const before = deployment.transcript.length;
     const told = await underTraffic(async () => {
       await deployment.outputOf({ count: 5 });
       expect(await type('status')).toContain('orders-4');
       return deployment.outputOf({ count: 3 });
     });
     expect(told.match(/\S+ leaves$/gm)).toEqual(['orders-5 leaves', 'orders-4 leaves']);
+    expect(deployment.transcript.slice(before)).not.toMatch(HOST_WARNING);
     const [beforeDestroy] = deployment.transcript.split(/^alicloud_\S+-[45]\S+: Destroying/m);
     expect(beforeDestroy).toContain('orders-4 leaves');
     expect([valuesOf('instance', 'id').length, valuesOf('ecs_disk', 'id').length]).toEqual([3, 5]);
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
-  it('are destroyed', async () => {
+  describePlans(() => ({
+    cloud,
+    project: deployment,
+    stateFile: deployment.stateFile,
+    cluster: 'orders',
+    hostCount: 11,
+    locate: (number) => ({ machine: `shared-${number}`, container: `shared.orders-${number}.rabbitmq` }),
+    change: ({ queues, hosts }) => {
+      deployment.change({ queues, count: hosts });
+    },
+    diff: () => deployment.diff(),
+    plan: () => deployment.plan(),
+    apply: () => deployment.apply(),
+    startEmpty: () => {
+      const { environment } = deployment;
+      deployment.environment = { ...environment, BROKERS_START_EMPTY: 'orders' };
+      return deployment.apply().finally(() => (deployment.environment = environment));
+    },
+  }));
+
+  it('are destroyed, even if Cloud Assistant is offline', async () => {
+    const keptDisks = valuesOf('ecs_disk', 'id').length - MACHINES.length;
+    vi.spyOn(cloud.instances, 'isOnline').mockReturnValue(false);
     const { code, output } = await deployment.applyDestroy();
     expect(code, output).toBe(0);
-    expect([valuesOf('instance', 'id').length, valuesOf('ecs_disk', 'id').length]).toEqual([0, 2]);
+    expect([valuesOf('instance', 'id').length, valuesOf('ecs_disk', 'id').length]).toEqual([0, keptDisks]);
   });
 });

@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Connection } from 'rabbitmq-client';
 import { issueServerCertificate } from '../../lib/certificates/issue';
+import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/feature-flags';
 import { CommandResult, eventually } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
 import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../simulator/lib';
 import { SecretServices } from '../../test/node/host/secret-services';
+import { HOST_WARNING } from '../../test/e2e/ecs/plans';
 import { Environments } from '../../test/e2e/support/environments';
 import { serveSecrets, STORE_HOSTS } from '../support/machine-secrets';
 import { frugalImages } from '../../test/e2e/support/test-images';
@@ -59,6 +61,7 @@ beforeAll(async () => {
   settings = { cidr: CIDR, address: ADDRESS, registry: registry.endpoint, image: registry.nameOf(rabbitmq) };
   environments = new Environments(cloud.provider.environment, {});
   environments.use(join(ROOT, 'dist/test/e2e/tls-machines-app.js'));
+  environments.setContext({ [PLAN_CHECKS_HOSTS]: true });
   use('v1');
   const { code, output } = await environments.deploy('tls');
   if (code !== 0) throw new Error(output);
@@ -98,6 +101,7 @@ describe('a machine with a pair from KMS, behind a load balancer', () => {
     expect(await shown()).toBe(fingerprintOf(second));
     expect(await channel.basicGet('orders')).toBeUndefined();
     const state = read(join(environments.directory, 'terraform.tls.tfstate'));
+    expect((await environments.plan('tls')).output).not.toMatch(HOST_WARNING);
     expect(state + environments.transcript).not.toContain(second?.key.split('\n')[2]);
   });
 

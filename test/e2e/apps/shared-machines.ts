@@ -10,6 +10,8 @@ export interface SharedMachinesSettings extends Place {
   readonly images: brokers.ImageNames;
   /** Number of machines, and of RabbitMQ hosts. @default 3 */
   readonly count?: number;
+  /** @default orders */
+  readonly queues?: readonly string[];
   readonly name?: string;
   readonly instanceType?: string;
 }
@@ -49,7 +51,7 @@ export function declare(app: App, settings: SharedMachinesSettings): void {
     // A share of the machine's memory that fits on a simulated disk.
     diskFreeLimit: { relative: 0.1 },
   });
-  orders.addQueue('orders');
+  for (const queue of settings.queues ?? ['orders']) orders.addQueue(queue);
   orders.addUser('app', { password, permissions: [{ write: '.*', read: '.*' }] });
   const locks = new brokers.ZooKeeperEnsemble(stack, 'locks', { ...common, memoryMiB: 256 });
   locks.addUser('app', { password });

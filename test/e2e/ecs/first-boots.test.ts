@@ -1,5 +1,6 @@
 // Boots each product once on ECS. RabbitMQ and ZooKeeper have their own full life cycle tests on ECS.
 import { expect, it, onTestFinished } from 'vitest';
+import { PLAN_CHECKS_HOSTS } from '../../../lib/core/model/feature-flags';
 import { run } from '../../../scripts/command';
 import { loginOf as valkeyLogin } from '../contract/valkey';
 import { kafkaTool } from '../kafka/administration';
@@ -11,6 +12,7 @@ import { roundTrip } from '../traffic/kafka';
 import { loginOf, RocketMqAccess, rocketMqClient } from '../traffic/rocketmq';
 import { Traffic } from '../traffic/traffic';
 import { ask } from '../valkey/replication';
+import { HOST_WARNING } from './plans';
 
 const PLACE = { cidr: '172.26.52.0/22', registryAddress: '172.26.55.5' };
 const JAVA = { topics: ['orders'], memoryMiB: 640, readyTimeoutSeconds: 900 };
@@ -23,9 +25,11 @@ async function deployed<Outputs>(props: Omit<ProductMachinesProps, keyof typeof 
     if (props.image !== undefined) await run('docker', ['rmi', props.image]);
   });
   const { environments } = machines;
+  environments.setContext({ [PLAN_CHECKS_HOSTS]: true });
   const { code, output } = await environments.deploy('prod');
   expect(code, output).toBe(0);
   expect((await environments.plan('prod')).output).toContain('No changes.');
+  expect(environments.transcript).not.toMatch(HOST_WARNING);
   expect(environments.transcript).not.toContain(environments.outputs('prod')['app_password']);
   return environments.outputs('prod') as Outputs;
 }

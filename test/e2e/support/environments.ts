@@ -22,13 +22,14 @@ export class Environments {
   /** Everything that commands printed here, except for deploys that were killed. */
   public transcript = '';
   private app = APP;
+  private context: object = {};
 
   /**
    * @param environment environment variables for `cdktf`, in addition to those of this process
    * @param settings the settings of each environment, by name
    */
   public constructor(
-    private readonly environment: NodeJS.ProcessEnv,
+    private environment: NodeJS.ProcessEnv,
     settings: Readonly<Record<string, object>>,
   ) {
     this.use();
@@ -46,8 +47,22 @@ export class Environments {
         app: `node ${app}`,
         projectId: 'e2e',
         sendCrashReports: 'false',
+        context: this.context,
       }),
     );
+  }
+
+  /** Sets the context for all following commands. */
+  public setContext(context: object): void {
+    this.context = context;
+    this.environment = { ...this.environment, CDKTF_CONTEXT_JSON: JSON.stringify(context) };
+    this.use(this.app);
+  }
+
+  /** Continues as in a fresh clone with an empty home folder. The next command must be one of `cdktf`. */
+  public changeComputer(): void {
+    rmSync(join(this.directory, 'cdktf.out'), { recursive: true });
+    this.environment = { ...this.environment, HOME: mkdtempSync(join(this.directory, 'home-')) };
   }
 
   /** Writes the settings file of an environment. */
