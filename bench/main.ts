@@ -7,6 +7,7 @@ import { measureBoot } from './boot';
 import { measureDayTwo } from './day-two';
 import { measureDeploy } from './deploy';
 import { withPart, writeMeasurements } from './figures-page';
+import { measureHostChecks } from './host-checks';
 import { measureIdle } from './idle';
 import { measureKafka } from './kafka';
 import { load, machine, quietLoad } from './machine';
@@ -25,6 +26,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   synth: measureSynth,
   prod: measureProd,
   plans: measurePlans,
+  'host-checks': measureHostChecks,
   deploy: measureDeploy,
   users: measureUsers,
   newcomer: measureNewcomer,

@@ -11,6 +11,7 @@ const PARTS = [
   'synth',
   'prod',
   'plans',
+  'host-checks',
   'deploy',
   'users',
   'newcomer',
@@ -36,6 +37,7 @@ that does nothing else.
                   synth        the cost of a synth from 3 to 300 nodes (1 min)
                   prod         a synth of environments/prod.yaml; bytes of user data; needs Terraform (1 min)
                   plans        terraform plan with 1,000 and 4,000 queues, and of one queue more (5 min)
+                  host-checks  a plan that asks five hosts: its time on Docker, and its commands on ECS (4 min)
                   deploy       cdktf deploy against plain docker run of the same containers (5 min)
                   users        a first deploy with 10,000 users against one with 1,000 (6 min)
                   newcomer     an install, the first cluster without a registry, and its status (6 min)
@@ -57,7 +59,7 @@ async function bench({ only = PARTS, write }) {
   const environment = await setUp({
     engine: only.some((part) => !PROCESSES.includes(part)),
     terraform: only.some((part) => part !== 'synth'),
-    simulator: ['servers', 'boot', 'day-two'].some((part) => only.includes(part)),
+    simulator: ['host-checks', 'servers', 'boot', 'day-two'].some((part) => only.includes(part)),
     // The test images include the RocketMQ and Kafka clients.
     tests: only.includes('rocketmq') || only.includes('kafka'),
   });
