@@ -1,4 +1,4 @@
-/** Image archives on each server. A plan cannot see that an image was pruned, so its units load it again. */
+/** Image archives on each server. Its units load a pruned image again, without a deploy. */
 import { shortDigest } from '../../core/model/digest';
 import { DELIVERY_SECONDS, must, scriptCommand } from '../../machine/agent/commands';
 import { Reached } from '../../machine/agent/pool/pool';
