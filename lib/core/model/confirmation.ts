@@ -42,7 +42,10 @@ export function parseList(text: string | undefined, kind?: ConfirmationKind): re
 }
 
 /** Lists the entries of the environment variable of `kind`. */
-export function readVariable(kind: ConfirmationKind, variables = process.env): readonly string[] {
+export function readVariable(
+  kind: ConfirmationKind,
+  variables: Readonly<Record<string, string | undefined>> = process.env,
+): readonly string[] {
   return parseList(variables[CONFIRMATION_VARIABLES[kind]], kind);
 }
 
