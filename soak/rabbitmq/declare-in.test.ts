@@ -1,5 +1,6 @@
 // Declares from other stacks on each platform with machines. test/e2e/shared.test.ts covers Docker.
 import { expect, it, onTestFinished } from 'vitest';
+import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/feature-flags';
 import { MachineNetwork, Registry, Servers, startMachineCloud } from '../../simulator/lib';
 import type { DeclareInSettings } from '../../test/e2e/apps/declare-in';
 import { Deployment } from '../../test/e2e/support/deployment';
@@ -12,6 +13,7 @@ async function runLifeCycle(settings: Omit<DeclareInSettings, 'prefix'>, environ
   );
   onTestFinished(() => deployment.remove());
   deployment.environment = { ...environment, HOME: deployment.directory };
+  deployment.setContext({ [PLAN_CHECKS_HOSTS]: true });
   const cdktf = async (...args: string[]): Promise<string> => {
     const { code, output } = await deployment.cdktf(...args, '--auto-approve', '--skip-provider-lock');
     expect(code, output).toBe(0);
@@ -23,7 +25,13 @@ async function runLifeCycle(settings: Omit<DeclareInSettings, 'prefix'>, environ
   expect(await cdktf('deploy', 'local')).toContain('user billing is kept for stack billing');
   expect(await control('list_users')).toContain('billing');
   await deployment.succeeds('status', 'local');
-  await cdktf('deploy', '*');
+  expect(await cdktf('deploy', '*')).not.toContain('Check block');
+  await control('delete_user', 'billing');
+  const deployBilling = () => cdktf('deploy', 'billing', '--ignore-missing-stack-dependencies');
+  expect(await deployBilling()).toContain('user billing is missing');
+  const next = await deployBilling();
+  expect(next).toContain('No changes');
+  expect(next).not.toContain('Check block');
   await control('delete_user', 'shipping');
   expect(await deployment.succeeds('repair', 'shipping')).toContain('matches the code again');
   await cdktf('destroy', 'billing');

@@ -1,4 +1,6 @@
 // Several stacks declare on one cluster. test/parsers/rabbitmq-owners.test.ts has the rules for each object.
+import { readFileSync } from 'node:fs';
+import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/feature-flags';
 import { must } from '../../scripts/command';
 import type { SharedSettings, StackName } from './apps/shared';
 import { Deployment } from './support/deployment';
@@ -23,6 +25,19 @@ describe('stacks that share a RabbitMQ cluster', () => {
   async function deployAll(): Promise<void> {
     const { code, output } = await deployment.cdktf('deploy', '*', '--auto-approve', '--skip-provider-lock');
     expect(code, output).toBe(0);
+  }
+
+  async function run(command: 'diff' | 'deploy', stack: StackName): Promise<string> {
+    const options = command === 'deploy' ? ['--auto-approve', '--ignore-missing-stack-dependencies'] : [];
+    const { code, output } = await deployment.cdktf(
+      command,
+      stack,
+      ...options,
+      '--skip-provider-lock',
+      '--no-color',
+    );
+    expect(code, output).toBe(0);
+    return output;
   }
 
   beforeAll(async () => {
@@ -68,6 +83,45 @@ describe('stacks that share a RabbitMQ cluster', () => {
     expect(await deployment.fails('repair', 'billing')).toContain('the code is not deployed');
   });
 
+  it('applies nothing when plans begin to ask the brokers', async () => {
+    deployment.setContext({ [PLAN_CHECKS_HOSTS]: true });
+    for (const stack of ['billing', 'shipping'] as const)
+      expect(await run('deploy', stack)).not.toMatch(/local-exec|Warning: Check/);
+  });
+
+  it('has a plan that names the drift of a stack with declareIn, and a deploy that reverts it', async () => {
+    await control('delete_queue', 'invoices');
+    await control('set_user_tags', 'clerk', 'administrator');
+    await control('set_permissions', '--vhost=billing', 'clerk', '.*', '.*', '.*');
+    deployment.changeComputer();
+    const plan = await run('deploy', 'billing');
+    expect(plan).toContain('queue invoices in vhost / is missing');
+    expect(plan).toContain('user clerk differs in tags');
+    expect(plan).toContain('permission of user clerk in vhost billing is not declared');
+    expect(readFileSync(`${deployment.directory}/terraform.billing.tfstate`, 'utf8')).not.toContain('p@ss');
+    expect(await deployment.succeeds('status', 'billing')).toContain('match the code');
+    const next = await run('diff', 'billing');
+    expect(next).toContain('No changes');
+    expect(next).not.toContain('Warning: Check');
+  });
+
+  it("warns only of drift in the cluster's own stack, on a first deploy and during a roll-out", async () => {
+    deployment.change({ ownQueues: ['jobs', 'old'] });
+    const first = await deployment.apply();
+    expect([first.code, first.output]).toEqual([0, expect.not.stringContaining('Warning: Check')]);
+    await control('delete_queue', 'jobs');
+    deployment.change({ ownQueues: ['jobs', 'new'], owners: ['local', 'billing', 'remote'] });
+    const { output } = await deployment.plan();
+    expect(output).toMatch(/roll-out\w+ must be replaced/);
+    expect(output.match(/Warning: Check.*|queue .* is .*/g)).toEqual([
+      'Warning: Check block assertion failed',
+      'queue jobs in vhost / is missing',
+    ]);
+    deployment.change({ owners: ['billing', 'remote'] });
+    await deployment.mustApply();
+    expect((await deployment.plan()).output).toContain('No changes');
+  });
+
   it('removes the access of a destroyed stack, keeps its data, and restarts nothing', async () => {
     expect((await destroy('billing')).code).toBe(0);
     expect(await listUsers()).toEqual(['administrator', 'clerk', 'shipping']);
@@ -91,7 +145,10 @@ describe('stacks that share a RabbitMQ cluster', () => {
     await must('docker', 'stop', HOST);
     const { code, output } = await destroy('shipping');
     expect([code, output]).toEqual([1, expect.stringContaining('no host runs rabbitmq')]);
+    expect(await run('diff', 'shipping')).toMatch(/could not check[^]*no host runs rabbitmq/);
+    deployment.change({ ownQueues: [] });
     expect((await deployment.applyDestroy()).code).toBe(0);
+    expect(await run('diff', 'shipping')).toMatch(/could not check[^]*the cluster is not deployed/);
     const gone = await destroy('shipping');
     expect([gone.code, gone.output]).toEqual([0, expect.stringContaining('no longer exists')]);
   });

@@ -1,12 +1,15 @@
 // Hands objects over between stacks, which reach one real broker in each of the three ways.
+import { secretPlaceholder } from '../../lib/core/model/secret';
 import { bashProgram } from '../../lib/core/node/program';
 import { compare, declare } from '../../lib/rabbitmq/agent/declare';
 import { listObjects } from '../../lib/rabbitmq/agent/entries';
 import { ManagementRequest, OtherStacks } from '../../lib/rabbitmq/agent/request';
+import { parseWithoutValues } from '../../lib/rabbitmq/agent/secrets';
 import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
 import { vhostDefinition } from '../../lib/rabbitmq/declarations/vhost';
 import { erlangScript } from '../../lib/rabbitmq/node-scripts';
 import { IO } from '../../lib/rollout/agent/console';
+import { UNKNOWN } from '../../lib/rollout/agent/request';
 import { provideSeries } from '../e2e/support/test-images';
 import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
 
@@ -102,6 +105,12 @@ async function deploy(stack: string, document = NOTHING, action = 'declare'): Pr
   }
   const input = { ...document, otherStacks, owner: { id: stack, stack } };
   return runWithInput(input, bashProgram('rabbitmq-stack', action));
+}
+
+/** Lists what the plan of the stack `app` reports. */
+async function plan(definitions: string, isChanged = false): Promise<readonly string[]> {
+  const input = { ...parseWithoutValues(definitions), isChanged, owner: { id: 'app', stack: 'app' } };
+  return (await runWithInput(input, bashProgram('rabbitmq-stack', 'plan'))).match(/.+/g) ?? [];
 }
 
 const findDrift = (document: DefinitionsDocument) => compare(createRequest('reader', document), IO);
@@ -266,6 +275,32 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
     await deploy('cluster', { ...NOTHING, users: document.users, vhosts: document.vhosts }, 'repair');
     expect(await findDrift(document)).toEqual([]);
     for (const stack of ['cluster', 'app']) await deploy(stack);
+  });
+
+  it('tells a plan of drift, but not of unknown values or of changes in the code', async () => {
+    const document = declareEachKind('plan');
+    await deploy('app', document);
+    const code = JSON.stringify(document)
+      .replace('pässword', secretPlaceholder('password', 'json'))
+      .replace('^a', `^${secretPlaceholder('pattern', 'uri')}`)
+      .replace('"max-length":5', `"max-length":${UNKNOWN}`)
+      .replace('订单', UNKNOWN);
+    const changed = code.replace('"#"', '"new"').replace('"priority":0', '"priority":1');
+    expect([await plan(code), await plan(changed, true)]).toEqual([[], []]);
+
+    const control = (...args: string[]) =>
+      run('/opt/brokers/bin/rabbitmq-cli', 'rabbitmqctl', '-p', 'plan', ...args);
+    await control('delete_queue', 'plan');
+    await control('set_policy', '--apply-to=queues', 'plan', '.', '{"max-length":5,"max-length-bytes":9}');
+    expect(await plan(code)).toEqual([
+      'binding of plan to plan by "#" in vhost plan is missing',
+      'queue plan in vhost plan is missing',
+      'policy plan in vhost plan differs in definition',
+    ]);
+    expect(await plan(changed, true)).toEqual(['queue plan in vhost plan is missing']);
+    await deploy('app', document, 'repair');
+    expect(await plan(code)).toEqual([]);
+    await deploy('app');
   });
 
   it('keeps a policy that protects messages when it is handed over, or its stack is destroyed', async () => {

@@ -2,18 +2,22 @@
 import { runAgentProcess } from '../../rollout/agent/agent-process';
 import { IO } from '../../rollout/agent/console';
 import { AgentError } from '../../rollout/agent/engine';
-import { readInput, requireMember } from '../../rollout/agent/input';
+import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
 import { CommandInput, Operation } from '../../rollout/operator/operation';
+import { answerPlan } from '../../rollout/plan/check';
 import { compare, declare } from './declare';
+import { checkDeclarations } from './plan';
 import { runInBroker } from './platform-agent';
 import { ManagementRequest, PlatformRequest } from './request';
 
 type Request = ManagementRequest | PlatformRequest;
 
 async function main(action: string | undefined): Promise<void> {
+  if (action === PLAN_ACTION)
+    return answerPlan(() => checkDeclarations(readRequest(process.env, false) as unknown as PlatformRequest));
   if (action !== 'declare' && action !== 'destroy' && action !== 'operate')
-    throw new AgentError(`unknown action ${action ?? '(none)'}: use declare, destroy or operate`);
+    throw new AgentError(`unknown action ${action ?? '(none)'}: use plan, declare, destroy or operate`);
   const request = readRequest(process.env, action !== 'destroy') as unknown as Request;
   if (action !== 'operate') return apply(request, action);
   const { command } = requireMember(readInput<CommandInput<Operation>>(), 'operation');

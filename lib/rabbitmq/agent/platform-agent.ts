@@ -9,17 +9,20 @@ import { INPUT_VARIABLE, readInput, requireMember } from '../../rollout/agent/in
 import { createTemporaryFolder, onShutdown } from '../../rollout/agent/shutdown';
 import { CommandInput, RunOperation } from '../../rollout/operator/operation';
 import { DeclarationsInput, PlatformRequest } from './request';
-import { fillInSecrets, maskSecrets } from './secrets';
+import { fillInSecrets, maskSecrets, parseWithoutValues } from './secrets';
 
 /** Slightly above the timeout of `rabbitmq-node`. */
 const LIMIT_SECONDS = 960;
+/** Below the limit of `answerPlan`, which would leave no time to clean up. */
+const PLAN_SECONDS = 50;
 
-/** The actions of rabbitmq_stack.erl. */
+/** The actions of rabbitmq-stack.sh. */
 const ACTIONS = {
   declare: { claim: {} },
   destroy: { claim: {}, ifAbsent: 'the cluster no longer exists, so there is nothing to remove' },
   repair: { claim: { command: 'repair' } },
   drift: {},
+  plan: { limitSeconds: PLAN_SECONDS },
 } satisfies Record<string, Partial<RunOperation>>;
 
 /**
@@ -33,14 +36,22 @@ export async function runInBroker(
   action: keyof typeof ACTIONS,
   onLine: (line: string) => void,
 ): Promise<void> {
-  const args = [...request.command, action];
-  const operation: RunOperation = { command: 'run', args, limitSeconds: LIMIT_SECONDS, ...ACTIONS[action] };
   const own = readInput<DeclarationsInput>();
+  // A deploy reverts what its plan has named, but takes the lock as a deploy.
+  const args = [
+    ...request.command,
+    action === 'declare' && own.repairs?.declarations === true ? 'repair' : action,
+  ];
+  const operation: RunOperation = { command: 'run', args, limitSeconds: LIMIT_SECONDS, ...ACTIONS[action] };
   const owner = { id: requireMember(own, 'owner'), stack: request.stack };
   const otherStacks: unknown = JSON.parse(request.otherStacks ?? '{}');
+  const readDefinitions = (): object =>
+    action === 'plan'
+      ? { ...parseWithoutValues(request.definitions), isChanged: own.isChanged }
+      : fillInSecrets(request);
   // A destroy ignores the code of other stacks, since they may be destroyed too.
   const input = JSON.stringify({
-    ...(action === 'destroy' ? {} : { ...fillInSecrets(request), otherStacks }),
+    ...(action === 'destroy' ? {} : { ...readDefinitions(), otherStacks }),
     owner,
   });
   const values = JSON.parse(requireMember(own, 'access')) as object;
@@ -52,7 +63,8 @@ export async function runInBroker(
       ...process.env,
       [INPUT_VARIABLE]: JSON.stringify({ ...own, request: path, operation } satisfies CommandInput),
     };
-    const child = spawn(process.execPath, [request.program, 'operate'], { env });
+    const timeout = action === 'plan' ? PLAN_SECONDS * 1000 : undefined;
+    const child = spawn(process.execPath, [request.program, 'operate'], { env, timeout });
     const closed = once(child, 'close');
     // The child releases its lock before it exits.
     onShutdown(() => child.kill() && closed);
@@ -60,6 +72,7 @@ export async function runInBroker(
     child.stdin.on('error', () => undefined).end(input);
     createInterface(child.stdout).on('line', onLine);
     const [stderr] = await Promise.all([text(child.stderr), closed]);
+    if (child.killed && action === 'plan') throw new AgentError(`no answer within ${PLAN_SECONDS} s`);
     if (child.exitCode !== 0) throw new AgentError(`${request.name}: ${maskSecrets(stderr.trim(), request)}`);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -4,7 +4,10 @@ import { Entry } from './entries';
 
 /** The input of the agent that applies declarations through a platform. */
 export interface DeclarationsInput extends AgentInput {
-  /** Identifies a stack's record. It is not in the request, whose values a destroy step does not get. */
+  /**
+   * Identifies a stack's record. It is not in the request, whose values a destroy step does not get.
+   * Is empty in the stack's first plan.
+   */
   readonly owner?: string;
   /** The result of `GroupAccess.exportValues`. */
   readonly access?: string;

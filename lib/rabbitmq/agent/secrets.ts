@@ -1,6 +1,10 @@
 import { secretPlaceholder } from '../../core/model/secret';
+import { UNKNOWN } from '../../rollout/agent/request';
 import { DefinitionsDocument } from '../config/definitions';
 import { DeclarationsRequest } from './request';
+
+const PLACEHOLDER = /@@secret-(?:json|uri):[a-z0-9-]+@@/g;
+const JSON_STRING = /("[^"\\]*(?:\\.[^"\\]*)*")/;
 
 /** Fills in all placeholders in one pass, so that a value stays as it is even if it looks like one. */
 export function fillInSecrets({ definitions, secrets }: DeclarationsRequest): DefinitionsDocument {
@@ -10,11 +14,21 @@ export function fillInSecrets({ definitions, secrets }: DeclarationsRequest): De
       [secretPlaceholder(name, 'uri'), encodeURIComponent(value)],
     ]),
   );
-  const text = definitions.replace(
-    /@@secret-(?:json|uri):[a-z0-9-]+@@/g,
-    (found) => values.get(found) ?? found,
-  );
+  const text = definitions.replace(PLACEHOLDER, (found) => values.get(found) ?? found);
   return JSON.parse(text) as DefinitionsDocument;
+}
+
+/** Parses the definitions of a request that was read without its values. Secrets become `UNKNOWN` too. */
+export function parseWithoutValues(definitions: string): DefinitionsDocument {
+  // Every second piece is a string. The others may have unknown numbers.
+  const pieces = definitions
+    .split(JSON_STRING)
+    .map((piece, index) =>
+      index % 2 === 0 ? piece.replaceAll(UNKNOWN, `"${UNKNOWN}"`) : piece.replace(PLACEHOLDER, UNKNOWN),
+    );
+  const document = JSON.parse(pieces.join('')) as DefinitionsDocument;
+  // The broker would try to log in with a password.
+  return { ...document, users: document.users.map(({ password: _, ...user }) => user) };
 }
 
 /** Hides the secrets in a broker's reason, which may quote what it rejects. */

@@ -1,12 +1,18 @@
-import { ITerraformDependable } from 'cdktf';
+import { IResolveContext, ITerraformDependable, Lazy, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
+import { shortDigest } from '../../core/model/digest';
+import { isEnabled, PLAN_CHECKS_HOSTS } from '../../core/model/feature-flags';
 import { bashProgram } from '../../core/node/program';
 import { dependsOn } from '../../core/terraform/dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
+import { triggerWhile } from '../../core/terraform/trigger';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { GroupAccess } from '../../rollout/delivery/group-access';
+import { askInPlan } from '../../rollout/delivery/host-check';
 import { Computed } from '../../rollout/delivery/input-template';
+import { RequestFile } from '../../rollout/delivery/request-file';
 import { DeclarationsInput } from '../agent/request';
+import { definitionsFile } from '../cluster-files';
 import { DeclarationsDeploy, DeclarationsDeployProps } from './declarations-deploy';
 
 /** Settings of a `PlatformDeploy`. */
@@ -17,7 +23,7 @@ export interface PlatformDeployProps extends DeclarationsDeployProps {
 
 /**
  * Applies declarations through the cluster's platform. Applies them again after each roll-out of the cluster,
- * which may have replaced a host or all data.
+ * which may have replaced a host or all data, and when the plan finds drift.
  */
 export class PlatformDeploy extends DeclarationsDeploy {
   /** The resource that exists once the declarations do. */
@@ -44,9 +50,44 @@ export class PlatformDeploy extends DeclarationsDeploy {
       dependsOn: dependsOn(this, [ready]),
       provisioners: [this.agent.onDestroy<DeclarationsInput>('destroy', stored)],
     });
-    this.declared = this.createStep(request, { cluster }, [removal], {
+    const check = isEnabled(this, PLAN_CHECKS_HOSTS) ? this.checkInPlan(props, request) : undefined;
+    this.declared = this.createStep(request, { cluster, ...check?.triggers }, [removal], {
       owner: this.owner.id,
       access: cluster,
+      ...(check && { repairs: check.repairs }),
     });
+  }
+
+  /** Lets the plan ask a broker. The triggers keep their stored values, so the flag itself runs nothing. */
+  private checkInPlan(
+    { name, access, declarations }: PlatformDeployProps,
+    request: Pick<RequestFile, 'path'>,
+  ): { readonly triggers: object; readonly repairs: Computed } {
+    const { owner, agent } = this;
+    // An owner that was created without the flag keeps its null input.
+    owner.addOverride('input', '${plantimestamp()}');
+    owner.lifecycle = { ignoreChanges: ['input'] };
+    const isDeployed = `(${owner.address}.input != plantimestamp())`;
+    // An unknown value in the first plan would postpone the data source, and give a warning.
+    const ifDeployed = (value: string): Computed => Computed.fromExpression(`${isDeployed} ? ${value} : ""`);
+    const values = new TerraformLocal(this, 'plan-access', access.exportValuesForPlan(this));
+    const produce = (context: IResolveContext): string =>
+      shortDigest(String(context.resolve(definitionsFile(declarations().document).text)));
+    const read = askInPlan<DeclarationsInput>(this, {
+      subject: `the declarations on ${name}`,
+      fix: 'The plan applies them again.',
+      agent,
+      request,
+      isDeployed,
+      digest: Lazy.stringValue({ produce }),
+      input: {
+        owner: ifDeployed(`${owner.address}.id`),
+        access: ifDeployed(`local.${values.friendlyUniqueId}`),
+      },
+    });
+    return {
+      triggers: { owner: triggerWhile([`${read('rollOut')} == "true"`], `\${${owner.address}.id}`) },
+      repairs: Computed.fromExpression(`jsondecode(${read('repairs')})`),
+    };
   }
 }

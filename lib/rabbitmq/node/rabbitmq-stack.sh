@@ -1,10 +1,12 @@
 #!/bin/bash
 # Runs action $1 of `rabbitmq_stack` on the definitions of another stack, which arrive on standard input.
-# They have passwords, so their file is in memory.
+# The action `plan` has a module of its own. The definitions have passwords, so their file is in memory.
 set -euo pipefail
 
 bin=/opt/brokers/bin
-if [[ ! -f $bin/rabbitmq_stack ]]; then
+action=(stack "$1")
+[[ $1 != plan ]] || action=(stack_plan)
+if [[ ! -f $bin/rabbitmq_${action[0]} ]]; then
   echo "the cluster was deployed by an earlier release: deploy its stack first" >&2
   exit 1
 fi
@@ -12,4 +14,4 @@ file=$(mktemp -p /dev/shm)
 trap 'rm -f "$file"' EXIT
 cat >"$file"
 chown rabbitmq "$file"
-{ $bin/rabbitmq-node stack "$1" "$file" 2>&1 >&3 | tr '\n' ' ' | $bin/rabbitmq-redact >&2; } 3>&1
+{ $bin/rabbitmq-node "${action[@]}" "$file" 2>&1 >&3 | tr '\n' ' ' | $bin/rabbitmq-redact >&2; } 3>&1

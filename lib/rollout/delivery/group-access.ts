@@ -1,5 +1,6 @@
 /** Lets another stack run commands on the hosts of a group, with the agent that deploys the group. */
-import { Fn, ITerraformDependable, Lazy, TerraformLocal, Token } from 'cdktf';
+import { Fn, ITerraformDependable, Lazy, TerraformLocal, TerraformStack, Token } from 'cdktf';
+import { Construct } from 'constructs';
 import { isUnresolved } from '../../core/model/unresolved';
 import { jsonWithTokens } from '../../core/terraform/json';
 import { TerraformData } from '../../core/terraform/terraform-data';
@@ -42,15 +43,23 @@ export class GroupAccess {
    * changes with each roll-out, and is an empty object while the group's stack is not deployed.
    */
   public exportValues(): string {
+    this.local ??= this.createLocal(this.ready, this.ready.id);
+    return readLocal(this.local);
+  }
+
+  /** Like `exportValues`, but the plan of `scope` knows the result even if it includes a roll-out. */
+  public exportValuesForPlan(scope: Construct): string {
+    if (TerraformStack.of(scope) !== this.ready.cdktfStack) return this.exportValues();
+    return readLocal(this.createLocal(scope, ''));
+  }
+
+  private createLocal(scope: Construct, rollOut: string): TerraformLocal {
     const produce = (): string => {
       const { hosts: _, ...members } = this.outline();
       const unknown = Object.entries(members).filter((member) => isUnresolved(JSON.stringify(member)));
-      const values = { ...Object.fromEntries(unknown), rollOut: this.ready.id };
-      return terraformText(jsonWithTokens(JSON.stringify(values)));
+      return terraformText(jsonWithTokens(JSON.stringify({ ...Object.fromEntries(unknown), rollOut })));
     };
-    this.local ??= new TerraformLocal(this.ready, 'access', Lazy.stringValue({ produce }));
-    // A sensitive value would hide the agent's output.
-    return Token.asString(Fn.nonsensitive(Fn.sensitive(Fn.try([this.local.asString, '{}']))));
+    return new TerraformLocal(scope, 'access', Lazy.stringValue({ produce }));
   }
 
   /** Leaves out what a roll-out delivers. */
@@ -71,4 +80,9 @@ export class GroupAccess {
       })),
     };
   }
+}
+
+function readLocal(local: TerraformLocal): string {
+  // A sensitive value would hide the agent's output.
+  return Token.asString(Fn.nonsensitive(Fn.sensitive(Fn.try([local.asString, '{}']))));
 }

@@ -25,6 +25,17 @@ export interface HostCheckProps<Input> {
   readonly input: InputTemplate<Input>;
 }
 
+/** Settings of `askInPlan`. */
+export interface PlanQueryProps<Input> extends Omit<HostCheckProps<Input>, 'group' | 'request'> {
+  readonly request: Pick<RequestFile, 'path'>;
+  /** Names what is checked in the warnings. */
+  readonly subject: string;
+  /** A sentence that says what the plan does about differences. */
+  readonly fix: string;
+  /** Changes with the compared code; see `AgentInput.isChanged`. */
+  readonly digest: string;
+}
+
 /** What the plan has found, for the steps of a deploy. The conditions are those of `triggerWhile`. */
 export interface HostCheck {
   readonly rollOut: readonly string[];
@@ -40,28 +51,13 @@ export function checkHostsInPlan<Input extends AgentInput = AgentInput>(
 ): HostCheck {
   if (!isEnabled(scope, PLAN_CHECKS_HOSTS))
     return { rollOut: checkDataBeforeDeploy(scope, props.group), prepare: [], poolSteps: [], input: {} };
-  // The capital letter avoids a clash with the construct ids of hosts.
-  const own = new Construct(scope, 'Plan');
-  const { friendlyUniqueId } = createDataSource(own, props);
-  const read = (name: keyof PlanResult): string => `data.external.${friendlyUniqueId}.result.${name}`;
-  const { group, isDeployed } = props;
-  const warn = (id: 'differences' | 'unchecked', heading: string, advice: string): void => {
-    // A warning prints its condition and the values in it.
-    const isEmpty = new TerraformLocal(own, `no-${id}`, `\${${isDeployed} ? ${read(id)} == "" : true}`);
-    const errorMessage = `${heading}\n\${${read(id)}}\n${terraformText(advice)}`;
-    new TerraformCheck(own, id, [{ condition: `\${local.${isEmpty.friendlyUniqueId}}`, errorMessage }]);
-  };
-  // The apply prints the warnings again, after its repairs.
-  warn(
-    'differences',
-    `When the plan was made, ${group.name} differed from the code:`,
-    'The plan includes its roll-out.',
-  );
-  warn(
-    'unchecked',
-    `The plan could not check all of ${group.name}:`,
-    `For details: npx cdktf-brokers status ${TerraformStack.of(scope).node.id}`,
-  );
+  const { group, request, isDeployed } = props;
+  const read = askInPlan<Input>(scope, {
+    ...props,
+    subject: group.name,
+    fix: 'The plan includes its roll-out.',
+    digest: request.hostsDigest,
+  });
   const holds = (name: keyof PlanResult): readonly string[] => [`${read(name)} == "true"`];
   return {
     rollOut: holds('rollOut'),
@@ -71,13 +67,43 @@ export function checkHostsInPlan<Input extends AgentInput = AgentInput>(
   };
 }
 
+/**
+ * Runs the agent in each plan, and shows its findings as warnings.
+ * @returns a function that gives the bare expression for a member of the result
+ */
+export function askInPlan<Input extends AgentInput = AgentInput>(
+  scope: Construct,
+  props: PlanQueryProps<NoInfer<Input>>,
+): (name: keyof PlanResult) => string {
+  // The capital letter avoids a clash with the construct ids of hosts.
+  const own = new Construct(scope, 'Plan');
+  const { friendlyUniqueId } = createDataSource(own, props);
+  const read = (name: keyof PlanResult): string => `data.external.${friendlyUniqueId}.result.${name}`;
+  const { fix, isDeployed } = props;
+  const subject = terraformText(props.subject);
+  const warn = (id: 'differences' | 'unchecked', heading: string, advice: string): void => {
+    // A warning prints its condition and the values in it.
+    const isEmpty = new TerraformLocal(own, `no-${id}`, `\${${isDeployed} ? ${read(id)} == "" : true}`);
+    const errorMessage = `${heading}\n\${${read(id)}}\n${terraformText(advice)}`;
+    new TerraformCheck(own, id, [{ condition: `\${local.${isEmpty.friendlyUniqueId}}`, errorMessage }]);
+  };
+  // The apply prints the warnings again, after its repairs.
+  warn('differences', `When the plan was made, ${subject} differed from the code:`, fix);
+  warn(
+    'unchecked',
+    `The plan could not check all of ${subject}:`,
+    `For details: npx cdktf-brokers status ${TerraformStack.of(scope).node.id}`,
+  );
+  return read;
+}
+
 function createDataSource(
   scope: Construct,
-  { agent, request, input }: HostCheckProps<AgentInput>,
+  { agent, request, input, digest }: PlanQueryProps<AgentInput>,
 ): TerraformDataSource {
-  // Holds the time of the last plan that changed the code of the hosts.
+  // Holds the time of the last plan that changed the compared code.
   const change = new TerraformData(scope, 'last-change', {
-    triggersReplace: request.hostsDigest,
+    triggersReplace: digest,
     input: '${plantimestamp()}',
     lifecycle: { ignoreChanges: ['input'] },
   });

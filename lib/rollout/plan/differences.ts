@@ -64,13 +64,19 @@ export function decidePlan(hosts: readonly HostFacts[], context: PlanContext): P
 
 /** Returns the result for a group of which nothing is known. */
 export function describeFailure(reason: string): PlanResult {
+  return { ...describeDrift([]), unchecked: formatLines([reason]) };
+}
+
+/** Returns the result of a check that has compared only declarations. */
+export function describeDrift(lines: readonly string[]): PlanResult {
+  const repairs: Repairs = lines.length > 0 ? { declarations: true } : {};
   return {
-    rollOut: 'false',
+    rollOut: `${lines.length > 0}`,
     prepare: 'false',
     poolSteps: 'false',
-    differences: '',
-    unchecked: formatLines([reason]),
-    repairs: '{}',
+    differences: formatLines(lines),
+    unchecked: '',
+    repairs: JSON.stringify(repairs),
   };
 }
 

@@ -21,6 +21,7 @@ export function declare(app: App, settings: DeclareInSettings): void {
     hosts: 1,
     diskFreeLimit: { absoluteMiB: 100 },
   });
+  cluster.declareIn(stack).addQueue('jobs');
   for (const name of ['billing', 'shipping']) {
     const owner = settings.isMoved === true ? cluster.declareIn(new TerraformStack(app, name)) : cluster;
     owner.addApplication(name);

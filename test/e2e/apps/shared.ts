@@ -10,6 +10,8 @@ export type StackName = 'local' | 'billing' | 'shipping' | 'remote';
 export interface SharedSettings extends Place {
   /** The stacks that declare the queue `invoices`, its binding and its user. */
   readonly owners: readonly StackName[];
+  /** The queues that the cluster's own stack declares with `declareIn`. @default it does not call that */
+  readonly ownQueues?: readonly string[];
 }
 
 export function declare(app: App, settings: SharedSettings): void {
@@ -33,6 +35,7 @@ export function declare(app: App, settings: SharedSettings): void {
     }),
   };
   for (const name of ['billing', 'shipping'] as const) cluster.declareIn(stacks[name]).addApplication(name);
+  for (const name of settings.ownQueues ?? []) cluster.declareIn(stack).addQueue(name);
   for (const name of settings.owners) {
     const owner = declarers[name];
     const invoices = owner.addQueue('invoices').bindTo(owner.addExchange('shop', { type: 'topic' }), '#');

@@ -1,0 +1,43 @@
+%% Reports the drift of another stack to its plan. A plan knows no secret and no Terraform expression, and its
+%% code may not be deployed yet.
+-module(rabbitmq_stack_plan).
+-export([stack_plan/2]).
+-import(rabbitmq_node, [fail/3]).
+-import(rabbitmq_items, [declared/1, differing/2, may_vanish/2, label/1, tell/1]).
+-import(rabbitmq_ledger, [left/2]).
+-import(rabbitmq_drift, [surplus/2, told/1]).
+
+%% See `UNKNOWN` in rollout/agent/request.ts.
+-define(UNKNOWN, <<"(known after apply)">>).
+
+-spec stack_plan([string()], rabbitmq_node:context()) -> term().
+stack_plan([Path], _) ->
+  rabbit:is_running() orelse fail(1, "the broker is not running", []),
+  {_, #{<<"isChanged">> := IsChanged} = Definitions} = rabbitmq_items:read(Path),
+  {Declared, Live, Ledger} = {declared(Definitions), rabbitmq_items:live(), rabbitmq_ledger:read(Definitions)},
+  Deployed = maps:filter(fun(_, {_, Digest}) -> Digest =/= pending end, Ledger),
+  Found = [Each || {Id, _} = Each <- differing(Declared, Live), not has_unknown(Id)],
+  %% After a change of the code, a new object is not missing, and another value may be that change.
+  Missing = [Each || {Id, missing} = Each <- Found, not may_vanish(Id, Declared),
+    not IsChanged orelse maps:is_key(Id, Deployed)],
+  Changed = [{Id, Known} || not IsChanged, {Id, [_ | _] = Changes} <- Found, [_ | _] = Known <- [known(Changes)]],
+  Left = [Id || {Id, delete} <- left(Ledger, Definitions), maps:is_key(Id, Live)],
+  %% A deployed object was either just removed from the code, or is identified by an unknown value.
+  Undeclared = [Id || Id <- lists:usort(Left ++ surplus(Definitions, Live)), not maps:is_key(Id, Deployed)],
+  tell([told(Each) || Each <- Missing ++ Changed] ++ [[label(Id), " is not declared"] || Id <- Undeclared]).
+
+%% Keeps the changes that no unknown value can explain.
+-spec known([{binary(), term(), term()}]) -> [{binary(), term(), term()}].
+known(Changes) ->
+  [Each || not has_unknown([Key || {Key, _, _} <- Changes]), {_, Has, Wants} = Each <- Changes,
+    not may_equal(Has, Wants)].
+
+-spec may_equal(term(), term()) -> boolean().
+may_equal(#{} = Has, #{} = Wants) ->
+  has_unknown(maps:keys(Wants)) orelse
+    lists:all(fun(Key) -> may_equal(maps:get(Key, Has, none), maps:get(Key, Wants, none)) end,
+      maps:keys(maps:merge(Has, Wants)));
+may_equal(Has, Wants) -> Has == Wants orelse has_unknown(Wants).
+
+-spec has_unknown(term()) -> boolean().
+has_unknown(Term) -> binary:match(term_to_binary(Term), ?UNKNOWN) =/= nomatch.
