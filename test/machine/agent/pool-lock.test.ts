@@ -1,0 +1,31 @@
+import { Pool, Unreachable } from '../../../lib/machine/agent/pool/pool';
+import { PoolMachine, PoolSettings } from '../../../lib/machine/agent/pool/request';
+import { disrupt } from '../../../lib/rollout/rules/safe-point';
+
+const machines = [1, 2, 3].map((each) => ({ address: `10.0.0.${each}`, login: `server-${each}` }));
+const settings: PoolSettings = { name: 'own', key: 'own', stack: 'prod', dataDirectory: '/data', machines };
+const io = { print: () => undefined, now: Date.now, pause: () => Promise.resolve() };
+
+/** Only the first machine answers. It prints the lock entry that it gets, which is JSON in Base64. */
+function reach({ login: name }: PoolMachine) {
+  if (name !== 'server-1') return Promise.reject(new Unreachable('it does not answer', 'start it', true));
+  const exec = (command: string) =>
+    Promise.resolve({ code: 0, stdout: /eyJ[\w-]+/.exec(command)?.[0] ?? '', stderr: '' });
+  return Promise.resolve({ name, exec, runs: () => Promise.resolve(true) });
+}
+
+it.each([
+  ['servers', '', false, /1 of 3 hosts[^]*add 10.0.0.2 to BROKERS_WITHOUT/],
+  ['servers that are confirmed as gone', '10.0.0.2,10.0.0.3', false, /^stopped$/],
+  ['cloud instances', '', true, /^stopped$/],
+])(
+  'the lock of a pool decides on a stop without two of three %s',
+  async (_, without, usesCloudApi, outcome) => {
+    vi.stubEnv('BROKERS_WITHOUT', without);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const lock = new Pool(settings, { reach, usesCloudApi }, io).lock();
+    expect(await lock.hold({}, () => disrupt(() => Promise.resolve('stopped'))).catch(String)).toMatch(
+      outcome,
+    );
+  },
+);
