@@ -2,13 +2,13 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { ArchitectureName } from '../../../lib/rabbitmq/environment/architectures';
 import { CommandResult, must, run } from '../../../scripts/command';
+import { ROOT } from '../../../scripts/load';
 import { rollOutsAmong, Triggers } from '../../rollout/announced';
 import { haltChildren, killTree } from './process-tree';
 
-const ROOT = resolve(__dirname, '../../..');
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
 
 /** The kinds of Docker object that a deployment creates, in the order in which they can be removed. */
