@@ -78,12 +78,12 @@ describe('the page on pipelines', () => {
       /-3: service rabbitmq is stopped\s+queue orders in vhost \/ is missing/,
     );
     await succeeding(runJob(APPLY));
-    expect(await succeeding(runJob(NIGHTLY))).not.toContain('Warning');
+    expect(await succeeding(runJob(NIGHTLY))).not.toContain('Check block');
   });
 
   it('resumes a job that was killed during a restart', async () => {
     writeFileSync(join(project.directory, 'main.ts'), renderProgram('settings: { channel_max: 99 },'));
-    expect(await succeeding(runJob(PLAN))).not.toContain('Warning');
+    expect(await succeeding(runJob(PLAN))).not.toContain('Check block');
     const job = spawn('sh', ['-ec', APPLY], { ...createClone(), detached: true });
     job.stdout.on('data', (chunk) => {
       if (String(chunk).includes(': restarting') && job.pid !== undefined) process.kill(-job.pid, 'SIGKILL');
