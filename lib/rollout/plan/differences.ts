@@ -19,7 +19,7 @@ const EFFECTS = {
 
 /** What a plan knows of a group apart from its hosts. */
 export interface PlanContext {
-  readonly group: Pick<DeclaredGroup, 'name' | 'driftCommand' | 'commandService' | 'joinsEachHost'>;
+  readonly group: Pick<DeclaredGroup, 'name' | 'hosts' | 'driftCommand' | 'commandService' | 'joinsEachHost'>;
   /** Whether the code of the hosts has changed since the last deploy. The diff itself shows that change. */
   readonly isChanged: boolean;
   /** The commands that start the cluster empty and restore it. */
@@ -100,6 +100,13 @@ function describeData(
   const decision = decideIdentity(stores, { isNewInState: false, startsEmpty: false, unreachable });
   if (decision.kind === 'lost' || decision.kind === 'mixed')
     return [describeRejection(group.name, decision, recovery)];
+  if (
+    hosts.every(isMissing) &&
+    group.hosts.some((host) => host.services.some(({ data }) => data !== undefined))
+  )
+    return [
+      'no host is left. If their data disks are lost too, the deploy fails until you confirm an empty start',
+    ];
   return services.flatMap(({ host, declared, data }) => {
     if (data === undefined) return [];
     if (data.problem !== undefined) return `${host}: ${data.problem}`;
@@ -181,6 +188,12 @@ function describeUnchecked(
       ? ['the declarations were not compared, because a server did not answer']
       : []),
   ];
+}
+
+/** Whether nothing is left of a host from which its data could be read. */
+function isMissing({ machine, services, unreachable }: HostFacts): boolean {
+  if (unreachable !== undefined || machine === 'stopped') return false;
+  return services.every(({ state, data }) => state === 'missing' && data?.stored === undefined);
 }
 
 function isScript(path: string): boolean {

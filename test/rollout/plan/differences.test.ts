@@ -75,6 +75,16 @@ describe('what a plan says of its hosts', () => {
     expect(decide([EMPTIED, SILENT]).differences).not.toContain('is gone');
   });
 
+  it('is that the data may be lost if all machines are deleted', () => {
+    const [deleted, stopped] = [
+      { services: [], machine: 'missing' },
+      { services: [], machine: 'stopped' },
+    ] as const;
+    expect(decide([deleted, deleted], true).differences).toContain('no host is left');
+    for (const other of [stopped, SILENT, COMPARED])
+      expect(decide([deleted, other]).differences).not.toContain('no host is left');
+  });
+
   it('is only a warning for hosts that cannot be asked', () => {
     expect(decide([SILENT, SILENT])).toMatchObject({
       rollOut: 'false',
