@@ -9,7 +9,7 @@ it.each([
   ['node cdktf output deploy', { action: undefined, args: ['deploy'] }],
   ['node /p/.bin/cdktf-brokers status deploy', undefined],
   ['node tsx cdktf.js', undefined],
-  ['npm run deploy', undefined],
+  ['yarn run deploy', undefined],
 ])('parses %s', (line, command) => {
   expect(parseCommand(line.split(' '))).toEqual(command);
 });

@@ -3,7 +3,7 @@ import { ROOT } from '../docs/repository';
 import { TestProject } from '../runner/project';
 
 it('cdktf deploy shows the error at the end of a long plan', () => {
-  const project = new TestProject(`new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24' });
+  const project = new TestProject(`new brokers.DockerPlatform(stack, 'docker', { subnet: '172.26.184.0/24' });
     const postcondition = [{ condition: '\${self.input == 2}', error_message: 'This is the reason.' }];
     stack.addOverride('resource.terraform_data', {
       long: { count: 60, input: [...Array(20).keys()] },
