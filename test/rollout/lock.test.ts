@@ -124,7 +124,7 @@ describe('stopping a service', () => {
   it.each([
     [['up', 'up', 'silent'], {}, /^stopped$/],
     [['up', 'off', 'off'], {}, /^stopped$/],
-    [['full'], {}, /^stopped$/],
+    [['full'], {}, /no space left on device\nNo running service/],
     [['full'], RESTART, /no space left on device\nNo running service/],
     [['denied'], {}, /authorization denied\nNo running service/],
     [['up', 'silent'], {}, /1 of 2 hosts[^]*No running service/],

@@ -11,7 +11,7 @@ const OF_SERVERS = [...OF_BROKERS, ...OF_CONTROLLERS, ...OF_BOTH, ...OF_AUTHORIZ
 const OF_PLUGINS = /^(?:config\.providers|metrics\.context|rsm\.config|rlmm\.config)\./;
 /** Matches the prefix of a property for one of our listeners, and for one of its SASL mechanisms. */
 const OF_LISTENER = /^listener\.name\.(?:inner|controller|clients|forwarded)\.(?:(?:plain|scram-sha-512)\.)?/;
-const MOST_NAMED = 20;
+const MAX_NAMES = 20;
 
 /** Warns about properties that no server reads. A plugin may read them, so they are not rejected. */
 export function unknownPropertiesWarning(
@@ -48,9 +48,9 @@ function titleOf({ isKnown, line }: KafkaVersion): string {
 }
 
 function listed(unknown: readonly string[], known: readonly string[]): string {
-  const named = unknown.slice(0, MOST_NAMED).map((name) => {
+  const named = unknown.slice(0, MAX_NAMES).map((name) => {
     const meant = nearest(name, known);
     return meant === undefined ? name : `${name} (did you mean ${meant}?)`;
   });
-  return abbreviate(named, MOST_NAMED, unknown.length);
+  return abbreviate(named, MAX_NAMES, unknown.length);
 }

@@ -4,7 +4,7 @@ import { ValidationError } from '../../core/model/errors';
 
 /** No deploy takes this many, however short their names. The limit makes a runaway loop fail at once. */
 const MOST_OF_A_KIND = 50_000;
-const MOST_NAMES = 10;
+const MAX_NAMES = 10;
 
 /** Adds `item` under `id`. @throws ValidationError for a repeated id, or too many items */
 export function add<T>(subject: string, declared: Map<string, T>, id: string, item: T): void {
@@ -29,6 +29,6 @@ export function key(...names: readonly string[]): string {
 export function quoted(names: Iterable<string>): string {
   return abbreviate(
     [...names].map((name) => `"${name}"`),
-    MOST_NAMES,
+    MAX_NAMES,
   );
 }

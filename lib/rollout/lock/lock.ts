@@ -145,15 +145,9 @@ class Lease {
   public async assertStored(): Promise<void> {
     const { stored, summary } = await this.retry(() => this.renew());
     if (stored === 'majority') return;
-    // A deploy may be what frees the disk. Commands fail here, and Terraform's state lock excludes deploys.
-    if (stored === 'disk-full' && this.claim.command === undefined)
-      this.io.print(
-        'Warning: the disk is too full to store the lock. Continuing, since nobody else holds it.',
-      );
-    else
-      throw new AgentError(
-        `${summary}\nNo running service is stopped without the lock. Fix that, and try again.`,
-      );
+    throw new AgentError(
+      `${summary}\nNo running service is stopped without the lock. Fix that, and try again.`,
+    );
   }
 
   public release(): Promise<void> {
