@@ -93,6 +93,21 @@ describe('the lock', () => {
     expect(store.entries.size).toBe(0);
   });
 
+  it('lets no renewals pile up for hosts that fail slowly', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { lock, store } = setUp();
+    const failSlowly = (): Promise<never> =>
+      new Promise((_, reject) => void setTimeout(reject, 120_000, new Error('no answer')));
+    const held = lock.hold({}, () => {
+      vi.spyOn(store, 'exchange').mockImplementation(failSlowly);
+      return new Promise((resolve) => void setTimeout(resolve, 600_000));
+    });
+    await vi.advanceTimersByTimeAsync(600_000 + 2 * 120_000);
+    expect(store.entries.size, 'entries after the release').toBe(0);
+    await held;
+  });
+
   it('ends a holder that has reached no host for so long that another has taken over', async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());

@@ -36,10 +36,10 @@ export interface Exchange {
 
 /** The stores of one holder. Each gets one call at a time, so a slow host delays no other. */
 export class LockStores {
-  private readonly queues: readonly (readonly [ILockStore, SerialQueue])[];
+  private readonly stores: readonly ILockStore[];
 
   public constructor(stores: readonly ILockStore[]) {
-    this.queues = stores.map((store) => [store, new SerialQueue()]);
+    this.stores = stores.map((store) => new SerialStore(store));
   }
 
   public async exchange(own: Holder): Promise<Exchange> {
@@ -73,7 +73,31 @@ export class LockStores {
   private callAll<Result>(
     call: (store: ILockStore) => Promise<Result>,
   ): Promise<PromiseSettledResult<Result>[]> {
-    return Promise.allSettled(this.queues.map(([store, queue]) => queue.take(() => call(store))));
+    return Promise.allSettled(this.stores.map(call));
+  }
+}
+
+/** Makes one call at a time. Exchanges that wait are merged, so that renewals do not pile up. */
+class SerialStore implements ILockStore {
+  private readonly queue = new SerialQueue();
+  private waiting: { readonly own: Holder; readonly answer: ReturnType<ILockStore['exchange']> } | undefined;
+
+  public constructor(private readonly store: ILockStore) {}
+
+  public exchange(own: Holder): ReturnType<ILockStore['exchange']> {
+    const answer =
+      this.waiting?.answer ??
+      this.queue.take(() => {
+        const newest = this.waiting?.own ?? own;
+        this.waiting = undefined;
+        return this.store.exchange(newest);
+      });
+    this.waiting = { own, answer };
+    return answer;
+  }
+
+  public remove(ids: readonly string[]): Promise<void> {
+    return this.queue.take(() => this.store.remove(ids));
   }
 }
 
