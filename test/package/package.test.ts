@@ -74,7 +74,9 @@ describe('the packed files', () => {
   it('have every module once', () => {
     // An agent is a program of its own, which runs beside the synthesised stack.
     const code = below(join(installed, 'dist', 'lib'))
-      .filter((path) => path.endsWith('.js') && !/^(?:alicloud|docker|rabbitmq|ssh)\/agent\//.test(path))
+      .filter(
+        (path) => path.endsWith('.js') && !/^(?:alicloud|docker|rabbitmq|runner|ssh)\/agent\//.test(path),
+      )
       .map((path) => readFileSync(join(installed, 'dist', 'lib', path), 'utf8'));
     expect(code.filter((text) => /class ValidationError |ValidationError = class /.test(text))).toHaveLength(
       1,
