@@ -29,8 +29,8 @@ function copyCheckout(): void {
   }
   replace(
     'stacks/app.ts',
-    "'local', { images }",
-    `'local', { images, prefix: '${PREFIX}', subnet: '172.30.95.0/24' }`,
+    "'local', { images,",
+    `'local', { images, prefix: '${PREFIX}', subnet: '172.30.95.0/24',`,
   );
   replace('scripts/demo.mjs', "network: 'brokers'", `network: '${PREFIX}brokers'`);
 }
