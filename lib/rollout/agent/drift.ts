@@ -5,6 +5,7 @@ import { defined } from '../../core/model/options';
 import { isSidecar } from '../../core/model/sidecar';
 import { RollOutError, RollOutIo } from '../rules/control';
 import { labelled } from '../rules/targets';
+import { Cause } from './causes';
 import { ContainerService, WORK_SECONDS } from './container-service';
 import { ContainerHost } from './group-control';
 import { HostStatus } from './host-status';
@@ -26,6 +27,10 @@ export interface GroupStatus {
   readonly state?: ClusterState;
   /** Why it is out of service. @default the problems of its hosts say why */
   readonly outage?: string;
+  /** The queues, partitions or broker groups that take no writes while others do. @default none */
+  readonly partialOutage?: string;
+  /** The causes of either outage that the write check has found. @default none */
+  readonly outageCauses?: readonly Cause[];
   readonly hosts: readonly HostStatus[];
   /** Each way in which the servers differ from the declarations. @default none */
   readonly drift?: readonly string[];

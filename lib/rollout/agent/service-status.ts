@@ -1,3 +1,5 @@
+import { Cause } from './causes';
+
 /** How much of a disk or of memory is in use. */
 export interface Usage {
   readonly usedMiB: number;
@@ -9,6 +11,8 @@ export interface Usage {
 export interface ServiceStatus {
   /** Why it is unhealthy. Absent while it is healthy. */
   readonly problem?: string;
+  /** The same as data. @default it is healthy, stopped or unreachable, or its check names no cause */
+  readonly causes?: readonly Cause[];
   /** When its container was started, as ISO 8601; absent where there is none. */
   readonly since?: string;
   /** The id of its container's image, and the name or id that the container was created with. */

@@ -1,4 +1,5 @@
 import { defined } from '../../core/model/options';
+import { parseCauses } from './causes';
 import { digestOfText, sumOf } from './checksums';
 import { Copy } from './copies';
 import { CommandResult, Engine, problemOf } from './engine';
@@ -35,8 +36,10 @@ export async function queryStatus(
   ]);
   const [since, id, reference = ''] = inspected?.split(' ') ?? [];
   const description = described.code === 0 ? described.stdout.trim() : undefined;
+  const causes = answer.code === 0 ? [] : parseCauses(answer.stderr);
   const status = defined({
     problem: await whyNotReady(answer).catch(problemOf),
+    causes: causes.length === 0 ? undefined : causes,
     since,
     image: id === undefined ? undefined : { id, reference },
     description,
