@@ -159,6 +159,7 @@ export {
   /** @deprecated Import `ClientEndpoints` from `cdktf-brokers/extend`. */
   type WayIn,
 } from './core/model/operator';
+export type { Remedies, RemedyStep } from './core/model/remedy';
 export {
   /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ClientAccess,

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { pause } from '../rollout/agent/engine';
+import { completeDeployCommands } from '../rollout/status/deploy-command';
 import { stackStatus } from '../rollout/status/stack-status';
 import { statusText } from '../rollout/status/status-text';
 import { undeclaredGroups } from '../rollout/status/undeclared-groups';
@@ -14,7 +15,10 @@ const WATCH_SECONDS = 5;
 const ON_ECS = { seconds: 60, rounds: 20 };
 const MORE = `Shows whether each cluster is healthy, degraded or out of service. For each host, it shows its
 health, memory, disk and role, and whether it must not be stopped now. It lists the users,
-permissions, queues, topics and settings that differ from the code. It changes nothing.
+permissions, queues, topics and settings that differ from the code. It changes no data or setting.
+
+Healthy and degraded both mean that clients can write. The last lines name a command for each
+cause, the most urgent last.
 
 Sidecars appear only when they fail. A Valkey server that is out of memory counts as
 unhealthy. Memory excludes the page cache; without cgroup accounting it is the sum of the
@@ -28,7 +32,7 @@ deploy from this folder instead. It then exits with 3, or with 1 if a host is un
 
 Exit code:
   0  all hosts are healthy and match the code
-  1  a host is unhealthy or unreachable, or a cluster is out of service
+  1  a host is unhealthy or unreachable, or some or all writes fail
   2  wrong usage
   3  all hosts are healthy, but something differs from the code, the hosts of a cluster run
      different images, or a backup is missing`;
@@ -81,8 +85,9 @@ async function show(
 ): Promise<void> {
   const groups = await stackStatus(directory);
   const declarations = await Promise.all(prepared.map(compareDeclarations));
-  const { code, advice } = verdictOf(groups, stack, undeclared, declarations);
-  process.exitCode = code;
+  const verdict = verdictOf(groups, stack, undeclared, declarations);
+  const advice = verdict.advice.map((line) => completeDeployCommands(line, directory));
+  process.exitCode = verdict.code;
   if (json === true) {
     console.log(JSON.stringify({ stack, groups, ...(declarations.length > 0 && { declarations }), advice }));
     return;

@@ -13,6 +13,7 @@ import { PLATFORM, REQUIRED_OBJECT } from './model/option-kinds';
 import { assertKind, assertOptions, defined, OptionNames } from './model/options';
 import { problemsIn } from './model/problems';
 import { assertSecret, ISecret } from './model/secret';
+import { Command } from './model/service';
 import { SidecarPorts, sidecarPorts } from './model/sidecar-ports';
 import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { RoleAccess } from './savable';
@@ -65,7 +66,9 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   readonly #specOf = keepingLast(() => {
     const own = this.groupSpec();
     const spec = this.#withKeepers?.(own) ?? own;
-    return this.forPlatform(this.#isWatched ? watchedHosts(spec, this.#sidecarPorts) : spec);
+    return this.forPlatform(
+      this.#isWatched ? watchedHosts(spec, this.#sidecarPorts, this.findMonitoredWriteCheck()) : spec,
+    );
   }, isDeepStrictEqual);
   readonly #ownAddresses = new AdvertisedAddresses();
   #changes = 0;
@@ -160,6 +163,11 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   protected productMetrics(): ProductMetrics {
     const product = this.#spec().hosts[0]?.services[0]?.software.kind ?? this.hostGroupName;
     return { product, endpoints: [], alerts: () => [], panels: () => [] };
+  }
+
+  /** Returns the command by which monitored hosts find out whether clients can write. @default none */
+  protected findMonitoredWriteCheck(): Command | undefined {
+    return undefined;
   }
 
   /** Where clients reach the hosts. A change counts as `specChanged`. */

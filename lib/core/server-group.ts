@@ -230,6 +230,11 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     return wayInTo(this, this.advertisedAddresses, this.nodes, port);
   }
 
+  protected override findMonitoredWriteCheck(): OperatorSpec['takesWrites'] {
+    const { takesWrites, monitorsWrites = true } = this.#product.commands?.() ?? {};
+    return monitorsWrites ? takesWrites : undefined;
+  }
+
   protected override forPlatform(spec: GroupSpec): GroupSpec {
     const operator = (): OperatorSpec => {
       const access = this.clientAccess();

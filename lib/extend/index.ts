@@ -41,6 +41,7 @@ export type {
   ProductCommands,
   WayIn as ClientEndpoints,
 } from '../core/model/operator';
+export type { Remedies, RemedyStep } from '../core/model/remedy';
 export type { ClientAccess } from '../core/operator-spec';
 export type { NodePorts } from '../core/model/ports';
 export { escapePattern } from '../core/model/regular-expression';

@@ -21,6 +21,14 @@ export function kafkaCommands(): ProductCommands {
     tools: Object.fromEntries(tools),
     drill,
     takesWrites: pythonProgram('kafka-takes-writes', 'check'),
+    remedies: {
+      'writes-denied': [
+        {
+          text: 'To remove the ACL that stops all producers of {cluster}',
+          next: 'cli {cluster} -- kafka-acls --remove --force --deny-principal "User:*" --operation Write --topic "*"',
+        },
+      ],
+    },
     singleReplicas: {
       command: pythonProgram('kafka-single-replicas', 'list'),
       what: 'topics',

@@ -3,8 +3,16 @@ import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { bashProgram } from '../core/node/program';
 import { ClientAccess } from '../core/operator-spec';
 import { DefinitionsBuilder } from './declarations/definitions-builder';
+import { erlangScript } from './node-scripts';
+import { RABBITMQ_REMEDIES } from './remedies';
 
-const TOOLS = ['rabbitmqctl', 'rabbitmq-diagnostics', 'rabbitmq-queues', 'rabbitmq-streams'];
+const TOOLS = [
+  'rabbitmqctl',
+  'rabbitmq-diagnostics',
+  'rabbitmq-queues',
+  'rabbitmq-streams',
+  'rabbitmq-upgrade',
+];
 
 /** Reads the programs behind `cli`, `drill` and `switch-over`. */
 export function rabbitMqCommands(): ProductCommands {
@@ -14,7 +22,8 @@ export function rabbitMqCommands(): ProductCommands {
   return {
     tools: Object.fromEntries(TOOLS.map(tool)),
     drill: bashProgram('rabbitmq-drill'),
-    takesWrites: bashProgram('rabbitmq-takes-writes'),
+    takesWrites: bashProgram('rabbitmq-takes-writes', erlangScript('rabbitmq_takes_writes', 'script').text),
+    remedies: RABBITMQ_REMEDIES,
     leads: bashProgram('rabbitmq-drill', 'leads-most'),
     singleReplicas: {
       command: bashProgram('rabbitmq-single-replicas'),

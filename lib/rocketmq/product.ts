@@ -23,6 +23,17 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
     tools: { mqadmin: pythonProgram('rocketmq-mqadmin') },
     drill: pythonProgram('rocketmq-drill'),
     takesWrites: pythonProgram('rocketmq-writes', 'check'),
+    remedies: {
+      'read-only': [
+        {
+          text: 'To let the master on {hosts} take messages again',
+          next: 'cli {cluster} -- mqadmin updateBrokerConfig -b {values} -k brokerPermission -v 6',
+        },
+      ],
+      'read-only-route': [
+        { text: 'To revert wipeWritePerm', next: 'cli {cluster} -- mqadmin addWritePerm -b {values}' },
+      ],
+    },
     imageWarnings: shProgram('rocketmq-image-warnings'),
   }),
   backup: () => ({

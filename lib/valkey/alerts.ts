@@ -1,7 +1,7 @@
 import { AlertRule, Series } from '../core/model/metrics';
-import { measured } from '../core/model/promql';
+import { matching, measured } from '../core/model/promql';
 import { byListener, connectionAlerts } from '../core/watching/connection-alerts';
-import { OUTAGE, wasDown } from '../core/watching/outages';
+import { excludeWhileWritable, OUTAGE, wasDown } from '../core/watching/outages';
 
 /** Selects the share of `maxmemory` that each server uses. The buffers of replicas do not count. */
 export function memoryShare(series: Series): string {
@@ -26,9 +26,12 @@ export function valkeyAlerts(series: Series, leastReplicas: number): readonly Al
   ];
 }
 
-/** A cache that evicts is meant to be full. */
+/** A cache that evicts is meant to be full. The `volatile` policies evict only keys that expire. */
 function shareWithoutEviction(series: Series): string {
-  return `${memoryShare(series)} and on (host) ${series('redis_instance_info', { maxmemory_policy: 'noeviction' })}`;
+  const withPolicy = (names: string): string =>
+    matching(series('redis_instance_info'), 'maxmemory_policy', names);
+  const exhausted = `${withPolicy('volatile-.+')} unless on (host) ${series('redis_db_keys_expiring')} > 0`;
+  return `${memoryShare(series)} and on (host) (${withPolicy('noeviction')} or (${exhausted}))`;
 }
 
 function outageAlerts(series: Series, leastReplicas: number): readonly AlertRule[] {
@@ -48,7 +51,7 @@ function outageAlerts(series: Series, leastReplicas: number): readonly AlertRule
     {
       ...common,
       name: 'TooFewReplicas',
-      expression: `${inSync} < ${leastReplicas}`,
+      expression: excludeWhileWritable(series, `${inSync} < ${leastReplicas}`),
       summary: {
         en: `the primary has {value} replicas, and needs ${leastReplicas} to take writes`,
         zh: `主节点只有 {value} 个从节点，至少需要 ${leastReplicas} 个才能写入`,

@@ -5,6 +5,7 @@ import { bashProgram } from '../core/node/program';
 import { nodeScript } from '../core/node/script';
 import { OPTIONS } from './options.generated';
 import { VALKEY_PORTS } from './ports';
+import { VALKEY_REMEDIES } from './remedies';
 import { INNER_USER, METRICS_USER, PROBE_USER } from './user';
 import { ValkeyVersion } from './version';
 
@@ -22,6 +23,7 @@ export const VALKEY: Product<ValkeyVersion> = {
     tools: { 'valkey-cli': bashProgram('valkey-drill', 'cli') },
     drill: bashProgram('valkey-drill'),
     takesWrites: bashProgram('valkey-takes-writes'),
+    remedies: VALKEY_REMEDIES,
     warnings: bashProgram('valkey-warnings'),
   }),
   backup: () => ({

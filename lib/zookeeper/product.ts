@@ -19,6 +19,9 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   commands: () => ({
     tools: { zkCli: [`${SCRIPTS_DIRECTORY}/zookeeper-node`, 'client'] },
     drill: pythonProgram('zookeeper-drill'),
+    takesWrites: pythonProgram('zookeeper-takes-writes', INNER_USER),
+    // The server logs each login, and `RequestsStalled` already compares proposals with commits.
+    monitorsWrites: false,
   }),
   backup: () => ({
     file: 'data.tar',

@@ -63,7 +63,7 @@ export async function askNode(container: string, ...words: readonly string[]): P
  */
 export function complaintOf(container: string, reason: RegExp): Promise<string> {
   const ask = async (): Promise<string> => {
-    const said = await askNode(container, 'ready', '--explain');
+    const said = (await askNode(container, 'ready', '--explain')).replace(/^cause: .*\n/, '');
     if (!reason.test(said)) throw new Error(`it says "${said}"`);
     return said;
   };

@@ -41,7 +41,7 @@ export class Case extends Deployment<CaseSettings> {
   public async state(number = 1): Promise<string> {
     const ready = ['exec', this.host(number), '/opt/brokers/bin/rabbitmq-ready', '--explain'];
     const { code, output } = await run('docker', ready);
-    return code === 0 ? 'serves' : output.trim();
+    return code === 0 ? 'serves' : output.replace(/^cause: .*\n/, '').trim();
   }
 
   /** Lists the names of the queues that a host knows. */

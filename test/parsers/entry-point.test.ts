@@ -137,7 +137,9 @@ describe('a node without data', () => {
   it('does not bootstrap a cluster while others do not answer, whatever folders it has, until that is confirmed', async () => {
     const files = { '/var/lib/rabbitmq/mnesia/rabbit@n-1/rabbit_serial': '' };
     await start('rabbitmq-entrypoint', 'waits for n-2 n-3, which may have the messages', { cluster, files });
-    expect((await node('ready', '--explain')).output).toMatch(/^has no data, and waits for n-2 n-3/);
+    expect((await node('ready', '--explain')).output).toMatch(
+      /^cause: waiting\nhas no data, and waits for n-2 n-3/,
+    );
     expect((await node('begin')).output).toContain('loses all messages on the nodes that do not answer');
     expect(await logs()).not.toContain('serves');
     await node('begin', '--without-their-data');

@@ -194,7 +194,9 @@ describe('ready', () => {
     [{ tool: 'false' }, 'does not answer: its broker is not running'],
   ])('explains missing nodes at %j', async (situation, why) => {
     const { output } = await act('ready --explain', [status(nodes(3))], situation);
-    expect(output).toBe(`sees 1 of 3 nodes, not rabbit@n-1, rabbit@n-2; n-1 ${why}; n-2 ${why}`);
+    expect(output).toBe(
+      `cause: network\nsees 1 of 3 nodes, not rabbit@n-1, rabbit@n-2; n-1 ${why}; n-2 ${why}`,
+    );
   });
 
   it.each([

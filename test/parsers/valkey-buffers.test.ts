@@ -60,7 +60,7 @@ describe('the status of a Valkey server', () => {
     await start(256);
     await output(UNLIMITED);
     expect(await runStalled(1, pipeline(300), `${WRITES}; ${EXPLAIN}`)).toMatch(
-      /^0\nFULL: it rejects writes while client buffers take [23]\d\d MiB of maxmemory \(512 MiB\).*client list$/,
+      /^0\nFULL: it rejects writes while client buffers take [23]\d\d MiB of maxmemory \(512 MiB\)$/,
     );
   });
 

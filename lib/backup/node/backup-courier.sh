@@ -99,6 +99,7 @@ case $action in
   ready)
     [[ -d $current ]] || { mkdir "$current" && replace_loop; } </dev/null >/dev/null 2>&1
     [[ -e $folder/hold ]] || exec "$@"
+    [[ $* != *--explain* ]] || echo 'cause: restore-unfinished' >&2
     echo 'a restore has not finished: wait for it, or repeat cdktf-brokers restore' >&2
     exit 1
     ;;

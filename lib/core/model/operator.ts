@@ -1,3 +1,4 @@
+import { Remedies } from './remedy';
 import { Command } from './service';
 
 /** An output format of `connect`. */
@@ -65,10 +66,20 @@ export interface ProductCommands {
    */
   readonly drill?: Command;
   /**
-   * Exits 0 if clients can publish or write, as far as this host knows. Otherwise prints the reason.
+   * Exits 0 if clients can publish or write, as far as this host knows. If only some writes succeed, it says so
+   * on standard output. Otherwise it prints its causes and then the reason to standard error. It runs on all
+   * hosts at once, and must leave the users' data unchanged.
    * @default they can while any server of the group is healthy
    */
   readonly takesWrites?: Command;
+  /** Whether monitored hosts run `takesWrites` every 20 s, for the alert `WritesFail`. @default true */
+  readonly monitorsWrites?: boolean;
+  /**
+   * What `status` advises for the product's own causes. `takesWrites` and `ready --explain` report a cause with
+   * the line `cause: NAME [HOST [VALUE...]]` on standard error.
+   * @default only the causes that any product can have
+   */
+  readonly remedies?: Remedies;
   /** Exits 0 on a host that `switch-over` restarts. @default `ServiceOperations.leads` */
   readonly leads?: Command;
   /** @default clients cannot create anything with fewer replicas than the code says */

@@ -15,11 +15,27 @@ UNCHANGED, NO_ANSWER, NOT_YET = 3, 69, 75
 
 
 class CommandError(Exception):
-    """Ends a command with a one-sentence error."""
+    """Ends a command with a one-sentence error. `status` chooses its advice by the name in `cause`."""
 
-    def __init__(self, sentence: str, exit_code: int = 1) -> None:
+    def __init__(self, sentence: str, exit_code: int = 1, cause: str = "") -> None:
         super().__init__(sentence)
         self.exit_code = exit_code
+        self.cause = cause
+
+
+def record_cause(marker: Path, cause: str) -> None:
+    """Stores the cause beside the marker file that says why a server waits. The disk may be full."""
+    with contextlib.suppress(OSError):
+        marker.with_name("cause").write_text(cause)
+
+
+def assert_not_waiting(marker: Path) -> None:
+    """Fails with the reason in the marker file, and with its cause."""
+    cause = ""
+    with contextlib.suppress(FileNotFoundError):
+        cause = marker.with_name("cause").read_text()
+    with contextlib.suppress(FileNotFoundError):
+        raise CommandError(marker.read_text(), cause=cause or "waiting")
 
 
 def is_only_asked() -> bool:
@@ -56,5 +72,7 @@ def main(actions: Mapping[str, Callable[..., object]]) -> None:
     try:
         actions[name](*words)
     except CommandError as error:
+        if error.cause and "--explain" in words:
+            print("cause:", error.cause, file=sys.stderr)
         print(error, file=sys.stderr)
         sys.exit(error.exit_code)

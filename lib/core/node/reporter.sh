@@ -3,6 +3,7 @@
 #   start SERVICE FOLDER MEMORY_MIB COMMAND...   reports in the background, and becomes COMMAND
 #   run SERVICE FOLDER MEMORY_MIB                reports every 10 s
 #   may-stop COMMAND...                          prints the answer of COMMAND as a metric
+#   takes-writes SCRIPT                          does the same for SCRIPT, once a roll-out has delivered it
 #   open-files                                   prints the open files of the process that has most, and its limit
 #   certificates                                 prints when each certificate expires
 set -u
@@ -77,6 +78,10 @@ case ${1:-} in
     ;;
   run) run "${@:2}" ;;
   may-stop) if ONLY_ASKING=1 "${@:2}" >/dev/null; then echo brokers_may_stop 1; else echo brokers_may_stop 0; fi ;;
+  takes-writes)
+    [[ -e $2 ]] || exit 0
+    if timeout 30 "$2" >/dev/null; then echo brokers_takes_writes 1; else echo brokers_takes_writes 0; fi
+    ;;
   open-files) open_files ;;
   certificates) certificates ;;
   *) exit 2 ;;

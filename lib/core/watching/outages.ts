@@ -1,7 +1,10 @@
 /** Declares what the alerts for a cluster that is out of service have in common. */
 import { AlertRule, Series } from '../model/metrics';
-import { measured } from '../model/promql';
+import { matching, measured } from '../model/promql';
 import { plannedStops } from './planned-stops';
+import { CONDITION } from './recorded-series';
+
+const TAKES_WRITES = 'brokers_takes_writes';
 
 /** Lasts longer than a failover. Including scrape and evaluation, the alert is sent within a minute. */
 export const OUTAGE = { forSeconds: 20, severity: 'critical', role: 'outage', next: 'status' } as const;
@@ -11,12 +14,35 @@ export function servers(series: Series, service: string): string {
   return `(max by (host) (${series('up', { service })}) unless on (host) ${plannedStops(series, 'removed')})`;
 }
 
+/** Declares the alert for writes that fail while no other alert names a cause. */
+export function declareWritesAlert(series: Series): AlertRule {
+  const name = 'WritesFail';
+  const writable = `max(${series(TAKES_WRITES)})`;
+  const others = matching(series(CONDITION, { role: 'outage' }), 'alert', name, '!=');
+  return {
+    ...OUTAGE,
+    name,
+    expression: `${writable} == 0 unless on () last_over_time(${others}[1m])`,
+    measuredBy: measured(writable),
+    summary: { en: 'the write check fails on every host', zh: '所有主机上的写入检查均失败' },
+  };
+}
+
+/**
+ * Ends an outage that the write check disproves, as on the survivor of a recovery. The check must be newer than
+ * the fault, so the `condition` must have held for 90 s.
+ */
+export function excludeWhileWritable(series: Series, condition: string): string {
+  const earlier = `count_over_time((${condition})[90s:10s]) >= 9`;
+  return `(${condition}) unless on () (max(${series(TAKES_WRITES)}) == 1 and on () ${earlier})`;
+}
+
 /** Declares the alert for fewer than `least` servers that answer. `least` is PromQL, or a number. */
 export function tooFewServers(series: Series, service: string, least: number | string): AlertRule {
   return {
     ...OUTAGE,
     name: 'TooFewServers',
-    expression: `sum(${servers(series, service)}) < ${least}`,
+    expression: excludeWhileWritable(series, `sum(${servers(series, service)}) < ${least}`),
     measuredBy: measured(series('up', { service })),
     summary: { en: 'too few servers are running: {value}', zh: '正在运行的节点太少，只有 {value} 个' },
   };

@@ -1,7 +1,7 @@
 import { GroupSpec, HostSpec, mainServiceOf } from '../model/host';
 import { programs } from '../model/image-needs';
 import { isExporter } from '../model/metrics';
-import { Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
+import { Command, Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
 import { portVariables, SidecarPorts } from '../model/sidecar-ports';
 import { shellQuote } from '../node/container-options';
 import { nodeScript } from '../node/script';
@@ -10,10 +10,30 @@ import { nodeExporter } from './exporters';
 const REPORTER = `${SCRIPTS_DIRECTORY}/reporter`;
 /** Querying RabbitMQ starts an Erlang VM, which costs a second of CPU time. */
 const MAY_STOP_SECONDS = 120;
+const WRITE_CHECK = { name: 'takes-writes', everySeconds: 20 };
 
 /** Gives each host of `group` a node exporter, and has each service report to it. */
-export function watchedHosts(group: GroupSpec, ports: SidecarPorts): GroupSpec {
-  return { ...group, hosts: group.hosts.map((host) => watchedHost(host, ports)) };
+export function watchedHosts(group: GroupSpec, ports: SidecarPorts, writeCheck?: Command): GroupSpec {
+  const checker = group.commandService ?? group.hosts[0]?.services[0]?.name;
+  const hosts = group.hosts.map((host) => {
+    const services = host.services.map((service) =>
+      writeCheck !== undefined && service.name === checker ? addWriteCheck(service, writeCheck) : service,
+    );
+    return watchedHost({ ...host, services }, ports);
+  });
+  return { ...group, hosts };
+}
+
+/** Reports the answer of the check that `status` runs. The program is too long for user data. */
+function addWriteCheck(service: ServiceSpec, check: Command): ServiceSpec {
+  const { name, everySeconds } = WRITE_CHECK;
+  const text = `#!/bin/bash\nexec ${check.map(shellQuote).join(' ')}\n`;
+  const command = [REPORTER, name, `${SCRIPTS_DIRECTORY}/${name}`] as const;
+  return {
+    ...service,
+    scripts: [...service.scripts, { name, text, isOptional: true }],
+    reports: [...(service.reports ?? []), { command, everySeconds }],
+  };
 }
 
 function watchedHost(host: HostSpec, ports: SidecarPorts): HostSpec {

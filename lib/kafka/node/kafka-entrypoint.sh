@@ -32,6 +32,7 @@ mkdir -p /run/kafka
 rm -f /run/kafka/{accepted-losses,recovering}
 install -m 600 /etc/kafka/server.properties /run/kafka/started.properties
 echo -n 'is starting' >/run/kafka/waiting
+echo -n starting >/run/kafka/cause
 touch /run/brokers/started
 [[ ! -e /etc/kafka/tls.pem ]] || /opt/brokers/bin/java-pair /etc/kafka/tls.pem /run/kafka/tls.pem kafka
 [[ ! -e /etc/ssl/brokers/node.pem ]] || /opt/brokers/bin/java-pair /etc/ssl/brokers/node.pem /run/kafka/node.pem kafka

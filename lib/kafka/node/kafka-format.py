@@ -27,7 +27,7 @@ from kafka_logs import DATA, HOME
 from kafka_partitions import some
 from kafka_refill_rules import ALL, NEWEST, given_up_among
 from kafka_room import RESERVE, size, use_reserve
-from node_command import CommandError, main, until
+from node_command import NO_ANSWER, CommandError, main, until
 
 # Formatting happens here, so that an interruption never leaves DATA half written.
 DRAFT = HOME / "formatting"
@@ -41,7 +41,7 @@ BOOTSTRAP_SECONDS = 5
 ME = cluster.myself()
 
 
-def retry(attempt: Callable[[], None], state: str) -> None:
+def retry(attempt: Callable[[], None], state: str, cause: str = "waiting") -> None:
     """Retries forever, and reports each new reason. Restarts itself when a deploy changes its files."""
     told = ""
     while not cluster.is_outdated():
@@ -50,7 +50,9 @@ def retry(attempt: Callable[[], None], state: str) -> None:
         except CommandError as error:
             if str(error) != told:
                 told = str(error)
-                cluster.tell_waiting(f"{state} and waits: {told}")
+                # The cause of another server's silence is not this server's.
+                own = "" if error.exit_code == NO_ANSWER else error.cause
+                cluster.tell_waiting(f"{state} and waits: {told}", own or cause)
         time.sleep(0.5)
     # The deploy may still be copying.
     time.sleep(1)
@@ -99,7 +101,7 @@ def start_controller() -> None:
                     format_with(options())
         except CommandError as error:
             advice = quorum.advice() if time.monotonic() > began + BOOTSTRAP_SECONDS else None
-            raise CommandError(advice or str(error)) from None
+            raise CommandError(advice or str(error), cause="needs-recovery" if advice else "") from None
 
     retry(attempt, "has an empty disk")
 
@@ -126,8 +128,8 @@ def is_needed() -> bool:
 
 
 def start_broker() -> None:
-    retry(assert_room, "has a full disk")
-    retry(assert_nothing_dropped, "keeps its messages")
+    retry(assert_room, "has a full disk", "disk-full")
+    retry(assert_nothing_dropped, "keeps its messages", "configuration")
     is_empty = logs.is_empty(DATA)
     if not is_empty and not (vanished := logs.vanished_from(DATA)):
         return

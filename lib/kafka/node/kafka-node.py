@@ -39,18 +39,20 @@ def assert_takes_writes() -> None:
         room = cluster.room()
         raise CommandError(
             f"stops all producers, since its disk has {size(room.free)} free and needs {size(room.ample)}: "
-            "deploy a shorter retention, or enlarge the disk"
+            "deploy a shorter retention, or enlarge the disk",
+            cause="disk-full",
         )
     broker, me = cluster.myself().connect(), cluster.myself().id
     if orphans := [each for each in cluster.partitions(broker) if me in each.replicas and each.leader < 0]:
-        raise CommandError(f"no broker leads {some(orphans)}: start the other brokers with a replica")
+        reason = f"no broker leads {some(orphans)}: start the other brokers with a replica"
+        raise CommandError(reason, cause="waiting")
 
 
 def assert_serves(me: Member, without: list[str]) -> None:
     connection = cluster.connect_to_own()
     if me not in CONTROLLERS:
         if me.id not in cluster.serving(connection):
-            raise CommandError("the controllers have fenced this broker")
+            raise CommandError("the controllers have fenced this broker", cause="waiting")
         return
     try:
         quorum = cluster.quorum()
@@ -60,7 +62,7 @@ def assert_serves(me: Member, without: list[str]) -> None:
             raise
         return
     if me.id not in quorum.caught_up():
-        raise CommandError("the controller has not caught up as a voter")
+        raise CommandError("the controller has not caught up as a voter", cause="waiting")
 
 
 def may_stop() -> None:

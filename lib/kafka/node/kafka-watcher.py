@@ -91,7 +91,7 @@ def keep_reserve(room: Room) -> None:
 
 def guard_broker(room: Room, entry_point: int) -> None:
     if room.free < room.to_run and not WAITING.exists():
-        cluster.tell_waiting(f"stops, since its disk has only {size(room.free)} free")
+        cluster.tell_waiting(f"stops, since its disk has only {size(room.free)} free", "disk-full")
         os.kill(entry_point, signal.SIGTERM)
         if may_resume():
             resume()

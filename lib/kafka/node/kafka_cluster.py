@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeVar
 import kafka_room
 from kafka_partitions import Partition
 from kafka_protocol import Connection, Message, NoAnswer, Rejection, archive
-from node_command import Answer, CommandError
+from node_command import Answer, CommandError, assert_not_waiting, record_cause
 
 SECRETS = Path("/etc/brokers/secrets")
 PROPERTIES = Path("/etc/kafka/server.properties")
@@ -49,7 +49,7 @@ class Member(NamedTuple):
     def connect(self) -> Connection:
         if self == myself():
             with contextlib.suppress(FileNotFoundError):
-                raise NoAnswer(PAUSED.read_text())
+                raise NoAnswer(PAUSED.read_text(), "network")
         title = f"the {self.role}" if self == myself() else str(self)
         return Connection(title, self.address, self.port, DECLARED["innerUser"], inner_password())
 
@@ -86,9 +86,10 @@ def is_outdated() -> bool:
     return delivered() != DELIVERED
 
 
-def tell_waiting(reason: str) -> None:
+def tell_waiting(reason: str, cause: str = "starting") -> None:
     """Reports why the server is not running, to the log and readiness checks. The disk may be full."""
     print(reason, flush=True)
+    record_cause(WAITING, cause)
     with contextlib.suppress(OSError):
         WAITING.write_text(reason)
 
@@ -103,10 +104,8 @@ def myself() -> Member:
 
 def connect_to_own() -> Connection:
     """Connects to the server in this container, or raises the reason why it is not running."""
-    try:
-        raise CommandError(WAITING.read_text())
-    except FileNotFoundError:
-        return myself().connect()
+    assert_not_waiting(WAITING)
+    return myself().connect()
 
 
 def inner_password() -> str:
@@ -133,7 +132,7 @@ def first_answer(members: Iterable[Member], ask: Callable[[Connection], Answer],
         except Rejection as rejection:
             if rejection.code == SASL_AUTHENTICATION_FAILED:
                 problem += f", and {member} has another innerPassword"
-    raise NoAnswer(problem)
+    raise NoAnswer(problem, "network")
 
 
 def quorum() -> Quorum:

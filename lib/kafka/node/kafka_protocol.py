@@ -64,8 +64,13 @@ ANSWER_SECONDS = 10
 class NoAnswer(CommandError):
     """A server that cannot be reached, or cannot answer yet."""
 
-    def __init__(self, sentence: str) -> None:
-        super().__init__(sentence, NO_ANSWER)
+    def __init__(self, sentence: str, cause: str = "") -> None:
+        super().__init__(sentence, NO_ANSWER, cause)
+
+
+def explain_silence(sentence: str, error: OSError) -> NoAnswer:
+    causes = {TimeoutError: "unresponsive", ConnectionRefusedError: "starting"}
+    return NoAnswer(f"{sentence} ({error.strerror or error})", causes.get(type(error), ""))
 
 
 class Rejection(CommandError):
@@ -188,7 +193,7 @@ class Connection:
             if NODE_PAIR.exists():
                 self.socket = secured(self.socket)
         except OSError as error:
-            raise NoAnswer(f"{title} does not accept connections ({error.strerror or error})") from None
+            raise explain_silence(f"{title} does not accept connections", error) from None
         self.stream = self.socket.makefile("rb")
         self.ask("SaslHandshake", Mechanism="PLAIN")
         self.ask("SaslAuthenticate", AuthBytes=f"\0{user}\0{password}")
@@ -204,7 +209,7 @@ class Connection:
             self.socket.sendall(struct.pack(">i", len(body)) + body)
             data = io.BytesIO(self.receive(struct.unpack(">i", self.receive(4))[0]))
         except OSError as error:
-            raise NoAnswer(f"{self.title} does not answer ({error.strerror or error})") from None
+            raise explain_silence(f"{self.title} does not answer", error) from None
         # The header of ApiVersions has no tags, so that any client can read it.
         data.seek(4 + (answering.flexible and api != "ApiVersions"))
         answer: Message = answering.read(answering.schema, api, data)

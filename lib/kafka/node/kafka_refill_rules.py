@@ -104,7 +104,7 @@ def due_elections(plan: Plan, accepted: Mapping[str, str]) -> list[tuple[Partiti
     if pending.losses and not leaders:
         lost = [f"{extent} of {some(names)}" for extent in (ALL, NEWEST) if (names := pending.lost(extent))]
         fix = "attach its disk, or give them up with /opt/brokers/bin/kafka-format accept-loss"
-        raise CommandError(f"starting would lose {' and '.join(lost)}: {fix}")
+        raise CommandError(f"starting would lose {' and '.join(lost)}: {fix}", cause="needs-recovery")
     return leaders
 
 

@@ -1,7 +1,7 @@
 import { AlertRule, Series } from '../../core/model/metrics';
 import { measured } from '../../core/model/promql';
 import { NODE_EXPORTER } from '../../core/watching/exporters';
-import { wasDown } from '../../core/watching/outages';
+import { declareWritesAlert, wasDown } from '../../core/watching/outages';
 
 const DAY_SECONDS = 86_400;
 
@@ -30,7 +30,7 @@ function startingExporters(series: Series): string {
 
 /** Lists the alerts that every watched host has. */
 export function commonAlerts(series: Series): readonly AlertRule[] {
-  return [...availabilityAlerts(series), ...resourceAlerts(series)];
+  return [...availabilityAlerts(series), declareWritesAlert(series), ...resourceAlerts(series)];
 }
 
 function availabilityAlerts(series: Series): readonly AlertRule[] {

@@ -3,8 +3,12 @@
 # Every listener needs a healthy server, Keepalived must be running, and a proxy must answer on the VIP.
 set -eu
 
+options=$*
+
+# Fails with the reason $2. With --explain, it first prints the cause $1, by which `status` chooses its advice.
 fail() {
-  printf '%s\n' "$*" >&2
+  case $options in *--explain*) echo "cause: $1" >&2 ;; esac
+  printf '%s\n' "$2" >&2
   exit 1
 }
 
@@ -12,7 +16,7 @@ fetch() {
   /opt/brokers/bin/proxy-get 2 "$1" "$HEALTH_PORT" "$2"
 }
 
-state=$(fetch 127.0.0.1 listeners) || fail 'haproxy does not answer'
+state=$(fetch 127.0.0.1 listeners) || fail unresponsive 'haproxy does not answer'
 if [ "$state" != ok ]; then
   # Reads the last answers of the listener's servers from HAProxy's statistics.
   answers=$(fetch 127.0.0.1 'servers;csv' | awk -F , -v listener="$(echo "$state" | cut -d ' ' -f 2)" '
@@ -24,10 +28,10 @@ if [ "$state" != ok ]; then
       code = $column["check_code"]
       print ", " $2 " " status (code == "" ? "" : " " code)
     }') || true
-  fail "$state$(echo "$answers" | tr -d '\n' | sed 's/^,/:/')"
+  fail waiting "$state$(echo "$answers" | tr -d '\n' | sed 's/^,/:/')"
 fi
 # begin keepalived
-kill -0 "$(cat /run/brokers/keepalived.pid 2>/dev/null)" 2>/dev/null || fail 'keepalived does not run'
+kill -0 "$(cat /run/brokers/keepalived.pid 2>/dev/null)" 2>/dev/null || fail needs-restart 'keepalived does not run'
 fetch "$FLOATING_ADDRESS" alive >/dev/null ||
-  fail "the virtual IP $FLOATING_ADDRESS does not answer: no healthy proxy holds it"
+  fail network "the virtual IP $FLOATING_ADDRESS does not answer: no healthy proxy holds it"
 # end keepalived

@@ -43,9 +43,11 @@ is_dismissed() {
 }
 
 # Records for `rabbitmq-node ready` why this node waits, and logs each new reason.
+# $2 is the advice, and $3 the cause that `status` reads.
 tell() {
-  local text="has no data, and waits $1"
-  ((SECONDS < grace)) || text+=$2
+  local text="has no data, and waits $1" cause=
+  ((SECONDS < grace)) || text+=$2 cause=${3:-}
+  echo "${cause:-waiting}" >/run/brokers/cause
   [[ $(cat $waiting 2>/dev/null) == "$text" ]] || tee $waiting <<<"$text"
 }
 
@@ -83,7 +85,7 @@ await_admission() {
       tell "for a majority without it$why" ": start ${silent[*]#*@}"
     else
       tell "for ${holders[*]#*@} to become healthy without it$why" \
-        ": to continue with their data, and lose what only the empty disks had, run $bin/$command recover"
+        ": to continue with their data, and lose what only the empty disks had, run $bin/$command recover" needs-recovery
     fi
     sleep "$((SECONDS < grace ? 0 : 2)).3"
   done

@@ -100,13 +100,22 @@ import() {
   fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
 }
 
+# Fails with the reason $2. With --explain, it first prints the cause $1, by which `status` chooses its advice.
+fail_as() {
+  [[ -z $explain || -z $1 ]] || echo "cause: $1" >&2
+  fail "$2"
+}
+
 # Fails with the reason why this node does not start, if it has recorded one; see `rabbitmq-admission`.
 fail_if_waiting() {
-  ! answer=$(grep . /run/brokers/waiting 2>/dev/null) || fail "$answer"
+  ! answer=$(grep . /run/brokers/waiting 2>/dev/null) ||
+    fail_as "$(cat /run/brokers/cause 2>/dev/null || echo waiting)" "$answer"
 }
 
 ready() {
   local wait=0 explain='' without=()
+  # By the exit codes of `rabbitmq_ready`.
+  local causes=([4]=network [5]=needs-restart [6]=configuration [75]=network)
   while shift; do
     case ${1:-} in
       --wait) wait=$2 ;;
@@ -125,16 +134,20 @@ ready() {
   fail_if_waiting
   # Nodes see each other some moments after they accept connections.
   until ask 30 ready "${without[@]}" || ((code != 75 || SECONDS >= wait)); do sleep 0.25; done
-  ((code != 69)) || fail "the broker does not answer: $answer"
+  # The kernel accepts connections for a broker that hangs, but not for one that boots.
+  ((code != 69)) ||
+    fail_as "$($bin/rabbitmq-health && echo unresponsive || echo starting)" "the broker does not answer: $answer"
   if [[ $explain && $code == 75 ]]; then
+    # A node that boots does not see itself. One that Mnesia has paused in a minority does not boot.
+    [[ $(LIMIT=5 $bin/rabbitmq-eval 'rabbit:is_booting().' 2>&1) != true ]] || causes[code]=starting
     for node in $(tr -d , <<<"${answer#*, not }"); do answer+="; ${node#*@} $(why_missing "${node#*@}")"; done
   fi
-  ((code == 0)) || fail "$answer"
+  ((code == 0)) || fail_as "${causes[code]:-}" "$answer"
   # A deploy fixes these in `joined`, so they are reported only with --explain.
   [[ $explain ]] || return 0
-  [[ ! -e $minority ]] || fail 'is in a minority, so it accepts no clients'
-  [[ ! -e /var/lib/rabbitmq/rejoining ]] || fail 'had lost its data, and is still missing queue replicas'
-  ask 30 declared || ((code != 1)) || fail "$answer"
+  [[ ! -e $minority ]] || fail_as network 'is in a minority, so it accepts no clients'
+  [[ ! -e /var/lib/rabbitmq/rejoining ]] || fail_as starting 'had lost its data, and is still missing queue replicas'
+  ask 30 declared || ((code != 1)) || fail_as import-unfinished "$answer"
 }
 
 case $action in

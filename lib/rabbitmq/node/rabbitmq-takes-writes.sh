@@ -1,21 +1,16 @@
 #!/bin/bash
-# Exits 0 if clients can publish at this broker. Otherwise says why not.
+# Exits 0 if clients can publish at this broker. Otherwise prints the causes, and says why not.
+# $1: the function of `rabbitmq_takes_writes.script`
 set -euo pipefail
+bin=/opt/brokers/bin accepts=true
 
-question='Members = rabbit_nodes:all(), Seen = [Node || Node <- Members, lists:member(Node, [node() | nodes()])],
-  if 2 * length(Seen) > length(Members) -> rabbit_alarm:get_alarms(); true -> minority end.'
-if [[ -e /var/lib/rabbitmq/minority ]]; then
-  answer=minority
-elif /opt/brokers/bin/rabbitmq-health; then
-  answer=$(LIMIT=10 /opt/brokers/bin/rabbitmq-eval "$question" 2>&1) || answer=silent
+$bin/rabbitmq-health || accepts=false
+# Without a running Erlang node, the question would start the slow rabbitmqctl.
+if [[ ! -e /run/brokers/waiting ]] && { $accepts || $bin/rabbitmq-health 127.0.0.1 4369; } &&
+  output=$(LIMIT=20 $bin/rabbitmq-eval "$1($accepts)." 2>/dev/null); then
+  [[ ${output##*$'\n'} != true ]] || exec sed '$d' <<<"$output"
+  sed '$d' <<<"$output" >&2
 else
-  answer=silent
+  printf '%s\n' 'cause: not-serving' 'no broker accepts connections' >&2
 fi
-case $answer in
-  minority) echo 'no majority of the brokers is connected' ;;
-  silent) echo 'no broker accepts connections' ;;
-  *resource_limit,memory*) echo 'a memory alarm blocks all publishers' ;;
-  *resource_limit,disk*) echo 'a disk alarm blocks all publishers' ;;
-  *) exit 0 ;;
-esac >&2
 exit 1

@@ -10,6 +10,7 @@
 -import(rabbitmq_node, [fail/3, name_of/1, info/2, node_of/1, host_of/1]).
 
 %% Ignores `Hosts` and their errors. Fails with 75 for missing nodes, which are worth waiting for.
+%% Fails with 4 for a fault of the network, with 5 if a restart helps, and with 6 if the code must change.
 -spec ready([string()], rabbitmq_node:context()) -> term().
 ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
   Ignored = [node_of(Host) || Host <- Hosts],
@@ -20,10 +21,11 @@ ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
   [fail(1, "~s is a ~s node, declared is ~s: change_cluster_node_type changes it", [host_of(Node) | Types])
     || {Wrong, Types} <- [{InRam -- RamNodes, [ram, disc]}, {RamNodes -- InRam, [disc, ram]}],
        Node <- Wrong -- Ignored],
-  [fail(1, "has ~s in maintenance: a restart ends that, or rabbitmq-upgrade revive", [Node])
-    || Node <- Running, State <- [rpc:call(Node, rabbit_maintenance, status_local_read, [Node], 5000)],
-       lists:member(State, [draining, drained])],
-  [fail(1, "reports a network partition", [])
+  Drained = [Node || Node <- Running, State <- [rpc:call(Node, rabbit_maintenance, status_local_read, [Node], 5000)],
+    lists:member(State, [draining, drained])],
+  Drained =:= [] orelse
+    fail(1, "has ~s in maintenance: a restart ends that, or rabbitmq-upgrade revive", [listed(Drained)]),
+  [fail(4, "reports a network partition", [])
     || {partitions, Partitions} <- Status, {Node, Others} <- Partitions,
        not lists:member(Node, Ignored), Others -- Ignored =/= []],
   check_alarms(Ignored),
@@ -74,7 +76,7 @@ alarm(Node, Text, Module, Amount, Limit) ->
 -spec check_memory_monitor() -> true.
 check_memory_monitor() ->
   is_pid(whereis(vm_memory_monitor)) orelse not rabbit:is_running() orelse
-    fail(1, "has lost its memory monitor, as after running out of open files: restart it", []).
+    fail(5, "has lost its memory monitor, as after running out of open files: restart it", []).
 
 %% Holds the node to the version of its own container, since an upgrade replaces one container at a time.
 %% A container of an earlier release of this library declares no version.
@@ -82,7 +84,7 @@ check_memory_monitor() ->
 check_version(Version) ->
   Running = rabbit:product_version(),
   Version =:= "" orelse string:prefix([Running, "."], Version ++ ".") =/= nomatch orelse
-    fail(1, "runs RabbitMQ ~s, declared is ~s: change the image or the version", [Running, Version]).
+    fail(6, "runs RabbitMQ ~s, declared is ~s: change the image or the version", [Running, Version]).
 
 %% A node has a folder for each stream that it is a member of, even if the member never came up.
 -spec check_streams([node()]) -> [true].
@@ -101,7 +103,7 @@ check_stopped_member(Queue, Ignored) ->
     [] -> Ignored =/= [] orelse fail(1, "sees no leader of the stream ~ts", [name_of(Queue)]);
     [Leader | _] ->
       (lists:member(Leader, Ignored) andalso not accepts(Leader)) orelse
-        fail(1, "runs no member of the stream ~ts: are ports 6000 to 6500 open, "
+        fail(4, "runs no member of the stream ~ts: are ports 6000 to 6500 open, "
                 "or 14000 to 14500 on shared machines?", [name_of(Queue)])
   end.
 

@@ -130,7 +130,7 @@ def start() -> None:
       prepare(info, time.monotonic() - since)
       break
     except (OSError, Trouble) as error:
-      remoting.explain(str(error))
+      remoting.explain(str(error), getattr(error, 'cause', ''))
     if info is None:
       since = time.monotonic()
     time.sleep(0.3)

@@ -84,7 +84,7 @@ def follow() -> None:
         return
     except Trouble as error:
       is_held = True
-      remoting.explain(str(error))
+      remoting.explain(str(error), error.cause)
     time.sleep(1)
 
 def await_replica() -> None:

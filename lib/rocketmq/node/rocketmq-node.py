@@ -56,23 +56,25 @@ def serve_messages(without):
   own = own_address()
   for host, name_server in CLUSTER['nameServers'].items():
     if host not in without and own not in remoting.registered(name_server, GROUP).values():
-      raise Trouble('%s is not registered at the name server of %s yet' % (GROUP, host))
+      raise Trouble('%s is not registered at the name server of %s yet' % (GROUP, host), cause='waiting')
   if CONTROLLERS:
     info = standing(without)
     if not info:
       raise Trouble('the controllers know too little of %s to elect a master: '
-        'to restart this copy without loss, run %s readmit' % (GROUP, remoting.NODE))
+        'to restart this copy without loss, run %s readmit' % (GROUP, remoting.NODE), cause='needs-recovery')
     remoting.leader(info, GROUP)
     if own not in remoting.addresses(info['inSyncReplicas']):
-      raise Trouble('this copy of %s still lacks messages' % GROUP)
+      raise Trouble('this copy of %s still lacks messages' % GROUP, cause='waiting')
     return
   master = remoting.master_of(GROUP)
   if own != master and remoting.host_of(master) not in without and not remoting.copied_to(GROUP, own):
-    raise Trouble('this slave of %s still lacks messages' % GROUP)
+    raise Trouble('this slave of %s still lacks messages' % GROUP, cause='waiting')
 
 def serve(without):
   if not listens():
-    raise Trouble(remoting.text_if_any(remoting.REASON) or 'nobody listens on port %d' % PORT)
+    reason = remoting.text_if_any(remoting.REASON)
+    cause = (remoting.text_if_any(remoting.CAUSE) or 'waiting') if reason else 'starting'
+    raise Trouble(reason or 'nobody listens on port %d' % PORT, cause=cause)
   remoting.take_password()
   if ROLE == 'name-server':
     serve_names(without)
@@ -80,7 +82,7 @@ def serve(without):
     serve_messages(without)
     full = remoting.text_if_any(remoting.FULL)
     if full:
-      raise Trouble(full)
+      raise Trouble(full, cause='disk-full')
 
 def patiently(options, work):
   deadline = time.monotonic() + options.wait
@@ -99,8 +101,23 @@ def moved():
   return [host for host, address in CLUSTER['hosts'].items()
     if any(words[1:] == [host] and words[0] != address for words in lines)]
 
+def find_cause(failure: Exception) -> str:
+  """Names the cause for `status`. A server that hangs also disappears from the others' records."""
+  cause = failure.cause if isinstance(failure, Trouble) else 'network'
+  if ROLE != 'proxy' and listens():
+    try:
+      remoting.ask('%s:%d' % (CLUSTER['hosts'][HOST], PORT), remoting.CLUSTER_INFO)
+    except OSError:
+      return 'unresponsive'
+  return cause or 'unknown'
+
 def ready(options):
-  patiently(options, lambda: serve(options.without + moved()))
+  try:
+    patiently(options, lambda: serve(options.without + moved()))
+  except (OSError, Trouble) as failure:
+    if options.explain:
+      print('cause:', find_cause(failure), file=sys.stderr)
+    raise
 
 def may_stop(_):
   if not listens():

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S python3 -B
 # rocketmq-writes ACTION
 # Finds out whether a master that this host reaches can confirm messages.
-#   check    exits 0 if one can, and otherwise says why not
+#   check    sends a message to each, exits 0 if one confirms it, and says why the others do not
 #   report   prints the answer for each broker group as a metric
 #   await    for a starting proxy: waits while this host is cut off
 #   watch    for a running proxy: ends it when this host is cut off, so that its clients connect to another
@@ -15,22 +15,30 @@ import threading
 import time
 from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
 
 import rocketmq_remoting as remoting
 from rocketmq_remoting import CLUSTER, Told, Trouble
 
 BROKER_CONFIGURATION, WRITE_PERMISSION, PROXY_PORT = 26, 2, 8081
+SEND, ROUTE = 10, 105
 # A host counts as unreachable after this long, so that a pause of 5 s changes nothing.
 SILENT_SECONDS = 7
 OTHERS = [address for host, address in CLUSTER["nameServers"].items() if host != remoting.HOST]
 
 
-def obstacle(status: Told, settings: dict[str, str], running: Collection[str]) -> str | None:
+class Obstacle(NamedTuple):
+    reason: str
+    cause: str = "writes-rejected"
+
+
+def obstacle(address: str, status: Told, running: Collection[str]) -> Obstacle | None:
     """Says why a master confirms no message. `running` has the IP addresses of the brokers that answer."""
+    settings = settings_of(address)
     if not int(settings["brokerPermission"]) & WRITE_PERMISSION:
-        return "has a read-only master"
+        return Obstacle("has a read-only master", f"read-only {remoting.host_of(address)} {address}")
     if int(settings["startAcceptSendRequestTimeStamp"]) > time.time() * 1000:
-        return "has a full disk"
+        return Obstacle("has a full disk")
     is_elected = settings["enableControllerMode"] == "true"
     links = [
         link
@@ -42,7 +50,7 @@ def obstacle(status: Told, settings: dict[str, str], running: Collection[str]) -
         if is_elected
         else int(settings["inSyncReplicas"]) - 1
     )
-    return "waits for a replica that does not answer" if len(links) < needed else None
+    return Obstacle("waits for a replica that does not answer") if len(links) < needed else None
 
 
 def status_of(address: str) -> Told | None:
@@ -56,29 +64,57 @@ def settings_of(address: str) -> dict[str, str]:
     return dict(line.split("=", 1) for line in body.decode().splitlines() if "=" in line)
 
 
-def obstacles() -> dict[str, str | None]:
+def send_message(group: str, address: str) -> Obstacle | None:
+    """Sends to the topic that deploys write to. A cluster without a roll-out does not have it."""
+    fields = {
+        **dict.fromkeys(("producerGroup", "topic"), remoting.PROBE),
+        **dict.fromkeys(("queueId", "sysFlag", "flag", "reconsumeTimes"), 0),
+        **{"defaultTopic": "TBW102", "defaultTopicQueueNums": 1, "bornTimestamp": int(time.time() * 1000)},
+    }
+    try:
+        header, _ = remoting.ask(address, SEND, fields, b"checked", signed=True, seconds=8)
+    except OSError:
+        return Obstacle("confirms no message in time")
+    if header["code"] not in (0, remoting.NO_SUCH_TOPIC):
+        return Obstacle(f"rejects messages: {remoting.reason(header)}")
+    # Clients send only to the brokers that the name server lists as writable.
+    with contextlib.suppress(OSError, Trouble):
+        route = remoting.told(CLUSTER["nameServers"][remoting.HOST], ROUTE, {"topic": remoting.PROBE})
+        if any(its["brokerName"] == group and not its["perm"] & WRITE_PERMISSION for its in route["queueDatas"]):
+            return Obstacle("has a read-only route", f"read-only-route {remoting.HOST} {group}")
+    return None
+
+
+def obstacles(sends: bool = False) -> dict[str, Obstacle | None]:
     """Asks all brokers at once, and returns the obstacle of each broker group."""
     brokers = remoting.brokers()
     with ThreadPoolExecutor(len(brokers)) as pool:
         statuses = dict(zip(brokers, pool.map(status_of, brokers), strict=True))
-    found: dict[str, str | None] = {}
-    for group in CLUSTER["groups"]:
+
+    def find_obstacle(group: str) -> Obstacle | None:
         own = {each: status for each in remoting.members(group).values() if (status := statuses[each])}
         running = [address.partition(":")[0] for address in own]
-        reasons = []
+        found = []
         for address in (each for each in own if own[each]["master"]):
             with contextlib.suppress(OSError, KeyError):
-                reasons.append(obstacle(own[address], settings_of(address), running))
-        found[group] = None if None in reasons else next(iter(reasons), "has no master")
-    return found
+                known = obstacle(address, own[address], running)
+                found.append(known or (send_message(group, address) if sends else None))
+        return None if None in found else next(iter(found), Obstacle("has no master"))
+
+    with ThreadPoolExecutor(len(CLUSTER["groups"])) as pool:
+        return dict(zip(CLUSTER["groups"], pool.map(find_obstacle, CLUSTER["groups"]), strict=True))
 
 
 def check() -> None:
-    found = obstacles()
-    if all(found.values()):
-        raise Trouble("; ".join(f"{group} {reason}" for group, reason in found.items()))
+    failing = {group: found for group, found in obstacles(sends=True).items() if found}
+    for found in failing.values():
+        print("cause:", found.cause, file=sys.stderr)
+    reasons = "; ".join(f"{group} {found.reason}" for group, found in failing.items())
+    if len(failing) == len(CLUSTER["groups"]):
+        raise Trouble(reasons)
     if not any(remoting.listens(f"{address}:{PROXY_PORT}") for address in CLUSTER["hosts"].values()):
         raise Trouble("no proxy runs")
+    print(reasons)
 
 
 def report() -> None:

@@ -33,15 +33,16 @@ CLUSTER: Told = json.loads(Path('/etc/rocketmq/cluster.json').read_text())
 HOST = os.environ.get('HOST_NAME', '')
 # Why the server in this container does not run yet.
 REASON = Path('/run/rocketmq/reason')
+CAUSE = REASON.with_name('cause')
 # Holds a message while a broker's disk is too full for writes.
 FULL = Path('/run/rocketmq/full')
 NODE = '/opt/brokers/bin/rocketmq-node'
 
 class Trouble(Exception):
-  """A failure with a message for the user. `code` is the exit code."""
-  def __init__(self, sentence: str, code: int = 1):
+  """A failure with a message for the user. `code` is the exit code, and `status` advises by `cause`."""
+  def __init__(self, sentence: str, code: int = 1, cause: str = ''):
     super().__init__(sentence)
-    self.code = code
+    self.code, self.cause = code, cause
 
 class Refusal(Trouble):
   """An error response of a server. `answer` is its response code."""
@@ -194,9 +195,10 @@ def groups_of_masters() -> list[str]:
     return []
   return [f'InnerConsumerGroup_{group}_0' for group in CLUSTER['groups']]
 
-def explain(sentence: str) -> None:
+def explain(sentence: str, cause: str = '') -> None:
   """Records why the server does not run yet."""
   if text_if_any(REASON) != sentence:
+    CAUSE.write_text(cause)
     REASON.write_text(sentence)
 
 def host_of(address: str) -> str:
@@ -218,7 +220,8 @@ def controller(without: Collection[str] = ()) -> str:
         return str(leader)
     except (OSError, Trouble):
       pass
-  raise Trouble(f'no controller leads: a majority of {", ".join(CLUSTER["controllers"])} has to run')
+  raise Trouble(f'no controller leads: a majority of {", ".join(CLUSTER["controllers"])} has to run',
+    cause='network')
 
 def replicas(group: str, without: Collection[str] = ()) -> Told:
   """Returns a group's master and its in-sync and lagging brokers, or nothing for an unknown group."""

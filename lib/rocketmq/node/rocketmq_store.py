@@ -119,7 +119,7 @@ def ask_consent(word: str, sentence: str) -> None:
   """Raises Trouble with `sentence` until an operator has run `rocketmq-node` with `word`."""
   consent = remoting.REASON.with_name('consent')
   if remoting.text_if_any(consent) != word:
-    raise remoting.Trouble(sentence)
+    raise remoting.Trouble(sentence, cause='needs-recovery')
 
 def shared_end(master: str, last: tuple[int, bytes], confirmed: int = 1 << 62) -> int:
   """

@@ -9,7 +9,7 @@ export interface Cause {
 }
 
 /** Allows only characters that a shell takes as they are, since the words end up in a printed command. */
-const CAUSE_LINE = /^cause: ([a-z][a-z-]*(?: \w[\w.-]*)*) ?$/gm;
+const CAUSE_LINE = /^cause: ([a-z][a-z-]*(?: \w[\w.:-]*)*) ?$/gm;
 
 /** Reads the lines `cause: NAME [HOST [VALUE...]]` that a failed check prints before its reason. */
 export function parseCauses(stderr: string): readonly Cause[] {

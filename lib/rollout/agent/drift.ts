@@ -27,10 +27,12 @@ export interface GroupStatus {
   readonly state?: ClusterState;
   /** Why it is out of service. @default the problems of its hosts say why */
   readonly outage?: string;
-  /** The queues, partitions or broker groups that take no writes while others do. @default none */
+  /** Says which writes fail while others succeed. @default none */
   readonly partialOutage?: string;
-  /** The causes of either outage that the write check has found. @default none */
-  readonly outageCauses?: readonly Cause[];
+  /** Why writes through some or all hosts fail, as data. @default none */
+  readonly writeCauses?: readonly Cause[];
+  /** What to do about its faults, the most urgent last. @default nothing */
+  readonly nextSteps?: readonly NextStep[];
   readonly hosts: readonly HostStatus[];
   /** Each way in which the servers differ from the declarations. @default none */
   readonly drift?: readonly string[];
@@ -44,6 +46,15 @@ export interface GroupStatus {
   readonly warnings?: readonly string[];
   /** @default the group has no backups */
   readonly backup?: BackupStatus;
+}
+
+/** A command that helps with a cause. */
+export interface NextStep {
+  /** The name of the cause. */
+  readonly cause: string;
+  /** Says when to run the command, or what it does. */
+  readonly text: string;
+  readonly command: string;
 }
 
 /** The different images that the hosts of a group run for one kind of software. */

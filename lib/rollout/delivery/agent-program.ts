@@ -44,6 +44,7 @@ export class AgentProgram extends TerraformAsset {
         program: `${this.path}/main.js`,
         action,
         input: input(),
+        ...(TerraformStack.of(this).dependencies.length > 0 && { usesOtherStacks: true }),
       },
     ]);
   }

@@ -1,5 +1,6 @@
+import { defined } from '../../core/model/options';
 import { isSidecar } from '../../core/model/sidecar';
-import { parseCauses } from '../agent/causes';
+import { Cause, parseCauses } from '../agent/causes';
 import { ClusterState, GroupStatus } from '../agent/drift';
 import { CommandResult, lastLine } from '../agent/engine';
 import { HostStatus } from '../agent/host-status';
@@ -10,8 +11,10 @@ export interface WriteAnswer extends CommandResult {
 }
 
 /** Which writes fail, and why. Has no member while all writes succeed. */
-export type WriteFailures = Pick<GroupStatus, 'outage' | 'partialOutage' | 'outageCauses'>;
+export type WriteFailures = Pick<GroupStatus, 'outage' | 'partialOutage' | 'writeCauses'>;
 
+/** The cause of a host that serves no clients. Its own status says why, unless it is a standby. */
+const NOT_SERVING = 'not-serving';
 const NO_HOST = { outage: 'no host is healthy' };
 
 /** Decides the state of a cluster, as the alerts of monitoring do. */
@@ -32,25 +35,32 @@ export function judgeWrites(
   const servers = statuses.filter(({ service }) => !isSidecar(service));
   const healthy = servers.filter(({ problem }) => problem === undefined);
   if (answers === undefined) return healthy.length > 0 ? {} : NO_HOST;
-  const accepting = answers.filter(({ code }) => code === 0);
-  if (accepting.length > 0) {
-    const partial = accepting.find(({ stdout }) => stdout.trim() !== '');
-    return partial === undefined ? {} : { partialOutage: lastLine(partial.stdout), ...listCauses([partial]) };
-  }
+  const causes = new Map(answers.flatMap(listCauses).map((cause) => [JSON.stringify(cause), cause]));
+  const writeCauses = causes.size === 0 ? undefined : [...causes.values()];
+  if (answers.some(({ code }) => code === 0))
+    return defined({ partialOutage: findPartialOutage(servers, answers), writeCauses });
   const explained = answers.filter(({ stderr }) => parseCauses(stderr).length > 0);
   // The check may have crashed, since it needs scripts that the hosts get only with the next deploy.
   const isOutdated = servers.some(({ differing }) => differing.length > 0);
   if (explained.length === 0 && isOutdated && healthy.length === servers.length) return {};
-  // A host that serves no clients itself knows least about the others.
-  const informed = explained.find(({ stderr }) => parseCauses(stderr)[0]?.name !== 'not-serving');
+  const informed = explained.find(({ stderr }) => parseCauses(stderr)[0]?.name !== NOT_SERVING);
   const best = informed ?? explained[0] ?? answers[0];
-  return best === undefined ? NO_HOST : { outage: lastLine(best.stderr), ...listCauses(explained) };
+  return best === undefined ? NO_HOST : defined({ outage: lastLine(best.stderr), writeCauses });
 }
 
-function listCauses(answers: readonly WriteAnswer[]): WriteFailures {
-  const causes = answers.flatMap(({ host, stderr }) =>
-    parseCauses(stderr).map((each) => ({ host, ...each })),
-  );
-  const distinct = new Map(causes.map((cause) => [JSON.stringify(cause), cause]));
-  return distinct.size === 0 ? {} : { outageCauses: [...distinct.values()] };
+function findPartialOutage(
+  servers: readonly HostStatus[],
+  answers: readonly WriteAnswer[],
+): string | undefined {
+  const partial = answers.find(({ code, stdout }) => code === 0 && stdout.trim() !== '');
+  if (partial !== undefined) return lastLine(partial.stdout);
+  const rejecting = answers
+    .filter((answer) => answer.code !== 0 && listCauses(answer).length > 0)
+    .map(({ host }) => host)
+    .filter((name) => servers.every(({ host, problem }) => host !== name || problem === undefined));
+  return rejecting.length === 0 ? undefined : `clients of ${rejecting.join(', ')} cannot write`;
+}
+
+function listCauses({ host, stderr }: WriteAnswer): readonly Cause[] {
+  return parseCauses(stderr).flatMap((cause) => (cause.name === NOT_SERVING ? [] : { host, ...cause }));
 }

@@ -67,7 +67,7 @@ export function adviceOf({ group }: Run, stack: string, down: readonly string[])
   if (group.hosts.some(({ unreachable }) => unreachable !== undefined))
     return `Bring the missing machines back, then: npx cdktf deploy ${stack}`;
   return down.length > 0
-    ? `To start all stopped services: npx cdktf-brokers restart ${stack} ${group.name}`
+    ? `To start all stopped services: npx cdktf-brokers repair ${stack}`
     : `For details: npx cdktf-brokers status ${stack}`;
 }
 

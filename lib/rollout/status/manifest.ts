@@ -31,6 +31,8 @@ export interface ManifestEntry {
   readonly program: string;
   readonly action: string;
   readonly input: AgentInput;
+  /** Set if its stack depends on others. */
+  readonly usesOtherStacks?: true;
   /** Set only for the agent of an earlier release, which takes these variables in place of an input. */
   readonly environment?: Readonly<Record<string, string>>;
 }

@@ -1,5 +1,8 @@
+import { basename } from 'node:path';
 import { GroupStatus } from '../agent/drift';
-import { agentsIn, askAgent, GroupAgent } from './stack-agents';
+import { completeDeployCommands } from './deploy-command';
+import { chooseNextSteps } from './next-steps';
+import { agentsIn, askAgent, GroupAgent, groupAgents } from './stack-agents';
 
 /**
  * Asks a stack's agents for the status of its hosts and published ports.
@@ -8,7 +11,21 @@ import { agentsIn, askAgent, GroupAgent } from './stack-agents';
  */
 export async function stackStatus(directory: string): Promise<readonly GroupStatus[]> {
   const agents = [...agentsIn(directory, 'group'), ...agentsIn(directory, 'ports')];
-  return (await Promise.all(agents.map((agent) => askAgent(agent, { command: 'status' })))) as GroupStatus[];
+  const statuses = (await Promise.all(
+    agents.map((agent) => askAgent(agent, { command: 'status' })),
+  )) as GroupStatus[];
+  return statuses.map((status) => addNextSteps(status, directory));
+}
+
+function addNextSteps(status: GroupStatus, directory: string): GroupStatus {
+  const { operator, hosts = [] } =
+    groupAgents(directory).find(({ request }) => request.name === status.name)?.request ?? {};
+  const hasData = hosts.some(({ services }) => services.some(({ data }) => data !== undefined));
+  const nextSteps = chooseNextSteps(status, basename(directory), { ...operator, hasData }).map((step) => ({
+    ...step,
+    command: completeDeployCommands(step.command, directory),
+  }));
+  return nextSteps.length === 0 ? status : { ...status, nextSteps };
 }
 
 /** The status of several groups, some of which may have failed to answer. */

@@ -24,11 +24,21 @@ export function statusText(
   const fitted = (lines: readonly string[], indent = ''): readonly string[] =>
     lines.flatMap((line) => (isVerbose ? indent + line : wrapped(line, indent)));
   const sections = groups.map(
-    ({ name, hosts, drift = [], imageDifferences = [], uncompared, backup, warnings = [] }) => [
+    ({
+      name,
+      hosts,
+      partialOutage,
+      drift = [],
+      imageDifferences = [],
+      uncompared,
+      backup,
+      warnings = [],
+    }) => [
       headline(name, hosts),
       ...(isVerbose ? serviceLines(hosts) : hostLines(hosts)),
       ...fitted(
         [
+          ...(partialOutage === undefined ? [] : [`some writes fail: ${partialOutage}`]),
           ...drift.map((line) => `differs: ${line}`),
           ...imageDifferences.map(describeImageDifference),
           ...(uncompared === undefined ? [] : [`cannot be compared with the code: ${uncompared}`]),

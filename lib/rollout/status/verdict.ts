@@ -1,6 +1,6 @@
 import { GroupStatus } from '../agent/drift';
 import { DeclarationsStatus } from './declarations-status';
-import { recoveryAdvice } from './recovery-advice';
+import { formatRecoveryAdvice } from './recovery-advice';
 
 /** Exit code for a stack that is healthy but differs from the code. */
 const DIFFERS = 3;
@@ -36,13 +36,7 @@ export function verdictOf(
   );
   for (const action of new Set(actions))
     advice.push(`${BACKUP_PROBLEMS[action]}: npx cdktf-brokers backup ${action} ${stack}`);
-  const recovery = recoveryAdvice(groups, stack);
-  const outages = groups.filter(({ state }) => state === 'out of service');
-  // A setting that was changed by hand can stop all writes while every service is healthy.
-  const restarts = outages.map(
-    ({ name }) => `To revert settings that were changed by hand: npx cdktf-brokers restart ${stack} ${name}`,
-  );
-  advice.push(...(recovery.length > 0 ? recovery : restarts));
+  advice.push(...formatRecoveryAdvice(groups));
   // Commands that change hosts work from the program, so they need this first.
   if (undeclared.length > 0)
     advice.push(
@@ -50,7 +44,7 @@ export function verdictOf(
         `Undo that change, or preview it: npx cdktf diff ${stack}`,
     );
   const fails =
-    outages.length > 0 ||
+    groups.some(({ state, partialOutage }) => state === 'out of service' || partialOutage !== undefined) ||
     hosts.some(({ problem }) => problem !== undefined) ||
     [...groups, ...required].some(({ uncompared }) => uncompared !== undefined);
   return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };

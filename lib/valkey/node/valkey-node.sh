@@ -7,7 +7,7 @@ set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 
-readonly NOT_YET=75 NO_ANSWER=69 STAYS=3
+readonly NOT_YET=75 NO_ANSWER=69 STAYS=3 TIMED_OUT=124
 readonly ACCEPTING='to continue, run valkey-node accept-loss --confirm'
 port=$SERVER
 [[ $ROLE == server ]] || port=$SENTINEL
@@ -24,11 +24,24 @@ counts() {
   [[ $without != *" $1 "* ]]
 }
 
+# Fails with the reason $2. With --explain, it first prints the cause $1, by which `status` chooses its advice.
+fail_as() {
+  [[ -z $explain ]] || echo "cause: $1" >&2
+  fail "$2"
+}
+
+# Fails after `ask` has exited with $1. Only a process that hangs lets it time out.
+fail_unanswered() {
+  (($1 != TIMED_OUT)) || fail_as unresponsive "the $ROLE does not answer"
+  fail "the $ROLE does not answer"
+}
+
 # Fails with what the entry point waits for, and for a full disk.
 assert_started() {
-  ! disk_problem >&2 || exit 1
-  [[ ! -e $COPIES/loss ]] || fail "$(<"$COPIES/loss"): $ACCEPTING"
-  [[ ! -e $COPIES/waiting ]] || fail "$(<"$COPIES/waiting")"
+  local full
+  ! full=$(disk_problem) || fail_as disk-full "$full"
+  [[ ! -e $COPIES/loss ]] || fail_as needs-recovery "$(<"$COPIES/loss"): $ACCEPTING"
+  [[ ! -e $COPIES/waiting ]] || fail_as waiting "$(<"$COPIES/waiting")"
 }
 
 # Reports a disk that may be too small for a full sync from the primary at $1, which is written twice.
@@ -41,20 +54,20 @@ scarce_room() {
 server_ready() {
   local info primary follows
   assert_started
-  info=$(own info) || fail 'the server does not answer'
-  [[ $(field loading "$info") == 0 ]] || fail 'is loading its data'
+  info=$(own info) || fail_unanswered $?
+  [[ $(field loading "$info") == 0 ]] || fail_as starting 'is loading its data'
   [[ $(field aof_last_write_status "$info") == ok ]] || fail 'cannot write its append-only file'
   follows=$(field master_host "$info")
   primary=$(elected) || primary=${follows:-$ADDRESS}
   counts "$primary" || return 0
   [[ ${follows:-$ADDRESS} == "$primary" ]] ||
-    fail "takes $(name_of "${follows:-$ADDRESS}") for the primary, but the sentinels name $(name_of "$primary")"
+    fail_as waiting "takes $(name_of "${follows:-$ADDRESS}") for the primary, but the sentinels name $(name_of "$primary")"
   if [[ -n $follows ]]; then
     [[ $(field master_link_status "$info") == up && $(field slave_priority "$info") != 0 &&
       ! -e $COPIES/copying ]] ||
-      fail "does not have the data of the primary $(name_of "$primary") yet$(scarce_room "$primary")"
+      fail_as waiting "does not have the data of the primary $(name_of "$primary") yet$(scarce_room "$primary")"
   elif [[ $(field min_slaves_good_slaves "$info") == 0 ]]; then
-    for follows in $(others); do ! counts "$follows" || fail 'takes no writes, since no replica follows'; done
+    for follows in $(others); do ! counts "$follows" || fail_as waiting 'takes no writes, since no replica follows'; done
   fi
   [[ -z $explain || $(field role "$info") != master ]] || ! is_full "$info" || fail "$(explain_full "$info")"
 }
@@ -62,19 +75,21 @@ server_ready() {
 sentinel_ready() {
   local info primary problem quorum replicas sentinels address
   assert_started
-  info=$(own info sentinel) || fail 'the sentinel does not answer'
-  [[ $(field sentinel_tilt "$info") == 0 ]] || fail 'was stalled, and acts again 30 s later (TILT)'
+  info=$(own info sentinel) || fail_unanswered $?
+  [[ $(field sentinel_tilt "$info") == 0 ]] || fail_as starting 'was stalled, and acts again 30 s later (TILT)'
   read -r primary problem quorum < <(view 127.0.0.1 master ip problem quorum) ||
     fail "does not watch $PRIMARY_NAME"
-  [[ $quorum != "$GUESSING" ]] || fail 'its disk was empty, so it waits for others to name the primary'
-  ! counts "$primary" || [[ $problem == none ]] || fail "sees the primary $(name_of "$primary") as $problem"
+  [[ $quorum != "$GUESSING" ]] || fail_as waiting 'its disk was empty, so it waits for others to name the primary'
+  ! counts "$primary" || [[ $problem == none ]] ||
+    fail_as network "sees the primary $(name_of "$primary") as $problem"
   replicas=$(view 127.0.0.1 replicas ip problem) || fail 'the sentinel does not answer'
   sentinels=$(view 127.0.0.1 sentinels ip problem) || fail 'the sentinel does not answer'
   for address in $(others); do
     counts "$address" || continue
-    grep -qxF "$address none" <<<"$sentinels" || fail "does not reach the sentinel of $(name_of "$address")"
+    grep -qxF "$address none" <<<"$sentinels" ||
+      fail_as network "does not reach the sentinel of $(name_of "$address")"
     [[ $address == "$primary" ]] || grep -qxF "$address none" <<<"$replicas" ||
-      fail "does not reach the replica $(name_of "$address")"
+      fail_as network "does not reach the replica $(name_of "$address")"
   done
 }
 
@@ -165,10 +180,12 @@ data_bytes() {
   echo $(($(field used_memory "$1") - $(field mem_not_counted_for_evict "$1")))
 }
 
+# Succeeds at the limit, unless a key can be evicted. The volatile policies evict only keys that expire.
 is_full() {
   local limit
   limit=$(field maxmemory "$1")
-  ((limit > 0 && $(data_bytes "$1") >= limit - limit / 100)) && [[ $(field maxmemory_policy "$1") == noeviction ]]
+  ((limit > 0 && $(data_bytes "$1") >= limit - limit / 100)) &&
+    ! [[ $1 =~ maxmemory_policy:(allkeys|volatile.*,expires=[1-9]) ]]
 }
 
 # Says whether data or client buffers have filled the server, from an answer to INFO.
@@ -180,9 +197,7 @@ explain_full() {
   if ((data >= limit - limit / 50)); then
     echo 'FULL: it rejects writes until you delete keys or raise memoryMiB'
   else
-    echo "FULL: it rejects writes while client buffers take $((buffers >> 20)) MiB of maxmemory ($((limit >> 20)) MiB). \
-Lower maxmemory-clients in settings or disconnect the clients with a large tot-mem: \
-npx cdktf-brokers cli $PRIMARY_NAME -- valkey-cli client list"
+    echo "FULL: it rejects writes while client buffers take $((buffers >> 20)) MiB of maxmemory ($((limit >> 20)) MiB)"
   fi
 }
 

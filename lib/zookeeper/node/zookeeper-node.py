@@ -19,7 +19,7 @@ from collections.abc import Callable
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import NOT_YET, UNCHANGED, CommandError, is_only_asked, main, until
+from node_command import NOT_YET, UNCHANGED, CommandError, assert_not_waiting, is_only_asked, main, until
 from zookeeper_ensemble import MOVED, MY_ID, WAITING
 from zookeeper_start_rules import Members, Membership
 
@@ -30,15 +30,18 @@ OUT_OF_HEAP = ensemble.HOME / f"out-of-heap-{os.environ['HEAP_MIB']}"
 
 
 def own_state() -> str:
-    try:
-        raise CommandError(WAITING.read_text())
-    except FileNotFoundError:
-        state = ensemble.ask_myself("srvr")
-    if not state:
-        raise CommandError(load_problem() or f"the server does not answer{heap_problem()}")
-    if not rules.value_in(state, "Mode"):
-        raise CommandError(load_problem() or f"this member has no leader{heap_problem()}")
-    return state
+    assert_not_waiting(WAITING)
+    began = time.monotonic()
+    state = ensemble.ask_myself("srvr")
+    if rules.value_in(state, "Mode"):
+        return state
+    hangs = time.monotonic() - began >= ensemble.ANSWER_SECONDS
+    if problem := load_problem():
+        raise CommandError(problem, cause="crashing")
+    if state:
+        raise CommandError(f"this member has no leader{heap_problem()}", cause="network")
+    cause = "configuration" if OUT_OF_HEAP.exists() else "unresponsive" if hangs else "starting"
+    raise CommandError(f"the server does not answer{heap_problem()}", cause=cause)
 
 
 def load_problem() -> str:

@@ -12,7 +12,7 @@ from pathlib import Path
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
-from node_command import Answer, CommandError, assert_may_bootstrap, main
+from node_command import Answer, CommandError, assert_may_bootstrap, main, record_cause
 from zookeeper_ensemble import MAY_VOTE, MOVED, MY_ID, RUNNING, WAITING
 from zookeeper_start_rules import Members
 
@@ -54,6 +54,7 @@ def awaited(attempt: Callable[[], Answer]) -> Answer:
         except CommandError as error:
             if str(error) != told:
                 told = str(error)
+                record_cause(WAITING, error.cause)
                 ensemble.replace(WAITING, told)
                 print(told, flush=True)
         time.sleep(0.5)

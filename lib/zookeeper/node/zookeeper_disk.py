@@ -69,7 +69,8 @@ def assert_room() -> None:
     if is_full():
         aside = f", delete {ASIDE}" if ASIDE.exists() else ""
         ways = f"enlarge it{aside}, or deploy a lower autopurge.snapRetainCount"
-        raise CommandError(f"its disk is full, with less than {LEAST_FREE_MIB} MiB free: {ways}")
+        reason = f"its disk is full, with less than {LEAST_FREE_MIB} MiB free: {ways}"
+        raise CommandError(reason, cause="disk-full")
 
 
 def purge() -> None:

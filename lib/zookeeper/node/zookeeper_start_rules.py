@@ -103,6 +103,7 @@ def start_of_empty(
     sentence = f"its disk is empty, so it waits for {others} to be ready, or to be empty too"
     if roll.needs_vote() and not roll.silent and min(roll.empty - roll.bootstrapping | {me}) == me:
         sentence += ". No other disk has data, so run /opt/brokers/bin/zookeeper-node accept-loss"
+        raise CommandError(sentence, cause="needs-recovery")
     raise CommandError(sentence)
 
 

@@ -6,6 +6,7 @@ import { loginOf } from '../contract/kafka';
 import { soakStep, step } from '../contract/step';
 import { ClusterState, KafkaAdmin, kafkaTool } from '../kafka/administration';
 import { roundTrip } from '../traffic/kafka';
+import { describeCut, expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
@@ -68,6 +69,32 @@ describeLifeCycle(
         expect(await replicasOn(4)).toBe(0);
       },
     });
+    step('advises on a broker that is paused, since it is cut off', async () => {
+      const { cluster } = life;
+      const cut = describeCut(`${cluster.group}-3`, cluster.names(1, 2));
+      const inject = async (): Promise<void> => {
+        await cut.inject();
+        await eventually('the pause', 60, async () => /is paused/.exec(await cluster.fails('status'))?.[0]);
+      };
+      await expectTrueAdvice(cluster, { ...cut, inject });
+    });
+    step('advises on an ACL that denies all writes', () =>
+      expectTrueAdvice(life.cluster, {
+        cause: 'writes-denied',
+        state: 'out of service',
+        inject: () =>
+          life.cluster.succeeds(
+            'cli',
+            life.cluster.group,
+            '--',
+            'kafka-acls',
+            '--add',
+            '--deny-principal=User:*',
+            '--operation=Write',
+            '--topic=*',
+          ),
+      }),
+    );
     recoveryStep(life);
     metadataBackupSteps();
     const watched = monitoringSteps(life, {

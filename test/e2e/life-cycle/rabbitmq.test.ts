@@ -16,6 +16,7 @@ import { announce, drain, open, publish } from '../support/traffic';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
+import { adviceSteps } from './rabbitmq-advice';
 import { applicationSteps } from './rabbitmq-applications';
 import { recoveryStep } from './recovery';
 import { removalStep } from './removal';
@@ -67,6 +68,7 @@ describeLifeCycle(
         expect(membersOf(await queue('doomed'))).toEqual(nodes);
       },
     });
+    adviceSteps(life);
     recoveryStep(life);
     definitionsBackupSteps();
     alertSteps();

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { eventually } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
@@ -5,6 +6,7 @@ import { dockerSite } from '../contract/docker-site';
 import { step } from '../contract/step';
 import { request, roleOf, sendTo, usersOf, whichever } from '../rocketmq/servers';
 import { logIn } from '../traffic/rocketmq';
+import { expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
@@ -13,6 +15,8 @@ import { removalStep } from './removal';
 
 const [QUERY_OFFSET, SET_OFFSET, TOPICS, CONFIGURE, GROUPS] = [14, 15, 21, 25, 201];
 const SERVICES = ['broker-a', 'name-server', 'proxy'];
+/** Proxies and clients keep sending by a previous route for this long. */
+const ROUTE_CACHE_MILLISECONDS = 60_000;
 let life: LifeCycle;
 
 const master = (): Promise<string> => whichever(life.cluster.servers, 'master of')(0);
@@ -43,6 +47,22 @@ describeLifeCycle(
         const masters = [await master(), await whichever(added, 'master of')(0)];
         expect(new Set(masters.map((name) => name.replace(/-broker-\w$/, ''))).size).toBe(2);
       },
+    });
+    step('advises on a broker group that was made read-only', async () => {
+      const { cluster } = life;
+      const change = (line: string) => async () => {
+        await cluster.succeeds('cli', cluster.group, '--', 'mqadmin', ...line.split(' '));
+        await sleep(ROUTE_CACHE_MILLISECONDS);
+      };
+      const state = 'out of service';
+      await expectTrueAdvice(cluster, {
+        cause: 'read-only-route',
+        state,
+        inject: change('wipeWritePerm -b broker-a'),
+      });
+      const address = (await cluster.addresses())[cluster.servers.indexOf(await master())] ?? '';
+      const inject = change(`updateBrokerConfig -b ${address}:10911 -k brokerPermission -v 4`);
+      await expectTrueAdvice(cluster, { cause: 'read-only', state, inject });
     });
     recoveryStep(life);
     metadataBackupSteps();

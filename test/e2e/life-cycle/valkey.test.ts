@@ -7,6 +7,7 @@ import { soakStep, step } from '../contract/step';
 import { loginOf } from '../contract/valkey';
 import { apart, hold } from '../monitoring/faults';
 import { ask, Login } from '../valkey/replication';
+import { describeCut, expectTrueAdvice, freezeProcess } from './advice';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
@@ -56,6 +57,7 @@ describeLifeCycle(
     life = given;
     clientSteps();
     settingsStep();
+    adviceSteps();
     growthStep(life, {
       props: { hosts: 5 },
       added: /-it-[45]/,
@@ -170,6 +172,46 @@ function settingsStep(): void {
   });
 }
 
+function adviceSteps(): void {
+  const state = 'out of service';
+
+  for (const policy of ['volatile-lru', 'noeviction'])
+    step(`advises on a primary with ${policy} that is full of keys without an expiry`, async () => {
+      const { cluster } = life;
+      const limitTo = (maxmemory: string) => ({
+        props: { settings: { 'tcp-backlog': backlog, 'maxmemory-policy': policy, maxmemory } },
+      });
+      const [, backlog] = (await tell(2, 'CONFIG GET tcp-backlog')) as string[];
+      await cluster.outputOf(limitTo('16mb'));
+      await expectTrueAdvice(cluster, {
+        cause: 'maxmemory',
+        state,
+        inject: () => tellPrimary('SETRANGE', 'ballast', '20000000', 'x'),
+        byHand: () => {
+          cluster.change(limitTo('64mb'));
+        },
+      });
+      await tellPrimary('DEL', 'ballast');
+      await cluster.outputOf({ props: {} });
+    });
+
+  step('advises on writes that were stopped by hand', async () => {
+    for (const [cause, line] of [
+      ['maxmemory-lowered', 'CONFIG SET maxmemory 500000'],
+      ['drift', 'CONFIG SET min-replicas-to-write 3'],
+    ] as const)
+      await expectTrueAdvice(life.cluster, { cause, state, inject: () => tellPrimary(...line.split(' ')) });
+  });
+
+  step('advises on a replica that is cut off, and on one that hangs', async () => {
+    const { cluster } = life;
+    const [primary, second, third] = await roles();
+    await expectTrueAdvice(cluster, describeCut(`${cluster.group}-${third}`, cluster.names(primary, second)));
+    const inject = () => freezeProcess(container(third), 'valkey-server');
+    await expectTrueAdvice(cluster, { cause: 'unresponsive', state: 'degraded', inject });
+  });
+}
+
 function alertSteps(): void {
   const watched = monitoringSteps(life, { groups: ['', '-proxy'], opensDashboard: true });
   const exporterUsers = async (): Promise<unknown[]> => {
@@ -220,7 +262,7 @@ function alertSteps(): void {
       await eventually('all serve', 120, () => cluster.succeeds('status'));
       const [, second, third] = await roles();
       await kill(container(second), container(third));
-      expect((await cluster.fails('status')).trimEnd()).toMatch(/npx cdktf-brokers restart local \S+-it$/);
+      expect((await cluster.fails('status')).trimEnd()).toMatch(/npx cdktf-brokers repair local$/);
       const one = await cluster.fails('restart', `${cluster.group}-${third}`);
       expect(one).toContain(`${cluster.group} is not healthy:\n  ${cluster.group}-${second}, server: `);
       expect(await tell(third, 'PING')).toBe('PONG');

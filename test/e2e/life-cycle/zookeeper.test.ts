@@ -8,6 +8,7 @@ import { dockerSite } from '../contract/docker-site';
 import { soakStep, step } from '../contract/step';
 import { anonymously } from '../zookeeper/deployed-ensemble';
 import { installKazoo, Kazoo } from '../zookeeper/kazoo';
+import { describeCut, expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { cancelSteps } from './cancel';
 import { growthStep } from './growth';
@@ -55,6 +56,12 @@ describeLifeCycle(
       added: /-it-[45]/,
       whenGrown: () => expectVoters(5),
       whenShrunk: () => expectVoters(3),
+    });
+    step('advises on a member that is cut off, and on two that are stopped', async () => {
+      const { cluster } = life;
+      await expectTrueAdvice(cluster, describeCut(`${cluster.group}-3`, cluster.names(1, 2)));
+      const inject = () => kill(...cluster.names(2, 3));
+      await expectTrueAdvice(cluster, { cause: 'stopped', state: 'out of service', inject });
     });
     recoveryStep(life);
     znodeBackupSteps();

@@ -13,6 +13,7 @@ const AVAILABLE = 'node_memory_MemAvailable_bytes{host="a-1"}';
 const STOP_ENDS = 'brokers_planned_stop_end_seconds{host="a-2",stopped="a-1",reason="restart"}';
 /** The other host's clock, and a planned stop of the first host that has not expired. */
 const PLANNED = { 'node_time_seconds{host="a-2"}': '0+10x120', [STOP_ENDS]: 1300 };
+const writes = (host: number): string => `brokers_takes_writes{host="a-${host}"}`;
 const UP = { [HOST]: 1, [PAGE]: 1, [RUNS]: 1 };
 
 export const CASES: RuleCases = {
@@ -27,6 +28,11 @@ export const CASES: RuleCases = {
       { healthy: { ...PLANNED, [HOST]: 0 }, faulty: { [STOP_ENDS]: '_x60 1300x60' } },
       // A single failed scrape does not fire the alert.
       { healthy: { [HOST]: '1x119 0' }, faulty: { [HOST]: '1x117 0 0 0' } },
+    ],
+    WritesFail: [
+      { healthy: { [writes(1)]: 0, [writes(2)]: 1 }, faulty: { [writes(2)]: 0 } },
+      // An ensemble without a leader has an alert that names this cause.
+      { healthy: { ...UP, [writes(1)]: 0 }, faulty: { 'synced_followers{host="a-1"}': 2 } },
     ],
     ServiceDown: [
       { healthy: UP, faulty: { [PAGE]: 0 } },

@@ -21,6 +21,7 @@ const consumers = (queue: string): string => messages(queue).replace('_messages'
 const DROPPED = on(1, 'rabbitmq_global_messages_unroutable_dropped_total');
 const UP = { [on(1, 'up')]: 1, [on(2, 'up')]: 1, [on(3, 'up')]: 1 };
 const waiting = (queue: string) => ({ [messages(queue)]: 1, [consumers(queue)]: 0 });
+const SURVIVOR = { ...UP, [on(2, 'up')]: 0, [on(3, 'up')]: 0, [on(1, 'brokers_takes_writes')]: 1 };
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => {
@@ -33,7 +34,12 @@ export const CASES: RuleCases = {
     return cluster;
   },
   cases: {
-    TooFewServers: { healthy: { ...UP, [on(3, 'up')]: 0 }, faulty: { [on(2, 'up')]: 0 } },
+    TooFewServers: [
+      { healthy: { ...UP, [on(3, 'up')]: 0 }, faulty: { [on(2, 'up')]: 0 } },
+      // The survivor of a recovery takes writes. A report from before a fault proves nothing.
+      { healthy: SURVIVOR, faulty: { [on(1, 'brokers_takes_writes')]: 0 } },
+      { healthy: SURVIVOR, faulty: { [on(2, 'up')]: '1x116 0x3' } },
+    ],
     NoMajority: { healthy: { ...UP, [connected(1)]: 1, [connected(2)]: 2 }, faulty: { [connected(2)]: 1 } },
     QueueWithoutConsumer: [
       { healthy: { ...waiting('jobs'), [consumers('jobs')]: 1 }, faulty: waiting('jobs') },

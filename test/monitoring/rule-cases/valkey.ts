@@ -19,6 +19,11 @@ const ROLES = {
   [info(1, 'master')]: 1,
   [info(2, 'slave')]: 1,
 };
+const EXPIRING = on(1, 'db_keys_expiring', ',db="db0"');
+const VOLATILE = {
+  healthy: { [info(1, 'master', 'volatile-lru')]: 1, [USED]: 100, [MOST]: 100, [EXPIRING]: 5 },
+  faulty: { [EXPIRING]: 0 },
+};
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => new ValkeyReplication(stack, 'kv', { platform }),
@@ -38,6 +43,7 @@ export const CASES: RuleCases = {
       { healthy: { ...ROLES, [LAG]: 10 }, faulty: { [LAG]: 11 } },
     ],
     MaxmemoryReached: [
+      VOLATILE,
       { healthy: { ...ROLES, [USED]: 98, [MOST]: 100 }, faulty: { [USED]: 99 } },
       { healthy: { [info(1, 'master', 'allkeys-lru')]: 1, [USED]: 100, [MOST]: 100 }, faulty: ROLES },
     ],
@@ -60,6 +66,7 @@ export const CASES: RuleCases = {
       { healthy: { [LINK]: 0 }, faulty: ROLES },
     ],
     MaxmemoryNear: [
+      VOLATILE,
       { healthy: { ...ROLES, [USED]: 90, [MOST]: 100 }, faulty: { [USED]: 91 } },
       { healthy: { ...ROLES, [USED]: 99, [MOST]: 0 }, faulty: { [MOST]: 100 } },
       { healthy: { [info(1, 'master', 'allkeys-lru')]: 1, [USED]: 99, [MOST]: 100 }, faulty: ROLES },

@@ -3,6 +3,7 @@ import { groupStatus, repair, SeenHosts } from '../../../lib/rollout/agent/drift
 import { HostStatus } from '../../../lib/rollout/agent/host-status';
 import { DeclaredGroup } from '../../../lib/rollout/agent/request';
 import { RollOutError, RollOutIo } from '../../../lib/rollout/rules/control';
+import { chooseNextSteps } from '../../../lib/rollout/status/next-steps';
 import { verdictOf } from '../../../lib/rollout/status/verdict';
 
 const GROUP = {
@@ -54,16 +55,11 @@ describe('the drift of a group', () => {
     ['nothing differs', {}, '', 0, undefined],
     ['a queue is missing', {}, 'queue a is missing', 3, 'npx cdktf-brokers repair prod'],
     ['a deploy is due', { differing: ['/a'] }, '', 3, 'npx cdktf deploy prod'],
-    [
-      'a host is down',
-      { problem: 'is stopped', isStopped: true },
-      '',
-      1,
-      'npx cdktf-brokers restart prod mq-1',
-    ],
+    ['a host is down', { problem: 'is stopped', isStopped: true }, '', 1, 'npx cdktf-brokers repair prod'],
     ['the comparison fails', {}, new RollOutError('no answer'), 1, undefined],
   ])('decides the exit code of status where %s', async (_, change, answer, code, command) => {
-    const verdict = verdictOf([await groupStatus(GROUP, hosts([change], answer).seen)], 'prod');
+    const status = await groupStatus(GROUP, hosts([change], answer).seen);
+    const verdict = verdictOf([{ ...status, nextSteps: chooseNextSteps(status, 'prod') }], 'prod');
     expect([verdict.code, verdict.advice[0]?.split(': ')[1]]).toEqual([code, command]);
   });
 });

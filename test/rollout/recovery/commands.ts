@@ -11,6 +11,7 @@ import { Restore } from '../../../lib/rollout/operator/restore';
 import { RollOutError, RollOutIo } from '../../../lib/rollout/rules/control';
 import { assertDataKept, dataAdvice, withClusterId } from '../../../lib/rollout/rules/identity-check';
 import { rollOut } from '../../../lib/rollout/rules/roll-out';
+import { chooseNextSteps } from '../../../lib/rollout/status/next-steps';
 import { verdictOf } from '../../../lib/rollout/status/verdict';
 import { Killed } from '../rules/fake-group';
 import { Model } from './model';
@@ -53,10 +54,9 @@ export async function status(model: Model): Promise<{ readonly code: number; rea
     { group: group.wholeControl, io: ioOf(model) },
     recoveryOf(group.declared),
   );
-  const { code, advice } = verdictOf(
-    [{ ...(await groupStatus(group.declared, seen)), ...defined({ missingData }) }],
-    'prod',
-  );
+  const found = { ...(await groupStatus(group.declared, seen)), ...defined({ missingData }) };
+  const nextSteps = chooseNextSteps(found, 'prod', { hasData: model.shape.hasData });
+  const { code, advice } = verdictOf([{ ...found, nextSteps }], 'prod');
   return { code, advice: advice.at(-1) ?? '' };
 }
 

@@ -154,7 +154,8 @@ export class ModelControl implements IServiceControl {
     const problem = await this.ready({ without });
     if (this.own.startedAt === undefined) return { ...defined({ problem }), differing: [] };
     const differing = this.own.files === this.declaredFiles ? [] : ['settings'];
-    return { ...defined({ problem }), configuration: 'digest', differing };
+    const causes = problem === undefined ? undefined : [{ name: this.model.nameCause(this.own) }];
+    return { ...defined({ problem, causes }), configuration: 'digest', differing };
   }
 
   /** Answers the commands of the group, which find no drift. */

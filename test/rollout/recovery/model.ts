@@ -178,6 +178,13 @@ export class Model {
     return missing && `does not see ${missing.label}`;
   }
 
+  /** Names the cause that an unhealthy service reports while it runs. */
+  public nameCause(service: ModelService): string {
+    if (service.folder?.hold === true) return 'restore-unfinished';
+    if (!this.works(service, BOOT_MILLISECONDS)) return 'unresponsive';
+    return this.isUp(service) ? 'network' : 'waiting';
+  }
+
   /** Lists all problems that keep the group from being healthy. */
   public get troubles(): readonly string[] {
     this.advance();

@@ -44,7 +44,7 @@ describe('a restart while several hosts are down and their other services run', 
     const began = group.clock.now();
     await expect(group.restart('c')).rejects.toThrow(
       'group is not healthy:\n  b, member: container b has exited\n' +
-        'To start all stopped services: npx cdktf-brokers restart prod group',
+        'To start all stopped services: npx cdktf-brokers repair prod',
     );
     expect(group.actions).toEqual(['c restart']);
     expect(group.clock.now() - began).toBeLessThan(60_000);

@@ -1,0 +1,130 @@
+/** Chooses the commands that help a group, by the names of its causes. Reads no sentence. */
+import { ProductCommands } from '../../core/model/operator';
+import { RemedyStep } from '../../core/model/remedy';
+import { isSidecar } from '../../core/model/sidecar';
+import { Cause } from '../agent/causes';
+import { GroupStatus, NextStep, PUBLISHED_PORTS } from '../agent/drift';
+import { HostStatus } from '../agent/host-status';
+import { COMMON_REMEDIES, EFFECTS } from './remedies';
+
+/** What the advice needs to know of a product. */
+export interface ProductAdvice extends Pick<ProductCommands, 'remedies'> {
+  /** Whether `recover` lets a single survivor take writes. @default false */
+  readonly continuesAlone?: boolean;
+  /** @default true */
+  readonly hasData?: boolean;
+}
+
+type PlacedCause = Cause & { readonly host: string };
+
+const RESTARTS: readonly string[] = ['unresponsive', 'needs-restart'];
+
+/** Lists the steps for the faults of `group`. The most urgent comes last. */
+export function chooseNextSteps(
+  group: GroupStatus,
+  stack: string,
+  product: ProductAdvice = {},
+): readonly NextStep[] {
+  // The product's causes come first, and its remedies replace the common ones.
+  const remedies = new Map(Object.entries({ ...product.remedies, ...COMMON_REMEDIES, ...product.remedies }));
+  const causes = [
+    ...listHostCauses(group, product),
+    ...listWriteCauses(group),
+    ...findSurvivor(group, product),
+  ].map((cause) => (remedies.has(cause.name) ? cause : { ...cause, name: 'unknown' }));
+  const shown = removeExplained(causes);
+  return [...remedies].flatMap(([name, steps]) => {
+    const own = shown.filter((cause) => cause.name === name);
+    return steps.flatMap((step) =>
+      fillIn(step, own, stack, group.name).map((each) => ({ cause: name, ...each })),
+    );
+  });
+}
+
+function listHostCauses(group: GroupStatus, { hasData = true }: ProductAdvice): readonly PlacedCause[] {
+  const failing = group.hosts.filter(({ problem }) => problem !== undefined);
+  return failing.flatMap((status) => {
+    const { host, causes = [{ name: nameByState(status, group) }] } = status;
+    return causes.map((cause) =>
+      hasData && RESTARTS.includes(cause.name) && !hasReplicaElsewhere(host, group.hosts)
+        ? { host, name: 'only-replica' }
+        : { host, ...cause },
+    );
+  });
+}
+
+/** Names the cause of a service that reports none. */
+function nameByState({ host, isStopped, configuration }: HostStatus, { name, hosts }: GroupStatus): string {
+  if (name === PUBLISHED_PORTS) return 'missing';
+  if (isStopped !== true) return configuration === undefined ? 'unreachable' : 'unknown';
+  const isExactlyThisHost = hosts.every((each) => (each.host === host) === (each.isStopped === true));
+  return isExactlyThisHost && hasReplicaElsewhere(host, hosts) ? 'host-stopped' : 'stopped';
+}
+
+/** Whether each server of `host` also runs on another host, and has no fault of its own there. */
+function hasReplicaElsewhere(host: string, all: readonly HostStatus[]): boolean {
+  const isIntact = ({ problem, causes }: HostStatus): boolean =>
+    problem === undefined || causes?.every(({ name }) => name === 'network') === true;
+  return all
+    .filter((own) => own.host === host && !isSidecar(own.service))
+    .every(({ service }) =>
+      all.some((other) => other.host !== host && other.service === service && isIntact(other)),
+    );
+}
+
+function listWriteCauses({
+  outage,
+  partialOutage,
+  writeCauses = [],
+  drift,
+  hosts,
+}: GroupStatus): readonly PlacedCause[] {
+  const host = hosts[0]?.host ?? '';
+  const specific = writeCauses
+    .filter(({ name }) => name !== 'writes-rejected')
+    .map((cause) => ({ host, ...cause }));
+  if ((outage ?? partialOutage) === undefined || specific.length > 0) return specific;
+  if (hosts.some(({ problem, service }) => problem !== undefined && !isSidecar(service))) return [];
+  return [{ host, ...writeCauses[0], name: drift === undefined ? 'writes-rejected' : 'drift' }];
+}
+
+/** Finds the one running host of a cluster that is out of service. */
+function findSurvivor(
+  { outage, hosts }: GroupStatus,
+  { continuesAlone }: ProductAdvice,
+): readonly PlacedCause[] {
+  const running = hosts.filter(
+    ({ service, configuration }) => configuration !== undefined && !isSidecar(service),
+  );
+  const [host, ...others] = new Set(running.map((each) => each.host));
+  if (continuesAlone !== true || outage === undefined || host === undefined || others.length > 0) return [];
+  const isEmpty = running.some(({ causes = [] }) => causes.some(({ name }) => name === 'waiting'));
+  return isEmpty || hosts.every((each) => each.host === host) ? [] : [{ host, name: 'survivor' }];
+}
+
+function removeExplained(causes: readonly PlacedCause[]): readonly PlacedCause[] {
+  const depth = Math.min(...causes.map(({ name }) => EFFECTS.indexOf(name)));
+  // A stopped host may have the data that a recovery would give up.
+  const canStart = causes.some(({ name }) => name === 'stopped' || name === 'host-stopped');
+  return causes.filter(
+    ({ name }) => EFFECTS.indexOf(name) === depth && !(canStart && name === 'needs-recovery'),
+  );
+}
+
+function fillIn(
+  { text, next }: RemedyStep,
+  causes: readonly PlacedCause[],
+  stack: string,
+  cluster: string,
+): readonly Omit<NextStep, 'cause'>[] {
+  const fill = (template: string, values: Readonly<Record<string, string>>): string =>
+    template.replace(/\{(\w+)\}/g, (whole, name: string) => values[name] ?? whole);
+  const formatCommand = ({ host, values = [] }: PlacedCause): string => {
+    const [verb, ...args] = fill(next, { cluster, host, values: values.join(' ') }).split(' ');
+    return ['npx', verb === 'deploy' ? 'cdktf' : 'cdktf-brokers', verb, stack, ...args].join(' ');
+  };
+  return [...new Set(causes.map(formatCommand))].map((command) => {
+    const hosts = new Set(causes.filter((cause) => formatCommand(cause) === command).map(({ host }) => host));
+    return { text: fill(text, { cluster, hosts: [...hosts].join(', ') }), command };
+  });
+}

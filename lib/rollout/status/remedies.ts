@@ -1,0 +1,50 @@
+import { Remedies, RemedyStep } from '../../core/model/remedy';
+
+const LOGS = 'logs {host}';
+const RESTART = 'restart {host}';
+const step = (text: string, next: string): readonly RemedyStep[] => [{ text, next }];
+
+/** What helps with the causes that any product can have. The most urgent comes last. */
+export const COMMON_REMEDIES: Remedies = {
+  waiting: step('{hosts} waits for other hosts. If that lasts, read its log', LOGS),
+  'writes-rejected': step('To see why writes fail, read the log of {hosts}', LOGS),
+  unknown: step('To see why {hosts} is unhealthy, read its log', LOGS),
+  network: step(
+    'All hosts of {cluster} are running, but some cannot reach each other. Check the network and the firewall ' +
+      'rules between them. The cluster then recovers by itself. To check that',
+    'status',
+  ),
+  starting: step('{hosts} is still starting or catching up. To see its progress', LOGS),
+  drift: step('Settings that were changed by hand may be what stops the writes. To revert them', 'repair'),
+  configuration: step('Change the code as the reason of {hosts} says, and deploy', 'deploy'),
+  'disk-full': step('Enlarge the disk of {hosts} or keep less data, and deploy', 'deploy'),
+  crashing: step('A service on {hosts} fails at each start. To see why', LOGS),
+  'only-replica': step(
+    'No other host is known to have the data of {hosts}, so leave it running until you have read its log',
+    LOGS,
+  ),
+  'needs-restart': step('To restart {hosts}', RESTART),
+  unresponsive: step('A service on {hosts} is running, but does not answer. To restart it', RESTART),
+  'needs-recovery': step(
+    '{cluster} cannot continue by itself. Bring back any missing disk. Otherwise this says what may be lost, ' +
+      'and asks before it continues',
+    'recover {cluster}',
+  ),
+  'restore-unfinished': step(
+    'A restore of {cluster} has not finished. Unless it is still running, repeat it with the same options',
+    'restore {cluster}',
+  ),
+  'disk-rolled-back': step('To start {hosts} after the rollback of a data disk', 'admit {cluster}'),
+  survivor: step(
+    'Only if the other machines are gone for good and you have no spares, continue on {hosts} alone',
+    'recover {host}',
+  ),
+  'host-stopped': step('To start the stopped services', RESTART),
+  // Unlike `restart`, this takes the groups in the right order, and stops nothing that is running.
+  stopped: step('To start the stopped services', 'repair'),
+  missing: step('To start or recreate the missing services of {hosts}', 'deploy'),
+  unreachable: step('Bring back or replace {hosts}, which cannot be reached. Then deploy', 'deploy'),
+};
+
+/** Causes that others can explain. Each is shown only while all causes of its cluster come later in this list. */
+export const EFFECTS: readonly string[] = ['starting', 'network', 'unknown', 'writes-rejected', 'waiting'];
