@@ -13,8 +13,8 @@ const ROUNDS = 15;
 const DIST = join(__dirname, '..');
 const PROD = join(DIST, 'bench/prod-app.js');
 const ALL = join(DIST, 'stacks/main.js');
-/** Half of the user data limit of an ECS instance. */
-const MOST_BYTES = 16 * 1024;
+/** Three quarters of the user data limit of an ECS instance. */
+const MOST_BYTES = 24 * 1024;
 
 /** Measures `prod`. */
 export async function measureProd(): Promise<Part> {

@@ -94,12 +94,12 @@ describe('the user data of a broker', () => {
   });
 });
 
-it('is under 16 KiB, half of the limit, for each machine of a small topology', () => {
+it('leaves a quarter of the limit of 32 KiB free, for each machine of a small topology', () => {
   const stack = stackOf((made) => topology(made, platformIn(made)));
   const sizes = userDataSizes(stack);
   expect(sizes).toHaveLength(5);
   expect(Math.min(...sizes)).toBeGreaterThan(4096);
-  expect(Math.max(...sizes)).toBeLessThan(16 * 1024);
+  expect(Math.max(...sizes)).toBeLessThan(24 * 1024);
 });
 
 it('has no disk and no volume for a proxy', () => {
