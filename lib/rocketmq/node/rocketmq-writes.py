@@ -80,7 +80,7 @@ def send_message(group: str, address: str) -> Obstacle | None:
     # Clients send only to the brokers that the name server lists as writable.
     with contextlib.suppress(OSError, Trouble):
         route = remoting.told(CLUSTER["nameServers"][remoting.HOST], ROUTE, {"topic": remoting.PROBE})
-        if any(its["brokerName"] == group and not its["perm"] & WRITE_PERMISSION for its in route["queueDatas"]):
+        if group in [its["brokerName"] for its in route["queueDatas"] if not its["perm"] & WRITE_PERMISSION]:
             return Obstacle("has a read-only route", f"read-only-route {remoting.HOST} {group}")
     return None
 

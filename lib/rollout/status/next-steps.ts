@@ -11,8 +11,8 @@ import { COMMON_REMEDIES, EFFECTS } from './remedies';
 export interface ProductAdvice extends Pick<ProductCommands, 'remedies'> {
   /** Whether `recover` lets a single survivor take writes. @default false */
   readonly continuesAlone?: boolean;
-  /** @default true */
-  readonly hasData?: boolean;
+  /** Whether the hosts have data, and whether they copy it to each other. @default 'replicated' */
+  readonly data?: 'none' | 'replicated' | 'unreplicated';
 }
 
 type PlacedCause = Cause & { readonly host: string };
@@ -41,14 +41,13 @@ export function chooseNextSteps(
   });
 }
 
-function listHostCauses(group: GroupStatus, { hasData = true }: ProductAdvice): readonly PlacedCause[] {
+function listHostCauses(group: GroupStatus, { data = 'replicated' }: ProductAdvice): readonly PlacedCause[] {
   const failing = group.hosts.filter(({ problem }) => problem !== undefined);
   return failing.flatMap((status) => {
     const { host, causes = [{ name: nameByState(status, group) }] } = status;
+    const mayRestart = data === 'none' || (data === 'replicated' && hasReplicaElsewhere(host, group.hosts));
     return causes.map((cause) =>
-      hasData && RESTARTS.includes(cause.name) && !hasReplicaElsewhere(host, group.hosts)
-        ? { host, name: 'only-replica' }
-        : { host, ...cause },
+      RESTARTS.includes(cause.name) && !mayRestart ? { host, name: 'only-replica' } : { host, ...cause },
     );
   });
 }

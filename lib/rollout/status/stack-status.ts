@@ -1,7 +1,8 @@
 import { basename } from 'node:path';
 import { GroupStatus } from '../agent/drift';
+import { DeclaredGroup } from '../agent/request';
 import { completeDeployCommands } from './deploy-command';
-import { chooseNextSteps } from './next-steps';
+import { chooseNextSteps, ProductAdvice } from './next-steps';
 import { agentsIn, askAgent, GroupAgent, groupAgents } from './stack-agents';
 
 /**
@@ -20,12 +21,23 @@ export async function stackStatus(directory: string): Promise<readonly GroupStat
 function addNextSteps(status: GroupStatus, directory: string): GroupStatus {
   const { operator, hosts = [] } =
     groupAgents(directory).find(({ request }) => request.name === status.name)?.request ?? {};
-  const hasData = hosts.some(({ services }) => services.some(({ data }) => data !== undefined));
-  const nextSteps = chooseNextSteps(status, basename(directory), { ...operator, hasData }).map((step) => ({
+  const nextSteps = chooseNextSteps(status, basename(directory), {
+    ...operator,
+    data: classifyData(hosts),
+  }).map((step) => ({
     ...step,
     command: completeDeployCommands(step.command, directory),
   }));
   return nextSteps.length === 0 ? status : { ...status, nextSteps };
+}
+
+/** Data that a host shares with no other has a replica set with the name of that host. */
+function classifyData(hosts: DeclaredGroup['hosts']): NonNullable<ProductAdvice['data']> {
+  const folders = hosts.flatMap(({ services }) => services.flatMap(({ data }) => data ?? []));
+  if (folders.length === 0) return 'none';
+  return hosts.some(({ name }) => folders.some(({ replicaSet }) => replicaSet === name))
+    ? 'unreplicated'
+    : 'replicated';
 }
 
 /** The status of several groups, some of which may have failed to answer. */

@@ -55,7 +55,7 @@ export async function status(model: Model): Promise<{ readonly code: number; rea
     recoveryOf(group.declared),
   );
   const found = { ...(await groupStatus(group.declared, seen)), ...defined({ missingData }) };
-  const nextSteps = chooseNextSteps(found, 'prod', { hasData: model.shape.hasData });
+  const nextSteps = chooseNextSteps(found, 'prod', { data: model.shape.hasData ? 'replicated' : 'none' });
   const { code, advice } = verdictOf([{ ...found, nextSteps }], 'prod');
   return { code, advice: advice.at(-1) ?? '' };
 }

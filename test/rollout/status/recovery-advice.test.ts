@@ -115,8 +115,11 @@ describe('the advice of status', () => {
     expect(listCommands(front)).toEqual(['logs prod front-1']);
   });
 
-  it('restarts a host without data even if it is the last', () => {
-    expect(listCommands(describeGroup([HANGS], {}, { hasData: false }))).toEqual(['restart prod mq-1']);
+  it('restarts a host without data even if it is the last, and no host with unreplicated data', () => {
+    expect(listCommands(describeGroup([HANGS], {}, { data: 'none' }))).toEqual(['restart prod mq-1']);
+    expect(listCommands(describeGroup([HANGS, FINE], {}, { data: 'unreplicated' }))).toEqual([
+      'logs prod mq-1',
+    ]);
   });
 });
 
