@@ -30,6 +30,9 @@ const OVERRIDDEN = [
   'system_disk_storage_cluster_id',
 ];
 
+/** Arguments that are left to the console unless overrides declare them. The provider would remove them. */
+const MAINTENANCE = ['maintenance_notify', 'maintenance_time'];
+
 /** The tag that a roll-out sets until it has succeeded. */
 const MARK = `tags["${UNFINISHED_TAG}"]`;
 
@@ -65,6 +68,7 @@ export function machineLifecycle(
       ...REPLACING,
       ...OVERRIDDEN,
       ...undeclaredRenewal(overrides),
+      ...MAINTENANCE.filter((argument) => overrides[argument] === undefined),
       ...(mayStop ? [] : [...STOPPING, STOPPED_MODE]),
       // A roll-out starts a stopped machine itself, and waits until it is healthy.
       ...(platform.rollOut === false ? [] : ['status', MARK]),

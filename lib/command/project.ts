@@ -125,19 +125,30 @@ export class Project {
     throw new Error(`Stack ${name} has no shared machines, such as those of an SshPlatform.`);
   }
 
-  /**
-   * Resolves the arguments `[STACK] NAME`. Looks in all stacks unless they name one.
-   * @throws UsageError for a name that no stack has, or several
-   */
-  public choose(args: readonly string[], what: 'group' | 'host' | 'group or host'): Chosen {
+  /** Splits the arguments `[STACK] NAME` into the name and the stacks that may have it. @throws UsageError */
+  public splitArguments(
+    args: readonly string[],
+    what: string,
+  ): { readonly name: string; readonly stacks: readonly Stack[] } {
     const [name, stack, ...surplus] = [...args].reverse();
     if (name === undefined || surplus.length > 0)
       throw new UsageError(
         `Expected one ${what}, optionally after its stack, got ${args.join(' ') || 'none'}`,
       );
-    const stacks = stack === undefined ? this.names : [known('stack', stack, this.names)];
+    return {
+      name,
+      stacks: stack === undefined ? this.stacks : [this.stack(known('stack', stack, this.names))],
+    };
+  }
+
+  /**
+   * Resolves the arguments `[STACK] NAME`. Looks in all stacks unless they name one.
+   * @throws UsageError for a name that no stack has, or several
+   */
+  public choose(args: readonly string[], what: 'group' | 'host' | 'group or host'): Chosen {
+    const { name, stacks } = this.splitArguments(args, what);
     const all = stacks
-      .flatMap((each) => groupAgents(join(this.folder, each)))
+      .flatMap(({ directory }) => groupAgents(directory))
       .flatMap((agent): (Chosen & { readonly name: string })[] => [
         ...(what === 'host' ? [] : [{ agent, name: agent.request.name }]),
         ...(what === 'group'

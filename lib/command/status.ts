@@ -5,7 +5,7 @@ import { stackStatus } from '../rollout/status/stack-status';
 import { statusText } from '../rollout/status/status-text';
 import { undeclaredGroups } from '../rollout/status/undeclared-groups';
 import { verdictOf } from '../rollout/status/verdict';
-import { accountAgents } from './cloud-accounts';
+import { accountAgents, listMaintenance } from './cloud-accounts';
 import { compareDeclarations, prepareDeclarations, PreparedDeclarations } from './declarations';
 import { Project, Stack } from './project';
 import { command } from './usage';
@@ -35,7 +35,7 @@ Exit code:
   1  a host is unhealthy or unreachable, or some or all writes fail
   2  wrong usage
   3  all hosts are healthy, but something differs from the code, the hosts of a cluster run
-     different images, or a backup is missing`;
+     different images, a backup is missing, or Alibaba Cloud has scheduled maintenance`;
 
 interface Options {
   readonly json?: boolean;
@@ -83,13 +83,25 @@ async function show(
   prepared: readonly PreparedDeclarations[],
   { json, watch, verbose = false }: Options,
 ): Promise<void> {
-  const groups = await stackStatus(directory);
+  const [groups, { events, problem }] = await Promise.all([
+    stackStatus(directory),
+    listMaintenance({ name: stack, directory }),
+  ]);
+  if (problem !== undefined) console.error(`Warning: cannot read the maintenance events: ${problem}`);
   const declarations = await Promise.all(prepared.map(compareDeclarations));
-  const verdict = verdictOf(groups, stack, undeclared, declarations);
+  const verdict = verdictOf(groups, stack, undeclared, declarations, events);
   const advice = verdict.advice.map((line) => completeDeployCommands(line, directory));
   process.exitCode = verdict.code;
   if (json === true) {
-    console.log(JSON.stringify({ stack, groups, ...(declarations.length > 0 && { declarations }), advice }));
+    console.log(
+      JSON.stringify({
+        stack,
+        groups,
+        ...(declarations.length > 0 && { declarations }),
+        ...(events.length > 0 && { maintenance: events }),
+        advice,
+      }),
+    );
     return;
   }
   if (watch === true) console.clear();

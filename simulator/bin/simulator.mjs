@@ -28,6 +28,7 @@ what is not.
                         denied        the caller may not use the RAM --action
                         policy        the caller may do only what the RAM policies on standard input allow
                         empty-answer  the API answers the --action without data
+                        maintenance   the machine --item gets an event of --type, e.g. SystemMaintenance.Reboot
                         no-boot       the next --times instances count as running, and never boot
                         quota         no more resources of --type than --most
                         throttling    the next --times requests are throttled
@@ -57,6 +58,7 @@ const FAULTS = {
   denied: ['action'],
   policy: [],
   'empty-answer': ['action'],
+  maintenance: ['item', 'type'],
   'no-boot': ['times'],
   quota: ['type', 'most'],
   throttling: ['times'],

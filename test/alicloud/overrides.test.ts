@@ -243,9 +243,11 @@ describe('overrides', () => {
     expect([...new Set(swallowed)]).toEqual([
       // This argument stops a machine, so it also has a warning.
       'enable_high_density_mode',
-      // These two are ignored only without an override.
+      // These are ignored only without an override.
       'renewal_status',
       'auto_renew_period',
+      'maintenance_notify',
+      'maintenance_time',
       // This argument matters only when Terraform may stop the machine.
       'stopped_mode',
     ]);

@@ -12,6 +12,7 @@ export interface Description {
   readonly ImageId?: string;
   readonly KeyPairName?: string;
   readonly DeletionProtection?: boolean;
+  readonly LocalStorageAmount?: number;
   readonly VpcAttributes?: { readonly VpcId?: string };
   readonly SecurityGroupIds?: { readonly SecurityGroupId?: readonly string[] };
   /** Has entries while the cloud works on the instance. */
@@ -34,6 +35,7 @@ export interface FoundInstance {
   readonly isProtected: boolean;
   readonly isSubscription: boolean;
   readonly isSpot: boolean;
+  readonly hasLocalDisks?: true;
   readonly type: string;
   /** Empty without a key pair. */
   readonly keyPair: string;
@@ -116,6 +118,7 @@ function foundOf(description: Description): FoundInstance {
     status: Status,
     isProtected: description.DeletionProtection === true,
     isSubscription: description.InstanceChargeType === 'PrePaid',
+    ...((description.LocalStorageAmount ?? 0) > 0 && { hasLocalDisks: true }),
     isSpot: !['', 'NoSpot'].includes(SpotStrategy),
     type: InstanceType,
     keyPair: KeyPairName,

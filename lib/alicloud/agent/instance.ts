@@ -55,6 +55,17 @@ export class Instance {
     return true;
   }
 
+  /** Asks the cloud to restart the instance, and does not wait. @throws AgentError with the cloud's reason */
+  public async startReboot(action: 'RebootInstance' | 'RedeployInstance'): Promise<void> {
+    try {
+      await this.api.request(action, { InstanceId: this.id });
+    } catch (error) {
+      // An earlier attempt may have succeeded, and its response been lost.
+      const { Status = '' } = await this.describe();
+      if (!Object.values(UNDER_WAY).includes(Status)) throw error;
+    }
+  }
+
   /** Lists the properties that differ from the declared ones. */
   public async differing({ type, keyPair, image }: DeclaredInstance): Promise<readonly string[]> {
     const { InstanceType, ImageId, KeyPairName } = await this.describe();

@@ -12,6 +12,7 @@ import { fail, IO } from '../../rollout/agent/console';
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { Lock } from '../../rollout/lock/lock';
 import { operate } from '../../rollout/operator/operate';
+import { CommandInput } from '../../rollout/operator/operation';
 import { answerPlan } from '../../rollout/plan/check';
 import { rollOutWithRepairs } from '../../rollout/plan/repairs';
 import { keepDeployedManifest } from '../../rollout/status/manifest';
@@ -36,6 +37,7 @@ import { placedHost } from './placed-host';
 import { checkInstances } from './plan';
 import { withPossibleChanges } from './possible-changes';
 import { MachineAgentGroup, PlacedMachine } from './request';
+import { rebootHost } from './reboot';
 import { release } from './release';
 import { actOnShared } from './shared/actions';
 import { SharedRequest } from './shared/request';
@@ -44,7 +46,7 @@ import { foundMachines } from './status';
 import { clearMarkers, markDissolved } from './run-markers';
 import { taggedUntilDone } from './unfinished';
 
-const INPUT = readInput<EcsInput>();
+const INPUT = readInput<EcsInput & CommandInput>();
 /** Actions that receive the resolved values of their request. */
 const DELIVERING = ['roll-out', 'resume', 'set-up', 'renew'];
 
@@ -85,6 +87,8 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     case 'roll-out':
       return lockOn(group.hosts).hold({}, () => rollOutMachines(api, assistant, group));
     case 'operate': {
+      if (INPUT.operation?.command === 'reboot')
+        return rebootHost(api, assistant, group, INPUT.operation.address);
       const found = await foundMachines(api, assistant, group);
       return operate(group, found, instanceLock(assistant, group.name, found.instanceIds));
     }

@@ -101,14 +101,15 @@ export interface RestoreOperation extends Omit<PreviewOperation, 'command'> {
   readonly continues?: string;
 }
 
-/** A command's request to the agent of machines that groups share. */
+/** A command's request to the agent of machines that groups share. A group on ECS takes `reboot` too. */
 export type MachineOperation =
   | { readonly command: 'check' | 'owner' }
   | { readonly command: 'reboot'; readonly address?: string };
 
 /** A command's request to the agent of a cloud account. */
 export type AccountOperation =
-  | { readonly command: 'check' | 'machines' }
+  | { readonly command: 'check' | 'machines' | 'maintenance' }
+  | { readonly command: 'protect'; readonly id: string }
   | { readonly command: 'unreachable'; readonly ids: readonly string[] }
   | { readonly command: 'instances'; readonly vpc: string }
   | {
@@ -120,6 +121,7 @@ type AnyOperation = Operation | MachineOperation | AccountOperation;
 
 const READING: readonly AnyOperation['command'][] = [
   'status',
+  'maintenance',
   'versions',
   'logs',
   'support',

@@ -38,7 +38,7 @@ export interface GroupAgent extends AgentCall {
 
 /** The agent of a set of machines that groups share. */
 export interface MachineAgent extends AgentCall {
-  readonly addresses: readonly string[];
+  readonly machines: readonly { readonly address: string; readonly login: string }[];
 }
 
 /** The agent of a stack's declarations on a cluster that it does not run. */
@@ -57,10 +57,8 @@ export function groupAgents(directory: string): readonly GroupAgent[] {
 
 export function machineAgents(directory: string): readonly MachineAgent[] {
   return agentsIn(directory, 'machines').map((agent) => {
-    const { pool } = requestOf(agent) as {
-      readonly pool: { readonly machines: readonly { readonly address: string }[] };
-    };
-    return { ...agent, addresses: pool.machines.map(({ address }) => address) };
+    const { pool } = requestOf(agent) as { readonly pool: Pick<MachineAgent, 'machines'> };
+    return { ...agent, machines: pool.machines };
   });
 }
 

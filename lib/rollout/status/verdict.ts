@@ -1,5 +1,6 @@
 import { GroupStatus } from '../agent/drift';
 import { DeclarationsStatus } from './declarations-status';
+import { adviseOnMaintenance, MaintenanceEvent } from './maintenance';
 import { formatRecoveryAdvice } from './recovery-advice';
 
 /** Exit code for a stack that is healthy but differs from the code. */
@@ -19,6 +20,7 @@ export function verdictOf(
   stack: string,
   undeclared: readonly string[] = [],
   declarations: readonly DeclarationsStatus[] = [],
+  maintenance: readonly MaintenanceEvent[] = [],
 ): { readonly code: number; readonly advice: readonly string[] } {
   const hosts = groups.flatMap((group) => group.hosts);
   const advice = hosts.some(({ differing }) => differing.length > 0)
@@ -31,6 +33,7 @@ export function verdictOf(
   const required = groups.length === 0 ? declarations : [];
   if (required.some(({ isUndeployed }) => isUndeployed))
     advice.push(`To deploy them: npx cdktf deploy ${stack}`);
+  advice.push(...adviseOnMaintenance(maintenance, stack));
   const actions = groups.flatMap(({ backup }) =>
     backup?.problem === undefined ? [] : (backup.action ?? 'now'),
   );

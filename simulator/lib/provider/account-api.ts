@@ -38,7 +38,7 @@ export function accountAnswer(
   parameters: URLSearchParams,
 ): object | undefined {
   const given = (name: string): string => parameters.get(name) ?? '';
-  const unprotected = (
+  const setProtection = (
     type: string,
     id: string,
     values: Readonly<Record<string, string | boolean>>,
@@ -90,16 +90,18 @@ export function accountAnswer(
       };
     case 'ModifyInstanceAttribute':
       return parameters.has('DeletionProtection')
-        ? unprotected('alicloud_instance', 'InstanceId', { deletion_protection: false })
+        ? setProtection('alicloud_instance', 'InstanceId', {
+            deletion_protection: given('DeletionProtection') === 'true',
+          })
         : undefined;
     case 'SetLoadBalancerDeleteProtection':
-      return unprotected('alicloud_slb_load_balancer', 'LoadBalancerId', { delete_protection: 'off' });
+      return setProtection('alicloud_slb_load_balancer', 'LoadBalancerId', { delete_protection: 'off' });
     case 'UpdateLoadBalancerProtection':
-      return unprotected('alicloud_nlb_load_balancer', 'LoadBalancerId', {
+      return setProtection('alicloud_nlb_load_balancer', 'LoadBalancerId', {
         deletion_protection_enabled: false,
       });
     case 'DeletionProtection':
-      return unprotected('alicloud_nat_gateway', 'InstanceId', { deletion_protection: false });
+      return setProtection('alicloud_nat_gateway', 'InstanceId', { deletion_protection: false });
     default:
       return undefined;
   }

@@ -3,10 +3,12 @@ import { createServer, IncomingMessage, Server, ServerResponse } from 'node:http
 import { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { accountAnswer, SERVICES } from './account-api';
+import { Answer, listed, Parameters, rejection, taggedWith } from './api-messages';
 import { Cloud } from './cloud';
 import { Faults } from './faults';
 import { offeredChanges, typeError } from './instance-changes';
 import { permissionsOf, revoke } from './permissions';
+import { describeEvents, settleEvents } from './system-events';
 import { isObject, Value } from './values';
 
 /** The cloud keeps only this many bytes from the end of a command's output. */
@@ -15,12 +17,6 @@ const MOST_CONTENT = 24 * 1024;
 const INSTANCE = 'alicloud_instance';
 /** How long an agent is reported as online after its last response. */
 const ONLINE_MILLISECONDS = 120_000;
-
-/** An API response. */
-interface Answer {
-  readonly status: number;
-  readonly body: object;
-}
 
 /** The machines behind the instances. */
 export interface CloudMachines {
@@ -55,8 +51,6 @@ export interface ShownExecution {
   /** Why the agent did not run it. */
   problem?: string;
 }
-
-type Parameters = URLSearchParams;
 
 /** Serves the ECS API requests that are made outside Terraform: Cloud Assistant, tags and checks. */
 export class EcsApi {
@@ -148,6 +142,11 @@ export class EcsApi {
         return this.turn(parameters, 'Stopping', 'Stopped', (id) => this.machines.stop(id));
       case 'StartInstance':
         return this.turn(parameters, 'Starting', 'Running', (id) => this.machines.boot(id));
+      case 'RebootInstance':
+      case 'RedeployInstance':
+        return this.reboot(parameters, action);
+      case 'DescribeInstanceHistoryEvents':
+        return this.events(parameters);
       case 'ModifyInstanceSpec':
       case 'ModifyPrepayInstanceSpec': {
         const instance = this.cloud.get(INSTANCE, parameters.get('InstanceId') ?? '')?.values ?? {};
@@ -201,6 +200,24 @@ export class EcsApi {
           `The specified action is not found: ${String(action)}`,
         );
     }
+  }
+
+  private events(parameters: Parameters): Answer {
+    const statuses = listed(parameters, 'InstanceEventCycleStatus');
+    return {
+      status: 200,
+      body: describeEvents(this.cloud, this.faults, listed(parameters, 'ResourceId'), statuses),
+    };
+  }
+
+  private reboot(parameters: Parameters, action: 'RebootInstance' | 'RedeployInstance'): Answer {
+    if (!this.isRunning(parameters.get('InstanceId') ?? ''))
+      return rejection(403, 'IncorrectInstanceStatus', 'The instance is not running.');
+    return this.turn(parameters, 'Starting', 'Running', async (id) => {
+      await this.machines.stop(id);
+      settleEvents(this.cloud, this.faults, id, action);
+      await this.machines.boot(id);
+    });
   }
 
   private assistantStatus(parameters: Parameters): Answer {
@@ -363,29 +380,4 @@ export class EcsApi {
   private isRunning(id: string): boolean {
     return this.cloud.get(INSTANCE, id)?.values['status'] === 'Running';
   }
-}
-
-/** Values of `name.1`, `name.2`, and so on. */
-function listed(parameters: Parameters, name: string): readonly string[] {
-  const values: string[] = [];
-  for (;;) {
-    const value = parameters.get(`${name}.${values.length + 1}`);
-    if (value === null) return values;
-    values.push(value);
-  }
-}
-
-/** Keys and values of `Tag.1`, `Tag.2`, and so on. */
-function taggedWith(parameters: Parameters): readonly (readonly [string, string])[] {
-  const tags: (readonly [string, string])[] = [];
-  for (;;) {
-    const name = `Tag.${tags.length + 1}`;
-    const key = parameters.get(`${name}.Key`);
-    if (key === null) return tags;
-    tags.push([key, parameters.get(`${name}.Value`) ?? '']);
-  }
-}
-
-function rejection(status: number, code: string, message: string): Answer {
-  return { status, body: { Code: code, Message: message } };
 }

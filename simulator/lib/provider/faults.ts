@@ -61,6 +61,14 @@ export type Fault =
       readonly action: string;
     }
   | {
+      /** A system event is scheduled for an instance, until a request to the API settles it. */
+      readonly kind: 'maintenance';
+      /** Name of the instance. */
+      readonly item: string;
+      /** E.g. `SystemMaintenance.Reboot`. */
+      readonly type: string;
+    }
+  | {
       /** New instances are reported as running, but never boot. */
       readonly kind: 'no-boot';
       /** How many instances. */
@@ -118,6 +126,11 @@ export class Faults {
   public clear(): void {
     this.present.length = 0;
     this.deniedActions.clear();
+  }
+
+  /** Ends a fault of `list` that has no `times`. */
+  public remove(ended: Fault): void {
+    this.present.splice(0, Infinity, ...this.present.filter(({ fault }) => fault !== ended));
   }
 
   /** Wraps other hooks so that the faults apply to Terraform's requests. */

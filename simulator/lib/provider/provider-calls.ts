@@ -25,7 +25,11 @@ const ACTIONS: Readonly<Record<string, Actions>> = {
       DescribeInstanceAttachmentAttributes`,
     update: 'ModifyInstanceAttribute',
     delete: 'DeleteInstance',
-    byArgument: { security_groups: 'JoinSecurityGroup LeaveSecurityGroup' },
+    byArgument: {
+      security_groups: 'JoinSecurityGroup LeaveSecurityGroup',
+      maintenance_notify: 'ModifyInstanceMaintenanceAttributes',
+      maintenance_time: 'ModifyInstanceMaintenanceAttributes',
+    },
   },
   alicloud_ecs_disk: {
     service: 'ecs',

@@ -13,13 +13,14 @@ import { blocksIn } from '../../../rollout/status/stack-resources';
 import { CloudApi, CloudError } from '../cloud-api';
 import { provenCredentials } from '../credentials';
 import { listInstances } from '../instance-search';
+import { findMaintenance } from '../maintenance';
 import { OssApi } from '../oss-api';
 import { findOwnInstances } from '../own-instances';
 import { Account, distinct } from './account';
 import { checkAccount } from './findings';
 import { priceTable } from './prices';
 import { AccountRequest } from './request';
-import { unprotect } from './unprotect';
+import { protectInstance, unprotect } from './unprotect';
 import { findUnreachable } from './unreachable';
 
 /** Checks the account before a deploy, or runs the operation that a command requests. */
@@ -36,6 +37,7 @@ export async function actOnAccount(
     io.print(`Warning: the account is not checked: ${problemOf(error)}`);
   });
   if (given === undefined) return;
+  if (operation?.command === 'protect') return protectInstance(given, operation.id).catch(unlessGone);
   if (operation?.command === 'unprotect') {
     for (const { type, id } of operation.resources) await unprotect(given, type, id).catch(unlessGone);
     return;
@@ -82,7 +84,8 @@ async function answerQuery(
   const found = await Promise.all(
     groups.map((name) => findOwnInstances(api('ecs'), { name, tags, hosts: [] })),
   );
-  return found.flatMap((each) => [...each.values()]);
+  const instances = found.flatMap((each) => [...each.values()]);
+  return operation.command === 'maintenance' ? findMaintenance(api('ecs'), instances) : instances;
 }
 
 async function accountOf(

@@ -25,3 +25,8 @@ export async function unprotect({ api }: Pick<Account, 'api'>, type: string, id:
       return undefined;
   }
 }
+
+/** Turns the protection of an instance on again, after a replacement that has failed. */
+export async function protectInstance({ api }: Pick<Account, 'api'>, id: string): Promise<void> {
+  await api('ecs').request('ModifyInstanceAttribute', { InstanceId: id, DeletionProtection: true });
+}

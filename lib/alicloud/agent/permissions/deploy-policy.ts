@@ -12,7 +12,7 @@ const ROLL_OUT = actions(
     TagResources UntagResources`,
   `StopInstance StartInstance ModifyInstanceSpec ModifyPrepayInstanceSpec AttachKeyPair ModifyInstanceAttribute
     ReplaceSystemDisk DescribeResourcesModification DescribeKeyPairs DescribeSecurityGroupAttribute
-    RevokeSecurityGroup RevokeSecurityGroupEgress`,
+    RevokeSecurityGroup RevokeSecurityGroupEgress DescribeInstanceHistoryEvents RebootInstance RedeployInstance`,
 );
 const UPLOAD = actions('oss', 'GetObject PutObject', 'DeleteObject');
 /** The actions that the checks call. A check only warns if its action is denied. */

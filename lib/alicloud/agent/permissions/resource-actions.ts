@@ -233,6 +233,9 @@ export const OF_ARGUMENTS: Readonly<Record<string, Actions>> = {
     `DescribeInstanceAutoRenewAttribute ModifyInstanceAutoRenewAttribute ModifyInstanceChargeType
       ModifyPrepayInstanceSpec bss:DescribeOrderList bss:DescribeOrderDetail bss:PayOrder bss:CancelOrder`,
   ),
+  'alicloud_instance.maintenance_action': actions('ecs', 'ModifyInstanceMaintenanceAttributes'),
+  'alicloud_instance.maintenance_notify': actions('ecs', 'ModifyInstanceMaintenanceAttributes'),
+  'alicloud_instance.maintenance_time': actions('ecs', 'ModifyInstanceMaintenanceAttributes'),
   'alicloud_instance.resource_group_id': actions('ecs', '', 'JoinResourceGroup'),
   'alicloud_instance.internet_max_bandwidth_out': actions(
     'ecs',

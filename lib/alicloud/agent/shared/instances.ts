@@ -1,10 +1,12 @@
 import { IPoolPlatform, MissingMachine, Reached, Unreachable } from '../../../machine/agent/pool/pool';
 import { PoolMachine } from '../../../machine/agent/pool/request';
+import { IO } from '../../../rollout/agent/console';
 import { CloudAssistant } from '../cloud-assistant';
 import { IEcsApi } from '../ecs-api';
 import { Instance } from '../instance';
 import { FoundInstance } from '../instance-search';
 import { Machine } from '../machine';
+import { startReboot } from '../maintenance';
 import { BareMachine } from './request';
 
 /** The instances of a pool, as the agent found them when it started. */
@@ -40,10 +42,11 @@ export class Instances implements IPoolPlatform {
 
   /** Starts the services again when the cloud does not stop the machine. */
   public async restart({ login, machine, units }: Reached): Promise<void> {
-    const { id, type } = this.named(login);
-    const traits = this.declared.find(({ name }) => name === login)?.instance ?? { type };
+    const found = this.named(login);
+    const traits = this.declared.find(({ name }) => name === login)?.instance;
     try {
-      await new Instance(this.api, id).renew(traits, '');
+      if (traits === undefined) await startReboot(this.api, found, IO);
+      else await new Instance(this.api, found.id).renew(traits, '');
     } catch (error) {
       await machine
         .exec(`systemctl start ${units.map((unit) => `${unit}.service`).join(' ')}`)

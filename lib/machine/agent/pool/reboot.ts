@@ -2,9 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { nameStepMarker, runWithMarkerFiles } from '../../../compatibility/marker-files';
 import { AgentError } from '../../../rollout/agent/engine';
 import { groupControlOf } from '../../../rollout/agent/group-control';
+import { RollOutIo } from '../../../rollout/rules/control';
 import { withoutMachine } from '../../../rollout/rules/machine-stop';
 import { labelled, inParallel } from '../../../rollout/rules/targets';
 import { must, scriptCommand, update, UPDATE_SECONDS, withArguments } from '../commands';
+import { IMachine } from '../machine';
 import { assertMountsReturn } from '../mounts';
 import { STEPS } from './steps';
 import { assertAllReachable, Pool, Reached } from './pool';
@@ -74,7 +76,7 @@ export async function reboot(
   // The next deploy restarts a host that an interrupted run has left drained or stopped.
   const markers = (target.own?.record?.groups ?? []).map(({ name }) => nameStepMarker(pool.settings, name));
   await runWithMarkerFiles(markers, () =>
-    withoutMachine(residents, pool.io, outage, () => awaitBoot(pool, target)),
+    withoutMachine(residents, pool.io, outage, () => awaitBoot(pool.io, machine, boot)),
   );
   pool.io.print(`${login}: is back, and its hosts are healthy`);
 }
@@ -130,15 +132,21 @@ function controlOf(group: PooledGroup, all: readonly Reached[]): ReturnType<type
   );
 }
 
-async function awaitBoot({ io }: Pool, { machine, login, boot }: Reached): Promise<void> {
+/** Returns an id that changes with each boot. */
+export async function readBootId(machine: IMachine): Promise<string> {
+  return (await must(machine, `cat ${BOOT_ID_PATH}`, machine.name)).trim();
+}
+
+/** Waits until `machine` has another boot id than `boot`. @throws AgentError after the time limit */
+export async function awaitBoot(io: RollOutIo, machine: IMachine, boot: string): Promise<void> {
   const deadline = io.now() + BOOT_SECONDS * 1000;
   while (io.now() < deadline) {
     await io.pause(POLL_MILLISECONDS);
     try {
-      if ((await must(machine, `cat ${BOOT_ID_PATH}`, login)).trim() !== boot) return;
+      if ((await readBootId(machine)) !== boot) return;
     } catch (error) {
       if (!(error instanceof AgentError)) throw error;
     }
   }
-  throw new AgentError(`${login} is not back after ${BOOT_SECONDS} s: check its console`);
+  throw new AgentError(`${machine.name} is not back after ${BOOT_SECONDS} s: check its console`);
 }
