@@ -146,7 +146,8 @@ async function up() {
 ${listed({ ...demo.addresses(outputs), passwords: command('--passwords'), remove: command('--down') })}
 
 all done in ${secondsSince(started)}`);
-  if (outputs.dashboard_url !== undefined) say(listed({ dashboard: outputs.dashboard_url }));
+  if (outputs.dashboard_url !== undefined)
+    say(listed({ overview: outputs.overview_url, dashboard: outputs.dashboard_url }));
   return 0;
 }
 

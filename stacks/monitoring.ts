@@ -44,6 +44,7 @@ export class MonitoringStack extends TerraformStack {
     this.output('management_urls', orders.managementUrls);
     this.output('administrator_name', orders.administratorName);
     this.output('administrator_password', orders.administratorPassword.value, true);
+    this.output('overview_url', monitoring.overviewUrl);
     this.output('dashboard_url', monitoring.dashboardUrl);
     this.output('monitoring_password', monitoring.administratorPassword.value, true);
   }

@@ -58,6 +58,7 @@ export function addMonitoring(
   for (const cidr of operators) monitoring.connections.allowDefaultPortFrom(Peer.ipv4(cidr), 'operators');
   site.nameHosts?.(monitoring.nodes);
   site.output('url', monitoring.dashboardUrl);
+  site.output('overview_url', monitoring.overviewUrl);
   site.output('administrator_name', monitoring.administratorName);
   site.outputSecret('administrator_password', monitoring.administratorPassword);
   if (site instanceof EcsSite) watchInCloud(monitoring, site, groups, built);

@@ -5,7 +5,6 @@ import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { checkedProps, defined } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
-import { ServiceSpec } from '../core/model/service';
 import { sidecarPorts } from '../core/model/sidecar-ports';
 import { ClientAccess } from '../core/operator-spec';
 import { IPlatform } from '../core/platform';
@@ -15,20 +14,20 @@ import { IWatchable } from '../core/watching/watchable';
 import { AlertOptions, PanelOptions, ThresholdOptions } from './additions';
 import { Notify } from './alerting/notify';
 import { AlertingPorts, SHARED_ALERTING_PORTS, USUAL_ALERTING_PORTS } from './alerting/ports';
+import { Alerting, assertAlerting } from './alerting/relay-config';
 import { alertingServices, alertingTools } from './alerting/services';
 import { ClusterView, clusterViews } from './config/cluster-view';
+import { overviewFiles } from './config/overview';
 import { retentionDays } from './config/retention';
 import { AlertWording } from './config/rule-groups';
 import { OPTIONS } from './options.generated';
 import { ownMetrics } from './own-metrics';
+import { DASHBOARDS, OVERVIEW } from './paths';
 import { MONITORING, MONITORING_PORTS } from './product';
 import { ruleEvaluator, victoriaMetrics } from './store-services';
 import { MonitoringVersion } from './version';
 import { WatchList } from './watch-list';
 import { assertPublicUrl, wordingOf, WordingOptions } from './wording';
-
-/** The parameters keep the queries and their statistics out of the legends. */
-const DASHBOARDS = '/vmui/#/dashboards?legend_group=dashboard&legend_hide_stats=true';
 
 /** Settings of a `Monitoring`. */
 export interface MonitoringProps
@@ -41,7 +40,10 @@ export interface MonitoringProps
    * @default none
    */
   readonly heartbeat?: ISecret;
-  /** The URL at which people reach the dashboards, for the link in messages. @default the host's address */
+  /**
+   * The URL at which people reach port 8428 of this host, for the link in messages. It may have a path.
+   * @default the published port, or else the host's address
+   */
   readonly externalUrl?: string;
   /**
    * For how many days metrics are kept. Synth rejects a value that the data disk cannot hold, assuming 60,000
@@ -53,7 +55,7 @@ export interface MonitoringProps
 }
 
 /**
- * One host that collects the metrics of clusters, shows dashboards and sends alerts.
+ * One host that collects the metrics of clusters, shows an overview and dashboards, and sends alerts.
  * It runs VictoriaMetrics, vmalert and Alertmanager. Its web UI needs the administrator's credentials, and
  * Grafana can use it as a Prometheus data source on port 8428.
  *
@@ -75,7 +77,8 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
   readonly #wording: AlertWording;
   readonly #retentionDays: number | undefined;
   readonly #watched: WatchList;
-  readonly #alerting: readonly ServiceSpec[];
+  readonly #alerting: Alerting;
+  readonly #externalUrl: string | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: MonitoringProps) {
@@ -92,10 +95,9 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
     const { notify = [], heartbeat, externalUrl } = props;
     assertPublicUrl(this, 'externalUrl', externalUrl, 'https://monitoring.example.com');
     const { stack, language } = this.#wording;
-    const dashboard =
-      externalUrl === undefined ? this.dashboardUrl : externalUrl.replace(/\/$/, '') + DASHBOARDS;
-    const alerting = { notify, language, stack, dashboard, ...defined({ heartbeat }) };
-    this.#alerting = alertingServices(this, this.commonSettings, alerting, alertingPortsOn(props.platform));
+    this.#externalUrl = externalUrl?.replace(/\/+$/, '');
+    this.#alerting = { notify, language, stack, ...defined({ heartbeat }) };
+    assertAlerting(this, this.#alerting);
     const scraper = Peer.ipv4(this.#host.address);
     this.#watched = new WatchList(this, scraper);
     this.#watched.export(this.#wording, 'own');
@@ -111,6 +113,11 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
       );
     // Networks may be peered after `watch`.
     this.node.addValidation({ validate: () => this.#outOfReach() });
+  }
+
+  /** Address of the overview page, for browsers that reach the host's own address. */
+  public get overviewUrl(): string {
+    return `http://${this.#host.address}:${MONITORING_PORTS.pages}${OVERVIEW}`;
   }
 
   /** Address of the dashboards, for browsers that reach the host's own address. */
@@ -166,9 +173,16 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
       views: this.specInputs(),
       wording: this.#wording,
       retentionDays: retentionDays(this, this.#retentionDays, diskGiB),
-      alertmanagerPort: alertingPortsOn(this.#platform).alertmanager,
+      alertingPorts: alertingPortsOn(this.#platform),
     };
-    const services = [victoriaMetrics(store), ...this.#alerting, ruleEvaluator(store)];
+    const url = this.#publicUrl();
+    const alerting = alertingServices(
+      this.commonSettings,
+      { ...this.#alerting, overview: url + OVERVIEW, dashboard: url + DASHBOARDS },
+      store.alertingPorts,
+      overviewFiles(this.hostGroupName, store.views, this.#wording),
+    );
+    const services = [victoriaMetrics(store), ...alerting, ruleEvaluator(store)];
     return {
       name: this.hostGroupName,
       hosts: [{ ...this.#host, aliases: [], services }],
@@ -181,11 +195,19 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
   protected override clientAccess(): ClientAccess {
     const env = {
       MONITORING_URL: `http://{endpoint}${DASHBOARDS}`,
+      MONITORING_OVERVIEW_URL: `http://{endpoint}${OVERVIEW}`,
       MONITORING_USERNAME: '{user}',
       MONITORING_PASSWORD: '{password}',
     };
     const texts = { env, uri: 'http://{user:uri}:{password:uri}@{endpoint}' };
     return { ...this.wayInTo(MONITORING_PORTS.pages), texts };
+  }
+
+  /** Ignores front ends, whose scheme and DNS name are not known here. */
+  #publicUrl(): string {
+    const own = { address: this.#host.address, port: MONITORING_PORTS.pages };
+    const { address, port } = this.advertisedAddresses.publishedAt(own) ?? own;
+    return this.#externalUrl ?? `http://${address}:${port}`;
   }
 
   #outOfReach(): string[] {

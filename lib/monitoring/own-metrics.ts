@@ -32,7 +32,7 @@ export function ownMetrics(cluster: string, host: HostAlias, ports: AlertingPort
           en: 'The receiver {receiver} is not accepting messages',
           zh: '接收方 {receiver} 拒收消息',
         },
-        next: 'alerts --test',
+        next: 'alerts --test --monitoring {cluster}',
       },
     ],
     panels: (series) => [

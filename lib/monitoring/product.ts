@@ -2,7 +2,7 @@ import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
 import { MonitoringVersion } from './version';
 
-/** Only VictoriaMetrics listens beyond the loopback interface. It passes requests on to vmalert. */
+/** Only VictoriaMetrics listens beyond the loopback interface. It proxies the overview and vmalert. */
 export const MONITORING_PORTS = { pages: 8428, vmalert: 8880 } as const;
 
 export const MONITORING: Product<MonitoringVersion> = {

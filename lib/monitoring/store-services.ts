@@ -5,6 +5,7 @@ import { privateFile, readableFile } from '../core/model/server-service';
 import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
 import { CommonSettings } from '../core/server-group';
+import { AlertingPorts } from './alerting/ports';
 import { ClusterView } from './config/cluster-view';
 import { renderDashboard, renderOverview } from './config/dashboard';
 import { AlertWording, HEARTBEAT, ruleGroup } from './config/rule-groups';
@@ -26,11 +27,17 @@ export interface Store {
   readonly views: readonly ClusterView[];
   readonly wording: AlertWording;
   readonly retentionDays: number;
-  readonly alertmanagerPort: number;
+  readonly alertingPorts: AlertingPorts;
 }
 
 /** Describes VictoriaMetrics, which scrapes, stores and charts the metrics. */
-export function victoriaMetrics({ settings, administrator, views, retentionDays }: Store): ServiceSpec {
+export function victoriaMetrics({
+  settings,
+  administrator,
+  views,
+  retentionDays,
+  alertingPorts,
+}: Store): ServiceSpec {
   const logins = new Map<string, ISecret>([[ADMINISTRATOR, administrator.password]]);
   for (const view of views)
     for (const each of view.endpoints)
@@ -57,7 +64,8 @@ export function victoriaMetrics({ settings, administrator, views, retentionDays 
       '-search.latencyOffset=2s',
       // A rule names every queue that has a threshold.
       '-search.maxQueryLen=1MiB',
-      `-vmalert.proxyURL=http://127.0.0.1:${vmalert}`,
+      // The relay serves the overview page, and passes all other requests on to vmalert.
+      `-vmalert.proxyURL=http://127.0.0.1:${alertingPorts.relay}/proxied`,
       `-vmui.customDashboardsPath=${FOLDER}/dashboards`,
     ],
     readyAt: `${pages}/health`,
@@ -83,7 +91,7 @@ export function ruleEvaluator({
   administrator,
   views,
   wording,
-  alertmanagerPort,
+  alertingPorts,
 }: Store): ServiceSpec {
   const secret = { name: ADMINISTRATOR, secret: administrator.password };
   return monitoringService(settings, {
@@ -100,7 +108,7 @@ export function ruleEvaluator({
         `-${use}.basicAuth.username=${administrator.name}`,
         `-${use}.basicAuth.passwordFile=${PASSWORDS}/${ADMINISTRATOR}`,
       ]),
-      `-notifier.url=http://127.0.0.1:${alertmanagerPort}`,
+      `-notifier.url=http://127.0.0.1:${alertingPorts.alertmanager}`,
       `-rule=${FOLDER}/rules.json`,
       '-configCheckInterval=5s',
       '-rule.evalDelay=2s',

@@ -1,8 +1,10 @@
+import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
 import { GroupMetrics } from '../core/model/metrics';
 import { has, kindOf } from '../core/model/option-kinds';
+import { defined } from '../core/model/options';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { IWatchable, WatchedGroup } from '../core/watching/watchable';
 import { alertOf, AlertOptions, panelOf, PanelOptions, ThresholdOptions, thresholdsOf } from './additions';
@@ -23,6 +25,8 @@ const RESERVED_ALERTS = [
 /** Lists the clusters and pairs that one scraper watches. */
 export class WatchList {
   private readonly watched = new Map<IWatchable, readonly WatchedGroup[]>();
+  /** The name of each cluster's stack. */
+  private readonly stacks = new Map<string, string>();
   private readonly additions: Addition[] = [];
 
   public constructor(
@@ -60,6 +64,8 @@ export class WatchList {
       );
     }
     this.watched.set(watchable, groups);
+    if (Construct.isConstruct(watchable))
+      for (const name of names) this.stacks.set(name, TerraformStack.of(watchable).node.id);
     return groups;
   }
 
@@ -99,7 +105,7 @@ export class WatchList {
     return clusterViews(
       this.groups.map(({ metrics }) => metrics()),
       this.additions,
-    );
+    ).map((view) => ({ ...view, ...defined({ stack: this.stacks.get(view.cluster) }) }));
   }
 
   /** @throws ValidationError for what is not watched */

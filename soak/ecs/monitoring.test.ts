@@ -94,16 +94,19 @@ function askHost(host: string, ...command: string[]): Promise<unknown> {
   return ask({ host: cloud.instances.instance(host).address, port: 6379, ...login }, ...command);
 }
 
+/** Requests the overview page, or another path of the monitoring host. */
+function request(path = ''): Promise<Response> {
+  const { monitoring_overview_url: url, monitoring_administrator_password: password } =
+    environments.outputs('prod');
+  return fetch(new URL(path, String(url)), {
+    headers: { authorization: `Basic ${btoa(`administrator:${String(password)}`)}` },
+    signal: AbortSignal.timeout(30_000),
+  });
+}
+
 /** Lists the values of one label for all series that a PromQL expression currently returns. */
 async function labelsOf(expression: string, label: string): Promise<string[]> {
-  const { monitoring_url: url, monitoring_administrator_password: password } = environments.outputs('prod');
-  const response = await fetch(
-    new URL(`/api/v1/query?query=${encodeURIComponent(expression)}`, String(url)),
-    {
-      headers: { authorization: `Basic ${btoa(`administrator:${String(password)}`)}` },
-      signal: AbortSignal.timeout(30_000),
-    },
-  );
+  const response = await request(`/api/v1/query?query=${encodeURIComponent(expression)}`);
   const { data } = (await response.json()) as { data: { result: { metric: Record<string, string> }[] } };
   return [...new Set(data.result.map(({ metric }) => metric[label] ?? ''))].sort();
 }
@@ -114,6 +117,7 @@ async function calm(): Promise<void> {
     expect(await labelsOf('brokers_service_running == 1', 'host')).toEqual([WATCHER, ...HOSTS]);
     expect(await labelsOf('up == 0 or brokers_service_running == 0', 'instance')).toEqual([]);
     expect(await labelsOf('ALERTS', 'alertname')).toEqual(['Heartbeat']);
+    expect(await (await request()).text()).toMatch(/<nav><a class="green"/);
     return true;
   });
 }

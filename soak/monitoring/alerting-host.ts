@@ -73,7 +73,7 @@ export class AlertingHost {
       'sleep',
       '3600',
     );
-    for (const service of alertingServices('test', SETTINGS, alerting)) {
+    for (const service of alertingServices(SETTINGS, alerting)) {
       const container = `${this.name}-${service.name}`;
       const options = [
         ...[`--name=${container}`, `--network=container:${this.name}`, '--init', '--cap-drop=ALL'],
@@ -91,7 +91,7 @@ export class AlertingHost {
 
   /** Changes the receivers of the running relay. */
   public async change(alerting: Alerting): Promise<void> {
-    for (const service of alertingServices('test', SETTINGS, alerting)) {
+    for (const service of alertingServices(SETTINGS, alerting)) {
       await this.deliver(service);
       await must('docker', 'exec', `${this.name}-${service.name}`, `${SCRIPTS_DIRECTORY}/install-files`);
     }

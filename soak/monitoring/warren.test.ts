@@ -41,6 +41,7 @@ describe('a warren whose metrics are hard to find', () => {
     );
     expect(await monitoring.query('up{service="rabbitmq"} == 0')).toHaveLength(2);
     expect(await monitoring.firing()).toEqual([]);
+    await monitoring.expectHealthyOverview();
     await monitoring.expectNoSecrets();
     const host = scraped.labels['host'] ?? '';
     await must('docker', 'kill', host);

@@ -96,6 +96,7 @@ describe('groups that share three servers', () => {
       return true;
     });
     await monitoring.calm();
+    await monitoring.expectHealthyOverview();
     expect(await tell('GET', 'kept')).toBe('yes');
     expect((await watched.plan()).output).toContain('No changes');
   });

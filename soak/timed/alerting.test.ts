@@ -153,7 +153,7 @@ it('notifies once when a host dies, and once when it is back', async () => {
   const lines = ['HostDown of orders-2', 'Cluster: orders', 'Host: orders-2'].join('\n');
   for (const kind of [...KINDS, 'email' as const])
     expect(
-      told(kind, 'orders').map((text) => text.replace(/\n+(Since:|From|Dashboard:) .*/g, '').trim()),
+      told(kind, 'orders').map((text) => text.replace(/\n+(Since:|From|Overview:) .*/g, '').trim()),
     ).toEqual([
       `[cdktf-brokers] Stack prod: CRITICAL orders is degraded\n\n[CRITICAL] ${lines}\n` +
         'Next: npx cdktf-brokers status prod\nhttps://wiki.example.com/alerts.md#section',

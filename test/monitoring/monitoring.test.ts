@@ -1,4 +1,4 @@
-import { TerraformStack } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
 import {
   DockerPlatform,
   ExternalMonitoring,
@@ -10,7 +10,8 @@ import {
   ValkeyReplication,
 } from '../../lib';
 import { ProductMetrics } from '../../lib/extend';
-import { RenderedRule } from '../../lib/monitoring/config/rule-groups';
+import { RenderedRule, ruleGroup } from '../../lib/monitoring/config/rule-groups';
+import { WatchList } from '../../lib/monitoring/watch-list';
 import { agentServices } from '../docker/agent-view';
 import { addressOf, one, resourcesOf, stack } from '../docker/fixture';
 
@@ -91,6 +92,25 @@ describe('a Monitoring', () => {
         manual: String.raw`https://wiki.example.com/{{ "\x25{" }}X}#servicedown`,
       },
     });
+  });
+
+  it.each<[Partial<MonitoringProps>, string | undefined, string | undefined]>([
+    [{}, undefined, undefined],
+    [{}, '192.168.1.5:80', 'http://192.168.1.5:80/vmalert/overview'],
+    [{ externalUrl: 'https://example.com/mq/' }, '127.0.0.1:80', 'https://example.com/mq/vmalert/overview'],
+  ])('links alerts to the overview with %j and the published port %s', (props, pages, url) => {
+    const { platform, monitoring, file } = made(props);
+    if (pages !== undefined) platform.publish(monitoring, { pages });
+    expect(JSON.parse(file('relay.json'))).toMatchObject({ overview: url ?? monitoring.overviewUrl });
+  });
+
+  it("names a cluster's own stack in its commands", () => {
+    const { scope, orders } = made();
+    const list = new WatchList(new TerraformStack(App.of(scope), 'ops'), Peer.ipv4('10.0.0.1'));
+    list.add(orders);
+    const wording = { stack: 'ops', language: 'en', manualUrl: '' } as const;
+    const rules = JSON.stringify(list.views().map((view) => ruleGroup(view, wording)));
+    expect(new Set(rules.match(/(?<=cdktf-brokers \w+ )\w+/g))).toEqual(new Set(['stack']));
   });
 
   it.each<[Partial<MonitoringProps>, string]>([

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pythonModule } from '../../lib/core/node/python-module';
@@ -45,15 +45,8 @@ const REJECTION = `answer = '{"errcode": 130101, "errmsg": "send too fast"}'`;
 
 const cwd = mkdtempSync(join(tmpdir(), 'brokers-relay-'));
 beforeAll(() => {
-  const names = [
-    'alerts',
-    'alerts_api',
-    'relay',
-    'relay_message',
-    'relay_outbox',
-    'relay_receivers',
-    'relay_states',
-  ];
+  const files = readdirSync(join(__dirname, '../../lib/monitoring/node'));
+  const names = files.flatMap((file) => /^(\w+)\.py$/.exec(file)?.[1] ?? []);
   for (const { name, text } of names.map(pythonModule)) writeFileSync(join(cwd, name), text);
 });
 afterAll(() => {
@@ -81,7 +74,7 @@ describe('a message', () => {
       '[cdktf-brokers] 堆栈 prod：严重 mq 已降级, A',
       ...['', '[严重] 没有响应', '集群：mq', '主机：mq-1', ...next],
       ...['', '[警告] 积压', '集群：mq', ...next],
-      ...['', '仪表盘：http://a/'],
+      ...['', '总览：http://a/'],
     ]);
   });
 
@@ -208,6 +201,21 @@ describe('a receiver', () => {
       'send(receiver, Message(EN, "resolved", [{**DOWN, "endsAt": DOWN["startsAt"]}]))',
     ];
     expect(evaluated(...lines, `[${mentions} for body in sent]`)).toEqual([expected, null, null]);
+  });
+
+  it('of every kind gets the link to the overview, even after a long list of alerts', () => {
+    const lines = [
+      'import smtplib, unittest.mock',
+      'smtplib.SMTP = unittest.mock.Mock()',
+      'smtplib.SMTP().send_message = lambda mail: sent.append(mail.get_content())',
+      `relay_receivers.request = lambda _, body, query=None: sent.append(body) or '{"errcode": 0, "code": 0}'`,
+      'alerts = [alert("A", "<" * 600, queue=str(n)) for n in range(50)]',
+      'message = Message(Sender("prod", "en", "http://a/overview"), "firing", alerts)',
+      'del KINDS["heartbeat"]',
+      'for kind in KINDS: send(Receiver("a", kind, sender="a@b", to=("c@d",)), message)',
+      '[kind for kind, body in zip(KINDS, sent) if "Overview: http://a/overview" in str(body)]',
+    ];
+    expect(evaluated(...lines)).toEqual(['dingtalk', 'wecom', 'feishu', 'slack', 'webhook', 'email']);
   });
 
   it('gets a mail once, although its server drops the connection at QUIT', () => {

@@ -126,8 +126,8 @@ export class Notify {
   }
 
   /**
-   * Posts JSON in the format of Alertmanager's webhook, with `stack` and the message as `text` added. A test
-   * message has no `alerts`.
+   * Posts JSON in the format of Alertmanager's webhook, with `stack`, `overviewURL` and the message as
+   * `text` added. A test message has no `alerts`.
    */
   public static webhook(options: WebhookOptions): Notify {
     const subject = 'Notify.webhook';

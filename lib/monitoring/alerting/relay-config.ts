@@ -23,8 +23,10 @@ export interface Alerting {
   readonly heartbeat?: ISecret;
   /** Name of the stack, which each message begins with. */
   readonly stack: string;
-  /** Address of the dashboards, which each message links to. */
-  readonly dashboard: string;
+  /** Address of the overview page, which each message links to. @default no link */
+  readonly overview?: string;
+  /** Address of the dashboards, which webhooks get as `externalURL`. @default none */
+  readonly dashboard?: string;
 }
 
 /** The file of the relay, and the secrets that it names. */
@@ -50,7 +52,7 @@ export function assertAlerting(subject: ErrorSubject, { notify, heartbeat, stack
 
 /** Renders the receivers. Each is named after its kind, and numbered from the second of a kind on. */
 export function relayConfig(
-  { notify, heartbeat, language, stack, dashboard }: Alerting,
+  { notify, heartbeat, language, stack, overview, dashboard }: Alerting,
   logFormat: LogFormat,
 ): RelayConfig {
   const all: readonly { readonly kind: string; readonly settings: ReceiverSettings }[] = [
@@ -77,7 +79,7 @@ export function relayConfig(
     };
   });
   return {
-    text: JSON.stringify({ stack, language, dashboard, logFormat, receivers }, undefined, 2),
+    text: JSON.stringify({ stack, language, overview, dashboard, logFormat, receivers }, undefined, 2),
     secrets,
   };
 }

@@ -1,33 +1,32 @@
 /** Describes the services that deliver alerts to the receivers. */
 import { shortDigest } from '../../core/model/digest';
-import { ErrorSubject } from '../../core/model/errors';
 import { privateFile, readableFile } from '../../core/model/server-service';
-import { Command, SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/service';
+import { Command, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/service';
 import { pythonModule } from '../../core/node/python-module';
 import { pythonScript } from '../../core/node/script';
 import { CommonSettings } from '../../core/server-group';
 import { DATA_FOLDER, MONITORING_USER, monitoringService } from '../service';
 import { renderAlertmanagerConfig } from './alertmanager-config';
 import { AlertingPorts, alertingVariables, USUAL_ALERTING_PORTS } from './ports';
-import { Alerting, assertAlerting, relayConfig } from './relay-config';
+import { Alerting, relayConfig } from './relay-config';
 
 const ALERTMANAGER_FILE = '/etc/monitoring/alertmanager.json';
 const RELAY_FILE = '/etc/monitoring/relay.json';
 const RELAY_VERSION_FILE = '/etc/monitoring/relay.version';
 const SHARED_MODULES = ['alerts_api', 'relay_message', 'relay_states'];
+const OVERVIEW_MODULES = ['facts', 'page', 'server', 'state', 'words'].map((name) => `overview_${name}`);
 
 /**
  * Describes `relay` and `alertmanager`. Both also run without receivers, so adding one restarts nothing.
- * @throws ValidationError for an entry of `notify` that is no receiver, and for a heartbeat in plain text
+ * @param overview the files of the overview page, which the relay serves
  */
 export function alertingServices(
-  subject: ErrorSubject,
   settings: CommonSettings,
   alerting: Alerting,
   ports = USUAL_ALERTING_PORTS,
+  overview: readonly FileSpec[] = [],
 ): readonly ServiceSpec[] {
-  assertAlerting(subject, alerting);
-  return [relay(settings, alerting, ports), alertmanager(settings, ports)];
+  return [relay(settings, alerting, ports, overview), alertmanager(settings, ports)];
 }
 
 /** Lists the tools of `cdktf-brokers cli`. They run in the service `alertmanager`. */
@@ -71,11 +70,16 @@ function alertmanager(settings: CommonSettings, ports: AlertingPorts): ServiceSp
   });
 }
 
-function relay(settings: CommonSettings, alerting: Alerting, ports: AlertingPorts): ServiceSpec {
+function relay(
+  settings: CommonSettings,
+  alerting: Alerting,
+  ports: AlertingPorts,
+  overview: readonly FileSpec[],
+): ServiceSpec {
   const { text, secrets } = relayConfig(alerting, settings.logFormat ?? 'text');
   const scripts = [
     pythonScript('relay'),
-    ...[...SHARED_MODULES, 'relay_outbox', 'relay_receivers'].map(pythonModule),
+    ...[...SHARED_MODULES, ...OVERVIEW_MODULES, 'relay_outbox', 'relay_receivers'].map(pythonModule),
   ];
   return monitoringService(settings, {
     name: 'relay',
@@ -92,6 +96,7 @@ function relay(settings: CommonSettings, alerting: Alerting, ports: AlertingPort
       privateFile(RELAY_FILE, text, 'reload', MONITORING_USER),
       // Python reads its code only at the start, so an upgrade of the package must restart the relay.
       readableFile(RELAY_VERSION_FILE, shortDigest(JSON.stringify(scripts)), 'restart'),
+      ...overview,
     ],
     scripts,
     secrets,

@@ -15,6 +15,8 @@ export interface PanelRow {
 export interface ClusterView {
   readonly cluster: string;
   readonly product: string;
+  /** The stack that commands for this cluster name. @default the stack of the scraper */
+  readonly stack?: string;
   readonly hosts: readonly (HostAlias & { readonly nodeExporterPort: number })[];
   readonly endpoints: readonly MetricsEndpoint[];
   /** Each name occurs once. */

@@ -93,7 +93,16 @@ function render(title: string, rows: ClusterView['rows']): string {
   return JSON.stringify(dashboard, undefined, 2);
 }
 
-function chartOf({ title, unit, queries }: Panel): object {
+/** A panel in the format of VictoriaMetrics. */
+export interface Chart {
+  readonly title: string;
+  readonly unit: string;
+  readonly width: number;
+  readonly expr: readonly string[];
+  readonly alias: readonly string[];
+}
+
+export function chartOf({ title, unit, queries }: Panel): Chart {
   const { sign, divisor } = UNITS[unit];
   return {
     title,

@@ -84,9 +84,10 @@ function hostStateExpression(series: Series): string {
   return `(${hosts} == 0) - 1 or 0 * max by (host) (${downServices(series)}) or ${hosts}`;
 }
 
-function render({ cluster, product }: ClusterView, rule: AlertRule, wording: AlertWording): RenderedRule {
+function render(view: ClusterView, rule: AlertRule, wording: AlertWording): RenderedRule {
+  const { cluster, product, stack = wording.stack } = view;
   const { name, forSeconds, severity, role, summary, next, isCustom = false } = rule;
-  const { language, stack, manualUrl } = wording;
+  const { language, manualUrl } = wording;
   const [command = '', ...rest] = next.split(' ');
   const named = rest[0]?.startsWith('--help') === true ? [] : [literal(shellQuote(stack))];
   const args = rest.map((word) => {

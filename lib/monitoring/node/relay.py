@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Delivers alerts from Alertmanager to the receivers: relay CONFIGURATION FOLDER. Reloads a changed file."""
+"""Delivers alerts from Alertmanager to the receivers, and serves the overview page.
+
+Usage: relay CONFIGURATION FOLDER. Reloads a changed file.
+"""
 
 import json
 import signal
@@ -7,12 +10,14 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from datetime import UTC, datetime
 from http.client import HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from alerts_api import RELAY_PORT, are_current, firing_alerts, has_just_started
+from overview_server import PROXIED, Response, serve
 from relay_message import Message, Sender
 from relay_outbox import Outbox
 from relay_receivers import Receiver
@@ -43,7 +48,8 @@ class Relay:
             if text == self.text:
                 return
             read = json.loads(text)
-            self.sender = Sender(read["stack"], read["language"], read.get("dashboard", ""))
+            links = read.get("overview", ""), read.get("dashboard", "")
+            self.sender = Sender(read["stack"], read["language"], *links)
             self.log_format = read["logFormat"]
             outboxes = {}
             for entry in read["receivers"]:
@@ -141,7 +147,10 @@ def handler_of(relay: Relay) -> type[BaseHTTPRequestHandler]:
             elif self.path == "/receivers":
                 self.answer(200, json.dumps(relay.receivers()))
             else:
-                self.answer(404)
+                self.answer_proxied()
+
+        def do_HEAD(self) -> None:
+            self.answer_proxied()
 
         def do_POST(self) -> None:
             relay.read_configuration()
@@ -157,14 +166,26 @@ def handler_of(relay: Relay) -> type[BaseHTTPRequestHandler]:
             elif self.path == "/trial":
                 self.answer(200, json.dumps(relay.trial()))
             else:
+                self.answer_proxied()
+
+        def answer_proxied(self) -> None:
+            if self.path.startswith(f"{PROXIED}/"):
+                target, authorization = self.path.removeprefix(PROXIED), self.headers.get("Authorization", "")
+                self.respond(serve(relay.configuration.parent, self.command, target, authorization))
+            else:
                 self.answer(404)
 
         def answer(self, status: int, text: str = "") -> None:
-            self.send_response(status)
-            self.send_header("Content-Type", "text/plain; charset=utf-8")
-            self.send_header("Content-Length", str(len(text.encode())))
-            self.end_headers()
-            self.wfile.write(text.encode())
+            self.respond(Response(status, {"Content-Type": "text/plain; charset=utf-8"}, text.encode()))
+
+        def respond(self, response: Response) -> None:
+            self.send_response(response.status)
+            for name, value in {**response.headers, "Content-Length": str(len(response.body))}.items():
+                self.send_header(name, value)
+            # A browser may have left the page meanwhile.
+            with suppress(ConnectionError):
+                self.end_headers()
+                self.wfile.write(b"" if self.command == "HEAD" else response.body)
 
         def log_message(self, format: str, *args: object) -> None:
             """Logs no request: they come every few seconds."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Literal
 
-from relay_states import Alert, cluster_of, role_of, state_of
+from relay_states import Alert, Labelled, cluster_of, role_of, state_of
 
 WORDS = {
     "en": {
@@ -28,7 +28,7 @@ WORDS = {
         "minutes": "{} min",
         "seconds": "{} s",
         "next": "Next: {}",
-        "dashboard": "Dashboard: {}",
+        "overview": "Overview: {}",
         "more": "And {count} more: npx cdktf-brokers alerts {stack}",
         "more resolved": "And {count} more",
         "trial": "test message",
@@ -52,7 +52,7 @@ WORDS = {
         "minutes": "{} 分钟",
         "seconds": "{} 秒",
         "next": "下一步：{}",
-        "dashboard": "仪表盘：{}",
+        "overview": "总览：{}",
         "more": "另有 {count} 条：npx cdktf-brokers alerts {stack}",
         "more resolved": "另有 {count} 条",
         "trial": "测试消息",
@@ -81,6 +81,7 @@ class Sender:
 
     stack: str
     language: str
+    overview: str = ""
     dashboard: str = ""
 
 
@@ -118,10 +119,12 @@ class Message:
             subject = f"{self.label_of(ordered[0])} {', '.join([*states, *names])}"
         return one_line(self.words["title"].format(stack=self.sender.stack, subject=subject), 250)
 
+    def link(self) -> list[str]:
+        return ["", self.words["overview"].format(self.sender.overview)] if self.sender.overview else []
+
     def lines(self, most_bytes: int) -> list[str]:
         """Lists the title and as many alerts as fit. The first one is always there."""
-        lines = [self.title()]
-        link = ["", self.words["dashboard"].format(self.sender.dashboard)] if self.sender.dashboard else []
+        lines, link = [self.title()], self.link()
         if self.status == "trial":
             return [*lines, self.words["trial text"], *link]
         still = dict.fromkeys(name_of(each) for each in self.known if cluster_of(each) in self.clusters())
@@ -137,12 +140,7 @@ class Message:
         return [*lines, *link]
 
     def ordered(self) -> list[Alert]:
-        def rank(alert: Alert) -> tuple[int, bool, list[tuple[str, str]]]:
-            role = role_of(alert)
-            place = ROLES.index(role) if role in ROLES else len(ROLES)
-            return place, not is_critical(alert), sorted(alert["labels"].items())
-
-        return sorted(self.alerts, key=rank)
+        return sorted(self.alerts, key=rank_of)
 
     def label_of(self, alert: Alert) -> str:
         if self.status == "resolved":
@@ -162,20 +160,33 @@ class Message:
         return [f"{label} {summary}", *(one_line(line, 400) for line in lines)]
 
     def period(self, form: str, alert: Alert) -> str:
-        start = datetime.fromisoformat(alert["startsAt"])
+        start = datetime.fromisoformat(alert["startsAt"]).timestamp()
         end = datetime.fromisoformat(alert["endsAt"]).timestamp() if self.status == "resolved" else self.now
-        minutes, seconds = divmod(max(0, round(end - start.timestamp())), 60)
-        if minutes >= 60:
-            duration = self.words["hours"].format(*divmod(minutes, 60))
-        else:
-            duration = self.words["minutes" if minutes else "seconds"].format(minutes or seconds)
-        shown = start.astimezone(ZONES[self.sender.language]).strftime("%Y-%m-%d %H:%M:%S %Z")
-        return self.words[form].format(start=shown, duration=duration)
+        duration = format_duration(end - start, self.sender.language)
+        return self.words[form].format(start=format_time(start, self.sender.language), duration=duration)
 
 
-def name_of(alert: Alert) -> str:
+def format_time(time: float, language: str) -> str:
+    return datetime.fromtimestamp(time, ZONES[language]).strftime("%Y-%m-%d %H:%M:%S %Z")
+
+
+def format_duration(total_seconds: float, language: str) -> str:
+    minutes, seconds = divmod(max(0, round(total_seconds)), 60)
+    if minutes >= 60:
+        return WORDS[language]["hours"].format(*divmod(minutes, 60))
+    return WORDS[language]["minutes" if minutes else "seconds"].format(minutes or seconds)
+
+
+def rank_of(alert: Labelled) -> tuple[int, bool, list[tuple[str, str]]]:
+    """Sorts outages first, then their causes, then other critical alerts."""
+    role = role_of(alert)
+    place = ROLES.index(role) if role in ROLES else len(ROLES)
+    return place, not is_critical(alert), sorted(alert["labels"].items())
+
+
+def name_of(alert: Labelled) -> str:
     return alert["labels"].get("alertname", "")
 
 
-def is_critical(alert: Alert) -> bool:
+def is_critical(alert: Labelled) -> bool:
     return alert["labels"].get("severity") == "critical"

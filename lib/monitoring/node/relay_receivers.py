@@ -103,12 +103,14 @@ def require_success(answer: str, code: str, reason: str) -> None:
 
 def chat_text(message: Message, most_bytes: int, escape: Callable[[str], str]) -> str:
     """Escapes the text of a message. Leaves out more alerts while that makes it too long."""
-    room = most_bytes
-    while True:
+    for room in range(most_bytes, -1, -(most_bytes // 8)):
         text = escape("\n".join(message.lines(room)))
-        if len(text.encode()) <= most_bytes or room <= 0:
-            return text.encode()[:most_bytes].decode(errors="ignore")
-        room -= most_bytes // 8
+        if len(text.encode()) <= most_bytes:
+            return text
+    # Even one alert is too long. The link leads to the rest.
+    link = escape("\n".join(message.link()))
+    start = text.replace(link, "").encode()[: max(0, most_bytes - len(link.encode()))]
+    return start.decode(errors="ignore") + link
 
 
 def without_calls(text: str) -> str:
@@ -175,7 +177,7 @@ def to_slack(receiver: Receiver, message: Message) -> None:
 
 
 def to_webhook(receiver: Receiver, message: Message) -> None:
-    """Posts the format of Alertmanager's webhook, with the stack and the text added."""
+    """Posts the format of Alertmanager's webhook, with the overview's URL, the stack and the text added."""
 
     def common(parts: list[dict[str, str]]) -> dict[str, str]:
         return dict(set.intersection(*(set(part.items()) for part in parts))) if parts else {}
@@ -191,6 +193,7 @@ def to_webhook(receiver: Receiver, message: Message) -> None:
         "commonAnnotations": common([alert["annotations"] for alert in message.alerts]),
         "externalURL": message.sender.dashboard,
         "truncatedAlerts": 0,
+        "overviewURL": message.sender.overview,
         "stack": message.sender.stack,
         "text": "\n".join(message.lines(4000)),
     }

@@ -11,27 +11,32 @@ FURTHER_FAILURE_SECONDS = 30
 SETTLING_SECONDS = 90
 
 
-class Alert(TypedDict):
+class Labelled(TypedDict):
+    """An alert from either the webhook or the API of Alertmanager."""
+
+    labels: dict[str, str]
+
+
+class Alert(Labelled):
     """An alert as the webhook of Alertmanager has it."""
 
     fingerprint: str
     status: str
-    labels: dict[str, str]
     annotations: dict[str, str]
     startsAt: str
     endsAt: str
 
 
-def cluster_of(alert: Alert) -> str:
+def cluster_of(alert: Labelled) -> str:
     return alert["labels"].get("cluster", "")
 
 
-def role_of(alert: Alert) -> str | None:
+def role_of(alert: Labelled) -> str | None:
     """An alert without a role, such as a backlog, does not change the state of its cluster."""
     return alert["labels"].get("role")
 
 
-def state_of(cluster: str, alerts: Iterable[Alert]) -> State:
+def state_of(cluster: str, alerts: Iterable[Labelled]) -> State:
     roles = {role_of(alert) for alert in alerts if cluster_of(alert) == cluster} - {None}
     return "out of service" if "outage" in roles else "degraded" if roles else "healthy"
 

@@ -15,7 +15,7 @@ export interface MonitoredStack {
   /**
    * Adds the `Monitoring` that the `Watched` helper queries, unless the settings turn it off. Call it last.
    */
-  readonly watch: (groups: readonly IWatchable[], props?: Partial<MonitoringProps>) => void;
+  readonly watch: (groups: readonly IWatchable[], props?: Partial<MonitoringProps>) => Monitoring | undefined;
 }
 
 export function monitoredStack(
@@ -25,7 +25,7 @@ export function monitoredStack(
   const stack = new TerraformStack(app, 'local');
   const platform = new DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
   const watch: MonitoredStack['watch'] = (groups, props = {}) => {
-    if (!isWatched) return;
+    if (!isWatched) return undefined;
     const monitoring = new Monitoring(stack, 'monitoring', {
       platform,
       name: `${prefix}-monitoring`,
@@ -36,6 +36,7 @@ export function monitoredStack(
       dashboard_url: monitoring.dashboardUrl,
       monitoring_password: monitoring.administratorPassword.value,
     });
+    return monitoring;
   };
   return { stack, platform, watch };
 }

@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { eventually } from '../../../scripts/command';
 import { DeployedRow } from '../contract/deployed-row';
 import { MonitoringHost } from '../monitoring/monitoring-host';
+import { Overview } from '../monitoring/overview';
 import { RobotMessage } from '../monitoring/robot';
 import { Hosts } from '../recovery/hosts';
 
@@ -31,12 +32,16 @@ export async function expectOutageAnnounced(
   };
   await monitoring.calm();
   await monitoring.sendsAlerts();
+  await monitoring.expectHealthyOverview();
 
   expect(await next('one host down', 60, () => hosts.kill(first))).toContain(`${first} does not answer`);
   expect(await cluster.fails('status')).toMatch(new RegExp(`^${group} is degraded\n`));
   const outage = await next('two hosts down', 60, () => hosts.kill(second));
   expect(outage).toContain(`[CRITICAL] ${group} is out of service: `);
-  if (opensDashboard) await monitoring.expectOutageShown(group, [first, second]);
+  if (opensDashboard) {
+    await expectOutageOnOverview(monitoring, outage, group, [first, second]);
+    await monitoring.expectOutageShown(group, [first, second]);
+  }
 
   const status = await cluster.fails(...argumentsIn(/^Next: (.*)/m.exec(outage)?.[1]));
   console.log(status);
@@ -50,6 +55,25 @@ export async function expectOutageAnnounced(
     `CRITICAL ${group} is out of service`,
     `RESOLVED ${group} has recovered`,
   ]);
+}
+
+/** Follows the link in `message`, and expects the same state and command there. Then goes offline. */
+async function expectOutageOnOverview(
+  monitoring: MonitoringHost,
+  message: string,
+  group: string,
+  down: readonly string[],
+): Promise<void> {
+  const url = /^Overview: (.*)/m.exec(message)?.[1] ?? '';
+  const overview = await Overview.open({ ...(await monitoring.access()), url });
+  expect(await overview.page.locator('nav a').first().innerText()).toBe(`${group}\nOut of service`);
+  for (const host of down) await overview.expectText(new RegExp(`${host}[\\s\\d.]+No answer`), group);
+  await overview.expectToFit(`overview-${group}`);
+  expect(message).toContain(`Next: ${await overview.copyCommand(group)}\n`);
+  await overview.page.context().setOffline(true);
+  await overview.expectText('This data is stale');
+  expect(new Set(await overview.page.locator('.state').allInnerTexts())).toEqual(new Set(['Unknown']));
+  await overview.page.close();
 }
 
 /** Extracts the arguments of the command at the end of `text`. */

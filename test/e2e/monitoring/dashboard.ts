@@ -1,4 +1,4 @@
-import { chromium } from 'playwright-core';
+import { Browser, chromium } from 'playwright-core';
 import { must } from '../../../scripts/command';
 
 /** A chart as the browser shows it. */
@@ -15,6 +15,14 @@ export interface DashboardAccess {
   readonly password: string;
 }
 
+export async function launchChromium(): Promise<Browser> {
+  const executablePath = process.env['CHROMIUM'] ?? (await must('sh', '-c', 'command -v chromium')).trim();
+  return chromium.launch({
+    executablePath,
+    args: ['--disable-gpu', '--disable-quic', '--no-proxy-server'],
+  });
+}
+
 /**
  * Opens the dashboard of `cluster` in headless Chromium, and saves a screenshot to the path `screenshot`.
  * Reads at most `most` panels.
@@ -25,11 +33,7 @@ export async function openDashboard(
   screenshot: string,
   most = Infinity,
 ): Promise<readonly ShownPanel[]> {
-  const executablePath = process.env['CHROMIUM'] ?? (await must('sh', '-c', 'command -v chromium')).trim();
-  const browser = await chromium.launch({
-    executablePath,
-    args: ['--disable-gpu', '--disable-quic', '--no-proxy-server'],
-  });
+  const browser = await launchChromium();
   try {
     // A panel asks for its data only while it is in view.
     const page = await browser.newPage({ httpCredentials, viewport: { width: 1500, height: 4000 } });

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { OVERVIEW } from '../../../lib/monitoring/paths';
 import { eventually, must, run } from '../../../scripts/command';
 import { Deployment } from '../support/deployment';
 import { DashboardAccess, openDashboard } from './dashboard';
@@ -69,6 +70,13 @@ export class MonitoringHost {
       if (open.length > 0) throw new Error(JSON.stringify(open.map(({ labels }) => labels)));
       return (up.length > 0 && up.every(({ value }) => value === 1)) || undefined;
     });
+  }
+
+  /** Waits until the overview page calls all clusters healthy. */
+  public async expectHealthyOverview(): Promise<void> {
+    await expect
+      .poll(() => this.text(OVERVIEW), { timeout: 120_000, interval: 5000 })
+      .toContain('<h1>All clusters are healthy');
   }
 
   /** Waits until Alertmanager sends alerts, which it holds back after its own start. */
@@ -159,6 +167,7 @@ export class MonitoringHost {
       ['the series', await this.text(`/api/v1/series?match[]=${encodeURIComponent('{__name__!=""}')}`)],
       ['the targets', await this.text('/api/v1/targets')],
       ['the alerts', await this.text('/vmalert/api/v1/rules')],
+      ['the overview', await this.text(OVERVIEW)],
       ['the messages', more.join('\n')],
     ]);
     for (const name of containers) {
