@@ -16,6 +16,7 @@ export interface KafkaStackProps
       | 'timeouts'
       | 'moveMiBPerSecond'
       | 'diskFreeLimitMiB'
+      | 'pauseWhenIsolated'
       | 'memoryMiB'
       | 'settings'
       | 'brokerProperties'

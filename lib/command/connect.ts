@@ -34,7 +34,8 @@ export function connectCommand(): Command {
     .action(async (args: string[], options: Options) => {
       const { agent } = Project.forReading().choose(args, 'group');
       const { operator, name } = agent.request;
-      if (operator === undefined) throw new UsageError(`${name} has no users. Name a cluster instead.`);
+      if (operator === undefined || Object.keys(operator.texts).length === 0)
+        throw new UsageError(`${name} has no users. Name a cluster instead.`);
       const formats = Object.keys(operator.texts) as ClientFormat[];
       process.exitCode = await runAgent(agent, {
         command: 'connect',

@@ -20,6 +20,7 @@ import { logsCommand } from './logs';
 import { moveCommand } from './move';
 import { policyCommand } from './policy';
 import { rebootCommand } from './reboot';
+import { recoverCommand } from './recover';
 import { repairCommand } from './repair';
 import { restartCommand } from './restart';
 import { restoreCommand } from './restore';
@@ -55,6 +56,7 @@ for (const each of [
   switchOverCommand(),
   drillCommand(),
   repairCommand(),
+  recoverCommand(),
   backupCommand(),
   restoreCommand(),
   adoptCommand(),

@@ -39,6 +39,7 @@ export type {
   ClientUser,
   OperatorSpec,
   ProductCommands,
+  Recovery,
   WayIn as ClientEndpoints,
 } from '../core/model/operator';
 export type { Remedies, RemedyStep } from '../core/model/remedy';

@@ -142,6 +142,13 @@ export interface KafkaClusterProps<
    */
   readonly diskFreeLimitMiB?: number;
   /**
+   * Whether a broker is paused while it reaches neither an active controller nor most brokers, so that its
+   * clients move to the others. With false, it keeps serving readers of the partitions that it led, but its
+   * producers and consumer groups may wait until the network is back. A change restarts nothing.
+   * @default true
+   */
+  readonly pauseWhenIsolated?: boolean;
+  /**
    * How soon the cluster treats an unresponsive server as failed. A change restarts all servers, one host at
    * a time. A single host keeps Kafka's own timeouts.
    * @default 'tolerant'

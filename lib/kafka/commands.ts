@@ -1,4 +1,4 @@
-import { ProductCommands } from '../core/model/operator';
+import { ProductCommands, Recovery } from '../core/model/operator';
 import { pythonProgram } from '../core/node/program';
 
 /** Classes below `org.apache.kafka.tools`, by the name of Kafka's own script. */
@@ -29,6 +29,7 @@ export function kafkaCommands(): ProductCommands {
         },
       ],
     },
+    recover: describeRecovery(),
     singleReplicas: {
       command: pythonProgram('kafka-single-replicas', 'list'),
       what: 'topics',
@@ -37,5 +38,15 @@ export function kafkaCommands(): ProductCommands {
         'but min.insync.replicas no higher than 2. Producers may wait while a topic is copied: ' +
         'see node_modules/cdktf-brokers/docs/kafka.md#topics-with-too-few-replicas',
     },
+  };
+}
+
+/** Reads the program behind `recover`, which dedicated controllers have too. */
+export function describeRecovery(): Recovery {
+  return {
+    command: pythonProgram('kafka-recovery'),
+    survivorLimit:
+      'Without a majority of its hosts, Kafka serves neither producers with acks=all nor consumer groups. ' +
+      'Bring back or replace the other machines, and deploy.',
   };
 }

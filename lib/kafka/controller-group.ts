@@ -3,6 +3,7 @@ import { HostGroup, HostGroupProps } from '../core/host-group';
 import { GroupSpec } from '../core/model/host';
 import { ProductMetrics } from '../core/model/metrics';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { describeRecovery } from './commands';
 import { KafkaDeclarations } from './declarations/declarations';
 import { controllersOn, KafkaMember } from './members';
 import { endpointsOf } from './metrics/jmx-exporter';
@@ -12,6 +13,7 @@ import { CHECK_TOPICS, withTopicCheck } from './services';
 import { KafkaSettings } from './settings';
 
 const MEMBERS = `${SCRIPTS_DIRECTORY}/kafka-members`;
+const NO_CLIENTS = { texts: {}, users: [], endpoints: [], separator: ',', hasUnknownFront: false };
 
 /** Holds what dedicated controllers know of their cluster. */
 export interface ControlledCluster {
@@ -66,6 +68,7 @@ export class ControllerGroup extends HostGroup {
       checkCommand: CHECK_TOPICS,
       joinedCommand: [MEMBERS, 'forget'],
       leaveCommand: [MEMBERS, 'leave'],
+      operator: () => ({ ...NO_CLIENTS, recover: describeRecovery() }),
     };
   }
 }

@@ -7,7 +7,7 @@ import { privateFile, readableFile, serverService } from '../core/model/server-s
 import { PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { javaFailures } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
-import { nodeScript, pythonScript } from '../core/node/script';
+import { nodeScript, pythonScript, sourceOf } from '../core/node/script';
 import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
 import { certificateNames } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
@@ -19,6 +19,7 @@ import { KafkaSettings } from './settings';
 
 const PROPERTIES = '/etc/kafka/server.properties';
 const NODE = `${SCRIPTS_DIRECTORY}/kafka-node`;
+const END_WAIT = 'kafka-end-wait.java';
 /** Asks the brokers whether they accept the declared topics, and whether an unset option deletes data. */
 export const CHECK_TOPICS = [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'check'];
 /** Lists the modules that the scripts of both roles import. */
@@ -133,6 +134,7 @@ export function withDeclarations(
       ...['kafka-replicas', 'kafka-settings'].map(pythonScript),
       ...['kafka_placement', 'kafka_moves'].map(pythonModule),
       ...declaringScripts(),
+      { name: END_WAIT, text: sourceOf(END_WAIT), isOptional: true },
     ],
     secrets: [...broker.secrets, ...passwords],
     operations: {

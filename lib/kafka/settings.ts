@@ -34,6 +34,7 @@ export interface KafkaSettings extends CommonSettings<KafkaVersion> {
   readonly minInSyncReplicas: number;
   readonly clientsMakeTopics: boolean;
   readonly rebalance: boolean;
+  readonly pauseWhenIsolated: boolean;
   readonly moveMiBPerSecond: number;
   readonly diskFreeLimitMiB: number | undefined;
   readonly tls: KafkaTls | undefined;
@@ -75,6 +76,7 @@ export function settingsOf(
     clientsMakeTopics: topics === 'made-by-clients',
     rebalance: props.rebalance ?? false,
     ...diskLimitsOf(subject, props),
+    pauseWhenIsolated: props.pauseWhenIsolated ?? true,
     tls,
     memoryMiB: memoryOf(subject, props),
     timeouts: brokers > 1 || controllers > 1 ? timeouts : undefined,

@@ -66,6 +66,15 @@ export interface RabbitMqBrokersOptions extends ServerGroupProps<RabbitMqVersion
    * @default quorum for `addQueue`, classic for clients
    */
   readonly defaultQueueType?: QueueType;
+  /**
+   * Whether a cluster node closes its client connections and listeners while it reaches no majority, so that
+   * clients move to the other nodes. With false, it keeps serving its classic queues, but front ends keep
+   * sending it clients whose quorum queues do not answer. A change restarts nothing.
+   *
+   * It applies to Khepri. With Mnesia, RabbitMQ's own `pause_minority` stops such a node.
+   * @default true
+   */
+  readonly closeListenersInMinority?: boolean;
   /** Certificates for every protocol. Ports, firewalls, proxies and links follow. @default plain ports */
   readonly tls?: RabbitMqTls;
   /**

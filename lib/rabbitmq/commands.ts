@@ -24,6 +24,8 @@ export function rabbitMqCommands(): ProductCommands {
     drill: bashProgram('rabbitmq-drill'),
     takesWrites: bashProgram('rabbitmq-takes-writes', erlangScript('rabbitmq_takes_writes', 'script').text),
     remedies: RABBITMQ_REMEDIES,
+    recover: { command: bashProgram('rabbitmq-recovery') },
+    warnings: bashProgram('rabbitmq-warnings'),
     leads: bashProgram('rabbitmq-drill', 'leads-most'),
     singleReplicas: {
       command: bashProgram('rabbitmq-single-replicas'),

@@ -59,6 +59,8 @@ export function brokerScripts(): readonly ScriptSpec[] {
     nodeScript('install-files'),
     ...SHELL_SCRIPTS.map((name) => removeIndentation(nodeScript(`rabbitmq-${name}`))),
     { ...nodeScript('rabbitmq-boot-import'), needsRollOut: true },
+    { ...removeIndentation(nodeScript('rabbitmq-generation')), needsRollOut: true },
+    { ...erlangScript('rabbitmq_alone'), isOptional: true },
     ...Object.entries(ACTIONS).map(([action, needs]) => needing(alias(action), needs)),
     needing(nodeScript('rabbitmq-definitions-check'), VETTING),
     nodeScript('rabbitmq-remember'),
@@ -76,7 +78,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
 
 /** Returns whether a script only changes the members of a cluster. */
 export function changesMembers({ name }: ScriptSpec): boolean {
-  return /^rabbitmq[-_](?:joined|leave|members|streams|recover|survivor)$/.test(name);
+  return /^rabbitmq[-_](?:joined|leave|members|streams|recover|survivor|alone|generation)$/.test(name);
 }
 
 /** Returns a shell script and the Erlang module that it runs in the broker. */

@@ -4,6 +4,7 @@ import { HostAlias } from '../core/model/host';
 import { assertKind, defined } from '../core/model/options';
 import { Problems } from '../core/model/problem-collector';
 import { renamedOption } from '../core/model/renamed-option';
+import { readableFile } from '../core/model/server-service';
 import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { wildcardFor } from '../core/model/certificate';
@@ -27,6 +28,8 @@ import { REQUIRED_TEXT } from '../core/model/option-kinds';
 import { parseSettings, settingsOf, tidiedLines } from './config/extra-conf';
 
 const AUTHORITY_KEY = 'ssl_options.cacertfile';
+/** `rabbitmq_minority` looks for this file every second. */
+const KEEP_LISTENERS_OPEN = readableFile('/etc/brokers/keep-listeners-open', 'true\n', 'none');
 /** Written as an Erlang term, so that it does not depend on which `rabbitmq.conf` keys a series has. */
 const SHARED_STREAMS: AdvancedEntry = {
   application: 'osiris',
@@ -68,6 +71,8 @@ export class NodeSetup {
     this.streams = movesStreams ? SHARED_STREAM_PORTS : undefined;
     this.advanced = [...terms.entries, ...(movesStreams ? [SHARED_STREAMS] : [])];
     this.parts = [{ files: [], secrets: [...this.settings.secrets, ...terms.secrets] }];
+    if (options.closeListenersInMinority === false)
+      this.parts.push({ files: [KEEP_LISTENERS_OPEN], secrets: [] });
     this.tls = tls;
     if (tls !== undefined) {
       assertTls(subject, tls, nodes);

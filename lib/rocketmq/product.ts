@@ -1,6 +1,6 @@
 import { Product } from '../core/model/product';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
-import { pythonProgram, shProgram } from '../core/node/program';
+import { bashProgram, pythonProgram, shProgram } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
 import { assertUserName } from './declarations/names';
@@ -33,6 +33,12 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
       'read-only-route': [
         { text: 'To revert wipeWritePerm', next: 'cli {cluster} -- mqadmin addWritePerm -b {values}' },
       ],
+    },
+    recover: {
+      command: bashProgram('rocketmq-recovery'),
+      survivorLimit:
+        'RocketMQ promotes no slave without a majority of its controllers, and never replaces a fixed master. ' +
+        'Bring back or replace the other machines, and deploy.',
     },
     imageWarnings: shProgram('rocketmq-image-warnings'),
   }),

@@ -24,6 +24,12 @@ export const VALKEY: Product<ValkeyVersion> = {
     drill: bashProgram('valkey-drill'),
     takesWrites: bashProgram('valkey-takes-writes'),
     remedies: VALKEY_REMEDIES,
+    recover: {
+      command: bashProgram('valkey-recovery'),
+      survivorLimit:
+        'Valkey takes no writes without a majority of its hosts: returning sentinels could overwrite them. ' +
+        'Bring back or replace the other machines, and deploy.',
+    },
     warnings: bashProgram('valkey-warnings'),
   }),
   backup: () => ({

@@ -18,6 +18,12 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   clients: [{ name: 'zookeeper', port: ZOOKEEPER_PORTS.clients, reach: 'any' }],
   commands: () => ({
     tools: { zkCli: [`${SCRIPTS_DIRECTORY}/zookeeper-node`, 'client'] },
+    recover: {
+      command: pythonProgram('zookeeper-recovery'),
+      survivorLimit:
+        'ZooKeeper serves no clients without a majority of its hosts. ' +
+        'Bring back or replace the other machines, and deploy.',
+    },
     drill: pythonProgram('zookeeper-drill'),
     takesWrites: pythonProgram('zookeeper-takes-writes', INNER_USER),
     // The server logs each login, and `RequestsStalled` already compares proposals with commits.

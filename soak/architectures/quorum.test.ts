@@ -1,14 +1,16 @@
+import { once } from 'node:events';
 import { setTimeout as pauseFor } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually } from '../../scripts/command';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
 import { diskAlarm } from '../../test/e2e/checker/disk-alarm';
 import { Findings } from '../../test/e2e/checker/findings';
 import { anyOf, kill, killAll, pause, stop, Target } from '../../test/e2e/checker/host-faults';
-import { cutOff } from '../../test/e2e/checker/network-cut';
+import { cutLink, cutOff } from '../../test/e2e/checker/network-cut';
 import { broken } from '../../test/e2e/checker/report';
 import { run } from '../../test/e2e/checker/run';
 import { boundOf, ELECTION_BOUND } from '../../test/e2e/checker/wait-bounds';
-import { hold } from '../../test/e2e/monitoring/faults';
+import { apart, hold } from '../../test/e2e/monitoring/faults';
 import { clientOn, expectMinorityAvoided } from '../../test/e2e/support/minority';
 import { pinnedPublishers, programOf, siteOf } from '../../test/e2e/support/broker';
 import { Deployment, Outputs } from '../../test/e2e/support/deployment';
@@ -61,7 +63,7 @@ describe('quorum queues under the checker', () => {
           diskAlarm(anyOf(BROKERS)),
           killAll(BROKERS),
         ],
-        moreFaults: [kill('kill a broker', anyOf(BROKERS))],
+        moreFaults: [kill('kill a broker', anyOf(BROKERS)), cutLink('cut one link', leader, BROKERS)],
         whole: async () => ((await cluster.isWhole(QUEUE)) ? true : undefined),
         promises: {
           lost: { atMost: 0 },
@@ -98,6 +100,28 @@ describe('a quorum queue', () => {
       expect(killed?.waits.get(group)).toBeLessThan(bound * 1000);
     expect(lost).toBe(0);
   });
+
+  it('is available on every node again while one link of its leader stays cut', async () => {
+    const publishers = [
+      { group: 'publishers', site: siteOf(outputs), count: 4, routingKey: QUEUE },
+      ...(await pinnedPublishers(outputs, BROKERS, QUEUE)),
+    ];
+    const {
+      faults: [cut],
+      lost,
+    } = await run({
+      publishers,
+      consumers: [{ group: 'consumers', site: siteOf(outputs), count: 3, queue: QUEUE }],
+      faults: [cutLink('cut one link', () => cluster.leader(QUEUE), BROKERS)],
+      whole: async () => ((await cluster.isWhole(QUEUE)) ? true : undefined),
+      seconds: 0,
+      seed: 1,
+    });
+    console.log(`waits in ms with a cut of ${cut?.target}:`, cut?.waits);
+    expect([lost, cut?.notHealed]).toEqual([0, undefined]);
+    for (const { group } of publishers)
+      expect(cut?.waits.get(group)).toBeLessThan(boundOf('quorum', 'cut one link') * 1000);
+  });
 });
 
 describe('a broker that is cut off from its peers', () => {
@@ -105,6 +129,23 @@ describe('a broker that is cut off from its peers', () => {
     const seconds = await expectMinorityAvoided(outputs, BROKERS);
     console.log(`its client was disconnected after ${seconds.toFixed(1)} s`);
     expect(seconds).toBeLessThan(20);
+  });
+
+  it('keeps the names of its exclusive queues locked until the cut ends', async () => {
+    const [first = '', second = '', third = ''] = BROKERS;
+    const [owner, moved] = [await clientOn(outputs, first), await clientOn(outputs, second)];
+    const named = { queue: 'worker-a', exclusive: true };
+    await owner.queueDeclare(named);
+    const disconnected = once(owner, 'error');
+    const heal = await hold(apart([first], [second, third]));
+    await disconnected;
+    owner.unsafeDestroy();
+    await expect(moved.queueDeclare(named)).rejects.toMatchObject({ code: 'RESOURCE_LOCKED' });
+    expect((await moved.queueDeclare({ exclusive: true })).queue).toMatch(/^amq\.gen-/);
+    await heal();
+    await eventually('the name is free', 60, () => moved.queueDeclare(named));
+    await moved.close();
+    await eventually('a whole cluster', 60, async () => (await cluster.isWhole(QUEUE)) || undefined);
   });
 
   it.each([

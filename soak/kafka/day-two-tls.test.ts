@@ -98,7 +98,7 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
     const previousLog = run('docker', ['logs', '--follow', '--tail=0', BROKER]);
     expect(await cluster.deployed()).toContain('inner-password changes');
     // The controllers get the new password first, so they cannot approve the broker's controlled shutdown.
-    expect((await previousLog).output).toContain('within 20 s: killing the broker');
+    expect((await previousLog).output).toContain('stopping without it');
     expect(await roundTrip(await login('app', 'forwarded'), 'orders', { count: 10 })).toEqual({
       sent: 10,
       read: 10,

@@ -59,9 +59,16 @@ export class Case extends Deployment<CaseSettings> {
     return Number(await evaluate(this.host(number), `${found}, element(2, rabbit_amqqueue:stat(Queue)).`));
   }
 
-  /** Runs `work` on a new connection. */
-  public async connected<Result>(work: (connection: Connection) => Promise<Result>): Promise<Result> {
-    const connection = open(await this.outputs(), 5000);
+  /** Runs `work` on a new connection, to host `number` or to any. */
+  public async connected<Result>(
+    work: (connection: Connection) => Promise<Result>,
+    number?: number,
+  ): Promise<Result> {
+    const outputs = await this.outputs();
+    const endpoints = outputs.amqp_endpoint
+      .split(',')
+      .filter((_, index) => number === undefined || index + 1 === number);
+    const connection = open({ ...outputs, amqp_endpoint: endpoints.join() }, 5000);
     try {
       return await work(connection);
     } finally {
@@ -70,7 +77,7 @@ export class Case extends Deployment<CaseSettings> {
   }
 
   /** Publishes each message once. Resolves to the number of confirms. */
-  public offer(queue: string, count: number, body: unknown = {}): Promise<number> {
+  public offer(queue: string, count: number, body: unknown = {}, number?: number): Promise<number> {
     return this.connected(async (connection) => {
       const publisher = connection.createPublisher({ confirm: true, maxAttempts: 1 });
       let confirmed = 0;
@@ -82,6 +89,6 @@ export class Case extends Deployment<CaseSettings> {
         );
       }
       return confirmed;
-    });
+    }, number);
   }
 }

@@ -49,6 +49,22 @@ export interface SingleReplicas {
   readonly advice: string;
 }
 
+/** A product's part of `cdktf-brokers recover`. */
+export interface Recovery {
+  /**
+   * Runs in every service that is not a sidecar. With the argument `plan` it changes nothing, and prints:
+   * - nothing, if this server needs no recovery;
+   * - `empty`, if it needs none and has no data that could compete with a survivor's;
+   * - otherwise the name of a step, and then lines that say what happens and what may be lost.
+   *
+   * It fails with the reason if a recovery is unsafe. With the name of a step as its argument, it takes that
+   * step. The step `alone` is taken only if the servers of all other hosts are down or empty.
+   */
+  readonly command: Command;
+  /** Says why the last host cannot take writes alone, and what to do instead. @default it can */
+  readonly survivorLimit?: string;
+}
+
 /** A product's programs for operators. They run in the group's command service. */
 export interface ProductCommands {
   /** The product's own tools by name, already authenticated. The user's arguments are appended. */
@@ -80,6 +96,8 @@ export interface ProductCommands {
    * @default only the causes that any product can have
    */
   readonly remedies?: Remedies;
+  /** @default no server ever waits for an operator to accept a loss */
+  readonly recover?: Recovery;
   /** Exits 0 on a host that `switch-over` restarts. @default `ServiceOperations.leads` */
   readonly leads?: Command;
   /** @default clients cannot create anything with fewer replicas than the code says */

@@ -29,6 +29,7 @@ export function renderClusterJson({ controllers, brokers, settings, listeners }:
       metadataVersion: settings.metadataVersion?.line,
       diskFreeLimitMiB: settings.diskFreeLimitMiB,
     }),
+    ...(!settings.pauseWhenIsolated && { pauseWhenIsolated: false }),
     controllers: listening(controllers, KAFKA_PORTS.controller),
     brokers: listening(brokers, KAFKA_PORTS.inner),
     ...(listeners.some(({ name }) => name === 'forwarded') ? { admissionSeconds: ADMISSION_SECONDS } : {}),

@@ -83,10 +83,25 @@ function addKafka({ scope, id, site, props }: ClusterPlace, own: KafkaClusterSet
 function ownProps(
   own: Omit<KafkaClusterSettings, 'product' | 'slot' | 'topics'>,
 ): Partial<KafkaClusterProps> {
-  const { memoryMiB: broker, rebalance, timeouts, moveMiBPerSecond, diskFreeLimitMiB } = own;
+  const {
+    memoryMiB: broker,
+    rebalance,
+    timeouts,
+    moveMiBPerSecond,
+    diskFreeLimitMiB,
+    pauseWhenIsolated,
+  } = own;
   const [version, metadataVersion] = [own.version, own.metadataVersion].map(versionOf);
   return {
     memoryMiB: defined({ broker }),
-    ...defined({ version, metadataVersion, rebalance, timeouts, moveMiBPerSecond, diskFreeLimitMiB }),
+    ...defined({
+      version,
+      metadataVersion,
+      rebalance,
+      timeouts,
+      moveMiBPerSecond,
+      diskFreeLimitMiB,
+      pauseWhenIsolated,
+    }),
   };
 }

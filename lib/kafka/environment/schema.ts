@@ -60,6 +60,9 @@ export const KAFKA_SETTINGS = {
       whole(1),
     ),
   ),
+  pauseWhenIsolated: v.optional(
+    about('Pause a Kafka broker that is cut off from its cluster; true when absent.', flag),
+  ),
   diskFreeLimitMiB: v.optional(
     about(
       'Free disk space in MiB below which a Kafka broker stops producers; a tenth of the disk, up to 4096, when absent.',
@@ -81,6 +84,7 @@ export const KAFKA_CLUSTER = section(
     timeouts: KAFKA_SETTINGS.timeouts,
     moveMiBPerSecond: KAFKA_SETTINGS.moveMiBPerSecond,
     diskFreeLimitMiB: KAFKA_SETTINGS.diskFreeLimitMiB,
+    pauseWhenIsolated: KAFKA_SETTINGS.pauseWhenIsolated,
     topics: byName('Topics by name.', { ...KAFKA_TOPIC, removalPolicy }),
     users: byName(
       USERS,

@@ -4,15 +4,29 @@
 # HEAP_MIB is the size of Java's heap. A broker has REPLICATION_PORT, and a controller has not.
 set -euo pipefail
 
-# A broker needs a controller for a controlled shutdown, and then closes its ports. Without a controller it
-# would wait until the Docker engine kills it, so kill it sooner.
+as_kafka=(setpriv --reuid=kafka --regid=kafka --init-groups)
+
+# A broker closes its ports once a controller has approved its shutdown.
+awaits_approval() {
+  grep -qs ":$(printf %04X "$REPLICATION_PORT") 0*:0000 0A " /proc/net/tcp /proc/net/tcp6
+}
+
+# Without a controller, a broker would wait until the Docker engine kills it. A paused one has no controller.
 stop_broker() {
+  local seconds=20
+  [[ ! -e /run/kafka/paused ]] || seconds=0
+  touch /run/kafka/no-pause || true
   kill "$pid"
-  sleep 20
-  if grep -qs ":$(printf %04X "$REPLICATION_PORT") 0*:0000 0A " /proc/net/tcp /proc/net/tcp6; then
-    echo 'no controller has approved the shutdown within 20 s: killing the broker'
-    kill -KILL "$pid"
-  fi
+  kill -CONT "$pid"
+  sleep $seconds
+  awaits_approval || return 0
+  echo 'no controller has approved the shutdown: stopping without it'
+  # This needs Java's compiler, which an image of your own may not have.
+  timeout 60 "${as_kafka[@]}" java -Xmx64m -XX:TieredStopAtLevel=1 \
+    /opt/brokers/bin/kafka-end-wait.java "$pid" && sleep 20
+  awaits_approval || return 0
+  echo 'killing the broker'
+  kill -KILL "$pid"
 }
 
 # Keeps running briefly for the brokers, which may be stopping at the same time.
@@ -29,7 +43,7 @@ rm -f /run/brokers/unapplied
 home=/var/lib/kafka
 [[ $(stat -c %U "$home") == kafka ]] || chown -R kafka: "$home"
 mkdir -p /run/kafka
-rm -f /run/kafka/{accepted-losses,recovering}
+rm -f /run/kafka/{accepted-losses,recovering,no-pause,paused}
 install -m 600 /etc/kafka/server.properties /run/kafka/started.properties
 echo -n 'is starting' >/run/kafka/waiting
 echo -n starting >/run/kafka/cause
@@ -48,7 +62,7 @@ cd "$home"
 [[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 # Removes the dynamic configs that stood in for this file until the restart.
 [[ ! -v REPLICATION_PORT ]] || /opt/brokers/bin/kafka-settings apply 86400 &
-server=(setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
+server=("${as_kafka[@]}" java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
   -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
   -XX:+ExitOnOutOfMemoryError -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties
   -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)

@@ -22,6 +22,8 @@ WAITING = Path("/run/kafka/waiting")
 FULL = WAITING.with_name("full")
 # Holds the reason why the broker's process is paused.
 PAUSED = WAITING.with_name("paused")
+# Keeps the broker running until it reaches its cluster again. `recover` and a stop create it.
+NO_PAUSE = WAITING.with_name("no-pause")
 # Exists while this controller recovers the quorum.
 RECOVERING = WAITING.with_name("recovering")
 JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"]

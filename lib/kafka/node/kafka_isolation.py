@@ -1,8 +1,7 @@
 """Pauses a broker that is cut off from its cluster, so that its clients move to the other brokers.
 
 Kafka keeps answering clients there with outdated metadata, which names this broker as leader and coordinator.
-A broker cannot shut down cleanly without a controller. After a kill the controllers would distrust its
-replicas, which are the only complete ones if the other hosts have lost power. A pause changes nothing.
+A stopped broker cannot start again without a controller. A pause changes nothing, and ends at once.
 """
 
 import contextlib
@@ -15,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKERS, DECLARED, PAUSED, PROPERTIES, Member
+from kafka_cluster import BROKERS, DECLARED, NO_PAUSE, PAUSED, PROPERTIES, Member
 from kafka_last_start import properties_in
 from node_command import CommandError
 
@@ -82,7 +81,7 @@ def resume(entry_point: int) -> None:
     if PAUSED.exists():
         signal_broker(entry_point, signal.SIGCONT)
         PAUSED.unlink()
-        print("resumed the broker, since it reaches its cluster again", flush=True)
+        print("resumed the broker", flush=True)
 
 
 def watch(entry_point: int) -> None:
@@ -91,7 +90,10 @@ def watch(entry_point: int) -> None:
     while True:
         began = time.monotonic()
         silent = 0 if reaches_most_brokers() else silent + 1
-        if silent >= SILENT_ROUNDS and not has_controller():
+        if not silent:
+            NO_PAUSE.unlink(missing_ok=True)
+        is_cut_off = silent >= SILENT_ROUNDS and not has_controller()
+        if is_cut_off and DECLARED.get("pauseWhenIsolated", True) and not NO_PAUSE.exists():
             pause(entry_point)
         else:
             resume(entry_point)

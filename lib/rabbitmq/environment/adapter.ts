@@ -51,6 +51,7 @@ export function rabbitMqProps(site: Site): SiteProps {
       memoryMiB: settings.memoryMiB,
       defaultQueueType: settings.defaultQueueType,
       diskFreeLimit: settings.diskFreeLimit,
+      closeListenersInMinority: settings.closeListenersInMinority,
       hosts: hostsOf(settings),
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       logFormat: settings.logFormat,
@@ -84,6 +85,7 @@ function addRabbitMq(
       memoryMiB: own.memoryMiB,
       defaultQueueType: own.defaultQueueType,
       diskFreeLimit: own.diskFreeLimit,
+      closeListenersInMinority: own.closeListenersInMinority,
     }),
   });
   for (const [name, options] of Object.entries(own.exchanges ?? {}))

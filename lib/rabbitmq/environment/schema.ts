@@ -38,6 +38,9 @@ const OF_EACH_CLUSTER = {
     ),
   ),
   plugins: list('Plugins to enable besides management and Prometheus, e.g. rabbitmq_shovel.'),
+  closeListenersInMinority: v.optional(
+    about('Reject clients on a RabbitMQ node that reaches no majority; true when absent.', flag),
+  ),
   diskFreeLimit: v.optional(
     about(
       'Free disk space below which publishers are blocked. Defaults to the size of the memory.',

@@ -18,12 +18,17 @@ command=rabbitmq-node
 grace=20
 
 has() {
-  [[ $(find . -maxdepth 5 "$@" -print -quit) ]]
+  [[ $(find . -maxdepth 5 -path ./set-aside -prune -o "$@" -print -quit) ]]
 }
 
 # Raft lists its members in names.dets from the first boot on: once for the metadata, once for quorum queues.
 has_metadata() {
   has \( -name schema.DAT -o -path '*/coordination/*/names.dets' \)
+}
+
+# Machines without a roll-out do not have this script, and cannot be recovered alone.
+generation() {
+  [[ ! -e $bin/rabbitmq-generation ]] || $bin/rabbitmq-generation "$@"
 }
 
 # Asks a node with data to remove this node's memberships. Sets `why` on failure.
@@ -71,7 +76,9 @@ await_admission() {
   tell 'for the other nodes' ''
   while survey; do
     [[ $seen == "${holders[*]}" ]] || SECONDS=0 seen=${holders[*]}
-    for node in "${holders[@]}"; do ! is_dismissed "$node" || { touch /run/brokers/joins && return; }; done
+    for node in "${holders[@]}"; do
+      is_dismissed "$node" && generation adopt "$node" && touch /run/brokers/joins && return
+    done
     if ((${#holders[@]} == 0)) && ((${#silent[@]} == 0)) && is_known; then
       :
     elif ((${#holders[@]} == 0)) && [[ ${#silent[@]} == 0 || -e /run/brokers/begin ]]; then
@@ -92,6 +99,7 @@ await_admission() {
 }
 
 rm -f $waiting /run/brokers/{begin,joins}
+generation check
 if ((${#nodes[@]} < 2)); then
   while ! has_metadata && is_known; do sleep 1; done
 elif ! has_metadata || ! has -name names.dets ! -path '*/coordination/*'; then

@@ -8,10 +8,13 @@ tool=$1 limit=${LIMIT:-90} status=0
 shift
 command=$tool
 [[ -x /usr/lib/rabbitmq/bin/$tool ]] && command=/usr/lib/rabbitmq/bin/$tool
+# The broker runs tools too, and may not set its groups.
+groups=init
+((EUID == 0)) || groups=keep
 export HOME=/var/lib/rabbitmq
 cd "$HOME"
 timeout --kill-after=3 "$limit" \
-  setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$command" "$@" || status=$?
+  setpriv --reuid=rabbitmq --regid=rabbitmq --$groups-groups "$command" "$@" || status=$?
 # 137 means that the tool had to be killed.
 [[ $status != 124 && $status != 137 ]] || echo "Error: ${tool##*/} has no answer after $limit s" >&2
 exit "$status"

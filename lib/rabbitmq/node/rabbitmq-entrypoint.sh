@@ -48,6 +48,10 @@ wait $!
 # A node that has rejoined after losing its disk gets the cluster id back.
 [[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 [[ ! -e /opt/brokers/bin/rabbitmq-boot-import ]] || /opt/brokers/bin/rabbitmq-boot-import
+if [[ -e mnesia/generation ]]; then
+  /opt/brokers/bin/rabbitmq-generation write-cookies
+  export RABBITMQ_SERVER_START_ARGS='-args_file /etc/rabbitmq/cookies'
+fi
 
 # A RAM node needs another node for its metadata. Alone, it would start its own cluster as a disc node.
 # shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh

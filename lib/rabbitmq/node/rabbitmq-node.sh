@@ -179,7 +179,7 @@ case $action in
       echo "$host was still a member without being declared: removed"
     done
     tell 1100 "$@"
-    # A broker that an earlier release has started has no such process yet.
+    # A broker that an earlier release has started has no such processes, or older ones.
     for node in "${nodes[@]}"; do $bin/rabbitmq-eval "$(<$bin/rabbitmq_minority)." "$node" &>/dev/null || true; done
     ;;
   rejoin)

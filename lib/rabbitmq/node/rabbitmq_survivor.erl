@@ -4,7 +4,7 @@
 %% replica.
 %% A group with several replicas and no majority is rejected: to choose among them could lose messages.
 -module(rabbitmq_survivor).
--export([survivor/2]).
+-export([survivor/2, local_members/1, shrink_queue/4]).
 -import(rabbitmq_node, [say/2, fail/3, name_of/1, info/2, host_of/1]).
 
 -spec survivor([string(), ...], rabbitmq_node:context()) -> term().

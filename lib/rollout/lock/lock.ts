@@ -21,7 +21,7 @@ const TIMEOUT_SECONDS = 3600;
 const MAX_ATTEMPTS = 3;
 const PAUSE_MILLISECONDS = { first: 500, longest: 15_000 };
 /** These commands begin while most hosts are unreachable, since they report or start what is down. */
-const RECOVERY_COMMANDS = ['check', 'repair', 'restart'];
+const RECOVERY_COMMANDS = ['check', 'recover', 'repair', 'restart'];
 
 /** The lock of one deployment. */
 export class Lock {

@@ -14,6 +14,7 @@ import { heldSecrets } from './held-secrets';
 import { printLogs } from './logs';
 import { CliOperation, CommandInput, Operation } from './operation';
 import { FoundHosts, ReachedGroup } from './reached-group';
+import { GroupRecovery } from './recover';
 import { repairGroup } from './repair';
 import { restartGroup, switchOver } from './restart';
 import { Restore } from './restore';
@@ -23,7 +24,7 @@ import { supportFiles } from './support';
 import { listGroupVersions } from './versions';
 
 /** The commands that start services, which cannot help a cluster without data. */
-const STARTING: readonly Operation['command'][] = ['repair', 'restart', 'restore-preview'];
+const STARTING: readonly Operation['command'][] = ['repair', 'restart', 'restore-preview', 'recover-plan'];
 
 /**
  * Runs the operation that a `cdktf-brokers` command has passed in this process's input.
@@ -67,6 +68,12 @@ export async function operate(
       return withImages(() => repairGroup(group, IO));
     case 'restart':
       return withImages(() => restartGroup(group, operation.host, IO));
+    case 'recover-plan':
+      return answer(new GroupRecovery(group, IO).plan(operation.host));
+    case 'recover':
+      return alone(async () => {
+        process.exitCode = await new GroupRecovery(group, IO).run(operation);
+      });
     case 'switch-over':
       return alone(() => switchOver(group, IO));
     case 'drill':

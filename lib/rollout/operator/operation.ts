@@ -1,6 +1,7 @@
 import { RestoreFlag } from '../../core/model/backup';
 import { ClientFormat } from '../../core/model/operator';
 import { AgentInput, Purpose } from '../agent/input';
+import { RecoveryStep } from '../rules/recovery-plan';
 
 /** The input of an agent that `cdktf-brokers` starts. */
 export interface CommandInput<Kind = Operation | MachineOperation | AccountOperation> extends AgentInput {
@@ -36,11 +37,23 @@ export type Operation =
   | PreviewOperation
   | RestoreOperation
   | { readonly command: 'restart'; readonly host?: string }
+  | { readonly command: 'recover-plan'; readonly host?: string }
+  | RecoverOperation
   | VersionsOperation
   | LogsOperation
   | CliOperation
   | RunOperation
   | ConnectOperation;
+
+/** The agent's exit code after a `RecoverOperation`, if the servers then propose further steps. */
+export const MORE_TO_CONFIRM = 75;
+
+export interface RecoverOperation {
+  readonly command: 'recover';
+  readonly host?: string;
+  /** The steps that the user has confirmed. */
+  readonly steps: readonly RecoveryStep[];
+}
 
 export interface VersionsOperation {
   readonly command: 'versions';

@@ -24,6 +24,7 @@ function addNextSteps(status: GroupStatus, directory: string): GroupStatus {
   const nextSteps = chooseNextSteps(status, basename(directory), {
     ...operator,
     data: classifyData(hosts),
+    continuesAlone: operator?.recover !== undefined && operator.recover.survivorLimit === undefined,
   }).map((step) => ({
     ...step,
     command: completeDeployCommands(step.command, directory),

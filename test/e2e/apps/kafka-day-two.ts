@@ -23,6 +23,7 @@ export interface KafkaDayTwoSettings
       | 'rebalance'
       | 'moveMiBPerSecond'
       | 'diskFreeLimitMiB'
+      | 'pauseWhenIsolated'
       | 'settings'
       | 'controllerProperties'
       | 'defaultQuota'

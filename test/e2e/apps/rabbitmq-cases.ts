@@ -25,7 +25,10 @@ export interface CaseSettings extends Place {
   /** RabbitMQ release series of `image`. */
   readonly series?: string;
   readonly options?: Partial<
-    Pick<RabbitMqClusterOptions, 'hosts' | 'memoryMiB' | 'diskFreeLimit' | 'extraLines'>
+    Pick<
+      RabbitMqClusterOptions,
+      'hosts' | 'memoryMiB' | 'diskFreeLimit' | 'extraLines' | 'closeListenersInMinority'
+    >
   >;
   /** Definitions files in the deployment's folder. */
   readonly files?: Readonly<Record<string, AddDefinitionsOptions>>;

@@ -69,6 +69,15 @@ export function cutOff(
   return cut(name, choose, holdSeconds);
 }
 
+/** Cuts only the link between one of `hosts` and the next. Each host still reaches a majority. */
+export function cutLink(name: string, target: Target, hosts: readonly string[]): Fault {
+  return cut(name, async (draw) => {
+    const host = await target(draw);
+    const next = hosts[(hosts.indexOf(host) + 1) % hosts.length] ?? host;
+    return { hosts: [host], from: [await addressOf(next)] };
+  });
+}
+
 const REMOVAL = [
   `iptables -w -D INPUT -j ${CHAIN}`,
   `iptables -w -D OUTPUT -j ${CHAIN}`,

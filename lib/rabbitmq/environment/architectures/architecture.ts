@@ -14,6 +14,7 @@ export type StackChoices = Pick<
   | 'memoryMiB'
   | 'memoryWatermark'
   | 'diskFreeLimit'
+  | 'closeListenersInMinority'
   | 'defaultQueueType'
   | 'openFiles'
   | 'heartbeatSeconds'

@@ -1,0 +1,44 @@
+import { Command } from 'commander';
+import { defined } from '../core/model/options';
+import { MORE_TO_CONFIRM } from '../rollout/operator/operation';
+import { RecoveryPlan } from '../rollout/rules/recovery-plan';
+import { askAgent, runAgent } from '../rollout/status/stack-agents';
+import { confirm } from './confirm';
+import { Project } from './project';
+import { command, UsageError } from './usage';
+
+const MORE = `Use it when machines or disks will not come back. It prints what may be lost, and asks. It
+changes nothing if no recovery is needed, or if the missing hosts are only cut off.
+
+After lost disks, it lets the servers that wait for them continue with the remaining data.
+When only one host is left:
+  RabbitMQ  the survivor serves publishers and consumers alone
+  Kafka     the survivor serves readers of the partitions that it leads
+  Others    replace the machines first
+
+Name the cluster or the surviving host. Run it again if it is interrupted.
+
+Exit code: 0 recovered, 1 not needed, not safe or failed, 2 wrong usage.`;
+
+export function recoverCommand(): Command {
+  return command('recover', 'Continue with the data that is left after losing machines or disks', MORE)
+    .usage('[STACK] GROUP|HOST [options]')
+    .argument('<arguments...>')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .action(async (args: string[], { yes = false }: { readonly yes?: boolean }) => {
+      const { agent, host } = Project.synthesise().choose(args, 'group or host');
+      const { name, operator } = agent.request;
+      if (operator?.recover === undefined)
+        throw new UsageError(`${name} has no replicated data to recover. Name a cluster instead.`);
+      const scope = defined({ host });
+      do {
+        const { steps, warning } = (await askAgent(agent, {
+          command: 'recover-plan',
+          ...scope,
+        })) as RecoveryPlan;
+        console.log(warning);
+        if (!yes) await confirm('This cannot be undone.', host ?? name, 'these steps were not taken');
+        process.exitCode = await runAgent(agent, { command: 'recover', ...scope, steps });
+      } while (process.exitCode === MORE_TO_CONFIRM);
+    });
+}

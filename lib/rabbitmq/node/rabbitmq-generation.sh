@@ -1,0 +1,59 @@
+#!/bin/bash
+# Keeps data from before a recovery out of the recovered cluster.
+#   is-outdated     exits 0 if another node has a newer generation
+#   check           sets outdated data aside, so that this node starts empty
+#   adopt NODE      takes the generation of the node that this one is about to join
+#   write-cookies   writes the Erlang arguments with this generation's cookie for the other nodes
+#
+# A host that continues alone starts a generation, whose number is the time. Nodes of different generations
+# cannot connect, so an old majority cannot overwrite the survivor's Raft logs. Tools keep the usual cookie.
+set -euo pipefail
+# shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
+. "${0%/*}/rabbitmq-declared"
+# shellcheck source=lib/rabbitmq/node/rabbitmq-peers.sh
+. "${0%/*}/rabbitmq-peers"
+
+cd /var/lib/rabbitmq
+file=$PWD/mnesia/generation
+own=$(cat "$file" 2>/dev/null) || own=0
+
+# Sets `theirs` to the generation of node $1. Only a node with this cluster's cookie answers.
+ask() {
+  answer=$(LIMIT=20 /opt/brokers/bin/rabbitmq-eval "file:read_file(\"$file\")." "$1" 2>/dev/null) || return
+  theirs=0
+  [[ ! $answer =~ \<\"([0-9]+) ]] || theirs=${BASH_REMATCH[1]}
+}
+
+is_outdated() {
+  [[ -d mnesia/$RABBITMQ_NODENAME ]] && survey || return
+  for node in "${holders[@]}"; do ask "$node" && ((theirs > own)) && return; done
+  return 1
+}
+
+check() {
+  is_outdated || return 0
+  echo "${node#*@} was recovered without this node: moving the data to $PWD/set-aside"
+  mkdir -p set-aside
+  mv mnesia "set-aside/$(date +%s)"
+}
+
+case $1 in
+  is-outdated) is_outdated ;;
+  check) check ;;
+  adopt)
+    check
+    ask "$2"
+    ((theirs != own)) || exit 0
+    [[ ! -d mnesia/$RABBITMQ_NODENAME ]]
+    install -d -o rabbitmq -g rabbitmq mnesia
+    touch rejoining
+    if ((theirs)); then echo "$theirs" >"$file" && sync "$file"; else rm "$file"; fi
+    ;;
+  write-cookies)
+    answer=$(cat .erlang.cookie - <<<"$own" | sha256sum)
+    # Includes the nodes that a later deploy may add.
+    for node in "${RABBITMQ_NODENAME%-*}"-{1..7}; do
+      [[ $node == "$RABBITMQ_NODENAME" ]] || echo "-setcookie $node ${answer%% *}"
+    done | install -m 400 -o rabbitmq /dev/stdin /etc/rabbitmq/cookies
+    ;;
+esac

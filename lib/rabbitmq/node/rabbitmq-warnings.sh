@@ -1,0 +1,6 @@
+#!/bin/bash
+# Prints this node's warnings for `status`.
+set -euo pipefail
+
+folder=/var/lib/rabbitmq/set-aside
+[[ ! -d $folder ]] || echo "keeps its data from before a recovery in $folder. Delete that folder to free the space."

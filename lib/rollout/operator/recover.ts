@@ -1,0 +1,138 @@
+import { isDeepStrictEqual } from 'node:util';
+import { Recovery } from '../../core/model/operator';
+import { defined } from '../../core/model/options';
+import { isSidecar } from '../../core/model/sidecar';
+import { AgentError, problemOf } from '../agent/engine';
+import { requireOutput } from '../agent/service-command';
+import { RollOutIo } from '../rules/control';
+import { notHealthyError } from '../rules/readiness';
+import {
+  ALONE,
+  listSteps,
+  planRecovery,
+  RecoveryPlan,
+  RecoveryStep,
+  ServerReport,
+} from '../rules/recovery-plan';
+import { inParallel } from '../rules/targets';
+import { MORE_TO_CONFIRM, RecoverOperation } from './operation';
+import { PlacedService, ReachedGroup } from './reached-group';
+
+/** Slightly above the timeouts of the products' own steps. */
+const STEP_SECONDS = 1800;
+const PROGRESS_SECONDS = 15;
+const POLL_SECONDS = 3;
+
+/** Continues a cluster with the data that is left, by the steps that its product proposes. */
+export class GroupRecovery {
+  private readonly recovery: Recovery;
+  private readonly servers: readonly PlacedService[];
+
+  public constructor(
+    private readonly group: ReachedGroup,
+    private readonly io: RollOutIo,
+  ) {
+    const { name, operator } = group.declared;
+    if (operator?.recover === undefined) throw new AgentError(`${name} has no replicated data to recover.`);
+    this.recovery = operator.recover;
+    this.servers = group.services.filter(({ service }) => !isSidecar(service.name));
+  }
+
+  /** Changes nothing. @throws RollOutError if no recovery is needed, or if none is safe */
+  public async plan(host: string | undefined): Promise<RecoveryPlan> {
+    const { stack, name: group } = this.group.declared;
+    const { survivorLimit } = this.recovery;
+    return planRecovery({ stack, group, ...defined({ host, survivorLimit }) }, await this.askServers());
+  }
+
+  /**
+   * Takes the confirmed steps together, since each may wait for another. Resolves to the agent's exit code.
+   * @throws RollOutError if the servers now propose other steps, or do not become healthy
+   */
+  public async run({ host, steps }: RecoverOperation): Promise<number> {
+    const { name } = this.group.declared;
+    if (!isDeepStrictEqual((await this.plan(host)).steps, steps))
+      throw new AgentError(`The state of ${name} has changed since you confirmed. Run the command again.`);
+    const began = this.io.now();
+    const progress = setInterval(() => {
+      this.io.print(`${name}: still recovering after ${Math.round((this.io.now() - began) / 1000)} s`);
+    }, PROGRESS_SECONDS * 1000);
+    try {
+      await inParallel(this.servers, (server) => this.takeStep(server, steps));
+      return steps.some(({ action }) => action === ALONE) ? 0 : await this.awaitOutcome(steps);
+    } finally {
+      clearInterval(progress);
+    }
+  }
+
+  private async takeStep({ host, service }: PlacedService, steps: readonly RecoveryStep[]): Promise<void> {
+    const step = steps.find((each) => each.host === host && each.service === service.name);
+    if (step === undefined) return;
+    this.io.print(`${host}: recovering`);
+    const output = await service.engine
+      .exec(service.container, [...this.recovery.command, step.action], { limitSeconds: STEP_SECONDS })
+      .then(requireOutput)
+      .catch((error: unknown) => {
+        throw new AgentError(`${host}: ${problemOf(error)}\nRun the command again to continue.`);
+      });
+    for (const line of output.split('\n').filter(Boolean)) this.io.print(`${host}: ${line}`);
+  }
+
+  /** Waits until the running servers are healthy, or propose a further step. */
+  private async awaitOutcome(taken: readonly RecoveryStep[]): Promise<number> {
+    const { io, group } = this;
+    const deadline = io.now() + group.declared.readyTimeoutSeconds * 1000;
+    for (;;) {
+      await io.pause(POLL_SECONDS * 1000);
+      const reports = await this.askServers();
+      if (listSteps(reports).some((step) => !taken.some((each) => isSameAction(each, step))))
+        return MORE_TO_CONFIRM;
+      // A step may restart its server.
+      const down = reports.filter(
+        (each) => each.down !== undefined && !taken.some(({ host }) => host === each.host),
+      );
+      const complaints = await this.listComplaints([...new Set(down.map(({ host }) => host))]);
+      if (complaints.length === 0) break;
+      if (io.now() > deadline) throw notHealthyError({ group: group.control, io }, complaints);
+    }
+    io.print(`${group.declared.name}: recovered`);
+    return 0;
+  }
+
+  private async listComplaints(without: readonly string[]): Promise<readonly string[]> {
+    const asked = this.servers.filter(({ host }) => !without.includes(host));
+    const answers = await inParallel(asked, async ({ host, service }) => {
+      const reason = await service.ready({ without, waitSeconds: POLL_SECONDS });
+      return reason === undefined ? [] : [`${host}: ${reason}`];
+    });
+    return answers.flat();
+  }
+
+  private async askServers(): Promise<readonly ServerReport[]> {
+    const gone = this.group.hosts.gone.filter(({ service }) => !isSidecar(service));
+    return [
+      ...(await inParallel(this.servers, (server) => this.askServer(server))),
+      ...gone.map(({ host, service, problem = 'is unreachable' }) => ({ host, service, down: problem })),
+    ];
+  }
+
+  private async askServer({ host, service }: PlacedService): Promise<ServerReport> {
+    const server = { host, service: service.name };
+    try {
+      const output = requireOutput(
+        await service.engine.exec(service.container, [...this.recovery.command, 'plan']),
+      );
+      const [action = '', ...effects] = output.split('\n');
+      return action === '' ? server : { ...server, action, effects };
+    } catch (error) {
+      const obstacle = problemOf(error);
+      // A machine that is listed as running may still be unreachable.
+      const down = await service.engine.whyDown(service.container).catch(problemOf);
+      return down === undefined ? { ...server, obstacle } : { ...server, down };
+    }
+  }
+}
+
+function isSameAction(one: RecoveryStep, other: RecoveryStep): boolean {
+  return one.host === other.host && one.service === other.service && one.action === other.action;
+}
