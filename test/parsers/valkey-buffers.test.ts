@@ -5,7 +5,8 @@ const MEMORY_LINES =
   made()
     .file('server', 'valkey.conf')
     .match(/^(?:maxmemory|client-|save ).*/gm) ?? [];
-const { output } = useValkeyContainer('buffers', ['valkey-node', 'valkey-warnings'], {
+const { output } = useValkeyContainer('buffers', ['valkey-node', 'valkey-warnings', 'valkey-takes-writes'], {
+  '/etc/valkey/limits': made().file('server', 'limits'),
   '/etc/server.conf': [LOGIN, 'enable-debug-command yes', ...MEMORY_LINES].join('\n'),
 });
 const WRITES = 'valkey-cli -r 20 set written 1 | grep -c OK || true';
@@ -75,5 +76,34 @@ describe('the status of a Valkey server', () => {
     expect(await runStalled(1, pipeline(80), 'valkey-warnings; valkey-node describe')).toMatch(
       /^client buffers take \d\d MiB of maxmemory \(512 MiB\).*\n.*, \d\d MiB used by client buffers$/,
     );
+  });
+});
+
+describe('the write check of a Valkey server', () => {
+  const CHECK = 'valkey-takes-writes 2>&1 || true';
+  /** Only the last condition fails, because this container has no sentinel. */
+  const PASSES = 'no sentinel answers';
+
+  it.each([
+    ['allkeys-lru', '', PASSES],
+    ['volatile-lru', 'expire page 999', PASSES],
+    ['volatile-lru', '', 'cause: maxmemory '],
+    ['noeviction', 'expire page 999', 'cause: maxmemory '],
+  ])('judges %s just below the limit, after "%s"', async (policy, command, answer) => {
+    await start(507, policy);
+    expect(await output(`valkey-cli ${command || 'ping'}; ${CHECK}`)).toContain(answer);
+  });
+
+  it.each([
+    ['config set maxmemory 16mb', /cause: maxmemory-lowered \S+ 536870912\n/],
+    [
+      'config set min-replicas-to-write 1',
+      /cause: writes-rejected .*\n.* has 0 replicas in sync, and needs 1 /,
+    ],
+    ['acl setuser inner -set', /cause: writes-rejected .*\nthe primary rejects writes: NOPERM/],
+    ['client pause 60000 write', /cause: writes-paused /],
+  ])('fails after %s', async (command, answer) => {
+    await start(32);
+    expect(await output(`valkey-cli ${command}; ${CHECK}`)).toMatch(answer);
   });
 });

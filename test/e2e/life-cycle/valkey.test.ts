@@ -196,19 +196,26 @@ function adviceSteps(): void {
     });
 
   step('advises on writes that were stopped by hand', async () => {
+    await tellPrimary('SETRANGE', 'ballast', '20000000', 'x');
     for (const [cause, line] of [
-      ['maxmemory-lowered', 'CONFIG SET maxmemory 500000'],
+      ['maxmemory-lowered', 'CONFIG SET maxmemory 16mb'],
       ['drift', 'CONFIG SET min-replicas-to-write 3'],
     ] as const)
       await expectTrueAdvice(life.cluster, { cause, state, inject: () => tellPrimary(...line.split(' ')) });
+    await tellPrimary('DEL', 'ballast');
   });
 
-  step('advises on a replica that is cut off, and on one that hangs', async () => {
+  step('advises on a replica that is cut off', async () => {
     const { cluster } = life;
     const [primary, second, third] = await roles();
     await expectTrueAdvice(cluster, describeCut(`${cluster.group}-${third}`, cluster.names(primary, second)));
-    const inject = () => freezeProcess(container(third), 'valkey-server');
-    await expectTrueAdvice(cluster, { cause: 'unresponsive', state: 'degraded', inject });
+  });
+
+  // The safety check waits for an answer until its timeout.
+  soakStep('restarts a replica that hangs, as status says', async () => {
+    const [, replica] = await roles();
+    const inject = () => freezeProcess(container(replica), 'valkey-server');
+    await expectTrueAdvice(life.cluster, { cause: 'unresponsive', state: 'degraded', inject });
   });
 }
 
