@@ -88,7 +88,11 @@ export interface ProductCommands {
    * @default they can while any server of the group is healthy
    */
   readonly takesWrites?: Command;
-  /** Whether monitored hosts run `takesWrites` every 20 s, for the alert `WritesFail`. @default true */
+  /**
+   * Whether monitored hosts run `takesWrites` every 20 s, for the alert `WritesFail`. They set
+   * `ONLY_EXIT_CODE=true`, so it may stop at the first write that succeeds.
+   * @default true
+   */
   readonly monitorsWrites?: boolean;
   /**
    * What `status` advises for the product's own causes. `takesWrites` and `ready --explain` report a cause with

@@ -80,7 +80,8 @@ case ${1:-} in
   may-stop) if ONLY_ASKING=1 "${@:2}" >/dev/null; then echo brokers_may_stop 1; else echo brokers_may_stop 0; fi ;;
   takes-writes)
     [[ -e $2 ]] || exit 0
-    if timeout 30 "$2" >/dev/null; then echo brokers_takes_writes 1; else echo brokers_takes_writes 0; fi
+    ONLY_EXIT_CODE=true timeout 30 "$2" >/dev/null
+    echo "brokers_takes_writes $(($? == 0))"
     ;;
   open-files) open_files ;;
   certificates) certificates ;;
