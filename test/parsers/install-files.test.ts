@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { shProgram } from '../../lib/core/node/program';
 import { nodeScript } from '../../lib/core/node/script';
-import { digestOfText } from '../../lib/rollout/agent/checksums';
-import { INSPECT_SCRIPT, listValues } from '../../lib/rollout/plan/facts';
+import { digestOfText, listValues } from '../../lib/rollout/agent/checksums';
+import { INSPECT_SCRIPT } from '../../lib/rollout/plan/facts';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 

@@ -13,8 +13,8 @@ const TEMPORARY =
   /^(ClientNotRunning|ClientNotResponse|ClientIsUpgrading|DeliveryTimeout|TaskConcurrencyLimit)/;
 /** How long to retry temporary failures on a machine that has booted. */
 const RETRY_SECONDS = 120;
-/** Longest command in Base64 characters. This is the cloud's previous limit; it now takes 24 KB. */
-export const MAX_CONTENT = 16_384;
+/** Longest command in Base64 characters. The cloud takes 24 KB of a command that it does not save. */
+export const MAX_CONTENT = 24_000;
 
 /** An execution that has ended. */
 export interface Execution {

@@ -1,15 +1,18 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../rollout/agent/engine';
 import { must, scriptCommand, withArguments } from '../../machine/agent/commands';
 import { IMachine, MachineCommandOptions } from '../../machine/agent/machine';
 import { CloudAssistant, Execution, MAX_CONTENT } from './cloud-assistant';
 import { seal, Sealed } from '../../machine/agent/sealing';
+import { shellQuote } from '../../core/node/container-options';
 import { ISOLATE_CLIENT } from '../../core/node/docker-client';
 import { nodeScript } from '../../core/node/script';
 
 /** Maximum input bytes per command. They are Base64-encoded twice: inside the script, and with the script. */
 const PART_BYTES = 8192;
+/** Longest command that fits into one request beside the scripts that run it and read its output. */
+const MAX_COMMAND_BYTES = (MAX_CONTENT * 3) / 4 - 2000;
 /** Maximum ASCII characters in one response of `ecs-run.sh`, even if they do not compress. */
 const PAGE = 12_000;
 /** Number of parts sent concurrently. The cloud throttles callers that send hundreds of commands. */
@@ -82,10 +85,22 @@ export class Machine implements IMachine {
     return execution;
   }
 
-  public async exec(command: string, options: MachineCommandOptions = {}): Promise<CommandResult> {
-    if (options.isWhole === true) return this.inPages(command, { ...options, isWhole: false });
+  public fits(command: string): boolean {
+    return shorten(command) !== undefined;
+  }
+
+  public exec(command: string, options: MachineCommandOptions = {}): Promise<CommandResult> {
+    const short = shorten(command);
+    if (short === undefined && options.input === undefined)
+      return this.exec('eval "$(cat)"', { ...options, input: command });
+    return options.isWhole === true
+      ? this.inPages(short ?? command, options)
+      : this.send(short ?? command, options);
+  }
+
+  private async send(command: string, options: MachineCommandOptions): Promise<CommandResult> {
     const { input, limitSeconds = LIMIT_SECONDS, isConfidential = false } = options;
-    const title = command.split('\n')[0]?.slice(0, 80) ?? '';
+    const title = getTitle(command);
     for (let tries = 1; ; tries++) {
       const sealed = input === undefined ? undefined : seal(input, await this.publicKey());
       const script = await this.scriptOf({ command, seconds: limitSeconds, isConfidential }, sealed);
@@ -111,7 +126,7 @@ export class Machine implements IMachine {
     const file = `${FOLDER}/${randomUUID()}`;
     const page = (start: number, ...writer: readonly string[]): string =>
       scriptCommand('ecs-page', file, String(start), String(PAGE), ...writer);
-    const first = await this.exec(page(0, command), options);
+    const first = await this.send(page(0, command), options);
     let { stdout } = first;
     for (let start = PAGE; stdout.length === start; start += PAGE)
       stdout += await must(this, page(start), 'the output of a command is incomplete');
@@ -162,6 +177,20 @@ export class Machine implements IMachine {
     await Promise.all(Array.from({ length: PARTS_AT_ONCE }, sendParts));
     return withInput('parts', prefix);
   }
+}
+
+function getTitle(command: string): string {
+  return command.split('\n', 1)[0]?.slice(0, 80) ?? '';
+}
+
+/** Compresses a command that is too long for one request. Returns undefined if that is not enough. */
+function shorten(command: string): string | undefined {
+  const fits = (text: string): boolean =>
+    Buffer.byteLength(shellQuote(shellQuote(text))) <= MAX_COMMAND_BYTES;
+  if (fits(command)) return command;
+  const packed = gzipSync(command, { level: 9 }).toString('base64');
+  const compressed = `# ${getTitle(command).replace(/^# /, '')}\neval "$(echo ${packed} | base64 -d | gzip -d)"`;
+  return fits(compressed) ? compressed : undefined;
 }
 
 /** Joins `scripts` into one for Cloud Assistant, which picks the interpreter by the first line. */

@@ -89,7 +89,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     case 'operate': {
       if (INPUT.operation?.command === 'reboot')
         return rebootHost(api, assistant, group, INPUT.operation.address);
-      const found = await foundMachines(api, assistant, group);
+      const found = await foundMachines(api, assistant, group, INPUT.operation?.command === 'status');
       return operate(group, found, instanceLock(assistant, group.name, found.instanceIds));
     }
     case 'remove-rules':

@@ -5,17 +5,22 @@ import { assertSourcesKept } from './image-checks';
 import { Instance } from './instance';
 import { Machine } from './machine';
 import { DiskAge } from '../../machine/agent/disk-age';
+import { IMachine } from '../../machine/agent/machine';
 import { MachineHost } from '../../machine/agent/machine-host';
 import { MachineService } from '../../machine/agent/machine-service';
 import { MachineAgentGroup, MachineAgentHost } from './request';
 import { IO } from '../../rollout/agent/console';
 
-/** Adapts a host and its machine to the interface of the roll-out rules. */
+/**
+ * Adapts a host and its machine to the interface of the roll-out rules.
+ * @param transport runs the commands of its services
+ */
 export function placedHost(
   api: IEcsApi,
   { scripts, imageChecks }: MachineAgentGroup,
   host: MachineAgentHost,
   machine: Machine,
+  transport: IMachine = machine,
 ): ContainerHost & { readonly disk: DiskAge } {
   const instance = new Instance(api, machine.instanceId);
   const hardware = {
@@ -26,7 +31,7 @@ export function placedHost(
       await awaitFirstBoot(machine, scripts.firstBoot, IO);
     },
   };
-  const placed = new MachineHost(machine, hardware, host, scripts.update, () =>
+  const placed = new MachineHost(transport, hardware, host, scripts.update, () =>
     assertSourcesKept(imageChecks, machine),
   );
   return {

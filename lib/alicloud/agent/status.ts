@@ -1,3 +1,4 @@
+import { BatchedMachine } from '../../machine/agent/batched-machine';
 import { HostStatus } from '../../rollout/agent/host-status';
 import { FoundHosts } from '../../rollout/operator/reached-group';
 import { CloudAssistant } from './cloud-assistant';
@@ -10,22 +11,25 @@ import { MachineAgentHost, MachineAgentGroup } from './request';
 
 /**
  * Finds the machines of a group, and reports why the other hosts are unreachable.
+ * @param isBatched whether to combine the commands that begin together
  * @throws AgentError if they may be another project's, or the cloud does not answer
  */
 export async function foundMachines(
   api: IEcsApi,
   assistant: CloudAssistant,
   group: MachineAgentGroup,
+  isBatched = false,
 ): Promise<FoundHosts & { readonly instanceIds: readonly string[] }> {
   const instances = await findOwnInstances(api, { ...group, hosts: group.hosts.map(({ name }) => name) });
   const asked = await Promise.all(
     group.hosts.map(async (host) => {
       const found = instances.get(host.name);
-      if (found === undefined) return down(host, 'has no machine: deploy');
+      if (found === undefined) return down(host, 'has no machine: deploy', 'missing');
       if (found.status !== 'Running')
-        return down(host, `its machine is ${found.status.toLowerCase()}: deploy`);
+        return down(host, `its machine is ${found.status.toLowerCase()}: deploy`, 'missing');
       const machine = new Machine(assistant, host.name, found.id);
-      if (await machine.answers(0)) return placedHost(api, group, host, machine);
+      if (await machine.answers(0))
+        return placedHost(api, group, host, machine, isBatched ? new BatchedMachine(machine) : machine);
       return down(host, 'the Cloud Assistant agent does not respond: check the machine in the ECS console');
     }),
   );
@@ -39,6 +43,17 @@ export async function foundMachines(
   };
 }
 
-function down({ name, services }: MachineAgentHost, problem: string): readonly HostStatus[] {
-  return services.map((service) => ({ host: name, service: service.name, problem, differing: [] }));
+function down(
+  { name, services }: MachineAgentHost,
+  problem: string,
+  cause?: 'missing',
+): readonly HostStatus[] {
+  const causes = cause && { causes: [{ name: cause }] };
+  return services.map((service) => ({
+    host: name,
+    service: service.name,
+    problem,
+    ...causes,
+    differing: [],
+  }));
 }

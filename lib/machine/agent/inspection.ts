@@ -1,26 +1,20 @@
 /** Asks a machine for everything that a plan needs to know of one host, with a single command. */
-import { gzipSync } from 'node:zlib';
 import { defined } from '../../core/model/options';
-import { shellQuote } from '../../core/node/container-options';
 import { nodeScript } from '../../core/node/script';
+import { findDiffering, listComparable, listValues } from '../../rollout/agent/checksums';
 import { CLUSTER_ID_SCRIPT, dataFoldersOf, dataStateIn } from '../../rollout/agent/data-folder';
 import { AgentError } from '../../rollout/agent/engine';
 import { DeclaredGroup } from '../../rollout/agent/request';
 import {
   describeInspection,
-  findDiffering,
   HOST_SECONDS,
   HostFacts,
   INSPECT_SCRIPT,
-  listComparable,
-  listValues,
   parseService,
 } from '../../rollout/plan/facts';
 import { commandLine, must, scriptCommand } from './commands';
 import { DeclaredMachine, IMachine } from './machine';
 
-/** A longer command does not fit into one request to Cloud Assistant, so it is sent as input. */
-const MAX_COMMAND_BYTES = 10_000;
 /** The first line of the output. Cloud Assistant drops the beginning of a long one. */
 const BEGIN = 'begin';
 
@@ -43,15 +37,8 @@ export interface MachineFacts extends HostFacts {
 
 /** @throws AgentError if the machine does not answer, or another state has deployed on it */
 export async function inspectMachine(machine: IMachine, inspection: Inspection): Promise<MachineFacts> {
-  const script = renderScript(inspection);
-  // The declarations of other stacks make the script long.
-  const compressed = `echo ${gzipSync(script).toString('base64')} | base64 -d | gzip -d | sh`;
-  const command = [script, compressed].find(
-    (each) => Buffer.byteLength(shellQuote(each)) <= MAX_COMMAND_BYTES,
-  );
-  const output = await must(machine, command ?? 'sh', 'cannot be inspected', {
+  const output = await must(machine, renderScript(inspection), 'cannot be inspected', {
     limitSeconds: HOST_SECONDS,
-    ...(command === undefined && { input: script }),
   });
   const [own = '', ...sections] = output.split(/^service .*$/m);
   if (/^foreign$/m.test(own)) throw new AgentError('belongs to another Terraform state');

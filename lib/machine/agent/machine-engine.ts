@@ -3,6 +3,7 @@ import {
   CLIENT_ASIDE,
   CommandResult,
   ContainerImage,
+  ContainerState,
   Engine,
   LogQuery,
 } from '../../rollout/agent/engine';
@@ -25,8 +26,11 @@ const AT_WORK: readonly string[] = ['active', 'reloading'];
 
 /** The Docker engine of a machine. Its containers start and end with their systemd units. */
 export class MachineEngine extends Engine {
+  public override readonly isBatched: boolean;
+
   public constructor(private readonly machine: IMachine) {
     super();
+    this.isBatched = machine.isBatched === true;
   }
 
   public override run(
@@ -110,9 +114,28 @@ export class MachineEngine extends Engine {
     container: string,
     failures: readonly FailurePattern[] = [],
   ): Promise<string | undefined> {
+    return (await this.observeUnit(container, failures)).reason;
+  }
+
+  public override async observe(
+    container: string,
+    failures: readonly FailurePattern[] = [],
+  ): Promise<ContainerState> {
+    const format = '--format={{.State.StartedAt}} {{.Image}} {{.Config.Image}}';
+    const [unit, found] = await Promise.all([
+      this.observeUnit(container, failures),
+      this.ask(commandLine('docker', 'inspect', '--type=container', format, container)),
+    ]);
+    if (found?.code !== 0) return unit;
+    const [since = '', id = '', reference = ''] = found.stdout.trim().split(' ');
+    return { ...unit, since, image: { id, reference } };
+  }
+
+  private async observeUnit(container: string, failures: readonly FailurePattern[]): Promise<ContainerState> {
     const unit = `${container}.service`;
     const answer = await this.ask(scriptCommand('machine-unit-state', container));
-    if (answer === undefined) return `machine ${this.machine.name} does not run`;
+    if (answer === undefined)
+      return { isRunning: false, reason: `machine ${this.machine.name} does not run`, cause: 'missing' };
     const { code, stdout, stderr: log } = answer;
     if (code !== 0) throw new AgentError(`systemd does not answer: ${log.trim()}`);
     const state = new Map(stdout.split('\n').map((line) => line.split('=', 2) as [string, string]));
@@ -120,11 +143,13 @@ export class MachineEngine extends Engine {
     if (AT_WORK.includes(state.get('ActiveState') ?? '')) {
       const reason =
         restarts === '0' ? undefined : (failedStartIn(log, failures) ?? startFailure(log, state));
-      return reason === undefined ? undefined : `${unit} keeps restarting: ${reason}`;
+      if (reason === undefined) return { isRunning: true };
+      return { isRunning: true, reason: `${unit} keeps restarting: ${reason}`, cause: 'crashing' };
     }
     const words = reasonIn(log, failures) ?? lastLines(log);
     const status = `${state.get('ActiveState') ?? 'gone'}, ${state.get('SubState') ?? ''}`;
-    return `${unit} does not run (${status}; exit code ${state.get('ExecMainStatus') ?? 'unknown'})${words === '' ? '' : `: ${words}`}`;
+    const reason = `${unit} does not run (${status}; exit code ${state.get('ExecMainStatus') ?? 'unknown'})${words === '' ? '' : `: ${words}`}`;
+    return { isRunning: false, reason, ...defined({ cause: findCause(state) }) };
   }
 
   /**
@@ -139,6 +164,13 @@ export class MachineEngine extends Engine {
       return undefined;
     }
   }
+}
+
+/** Tells from the properties of a unit that is not active why starting it would not help. */
+function findCause(state: ReadonlyMap<string, string>): ContainerState['cause'] {
+  if (state.get('LoadState') === 'not-found') return 'missing';
+  if (state.get('ActiveState') !== 'activating') return undefined;
+  return state.get('NRestarts') === '0' && state.get('SubState') !== 'auto-restart' ? 'starting' : 'crashing';
 }
 
 /** Finds Docker's last error in starting the container, if the current start may still fail too. */

@@ -9,7 +9,7 @@ import { DeclaredMachine, IHardware, IMachine } from './machine';
 import { commandLine, deliver, DELIVERY_SECONDS, update } from './commands';
 import { MachineEngine } from './machine-engine';
 import { assertMountsReturn, backupFoldersOf } from './mounts';
-import { MachineDifference, UnitHost, unitPath, UNITS } from './unit-host';
+import { MachineDifference, MissingImage, UnitHost, unitPath, UNITS } from './unit-host';
 import { movedData, unitChanges } from './unit-changes';
 import { ContainerSettings } from '../../core/node/container-options';
 
@@ -70,8 +70,9 @@ export class MachineHost extends UnitHost {
     return this.hardware.findNextMemoryMiB?.();
   }
 
-  public reportMissingImage(): string {
-    return 'its unit fetches the image at each start, and npx cdktf-brokers logs shows why that fails';
+  public reportMissingImage(): MissingImage {
+    const fix = 'its unit fetches the image at each start, and npx cdktf-brokers logs shows why that fails';
+    return { fix, cause: 'crashing' };
   }
 
   /** Records whether the roll-out found a service running. */

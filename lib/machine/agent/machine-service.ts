@@ -1,10 +1,10 @@
 import { ContainerService } from '../../rollout/agent/container-service';
 import { CLUSTER_ID_SCRIPT, DataFolder, dataFoldersOf } from '../../rollout/agent/data-folder';
-import { ServiceStatus } from '../../rollout/agent/service-status';
+import { ContainerState } from '../../rollout/agent/engine';
 import { ServiceState } from '../../rollout/rules/control';
 import { shellQuote } from '../../core/node/container-options';
 import { HOST_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
-import { DELIVERY_SECONDS, scriptCommand } from './commands';
+import { commandLine, DELIVERY_SECONDS, scriptCommand } from './commands';
 import { MachineEngine } from './machine-engine';
 import { UnitHost } from './unit-host';
 import { NEW_UNIT } from './unit-changes';
@@ -47,17 +47,21 @@ export class MachineService extends ContainerService {
     return state;
   }
 
-  public override async status(without: readonly string[]): Promise<ServiceStatus> {
-    const status = await super.status(without);
-    if (status.problem === undefined || status.since !== undefined) return status;
-    const { name } = this.service.image;
+  public override async observe(): Promise<ContainerState> {
+    const [state, isMissing] = await Promise.all([
+      super.observe(),
+      this.engine.isBatched ? this.isImageMissing() : undefined,
+    ]);
+    if (state.since !== undefined || !(isMissing ?? (await this.isImageMissing()))) return state;
+    const { fix, cause } = this.host.reportMissingImage();
+    const problem = `image ${this.service.image.name} is missing on its machine, e.g. after docker system prune`;
+    return { isRunning: false, reason: `${problem}: ${fix}`, cause };
+  }
+
+  private async isImageMissing(): Promise<boolean> {
+    const inspection = commandLine('docker', 'image', 'inspect', this.service.image.name);
     // The exit code is the same for a missing image and a stopped Docker engine.
-    const isMissing =
-      (await this.engine.run(['image', 'inspect', '--format={{.Id}}', name])).code !== 0 &&
-      (await this.engine.run(['version'])).code === 0;
-    if (!isMissing) return status;
-    const cause = `image ${name} is missing on its machine, e.g. after docker system prune`;
-    return { ...status, problem: `${cause}: ${this.host.reportMissingImage()}` };
+    return (await this.host.machine.exec(`{ ! ${inspection} && docker version; } >/dev/null`)).code === 0;
   }
 
   public override async check(): Promise<string> {

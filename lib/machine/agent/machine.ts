@@ -18,6 +18,12 @@ export interface MachineCommandOptions {
 export interface IMachine {
   /** Its host name. */
   readonly name: string;
+  /** Whether commands that begin together cost only one round trip. @default false */
+  readonly isBatched?: boolean;
+  /** Logs in without running a command. @throws Unreachable @default it needs no connection */
+  connect?(): Promise<void>;
+  /** Whether one request can carry `command`. A longer one costs several. @default true */
+  fits?(command: string): boolean;
   /**
    * Runs a shell command as root. Never throws for the exit code, which is 124 after a timeout.
    * @throws AgentError if the command cannot be sent

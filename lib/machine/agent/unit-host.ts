@@ -16,6 +16,12 @@ export interface MachineDifference {
   readonly settings: ReadonlyMap<string, readonly string[]>;
 }
 
+/** What helps a service whose image is missing, as a clause and as the name of a `Cause`. */
+export interface MissingImage {
+  readonly fix: string;
+  readonly cause: 'missing' | 'crashing';
+}
+
 /** A host whose services are units of systemd. Only one that owns its machine has the optional steps. */
 export abstract class UnitHost {
   private difference: Promise<MachineDifference> | undefined;
@@ -30,8 +36,8 @@ export abstract class UnitHost {
   public findNextMemoryMiB?(): Promise<number | undefined>;
   public introduce?(): Promise<void>;
 
-  /** Called when the image of a service is missing. Returns the fix. */
-  public abstract reportMissingImage(): string;
+  /** Called when the image of a service is missing. */
+  public abstract reportMissingImage(): MissingImage;
 
   /** Delivers the files that need no stop, and returns the remaining differences. Runs once. */
   public compare(): Promise<MachineDifference> {

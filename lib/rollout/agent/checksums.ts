@@ -4,6 +4,7 @@ import { Command, NODE_CERTIFICATE_PATH } from '../../core/model/service';
 import { shProgram } from '../../core/node/program';
 import { Effect, PutChange } from '../rules/control';
 import { Copy } from './copies';
+import { UNKNOWN } from './request';
 import { RENDERED, STAGED } from './staged-check';
 
 /**
@@ -11,6 +12,8 @@ import { RENDERED, STAGED } from './staged-check';
  * delivery.
  */
 export const UNAPPLIED = '/run/brokers/unapplied';
+/** The scripts shorten checksums to this length, because Cloud Assistant limits their output. */
+const SUM_LENGTH = 12;
 
 /** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
 export function comparison(): Command {
@@ -49,4 +52,25 @@ export function digestOfText(text: string): string {
 export function changeIn(line: string): PutChange {
   const [, effect = 'restart', path = line] = /^(none|reload|restart) (.*)$/.exec(line) ?? [];
   return { effect: effect as Effect, path };
+}
+
+/** Leaves out the files with secrets or other values that only Terraform knows. */
+export function listComparable<File extends Pick<Copy, 'text'>>(files: readonly File[]): readonly File[] {
+  return files.filter(({ text }) => !text.includes(UNKNOWN));
+}
+
+/** Lists the paths of the `files` whose checksums `output` does not have. */
+export function findDiffering(
+  files: readonly Pick<Copy, 'to' | 'text'>[],
+  output: string,
+): readonly string[] {
+  const sums = new Set(listValues(output, 'sum'));
+  return listComparable(files)
+    .filter(({ to, text }) => !sums.has(`${digestOfText(text).slice(0, SUM_LENGTH)} ${to}`))
+    .map(({ to }) => to);
+}
+
+/** Lists the rest of each line that begins with `key`. */
+export function listValues(output: string, key: string): readonly string[] {
+  return output.split('\n').flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
 }

@@ -6,18 +6,24 @@ import { disrupt } from '../rules/safe-point';
 import { changeIn, comparison, Difference, differenceIn, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
-import { AgentError, CommandResult, Engine, lastLine, pause, problemOf, TIMED_OUT } from './engine';
+import {
+  AgentError,
+  CommandResult,
+  ContainerState,
+  Engine,
+  lastLine,
+  pause,
+  problemOf,
+  TIMED_OUT,
+} from './engine';
 import { readyCommand } from './ready-command';
 import { DeclaredSecret, DeclaredService } from './request';
-import { execWithOtherStacks, requireOutput } from './service-command';
-import { ServiceStatus } from './service-status';
+import { ASK_SECONDS, execWithOtherStacks, requireOutput } from './service-command';
 import { STAGED, stagedCheck } from './staged-check';
-import { queryStatus } from './status-query';
+import { queryStatus, StatusQuery, StatusReply } from './status-query';
 
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
-/** Default timeout of a read-only command. */
-export const ASK_SECONDS = 180;
 /** Default timeout of a command that moves or imports data. */
 export const WORK_SECONDS = 3600;
 /** Answers of `mayStop` by exit code. 124 comes from `timeout`, or from the engine's own limit. */
@@ -239,16 +245,13 @@ export abstract class ContainerService implements IServiceControl {
     }
   }
 
-  /**
-   * Returns the status with all reasons. Changes nothing.
-   * @param without hosts that are down, which their own status reports
-   */
-  public async status(without: readonly string[]): Promise<ServiceStatus> {
-    const { engine, container, declared } = this;
-    const files = [...this.delivered, ...this.scripts];
-    const seconds = this.limit('ready') + this.limit('describe');
-    const whyNotReady = this.whyNotReady.bind(this);
-    return queryStatus({ engine, container, declared, files, seconds, whyNotReady }, without);
+  /** @throws AgentError when the engine does not answer */
+  public observe(): Promise<ContainerState> {
+    return this.engine.observe(this.container, this.declared.operations.failures);
+  }
+
+  public status(query: StatusQuery): Promise<StatusReply> {
+    return queryStatus(this, [...this.delivered, ...this.scripts], query);
   }
 
   /** Runs `command` and returns its output. @throws AgentError with its last line when it fails */

@@ -8,11 +8,12 @@ import { labelled } from '../rules/targets';
 import { Cause } from './causes';
 import { ContainerService, WORK_SECONDS } from './container-service';
 import { ContainerHost } from './group-control';
-import { HostStatus } from './host-status';
+import { HostStatus, ServiceReport } from './host-status';
 import { DeclaredGroup } from './request';
+import { requireOutput } from './service-command';
 
 /** A comparison reads every declared object. */
-const DRIFT_SECONDS = 600;
+export const DRIFT_SECONDS = 600;
 
 /** Names the published ports of an engine, which `status` lists like a group. */
 export const PUBLISHED_PORTS = 'published ports';
@@ -79,13 +80,15 @@ export interface BackupStatus {
 export interface SeenHosts {
   readonly reached: readonly ContainerHost[];
   readonly statuses: readonly HostStatus[];
+  /** A service that has answered the question `drift` is not asked again. @default none */
+  readonly reports?: readonly ServiceReport[];
 }
 
 /** A service in which a group-wide command runs. */
 interface Coordinator {
   /** Precedes each of its lines. */
   readonly prefix: string;
-  readonly service: ContainerService;
+  readonly service: Pick<ContainerService, 'requireWithOtherStacks'>;
 }
 
 /** Adds the drift to the status of the hosts. If no host can be queried, their own status says why. */
@@ -139,7 +142,15 @@ function assertDeployed(statuses: readonly HostStatus[]): void {
 function driftOf(group: DeclaredGroup, seen: SeenHosts): Promise<readonly string[]> {
   const { driftCommand } = group;
   if (driftCommand === undefined) return Promise.resolve([]);
-  return linesOf(coordinatorsOf(group, seen), driftCommand, DRIFT_SECONDS);
+  const coordinators = coordinatorsOf(group, seen).map((each): Coordinator => {
+    const answer = seen.reports?.find(({ service }) => service === each.service)?.answers['drift'];
+    if (answer === undefined) return each;
+    return {
+      ...each,
+      service: { requireWithOtherStacks: () => Promise.resolve(answer).then(requireOutput) },
+    };
+  });
+  return linesOf(coordinators, driftCommand, DRIFT_SECONDS);
 }
 
 /** Chooses among the healthy services that have the declared files and scripts. */

@@ -1,5 +1,6 @@
 import { RollOutError } from '../rules/control';
 import { failedStartIn, reasonIn } from './reason';
+import { ServiceStatus } from './service-status';
 import { FailurePattern } from '../../core/model/service';
 
 /** Maximum number of log lines to search. */
@@ -59,8 +60,20 @@ export interface ContainerImage {
   readonly isRunning: boolean;
 }
 
+/** A container as its engine or its unit sees it. */
+export interface ContainerState extends Pick<ServiceStatus, 'since' | 'image'> {
+  readonly isRunning: boolean;
+  /** Why it is down or keeps restarting. @default it runs */
+  readonly reason?: string;
+  /** The name of that reason's `Cause`. @default it runs, or has just exited */
+  readonly cause?: 'missing' | 'crashing' | 'starting' | 'disk-rolled-back';
+}
+
 /** The `docker` command of one engine, wherever that is. */
 export abstract class Engine {
+  /** Whether commands that begin together cost only one round trip. */
+  public readonly isBatched: boolean = false;
+
   /**
    * Runs `docker` and returns its standard output.
    * @throws AgentError with `failure` and what docker said when it exits non-zero
@@ -185,18 +198,32 @@ export abstract class Engine {
    * @throws AgentError when the engine does not answer
    */
   public async whyDown(host: string, failures: readonly FailurePattern[] = []): Promise<string | undefined> {
+    return (await this.observe(host, failures)).reason;
+  }
+
+  /** Returns the state of container `host`. @throws AgentError when the engine does not answer */
+  public async observe(host: string, failures: readonly FailurePattern[] = []): Promise<ContainerState> {
     const format =
       '{{.State.Status}} {{.State.ExitCode}} {{.RestartCount}} {{.State.StartedAt}} {{.State.OOMKilled}}';
-    const state = await this.inspect(host, format);
-    if (state === undefined) return `there is no container ${host}`;
-    const [status = 'gone', exitCode = 'unknown', restarts = '0', started = '', starved] = state
-      .trim()
-      .split(' ');
-    if (status === 'running') {
-      if (restarts === '0') return undefined;
+    const state = await this.inspect(host, `${format} {{.Image}} {{.Config.Image}}`);
+    if (state === undefined)
+      return { isRunning: false, reason: `there is no container ${host}`, cause: 'missing' };
+    const [
+      status = 'gone',
+      exitCode = 'unknown',
+      restarts = '0',
+      started = '',
+      starved,
+      id = '',
+      reference = '',
+    ] = state.trim().split(' ');
+    const found = { isRunning: status === 'running', since: started, image: { id, reference } };
+    if (found.isRunning) {
+      if (restarts === '0') return found;
       // Skips the current run. It has not failed, but may log alerts about other hosts.
       const reason = failedStartIn(await this.logs(host, `${RECENT_SECONDS}s`, started), failures);
-      return reason === undefined ? undefined : `container ${host} keeps restarting: ${reason}`;
+      if (reason === undefined) return found;
+      return { ...found, reason: `container ${host} keeps restarting: ${reason}`, cause: 'crashing' };
     }
     const log = await this.logs(host, started);
     const signal = starved === 'true' && exitCode === '137' ? 'it ran out of memory' : SIGNALS[exitCode];
@@ -205,7 +232,8 @@ export abstract class Engine {
       signal === undefined
         ? (reasonIn(log, failures) ?? log.split('\n').slice(-3).join(' | '))
         : (failedStartIn(log, failures) ?? signal);
-    return `container ${host} ${stateInWords(status)} (exit code ${exitCode})${cause === '' ? '' : `: ${cause}`}`;
+    const reason = `container ${host} ${stateInWords(status)} (exit code ${exitCode})${cause === '' ? '' : `: ${cause}`}`;
+    return { ...found, reason, ...(status === 'restarting' && { cause: 'crashing' }) };
   }
 
   private async logs(host: string, since: string, until?: string): Promise<string> {

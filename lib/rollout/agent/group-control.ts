@@ -1,10 +1,11 @@
 import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { IGroupControl, IHostControl } from '../rules/control';
-import { ASK_SECONDS, ContainerService, WORK_SECONDS } from './container-service';
+import { ContainerService, WORK_SECONDS } from './container-service';
 import { findImageWarnings } from './image-warnings';
 import { PlannedStops } from './planned-stops';
 import { DeclaredGroup } from './request';
+import { ASK_SECONDS } from './service-command';
 import { findSingleReplicas } from './single-replicas';
 
 /** A host and the containers of its services. */

@@ -1,7 +1,11 @@
+/** Collects the status of a group's services. */
+import { defined } from '../../core/model/options';
 import { isSidecar } from '../../core/model/sidecar';
-import { ServiceStatus } from './service-status';
-import { AgentError } from './engine';
+import { ContainerService } from './container-service';
+import { ContainerState, problemOf } from './engine';
 import { ContainerHost } from './group-control';
+import { ServiceStatus } from './service-status';
+import { Answers, HealthCheck, Questions, StatusReply } from './status-query';
 
 /** The status of one service of a host. */
 export interface HostStatus extends ServiceStatus {
@@ -11,43 +15,118 @@ export interface HostStatus extends ServiceStatus {
   readonly isStopped?: true;
 }
 
+/** The status of a service, and its answers to further questions. */
+export interface ServiceReport {
+  readonly service: ContainerService;
+  readonly status: HostStatus;
+  readonly answers: Answers;
+}
+
+/** Chooses the questions for a service. @param down the hosts that are known to be down */
+export type Questionnaire = (host: string, service: ContainerService, down: readonly string[]) => Questions;
+
+/** A service as its engine sees it. */
+interface Observed extends ContainerState {
+  /** Why the engine does not answer. */
+  readonly failure?: string;
+}
+
+/** Returns the status of all services of `hosts` in order, even if some do not answer. */
+export async function hostStatuses(hosts: readonly ContainerHost[]): Promise<readonly HostStatus[]> {
+  return (await collectReports(hosts, [])).map(({ status }) => status);
+}
+
+/** Whether commands that begin together cost each of `hosts` only one round trip. */
+export function areBatched(hosts: readonly ContainerHost[]): boolean {
+  return hosts.some(({ services }) => services.some(({ engine }) => engine.isBatched));
+}
+
 /**
- * Returns the status of all services of `hosts` in order, even if some do not answer.
+ * Asks each service once. A health check must ignore the hosts that are down, so their state is read first,
+ * unless that would cost a round trip. A service is then asked again only if none of its checks fits.
  * @param gone names of hosts of the same group that cannot be asked
  */
-export async function hostStatuses(
+export async function collectReports(
   hosts: readonly ContainerHost[],
-  gone: readonly string[] = [],
-): Promise<readonly HostStatus[]> {
-  const services = hosts.flatMap((host) => host.services.map((service) => ({ host: host.name, service })));
-  const asked = await Promise.all(
-    services.map(({ service }) =>
-      service.whyDown().then(
-        (reason) => ({ down: reason !== undefined, silent: undefined }),
-        // A service that did not answer is not asked again.
-        (error: unknown) => ({ down: true, silent: silentStatus(error) }),
-      ),
-    ),
+  gone: readonly string[],
+  chooseQuestions: Questionnaire = () => ({}),
+): Promise<readonly ServiceReport[]> {
+  const all = hosts.flatMap((host) =>
+    host.services.map((service) => ({ host: host.name, service, observed: observe(host, service) })),
   );
-  const down = [
-    ...gone,
-    ...services.flatMap(({ host, service }, index) =>
-      asked[index]?.down === true && !isSidecar(service.name) ? [host] : [],
-    ),
-  ];
+  const allDown = Promise.all(
+    all.map(async ({ host, service, observed }) => {
+      const { reason, failure } = await observed;
+      return (reason ?? failure) === undefined || isSidecar(service.name) ? [] : [host];
+    }),
+  ).then((found) => [...new Set([...gone, ...found.flat()])]);
+  const names = hosts.map(({ name }) => name);
+  const isBatched = areBatched(hosts);
   return Promise.all(
-    services.map(async ({ host, service }, index) => ({
-      host,
-      service: service.name,
-      ...(asked[index]?.down === true && asked[index].silent === undefined ? { isStopped: true } : {}),
-      ...(asked[index]?.silent ??
-        (await service.status(down.filter((other) => other !== host)).catch(silentStatus))),
-    })),
+    all.map(async ({ host, service, observed }) => {
+      const isOther = (name: string): boolean => name !== host;
+      const ask = (down: readonly string[], peers: readonly string[] = []): Promise<StatusReply> =>
+        service
+          .status({ without: down.filter(isOther), peers, questions: chooseQuestions(host, service, down) })
+          .catch((error: unknown) => createEmptyReply(problemOf(error)));
+      const [early, state, down] = await Promise.all([
+        isBatched ? ask(gone, names.filter(isOther)) : undefined,
+        observed,
+        allDown,
+      ]);
+      const obstacle = state.failure ?? (state.isRunning ? undefined : state.reason);
+      let reply = early ?? (obstacle === undefined ? await ask(down) : createEmptyReply(obstacle));
+      const check = selectCheck(reply.checks, down.filter(isOther));
+      if (check === undefined && reply.status.configuration !== undefined) reply = await ask(down);
+      const status = combine(state, check ?? reply.checks[0], reply.status);
+      return { service, status: { host, service: service.name, ...status }, answers: reply.answers };
+    }),
   );
 }
 
-/** Returns the status of a service that does not answer. @throws any other error */
-function silentStatus(error: unknown): ServiceStatus {
-  if (error instanceof AgentError) return { problem: error.message, differing: [] };
-  throw error;
+/** Finds a check that has ignored exactly the hosts that are `down`, or has passed while ignoring fewer. */
+export function selectCheck(
+  checks: readonly HealthCheck[],
+  down: readonly string[],
+): HealthCheck | undefined {
+  return checks.find(
+    ({ without, problem }) =>
+      without.every((host) => down.includes(host)) &&
+      (problem === undefined || without.length === down.length),
+  );
+}
+
+async function observe({ disk }: ContainerHost, service: ContainerService): Promise<Observed> {
+  try {
+    const [state, rolledBackTo] = await Promise.all([
+      service.observe(),
+      // The state of the service says more about a disk that cannot be read.
+      disk?.rolledBackTo().catch((error: unknown) => void problemOf(error)),
+    ]);
+    return rolledBackTo === undefined ? state : { ...state, cause: 'disk-rolled-back' };
+  } catch (error) {
+    return { isRunning: false, failure: problemOf(error) };
+  }
+}
+
+function createEmptyReply(problem: string): StatusReply {
+  return { status: { differing: [] }, checks: [{ without: [], problem }], answers: {} };
+}
+
+/** Prefers the engine's reason, except for a service that has recovered from its recent crashes. */
+function combine(
+  { reason, failure, cause, since, image }: Observed,
+  check: HealthCheck,
+  status: ServiceStatus,
+): Omit<HostStatus, 'host' | 'service'> {
+  const problem = failure ?? reason;
+  const health =
+    check.problem === undefined || problem === undefined
+      ? { problem: check.problem, causes: check.causes }
+      : { problem, causes: cause && [{ name: cause }] };
+  return {
+    ...(reason !== undefined && { isStopped: true }),
+    ...defined({ ...health, since, image }),
+    ...status,
+  };
 }

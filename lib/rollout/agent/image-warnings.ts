@@ -1,5 +1,6 @@
-import { ASK_SECONDS, ContainerService } from './container-service';
+import { ContainerService } from './container-service';
 import { DeclaredGroup } from './request';
+import { ASK_SECONDS } from './service-command';
 
 /**
  * Returns each warning about the product's image once, with the hosts that have it. Asks every host, since
@@ -17,6 +18,13 @@ export async function findImageWarnings(
       return { name, lines: text.split('\n').filter((line) => line !== '') };
     }),
   );
+  return mergeImageWarnings(answers);
+}
+
+/** Returns each line once, after the names of the hosts that have printed it. */
+export function mergeImageWarnings(
+  answers: readonly { readonly name: string; readonly lines: readonly string[] }[],
+): readonly string[] {
   return [...new Set(answers.flatMap(({ lines }) => lines))].map((line) => {
     const names = answers.filter(({ lines }) => lines.includes(line)).map(({ name }) => name);
     return `${names.join(', ')}: ${line}`;

@@ -87,8 +87,11 @@ function variable(variables: NodeJS.ProcessEnv, name: string): string {
  * @param delivers whether the request reaches hosts, which needs every value
  * @throws AgentError when the file or a needed value is missing
  */
-export function readRequest(variables: NodeJS.ProcessEnv, delivers: boolean): DeclaredGroup {
-  const path = requireMember(readInput(variables), 'request');
+export function readRequest(
+  variables: NodeJS.ProcessEnv,
+  delivers: boolean,
+  path = requireMember(readInput(variables), 'request'),
+): DeclaredGroup {
   if (!existsSync(path))
     throw new AgentError(
       `${path} is missing from the stack's folder. Synthesise and plan again, then deploy.`,

@@ -4,7 +4,11 @@ import { Command } from '../../core/model/service';
 import { AgentError, CommandResult, Engine, lastLine } from './engine';
 import { DeclaredService } from './request';
 
-interface Container {
+/** Default timeout of a read-only command. */
+export const ASK_SECONDS = 180;
+
+/** The container of a service. */
+export interface Container {
   readonly engine: Engine;
   readonly container: string;
   readonly declared: DeclaredService;

@@ -1,56 +1,157 @@
+/** Asks a service's container for its whole status, with a single `docker exec`. */
+import { randomUUID } from 'node:crypto';
 import { defined } from '../../core/model/options';
+import { Command } from '../../core/model/service';
+import { shellQuote } from '../../core/node/container-options';
+import { nodeScript } from '../../core/node/script';
 import { parseCauses } from './causes';
-import { digestOfText, sumOf } from './checksums';
+import { digestOfText, findDiffering, listComparable, sumOf } from './checksums';
 import { Copy } from './copies';
-import { CommandResult, Engine, problemOf } from './engine';
-import { execAll } from './exec-all';
+import { CommandResult, lastLine, TIMED_OUT } from './engine';
 import { readyCommand } from './ready-command';
-import { DeclaredService, UNKNOWN } from './request';
+import { ASK_SECONDS, Container } from './service-command';
 import { ServiceStatus } from './service-status';
 import { usageCommand, usageIn } from './usage';
 
-/** A service's container, and how to judge it. */
-interface StatusQuery {
-  readonly engine: Engine;
-  readonly container: string;
-  readonly declared: DeclaredService;
-  /** The files and scripts that it should have. */
-  readonly files: readonly Copy[];
-  readonly seconds: number;
-  readonly whyNotReady: (answer: CommandResult) => Promise<string | undefined>;
+/** Linux limits one argument to 128 KiB, and quoting makes it longer. A longer script is sent as input. */
+const MAX_ARGUMENT_BYTES = 80_000;
+const USAGE_SECONDS = 20;
+const MARK = randomUUID();
+const CONDITIONS = { running: '', healthy: '$is_healthy && ', current: '$is_healthy && $is_current && ' };
+const STARTING = { problem: 'is starting', causes: [{ name: 'starting' }] };
+
+/** A further command that runs along with the health check. Its input and output must hold no secret. */
+export interface Question {
+  readonly command: Command;
+  readonly input?: string;
+  readonly limitSeconds: number;
+  /** When to ask. A `current` service is healthy, and has the declared files and scripts. */
+  readonly when: keyof typeof CONDITIONS;
 }
 
-/** Asks a container for its whole status in one command. @param without hosts that are down */
+/** Questions by name, in the order in which they are asked. */
+export type Questions = Readonly<Record<string, Question | undefined>>;
+/** Has no answer to a question whose condition was not met. */
+export type Answers = Readonly<Record<string, CommandResult | undefined>>;
+
+/** What to ask a service. */
+export interface StatusQuery {
+  /** The hosts that are known to be down. Their own status reports that. */
+  readonly without: readonly string[];
+  /** The hosts that may turn out to be down too. */
+  readonly peers: readonly string[];
+  readonly questions: Questions;
+}
+
+/** The result of one health check. */
+export interface HealthCheck extends Pick<ServiceStatus, 'problem' | 'causes'> {
+  /** The hosts that it has ignored. */
+  readonly without: readonly string[];
+}
+
+/** What a container has answered. */
+export interface StatusReply {
+  /** Has everything but its health. */
+  readonly status: ServiceStatus;
+  /** The first ignores only `StatusQuery.without`, and each further one more of the peers. */
+  readonly checks: readonly [HealthCheck, ...HealthCheck[]];
+  readonly answers: Answers;
+}
+
+/**
+ * @param files the files and scripts that the container should have
+ * @throws AgentError if the command cannot be sent
+ */
 export async function queryStatus(
-  { engine, container, declared, files, seconds, whyNotReady }: StatusQuery,
-  without: readonly string[],
-): Promise<ServiceStatus> {
-  // Skips files with values that only Terraform knows, such as the address of a resource.
-  const copies = files.filter(({ text }) => !text.includes(UNKNOWN));
-  const sums = ['sha256sum', ...copies.map(({ to }) => to)];
-  const { describe = ['false'] } = declared.operations;
+  { engine, container, declared }: Container,
+  files: readonly Copy[],
+  { without, peers, questions }: StatusQuery,
+): Promise<StatusReply> {
+  const copies = listComparable(files);
+  const digest = digestOfText(copies.map(({ to, text }) => sumOf(to, text)).join('\n'));
+  const { describe, limitSeconds: limits } = declared.operations;
+  const readySeconds = limits?.ready ?? ASK_SECONDS;
   const ready = readyCommand(declared, { without, explain: true });
-  const [[listed, usage, answer, described], inspected] = await Promise.all([
-    execAll(engine, container, [sums, usageCommand(declared), ready, describe], seconds),
-    engine.inspect(container, '{{.State.StartedAt}} {{.Image}} {{.Config.Image}}').catch(() => undefined),
-  ]);
-  const [since, id, reference = ''] = inspected?.split(' ') ?? [];
-  const description = described.code === 0 ? described.stdout.trim() : undefined;
-  const causes = answer.code === 0 ? [] : parseCauses(answer.stderr);
-  const status = defined({
-    problem: await whyNotReady(answer).catch(problemOf),
-    causes: causes.length === 0 ? undefined : causes,
-    since,
-    image: id === undefined ? undefined : { id, reference },
-    description,
+  const all = Object.entries<Question | undefined>({
+    usage: { command: usageCommand(declared), limitSeconds: USAGE_SECONDS, when: 'running' },
+    describe: describe && {
+      command: describe,
+      limitSeconds: limits?.describe ?? ASK_SECONDS,
+      when: 'running',
+    },
+    ...questions,
+  }).flatMap(([name, question]) => (question === undefined ? [] : { name, ...question }));
+  const script = [
+    `set -- ${MARK}`,
+    nodeScript('rollout-status').text,
+    renderCall('compare_files', digest, ...copies.map(({ to }) => to)),
+    renderCall('check_health', peers.join(' '), String(readySeconds), ...ready),
+    ...all.map(renderQuestion),
+    'exit 0',
+  ].join('\n');
+  const limitSeconds = all.reduce((sum, each) => sum + each.limitSeconds, readySeconds);
+  const whole = await (Buffer.byteLength(script) <= MAX_ARGUMENT_BYTES
+    ? engine.exec(container, ['sh', '-c', script], { limitSeconds })
+    : engine.exec(container, ['sh', '-c', 'eval "$(cat)"'], { limitSeconds, input: script }));
+  const answers = parseAnswers(whole.stdout);
+  const { files: listed, usage, describe: described } = answers;
+  const status = {
+    ...defined({
+      description: described?.code === 0 ? described.stdout.trim() : undefined,
+      configuration: listed?.stdout.slice(0, 8),
+    }),
+    differing: listed?.stdout.startsWith(digest) === false ? findDiffering(copies, listed.stdout) : [],
+    ...usageIn(usage?.stdout ?? '', declared),
+  };
+  const [first, ...others] = listChecks(answers, without);
+  // A container that ends or hangs halfway is not healthy, whatever it has answered before.
+  if (first === undefined || (whole.code !== 0 && (others.at(-1) ?? first).problem === undefined))
+    return { status, checks: [{ without, ...judgeFailure(whole, container) }], answers };
+  return { status, checks: [first, ...others], answers };
+}
+
+function renderCall(...args: readonly string[]): string {
+  return args.map(shellQuote).join(' ');
+}
+
+function renderQuestion({ name, command, input, limitSeconds, when }: Question & { name: string }): string {
+  const source = input === undefined ? '' : `${renderCall('printf', '%s', input)} | `;
+  return CONDITIONS[when] + source + renderCall('ask', name, String(limitSeconds), ...command);
+}
+
+function parseAnswers(output: string): Answers {
+  const parts = output.split(new RegExp(`${MARK} (\\d+) ([\\w .-]+)\n`));
+  const answers: Record<string, CommandResult> = {};
+  for (let index = 0; index + 2 < parts.length; index += 3) {
+    const [text = '', code, name = ''] = parts.slice(index, index + 3);
+    const [stdout = '', stderr = ''] = text.split(MARK);
+    answers[name] = { code: Number(code), stdout, stderr };
+  }
+  return answers;
+}
+
+function listChecks(answers: Answers, without: readonly string[]): readonly HealthCheck[] {
+  return Object.entries(answers).flatMap(([key, answer]) => {
+    const [name, ...ignored] = key.split(' ');
+    if (name !== 'ready' || answer === undefined) return [];
+    return { without: [...without, ...ignored], ...judgeHealth(answer, answers['started']?.code === 0) };
   });
-  // sha256sum also fails for a file that only the next deploy brings.
-  if (listed.code !== 0 && listed.stdout === '') return { ...status, differing: [] };
-  const lines = listed.stdout.split('\n');
+}
+
+function judgeHealth({ code, stderr }: CommandResult, isStarted: boolean): Omit<HealthCheck, 'without'> {
+  if (code === 0) return {};
+  // The scripts may be in place before the files that they read.
+  if (!isStarted) return STARTING;
+  const causes = code === TIMED_OUT ? [{ name: 'unresponsive' }] : parseCauses(stderr);
+  return { problem: lastLine(stderr), ...(causes.length > 0 && { causes }) };
+}
+
+/** Explains a `docker exec` that has not run to its end. */
+function judgeFailure({ code, stderr }: CommandResult, container: string): Omit<HealthCheck, 'without'> {
+  // A unit is active a moment before it has created its container.
+  if (stderr.includes(`No such container: ${container}`)) return STARTING;
   return {
-    ...status,
-    configuration: digestOfText(listed.stdout.trim()).slice(0, 8),
-    differing: copies.filter(({ to, text }) => !lines.includes(sumOf(to, text))).map(({ to }) => to),
-    ...usageIn(usage.stdout, declared),
+    problem: `its container does not answer: ${lastLine(stderr) || `exit code ${code}`}`,
+    ...(code === TIMED_OUT && { causes: [{ name: 'unresponsive' }] }),
   };
 }

@@ -1,5 +1,6 @@
 import { defined } from '../../core/model/options';
 import { BackupStatus } from '../agent/drift';
+import { CommandResult } from '../agent/engine';
 
 /** Clocks may differ by this much. The hosts allow the same. */
 const SKEW_SECONDS = 300;
@@ -14,6 +15,15 @@ export interface SidecarState {
   readonly future?: number;
   /** When a check has found the repository damaged. Earlier releases do not report it. */
   readonly damaged?: number;
+}
+
+/** Reads a sidecar's answer to `state`. Returns undefined if it has failed. */
+export function parseSidecarState(answer: CommandResult | undefined): SidecarState | undefined {
+  try {
+    return answer?.code === 0 ? (JSON.parse(answer.stdout) as SidecarState) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Takes both times in seconds since 1970. */

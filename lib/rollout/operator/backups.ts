@@ -1,9 +1,7 @@
 /** Talks to the backup sidecars of a group. */
 import { GroupBackup, BACKUP_SIDECAR } from '../../core/model/backup';
 import { Command } from '../../core/model/service';
-import { BackupStatus } from '../agent/drift';
 import { AgentError, CommandResult, lastLine } from '../agent/engine';
-import { backupStatusOf, SidecarState } from './backup-status';
 import { PlacedService, ReachedGroup } from './reached-group';
 
 /** Hundreds of GB may go over a slow link. */
@@ -192,18 +190,6 @@ export class Backups {
     return Object.fromEntries(
       [...lines.matchAll(/^(\d+) (?!writes$)(.+)/gm)].map(([, count, what = '']) => [what, Number(count)]),
     );
-  }
-
-  /** Merges the states of the backup sidecars. Does not contact the target. */
-  public async status(): Promise<BackupStatus> {
-    const asked = await Promise.allSettled(
-      this.all().map(
-        async (sidecar) =>
-          JSON.parse(await answerOf(sidecar, [...this.declared.keeper, 'state'])) as SidecarState,
-      ),
-    );
-    const states = asked.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
-    return backupStatusOf(states, Date.now() / 1000);
   }
 
   private all(): readonly PlacedService[] {

@@ -9,7 +9,7 @@ import { disrupt } from '../rules/safe-point';
 import { targetsOf } from '../rules/targets';
 import { drillReport } from './drill-report';
 import { ReachedGroup } from './reached-group';
-import { withStopAnswers } from './status';
+import { addStopAnswer, createStopQuestion } from './stop-answer';
 
 /** Messages flow for this long before the kill, and after the return. */
 const CALM_MILLISECONDS = 2000;
@@ -64,11 +64,14 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
 async function assertSpareReplicas(group: ReachedGroup): Promise<void> {
   const { name, hosts } = group.declared;
   if (hosts.length < 2) throw new AgentError(`${name} has only one host, so it cannot fail over.`);
-  const problems = (await withStopAnswers(group, await group.statuses())).flatMap((status) =>
-    status.mayStop === true
-      ? []
-      : `  ${status.host}: ${status.problem ?? status.neededFor ?? 'has files that differ from the code. Deploy first.'}`,
-  );
+  const reports = await group.ask((_, service) => createStopQuestion(service));
+  const problems = group
+    .addUnreachable(reports.map(addStopAnswer))
+    .flatMap((status) =>
+      status.mayStop === true
+        ? []
+        : `  ${status.host}: ${status.problem ?? status.neededFor ?? 'has files that differ from the code. Deploy first.'}`,
+    );
   if (problems.length > 0)
     throw new AgentError(
       [`The drill was not started, because ${name} may have no spare replica:`, ...new Set(problems)].join(

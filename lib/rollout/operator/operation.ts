@@ -11,8 +11,12 @@ export interface CommandInput<Kind = Operation | MachineOperation | AccountOpera
 /** A command's request to the agent of one group. */
 export type Operation =
   | {
+      readonly command: 'status';
+      /** The requests of further groups on the same shared machines. Their agent then answers with a list. */
+      readonly otherRequests?: readonly string[];
+    }
+  | {
       readonly command:
-        | 'status'
         | 'repair'
         | 'support'
         | 'switch-over'

@@ -1,7 +1,7 @@
 import { ContainerService } from '../agent/container-service';
 import { AgentError } from '../agent/engine';
 import { ContainerHost, groupControlOf } from '../agent/group-control';
-import { HostStatus, hostStatuses } from '../agent/host-status';
+import { collectReports, HostStatus, Questionnaire, ServiceReport } from '../agent/host-status';
 import { DeclaredGroup } from '../agent/request';
 import { IGroupControl } from '../rules/control';
 
@@ -52,8 +52,18 @@ export class ReachedGroup {
 
   /** Asks for the status of all services, in the declared order. */
   public async statuses(): Promise<readonly HostStatus[]> {
+    return this.addUnreachable((await this.ask()).map(({ status }) => status));
+  }
+
+  /** Asks the services of the reachable hosts for their status, and further questions. */
+  public ask(questionnaire?: Questionnaire): Promise<readonly ServiceReport[]> {
     const { reached, gone } = this.hosts;
-    const all = [...gone, ...(await hostStatuses(reached, [...new Set(gone.map(({ host }) => host))]))];
+    return collectReports(reached, [...new Set(gone.map(({ host }) => host))], questionnaire);
+  }
+
+  /** Completes the statuses of the reachable hosts, in the declared order. */
+  public addUnreachable(statuses: readonly HostStatus[]): readonly HostStatus[] {
+    const all = [...this.hosts.gone, ...statuses];
     return this.declared.hosts.flatMap(({ name }) => all.filter(({ host }) => host === name));
   }
 

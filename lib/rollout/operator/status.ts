@@ -3,32 +3,37 @@ import { defined } from '../../core/model/options';
 import { recoveryOf } from '../agent/cluster-deploy';
 import { IO } from '../agent/console';
 import { GroupStatus, groupStatus } from '../agent/drift';
-import { problemOf } from '../agent/engine';
-import { HostStatus } from '../agent/host-status';
+import { areBatched } from '../agent/host-status';
 import { dataAdvice } from '../rules/identity-check';
-import { Backups } from './backups';
-import { decideState, judgeWrites, WriteAnswer } from './cluster-state';
+import { backupStatusOf, parseSidecarState } from './backup-status';
+import { decideState, judgeWrites } from './cluster-state';
 import { findImageDifferences, listRunningImages } from './image-differences';
 import { ReachedGroup } from './reached-group';
-import { stopAnswerOf } from './stop-answer';
+import { createQuestionnaire } from './status-questions';
+import { addStopAnswer } from './stop-answer';
 import { collectWarnings } from './warnings';
-
-const WRITE_CHECK_SECONDS = 30;
 
 /** Collects everything that `status` reports about a group. */
 export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
-  const statuses = await group.statuses();
-  const [status, hosts, backup, answers, warnings, imageDifferences] = await Promise.all([
-    groupStatus(group.declared, { reached: group.hosts.reached, statuses }),
-    withStopAnswers(group, statuses),
-    group.declared.backup && new Backups(group).status(),
-    askForWrites(group, statuses),
-    collectWarnings(group, statuses),
-    findImageDifferences(listRunningImages(group, statuses)),
+  const { declared } = group;
+  const { reached } = group.hosts;
+  // The data folders matter only if a service is unhealthy, but reading them later would cost a round trip.
+  const dataCheck = areBatched(reached) ? checkData(group) : undefined;
+  const [reports] = await Promise.all([group.ask(createQuestionnaire(group)), dataCheck]);
+  const hosts = group.addUnreachable(reports.map(addStopAnswer));
+  const isDown = hosts.some(({ problem }) => problem !== undefined);
+  const [status, warnings, imageDifferences, missingData] = await Promise.all([
+    groupStatus(declared, { reached, statuses: hosts, reports }),
+    collectWarnings(declared, reports),
+    findImageDifferences(listRunningImages(group, hosts)),
+    isDown ? missingDataOf(group, dataCheck) : undefined,
   ]);
-  const isDown = statuses.some(({ problem }) => problem !== undefined);
-  const missingData = isDown ? await missingDataOf(group) : undefined;
-  const writes = judgeWrites(statuses, answers);
+  const sidecars = reports.flatMap(({ answers }) => parseSidecarState(answers['backup']) ?? []);
+  const backup = declared.backup && backupStatusOf(sidecars, Date.now() / 1000);
+  const writeAnswers = reports.flatMap(({ status: { host, configuration }, answers }) =>
+    answers['writes'] === undefined || configuration === undefined ? [] : { host, ...answers['writes'] },
+  );
+  const writes = judgeWrites(hosts, declared.operator?.takesWrites && writeAnswers);
   return {
     ...status,
     state: decideState(hosts, writes),
@@ -40,51 +45,16 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   };
 }
 
-/** Runs the product's write check on each running host. */
-async function askForWrites(
-  { declared, services }: ReachedGroup,
-  statuses: readonly HostStatus[],
-): Promise<readonly WriteAnswer[] | undefined> {
-  const command = declared.operator?.takesWrites;
-  if (command === undefined) return undefined;
-  const running = statuses
-    .filter(
-      ({ service, configuration }) => service === declared.commandService && configuration !== undefined,
-    )
-    .flatMap((each) =>
-      services.filter(({ host, service }) => host === each.host && service.name === each.service),
-    );
-  return Promise.all(
-    running.map(async ({ host, service: { engine, container } }) => ({
-      host,
-      ...(await engine
-        .exec(container, command, { limitSeconds: WRITE_CHECK_SECONDS })
-        .catch((error: unknown) => ({ code: 1, stdout: '', stderr: problemOf(error) }))),
-    })),
-  );
-}
-
 /** Says what to do about missing data, and puts the roll-out into the next plan. */
-export async function missingDataOf({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
-  const advice = await dataAdvice({ group: wholeControl, io: IO }, recoveryOf(declared));
-  if (advice !== undefined) addMarkerFile(nameDataMarker(declared));
+export async function missingDataOf(
+  group: ReachedGroup,
+  check = checkData(group),
+): Promise<string | undefined> {
+  const advice = await check;
+  if (advice !== undefined) addMarkerFile(nameDataMarker(group.declared));
   return advice;
 }
 
-/** Adds to `statuses` whether each service may stop. */
-export function withStopAnswers(
-  { services }: ReachedGroup,
-  statuses: readonly HostStatus[],
-): Promise<readonly HostStatus[]> {
-  return Promise.all(
-    statuses.map(async (status) => {
-      const found = services.find(
-        ({ host, service }) => host === status.host && service.name === status.service,
-      );
-      if (found === undefined || status.configuration === undefined) return status;
-      // The scripts of an earlier release would prepare the stop.
-      const isAsked = status.problem === undefined && status.differing.length === 0;
-      return isAsked ? { ...status, ...(await stopAnswerOf(found.service)) } : status;
-    }),
-  );
+function checkData({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
+  return dataAdvice({ group: wholeControl, io: IO }, recoveryOf(declared));
 }

@@ -1,23 +1,23 @@
 import { ContainerService } from '../agent/container-service';
-import { AgentError, lastLine } from '../agent/engine';
-import { ServiceStatus } from '../agent/service-status';
+import { lastLine } from '../agent/engine';
+import { HostStatus, ServiceReport } from '../agent/host-status';
+import { Questions } from '../agent/status-query';
 
 const ASK_SECONDS = 60;
 
 /** Asks whether a service could stop now without loss, and changes nothing. */
-export async function stopAnswerOf({
-  engine,
-  container,
-  declared,
-}: ContainerService): Promise<Pick<ServiceStatus, 'mayStop' | 'neededFor'>> {
+export function createStopQuestion({ declared }: ContainerService): Questions {
   const { mayStop } = declared.operations;
-  if (mayStop === undefined) return { mayStop: true };
+  if (mayStop === undefined) return {};
   const command = ['env', 'ONLY_ASKING=1', ...mayStop];
-  try {
-    const { code, stderr } = await engine.exec(container, command, { limitSeconds: ASK_SECONDS });
-    return code === 0 ? { mayStop: true } : { mayStop: false, neededFor: lastLine(stderr) };
-  } catch (error) {
-    if (error instanceof AgentError) return { mayStop: false, neededFor: lastLine(error.message) };
-    throw error;
-  }
+  // The scripts of an earlier release would prepare the stop.
+  return { mayStop: { command, limitSeconds: ASK_SECONDS, when: 'current' } };
+}
+
+/** Returns the status of a service with its answer to that question. */
+export function addStopAnswer({ status, answers: { mayStop } }: ServiceReport): HostStatus {
+  const { problem, configuration, differing } = status;
+  if (problem !== undefined || configuration === undefined || differing.length > 0) return status;
+  if (mayStop === undefined || mayStop.code === 0) return { ...status, mayStop: true };
+  return { ...status, mayStop: false, neededFor: lastLine(mayStop.stderr) };
 }

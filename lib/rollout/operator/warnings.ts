@@ -1,39 +1,46 @@
-import { AgentError } from '../agent/engine';
-import { HostStatus } from '../agent/host-status';
-import { findImageWarnings } from '../agent/image-warnings';
+import { CommandResult } from '../agent/engine';
+import { ServiceReport } from '../agent/host-status';
+import { mergeImageWarnings } from '../agent/image-warnings';
+import { DeclaredGroup } from '../agent/request';
+import { requireOutput } from '../agent/service-command';
 import { findSingleReplicas } from '../agent/single-replicas';
-import { ReachedGroup } from './reached-group';
 
-const LIMIT_SECONDS = 30;
-
-/** Asks the healthy hosts for the problems that `status` shows without changing its verdict. */
+/** Lists the problems that `status` shows without changing its verdict. */
 export async function collectWarnings(
-  { declared, hosts, services }: ReachedGroup,
-  statuses: readonly HostStatus[],
+  declared: DeclaredGroup,
+  reports: readonly ServiceReport[],
 ): Promise<readonly string[]> {
-  const { singleReplicas, warnings } = declared.operator ?? {};
-  const healthy = services.filter(
-    ({ host, service: { name } }) =>
-      name === declared.commandService &&
-      statuses.some((each) => each.host === host && each.service === name && each.problem === undefined),
+  const healthy = reports.filter(
+    ({ status }) => status.service === declared.commandService && status.problem === undefined,
   );
-  const ofReplicas =
-    singleReplicas === undefined
-      ? []
-      : findSingleReplicas(
-          singleReplicas,
-          healthy.map(({ service }) => service),
-          declared.hosts.map(({ name }) => name),
-        );
-  const ofHosts = healthy.map(async ({ host, service }) => {
-    try {
-      const text = warnings === undefined ? '' : await service.requireAnswer(warnings, LIMIT_SECONDS);
-      return text.split('\n').flatMap((line) => (line === '' ? [] : `${host}: ${line}`));
-    } catch (error) {
-      if (error instanceof AgentError) return [];
-      throw error;
-    }
-  });
-  const ofImages = findImageWarnings(declared, hosts.reached);
-  return (await Promise.all([ofImages, Promise.resolve(ofReplicas), ...ofHosts])).flat();
+  return [
+    ...mergeImageWarnings(
+      reports.map(({ status, answers }) => ({
+        name: status.host,
+        lines: listLines(answers['imageWarnings']),
+      })),
+    ),
+    ...(await listSingleReplicas(declared, healthy)),
+    ...healthy.flatMap(({ status, answers }) =>
+      listLines(answers['warnings']).map((line) => `${status.host}: ${line}`),
+    ),
+  ];
+}
+
+/** Asks another host only if those that got the question have not answered it. */
+async function listSingleReplicas(
+  { operator, hosts }: DeclaredGroup,
+  healthy: readonly ServiceReport[],
+): Promise<readonly string[]> {
+  if (operator?.singleReplicas === undefined) return [];
+  const answered = healthy
+    .flatMap(({ answers }) => answers['singleReplicas'] ?? [])
+    .map((answer) => ({ requireAnswer: () => Promise.resolve(answer).then(requireOutput) }));
+  const others = healthy.flatMap(({ service, answers }) => ('singleReplicas' in answers ? [] : service));
+  const names = hosts.map(({ name }) => name);
+  return findSingleReplicas(operator.singleReplicas, [...answered, ...others], names);
+}
+
+function listLines(answer: CommandResult | undefined): readonly string[] {
+  return answer?.code === 0 ? answer.stdout.split('\n').filter((line) => line !== '') : [];
 }

@@ -1,18 +1,15 @@
 /** What a plan finds on the hosts of a group, and the script that collects it in a container. */
 import { defined } from '../../core/model/options';
-import { digestOfText } from '../agent/checksums';
-import { Copy } from '../agent/copies';
+import { digestOfText, findDiffering, listValues } from '../agent/checksums';
 import { fileCopies, scriptCopies } from '../agent/declared-copies';
 import { feed } from '../agent/engine';
-import { DeclaredGroup, DeclaredService, UNKNOWN } from '../agent/request';
+import { DeclaredGroup, DeclaredService } from '../agent/request';
 import { DataState } from '../rules/control';
 
 export const INSPECT_SCRIPT = 'rollout-inspect';
 /** How long a plan waits for one host. */
 export const HOST_SECONDS = 25;
 const DRIFT_SECONDS = 18;
-/** The scripts shorten checksums to this length, because Cloud Assistant limits their output. */
-const SUM_LENGTH = 12;
 const STATES = ['running', 'starting', 'stopped', 'missing'] as const;
 
 /** One service, as a plan has found it. */
@@ -78,25 +75,4 @@ export function parseService(declared: DeclaredService, output: string): Service
     edited: listValues(output, 'edited'),
     ...defined({ drift: lines.includes('compared') ? listValues(output, 'drift') : undefined }),
   };
-}
-
-/** Leaves out the files with secrets or other values that only Terraform knows. */
-export function listComparable<File extends Pick<Copy, 'text'>>(files: readonly File[]): readonly File[] {
-  return files.filter(({ text }) => !text.includes(UNKNOWN));
-}
-
-/** Lists the paths of the `files` whose checksums `output` does not have. */
-export function findDiffering(
-  files: readonly Pick<Copy, 'to' | 'text'>[],
-  output: string,
-): readonly string[] {
-  const sums = new Set(listValues(output, 'sum'));
-  return listComparable(files)
-    .filter(({ to, text }) => !sums.has(`${digestOfText(text).slice(0, SUM_LENGTH)} ${to}`))
-    .map(({ to }) => to);
-}
-
-/** Lists the rest of each line that begins with `key`. */
-export function listValues(output: string, key: string): readonly string[] {
-  return output.split('\n').flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
 }

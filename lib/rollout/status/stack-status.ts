@@ -2,8 +2,9 @@ import { basename } from 'node:path';
 import { GroupStatus } from '../agent/drift';
 import { DeclaredGroup } from '../agent/request';
 import { completeDeployCommands } from './deploy-command';
+import { askForStatuses } from './group-statuses';
 import { chooseNextSteps, ProductAdvice } from './next-steps';
-import { agentsIn, askAgent, GroupAgent, groupAgents } from './stack-agents';
+import { askAgent, GroupAgent, groupAgents } from './stack-agents';
 
 /**
  * Asks a stack's agents for the status of its hosts and published ports.
@@ -11,10 +12,7 @@ import { agentsIn, askAgent, GroupAgent, groupAgents } from './stack-agents';
  * @throws Error with one sentence when the engine or the cloud does not answer
  */
 export async function stackStatus(directory: string): Promise<readonly GroupStatus[]> {
-  const agents = [...agentsIn(directory, 'group'), ...agentsIn(directory, 'ports')];
-  const statuses = (await Promise.all(
-    agents.map((agent) => askAgent(agent, { command: 'status' })),
-  )) as GroupStatus[];
+  const statuses = await askForStatuses(directory);
   return statuses.map((status) => addNextSteps(status, directory));
 }
 

@@ -14,6 +14,7 @@ import { IO } from '../../rollout/agent/console';
 import { isFromState } from '../../rollout/agent/deployment-owner';
 import { PLAN_ACTION, readInput } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
+import { CommandInput } from '../../rollout/operator/operation';
 import { answerPlan } from '../../rollout/plan/check';
 import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { removeAdditions } from './additions';
@@ -55,7 +56,9 @@ async function main(action: string | undefined): Promise<void> {
   };
   const pool = new Pool(request.pool, platform, IO);
   try {
-    if ((action === 'operate' || action === 'tend') && !isFromState(request))
+    // `status` checks the owner within its only command.
+    const isStatus = readInput<CommandInput>().operation?.command === 'status';
+    if ((action === 'operate' || action === 'tend') && !isStatus && !isFromState(request))
       await assertOwnTenants(pool, 'hosts' in request ? machinesOf(pool, request) : undefined);
     await actOnPool(action, request, pool, (own) => new Preparation(pool, own as SshRequest, machineOf));
   } finally {

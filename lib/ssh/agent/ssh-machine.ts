@@ -35,6 +35,10 @@ export class SshMachine implements IMachine {
     this.name = client.login;
   }
 
+  public async connect(): Promise<void> {
+    await this.connected();
+  }
+
   public exec(command: string, options: MachineCommandOptions = {}): Promise<CommandResult> {
     const { input = '', limitSeconds = LIMIT_SECONDS } = options;
     if (input.length > MOST_SEALED_BYTES) return this.feed(command, () => Readable.from(input), limitSeconds);

@@ -1,46 +1,73 @@
 import { ContainerService } from '../../../lib/rollout/agent/container-service';
-import { ServiceStatus } from '../../../lib/rollout/agent/service-status';
-import { AgentError } from '../../../lib/rollout/agent/engine';
+import { AgentError, ContainerState } from '../../../lib/rollout/agent/engine';
 import { ContainerHost } from '../../../lib/rollout/agent/group-control';
-import { hostStatuses } from '../../../lib/rollout/agent/host-status';
+import { hostStatuses, selectCheck } from '../../../lib/rollout/agent/host-status';
+import { StatusQuery } from '../../../lib/rollout/agent/status-query';
 
-/** A host with one service, which reports its status or throws. */
-function host(name: string, whyDown: () => string | undefined, status: ServiceStatus): ContainerHost {
-  const service = {
-    name: 'broker',
-    whyDown: () => Promise.resolve().then(whyDown),
-    status: (without: readonly string[]) => Promise.resolve({ ...status, role: without.join() }),
-  };
-  return { name, services: [service as unknown as ContainerService] };
+const RUNNING = { isRunning: true };
+const EXITED = { isRunning: false, reason: 'has exited' };
+
+/** Creates a host whose service is healthy if it runs and ignores the host `two`. */
+function createHost(name: string, state: ContainerState | Error, isBatched = false) {
+  const status = vi.fn(({ without }: StatusQuery) =>
+    Promise.resolve({
+      status: { differing: [], ...(state === RUNNING && { configuration: 'digest' }) },
+      checks: [{ without, ...(!without.includes('two') && { problem: 'misses a peer' }) }],
+      answers: {},
+    }),
+  );
+  const observe = () => (state instanceof Error ? Promise.reject(state) : Promise.resolve(state));
+  const service = { name: 'broker', engine: { isBatched }, observe, status };
+  return { name, services: [service as unknown as ContainerService], status };
 }
 
 describe('the status of hosts', () => {
-  it('is reported for each host, and the others ignore one that does not answer', async () => {
-    const serves: ServiceStatus = { differing: [] };
-    const hosts = [
-      host('one', () => undefined, serves),
-      host(
-        'two',
-        () => {
-          throw new AgentError('its container does not answer');
-        },
-        serves,
-      ),
-    ];
+  it.each<[string, ContainerState | Error, object]>([
+    ['does not answer', new AgentError('no answer'), { problem: 'no answer' }],
+    ['has exited', EXITED, { problem: 'has exited', isStopped: true }],
+    [
+      'is missing',
+      { ...EXITED, cause: 'missing' },
+      { problem: 'has exited', isStopped: true, causes: [{ name: 'missing' }] },
+    ],
+  ])('ignores a peer that %s, and runs nothing in it', async (_, state, expected) => {
+    const hosts = [createHost('one', RUNNING), createHost('two', state)];
     expect(await hostStatuses(hosts)).toEqual([
-      { host: 'one', service: 'broker', role: 'two', differing: [] },
-      { host: 'two', service: 'broker', problem: 'its container does not answer', differing: [] },
+      { host: 'one', service: 'broker', configuration: 'digest', differing: [] },
+      { host: 'two', service: 'broker', differing: [], ...expected },
     ]);
+    expect(hosts.map(({ status }) => status.mock.calls.length)).toEqual([1, 0]);
+  });
+
+  it('asks a machine again if none of its checks has ignored the peer that is down', async () => {
+    const hosts = [createHost('one', RUNNING, true), createHost('two', EXITED, true)];
+    expect((await hostStatuses(hosts)).map(({ problem }) => problem)).toEqual([undefined, 'has exited']);
+    expect(hosts.map(({ status }) => status.mock.calls.length)).toEqual([2, 1]);
+  });
+
+  it('names a disk that was rolled back as the cause', async () => {
+    const disk = { rolledBackTo: () => Promise.resolve(0), accept: () => Promise.resolve() };
+    const host: ContainerHost = { ...createHost('one', { ...EXITED, cause: 'crashing' }), disk };
+    expect(await hostStatuses([host])).toMatchObject([{ causes: [{ name: 'disk-rolled-back' }] }]);
   });
 
   it('passes on an unexpected error', async () => {
-    const broken = host(
-      'one',
-      () => {
-        throw new TypeError('a mistake');
-      },
-      { differing: [] },
-    );
-    await expect(hostStatuses([broken])).rejects.toThrow('a mistake');
+    await expect(hostStatuses([createHost('one', new TypeError('a mistake'))])).rejects.toThrow('a mistake');
   });
+});
+
+it.each([
+  { down: [], chosen: 0 },
+  { down: ['a'], chosen: 1 },
+  { down: ['a', 'b'], chosen: 2 },
+  { down: ['a', 'b', 'c'], chosen: 2 },
+  { down: ['b'], chosen: -1 },
+  { down: ['a', 'c'], chosen: -1 },
+])('while $down are down, health check $chosen counts', ({ down, chosen }) => {
+  const checks = [
+    { without: [], problem: 'misses a' },
+    { without: ['a'], problem: 'misses b' },
+    { without: ['a', 'b'] },
+  ];
+  expect(selectCheck(checks, down)).toBe(checks[chosen]);
 });

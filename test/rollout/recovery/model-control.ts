@@ -1,6 +1,6 @@
 import { defined } from '../../../lib/core/model/options';
-import { AgentError, CommandResult } from '../../../lib/rollout/agent/engine';
-import { ServiceStatus } from '../../../lib/rollout/agent/service-status';
+import { AgentError, CommandResult, ContainerState } from '../../../lib/rollout/agent/engine';
+import { StatusQuery, StatusReply } from '../../../lib/rollout/agent/status-query';
 import {
   ClusterIdentity,
   IDataControl,
@@ -150,12 +150,20 @@ export class ModelControl implements IServiceControl {
     );
   }
 
-  public async status(without: readonly string[]): Promise<ServiceStatus> {
+  public async observe(): Promise<ContainerState> {
+    const reason = await this.whyDown();
+    return { isRunning: reason === undefined, ...defined({ reason }) };
+  }
+
+  public async status({ without }: StatusQuery): Promise<StatusReply> {
     const problem = await this.ready({ without });
-    if (this.own.startedAt === undefined) return { ...defined({ problem }), differing: [] };
     const differing = this.own.files === this.declaredFiles ? [] : ['settings'];
     const causes = problem === undefined ? undefined : [{ name: this.model.nameCause(this.own) }];
-    return { ...defined({ problem, causes }), configuration: 'digest', differing };
+    return {
+      status: { configuration: 'digest', differing },
+      checks: [{ without, ...defined({ problem, causes }) }],
+      answers: {},
+    };
   }
 
   /** Answers the commands of the group, which find no drift. */

@@ -1,4 +1,10 @@
-import { IPoolPlatform, MissingMachine, Reached, Unreachable } from '../../../machine/agent/pool/pool';
+import {
+  IPoolPlatform,
+  MissingMachine,
+  Reached,
+  StoppedMachine,
+  Unreachable,
+} from '../../../machine/agent/pool/pool';
 import { PoolMachine } from '../../../machine/agent/pool/request';
 import { IO } from '../../../rollout/agent/console';
 import { CloudAssistant } from '../cloud-assistant';
@@ -30,7 +36,7 @@ export class Instances implements IPoolPlatform {
 
   public async reach({ login }: PoolMachine): Promise<Machine> {
     const { id, status } = this.named(login);
-    if (status !== 'Running') throw new Unreachable(`is ${status.toLowerCase()}`, 'deploy', true);
+    if (status !== 'Running') throw new StoppedMachine(`is ${status.toLowerCase()}`, 'deploy', true);
     const machine = this.machine(login, id);
     if (await machine.answers(0)) return machine;
     throw new Unreachable(

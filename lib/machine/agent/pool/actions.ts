@@ -12,6 +12,7 @@ import { Pool } from './pool';
 import { rebootMachines, updateMachines } from './reboot';
 import { removePool } from './removal';
 import { DeploymentRecord, GroupRequest, PoolRequest } from './request';
+import { collectPoolStatus } from './status';
 import { previousRecord, warnOfKeptData } from './tenancy';
 
 /** The work on a pool's machines that each platform does in its own way. */
@@ -39,6 +40,8 @@ export async function actOnPool(
   const input = readInput<PoolInput>();
   const state = (): string => requireMember(input, 'state');
   if ('hosts' in request) {
+    const { operation } = readInput<CommandInput>();
+    if (operation?.command === 'status') return printStatus(pool, request, operation.otherRequests);
     if (action === 'operate') return operate(request, await foundHosts(pool, request), lockOf(pool, request));
     const id = requireMember(input, 'rollOut');
     return runWithMarkerFiles([nameStepMarker(pool.settings, request.name)], () =>
@@ -71,6 +74,16 @@ export async function actOnPool(
     default:
       throw new AgentError(`unknown action ${action ?? '(none)'}: prepare, update, remove or tend`);
   }
+}
+
+async function printStatus(
+  pool: Pool,
+  group: GroupRequest,
+  otherRequests?: readonly string[],
+): Promise<void> {
+  const others = (otherRequests ?? []).map((path) => readRequest(process.env, false, path) as GroupRequest);
+  const statuses = await collectPoolStatus(pool, [group, ...others]);
+  console.log(JSON.stringify(otherRequests === undefined ? statuses[0] : statuses));
 }
 
 async function runOperation(pool: Pool, preparation: IPreparation): Promise<void> {

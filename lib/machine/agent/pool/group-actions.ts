@@ -9,7 +9,7 @@ import { RollOutError } from '../../../rollout/rules/control';
 import { rollOut } from '../../../rollout/rules/roll-out';
 import { inParallel } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
-import { assertAllReachable, MissingMachine, Pool, Reached, Survey } from './pool';
+import { assertAllReachable, MissingMachine, Pool, Reached, StoppedMachine, Survey } from './pool';
 import { homeOf, PooledGroup, PoolMachine, runsSame, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 import { UNFINISHED } from './steps';
@@ -78,9 +78,13 @@ export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundH
   ]);
   const gone = group.hosts.flatMap(({ name: host, address, services }) => {
     const problem = problems.get(address);
+    const error = survey.unreachable.find((each) => each.address === address)?.problem;
+    const needsDeploy =
+      error === undefined || error instanceof MissingMachine || error instanceof StoppedMachine;
+    const causes = needsDeploy && { causes: [{ name: 'missing' }] };
     return problem === undefined
       ? []
-      : services.map(({ name }) => ({ host, service: name, problem, differing: [] }));
+      : services.map(({ name }) => ({ host, service: name, problem, ...causes, differing: [] }));
   });
   const isAbsent =
     survey.reached.every(({ address }) => problems.has(address)) &&

@@ -26,6 +26,9 @@ export class Unreachable extends AgentError {
 /** A machine that was deleted, or was never created. */
 export class MissingMachine extends Unreachable {}
 
+/** A cloud machine that is off, and that a deploy starts. */
+export class StoppedMachine extends Unreachable {}
+
 /** The steps in which the platforms of pools differ. */
 export interface IPoolPlatform {
   /** Whether all computers reach the same machines, through a cloud's API. @default false */
@@ -88,6 +91,8 @@ export class Pool {
     public readonly settings: PoolSettings,
     public readonly platform: IPoolPlatform,
     public readonly io: RollOutIo,
+    private readonly read = async (machine: PoolMachine) =>
+      readMachine(await platform.reach(machine), settings.name, 'records'),
   ) {}
 
   /** Connects to `machines` in parallel, and reads what is deployed on them. Reads each only once. */
@@ -152,36 +157,40 @@ export class Pool {
 
   private async visit({ address, login }: PoolMachine): Promise<Reached | UnreachableMachine> {
     try {
-      return { address, login, ...(await this.read(await this.platform.reach({ address, login }))) };
+      return { address, login, ...(await this.read({ address, login })) };
     } catch (error) {
       if (error instanceof Unreachable) return { address, login, problem: error };
       throw error;
     }
   }
+}
 
-  private async read(machine: IMachine): Promise<Omit<Reached, keyof PoolMachine>> {
-    const { name } = this.settings;
-    const script = scriptCommand('pool-read', name);
-    const lines = linesBy(
-      await must(machine, script, `cannot read what is deployed on ${machine.name}`, { isWhole: true }),
+/** Reads what is deployed on a machine. The records of its deployments are long, and `owners` skips them. */
+export async function readMachine(
+  machine: IMachine,
+  name: string,
+  what: 'records' | 'owners',
+): Promise<Omit<Reached, keyof PoolMachine>> {
+  const script = scriptCommand('pool-read', name, what);
+  const lines = linesBy(
+    await must(machine, script, `cannot read what is deployed on ${machine.name}`, { isWhole: true }),
+  );
+  const tenants = lines('tenant').map(([tenant = '', owner = '', packed = '']): Tenant => {
+    if (packed === '') return { name: tenant, owner };
+    const record = recordIn(packed);
+    if (record !== undefined) return { name: tenant, owner, record };
+    throw new AgentError(
+      `${machine.name}: ${homeOf(tenant)}/deployment.json is damaged: copy it from another machine`,
     );
-    const tenants = lines('tenant').map(([tenant = '', owner = '', packed = '']): Tenant => {
-      if (packed === '') return { name: tenant, owner };
-      const record = recordIn(packed);
-      if (record !== undefined) return { name: tenant, owner, record };
-      throw new AgentError(
-        `${machine.name}: ${homeOf(tenant)}/deployment.json is damaged: copy it from another machine`,
-      );
-    });
-    return {
-      machine,
-      boot: lines('boot').join(),
-      own: tenants.find((tenant) => tenant.name === name),
-      others: tenants.filter((tenant) => tenant.name !== name),
-      units: lines('unit').flat(),
-      marks: new Map(lines('mark').map(([mark = '', value = '']) => [mark, value])),
-    };
-  }
+  });
+  return {
+    machine,
+    boot: lines('boot').join(),
+    own: tenants.find((tenant) => tenant.name === name),
+    others: tenants.filter((tenant) => tenant.name !== name),
+    units: lines('unit').flat(),
+    marks: new Map(lines('mark').map(([mark = '', value = '']) => [mark, value])),
+  };
 }
 
 /**

@@ -8,7 +8,7 @@ import { commandLine, deliver, DELIVERY_SECONDS } from '../commands';
 import { IMachine } from '../machine';
 import { MachineService } from '../machine-service';
 import { unitChanges } from '../unit-changes';
-import { MachineDifference, UnitHost, unitPath } from '../unit-host';
+import { MachineDifference, MissingImage, UnitHost, unitPath } from '../unit-host';
 import { PooledHost, PooledService } from './request';
 
 /**
@@ -30,9 +30,9 @@ class SharedHost extends UnitHost {
     super(machine);
   }
 
-  public reportMissingImage(): string {
+  public reportMissingImage(): MissingImage {
     this.onMissingImage?.();
-    return 'run npx cdktf deploy on this computer';
+    return { fix: 'run npx cdktf deploy on this computer', cause: 'missing' };
   }
 
   protected async compareNow(): Promise<MachineDifference> {

@@ -7,7 +7,7 @@ container=$1 unit=$1.service
 recent_seconds=60
 
 # Queries only once: a restarting unit may be in another state at the next query.
-shown=$(systemctl show "$unit" --property=ActiveState,SubState,NRestarts,ExecMainStatus,ExecMainStartTimestampMonotonic) || exit
+shown=$(systemctl show "$unit" --property=LoadState,ActiveState,SubState,NRestarts,ExecMainStatus,ExecMainStartTimestampMonotonic) || exit
 echo "$shown"
 value() { echo "$shown" | sed -n "s/^$1=//p"; }
 

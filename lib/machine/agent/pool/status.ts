@@ -1,0 +1,73 @@
+/** Collects the status of all groups of a pool, with one command for each machine. */
+import { shellQuote } from '../../../core/node/container-options';
+import { readOwnership } from '../../../rollout/agent/deployment-owner';
+import { GroupStatus } from '../../../rollout/agent/drift';
+import { ReachedGroup } from '../../../rollout/operator/reached-group';
+import { wholeStatus } from '../../../rollout/operator/status';
+import { BatchedMachine } from '../batched-machine';
+import { IMachine } from '../machine';
+import { foundHosts, machinesOf } from './group-actions';
+import { Pool, readMachine } from './pool';
+import { homeOf, PooledGroup, servicesAt } from './request';
+import { assertOwnTenants } from './tenancy';
+
+/**
+ * Assumes that the groups are installed, and checks that in the same command. Asks again where one is not.
+ * @throws AgentError if the machines have another project's deployment of the same name
+ */
+export async function collectPoolStatus(
+  { settings, platform, io }: Pool,
+  groups: readonly PooledGroup[],
+): Promise<readonly GroupStatus[]> {
+  // A cloud's machines are found by their ids in the state.
+  const checksOwner = platform.usesCloudApi !== true;
+  const batches = new Map<string, IMachine>();
+  const assumed = new Pool(settings, platform, io, async (target) => {
+    const machine = await platform.reach(target);
+    await machine.connect?.();
+    const batch = new BatchedMachine(machine);
+    batches.set(target.address, batch);
+    return {
+      machine: checksOwner ? restrictToOwner(batch, settings.name) : batch,
+      units: servicesAt(groups, target.address).map(({ container }) => container),
+      boot: '',
+      own: undefined,
+      others: [],
+      marks: new Map(),
+    };
+  });
+  const machines = [...new Set(groups.flatMap((group) => machinesOf(assumed, group)))];
+  const { unreachable } = await assumed.survey(machines);
+  const actual = new Pool(settings, platform, io, async (target) => {
+    const failed = unreachable.find(({ address }) => address === target.address);
+    if (failed !== undefined) throw failed.problem;
+    const machine = batches.get(target.address) ?? (await platform.reach(target));
+    return readMachine(machine, settings.name, 'owners');
+  });
+  const owned = checksOwner ? assertOwnTenants(actual, machines) : actual.survey(machines);
+  const statuses = groups.map(async (group) => {
+    const expected = await foundHosts(assumed, group);
+    const [status, found] = await Promise.all([
+      wholeStatus(new ReachedGroup(group, expected)),
+      owned.then(() => foundHosts(actual, group)),
+    ]);
+    return found.gone.length === expected.gone.length ? status : wholeStatus(new ReachedGroup(group, found));
+  });
+  return Promise.all(statuses);
+}
+
+/** Runs no command while another state owns the deployment `name`, since the write checks do write. */
+function restrictToOwner(machine: IMachine, name: string): IMachine {
+  const { owners, chosen } = readOwnership();
+  // A project without any state may read.
+  if (owners.length === 0) return machine;
+  const link = shellQuote(`${homeOf(name)}/state.owner`);
+  const allowed = ['', ...owners, ...chosen].map(shellQuote).join('|');
+  const guard = `case $(readlink ${link}) in ${allowed}) ;; *) exit 1 ;; esac`;
+  return {
+    name: machine.name,
+    isBatched: true,
+    runs: () => machine.runs(),
+    exec: (command, options) => machine.exec(`${guard}\n${command}`, options),
+  };
+}

@@ -1,0 +1,37 @@
+import { GroupStatus } from '../agent/drift';
+import { agentsIn, askAgent, GroupAgent, groupAgents } from './stack-agents';
+
+/**
+ * Asks for the status of the groups and the published ports of the stack in `directory`, in that order.
+ * @throws Error with one sentence when the engine or the cloud does not answer
+ */
+export async function askForStatuses(directory: string): Promise<readonly GroupStatus[]> {
+  const groups = askGroups(groupAgents(directory));
+  const ports = agentsIn(directory, 'ports').map((agent) => askAgent(agent, { command: 'status' }));
+  return (await Promise.all([groups, ...ports])).flat() as GroupStatus[];
+}
+
+/** One agent answers for all groups that share machines, so that it can ask each machine once. */
+function askGroups(agents: readonly GroupAgent[]): Promise<readonly GroupStatus[]> {
+  const answers = new Map<GroupAgent, Promise<unknown>>();
+  return Promise.all(
+    agents.map(async (agent) => {
+      const [first = agent, ...others] = agents.filter((other) => shareMachines(agent, other));
+      const otherRequests = others.flatMap(({ input }) => input.request ?? []);
+      if (agent === first) answers.set(agent, askAgent(agent, { command: 'status', otherRequests }));
+      const found = [await answers.get(first)].flat() as readonly GroupStatus[];
+      // The agent of an earlier release answers only for its own group.
+      return (
+        found[[first, ...others].indexOf(agent)] ??
+        ((await askAgent(agent, { command: 'status' })) as GroupStatus)
+      );
+    }),
+  );
+}
+
+function shareMachines(...agents: readonly [GroupAgent, GroupAgent]): boolean {
+  const [one, other] = agents.map(({ program, request }) =>
+    'pool' in request ? JSON.stringify([program, request.pool]) : undefined,
+  );
+  return one !== undefined && one === other;
+}
