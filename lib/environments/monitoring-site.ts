@@ -10,6 +10,7 @@ import { defined } from '../core/model/options';
 import { authorityIn } from '../core/model/renamed-option';
 import { ServerGroup } from '../core/server-group';
 import { Monitoring, Notify } from '../monitoring/index';
+import { MONITORING } from '../monitoring/product';
 import { HaproxyPair } from '../proxy/haproxy-pair';
 import { EcsSite } from './ecs-site';
 import { Site } from './site';
@@ -42,6 +43,7 @@ export function addMonitoring(
     platform,
     name,
     administrator: site.secret('password', 'administrator-password'),
+    ...site.extendReadyTimeout(MONITORING.readyTimeoutSeconds),
     notify: Object.entries(notify).map(([id, each]) => receiverOf(site, id, each)),
     ...(own.heartbeat === true
       ? { heartbeat: site.givenSecret('heartbeat-url', 'URL of the heartbeat') }

@@ -217,7 +217,7 @@ export const SETTINGS = section(
     ),
     readyTimeoutSeconds: v.optional(
       about(
-        "How long a deploy waits for a broker to become healthy; the product's default when absent.",
+        "How long a deploy waits for a broker to become healthy; the product's default when absent. It also extends the wait for proxies and monitoring.",
         whole(1, 86_400, 'seconds'),
       ),
     ),

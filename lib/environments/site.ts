@@ -14,7 +14,7 @@ import { IPlatform } from '../core/platform';
 import { Secret } from '../core/secret';
 import { ServerGroupProps } from '../core/server-group';
 import { HaproxyListener } from '../proxy/haproxy-listener';
-import { HaproxyPairProps } from '../proxy/haproxy-pair-props';
+import { HaproxyPairProps, PROXY_READY_SECONDS } from '../proxy/haproxy-pair-props';
 import { FrontEnds } from './front-ends';
 import { IOutputs } from './user-outputs';
 import { fetchedSecret } from './secrets';
@@ -190,6 +190,12 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
     });
   }
 
+  /** Gives other hosts the brokers' `readyTimeoutSeconds`, if that is longer than their default. */
+  public extendReadyTimeout(defaultSeconds: number): { readonly readyTimeoutSeconds?: number } {
+    const { readyTimeoutSeconds = 0 } = this.settings;
+    return readyTimeoutSeconds > defaultSeconds ? { readyTimeoutSeconds } : {};
+  }
+
   /** Creates a pair of proxies, and lets clients and operators reach it. */
   protected createPair({ proxy, ports }: SiteListeners, options: Partial<HaproxyPairProps> = {}): FrontEnd {
     const { settings, platform } = this;
@@ -201,6 +207,7 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
       listeners,
       statistics: { ...options.statistics, ...this.secret('password', 'statistics-password') },
       ...defined({ logFormat: settings.logFormat }),
+      ...this.extendReadyTimeout(PROXY_READY_SECONDS),
     });
     // On shared machines the servers need their own port, so the listener uses another.
     const nameOf = (port: number): string => listeners.find((each) => each.port === port)?.name ?? '';

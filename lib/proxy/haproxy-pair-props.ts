@@ -118,3 +118,6 @@ export interface HaproxyPairProps<Given = HaproxyListener> extends HostGroupProp
   /** How long a deploy waits for all hosts, 1 to 86,400. @default 60 */
   readonly readyTimeoutSeconds?: number;
 }
+
+/** Default of `HaproxyPairProps.readyTimeoutSeconds`. */
+export const PROXY_READY_SECONDS = 60;

@@ -25,7 +25,7 @@ import { renderHaproxy } from './config/haproxy';
 import { HaproxyConfig, HaproxyStatistics } from './config/haproxy-config';
 import { renderKeepalived } from './config/keepalived';
 import { HaproxyListener } from './haproxy-listener';
-import { HAPROXY_PAIR_PROPS, HaproxyPairProps } from './haproxy-pair-props';
+import { HAPROXY_PAIR_PROPS, HaproxyPairProps, PROXY_READY_SECONDS } from './haproxy-pair-props';
 import { checkHaproxyVersion, DEFAULT_HAPROXY_VERSION } from './haproxy-version';
 import { dateWarnings } from './listener-certificates';
 import { pairMetrics } from './metrics';
@@ -320,7 +320,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
         ? { formerName: PREVIOUS_NAME }
         : {}),
       hosts: this.#hosts.map(describe),
-      readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? 60,
+      readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? PROXY_READY_SECONDS,
     };
   }
 

@@ -26,6 +26,7 @@ export function rabbitMqCommands(): ProductCommands {
     remedies: RABBITMQ_REMEDIES,
     recover: { command: bashProgram('rabbitmq-recovery') },
     warnings: bashProgram('rabbitmq-warnings'),
+    progress: bashProgram('rabbitmq-progress'),
     leads: bashProgram('rabbitmq-drill', 'leads-most'),
     singleReplicas: {
       command: bashProgram('rabbitmq-single-replicas'),

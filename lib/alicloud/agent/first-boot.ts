@@ -1,5 +1,6 @@
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
+import { withProgress } from '../../rollout/rules/progress';
 import { isTemporaryFailure } from './cloud-assistant';
 import { Machine } from './machine';
 
@@ -20,14 +21,15 @@ const UNFINISHED = 'first boot: it did not end well';
 export async function awaitFirstBoot(machine: Machine, script: string, io: RollOutIo): Promise<void> {
   const { name } = machine;
   const started = io.now();
+  const label = `${name}: still booting`;
   const timeout = agentSeconds();
   if (!(await machine.answers(0))) {
     io.print(`${name}: waiting for the Cloud Assistant agent`);
-    if (!(await machine.answers(timeout))) throw silent(name, timeout);
+    if (!(await withProgress(io, label, () => machine.answers(timeout)))) throw silent(name, timeout);
   }
   // After a stop, Cloud Assistant still counts as online although the machine has yet to boot.
   const title = 'wait for the first boot';
-  const execution = await machine.begin(title, script, BOOT_SECONDS, timeout);
+  const execution = await withProgress(io, label, () => machine.begin(title, script, BOOT_SECONDS, timeout));
   if (isTemporaryFailure(execution)) throw silent(name, timeout);
   const { status, output, problem } = execution;
   if (status === 'Success') {

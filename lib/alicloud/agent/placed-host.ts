@@ -1,4 +1,5 @@
 import { ContainerHost } from '../../rollout/agent/group-control';
+import { ReadyTimeout } from '../../rollout/agent/ready-timeout';
 import { IEcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { assertSourcesKept } from './image-checks';
@@ -17,7 +18,7 @@ import { IO } from '../../rollout/agent/console';
  */
 export function placedHost(
   api: IEcsApi,
-  { scripts, imageChecks }: MachineAgentGroup,
+  { scripts, imageChecks, readyTimeoutSeconds }: MachineAgentGroup,
   host: MachineAgentHost,
   machine: Machine,
   transport: IMachine = machine,
@@ -31,8 +32,13 @@ export function placedHost(
       await awaitFirstBoot(machine, scripts.firstBoot, IO);
     },
   };
-  const placed = new MachineHost(transport, hardware, host, scripts.update, () =>
-    assertSourcesKept(imageChecks, machine),
+  const placed = new MachineHost(
+    transport,
+    hardware,
+    host,
+    scripts.update,
+    () => assertSourcesKept(imageChecks, machine),
+    new ReadyTimeout(readyTimeoutSeconds),
   );
   return {
     name: host.name,

@@ -91,7 +91,7 @@ async function drainAndStop(
   const hosts = group.hosts.map((host) =>
     placedHost(api, group, host, new Machine(assistant, host.name, found.get(host.name)?.id ?? '')),
   );
-  const run = { group: groupControlOf({ ...group, readyTimeoutSeconds: OTHERS_SECONDS }, hosts), io: IO };
+  const run = { group: { ...groupControlOf(group, hosts), readyTimeoutSeconds: OTHERS_SECONDS }, io: IO };
   const all = targetsOf(run.group);
   const own = all.filter(({ host }) => host === machine.name);
   const broken = await brokenOf(run, own);

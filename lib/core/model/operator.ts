@@ -112,6 +112,11 @@ export interface ProductCommands {
    */
   readonly warnings?: Command;
   /**
+   * Prints one line on how far the replicas have moved, while hosts take long to join or leave.
+   * @default only the elapsed time is shown
+   */
+  readonly progress?: Command;
+  /**
    * Prints a line for each known defect of the image, for `status` and the end of a roll-out. It runs in the
    * first service of every host.
    * @default there are none

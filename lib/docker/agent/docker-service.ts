@@ -2,8 +2,9 @@ import { BUNDLE_PATH, bundleOf, UNPACK_PATH } from '../../core/node/bundle';
 import { ContainerService } from '../../rollout/agent/container-service';
 import { Copy } from '../../rollout/agent/copies';
 import { DataFolder } from '../../rollout/agent/data-folder';
-import { AgentError, Engine } from '../../rollout/agent/engine';
+import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
 import { otherMainService } from '../../rollout/agent/main-service';
+import { ReadyTimeout } from '../../rollout/agent/ready-timeout';
 import { SerialQueue } from '../../rollout/agent/serial-queue';
 import { ServiceState } from '../../rollout/rules/control';
 import { createContainer, removeContainer, stopContainer, valueOf } from './container';
@@ -28,7 +29,7 @@ export class DockerService extends ContainerService {
     /** A host's services are created one at a time, because they share the holder of its address. */
     private readonly turns: SerialQueue,
   ) {
-    super(engine, containerName(host, service), service, [
+    super(engine, containerName(host, service), service, new ReadyTimeout(group.readyTimeoutSeconds), [
       { to: UNPACK_PATH, text: group.unpack, mode: 0o755 },
     ]);
     this.network = new HostNetwork(engine, group, host);
@@ -56,12 +57,11 @@ export class DockerService extends ContainerService {
   public override async restart(): Promise<void> {
     const { stopTimeoutSeconds } = this.declared.settings;
     await this.network.resume();
-    await this.engine.require(
-      ['restart', '--time', String(stopTimeoutSeconds), this.container],
-      'the container cannot be restarted',
-      { limitSeconds: stopTimeoutSeconds + 60 },
+    const { code, stderr } = await this.timeout.run(stopTimeoutSeconds + 60, (seconds) =>
+      this.engine.run(['restart', '--time', String(stopTimeoutSeconds), this.container], undefined, seconds),
     );
-    await this.awaitStart();
+    if (code !== 0) throw new AgentError(`the container cannot be restarted: ${engineReason(stderr)}`);
+    await this.startup.awaitStart();
   }
 
   public override replace(): Promise<void> {
@@ -70,6 +70,7 @@ export class DockerService extends ContainerService {
 
   private async recreate(): Promise<void> {
     await removeContainer(this.engine, this.container, this.declared.settings.stopTimeoutSeconds);
+    this.startup.reset();
     await this.network.provide();
     const networkOf = this.network.sharedOf;
     await createContainer(this.engine, this.group, this.host, {
@@ -79,7 +80,7 @@ export class DockerService extends ContainerService {
       copies: this.firstFiles(),
     });
     // Services of a host write one file with host names, which the engine lets them share.
-    if (networkOf !== undefined) await this.awaitStart();
+    if (networkOf !== undefined) await this.startup.awaitStart();
   }
 
   public override async stop(): Promise<void> {

@@ -5,6 +5,7 @@
  */
 import { runAgentProcess } from '../../rollout/agent/agent-process';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
+import { ReadyTimeout } from '../../rollout/agent/ready-timeout';
 import { answerPlan } from '../../rollout/plan/check';
 import { rollOutWithRepairs } from '../../rollout/plan/repairs';
 import { rollOut } from '../../rollout/rules/roll-out';
@@ -101,8 +102,13 @@ async function main(action: string | undefined): Promise<void> {
     return;
   }
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
-  const engine = new DockerCommand(group);
-  const lock = engineLock(engine, group.stack, group.network);
+  // A command that only reads must report an engine that hangs, however long a start may take.
+  const isReading = INPUT.stateIds?.purpose === 'read';
+  const engine = new DockerCommand(
+    group,
+    new ReadyTimeout(isReading ? undefined : group.readyTimeoutSeconds),
+  );
+  const lock = engineLock(new DockerCommand(group), group.stack, group.network);
   if (action !== 'operate') return lock.hold({}, () => deploy(action, engine, group));
   if (!isFromState(group)) await assertOwnContainers(engine, group, group.hosts.flatMap(containerNames));
   await operate(group, findHosts(engine, group), lock);

@@ -113,7 +113,7 @@ export class KafkaMirror extends HostGroup {
     return {
       name: this.hostGroupName,
       hosts: this.nodes.map((host) => ({ ...host, aliases: [], services: [this.#service()] })),
-      readyTimeoutSeconds: KAFKA.readyTimeoutSeconds,
+      readyTimeoutSeconds: this.#props.options.readyTimeoutSeconds ?? KAFKA.readyTimeoutSeconds,
     };
   }
 

@@ -1,3 +1,4 @@
+import { assertLimits } from '../../core/config/limits';
 import { assertInteger, assertOneOf } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options';
@@ -53,6 +54,8 @@ export interface KafkaMirrorOptions {
   readonly tasks?: number;
   /** Memory of MirrorMaker, from 512. Half of it is Java's heap. @default 1024 */
   readonly memoryMiB?: number;
+  /** How long a deploy waits for MirrorMaker to become healthy. @default 300 */
+  readonly readyTimeoutSeconds?: number;
   /** Address of its host. @default chosen by the platform */
   readonly address?: string;
 }
@@ -66,6 +69,7 @@ export function assertMirror(subject: ErrorSubject, name: string, options: Kafka
   assertEach(subject, 'groups', groups, NAME, 'billing or billing-*');
   assertInteger(subject, 'tasks', tasks, 1, 64);
   assertInteger(subject, 'memoryMiB', memoryMiB, 512, 65_536);
+  assertLimits(subject, { readyTimeoutSeconds: options.readyTimeoutSeconds });
 }
 
 /** @throws ValidationError for an unknown option or a bad value */

@@ -1,5 +1,5 @@
 import { archiveOf, Copy } from '../../rollout/agent/copies';
-import { AgentError, lastLine } from '../../rollout/agent/engine';
+import { AgentError, CommandResult, lastLine } from '../../rollout/agent/engine';
 import { shellQuote } from '../../core/node/container-options';
 import { nodeScript } from '../../core/node/script';
 import { IMachine, MachineCommandOptions } from './machine';
@@ -15,7 +15,11 @@ export async function must(
   failure: string,
   options: MachineCommandOptions = {},
 ): Promise<string> {
-  const { code, stdout, stderr } = await machine.exec(command, options);
+  return requireSuccess(await machine.exec(command, options), failure);
+}
+
+/** Works as `must`, for a command that has run. */
+export function requireSuccess({ code, stdout, stderr }: CommandResult, failure: string): string {
   if (code !== 0) throw new AgentError(`${failure}: ${lastLine(stderr) || lastLine(stdout)}`);
   return stdout;
 }

@@ -1,5 +1,6 @@
 import { HOST_DIRECTORY } from '../../core/node/machine-folders';
 import { IDiskControl } from '../../rollout/rules/control';
+import { must } from './commands';
 import { MachineHost } from './machine-host';
 
 const GUARD = `${HOST_DIRECTORY}/disk-age`;
@@ -20,7 +21,8 @@ export class DiskAge implements IDiskControl {
   }
 
   public async rolledBackTo(): Promise<number | undefined> {
-    const output = await this.host.require(
+    const output = await must(
+      this.host.machine,
       `[ ! -x ${GUARD} ] || ${GUARD} older`,
       'its data disk cannot be read',
     );

@@ -5,8 +5,10 @@ import {
   ContainerImage,
   ContainerState,
   Engine,
+  LIMIT_SECONDS,
   LogQuery,
 } from '../../rollout/agent/engine';
+import { ReadyTimeout } from '../../rollout/agent/ready-timeout';
 import { failedStartIn, reasonIn } from '../../rollout/agent/reason';
 import { commandLine, must, scriptCommand } from './commands';
 import { IMachine } from './machine';
@@ -28,7 +30,11 @@ const AT_WORK: readonly string[] = ['active', 'reloading'];
 export class MachineEngine extends Engine {
   public override readonly isBatched: boolean;
 
-  public constructor(private readonly machine: IMachine) {
+  /** @param timeout extends the default time limit of a `docker` command */
+  public constructor(
+    private readonly machine: IMachine,
+    private readonly timeout = new ReadyTimeout(),
+  ) {
     super();
     this.isBatched = machine.isBatched === true;
   }
@@ -38,10 +44,9 @@ export class MachineEngine extends Engine {
     input?: string | Buffer,
     limitSeconds?: number,
   ): Promise<CommandResult> {
-    return this.machine.exec(commandLine('docker', ...args), {
-      ...(input === undefined ? {} : { input }),
-      ...(limitSeconds === undefined ? {} : { limitSeconds }),
-    });
+    if (limitSeconds === undefined)
+      return this.timeout.run(LIMIT_SECONDS, (seconds) => this.run(args, input, seconds));
+    return this.machine.exec(commandLine('docker', ...args), defined({ input, limitSeconds }));
   }
 
   public override runUntruncated(args: readonly string[]): Promise<CommandResult> {

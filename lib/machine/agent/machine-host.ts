@@ -5,6 +5,7 @@ import { NeededImage } from '../../core/model/image-needs';
 import { AgentError } from '../../rollout/agent/engine';
 import { assertUsable } from '../../rollout/agent/image-check';
 import { DATA_DIRECTORY, ENGINE_SETTINGS, HOST_DIRECTORY, UPDATES } from '../../core/node/machine-folders';
+import { ReadyTimeout } from '../../rollout/agent/ready-timeout';
 import { DeclaredMachine, IHardware, IMachine } from './machine';
 import { commandLine, deliver, DELIVERY_SECONDS, update } from './commands';
 import { MachineEngine } from './machine-engine';
@@ -40,8 +41,9 @@ export class MachineHost extends UnitHost {
     private readonly updateScript: string,
     /** Checks new images once the machine has fetched them. */
     private readonly checkFetched?: () => Promise<void>,
+    timeout = new ReadyTimeout(),
   ) {
-    super(machine);
+    super(machine, timeout);
     this.own = ownFiles(host);
   }
 
@@ -61,7 +63,8 @@ export class MachineHost extends UnitHost {
    */
   public override checkImage(image: NeededImage): Promise<void> {
     const key = JSON.stringify(image);
-    const check = this.imageChecks.get(key) ?? assertUsable(new MachineEngine(this.machine), image);
+    const check =
+      this.imageChecks.get(key) ?? assertUsable(new MachineEngine(this.machine, this.timeout), image);
     this.imageChecks.set(key, check);
     return check;
   }

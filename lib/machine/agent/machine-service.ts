@@ -22,7 +22,12 @@ export class MachineService extends ContainerService {
     private readonly host: UnitHost,
     private readonly service: MachineAgentService,
   ) {
-    super(new MachineEngine(host.machine), service.container ?? service.name, service);
+    super(
+      new MachineEngine(host.machine, host.timeout),
+      service.container ?? service.name,
+      service,
+      host.timeout,
+    );
     this.unit = shellQuote(`${this.container}.service`);
     const folders = dataFoldersOf(service);
     this.data =
@@ -88,7 +93,7 @@ export class MachineService extends ContainerService {
   public override async restart(): Promise<void> {
     const seconds = this.service.settings.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
     await this.host.require(`systemctl restart ${this.unit}`, 'the service cannot be restarted', seconds);
-    await this.awaitStart();
+    await this.startup.awaitStart();
   }
 
   public override async replace(): Promise<void> {
@@ -96,6 +101,7 @@ export class MachineService extends ContainerService {
       ...copy,
       to: serviceFolder(copy.to, this.service.folder),
     }));
+    this.startup.reset();
     await this.host.renew(this.container, copies);
   }
 

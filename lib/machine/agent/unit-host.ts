@@ -3,8 +3,10 @@ import { defined } from '../../core/model/options';
 import { shellQuote } from '../../core/node/container-options';
 import { sumOf } from '../../rollout/agent/checksums';
 import { Copy } from '../../rollout/agent/copies';
+import { LIMIT_SECONDS } from '../../rollout/agent/engine';
+import { ReadyTimeout } from '../../rollout/agent/ready-timeout';
 import { SerialQueue } from '../../rollout/agent/serial-queue';
-import { DELIVERY_SECONDS, must } from './commands';
+import { DELIVERY_SECONDS, requireSuccess } from './commands';
 import { IMachine } from './machine';
 
 export const UNITS = '/etc/systemd/system/';
@@ -28,7 +30,10 @@ export abstract class UnitHost {
   /** Services are replaced one at a time, because they share the machine. */
   private readonly turns = new SerialQueue();
 
-  protected constructor(public readonly machine: IMachine) {}
+  protected constructor(
+    public readonly machine: IMachine,
+    public readonly timeout: ReadyTimeout,
+  ) {}
 
   public prepare?(): Promise<void>;
   public checkImage?(image: NeededImage): Promise<void>;
@@ -64,8 +69,16 @@ export abstract class UnitHost {
   }
 
   /** Runs a shell command. @throws AgentError with `failure` and its last line when it exits non-zero */
-  public require(command: string, failure: string, limitSeconds?: number, input?: string): Promise<string> {
-    return must(this.machine, command, failure, defined({ limitSeconds, input }));
+  public async require(
+    command: string,
+    failure: string,
+    seconds = LIMIT_SECONDS,
+    input?: string,
+  ): Promise<string> {
+    const result = await this.timeout.run(seconds, (limitSeconds) =>
+      this.machine.exec(command, defined({ limitSeconds, input })),
+    );
+    return requireSuccess(result, failure);
   }
 
   protected abstract compareNow(): Promise<MachineDifference>;
@@ -83,11 +96,11 @@ export abstract class UnitHost {
 
   /** Lists the paths of the `files` that are missing on the machine, or have different contents. */
   protected async differing(files: readonly Pick<Copy, 'to' | 'text'>[]): Promise<readonly string[]> {
-    const paths = await must(
-      this.machine,
+    const paths = await this.require(
       "sha256sum -c - 2>/dev/null | sed -n 's/: FAILED.*//p'",
       'files of the machine cannot be compared',
-      { input: files.map(({ to, text }) => `${sumOf(to, text)}\n`).join('') },
+      LIMIT_SECONDS,
+      files.map(({ to, text }) => `${sumOf(to, text)}\n`).join(''),
     );
     return paths.split('\n').filter((line) => line !== '');
   }

@@ -6,6 +6,7 @@ import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input
 import { readRequest } from '../../rollout/agent/request';
 import { CommandInput, Operation } from '../../rollout/operator/operation';
 import { answerPlan } from '../../rollout/plan/check';
+import { withProgress } from '../../rollout/rules/progress';
 import { compare, declare } from './declare';
 import { checkDeclarations } from './plan';
 import { runInBroker } from './platform-agent';
@@ -40,10 +41,12 @@ async function listDrift(request: Request): Promise<readonly string[]> {
 }
 
 function apply(request: Request, action: 'declare' | 'destroy' | 'repair'): Promise<void> {
-  if ('urls' in request) return declare(request, IO);
-  return runInBroker(request, action, (line) => {
+  const print = (line: string): void => {
     IO.print(`${request.name}: ${line}`);
-  });
+  };
+  return withProgress(IO, `${request.name}: still applying declarations`, () =>
+    'urls' in request ? declare(request, IO) : runInBroker(request, action, print),
+  );
 }
 
 runAgentProcess(main);

@@ -12,10 +12,9 @@ members([Action | Nodes], _) -> change(list_to_atom(Action), [list_to_atom(Node)
 %% A queue changes one member at a time and rejects more meanwhile, so it is asked again for a minute.
 -spec change(action(), [node()]) -> true.
 change(Action, Nodes) ->
-  Work = fun() ->
-    Deadline = erlang:monotonic_time(second) + 60,
-    retry(Deadline, fun() -> [Why || Node <- Nodes, Why <- objections(Action, Node)] end)
-  end,
+  Ask = fun() -> [Why || Node <- Nodes, Why <- objections(Action, Node)] end,
+  %% The minute begins after the first pass, which takes several with a thousand queues.
+  Work = fun() -> case Ask() of [] -> []; _ -> retry(erlang:monotonic_time(second) + 60, Ask) end end,
   %% A node that rejoins may grow the queues while a deploy does.
   Left = global:trans({?MODULE, self()}, Work),
   Left =:= [] orelse fail(1, "a minute was not enough to ~s all quorum queues: ~0tp", [Action, hd(Left)]).

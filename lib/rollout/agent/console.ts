@@ -1,11 +1,13 @@
 import { ValidationError } from '../../core/model/errors';
 import { RollOutError, RollOutIo } from '../rules/control';
+import { recordOutput } from '../rules/progress';
 import { pause } from './engine';
 
 /** The console and the clock of an agent's process. */
 export const IO: RollOutIo = {
   print: (line) => {
     console.log(line);
+    recordOutput();
   },
   now: () => Date.now(),
   pause,

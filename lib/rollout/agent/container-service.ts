@@ -1,29 +1,18 @@
 import { defined } from '../../core/model/options';
 import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
-import { shProgram } from '../../core/node/program';
 import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { disrupt } from '../rules/safe-point';
 import { changeIn, comparison, Difference, differenceIn, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
-import {
-  AgentError,
-  CommandResult,
-  ContainerState,
-  Engine,
-  lastLine,
-  pause,
-  problemOf,
-  TIMED_OUT,
-} from './engine';
-import { readyCommand } from './ready-command';
+import { AgentError, CommandResult, ContainerState, Engine, lastLine } from './engine';
+import { ReadyTimeout } from './ready-timeout';
 import { DeclaredSecret, DeclaredService } from './request';
-import { ASK_SECONDS, execWithOtherStacks, requireOutput } from './service-command';
+import { ASK_SECONDS, requireOutput } from './service-command';
+import { ServiceStartup, START_TIMEOUT_SECONDS } from './service-startup';
 import { STAGED, stagedCheck } from './staged-check';
 import { queryStatus, StatusQuery, StatusReply } from './status-query';
 
-/** How long a new container may take until its entry point has put the first files in place. */
-const START_TIMEOUT_SECONDS = 60;
 /** Default timeout of a command that moves or imports data. */
 export const WORK_SECONDS = 3600;
 /** Answers of `mayStop` by exit code. 124 comes from `timeout`, or from the engine's own limit. */
@@ -33,19 +22,13 @@ const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
   124: 'unknown',
 };
 
-/** Exists once the entry point has put the first files in place. */
-const STARTED = '/run/brokers/started';
-/**
- * How long one command waits for `STARTED` before the agent checks whether the container is still running.
- */
-const AWAIT_SECONDS = 2;
-
 /**
  * The container of one service on one host. Delivering files and querying work the same on every platform.
  * Each platform's subclass creates, starts and stops the container.
  */
 export abstract class ContainerService implements IServiceControl {
   public readonly name: string;
+  protected readonly startup: ServiceStartup;
   protected readonly delivered: readonly Copy[];
   protected readonly scripts: readonly Copy[];
   protected readonly secrets: readonly (Copy & DeclaredSecret)[];
@@ -63,8 +46,10 @@ export abstract class ContainerService implements IServiceControl {
     public readonly engine: Engine,
     public readonly container: string,
     public readonly declared: DeclaredService,
+    protected readonly timeout: ReadyTimeout,
     ofPlatform: readonly Copy[] = [],
   ) {
+    this.startup = new ServiceStartup(this, timeout);
     this.name = declared.name;
     this.delivered = fileCopies(declared);
     this.scripts = [...scriptCopies(declared), ...ofPlatform];
@@ -110,7 +95,7 @@ export abstract class ContainerService implements IServiceControl {
     } catch (error) {
       if (!(error instanceof AgentError) || this.beforeFullStop === undefined) throw error;
       // Ask the container first, because the engine reports it as running for a moment after it exits.
-      const answers = await this.isStarted();
+      const answers = await this.startup.isStarted();
       if ((await this.engine.startedAt(this.container)) === this.beforeFullStop && answers) throw error;
       return `container ${this.container} exited during a check, so it is replaced without the check`;
     }
@@ -149,14 +134,14 @@ export abstract class ContainerService implements IServiceControl {
   private async reloadFiles(): Promise<void> {
     const { reload } = this.declared.operations;
     if (reload === undefined) return;
-    const answer = await execWithOtherStacks(this, reload, this.limit('reload', WORK_SECONDS));
+    const answer = await this.execWithOtherStacks(reload, this.limit('reload', WORK_SECONDS));
     if (answer.code !== 0) throw new AgentError(`reload failed: ${lastLine(answer.stderr)}`);
   }
 
   public async verify(what: 'files' | 'listeners'): Promise<void> {
     if (this.declared.operations.certificates === undefined) return;
     // `ready` reports why a container does not start.
-    if (what === 'files' && (await this.onceStarted()) === undefined) return;
+    if (what === 'files' && (await this.startup.onceStarted()) === undefined) return;
     await this.orPreviousCertificates(() => this.certificates(what));
   }
 
@@ -196,21 +181,8 @@ export abstract class ContainerService implements IServiceControl {
     );
   }
 
-  public async ready(query: ReadyQuery): Promise<string | undefined> {
-    // Waits for a busy or restarting engine as for a service.
-    return this.exec(readyCommand(this.declared, query), { limitSeconds: this.limit('ready') })
-      .then((answer) => this.whyNotReady(answer))
-      .catch(problemOf);
-  }
-
-  private async whyNotReady(answer: CommandResult): Promise<string | undefined> {
-    if (answer.code === 0) return undefined;
-    const down = await this.downReason();
-    if (down !== undefined) return down;
-    // A unit is active a moment before it has created its container.
-    if (answer.stderr.includes(`No such container: ${this.container}`)) return 'is starting';
-    // The scripts may be in place before the files that they read.
-    return (await this.isStarted()) ? lastLine(answer.stderr) : 'is starting';
+  public ready(query: ReadyQuery): Promise<string | undefined> {
+    return this.startup.ready(query);
   }
 
   public async mayStop(): Promise<MayStop> {
@@ -219,7 +191,7 @@ export abstract class ContainerService implements IServiceControl {
     const { code, stderr } = await this.exec(mayStop, { limitSeconds: this.limit('mayStop') });
     if (code === 0) return { answer: 'yes' };
     // The failure may come from the engine or an ended container, and not from the script.
-    if ((await this.downReason()) !== undefined) return { answer: 'yes' };
+    if ((await this.startup.whyDown()) !== undefined) return { answer: 'yes' };
     return { answer: MAY_STOP_ANSWERS[code] ?? 'no', reason: lastLine(stderr) };
   }
 
@@ -237,7 +209,7 @@ export abstract class ContainerService implements IServiceControl {
 
   public async whyDown(): Promise<string | undefined> {
     try {
-      return await this.downReason();
+      return await this.startup.whyDown();
     } catch (error) {
       // The state is unknown, which `ready` reports.
       if (error instanceof AgentError) return undefined;
@@ -261,22 +233,24 @@ export abstract class ContainerService implements IServiceControl {
 
   /** Like `requireAnswer`, for a command that checks, applies or compares declarations. */
   public async requireWithOtherStacks(command: readonly string[], limitSeconds: number): Promise<string> {
-    return requireOutput(await execWithOtherStacks(this, command, limitSeconds));
+    return requireOutput(await this.execWithOtherStacks(command, limitSeconds));
   }
 
   private limit(command: ServiceCommand, seconds = ASK_SECONDS): number {
     return this.declared.operations.limitSeconds?.[command] ?? seconds;
   }
 
-  private downReason(): Promise<string | undefined> {
-    return this.engine.whyDown(this.container, this.declared.operations.failures);
+  /** Runs `command` as `GroupSpec.otherStacks` describes. */
+  private execWithOtherStacks(command: readonly string[], limitSeconds: number): Promise<CommandResult> {
+    const { wrapper = [], input } = this.declared.otherStacks ?? {};
+    return this.exec([...wrapper, ...command], { limitSeconds, ...defined({ input }) });
   }
 
   private exec(
     command: readonly string[],
     options: { readonly input?: string; readonly limitSeconds?: number } = {},
   ): Promise<CommandResult> {
-    return this.engine.exec(this.container, command, options);
+    return this.startup.exec(command, options);
   }
 
   /**
@@ -317,34 +291,6 @@ export abstract class ContainerService implements IServiceControl {
     const cause = code === 0 ? stdout.trim() : '';
     if (cause !== '') await this.note(`restart ${cause}\n`);
     return cause;
-  }
-
-  /**
-   * Runs `then` once the entry point has installed the files, and returns its output.
-   * Returns undefined for a container that keeps crashing, or does not start in time.
-   * @throws AgentError when the container runs no command in time; it may still be handling clients
-   */
-  private async onceStarted(then: readonly string[] = [], input?: string): Promise<string | undefined> {
-    const deadline = Date.now() + START_TIMEOUT_SECONDS * 1000;
-    for (;;) {
-      const command = shProgram('rollout-once-started', STARTED, String(AWAIT_SECONDS), ...then);
-      const { code, stdout, stderr } = await this.exec(command, defined({ input }));
-      if (code === TIMED_OUT) throw new AgentError(`its container does not answer: ${lastLine(stderr)}`);
-      if ((await this.downReason()) !== undefined) return undefined;
-      if (code === 0) return stdout;
-      if (Date.now() > deadline) return undefined;
-      await pause(100);
-    }
-  }
-
-  private async isStarted(): Promise<boolean> {
-    return (await this.exec(['test', '-e', STARTED])).code === 0;
-  }
-
-  protected async awaitStart(): Promise<void> {
-    if ((await this.onceStarted()) !== undefined) return;
-    const why = await this.downReason();
-    throw new AgentError(why ?? `its files are still not installed after ${START_TIMEOUT_SECONDS} s`);
   }
 
   /**
@@ -392,7 +338,7 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   private async differingOnceStarted(): Promise<Difference | undefined> {
-    const printed = await this.onceStarted(comparison(), this.sums());
+    const printed = await this.startup.onceStarted(comparison(), this.sums());
     return printed === undefined ? undefined : differenceIn(printed, this.copies);
   }
 

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { clientVariables, withoutClientProxies } from './client-settings';
 import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from './engine';
+import { ReadyTimeout } from './ready-timeout';
 
 /** Selects a Docker engine. With neither property, the `docker` command uses its default. */
 export interface EngineName {
@@ -33,7 +34,11 @@ export class DockerCommand extends Engine {
   /** The inspections that are about to run, by their format. */
   private readonly batches = new Map<string, Batch>();
 
-  public constructor(name: EngineName = {}) {
+  /** @param timeout extends the default time limit of a command */
+  public constructor(
+    name: EngineName = {},
+    private readonly timeout = new ReadyTimeout(),
+  ) {
     super();
     this.options = engineOptions(name);
   }
@@ -56,8 +61,10 @@ export class DockerCommand extends Engine {
   public override async run(
     args: readonly string[],
     input?: string | Buffer,
-    limitSeconds = LIMIT_SECONDS,
+    limitSeconds?: number,
   ): Promise<CommandResult> {
+    if (limitSeconds === undefined)
+      return this.timeout.run(LIMIT_SECONDS, (seconds) => this.run(args, input, seconds));
     const builder = args[0] === 'build' ? await this.ownBuilder() : {};
     const env = { ...clientVariables(args[0], process.env), ...builder };
     return new Promise((resolve, reject) => {

@@ -4,6 +4,7 @@ import { IGroupControl, IHostControl } from '../rules/control';
 import { ContainerService, WORK_SECONDS } from './container-service';
 import { findImageWarnings } from './image-warnings';
 import { PlannedStops } from './planned-stops';
+import { describeProgress } from './replica-progress';
 import { DeclaredGroup } from './request';
 import { ASK_SECONDS } from './service-command';
 import { findSingleReplicas } from './single-replicas';
@@ -70,6 +71,8 @@ export function groupControlOf(
     name: group.name,
     hosts,
     readyTimeoutSeconds: group.readyTimeoutSeconds,
+    declaredTimeoutSeconds: group.readyTimeoutSeconds,
+    describeProgress: () => describeProgress(group, coordinators[0]),
     ...defined({ waves: group.rollOut?.waves, joined: ask('joined'), settle: ask('settle') }),
   };
 }

@@ -1,10 +1,13 @@
 import { mainServiceOf } from '../../core/model/host';
 import { isAdded } from '../../core/model/sidecar';
 import { IPlannedStops } from '../rules/control';
+import { withProgress } from '../rules/progress';
 import { disrupt } from '../rules/safe-point';
 import { UNAPPLIED } from './checksums';
+import { IO } from './console';
 import { WORK_SECONDS } from './container-service';
 import { AgentError, CommandResult, Engine, lastLine } from './engine';
+import { describeProgress } from './replica-progress';
 import { DeclaredGroup } from './request';
 
 /** Exit code of `leaveCommand` for a host that stays as it was. */
@@ -52,9 +55,15 @@ export async function takeOut(
   const coordinator = await coordinatorOf(group, members);
   if (coordinator === undefined) return silence(leaving);
   const ask = (...words: readonly string[]): Promise<CommandResult> =>
-    coordinator.engine.exec(coordinator.container, [...leaveCommand, ...words, ...ending], {
-      limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS,
-    });
+    withProgress(
+      IO,
+      `${name}: still moving replicas off ${words[0] ?? ending.join(', ')}`,
+      () =>
+        coordinator.engine.exec(coordinator.container, [...leaveCommand, ...words, ...ending], {
+          limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS,
+        }),
+      () => describeProgress(group, coordinator),
+    );
   const remove = async (member: Member): Promise<void> => {
     const { host } = member;
     console.log(`${name}: ${host} leaves`);

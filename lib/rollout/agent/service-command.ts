@@ -1,6 +1,4 @@
-/** Runs a product's command in the container of a service. */
-import { defined } from '../../core/model/options';
-import { Command } from '../../core/model/service';
+/** What the commands in a service's container have in common. */
 import { AgentError, CommandResult, Engine, lastLine } from './engine';
 import { DeclaredService } from './request';
 
@@ -12,16 +10,6 @@ export interface Container {
   readonly engine: Engine;
   readonly container: string;
   readonly declared: DeclaredService;
-}
-
-/** Runs `command` as `GroupSpec.otherStacks` describes. */
-export function execWithOtherStacks(
-  { engine, container, declared }: Container,
-  command: Command,
-  limitSeconds: number,
-): Promise<CommandResult> {
-  const { wrapper = [], input } = declared.otherStacks ?? {};
-  return engine.exec(container, [...wrapper, ...command], { limitSeconds, ...defined({ input }) });
 }
 
 /** @throws AgentError with the last line of a command that has failed */

@@ -6,6 +6,7 @@ import { DeclaredGroup } from '../agent/request';
 import { Lock } from '../lock/lock';
 import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
+import { withProgress } from '../rules/progress';
 import { deleteBackups, repairBackups } from './backup-upkeep';
 import { Backups } from './backups';
 import { printCredentials } from './connect';
@@ -39,7 +40,13 @@ export async function operate(
   const group = new ReachedGroup(declared, hosts);
   // Users see the steps of a restore as one command.
   const command = operation.command.replace(/^restore-.*/, 'restore');
-  const alone = (work: () => Promise<void>): Promise<void> => lock.hold({ command }, work);
+  const alone = (work: () => Promise<void>): Promise<void> =>
+    lock.hold({ command }, () =>
+      // The output of a preview is read as JSON.
+      operation.command === 'restore-preview'
+        ? work()
+        : withProgress(IO, `${declared.name}: ${command} is still running`, work),
+    );
   const withImages = (work: () => Promise<void>): Promise<void> =>
     alone(async () => {
       await hosts.restoreImages?.();
@@ -85,7 +92,9 @@ export async function operate(
       return answer(new Backups(group).list(operation.group));
     case 'backup': {
       const backups = new Backups(group);
-      const { host: taker } = await backups.take('command');
+      const { host: taker } = await withProgress(IO, `${declared.name}: still taking a backup`, () =>
+        backups.take('command'),
+      );
       IO.print(`${declared.name}: ${taker} has taken a backup`);
       const warning = await backups.folderWarning(taker);
       if (warning !== undefined) IO.print(`${declared.name}: WARNING: ${warning}`);

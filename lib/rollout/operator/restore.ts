@@ -5,6 +5,7 @@ import { defined } from '../../core/model/options';
 import { isAdded } from '../../core/model/sidecar';
 import { AgentError, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
+import { withProgress } from '../rules/progress';
 import { awaitHealthy } from '../rules/readiness';
 import { disrupt } from '../rules/safe-point';
 import { targetsOf } from '../rules/targets';
@@ -82,7 +83,10 @@ export class Restore {
     const { restoresOn, program, staged } = this.backups.declared;
     const receivers = await this.receivers();
     await this.beforeOverwriting(async () => {
-      if (savesFirst) await this.takeSafetyBackup(source);
+      if (savesFirst)
+        await withProgress(this.io, `${this.name}: still taking the safety backup`, () =>
+          this.takeSafetyBackup(source),
+        );
       // Another command may have staged its file since the preview, and another host may be chosen by now.
       const digests = await Promise.all(receivers.map((each) => this.stagedDigest(each)));
       const stale = receivers.filter((_, index) => digests[index] !== digest);

@@ -5,6 +5,7 @@ import { hostStatuses } from '../agent/host-status';
 import { readInput, Repairs } from '../agent/input';
 import { DeclaredGroup } from '../agent/request';
 import { RollOutError, RollOutIo } from '../rules/control';
+import { withProgress } from '../rules/progress';
 import { inParallel } from '../rules/targets';
 
 /** A group that is being deployed. */
@@ -32,7 +33,9 @@ export async function rollOutWithRepairs(
   await rollOut();
   if (!declarations) return;
   try {
-    await repair(group, { reached, statuses: await hostStatuses(reached) }, io);
+    await withProgress(io, `${group.name}: still reverting manual changes`, async () =>
+      repair(group, { reached, statuses: await hostStatuses(reached) }, io),
+    );
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
     io.print(`WARNING: ${error.message}`);

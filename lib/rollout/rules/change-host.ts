@@ -1,4 +1,5 @@
 import { Effect, PutChange } from './control';
+import { withProgress } from './progress';
 import { disrupt, haltIfCancelled } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { Found } from './missing-services';
@@ -54,7 +55,12 @@ export async function changeHost(
   const apply = async (): Promise<void> => {
     if (stops.length > 0) await run.group.plannedStops?.begin(host);
     for (const target of targets) await handOver(run, target, counted(target));
-    for (const step of steps) await act(run, step);
+    for (const step of steps)
+      await withProgress(
+        run.io,
+        `${step.target.label}: still ${step.effect === 'reload' ? 'reloading' : 'restarting'}`,
+        () => act(run, step),
+      );
   };
   await (stops.length > 0 ? disrupt(apply) : apply());
   const awaited = [...own, ...(own.some(isServer) ? beside : along)];

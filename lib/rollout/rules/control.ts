@@ -224,6 +224,8 @@ export interface IGroupControl {
   readonly hosts: readonly IHostControl[];
   /** How long hosts may take to become healthy. */
   readonly readyTimeoutSeconds: number;
+  /** The user's option of that name. Some steps replace it with a fixed time. @default there is none */
+  readonly declaredTimeoutSeconds?: number;
   /**
    * How long `mayStop` may say `not-yet`.
    * @default 300, or `readyTimeoutSeconds` if that is more
@@ -251,6 +253,9 @@ export interface IGroupControl {
 
   /** Notifies the group that all hosts are healthy. Returns a line for each resulting change. */
   joined?(): Promise<string>;
+
+  /** Says how far `joined` is, or returns an empty string. */
+  describeProgress?(): Promise<string>;
 
   /** Rebalances work, e.g. leaders, after hosts have stopped or joined. Returns lines to print. */
   settle?(): Promise<string>;

@@ -1,4 +1,5 @@
 import { IGroupControl, RollOutIo } from './control';
+import { withProgress } from './progress';
 import { CANCELLED, disrupt } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { brokenOf } from './order';
@@ -26,7 +27,7 @@ export async function withoutMachine(
 ): Promise<void> {
   try {
     await drainMachine(residents, io, outage);
-    await awaitBoot?.();
+    await withProgress(io, `${nameHosts(residents)}: still booting`, async () => awaitBoot?.());
     await inParallel(residents, async ({ group }) => {
       await awaitHealthy({ group, io }, targetsOf(group), true);
       await settle({ group, io });
@@ -72,8 +73,12 @@ export async function drainMachine(
       await Promise.allSettled(drained.map((target) => ask(target, (service) => service.restart())));
       throw error;
     }
-    await stop(drained);
+    await withProgress(io, `${nameHosts(residents)}: still waiting for the machine`, () => stop(drained));
   });
+}
+
+function nameHosts(residents: readonly Resident[]): string {
+  return residents.map(({ host }) => host).join(', ') || 'a machine without hosts';
 }
 
 /** Restarts the services that were stopped for Terraform to replace their machine, if Terraform has ended. */

@@ -1,4 +1,5 @@
 import { RollOutError, ServiceState } from './control';
+import { withProgress } from './progress';
 import { disrupt, haltIfCancelled, runUninterrupted } from './safe-point';
 import { Run, Target, ask, hostsOf, inParallel } from './targets';
 
@@ -60,7 +61,9 @@ async function stopAndCreate(run: Run, all: readonly Found[], stops: readonly Fo
   const failures = new Map<Found, string>();
   await inParallel(missing, async (target) => {
     try {
-      await ask(target, (service) => service.replace());
+      await withProgress(run.io, `${target.label}: still starting`, () =>
+        ask(target, (service) => service.replace()),
+      );
     } catch (error) {
       if (!(error instanceof RollOutError)) throw error;
       failures.set(target, error.message);

@@ -1,4 +1,5 @@
 import { RollOutError } from './control';
+import { withProgress } from './progress';
 import { Run, Target, ask, hostsOf, inParallel } from './targets';
 
 /** Pause before a service is asked again. It grows each time, since some states last long. */
@@ -26,10 +27,20 @@ export async function awaitHealthy(run: Run, targets: readonly Target[], announc
 }
 
 /** Builds the error for a group that is not healthy in time. */
-export function notHealthyError({ group }: Run, complaints: readonly string[]): RollOutError {
-  return new RollOutError(
-    lines(`${group.name} is not healthy after ${group.readyTimeoutSeconds} s:`, complaints),
-  );
+export function notHealthyError(run: Run, complaints: readonly string[]): RollOutError {
+  return new RollOutError(describeTimeout(run, `${run.group.name} is not healthy`, complaints));
+}
+
+/** Describes a wait for health that has timed out. Names the option only where it has set that time. */
+export function describeTimeout({ group }: Run, heading: string, complaints: readonly string[]): string {
+  const seconds = group.readyTimeoutSeconds;
+  const text = lines(`${heading} after ${seconds} s:`, complaints);
+  return seconds === group.declaredTimeoutSeconds ? `${text}\n${adviseLongerTimeout(seconds)}` : text;
+}
+
+/** Says how to wait for longer than `seconds`. */
+export function adviseLongerTimeout(seconds: number): string {
+  return `If the host is only slow, raise readyTimeoutSeconds above ${seconds} and try again.`;
 }
 
 /**
@@ -76,7 +87,8 @@ export async function stillOpen(
   report: (complaint: Complaint) => void,
 ): Promise<readonly string[]> {
   const deadline = run.io.now() + run.group.readyTimeoutSeconds * 1000;
-  const answers = await inParallel(targets, async (target) => {
+  const states = new Map<Target, string>();
+  const poll = async (target: Target): Promise<string | undefined> => {
     const others = [...without, ...(run.absent ?? [])].filter((host) => host !== target.host);
     for (let asked = 1; ; asked++) {
       const left = Math.ceil((deadline - run.io.now()) / 1000);
@@ -87,10 +99,19 @@ export async function stillOpen(
       if (reason === undefined) return undefined;
       const complaint = await complaintOf(target, reason);
       if (last) return complaint.sentence;
+      states.set(target, complaint.reason);
       report(complaint);
       await run.io.pause(Math.min(asked * POLL_MILLISECONDS.first, POLL_MILLISECONDS.longest));
     }
-  });
+  };
+  const answers = await inParallel(targets, (target) =>
+    withProgress(
+      run.io,
+      `${target.label}: still not healthy`,
+      () => poll(target),
+      () => Promise.resolve(states.get(target) ?? ''),
+    ),
+  );
   return answers.filter((answer) => answer !== undefined);
 }
 

@@ -1,6 +1,7 @@
 import { IGroupControl, RollOutError, RollOutIo } from './control';
 import { Found, Made, hasWork, createMissing } from './missing-services';
 import { brokenOf } from './order';
+import { withProgress } from './progress';
 import { awaitHealthy } from './readiness';
 import { RollOver } from './roll-over';
 import { Run, Target, ask, hostsOf, labelled, inParallel, targetsOf, verify } from './targets';
@@ -11,8 +12,12 @@ import { Run, Target, ask, hostsOf, labelled, inParallel, targetsOf, verify } fr
  * Running hosts get their changed files even if another host is unreachable or cannot be created.
  * @throws RollOutError with host, service and reason at the first failure; later hosts are unchanged
  */
-export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void> {
-  const run = { group, io };
+export function rollOut(group: IGroupControl, io: RollOutIo): Promise<void> {
+  return withProgress(io, `${group.name}: still rolling out`, () => applyChanges({ group, io }));
+}
+
+async function applyChanges(run: Run): Promise<void> {
+  const { group } = run;
   const unreachable = unreachableOf(group);
   const reached = targetsOf(group).filter(({ host }) => !unreachable.has(host));
   const all = await inParallel(reached, async (target): Promise<Found> => {
@@ -100,7 +105,12 @@ async function joinUp(run: Run, all: readonly Found[], announced: boolean): Prom
   await awaitHealthy(run, all, announced);
   await verify(all, 'listeners');
   const { group } = run;
-  const output = await labelled(group.name, async () => (await group.joined?.()) ?? '');
+  const output = await withProgress(
+    run.io,
+    `${group.name}: still applying declarations and placing replicas`,
+    () => labelled(group.name, async () => (await group.joined?.()) ?? ''),
+    group.describeProgress?.bind(group),
+  );
   printLines(run, output);
   if (output.trim() !== '') await awaitHealthy(run, all, true);
 }
@@ -108,7 +118,10 @@ async function joinUp(run: Run, all: readonly Found[], announced: boolean): Prom
 /** Rebalances the work over the hosts. */
 export async function settle(run: Run): Promise<void> {
   const { group } = run;
-  printLines(run, await labelled(group.name, async () => (await group.settle?.()) ?? ''));
+  const output = await withProgress(run.io, `${group.name}: still rebalancing`, () =>
+    labelled(group.name, async () => (await group.settle?.()) ?? ''),
+  );
+  printLines(run, output);
 }
 
 function printLines({ group, io }: Run, text: string): void {

@@ -1,5 +1,6 @@
 import { MayStop, RollOutError } from './control';
-import { lines, stillOpen } from './readiness';
+import { withProgress } from './progress';
+import { adviseLongerTimeout, describeTimeout, stillOpen } from './readiness';
 import { Run, Target, ask, hostsOf, isServer, targetsOf } from './targets';
 
 /** Minimum time for which `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
@@ -46,14 +47,14 @@ export async function awaitSafetyChecks(
     const open = await stillOpen(run, servers, hostsOf(ignored), ({ sentence }) => {
       waits(sentence);
     });
-    if (open.length > 0) {
-      const seconds = run.group.readyTimeoutSeconds;
+    if (open.length > 0)
       throw new RollOutError(
-        lines(`${host}: not stopped, because other hosts are not healthy after ${seconds} s:`, open),
+        describeTimeout(run, `${host}: not stopped, because other hosts are not healthy`, open),
       );
-    }
   }
-  await awaitMayStop(run, stops, isHealthy);
+  await withProgress(run.io, `${host}: still waiting until it may stop`, () =>
+    awaitMayStop(run, stops, isHealthy),
+  );
 }
 
 /** Asks all of `stops` again until none of them objects any more. */
@@ -76,7 +77,9 @@ async function awaitMayStop(
         waits.get(target)?.(said.reason);
         open = true;
       } else if (said.answer === 'not-yet' || isHealthy(target)) {
-        throw new RollOutError(`${target.label}: must not stop after ${limit} s: ${said.reason}`);
+        const isByOption = run.group.readyTimeoutSeconds === run.group.declaredTimeoutSeconds;
+        const advice = isByOption && said.answer === 'not-yet' ? `\n${adviseLongerTimeout(limit)}` : '';
+        throw new RollOutError(`${target.label}: must not stop after ${limit} s: ${said.reason}${advice}`);
       } else {
         run.io.print(`${target.label}: ${said.reason} (it is unhealthy, so it is stopped anyway)`);
       }
@@ -103,7 +106,9 @@ async function askMayStop(target: Target, isHealthy: boolean): Promise<MayStop> 
 /** Has `target` hand over its work. @throws RollOutError when it fails to, unless it is broken */
 export async function handOver(run: Run, target: Target, isHealthy: boolean): Promise<void> {
   try {
-    await ask(target, async (service) => service.beforeStop?.());
+    await withProgress(run.io, `${target.label}: still draining`, () =>
+      ask(target, async (service) => service.beforeStop?.()),
+    );
   } catch (error) {
     if (isHealthy || !(error instanceof RollOutError)) throw error;
     run.io.print(`${error.message} (it is unhealthy, so it is stopped anyway)`);

@@ -1,6 +1,7 @@
 /** Starts services that have exited. That stops nothing, so it needs no safety check. */
 import { RollOutError } from './control';
-import { complaintsOf, lines } from './readiness';
+import { withProgress } from './progress';
+import { complaintsOf, lines, notHealthyError } from './readiness';
 import { Run, Target, ask, isServer, inParallel, targetsOf } from './targets';
 
 /** How long to wait for services while other hosts stay down, without which they may never recover. */
@@ -30,7 +31,9 @@ export async function startStopped(
   const started = [...stopped.keys()].filter(chosen);
   await inParallel(started, async (target) => {
     run.io.print(`${target.label}: starting, since ${stopped.get(target)}`);
-    await ask(target, (service) => service.restart());
+    await withProgress(run.io, `${target.label}: still starting`, () =>
+      ask(target, (service) => service.restart()),
+    );
   });
   const { group } = run;
   const away = group.hosts.filter(({ unreachable }) => unreachable !== undefined);
@@ -56,10 +59,12 @@ export async function assertHealthy(run: Run, stack: string): Promise<void> {
     ...[...stopped].map(sentenceOf),
   ];
   const complaints = down.length > 0 ? down : await complaintsOf(run, all, [], true);
-  if (complaints.length > 0)
-    throw new RollOutError(
-      `${lines(`${run.group.name} is not healthy:`, complaints)}\n${adviceOf(run, stack, down)}`,
-    );
+  if (complaints.length === 0) return;
+  const text =
+    down.length > 0
+      ? lines(`${run.group.name} is not healthy:`, down)
+      : notHealthyError(run, complaints).message;
+  throw new RollOutError(`${text}\n${adviceOf(run, stack, down)}`);
 }
 
 /** Names the command that helps a group that is not healthy. @param down what is unreachable or has ended */

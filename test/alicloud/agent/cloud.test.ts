@@ -263,7 +263,7 @@ describe('Cloud Assistant', () => {
   });
 
   it('rejects a command that is too long for the cloud', async () => {
-    await expect(ending({}).run('i-1', 'long', 'x'.repeat(13_000), 5)).rejects.toThrow(
+    await expect(ending({}).run('i-1', 'long', 'x'.repeat(19_000), 5)).rejects.toThrow(
       'more than Cloud Assistant accepts',
     );
   });

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { DockerCommand } from '../../../lib/rollout/agent/docker-command';
 import { Engine } from '../../../lib/rollout/agent/engine';
 import { queryStatus, Questions, StatusReply } from '../../../lib/rollout/agent/status-query';
 import { AGENT_GROUP } from '../../docker/fake-engine';
@@ -26,7 +27,8 @@ function query(
   assert(service);
   const declared = { ...service, operations: { ready: ['sh', '-c', ready, 'ready'] } };
   const files = paths.map((to) => ({ to, text: readFileSync(__filename, 'utf8'), mode: 0o644 }));
-  return queryStatus({ engine: { exec } as Engine, container: 'app', declared }, files, {
+  const engine = Object.assign(new DockerCommand(), { exec });
+  return queryStatus({ engine, container: 'app', declared }, files, {
     without: [],
     peers: ['mq-1', 'mq-10'],
     questions,

@@ -113,7 +113,7 @@ export function hostsOf(
   return group.hosts.flatMap((host) => [
     ...reached
       .filter(({ address }) => address === host.address)
-      .map(({ machine }) => sharedHost(machine, host, onMissingImage)),
+      .map(({ machine }) => sharedHost(machine, host, group.readyTimeoutSeconds, onMissingImage)),
     ...unreachable
       .filter(({ address }) => address === host.address)
       .map(({ login, problem }) => ({

@@ -119,7 +119,8 @@ function controlOf(group: PooledGroup, all: readonly Reached[]): ReturnType<type
     for (const reached of all.filter((each) => each.address === address)) {
       for (const own of groupsOn(reached)) {
         const host = own.hosts.find((each) => each.services[0]?.container === services[0]?.container);
-        if (host !== undefined) return { own, host: sharedHost(reached.machine, host) };
+        if (host !== undefined)
+          return { own, host: sharedHost(reached.machine, host, own.readyTimeoutSeconds) };
       }
     }
     throw new AgentError(

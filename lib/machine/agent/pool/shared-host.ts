@@ -4,6 +4,7 @@ import { shellQuote } from '../../../core/node/container-options';
 import { serviceFolder } from '../../../core/node/machine-folders';
 import { Copy } from '../../../rollout/agent/copies';
 import { ContainerHost } from '../../../rollout/agent/group-control';
+import { ReadyTimeout } from '../../../rollout/agent/ready-timeout';
 import { commandLine, deliver, DELIVERY_SECONDS } from '../commands';
 import { IMachine } from '../machine';
 import { MachineService } from '../machine-service';
@@ -15,8 +16,13 @@ import { PooledHost, PooledService } from './request';
  * Adapts a host of a pool to the interface of the roll-out rules.
  * @param onMissingImage called when `status` finds an image missing
  */
-export function sharedHost(machine: IMachine, host: PooledHost, onMissingImage?: () => void): ContainerHost {
-  const shared = new SharedHost(machine, host, onMissingImage);
+export function sharedHost(
+  machine: IMachine,
+  host: PooledHost,
+  readyTimeoutSeconds: number,
+  onMissingImage?: () => void,
+): ContainerHost {
+  const shared = new SharedHost(machine, host, new ReadyTimeout(readyTimeoutSeconds), onMissingImage);
   return { name: host.name, services: host.services.map((service) => new MachineService(shared, service)) };
 }
 
@@ -25,9 +31,10 @@ class SharedHost extends UnitHost {
   public constructor(
     machine: IMachine,
     private readonly host: PooledHost,
+    timeout: ReadyTimeout,
     private readonly onMissingImage: (() => void) | undefined,
   ) {
-    super(machine);
+    super(machine, timeout);
   }
 
   public reportMissingImage(): MissingImage {

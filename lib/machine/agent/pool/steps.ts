@@ -1,6 +1,7 @@
 /** Records that a step of a pool has work left. Terraform may store a resource before its step ends. */
 import { nameStepMarker, runWithMarkerFiles } from '../../../compatibility/marker-files';
 import { AgentError } from '../../../rollout/agent/engine';
+import { withProgress } from '../../../rollout/rules/progress';
 import { inParallel } from '../../../rollout/rules/targets';
 import { Pool, Reached } from './pool';
 import { PoolMachine } from './request';
@@ -22,10 +23,12 @@ export async function runStep(
   work: () => Promise<void>,
   state?: string,
 ): Promise<void> {
+  const run = (): Promise<void> =>
+    withProgress(pool.io, `${pool.settings.name}: still working on its machines`, work);
   if (pool.settings.planChecksHosts !== true)
-    return runWithMarkerFiles([nameStepMarker(pool.settings, step)], work);
+    return runWithMarkerFiles([nameStepMarker(pool.settings, step)], run);
   const marked = await inParallel(pool.settings.machines, (each) => markUnfinished(pool, each, state));
-  await work();
+  await run();
   await inParallel(marked.flat(), (each) => pool.mark(each, POOL_MARK, 'finished'));
 }
 

@@ -1,0 +1,62 @@
+import { pause } from '../../../lib/rollout/agent/engine';
+import { IGroupControl } from '../../../lib/rollout/rules/control';
+import { recordOutput, withProgress } from '../../../lib/rollout/rules/progress';
+import { rollOut } from '../../../lib/rollout/rules/roll-out';
+
+let printed: string[];
+const io = { print: (line: string) => void printed.push(line), now: () => Date.now(), pause };
+const take = (seconds: number) => () => pause(seconds * 1000).then(() => '');
+
+async function finish(work: Promise<unknown>): Promise<readonly string[]> {
+  await Promise.all([work, vi.runAllTimersAsync()]);
+  return printed;
+}
+
+beforeEach(() => {
+  printed = [];
+  vi.useFakeTimers();
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+describe('progress', () => {
+  it('names the step of a roll-out, and says how far it is', async () => {
+    const group: IGroupControl = {
+      name: 'mq',
+      hosts: [],
+      readyTimeoutSeconds: 60,
+      resumed: true,
+      joined: take(32),
+      describeProgress: () => Promise.resolve('7 queues'),
+      settle: take(20),
+    };
+    expect(await finish(rollOut(group, io))).toEqual([
+      'mq: still applying declarations and placing replicas (15 s): 7 queues',
+      'mq: still applying declarations and placing replicas (30 s): 7 queues',
+      'mq: still rebalancing (13 s)',
+    ]);
+  });
+
+  it('is not shown while other lines are', async () => {
+    expect(
+      await finish(withProgress(io, 'busy', () => take(10)().then(recordOutput).then(take(10)))),
+    ).toEqual([]);
+  });
+
+  it.each([
+    ['fails', () => Promise.reject(new Error('no answer')), ['busy (15 s)', 'busy (30 s)']],
+    ['hangs', take(100), ['busy (30 s)']],
+  ])('goes on if the question for details %s', async (_, ask, lines) => {
+    expect(await finish(withProgress(io, 'busy', take(40), ask))).toEqual(lines);
+  });
+
+  it('slows down to one line a minute', async () => {
+    expect((await finish(withProgress(io, 'busy', take(400)))).slice(-3)).toEqual([
+      'busy (285 s)',
+      'busy (300 s)',
+      'busy (360 s)',
+    ]);
+  });
+});
