@@ -1,4 +1,5 @@
-// Tests the overview page in Chromium. Saves the READMEs' pictures in the folder SCREENSHOTS, if that is set.
+// Tests the overview page in Chromium. The READMEs show its screenshots of the outages, which were taken with
+// the fonts Inter and Noto Sans CJK installed.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -114,9 +115,6 @@ describe('the overview', () => {
     for (const text of [outage, ...down.map((host) => `${host} ${silent}`), backup])
       await overview.expectText(text, ORDERS);
     await overview.expectToFit(`overview-${language}`);
-    const folder = process.env['SCREENSHOTS'];
-    if (folder)
-      await overview.page.screenshot({ path: join(folder, `overview-${language}.png`), fullPage: true });
     expect(await runCommand(overview)).toContain(`${ORDERS} is out of service`);
   });
 });

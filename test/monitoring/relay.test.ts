@@ -234,6 +234,11 @@ describe('a receiver', () => {
   });
 });
 
+it('has each text of messages and of the overview in both languages', () => {
+  const missing = '[key for each in (WORDS, TEXTS) for key in each["en"].keys() ^ each["zh"].keys()]';
+  expect(evaluated('from overview_words import TEXTS', missing)).toEqual([]);
+});
+
 describe('the heartbeat', () => {
   it('stops while every receiver keeps failing', () => {
     const receivers = ['dingtalk', 'heartbeat'].map((name) => ({ name, kind: name }));
