@@ -19,6 +19,7 @@ import { forFirstBoot, withoutUnused } from '../machine/first-scripts';
 import { assertMemory } from '../machine/machine-memory';
 import { ServicePlace } from '../machine/service-place';
 import { Effect, EFFECTS } from '../rollout/delivery/effects';
+import { listGroupSecrets } from '../rollout/delivery/secret-list';
 import { SecretConditions } from '../rollout/delivery/secrets';
 import { ShownContainer, shownGroup } from '../rollout/delivery/shown-group';
 import { shownOnce } from '../rollout/delivery/shown-texts';
@@ -117,6 +118,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     if (props.rollOut === undefined) warnOfPendingChanges(this, 'pending', this.machines);
     const { ready, first = ready } = this.createReady(group, members);
     new SecretConditions(this, 'secret-conditions', first, () => secretsOf(props.spec().hosts));
+    listGroupSecrets(this, props.spec);
     this.ready = ready;
     props.supply.images.addUses(() => this.listImageUses());
     markHealthy(this, ready);

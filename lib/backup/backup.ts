@@ -7,7 +7,7 @@ import { assertOptions } from '../core/model/options';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { describeValue } from '../core/model/unresolved';
 import { ISavable, Keeping } from '../core/savable';
-import { generatorOf, Secret } from '../core/secret';
+import { forbidRotation, generatorOf, Secret } from '../core/secret';
 import { idOf, idsOf, pathDigestOf, stackNameOf } from '../core/terraform/addresses';
 import { guardStack } from '../core/terraform/guards';
 import { KeyGuard } from '../core/terraform/key-guard';
@@ -123,6 +123,7 @@ export class Backup extends Construct {
   }
 
   private guardKey(): void {
+    forbidRotation(this.key, 'the existing backups open only with its present value.');
     const guard = KeyGuard.of(this);
     guard.expectBackup(idsOf(this).slice(0, -1), idOf(this));
     const generator = generatorOf(this.key);

@@ -1,8 +1,11 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { supplyImages, SupplyOptions } from '../images/supply';
 import { assertRegistry } from '../images/wanted-image';
+import { agentsIn } from '../rollout/status/stack-agents';
+import { resourcesIn } from '../rollout/status/stack-resources';
 import { architecturesIn } from './bundle';
-import { Project } from './project';
+import { Project, Stack } from './project';
+import { ReplacementOptions, ResourceReplacement } from './resource-replacement';
 import { command } from './usage';
 
 const MORE = `Pulls or builds this package's images for a stack, and prints their names. They are for
@@ -14,6 +17,10 @@ host and namespace as this computer reaches them; run docker login first. A tag 
 registry already has is neither built nor overwritten.
 
 Exit code: 0 done, 1 failed, 2 wrong usage.`;
+
+interface Options extends SupplyOptions, ReplacementOptions {
+  readonly upload?: boolean;
+}
 
 export function imagesCommand(): Command {
   return command('images', 'Build the images of a stack, and push them to a registry', MORE)
@@ -27,8 +34,32 @@ export function imagesCommand(): Command {
       "the CPU of your own servers: amd64, arm64 or amd64,arm64 (default: the engine's)",
       architecturesIn,
     )
-    .action(async (name: string | undefined, options: SupplyOptions) => {
+    .addOption(
+      new Option('--upload', 'restore the images in the OSS bucket of a deployed stack').conflicts([
+        'push',
+        'architecture',
+      ]),
+    )
+    .option('--with-changes', 'with --upload, also deploy the other changes that cdktf diff shows')
+    .action(async (name: string | undefined, options: Options) => {
+      if (options.upload === true) return upload(Project.forDeploy().stack(name), options);
       if (options.push !== undefined) assertRegistry('images', '--push', options.push);
       await supplyImages(Project.synthesise().stack(name), options, console.log);
     });
+}
+
+/** Repeats the deploy steps that fill the buckets. */
+async function upload(stack: Stack, options: Options): Promise<void> {
+  const commands = agentsIn(stack.directory, 'account').map(({ program }) => `node ${program} upload-images`);
+  const steps = resourcesIn(stack.directory)
+    .filter(({ values }) =>
+      commands.some((each) => JSON.stringify(values['provisioner'] ?? []).includes(each)),
+    )
+    .map(({ type, name }) => `${type}.${name}`);
+  if (steps.length === 0) throw new Error(`Stack ${stack.name} keeps no images in an OSS bucket.`);
+  const replacement = await ResourceReplacement.begin(stack, steps, { ...options, yes: true });
+  await replacement.propose(stack.name, [
+    'This uploads the images that are missing, or are for another CPU.',
+  ]);
+  await replacement.apply();
 }

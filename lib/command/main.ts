@@ -22,8 +22,10 @@ import { policyCommand } from './policy';
 import { rebootCommand } from './reboot';
 import { recoverCommand } from './recover';
 import { repairCommand } from './repair';
+import { replaceCommand } from './replace';
 import { restartCommand } from './restart';
 import { restoreCommand } from './restore';
+import { rotateCommand } from './rotate';
 import { statusCommand } from './status';
 import { supportCommand } from './support';
 import { switchOverCommand } from './switch-over';
@@ -53,6 +55,8 @@ for (const each of [
   connectCommand(),
   restartCommand(),
   rebootCommand(),
+  replaceCommand(),
+  rotateCommand(),
   switchOverCommand(),
   drillCommand(),
   repairCommand(),

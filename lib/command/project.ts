@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { SKIP_STATE_CHECK } from '../core/terraform/truncated-state';
@@ -7,6 +7,7 @@ import { DEPLOYED_FOLDER, MANIFEST } from '../rollout/status/manifest';
 import { GroupAgent, groupAgents, MachineAgent, machineAgents } from '../rollout/status/stack-agents';
 import { SynthCache } from './synth-cache';
 import { known, unknown, UsageError } from './usage';
+import { completeDeployCommands } from '../rollout/status/deploy-command';
 
 const OUTPUT = 'cdktf.out';
 
@@ -30,9 +31,28 @@ export class Project {
    * @throws Error when the stacks cannot be synthesised
    */
   public static synthesise(): Project {
+    return new Project(Project.runApp(temporaryFolder()));
+  }
+
+  /**
+   * Works as `synthesise`, but writes where `cdktf deploy` does. Relative paths then lead to the same files,
+   * and a state that Terraform cannot save outlives this process.
+   */
+  public static forDeploy(): Project {
+    const output = resolve(settings().output ?? OUTPUT);
+    mkdirSync(output, { recursive: true });
+    const folder = Project.runApp(output);
+    // The folder may still have stacks that were removed from the code.
+    const { stacks } = JSON.parse(readFileSync(join(output, 'manifest.json'), 'utf8')) as {
+      readonly stacks: object;
+    };
+    return new Project(folder, Object.keys(stacks).sort());
+  }
+
+  /** Returns the folder that has the stacks. */
+  private static runApp(output: string): string {
     const { app, context = {}, terraformModules = [], output: configured = OUTPUT } = settings();
     if (app === undefined) throw new Error('cdktf.json has no "app" command.');
-    const output = temporaryFolder();
     // cdktf rejects a local module unless the context lists it.
     const cdktfRelativeModules = terraformModules.filter((each) =>
       /^\.\.?\//.test(typeof each === 'string' ? each : each.source),
@@ -52,7 +72,7 @@ export class Project {
     if (status !== 0) throw new Error(`Synth failed:\n${stderr.trim()}`);
     // An app with an `outdir` of its own ignores the variable. For cdktf, cdktf.json must name it.
     const hasOwn = !existsSync(join(output, 'stacks')) && writtenAt() !== before;
-    return new Project(resolve(hasOwn ? configured : output, 'stacks'));
+    return resolve(hasOwn ? configured : output, 'stacks');
   }
 
   /**
@@ -84,11 +104,10 @@ export class Project {
     }
   }
 
-  private readonly names: readonly string[];
-
-  private constructor(private readonly folder: string) {
-    this.names = existsSync(folder) ? readdirSync(folder) : [];
-  }
+  private constructor(
+    private readonly folder: string,
+    private readonly names: readonly string[] = existsSync(folder) ? readdirSync(folder) : [],
+  ) {}
 
   public get stacks(): readonly Stack[] {
     return this.names.map((name) => this.stack(name));
@@ -164,8 +183,13 @@ export class Project {
   }
 }
 
+/** Returns the command that deploys `stack` alone. */
+export function formatDeployCommand({ directory }: Stack): string {
+  return completeDeployCommands('npx cdktf deploy', directory);
+}
+
 /** Creates a folder that is removed when this process ends. */
-function temporaryFolder(): string {
+export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokers-stacks-'));
   process.once('exit', () => {
     rmSync(folder, { recursive: true, force: true });

@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { assertWholeState, findPreparedFolder } from '../rollout/status/stack-state';
-import { runTerraform } from '../rollout/status/terraform-process';
+import { runTerraform, runTerraformAtTerminal } from '../rollout/status/terraform-process';
 import { Stack } from './project';
 import { readSetting } from './project-settings';
 
@@ -57,6 +57,14 @@ export class Terraform {
       readSetting(configuration, ['terraform', 'required_providers', 'external']) !== undefined
     )
       await this.run(['init', '-backend=false']);
+  }
+
+  /** Shows its output as it comes, and resolves to its exit code. */
+  public runAtTerminal(
+    args: readonly string[],
+    variables: Readonly<Record<string, string>>,
+  ): Promise<number> {
+    return runTerraformAtTerminal(this.directory, args, { ...this.variables, ...variables });
   }
 
   /** Resolves to its output. @throws Error with its error output */

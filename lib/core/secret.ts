@@ -51,6 +51,18 @@ export function generatorOf(secret: ISecret): Generator | undefined {
   return generators.get(secret);
 }
 
+const fixed = new WeakMap<ISecret, string>();
+
+/** Makes the command `rotate` reject `secret`, and what it is derived from, with `reason`. */
+export function forbidRotation(secret: ISecret, reason: string): void {
+  fixed.set(secret, reason);
+}
+
+/** Returns the reason that `forbidRotation` was given. */
+export function whyFixed(secret: ISecret): string | undefined {
+  return fixed.get(secret);
+}
+
 /**
  * A password, cookie or key. Its value never appears in synthesised files or in a diff. It is in the
  * Terraform state, marked sensitive, unless the machines fetch it from KMS or OOS.
@@ -64,7 +76,8 @@ export function generatorOf(secret: ISecret): Generator | undefined {
 export class Secret implements ISecret {
   /**
    * Generates 64 hexadecimal digits at the first apply (SHA-256 of a random UUID) and keeps them in the
-   * state. Needs no provider. The value is replaced only when its construct id changes.
+   * state. Needs no provider. The value is replaced only by `cdktf-brokers rotate`, or when its construct id
+   * changes.
    */
   public static generate(scope: Construct, id: string): Secret {
     assertKind('Secret.generate', 'id', REQUIRED_TEXT, id);

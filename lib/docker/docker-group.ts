@@ -26,6 +26,7 @@ import { GroupAccess } from '../rollout/delivery/group-access';
 import { checkHostsInPlan } from '../rollout/delivery/host-check';
 import { Computed } from '../rollout/delivery/input-template';
 import { RequestFile } from '../rollout/delivery/request-file';
+import { listGroupSecrets } from '../rollout/delivery/secret-list';
 import { SecretConditions, secretsDigest, unreachableSecrets } from '../rollout/delivery/secrets';
 import { shownGroup } from '../rollout/delivery/shown-group';
 import {
@@ -267,6 +268,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     });
     record.comeJustBefore(rollOut);
     new SecretConditions(this, 'secret-conditions', record.firstDeploy, () => secretsOf(spec().hosts));
+    listGroupSecrets(this, spec);
     agent.onCommand('group', rollOut, 'operate', () => this.request.forCommands());
     return rollOut;
   }

@@ -63,6 +63,7 @@ it('a new Erlang cookie is announced as a full stop, after which all nodes are h
   const rotated = commands.text.replace('administrator-password', 'erlang-cookie');
   const { code, output } = await prod.environments.type(rotated);
   expect(code, output).toBe(0);
+  expect(output).toContain('prod-rabbitmq: ALL HOSTS STOP at once');
   const announced = output.indexOf('erlang-cookie changes');
   expect(announced, output).toBeGreaterThan(-1);
   expect(output.slice(0, announced)).not.toMatch(/: (replaced|created|stopp)/);

@@ -94,32 +94,25 @@ describe('cdktf', () => {
     },
   );
 
-  it('runs once for each machine that is to be replaced', async () => {
-    const { runsFor } = await load<{ runsFor: (...args: object[]) => object[] }>('replaced-machine');
-    const made = {
-      resource: { alicloud_instance: { a: { instance_name: 'mq-1' }, b: { instance_name: 'mq-2' } } },
-    };
-    const replaced = { variable: 'TF_CLI_ARGS_apply', hosts: ['mq-2', 'mq-1', 'mq-2'] };
-    expect(runsFor(replaced, made, { TF_CLI_ARGS_apply: '-lock-timeout=9s' })).toEqual([
-      { TF_CLI_ARGS_apply: '-lock-timeout=9s -replace=alicloud_instance.b' },
-      { TF_CLI_ARGS_apply: '-lock-timeout=9s -replace=alicloud_instance.a' },
-    ]);
+  it('passes the variables of a deploy on to replace', async () => {
+    const { withVariables } = await load<{ withVariables: (...args: object[]) => object }>(
+      'replaced-machine',
+    );
+    const args = ['deploy', 'prod', '--var', 'a=b c', '--var-file=/x.tfvars', '--auto-approve'];
+    expect(withVariables(args, { TF_CLI_ARGS_plan: '-lock-timeout=9s' })).toEqual({
+      TF_CLI_ARGS_plan: "-lock-timeout=9s '-var-file=/x.tfvars' '-var=a=b c'",
+    });
   });
 
-  it('gets the machine that a deploy is to replace by its address', async () => {
-    const { replacedHost, addressIn } = await load<{
-      replacedHost: (args: string[]) => object;
-      addressIn: (stack: object, host: string) => string;
-    }>('replaced-machine');
-    const typed = 'deploy prod --replace prod-rabbitmq-2 --auto-approve --replace=prod-rabbitmq-3';
-    const replaced = {
-      variable: 'TF_CLI_ARGS_apply',
-      stack: 'prod',
-      hosts: ['prod-rabbitmq-2', 'prod-rabbitmq-3'],
-    };
+  it('runs replace once for each machine', async () => {
+    const { replacedHost } = await load<{ replacedHost: (args: string[]) => object }>('replaced-machine');
+    const typed = 'deploy prod --replace mq-2 --auto-approve --replace=mq-3 --replace mq-2';
     expect(replacedHost(typed.split(' '))).toEqual({
       args: ['deploy', 'prod', '--auto-approve'],
-      replaced,
+      runs: ['mq-2', 'mq-3'].map((host) => ['replace', 'prod', host, '--with-changes', '--yes']),
+    });
+    expect(replacedHost(['diff', 'prod', '--replace=mq-1'])).toMatchObject({
+      runs: [['replace', 'prod', 'mq-1', '--with-changes', '--dry-run']],
     });
     expect(replacedHost(['deploy', 'prod'])).toEqual({ args: ['deploy', 'prod'] });
     const usage = '--replace names a host of one stack';
@@ -129,10 +122,6 @@ describe('cdktf', () => {
       'deploy prod --replace --auto-approve',
     ])
       expect(() => replacedHost(wrong.split(' ')), wrong).toThrow(usage);
-
-    const stack = { resource: { alicloud_instance: { two: { instance_name: 'prod-rabbitmq-2' } } } };
-    expect(addressIn(stack, 'prod-rabbitmq-2')).toBe('alicloud_instance.two');
-    expect(() => addressIn(stack, 'prod-2')).toThrow('there is no such machine, name one of prod-rabbitmq-2');
   });
 });
 

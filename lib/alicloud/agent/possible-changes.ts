@@ -47,8 +47,8 @@ export async function withPossibleChanges<Host extends ChangedMachine>(
       possible.push(host);
     } else if (found.isSpot) {
       const sentence =
-        `${name} is a spot instance, so its type cannot change from ${found.type} to ${instance.type}: deploy with ` +
-        'deletionProtection: false, then replace one machine per deploy with -replace';
+        `${name} is a spot instance, so its type cannot change from ${found.type} to ${instance.type}: ` +
+        `run npx cdktf-brokers replace ${name} --with-changes`;
       if (!all.some(({ type }) => type === instance.type)) throw new AgentError(sentence);
       io.print(sentence);
       possible.push({ ...host, instance: { ...instance, type: found.type } });

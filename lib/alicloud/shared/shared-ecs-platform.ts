@@ -55,7 +55,7 @@ import { SharedSteps } from './shared-steps';
  * - `floatingAddress`: use a load balancer, also in front of a `HaproxyPair`.
  * - Service secrets from KMS or OOS: use `Secret.generate` or `Secret.fromVariable`.
  * - `snapshots`: use `Backup.oss`.
- * - `renewSystemDisks`: use Terraform's `-replace`.
+ * - `renewSystemDisks`: use `cdktf-brokers replace`.
  * - `password`: use `keyPair`.
  * - `overrides` (and so subscriptions and spot instances), `rollOut` and `mayStop`: use an `EcsPlatform` in
  *   the same network.

@@ -15,6 +15,7 @@ import { HostNetwork, PLACE } from './host-network';
 import { AgentGroup } from './request';
 import { DeclaredHost, DeclaredService } from '../../rollout/agent/request';
 import { SETTINGS_LABEL, differingSettings } from '../../core/node/container-options';
+import { REPLACED_HOST_VARIABLE } from './input';
 
 /** One service on one host: its container on the engine. */
 export class DockerService extends ContainerService {
@@ -47,6 +48,7 @@ export class DockerService extends ContainerService {
     const settings = [
       ...differingSettings(label.join('\n'), this.declared.settings),
       ...(this.network.mustMove(place) ? ['network'] : []),
+      ...(process.env[REPLACED_HOST_VARIABLE] === this.host.name ? ['by command'] : []),
     ];
     this.imageDiffers = settings.includes('image') || settings.includes('all');
     if (status !== 'running' || !(await this.network.reaches(place)))

@@ -3,6 +3,9 @@ import { Beginning } from './ownership';
 import { Preflight } from './preflight';
 import { AgentPlatform, AgentPorts, AgentPortsGroup } from './request';
 
+/** Set by the command `replace`: the host whose containers a roll-out recreates in any case. */
+export const REPLACED_HOST_VARIABLE = 'BROKERS_REPLACED_HOST';
+
 /** The input of the Docker agent. */
 export interface DockerInput extends AgentInput {
   readonly beginning?: Beginning;

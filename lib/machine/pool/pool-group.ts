@@ -20,6 +20,7 @@ import { GroupAccess } from '../../rollout/delivery/group-access';
 import { checkHostsInPlan, HostCheck } from '../../rollout/delivery/host-check';
 import { Computed, InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
+import { listGroupSecrets } from '../../rollout/delivery/secret-list';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
 import { shownGroup } from '../../rollout/delivery/shown-group';
 import { PoolInput } from '../agent/pool/input';
@@ -116,6 +117,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
     record.comeJustBefore(this.rollOut);
     agent.onCommand('group', this.rollOut, 'operate', () => this.request.forCommands());
     new SecretConditions(this, 'secret-conditions', this.firstDeploy, () => secretsOf(spec().hosts));
+    listGroupSecrets(this, spec);
     // Terraform may record a resource before its provisioner ends. After a kill, this one is still missing.
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: this.rollOut.id,

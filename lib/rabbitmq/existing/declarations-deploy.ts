@@ -8,6 +8,7 @@ import { terraformText } from '../../core/terraform/text';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
+import { listDeclaredSecrets } from '../../rollout/delivery/secret-list';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
 import { DeclarationsInput, DeclarationsRequest, ManagementRequest, PlatformRequest } from '../agent/request';
 import { definitionsFile } from '../cluster-files';
@@ -87,6 +88,7 @@ export abstract class DeclarationsDeploy extends Construct {
       provisioners: [this.agent.onCreate('declare', { request: request.path, ...input }, request.values)],
     });
     new SecretConditions(this, 'secret-conditions', step, secrets);
+    listDeclaredSecrets(this, this.props.name, secrets);
     this.agent.onCommand('declarations', step, 'operate', () => request.forCommands());
     return shareDependency(step);
   }

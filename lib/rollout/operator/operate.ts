@@ -3,6 +3,7 @@ import { IO } from '../agent/console';
 import { AgentError } from '../agent/engine';
 import { readInput, requireMember } from '../agent/input';
 import { DeclaredGroup } from '../agent/request';
+import { findSingleReplicas } from '../agent/single-replicas';
 import { Lock } from '../lock/lock';
 import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
@@ -61,6 +62,8 @@ export async function operate(
       return answer(listGroupVersions(group, operation));
     case 'check-data':
       return answer(missingDataOf(group).then((advice) => ({ advice })));
+    case 'single-replicas':
+      return answer(listSingleReplicas(group, operation.host));
     case 'support':
       return answer(supportFiles(group));
     case 'logs':
@@ -131,4 +134,16 @@ async function runTool(group: ReachedGroup, { tool, words, host }: CliOperation)
   if (command === undefined) throw new AgentError(`There is no tool ${tool}.`);
   const { engine, container } = await group.running(commandService, (each) => each === (host ?? each));
   process.exitCode = await engine.attach(container, [...command, ...words]);
+}
+
+/** Asks any running server, since `host` itself may be down. */
+async function listSingleReplicas(
+  { declared, services }: ReachedGroup,
+  host: string,
+): Promise<readonly string[]> {
+  const query = declared.operator?.singleReplicas;
+  const servers = services
+    .map(({ service }) => service)
+    .filter(({ name }) => name === declared.commandService);
+  return query === undefined ? [] : findSingleReplicas(query, servers, [host]);
 }

@@ -43,6 +43,7 @@ export type Operation =
   | { readonly command: 'restart'; readonly host?: string }
   | { readonly command: 'recover-plan'; readonly host?: string }
   | RecoverOperation
+  | { readonly command: 'single-replicas'; readonly host: string }
   | VersionsOperation
   | LogsOperation
   | CliOperation

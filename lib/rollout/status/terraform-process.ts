@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 
 interface RunOptions {
   readonly variables: Readonly<Record<string, string>>;
@@ -23,8 +24,7 @@ export function runTerraform(
   args: readonly string[],
   { variables, input = '', limitMilliseconds: timeout = 0 }: RunOptions,
 ): Promise<string> {
-  const program = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
-  const env = { ...process.env, ...variables, TF_INPUT: '0', TF_CLI_ARGS: '-no-color' };
+  const { program, env } = describeProcess(variables);
   const options = { cwd, env, timeout, killSignal: 'SIGKILL', maxBuffer: Infinity } as const;
   const name = `${program} ${args[0] ?? ''}`;
   return new Promise((resolve, reject) => {
@@ -41,4 +41,32 @@ export function runTerraform(
     });
     child.stdin?.on('error', () => undefined).end(input);
   });
+}
+
+/** Runs Terraform with this process's output, and resolves to its exit code. A signal stops it gracefully. */
+export async function runTerraformAtTerminal(
+  cwd: string,
+  args: readonly string[],
+  variables: RunOptions['variables'],
+): Promise<number> {
+  const { program, env } = describeProcess(variables);
+  // In this process group it would get Ctrl-C twice, and exit without saving the state.
+  const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'inherit', 'inherit'], detached: true });
+  const stop = (): void => {
+    if (!child.killed) child.kill('SIGINT');
+  };
+  process.on('SIGINT', stop).on('SIGTERM', stop).on('SIGHUP', stop);
+  await once(child, 'close');
+  process.off('SIGINT', stop).off('SIGTERM', stop).off('SIGHUP', stop);
+  return child.exitCode ?? 1;
+}
+
+function describeProcess(variables: RunOptions['variables']): {
+  readonly program: string;
+  readonly env: NodeJS.ProcessEnv;
+} {
+  return {
+    program: process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform',
+    env: { ...process.env, ...variables, TF_INPUT: '0', TF_CLI_ARGS: '-no-color' },
+  };
 }

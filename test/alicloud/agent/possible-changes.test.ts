@@ -42,7 +42,7 @@ describe('a change that stops machines', () => {
 
   it('is rejected for spot instances, until one of them is replaced', async () => {
     await expect(change({ type: LARGER }, [SPOT, SPOT])).rejects.toThrow(
-      /app-1 is a spot instance.* with -replace/,
+      /app-1 is a spot instance.* replace app-1 --with-changes/,
     );
     expect(await change({ type: LARGER }, [{ ...SPOT, InstanceType: LARGER }, SPOT])).toEqual([LARGER, TYPE]);
     expect(printed).toEqual([

@@ -7,6 +7,7 @@ import { announced } from '../../rollout/announced';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
 import { slowDownTraffic } from '../traffic/pace';
 import { DeployedRow } from './deployed-row';
+import { rotationStep } from './routine';
 import { Deployed } from './row';
 import { Product } from './rows';
 import { CommandLines, generatedSecrets, shows, synthesisedText } from './secrets';
@@ -64,6 +65,7 @@ export function describeLifeCycle<Site extends ISite>(
     versionsStep(life);
     changeSteps(life, hasMonitoring);
     planSteps(life);
+    rotationStep(life);
     secretsStep(life);
     moreSteps(life);
 

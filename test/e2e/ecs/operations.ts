@@ -6,7 +6,7 @@ import { findPushedName, publishRelease } from './release';
  * The image that the manual's section on upgrades names. The test publishes another build under this name.
  */
 const RELEASE = 'rabbitmq:4.3.7';
-const [, , LAST = ''] = BROKERS;
+const [, SECOND = '', LAST = ''] = BROKERS;
 
 /** Sections of `docs/operations.md` that are followed together, and what they restart. */
 export interface Operation {
@@ -68,8 +68,10 @@ export const OPERATIONS: readonly Operation[] = [
       ],
     ],
   },
+  { tasks: ['Reboot a machine'], containers: [SECOND], machines: [SECOND] },
+  { tasks: ['Replace a machine'], containers: [LAST], machines: [LAST] },
   {
-    tasks: ['Rotate a secret', 'Replace a machine'],
+    tasks: ['Replace a machine', 'Rotate a secret'],
     containers: [LAST],
     machines: [LAST],
     before: deleteMachine,

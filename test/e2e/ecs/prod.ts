@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
 import { stepsOf } from '../../docs/repository';
@@ -14,7 +15,7 @@ import {
 import { agentLines } from '../support/agent-lines';
 import { Outputs } from '../support/deployment';
 import { CommandResult } from '../../../scripts/command';
-import { load } from '../../../scripts/load';
+import { resourcesIn } from '../../../lib/rollout/status/stack-resources';
 import { EngineImages } from '../../../scripts/engine-images';
 import { Environments } from '../support/environments';
 import { BROKERS, prodSettings } from '../support/prod-settings';
@@ -141,7 +142,7 @@ export class EcsProd {
       const commands = text.split('\n').filter((line) => line !== '' && !typed.has(line));
       if (language !== 'sh' || commands.length === 0) continue;
       for (const command of commands) typed.add(command);
-      const deploying = text.includes('deploy');
+      const deploying = / (?:deploy|replace) /.test(text);
       if (deploying) for (const point of deploys.shift() ?? []) await this.kill(point);
       await this.type(commands.join('\n'));
       if (deploying) await check(this.settings);
@@ -190,11 +191,13 @@ export class EcsProd {
 
   /** Deploys with Terraform's `-replace` for the machine of each of `hosts`. */
   public async replace(...hosts: readonly string[]): Promise<CommandResult> {
-    const { addressIn } = await load<{ addressIn: (stack: unknown, host: string) => string }>(
-      'replaced-machine',
-    );
-    const stack: unknown = JSON.parse(this.environments.synthesised('prod'));
-    return this.environments.apply('prod', ...hosts.map((host) => `-replace=${addressIn(stack, host)}`));
+    const options = resourcesIn(join(this.environments.directory, 'cdktf.out/stacks/prod'))
+      .filter(
+        ({ type, values }) => type === 'alicloud_instance' && hosts.includes(String(values['instance_name'])),
+      )
+      .map(({ type, name }) => `-replace=${type}.${name}`);
+    expect(options).toHaveLength(hosts.length);
+    return this.environments.apply('prod', ...options);
   }
 
   /** Starts clients that publish and consume continuously through the load balancer. */

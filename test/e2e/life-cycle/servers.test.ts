@@ -45,6 +45,15 @@ describeLifeCycle(
       return (await Promise.all(entries)).join('\n');
     });
 
+    step('reboots the server of one host by command, and says how to replace it', async () => {
+      const [host, before] = [`${life.cluster.group}-3`, await bootIds()];
+      expect(await life.cluster.fails('replace', host, '--yes')).toMatch(
+        /checks have passed[^]*same position/,
+      );
+      await life.cluster.succeeds('reboot', host);
+      expect((await bootIds()).map((id) => before.includes(id))).toEqual([true, true, false]);
+    });
+
     step('reboots all servers in turn, with nothing lost', async () => {
       const before = await bootIds();
       const told = await life.cluster.underTraffic('a reboot', () => life.cluster.succeeds('reboot'));

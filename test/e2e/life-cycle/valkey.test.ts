@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
+import { containerReplacementStep } from '../contract/routine';
 import { soakStep, step } from '../contract/step';
 import { loginOf } from '../contract/valkey';
 import { apart, hold } from '../monitoring/faults';
@@ -55,6 +56,7 @@ describeLifeCycle(
   () => dockerSite('valkey', `${NETWORK}.0/24`, '9.1'),
   (given) => {
     life = given;
+    containerReplacementStep(life);
     clientSteps();
     settingsStep();
     adviceSteps();

@@ -134,7 +134,7 @@ export class Environments {
     return this.run(process.execPath, COMMAND, 'status', name, '--verbose');
   }
 
-  /** Runs a shell script as a user would type it in a checkout. Its deploys are approved automatically. */
+  /** Runs a shell script as a user would type it in a checkout. Its questions are confirmed automatically. */
   public type(script: string): Promise<CommandResult> {
     const words = { deploy: '--auto-approve --skip-provider-lock', diff: '--skip-provider-lock' };
     const options = Object.entries(words).map(([command, more]) => `${command}) set -- "$@" ${more} ;;`);
@@ -142,7 +142,8 @@ export class Environments {
       join(this.directory, 'cdktf.sh'),
       `case $1 in\n${options.join('\n')}\nesac\nexec node ${CDKTF} "$@"\n`,
     );
-    const brokers = `node ${COMMAND} "$@"`;
+    const confirmed = 'case $1:$# in replace:3 | rotate:3) set -- "$@" --yes ;; esac';
+    const brokers = `${confirmed}; node ${COMMAND} "$@"`;
     const npx = `npx() { case $1 in cdktf) shift; sh cdktf.sh "$@" ;; *) shift; ${brokers} ;; esac; }`;
     return this.run('sh', '-euc', `${npx}\n${script}`);
   }

@@ -1,0 +1,199 @@
+/** Has Terraform replace some resources of a deployed stack, and change nothing else unannounced. */
+import { Command } from 'commander';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { Block, ConfigurationFile, References } from '../core/terraform/references';
+import { groupAgents } from '../rollout/status/stack-agents';
+import { assertWholeState } from '../rollout/status/stack-state';
+import { confirm } from './confirm';
+import { describeChange, findPendingChanges, isChanged, isDeployStep, ResourceChange } from './plan-changes';
+import { formatDeployCommand, Stack, temporaryFolder } from './project';
+import { Terraform } from './terraform';
+import { TerraformState } from './terraform-state';
+
+const INTERRUPTED = 130;
+
+/** The options that `addReplacementOptions` adds. */
+export interface ReplacementOptions {
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+  readonly withChanges?: boolean;
+}
+
+export function addReplacementOptions(command: Command): Command {
+  return command
+    .option('-y, --yes', 'do not ask for confirmation')
+    .option('--dry-run', 'run the checks, say what would happen, and change nothing')
+    .option('--with-changes', 'also deploy the other changes that cdktf diff shows');
+}
+
+/** Call `begin`, `propose` and `apply`, in this order. */
+export class ResourceReplacement {
+  /**
+   * Finds out what an ordinary deploy would do.
+   * @param stack from `Project.forDeploy`
+   * @throws Error if it has pending changes that `options` do not allow, or the state is missing an address
+   */
+  public static async begin(
+    stack: Stack,
+    addresses: readonly string[],
+    options: ReplacementOptions,
+  ): Promise<ResourceReplacement> {
+    const { name, directory } = stack;
+    console.log(`${name}: checking for pending changes`);
+    assertWholeState(directory);
+    const terraform = await Terraform.initialised(directory);
+    const state = await TerraformState.pullForChange(terraform, name);
+    if (state.managed.length === 0)
+      throw new Error(
+        `The Terraform state of ${name} is empty. Run this command with the state of its last deploy.`,
+      );
+    const missing = addresses.find((address) => !state.has(address));
+    if (missing !== undefined)
+      throw new Error(`${missing} is not deployed. Run: ${formatDeployCommand(stack)}`);
+    const replacement = new ResourceReplacement(stack, terraform, addresses, options);
+    await replacement.checkPending();
+    return replacement;
+  }
+
+  /** A plan holds secrets, and only its owner can read this folder. */
+  private readonly planFile = join(temporaryFolder(), 'plan');
+  private readonly path: string;
+  private readonly text: string;
+  private readonly configuration: References;
+  private ordinary: readonly ResourceChange[] = [];
+  private pending: readonly ResourceChange[] = [];
+
+  private constructor(
+    private readonly stack: Stack,
+    private readonly terraform: Terraform,
+    private readonly addresses: readonly string[],
+    private readonly options: ReplacementOptions,
+  ) {
+    this.path = join(stack.directory, 'cdk.tf.json');
+    this.text = readFileSync(this.path, 'utf8');
+    this.configuration = new References(JSON.parse(this.text) as ConfigurationFile);
+    // A signal's default action would leave the plan behind. A running child process has its own listener.
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+      process.on(signal, () => {
+        if (process.listenerCount(signal) === 1) process.exit(INTERRUPTED);
+      });
+  }
+
+  /** Returns the attributes that a resource has now, or undefined if it is gone. */
+  public findAttributes(address: string): Block | undefined {
+    return this.ordinary.find((each) => each.address === address)?.change.before ?? undefined;
+  }
+
+  /**
+   * Plans the replacement, prints `effects` and whatever else changes, and asks the user to type `name`.
+   * @param unprotected addresses whose `prevent_destroy` does not apply to this plan
+   * @returns false for a dry run
+   * @throws Error unless the user confirms
+   */
+  public async propose(
+    name: string,
+    effects: readonly string[],
+    unprotected: readonly string[] = [],
+  ): Promise<boolean> {
+    console.log(`${this.stack.name}: planning`);
+    const plan = await this.planWithoutProtection(unprotected);
+    console.log(['', ...effects, ...this.describeSideEffects(plan), ''].join('\n'));
+    if (this.options.dryRun === true) {
+      console.log('This was a dry run. Nothing was changed.');
+      return false;
+    }
+    if (this.options.yes !== true) await confirm('Nothing has changed yet.', name, 'Nothing was changed.');
+    return true;
+  }
+
+  /** Applies exactly the proposed plan. @param variables for the agents */
+  public async apply(variables: Readonly<Record<string, string>> = {}): Promise<void> {
+    if ((await this.terraform.runAtTerminal(['apply', this.planFile], variables)) === 0) return;
+    throw new Error(
+      `Terraform has failed. Fix the error above, then finish what it has begun: ${formatDeployCommand(this.stack)}`,
+    );
+  }
+
+  private async checkPending(): Promise<void> {
+    const { name } = this.stack;
+    this.ordinary = await this.plan([]);
+    this.pending = findPendingChanges(this.ordinary, this.configuration, this.addresses);
+    if (this.pending.length === 0 || this.options.withChanges === true) return;
+    throw new Error(
+      [
+        ...listChanges(`Nothing was changed, because ${name} has other pending changes:`, this.pending),
+        `To see them: npx cdktf diff ${name}`,
+        'Deploy or revert them first, or add --with-changes.',
+      ].join('\n'),
+    );
+  }
+
+  private describeSideEffects(plan: readonly ResourceChange[]): readonly string[] {
+    const pending = this.pending.map(({ address }) => address);
+    const dependents = plan
+      .filter((each) => isChanged(each) && !isDeployStep(each, this.configuration))
+      .filter(({ address }) => !this.addresses.includes(address) && !pending.includes(address));
+    const repeated = this.ordinary.filter((each) => isChanged(each) && !this.pending.includes(each));
+    const groups = groupAgents(this.stack.directory)
+      .filter(({ resource }) => repeated.some(({ address }) => address === `terraform_data.${resource}`))
+      .map(({ request }) => request.name);
+    return [
+      ...listChanges('These resources depend on it, and change too:', dependents),
+      ...listChanges('These pending changes are deployed too, and may restart hosts:', this.pending),
+      ...groups.map(
+        (name) =>
+          `Like any deploy now, this also starts the stopped hosts of ${name}, reverts its drift and finishes a failed roll-out.`,
+      ),
+    ];
+  }
+
+  /** A saved plan has its own copy of the configuration, so the file is restored before anything changes. */
+  private async planWithoutProtection(addresses: readonly string[]): Promise<readonly ResourceChange[]> {
+    const copy = new References(JSON.parse(this.text) as ConfigurationFile);
+    for (const address of addresses) {
+      const block = (copy.findBlock(address) ?? {}) as { lifecycle?: object };
+      block.lifecycle = { ...block.lifecycle, prevent_destroy: false };
+    }
+    try {
+      writeFileSync(this.path, JSON.stringify(copy.file, null, 2));
+      return await this.plan(this.addresses.map((address) => `-replace=${address}`));
+    } finally {
+      writeFileSync(this.path, this.text);
+    }
+  }
+
+  private async plan(options: readonly string[]): Promise<readonly ResourceChange[]> {
+    const files = listVariableFiles().map((file) => `-var-file=${resolve(file)}`);
+    // Terraform must be able to release the lock of the state before this process ends.
+    const cancel = new AbortController();
+    const abort = (): void => {
+      cancel.abort(new Error('Cancelled. Nothing was changed.'));
+    };
+    process.on('SIGINT', abort).on('SIGTERM', abort).on('SIGHUP', abort);
+    try {
+      await this.terraform.run(['plan', `-out=${this.planFile}`, ...files, ...options]);
+    } finally {
+      process.off('SIGINT', abort).off('SIGTERM', abort).off('SIGHUP', abort);
+      cancel.signal.throwIfAborted();
+    }
+    const shown = JSON.parse(await this.terraform.run(['show', '-json', this.planFile])) as {
+      readonly resource_changes?: readonly ResourceChange[];
+    };
+    return shown.resource_changes ?? [];
+  }
+}
+
+function listChanges(heading: string, changes: readonly ResourceChange[]): readonly string[] {
+  return changes.length === 0 ? [] : [heading, ...changes.map((each) => `  ${describeChange(each)}`)];
+}
+
+/** Lists the files in the project's folder that `cdktf deploy` passes to Terraform. */
+function listVariableFiles(): readonly string[] {
+  const automatic = ['.auto.tfvars', '.auto.tfvars.json'].flatMap((ending) =>
+    readdirSync('.')
+      .filter((name) => name.endsWith(ending))
+      .sort(),
+  );
+  return [...['terraform.tfvars', 'terraform.tfvars.json'].filter((name) => existsSync(name)), ...automatic];
+}

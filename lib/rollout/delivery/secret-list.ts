@@ -1,0 +1,75 @@
+/** Tells the command `rotate` which secrets a stack uses, and what a new value interrupts. */
+import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { GroupSpec } from '../../core/model/host';
+import { defined } from '../../core/model/options';
+import { ISecret, NamedSecret } from '../../core/model/secret';
+import { describeReference } from '../../core/model/secret-reference';
+import { isUnresolved } from '../../core/model/unresolved';
+import { generatorOf, whyFixed } from '../../core/secret';
+import { currentIdsOf, joinIds } from '../../core/terraform/addresses';
+import { listBesideStack } from '../../core/terraform/beside-stack';
+import { SECRET_USES_FILE, SecretSource, SecretUse } from '../status/secret-uses';
+import { Effect, EFFECTS, secretsByEffect } from './effects';
+
+const INTERRUPTION_BY_EFFECT: Readonly<Record<Effect, SecretUse['interruption']>> = {
+  [EFFECTS.newMachines]: 'none',
+  [EFFECTS.noRestart]: 'none',
+  [EFFECTS.serverDecides]: 'possible-restart',
+  [EFFECTS.restartIfChanged]: 'restart',
+  [EFFECTS.restart]: 'restart',
+  [EFFECTS.fullStop]: 'full-stop',
+};
+
+/** @param spec is called at synth */
+export function listGroupSecrets(scope: Construct, spec: () => GroupSpec): void {
+  listBesideStack(scope, SECRET_USES_FILE, () => {
+    const { name, hosts } = spec();
+    const uses = hosts
+      .flatMap(({ services }) => services.flatMap((service) => [...secretsByEffect(service)]))
+      .flatMap(([effect, secrets]) => secrets.map((each) => describeUse(scope, name, each, effect)));
+    return [...new Map(uses.map((use) => [JSON.stringify(use), use])).values()];
+  });
+}
+
+/** Lists the passwords that a stack declares on a cluster that it does not run. */
+export function listDeclaredSecrets(
+  scope: Construct,
+  cluster: string,
+  secrets: () => readonly NamedSecret[],
+): void {
+  listBesideStack(scope, SECRET_USES_FILE, () =>
+    secrets().map((each) => describeUse(scope, cluster, each, EFFECTS.noRestart)),
+  );
+}
+
+function describeUse(
+  scope: Construct,
+  group: string,
+  { name, secret }: NamedSecret,
+  effect: Effect,
+): SecretUse {
+  return {
+    stack: TerraformStack.of(scope).node.id,
+    group,
+    name,
+    source: findSource(secret),
+    interruption: INTERRUPTION_BY_EFFECT[effect],
+    ...defined({ whyFixed: whyFixed(secret) }),
+  };
+}
+
+function findSource(secret: ISecret): SecretSource {
+  const resource = generatorOf(secret)?.resource;
+  if (resource !== undefined) {
+    const stack = TerraformStack.of(resource);
+    const path = joinIds(currentIdsOf(resource).slice(currentIdsOf(stack).length));
+    return { kind: 'generated', stack: stack.node.id, path, address: resource.address };
+  }
+  if (secret.reference === undefined) return { kind: secret.file === undefined ? 'supplied' : 'file' };
+  const reference = describeReference(secret.reference);
+  return {
+    kind: 'fetched',
+    reference: isUnresolved(reference) ? secret.reference.store.toUpperCase() : reference,
+  };
+}

@@ -1,0 +1,183 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { Server } from 'node:http';
+import { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/feature-flags';
+import { eventually } from '../../scripts/command';
+import { engineImages } from '../../scripts/engine-images';
+import {
+  MachineCloud,
+  MachineNetwork,
+  parsePolicies,
+  Registry,
+  startMachineCloud,
+} from '../../simulator/lib';
+import type { RoutineSettings } from '../../test/e2e/apps/routine';
+import { startBackend } from '../../test/e2e/pipelines/backend';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { ask, Login } from '../../test/e2e/valkey/replication';
+
+const SUBNET = '172.25.160.0/22';
+const INSTANCE = 'alicloud_instance';
+const WINDOW = {
+  maintenance_notify: true,
+  maintenance_time: [{ start_time: '02:00:00', end_time: '04:00:00' }],
+};
+
+describe.each([
+  { kind: 'dedicated', machine: 'cache-2', other: 'cache-3', event: 'SystemMaintenance.Reboot' },
+  { kind: 'shared', machine: 'shared-2', other: 'shared-3', event: 'SystemMaintenance.Redeploy' },
+])('routine work on $kind machines, with the printed policy', ({ kind, machine, other, event }) => {
+  let network: MachineNetwork;
+  let cloud: MachineCloud;
+  let backend: Server;
+  let project: Deployment<RoutineSettings>;
+  let statements: ReturnType<typeof parsePolicies>;
+
+  const instances = () => cloud.provider.resources(INSTANCE);
+  const instance = (name: string) => instances().find(({ values }) => values['instance_name'] === name);
+  const idOf = (name: string): string => instance(name)?.id ?? '';
+  const protections = (): unknown[] => instances().map(({ values }) => values['deletion_protection']);
+  const disks = (): string[] => cloud.provider.resources('alicloud_ecs_disk').map(({ id }) => id);
+  const expectNoChanges = async (): Promise<void> => {
+    expect((await project.plan()).output).toContain('No changes.');
+  };
+  const logIn = async (name: string): Promise<Login & { readonly password: string }> => ({
+    host: instance(name)?.values['private_ip'] as string,
+    port: 6379,
+    username: 'app',
+    password: /[0-9a-f]{64}/.exec(await project.succeeds('connect', 'cache', '--user', 'app'))?.[0] ?? '',
+  });
+
+  beforeAll(async () => {
+    backend = startBackend();
+    await once(backend, 'listening');
+    network = await MachineNetwork.create('e2e-routine', SUBNET);
+    cloud = await startMachineCloud(network);
+    const { valkey } = engineImages();
+    const registry = await Registry.start(network, { address: '172.25.163.5', images: [valkey] });
+    project = new Deployment(
+      {
+        prefix: 'e2e-rtn',
+        subnet: SUBNET,
+        isShared: kind === 'shared',
+        backend: `http://127.0.0.1:${(backend.address() as AddressInfo).port}/state`,
+        registry: registry.endpoint,
+        image: registry.nameOf(valkey),
+      },
+      'routine',
+    );
+    project.environment = { ...cloud.environment, HOME: project.directory };
+    project.setContext({ [PLAN_CHECKS_HOSTS]: true });
+    statements = parsePolicies(await project.succeeds('policy'));
+    await project.mustApply();
+    const login = await logIn(machine);
+    await Promise.any(
+      instances().map(({ values }) =>
+        ask({ ...login, host: values['private_ip'] as string }, 'SET', 'kept', 'yes'),
+      ),
+    );
+  });
+
+  beforeEach(() => {
+    cloud.provider.faults.clear();
+    cloud.provider.faults.add({ kind: 'policy', statements });
+  });
+
+  afterAll(async () => {
+    cloud.stop();
+    backend.close();
+    await Promise.all([network.remove(), project.remove()]);
+  });
+
+  it('shows an event, and settles it with the printed command', async () => {
+    cloud.provider.faults.add({ kind: 'maintenance', item: machine, type: event });
+    const { code, stdout, output } = await project.brokers('status', '--json');
+    expect(code, output).toBe(3);
+    const { maintenance, advice } = JSON.parse(stdout) as { maintenance: unknown; advice: string[] };
+    expect(maintenance).toMatchObject([{ machine, type: event }]);
+    const args = advice.join().split('npx cdktf-brokers ')[1]?.split(' ') ?? [];
+    expect(await project.succeeds(...args)).toContain(`settles ${event}`);
+    expect(await project.succeeds('status')).not.toMatch(/scheduled|Warning/);
+  });
+
+  it('stays healthy with a policy that allows neither events nor reboots', async () => {
+    for (const action of ['ecs:DescribeInstanceHistoryEvents', 'ecs:RebootInstance'])
+      cloud.provider.faults.add({ kind: 'denied', action });
+    expect(await project.fails('reboot', 'cache-2')).toContain('RebootInstance: Forbidden.RAM');
+    expect(await eventually('healthy', 60, () => project.succeeds('status'))).toContain(
+      'ecs:DescribeInstanceHistoryEvents is denied',
+    );
+  });
+
+  it('leaves a maintenance window from the console alone', async () => {
+    cloud.provider.change(INSTANCE, idOf(machine), WINDOW);
+    await expectNoChanges();
+  });
+
+  it('replaces nothing with pending changes, without stock, or without a confirmation', async () => {
+    cloud.provider.journal.length = 0;
+    project.change({ instance: { description: 'pending' } });
+    const pending = await project.fails('replace', 'cache-2', '--yes');
+    project.change({ instance: {} });
+    expect(pending).toMatch(/pending changes:\n +update alicloud_instance/);
+    expect(await project.fails('replace', 'cache-2', '--delete-data', '--yes')).toContain('is protected');
+    expect(await project.fails('replace', 'cache-2')).toMatch(/data disk is kept[^]*Add --yes/);
+    cloud.provider.faults.add({ kind: 'no-stock' });
+    expect(await project.fails('replace', 'cache-2', '--dry-run')).toMatch(/FAILED.*ecs\.g8i\.large/);
+    expect(cloud.provider.journal).toEqual([]);
+    expect(protections()).toEqual([true, true, true]);
+  });
+
+  it('replaces a protected machine from another computer, and keeps its data', async () => {
+    const [id, otherId, before] = [idOf(machine), idOf(other), disks()];
+    project.changeComputer();
+    expect(await project.succeeds('replace', 'cache-2', '--yes')).toContain('is being replaced');
+    expect(idOf(machine)).not.toBe(id);
+    expect([idOf(other), disks(), protections()]).toEqual([otherId, before, [true, true, true]]);
+    expect(await ask(await logIn(machine), 'GET', 'kept')).toBe('yes');
+    const configuration = readFileSync(join(project.directory, 'cdktf.out/stacks/local/cdk.tf.json'), 'utf8');
+    expect(configuration).not.toContain('"prevent_destroy": false');
+    await expectNoChanges();
+  });
+
+  it('stops no second host, but replaces the one that hangs', async () => {
+    await cloud.instances.stop(idOf(other));
+    expect(await project.fails('replace', 'cache-2', '--yes')).toContain('cache-3 is not healthy');
+    expect(await project.fails('reboot', 'cache-2')).toContain('unreachable');
+    expect(await project.fails('rotate', 'user-passwords', '--yes')).toContain('cache-3 is not healthy');
+    expect(await project.succeeds('replace', other, '--yes')).toContain('it is not drained');
+    expect(await ask(await logIn(other), 'GET', 'kept')).toBe('yes');
+  });
+
+  it('replaces a machine that was deleted', async () => {
+    await cloud.instances.lose(other, 'kept');
+    expect(await project.succeeds('replace', other, '--yes')).toContain('is gone');
+    await expectNoChanges();
+  });
+
+  it('rotates passwords, and prints none', async () => {
+    const old = await logIn(machine);
+    const output = await project.succeeds('rotate', 'user-passwords', '--yes');
+    const fresh = await logIn(machine);
+    await expect(ask(old, 'PING')).rejects.toThrow('WRONGPASS');
+    expect(await ask(fresh, 'GET', 'kept')).toBe('yes');
+    expect([old, fresh].filter(({ password }) => output.includes(password))).toEqual([]);
+  });
+
+  it('deploys a declared window, and replaces an unprotected data disk', async () => {
+    project.change({ deletionProtection: false, instance: WINDOW });
+    cloud.provider.faults.add({
+      kind: 'policy',
+      statements: parsePolicies(await project.succeeds('policy')),
+    });
+    await project.mustApply();
+    const before = disks();
+    await project.succeeds('replace', 'cache-2', '--delete-data', '--yes');
+    expect(disks().filter((id) => before.includes(id))).toHaveLength(2);
+    expect(instances().map(({ values }) => values)).toMatchObject([WINDOW, WINDOW, WINDOW]);
+    expect(await ask(await logIn(machine), 'GET', 'kept')).toBe('yes');
+  });
+});

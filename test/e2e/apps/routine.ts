@@ -1,0 +1,50 @@
+import { App, HttpBackend, TerraformStack } from 'cdktf';
+import * as brokers from '../../../lib';
+import * as alicloud from '../../../lib/alicloud';
+import { Place } from './stack';
+
+/** Settings of the app `routine`. */
+export interface RoutineSettings extends Place {
+  readonly isShared: boolean;
+  /** URL of the state. */
+  readonly backend: string;
+  readonly registry: string;
+  readonly image: string;
+  /** @default true */
+  readonly deletionProtection?: boolean;
+  /** Overrides of all machines. */
+  readonly instance?: alicloud.ResourceArguments;
+}
+
+/** Declares Valkey on three protected ECS machines, with a remote state. */
+export function declare(app: App, settings: RoutineSettings): void {
+  const { subnet, isShared, deletionProtection = true, instance = {} } = settings;
+  const stack = new TerraformStack(app, 'local');
+  new HttpBackend(stack, { address: settings.backend });
+  new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
+  const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
+  const common = {
+    network: new alicloud.Network(stack, 'network', { cidr: subnet, zones }),
+    machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
+    docker: alicloud.DockerInstallation.fromDistribution(),
+    images: brokers.Images.fromRegistry({ valkey: settings.image }),
+    engine: { insecureRegistries: [settings.registry] },
+    overrides: { alicloud_instance: instance },
+    deletionProtection,
+  };
+  const machine = { instanceType: 'ecs.g8i.large' };
+  const platform = isShared
+    ? new alicloud.SharedEcsPlatform(stack, 'ecs', {
+        ...common,
+        name: 'shared',
+        machines: { ...machine, count: 3 },
+      })
+    : new alicloud.EcsPlatform(stack, 'ecs', { ...common, machines: { valkey: machine } });
+  const cache = new brokers.ValkeyReplication(stack, 'cache', {
+    platform,
+    memoryMiB: 128,
+    downAfterMilliseconds: 10_000,
+  });
+  cache.addUser('app');
+  cache.connections.allowDefaultPortFrom(brokers.Peer.ipv4(subnet));
+}
