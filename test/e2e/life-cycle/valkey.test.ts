@@ -253,6 +253,17 @@ function alertSteps(): void {
     },
   );
 
+  step('fires an alert for writes that were stopped by hand', async () => {
+    const monitoring = await watched();
+    const [primary] = await roles();
+    await monitoring.calm();
+    await tell(primary, 'CONFIG SET min-replicas-to-write 3');
+    const { labels } = await monitoring.fires('WritesFail');
+    expect(labels).toMatchObject({ cluster: life.cluster.group, role: 'outage' });
+    await tell(primary, 'CONFIG SET min-replicas-to-write 1');
+    await monitoring.calm();
+  });
+
   step('fires alerts for a dead primary that the sentinels cannot replace', async () => {
     const [monitoring, { cluster }] = [await watched(), life];
     const [primary, second, third] = await roles();

@@ -65,7 +65,7 @@ describeLifeCycle(
     });
     recoveryStep(life);
     znodeBackupSteps();
-    const watched = monitoringSteps(life);
+    const watched = monitoringSteps(life, { absent: /^brokers_takes_writes$/ });
 
     step('fires alerts for a missing follower, and for an ensemble without a leader', async () => {
       const monitoring = await watched();

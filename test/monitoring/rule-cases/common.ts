@@ -14,6 +14,7 @@ const STOP_ENDS = 'brokers_planned_stop_end_seconds{host="a-2",stopped="a-1",rea
 /** The other host's clock, and a planned stop of the first host that has not expired. */
 const PLANNED = { 'node_time_seconds{host="a-2"}': '0+10x120', [STOP_ENDS]: 1300 };
 const writes = (host: number): string => `brokers_takes_writes{host="a-${host}"}`;
+const OTHER_OUTAGE = 'brokers_alert_condition{alert="NoPrimary",role="outage"}';
 const UP = { [HOST]: 1, [PAGE]: 1, [RUNS]: 1 };
 
 export const CASES: RuleCases = {
@@ -31,8 +32,8 @@ export const CASES: RuleCases = {
     ],
     WritesFail: [
       { healthy: { [writes(1)]: 0, [writes(2)]: 1 }, faulty: { [writes(2)]: 0 } },
-      // An ensemble without a leader has an alert that names this cause.
-      { healthy: { ...UP, [writes(1)]: 0 }, faulty: { 'synced_followers{host="a-1"}': 2 } },
+      // Another alert names the cause.
+      { healthy: { [writes(1)]: 0, [OTHER_OUTAGE]: 1 }, faulty: { [OTHER_OUTAGE]: undefined } },
     ],
     ServiceDown: [
       { healthy: UP, faulty: { [PAGE]: 0 } },
