@@ -21,10 +21,8 @@ import { ask, Login } from '../../test/e2e/valkey/replication';
 
 const SUBNET = '172.25.160.0/22';
 const INSTANCE = 'alicloud_instance';
-const WINDOW = {
-  maintenance_notify: true,
-  maintenance_time: [{ start_time: '02:00:00', end_time: '04:00:00' }],
-};
+const HOURS = { start_time: '02:00:00', end_time: '04:00:00' };
+const WINDOW = { maintenance_notify: true, maintenance_time: [HOURS] };
 
 describe.each([
   { kind: 'dedicated', machine: 'cache-2', other: 'cache-3', event: 'SystemMaintenance.Reboot' },
@@ -168,7 +166,7 @@ describe.each([
   });
 
   it('deploys a declared window, and replaces an unprotected data disk', async () => {
-    project.change({ deletionProtection: false, instance: WINDOW });
+    project.change({ deletionProtection: false, instance: { ...WINDOW, maintenance_time: HOURS } });
     cloud.provider.faults.add({
       kind: 'policy',
       statements: parsePolicies(await project.succeeds('policy')),

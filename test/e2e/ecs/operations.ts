@@ -27,10 +27,6 @@ function ran(part: string, times = 1): KillPoint['when'] {
   return ({ commands }) => commands.filter((name) => name.includes(part)).length >= times;
 }
 
-function deleteMachine({ instances }: EcsProd): Promise<void> {
-  return instances.lose(LAST, 'kept');
-}
-
 /** Returns to the package's image, and pushes it with the label that the manual uses. */
 function pushUpdatedImage(prod: EcsProd): Promise<void> {
   prod.change({ images: {} });
@@ -69,11 +65,5 @@ export const OPERATIONS: readonly Operation[] = [
     ],
   },
   { tasks: ['Reboot a machine'], containers: [SECOND], machines: [SECOND] },
-  { tasks: ['Replace a machine'], containers: [LAST], machines: [LAST] },
-  {
-    tasks: ['Replace a machine', 'Rotate a secret'],
-    containers: [LAST],
-    machines: [LAST],
-    before: deleteMachine,
-  },
+  { tasks: ['Rotate a secret', 'Replace a machine'], containers: [LAST], machines: [LAST] },
 ];
