@@ -22,11 +22,16 @@ what is not.
   fault KIND          inject a fault:
                         no-stock      no instances, of any or one --instance-type and --zone, for all or the next --times
                         not-sold      no disks of the category, or no image with the id, in --item
+                        no-balancer   the --zone sells no load balancers
+                        missing       the RAM role or KMS key in --item does not exist
+                        unusable      ECS may not assume the role in --item, or that key is disabled
+                        nat-address   a new NAT gateway takes the address in --item, if its vSwitch has it
                         no-oss        OSS is not activated
                         no-public-oss OSS rejects uploads to buckets in the Chinese mainland
                         unverified    the account has no real-name verification
                         denied        the caller may not use the RAM --action
                         policy        the caller may do only what the RAM policies on standard input allow
+                        group-admin   the caller also administers a resource group with everything in it
                         empty-answer  the API answers the --action without data
                         maintenance   the machine --item gets an event of --type, e.g. SystemMaintenance.Reboot
                         no-boot       the next --times instances count as running, and never boot
@@ -52,6 +57,11 @@ const COMMANDS = ['up', 'run', 'status', 'fault', 'power-cut', 'secret', 'stop',
 const FAULTS = {
   'no-stock': [],
   'not-sold': ['item'],
+  'no-balancer': ['zone'],
+  missing: ['item'],
+  unusable: ['item'],
+  'nat-address': ['item'],
+  'group-admin': [],
   'no-oss': [],
   'no-public-oss': [],
   unverified: [],

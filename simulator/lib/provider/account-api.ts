@@ -5,6 +5,7 @@
 import { Cloud } from './cloud';
 import { Faults } from './faults';
 import { OFFERED, shapeOf } from './instance-types';
+import { listZones } from './lookup-api';
 import { spelled } from './values';
 
 const ESSDS = ['cloud_essd', 'cloud_auto', 'cloud_essd_entry'];
@@ -24,6 +25,8 @@ export const SERVICES: Readonly<Record<string, string>> = {
   '2015-05-01': 'ram',
   '2020-05-10': 'quotas',
   '2022-08-30': 'cloudcontrol',
+  '2016-01-20': 'kms',
+  '2020-03-31': 'resourcemanager',
 };
 /** The instance types that are on sale: `OFFERED`, plus some more families and sizes. */
 const TYPES = ['e-c1m1', 'e-c1m2', 'e-c1m4', 'u1-c1m2', 'u1-c1m4', 'g8y', 'c8y', 'g6', 'c6']
@@ -127,8 +130,7 @@ function availableResources(faults: Faults, parameters: URLSearchParams): object
 }
 
 function offers(faults: Faults, region: string, subjects: readonly string[]): object {
-  const zones = 'abcdefghijkl'.split('').map((letter) => region + (/\d$/.test(region) ? '' : '-') + letter);
-  const AvailableZone = zones.map((ZoneId) => {
+  const AvailableZone = listZones(region).map((ZoneId) => {
     const SupportedResource = subjects.map((Value) => ({
       Value,
       Status: faults.isOnSale(Value, ZoneId) ? 'Available' : 'SoldOut',

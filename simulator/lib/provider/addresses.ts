@@ -7,6 +7,8 @@ import { objectsOf, textOf } from './values';
 const RESERVED_AT_START = 1n;
 const RESERVED_AT_END = 3n;
 
+const GATEWAY = 'alicloud_nat_gateway';
+
 /** The resource types that hold a vSwitch address, and the attribute that contains it. */
 const HOLDERS: Readonly<Record<string, string>> = {
   alicloud_instance: 'private_ip',
@@ -48,6 +50,15 @@ export function freeAddress(cloud: Cloud, vswitchId: string, id: string): string
   throw new Error(`InvalidVSwitchId.IpNotEnough: ${vswitchId} has no free address`);
 }
 
+/** Gives each new NAT gateway an address of its vSwitch, if possible one of `preferred`. */
+export function assignGatewayAddresses(cloud: Cloud, preferred: readonly string[]): void {
+  for (const gateway of cloud.all(GATEWAY).filter(({ address }) => address === undefined)) {
+    const vswitchId = textOf(gateway.values['vswitch_id']) ?? '';
+    const address = preferred.find((each) => addressError(cloud, vswitchId, each) === undefined);
+    cloud.put({ ...gateway, address: address ?? freeAddress(cloud, vswitchId, gateway.id) });
+  }
+}
+
 /** True when the first range lies in the second. */
 export function isWithin(inner: string, outer: string): boolean {
   return new Address4(inner).isInSubnet(new Address4(outer));
@@ -82,5 +93,8 @@ function holderOf(cloud: Cloud, vswitchId: string, address: string, exceptId?: s
         (zone) => zone['vswitch_id'] === vswitchId && zone['private_ipv4_address'] === address,
       ),
     );
-  return [...holders, ...balancers].find(({ id }) => id !== exceptId)?.id;
+  const gateways = cloud
+    .all(GATEWAY)
+    .filter((each) => each.values['vswitch_id'] === vswitchId && each.address === address);
+  return [...holders, ...balancers, ...gateways].find(({ id }) => id !== exceptId)?.id;
 }

@@ -8,6 +8,8 @@ export interface StoredResource {
   readonly id: string;
   readonly region: string;
   readonly values: ObjectValue;
+  /** The private address of a NAT gateway, which the provider has no attribute for. */
+  readonly address?: string;
 }
 
 interface Snapshot {
@@ -56,9 +58,9 @@ export class Cloud {
   }
 
   /** Adds a resource in this region, or replaces the values of an existing one. */
-  public put({ type, id, values }: Omit<StoredResource, 'region'>): void {
-    const region = this.get(type, id)?.region ?? this.region;
-    this.account.stored.set(keyOf(type, id), { type, id, region, values });
+  public put(resource: Omit<StoredResource, 'region'>): void {
+    const { type, id } = resource;
+    this.account.stored.set(keyOf(type, id), { region: this.region, ...this.get(type, id), ...resource });
     this.save();
   }
 

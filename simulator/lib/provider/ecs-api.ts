@@ -7,6 +7,7 @@ import { Answer, listed, Parameters, rejection, taggedWith } from './api-message
 import { Cloud } from './cloud';
 import { Faults } from './faults';
 import { offeredChanges, typeError } from './instance-changes';
+import { answerLookup } from './lookup-api';
 import { permissionsOf, revoke } from './permissions';
 import { describeEvents, settleEvents } from './system-events';
 import { isObject, Value } from './values';
@@ -118,14 +119,18 @@ export class EcsApi {
     const { 'x-acs-action': action, authorization = '' } = headers;
     if (!authorization.startsWith('ACS3-HMAC-SHA256 Credential=LTAI-of-nobody,'))
       return rejection(403, 'InvalidAccessKeyId.NotFound', 'Specified access key is not found.');
+    const service = SERVICES[String(headers['x-acs-version'])] ?? '';
     const call = {
-      action: `${SERVICES[String(headers['x-acs-version'])] ?? ''}:${String(action)}`,
+      // Resource Management's actions on policies have RAM's prefix.
+      action: `${service === 'resourcemanager' ? 'ram' : service}:${String(action)}`,
       role: parameters.get('RoleName') ?? '',
       policy: parameters.get('PolicyName') ?? '',
     };
     if (!this.faults.authorize(call))
       return rejection(403, 'Forbidden.RAM', 'User not authorized to operate on the specified resource.');
     if (this.faults.hasEmptyAnswer(call.action)) return { status: 200, body: {} };
+    const ofLookup = answerLookup(this.cloud, this.faults, call.action, parameters);
+    if (ofLookup !== undefined) return { status: 'Code' in ofLookup ? 400 : 200, body: ofLookup };
     const ofAccount = accountAnswer(this.cloud, this.faults, String(action), parameters);
     if (ofAccount !== undefined) return { status: 200, body: ofAccount };
     switch (action) {
@@ -305,7 +310,8 @@ export class EcsApi {
       .map(({ id, values }) => ({
         InstanceId: id,
         InstanceName: values['instance_name'],
-        VpcAttributes: { VpcId: values['vpc_id'] },
+        VpcAttributes: { VpcId: values['vpc_id'], VSwitchId: values['vswitch_id'] },
+        ZoneId: values['availability_zone'],
         SecurityGroupIds: { SecurityGroupId: values['security_groups'] },
         Status: values['status'],
         InstanceType: values['instance_type'],

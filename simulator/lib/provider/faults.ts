@@ -1,7 +1,7 @@
 import { Operation } from './journal';
 import { Hooks } from './operations';
 import { Call, isAllowed, PolicyStatement } from './ram-policies';
-import { ObjectValue, spelled } from './values';
+import { objectsOf, ObjectValue, spelled } from './values';
 
 /** How long the provider waits before it retries a throttled request. */
 const RETRY_MILLISECONDS = 1000;
@@ -35,6 +35,27 @@ export type Fault =
       readonly kind: 'not-sold';
       /** E.g. `cloud_essd`, or the id of an image. */
       readonly item: string;
+    }
+  | {
+      /** A zone sells no load balancers. */
+      readonly kind: 'no-balancer';
+      readonly zone: string;
+    }
+  | {
+      /**
+       * A RAM role or KMS key does not exist, or ECS may not use it. Without a fault, each name is valid.
+       */
+      readonly kind: 'missing' | 'unusable';
+      readonly item: string;
+    }
+  | {
+      /** A new NAT gateway takes this address, if it is free in its vSwitch. */
+      readonly kind: 'nat-address';
+      readonly item: string;
+    }
+  | {
+      /** The caller also administers the resource group of everything, which RAM does not list. */
+      readonly kind: 'group-admin';
     }
   | {
       /**
@@ -182,7 +203,16 @@ export class Faults {
     return this.present.some(({ fault }) => fault.kind === kind);
   }
 
-  /** The statements of the caller's policies. */
+  /** Lists the items of the faults of a kind. */
+  public listItems(kind: 'missing' | 'unusable' | 'nat-address'): readonly string[] {
+    return this.present.flatMap(({ fault }) => (fault.kind === kind ? [fault.item] : []));
+  }
+
+  public sellsBalancers(zone: string): boolean {
+    return !this.present.some(({ fault }) => fault.kind === 'no-balancer' && fault.zone === zone);
+  }
+
+  /** The statements of the caller's account-wide policies. */
   public get statements(): readonly PolicyStatement[] {
     const ofFaults = this.present.flatMap(({ fault }) => {
       if (fault.kind === 'denied') return [{ Effect: 'Deny', Action: fault.action, Resource: '*' }];
@@ -193,7 +223,7 @@ export class Faults {
 
   /** Returns whether the caller may make a call, and records it if not. */
   public authorize(call: Call): boolean {
-    if (isAllowed(this.statements, call)) return true;
+    if (isAllowed([...this.statements, ...(this.has('group-admin') ? [ALLOW_ALL] : [])], call)) return true;
     this.deniedActions.add(call.action);
     return false;
   }
@@ -222,11 +252,27 @@ export class Faults {
       throw new Error(
         'RealNameAuthenticationError: Your account has not passed the real-name authentication yet.',
       );
+    this.refuseNamed(values);
     if (type === 'alicloud_oss_bucket' && this.has('no-oss')) throw new Error('UserDisable');
     for (const { fault } of this.present) {
       if (fault.kind === 'quota' && fault.type === type && this.count(type) >= fault.most)
         throw new Error(`QuotaExceeded: the account has ${fault.most} of ${type}, which is its quota`);
     }
+  }
+
+  /** Rejects a new resource for the role, the key or the load balancer zones that it names. */
+  private refuseNamed(values: ObjectValue): void {
+    const invalid = [...this.listItems('missing'), ...this.listItems('unusable')];
+    const isInvalid = (argument: string): boolean => invalid.includes(spelled(values[argument]));
+    if (isInvalid('ram_role_name')) throw new Error('InvalidRamRole.NotFound');
+    if (['kms_key_id', 'system_disk_kms_key_id'].some(isInvalid))
+      throw new Error('InvalidParameter.KMSKeyId.NotFound');
+    const zones = [
+      ...['master_zone_id', 'slave_zone_id'].map((name) => spelled(values[name])),
+      ...objectsOf(values['zone_mappings']).map((mapping) => spelled(mapping['zone_id'])),
+    ];
+    if (!zones.every((zone) => this.sellsBalancers(zone)))
+      throw new Error('OperationFailed.ZoneResourceLimit');
   }
 
   private use(matches: (present: { readonly fault: Fault }) => boolean): boolean {

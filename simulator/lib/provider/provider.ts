@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { assignGatewayAddresses } from './addresses';
 import { Cloud, StoredResource } from './cloud';
 import { CloudMachines, EcsApi, ShownExecution } from './ecs-api';
 import { Faults } from './faults';
 import { JournalEntry } from './journal';
-import { Hooks, Operations } from './operations';
+import { Hook, Hooks, Operations } from './operations';
 import { bindingsSchema } from './schema';
 import { listen } from './server';
 import { ProviderService } from './service';
@@ -72,7 +73,11 @@ export async function startAlicloudProvider(
     (type) => cloud.all(type).length,
     (instance) => spelled(cloud.get('alicloud_vswitch', spelled(instance['vswitch_id']))?.values['zone_id']),
   );
-  const operations = new Operations(cloud, faults.around(options));
+  const after: Hook = (operation, values) => {
+    assignGatewayAddresses(cloud, faults.listItems('nat-address'));
+    return options.after?.(operation, values);
+  };
+  const operations = new Operations(cloud, faults.around({ ...options, after }));
   const folder = mkdtempSync(join(tmpdir(), 'alicloud-'));
   const socket = join(folder, 'plugin.sock');
   const schema = bindingsSchema();

@@ -1,0 +1,69 @@
+/** Handles dry runs, and the look-ups of roles, keys, load balancer zones and NAT gateways. */
+import { Cloud } from './cloud';
+import { Faults } from './faults';
+
+const WITH_DRY_RUN = ['ecs:RunInstances', 'vpc:CreateVpc', 'nlb:CreateLoadBalancer'];
+
+export function listZones(region: string): readonly string[] {
+  return 'abcdefghijkl'.split('').map((letter) => region + (/\d$/.test(region) ? '' : '-') + letter);
+}
+
+/**
+ * Returns the response body, which has a `Code` for an error, or undefined for another action.
+ * @param action with its service, e.g. `ram:GetRole`
+ */
+export function answerLookup(
+  cloud: Cloud,
+  faults: Faults,
+  action: string,
+  parameters: URLSearchParams,
+): object | undefined {
+  const given = (name: string): string => parameters.get(name) ?? '';
+  const is = (kind: 'missing' | 'unusable', name: string): boolean =>
+    faults.listItems(kind).includes(given(name));
+  if (WITH_DRY_RUN.includes(action) && given('DryRun') === 'true') return { Code: 'DryRunOperation' };
+  if (is('missing', 'RoleName')) return { Code: 'EntityNotExist.Role' };
+  if (is('missing', 'KeyId')) return { Code: 'Forbidden.KeyNotFound' };
+  const zones = listZones(given('RegionId')).filter((zone) => faults.sellsBalancers(zone));
+  switch (action) {
+    case 'ram:GetRole': {
+      const Service = [is('unusable', 'RoleName') ? 'fc.aliyuncs.com' : 'ecs.aliyuncs.com'];
+      const Statement = [{ Effect: 'Allow', Action: 'sts:AssumeRole', Principal: { Service } }];
+      return { Role: { AssumeRolePolicyDocument: JSON.stringify({ Version: '1', Statement }) } };
+    }
+    case 'ram:ListPoliciesForRole':
+      return { Policies: { Policy: [] } };
+    case 'ram:ListTagResources':
+      return { TagResources: [] };
+    case 'ram:ListPolicyAttachments': {
+      const PolicyAttachment = [cloud.accountId, ...(faults.has('group-admin') ? ['rg-brokers'] : [])].map(
+        (ResourceGroupId) => ({ ResourceGroupId, PrincipalName: `deployer@${cloud.accountId}.onaliyun.com` }),
+      );
+      return { TotalCount: PolicyAttachment.length, PolicyAttachments: { PolicyAttachment } };
+    }
+    case 'kms:DescribeKey':
+      return { KeyMetadata: { KeyState: is('unusable', 'KeyId') ? 'Disabled' : 'Enabled' } };
+    case 'ecs:DescribeKeyPairs':
+      return { TotalCount: Number(cloud.get('alicloud_ecs_key_pair', given('KeyPairName')) !== undefined) };
+    case 'slb:DescribeAvailableResource': {
+      const AvailableResource = zones.flatMap((MasterZoneId) =>
+        zones.filter((zone) => zone !== MasterZoneId).map((SlaveZoneId) => ({ MasterZoneId, SlaveZoneId })),
+      );
+      return { AvailableResources: { AvailableResource } };
+    }
+    case 'nlb:DescribeZones':
+      return { Zones: zones.map((ZoneId) => ({ ZoneId })) };
+    case 'vpc:DescribeNatGateways': {
+      const NatGateway = cloud
+        .all('alicloud_nat_gateway')
+        .filter(({ values }) => values['vpc_id'] === given('VpcId'))
+        .map(({ id, address }) => ({
+          NatGatewayId: id,
+          NatGatewayPrivateInfo: { PrivateIpAddress: address },
+        }));
+      return { NatGateways: { NatGateway } };
+    }
+    default:
+      return undefined;
+  }
+}
