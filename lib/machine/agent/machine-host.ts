@@ -163,7 +163,10 @@ export class MachineHost extends UnitHost {
       ...(paths.includes(ENGINE_SETTINGS) ? ['engine'] : []),
       ...((await this.hasAnotherDisk()) ? ['data disk'] : []),
     ];
-    return { settings: new Map(own.map(([name, options]) => [name, [...options, ...ofMachine]])) };
+    return {
+      settings: new Map(own.map(([name, options]) => [name, [...options, ...ofMachine]])),
+      changesMachine: ofMachine.length > 0,
+    };
   }
 
   /** Whether the data disk was replaced, or detached and attached again, while services had it. */

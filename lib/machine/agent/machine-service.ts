@@ -40,7 +40,7 @@ export class MachineService extends ContainerService {
   }
 
   public override async inspect(): Promise<ServiceState> {
-    const { settings } = await this.host.compare();
+    const { settings, changesMachine } = await this.host.compare();
     const differing = settings.get(this.name) ?? [];
     this.imageDiffers = differing.includes('image');
     // A first boot has pulled the image unchecked. An image that changes is checked before anything stops.
@@ -49,7 +49,7 @@ export class MachineService extends ContainerService {
       ? { presence: 'absent', settings: [], current: false, fullStop: [] }
       : await this.inspectRunning(differing);
     this.host.recordRunning?.(this.name, state.presence === 'running');
-    return state;
+    return changesMachine === true ? { ...state, changesMachine } : state;
   }
 
   public override async observe(): Promise<ContainerState> {

@@ -16,6 +16,8 @@ export const unitPath = (container: string): string => `${UNITS}${container}.ser
 export interface MachineDifference {
   /** Names of the differing container settings by service, e.g. `image` or `memoryMiB`. */
   readonly settings: ReadonlyMap<string, readonly string[]>;
+  /** See `ServiceState.changesMachine`. */
+  readonly changesMachine?: boolean;
 }
 
 /** What helps a service whose image is missing, as a clause and as the name of a `Cause`. */

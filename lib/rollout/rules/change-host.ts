@@ -3,7 +3,7 @@ import { withProgress } from './progress';
 import { disrupt, haltIfCancelled } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { Found } from './missing-services';
-import { Run, Target, ask, isServer } from './targets';
+import { Run, Target, ask, isServer, describeReplacement } from './targets';
 
 /** From the weakest to the strongest. */
 const EFFECTS: readonly Effect[] = ['none', 'reload', 'restart'];
@@ -101,6 +101,6 @@ async function act(run: Run, { target, effect, due }: Step): Promise<void> {
       return;
     case 'replace':
       await ask(target, (service) => service.replace());
-      run.io.print(`${target.label}: replaced (${reason})`);
+      run.io.print(`${target.label}: ${describeReplacement(target.state, due)}`);
   }
 }

@@ -30,6 +30,8 @@ export interface ServiceState {
    * A service with such a secret is not current.
    */
   readonly fullStop: readonly string[];
+  /** Whether `settings` has one of the machine, which is then changed in place. @default false */
+  readonly changesMachine?: boolean;
 }
 
 /** Effect of a changed file, script or secret on its service, from weakest to strongest. */

@@ -1,7 +1,7 @@
 import { RollOutError, ServiceState } from './control';
 import { withProgress } from './progress';
 import { disrupt, haltIfCancelled, runUninterrupted } from './safe-point';
-import { Run, Target, ask, hostsOf, inParallel } from './targets';
+import { Run, Target, ask, hostsOf, inParallel, describeReplacement } from './targets';
 
 /** A service and its state at the start of the run. */
 export interface Found extends Target {
@@ -81,5 +81,5 @@ function createdHow(state: ServiceState): string {
     ...state.fullStop,
     ...state.settings,
   ];
-  return `replaced (${reasons.join(', ')})`;
+  return describeReplacement(state, reasons);
 }

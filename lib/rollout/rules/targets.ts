@@ -1,5 +1,5 @@
 import { isSidecar } from '../../core/model/sidecar';
-import { IGroupControl, IServiceControl, RollOutError, RollOutIo } from './control';
+import { IGroupControl, IServiceControl, RollOutError, RollOutIo, ServiceState } from './control';
 
 /** One run of the rules. */
 export interface Run {
@@ -82,4 +82,9 @@ export async function inParallel<T, R>(
 /** Makes each service verify its certificates, even if another fails. */
 export async function verify(targets: readonly Target[], what: 'files' | 'listeners'): Promise<void> {
   await inParallel(targets, (target) => ask(target, async (service) => service.verify?.(what)));
+}
+
+/** Says why a service has a new container. With a machine's settings, "replaced" would mean the machine. */
+export function describeReplacement({ changesMachine }: ServiceState, reasons: readonly string[]): string {
+  return `${changesMachine === true ? 'changed and restarted' : 'replaced'} (${reasons.join(', ')})`;
 }
