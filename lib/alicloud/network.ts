@@ -1,7 +1,7 @@
 // The package root loads these bindings on first use. Many networks already have internet access.
 import { eipAddress, eipAssociation, natGateway, snatEntry } from '@cdktf/provider-alicloud';
 import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
-import { Vswitch } from '@cdktf/provider-alicloud/lib/vswitch';
+import { Vswitch, VswitchConfig } from '@cdktf/provider-alicloud/lib/vswitch';
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { overlaps } from '../core/model/addresses';
@@ -12,6 +12,7 @@ import { guardStack } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
+import { placeNatGateway } from './nat-vswitch';
 import { regionOfZone } from './region';
 import { defaultName, resourceName } from './resource-name';
 import { billable, PurchaseOrder } from './purchase-order';
@@ -59,8 +60,14 @@ export interface INetwork {
 
 /** A NAT gateway for connections from hosts to the internet. */
 export interface NatGatewayOptions {
-  /** @default the first zone of the network */
+  /** A change replaces the gateway, which keeps its public address. @default the first zone of the network */
   readonly zone?: string;
+  /**
+   * Puts a new gateway into its own vSwitch, a free /28 near the end of the VPC. Otherwise it may take an
+   * address that a machine needs. An existing gateway stays where it is.
+   * @default true, unless the zones fill the VPC
+   */
+  readonly ownVswitch?: boolean;
   /** Highest bandwidth in Mbit/s, 1 to 200. The price depends on the traffic. @default 100 */
   readonly bandwidthMbps?: number;
   /** @default false */
@@ -246,14 +253,20 @@ export class Network extends Construct implements INetwork, ITopologySource {
     });
   }
 
-  private createVswitch(zone: string, cidr: string): IVswitch {
-    const vswitch = new Vswitch(this, `vswitch-${zone}`, {
+  private configureVswitch(zone: string, suffix: string): VswitchConfig {
+    return {
       vpcId: this.vpcId,
       zoneId: zone,
-      cidrBlock: cidr,
-      vswitchName: resourceName(this, this.name, `-${zone}`),
+      vswitchName: resourceName(this, this.name, `-${suffix}`),
       ...tagsOf(this, this.props.tags),
       ...keptWhen(this.props.deletionProtection ?? false),
+    };
+  }
+
+  private createVswitch(zone: string, cidr: string): IVswitch {
+    const vswitch = new Vswitch(this, `vswitch-${zone}`, {
+      ...this.configureVswitch(zone, zone),
+      cidrBlock: cidr,
     });
     // A protected vSwitch would keep a user from replacing a zone that the check finds sold out.
     PurchaseOrder.of(vswitch).addAfterChecks(vswitch);
@@ -274,7 +287,12 @@ export class Network extends Construct implements INetwork, ITopologySource {
     }
     return new natGateway.NatGateway(this, 'nat-gateway', {
       vpcId: this.vpcId,
-      vswitchId: vswitch.vswitchId,
+      ...placeNatGateway(this, {
+        network: { vpcId: this.vpcId, cidr: this.cidr, vswitches },
+        shared: vswitch,
+        ownVswitch: options.ownVswitch,
+        config: this.configureVswitch(vswitch.zone, 'nat'),
+      }),
       natGatewayName: resourceName(this, this.name, '-nat'),
       natType: 'Enhanced',
       networkType: 'internet',

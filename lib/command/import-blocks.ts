@@ -67,8 +67,12 @@ export function importBlocks(
       typeof values['provider'] === 'string' ? { provider: values['provider'] } : {};
     const [source, nameArgument = '', ...shared] = LOOKUPS[kindOf(resource)] ?? [];
     const known = candidates.get(resource) ?? [];
+    // A NAT gateway's vSwitch has whichever range was free, and deployments of earlier releases have none.
+    const isOptional = source === 'vswitches' && ignoresRange(resource);
+    const fixed = shared.filter((argument) => !isOptional || argument !== 'cidr_block');
+    const id = `local.${localOf(resource)}`;
     const filters = {
-      ...Object.fromEntries(shared.map((argument) => [argument, quoted(templateOf(values[argument]))])),
+      ...Object.fromEntries(fixed.map((argument) => [argument, quoted(templateOf(values[argument]))])),
       ...(typeof values[nameArgument] === 'string'
         ? { name_regex: quoted(`^${templateOf(values[nameArgument])}$`) }
         : {}),
@@ -79,7 +83,11 @@ export function importBlocks(
       ...(source === undefined
         ? []
         : [block(`data "alicloud_${source}" "${localOf(resource)}"`, { ...provider, ...filters })]),
-      block('import', { to: `${type}.${name}`, id: `local.${localOf(resource)}` }),
+      block('import', {
+        ...(isOptional && { for_each: `toset(compact([${id}]))` }),
+        to: `${type}.${name}`,
+        id,
+      }),
     ];
   });
   const ids = own.map((resource): [string, string] => [
@@ -89,6 +97,11 @@ export function importBlocks(
   const isOpen = ([, id]: readonly [string, string]): boolean => id.includes(FILL_IN);
   const openFirst = [...ids.filter(isOpen), ...ids.filter((each) => !isOpen(each))];
   return [block('locals', Object.fromEntries(openFirst)), ...blocks].join('\n');
+}
+
+function ignoresRange({ values }: StackResource): boolean {
+  const { ignore_changes: ignored } = (values['lifecycle'] ?? {}) as { readonly ignore_changes?: unknown };
+  return [ignored].flat().includes('cidr_block');
 }
 
 /** Returns an expression. */

@@ -25,7 +25,8 @@ export interface NetworkNames {
 
 /** Returns the props of the `Network` that the settings describe. */
 export function networkProps(settings: EnvironmentSettings, { name }: NetworkNames): NetworkProps {
-  const { cidr, zones, natGateway, deletionProtection, tags } = settings;
+  const { cidr, zones, natVswitch, deletionProtection, tags } = settings;
+  const natGateway = settings.natGateway && (natVswitch === undefined || { ownVswitch: natVswitch });
   return { name, cidr, zones, natGateway, deletionProtection, tags };
 }
 

@@ -6,7 +6,7 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Paths of settings. A star stands for any name. */
 const OF_CLOUD = [
-  ...['region', 'zones', 'cidr', 'zoneSpread', 'natGateway', 'dnsZone', 'tags'],
+  ...['region', 'zones', 'cidr', 'zoneSpread', 'natGateway', 'natVswitch', 'dnsZone', 'tags'],
   ...['instanceType', 'proxyInstanceType', 'image', 'os', 'docker', 'cloudInit', 'httpTokens', 'keyPair'],
   ...['rollOut', 'deploymentSet', 'renewSystemDisks', 'mayStop', 'deletionProtection', 'deleteDisks'],
   ...['systemDiskGiB', 'dataDiskGiB', 'kmsKey', 'secrets', 'ramRole', 'registryUser', 'insecureRegistries'],

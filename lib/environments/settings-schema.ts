@@ -58,6 +58,9 @@ export const SETTINGS = section(
       about('Creates a NAT gateway, which gives the machines internet access.', flag),
       false,
     ),
+    natVswitch: v.optional(
+      about('Gives a new NAT gateway its own vSwitch; on when absent, if the VPC has room.', flag),
+    ),
     clusters: v.optional(
       about(
         'Up to 12 clusters in this network, by name. Replaces `architecture` and the other settings of a single cluster.',

@@ -1,4 +1,6 @@
-import { TerraformStack, TerraformVariable } from 'cdktf';
+import { Vswitch } from '@cdktf/provider-alicloud/lib/vswitch';
+import { TerraformStack, TerraformVariable, Testing } from 'cdktf';
+import { AlibabaCloudProvider } from '../../lib/alicloud/provider';
 import { Construct } from 'constructs';
 import { INetwork, IVswitch, Network, NetworkProps } from '../../lib/alicloud';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
@@ -142,7 +144,12 @@ describe('a NAT gateway', () => {
     const made = network({ natGateway: true, tags: { team: 'mq' } });
     expect(made['alicloud_nat_gateway.network/nat-gateway']).toEqual({
       vpc_id: expect.stringContaining('alicloud_vpc.') as string,
-      vswitch_id: expect.stringContaining('vswitch-cn-hangzhou-h') as string,
+      vswitch_id: expect.stringContaining('nat-vswitch') as string,
+      depends_on: [expect.stringContaining('nat-vswitch')],
+      lifecycle: {
+        ignore_changes: ['vswitch_id'],
+        replace_triggered_by: [expect.stringContaining('nat-vswitch')],
+      },
       nat_gateway_name: 'stack-network-nat',
       nat_type: 'Enhanced',
       network_type: 'internet',
@@ -152,6 +159,7 @@ describe('a NAT gateway', () => {
     });
     expect(made['alicloud_eip_address.network/nat-address']).toEqual({
       address_name: 'stack-network-nat',
+      depends_on: [expect.stringContaining('nat-vswitch')],
       bandwidth: '100',
       internet_charge_type: 'PayByTraffic',
       payment_type: 'PayAsYouGo',
@@ -177,10 +185,32 @@ describe('a NAT gateway', () => {
     const natGateway = { zone: 'cn-hangzhou-j', bandwidthMbps: 20, deletionProtection: true };
     const made = network({ natGateway });
     expect(made['alicloud_nat_gateway.network/nat-gateway']).toMatchObject({
-      vswitch_id: expect.stringContaining('vswitch-cn-hangzhou-j') as string,
       deletion_protection: true,
     });
+    expect(made['alicloud_vswitch.network/nat-vswitch']).toMatchObject({ zone_id: 'cn-hangzhou-j' });
     expect(made['alicloud_eip_address.network/nat-address']).toMatchObject({ bandwidth: '20' });
+  });
+
+  it('leaves out the ranges of the zones, and of vSwitches that the app declares later', () => {
+    const stack = new TerraformStack(Testing.app(), 'stack');
+    new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
+    const { vpcId } = new Network(stack, 'network', { cidr: '10.0.0.0/22', zones: ZONES, natGateway: true });
+    new Vswitch(stack, 'users', { vpcId, cidrBlock: '10.0.3.128/25' });
+    expect(Testing.synth(stack, true).match(/[\d.]+\/28/g)).toEqual(['10.0.3.112/28', '10.0.3.48/28']);
+  });
+
+  it('shares the first vSwitch if the zones fill the VPC, with a warning', () => {
+    const made = resourcesOf((stack) => {
+      const { node } = new Network(stack, 'network', {
+        cidr: '10.0.0.0/23',
+        zones: ZONES.slice(0, 2),
+        natGateway: true,
+      });
+      expect(JSON.stringify(node.metadata)).toContain('the zones fill the VPC');
+    });
+    expect(made['alicloud_nat_gateway.network/nat-gateway']?.['vswitch_id']).toContain(
+      'vswitch-cn-hangzhou-h',
+    );
   });
 
   it('exposes its address, and what hosts wait for', () => {

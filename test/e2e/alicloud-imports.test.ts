@@ -66,33 +66,53 @@ const STACKS: Readonly<Record<string, () => TerraformStack>> = {
   'shared machines without protection': sharedMachines,
 };
 
+/** Deploys a stack, loses its state, and imports its resources into the state of `declared`. */
+async function adopt(
+  deployed: TerraformStack,
+  declared: TerraformStack,
+): Promise<Record<'disturbing' | 'lost' | 'found', readonly string[]>> {
+  const [provider, folder] = [await startAlicloudProvider(), new TerraformFolder()];
+  onTestFinished(() => {
+    folder.remove();
+    provider.stop();
+  });
+  folder.write(resourcesAlone(deployed));
+  const apply = async (): Promise<void> => {
+    const { code, output } = await folder.apply(provider.environment);
+    expect(code, output.slice(-4000)).toBe(0);
+  };
+  await apply();
+  const state = JSON.parse(folder.state()) as State;
+  const path = (name: string): string => join(folder.directory, name);
+  rmSync(path('terraform.tfstate'));
+  folder.write(resourcesAlone(declared));
+  renameSync(path('main.tf.json'), path('cdk.tf.json'));
+  writeFileSync(path('imports.tf'), filledIn(importBlocks(resourcesIn(folder.directory)), state));
+  provider.journal.length = 0;
+  await apply();
+  // Updates are harmless here: they only store arguments in the state that the provider does not read back.
+  const disturbing = provider.journal.filter(
+    ({ operation, interruption }) => operation !== 'update' || interruption !== undefined,
+  );
+  return {
+    disturbing: disturbing.map(({ operation, type }) => `${operation} ${type}`),
+    lost: idsIn(state),
+    found: idsIn(JSON.parse(folder.state()) as State),
+  };
+}
+
 describe('the import blocks of a lost state', () => {
   it.each(Object.entries(STACKS))('find all resources of %s, and disturb none', async (_name, stackOf) => {
-    const [provider, folder] = [await startAlicloudProvider(), new TerraformFolder()];
-    onTestFinished(() => {
-      folder.remove();
-      provider.stop();
-    });
-    folder.write(resourcesAlone(stackOf()));
-    const apply = async (): Promise<void> => {
-      const { code, output } = await folder.apply(provider.environment);
-      expect(code, output.slice(-4000)).toBe(0);
-    };
-    await apply();
-    const state = JSON.parse(folder.state()) as State;
-    const path = (name: string): string => join(folder.directory, name);
-    rmSync(path('terraform.tfstate'));
-    renameSync(path('main.tf.json'), path('cdk.tf.json'));
-    writeFileSync(path('imports.tf'), filledIn(importBlocks(resourcesIn(folder.directory)), state));
-    provider.journal.length = 0;
-    await apply();
-    // Updates are harmless here: they only store arguments in the state that the provider does not read back.
-    const disturbing = provider.journal.filter(
-      ({ operation, interruption }) => operation !== 'update' || interruption !== undefined,
-    );
-    expect(disturbing.map(({ operation, type }) => `${operation} ${type}`)).toEqual([]);
-    expect(idsIn(JSON.parse(folder.state()) as State)).toEqual(idsIn(state));
+    const { disturbing, lost, found } = await adopt(stackOf(), stackOf());
+    expect(disturbing).toEqual([]);
+    expect(found).toEqual(lost);
   });
+});
+
+it('imports a NAT gateway that has no vSwitch of its own, as in earlier releases', async () => {
+  const settings = { ...FILE, natGateway: true };
+  const { disturbing } = await adopt(environment({ ...settings, natVswitch: false }), environment(settings));
+  expect(disturbing).toEqual(['create alicloud_vswitch']);
 });
 
 function idsIn({ resources }: State): readonly string[] {
