@@ -1,6 +1,7 @@
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
-import { Lazy, TerraformStack } from 'cdktf';
-import { Construct } from 'constructs';
+import { Lazy, TerraformResource, TerraformStack, Token } from 'cdktf';
+import { Construct, IConstruct } from 'constructs';
+import { shortDigest } from '../core/model/digest';
 import { defined } from '../core/model/options';
 import { hasExpression, isUnresolved } from '../core/model/unresolved';
 import { listBesideStack } from '../core/terraform/beside-stack';
@@ -9,7 +10,16 @@ import { TerraformData } from '../core/terraform/terraform-data';
 import { UNKNOWN } from '../rollout/agent/request';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { Computed } from '../rollout/delivery/input-template';
-import { AccountRequest, OWN_RESOURCES_FILE, WantedDisk, WantedMachine } from './agent/account/request';
+import { DISK, INSTANCE } from './agent/account/change';
+import {
+  AccountRequest,
+  kindOf,
+  Outline,
+  outlineOf,
+  OWN_RESOURCES_FILE,
+  WantedDisk,
+  WantedMachine,
+} from './agent/account/request';
 import { ProviderIdentity } from './agent/credentials';
 import { EcsInput } from './agent/input';
 import { ContainerImages } from './container-images';
@@ -17,10 +27,11 @@ import { EcsSettings } from './ecs-platform-props';
 import { markFoundMachines } from './first-deploy';
 import { HostMachine } from './host-machine';
 import { Disk } from './machine';
-import { listOwnResources } from './own-resources';
+import { listCloudResources, listOwnResources } from './own-resources';
 import { PresentMachines } from './present-machines';
 import { providerIdentity } from './provider-identity';
 import { PurchaseOrder, rejectable } from './purchase-order';
+import { addSuccessorChecks, sortById } from './successor-checks';
 
 /** Settings of an `AccountCheck`. */
 export interface AccountCheckProps {
@@ -36,20 +47,24 @@ export interface AccountCheckProps {
 export interface CheckedMachine {
   readonly name: string;
   readonly machine: HostMachine;
-  readonly hasData: boolean;
+  readonly address: string;
+  /** Returns its RAM role, unless that is the bucket's. Called at synth. */
+  readonly findRole: () => string | undefined;
+  readonly disk: TerraformResource | undefined;
   readonly instance: Instance;
   /** Id of the security group of its group or pool, which no other deployment has. */
   readonly firewall: string;
 }
 
 /**
- * Checks that the account can create a platform's machines, before a deploy buys anything. Runs again when
- * the machines change, and then checks only those that do not exist yet. With a registry, it also checks new
- * images, because every roll-out of the stack comes after it.
+ * Checks that the account can create what a deploy needs, before the deploy deletes or buys anything. Runs
+ * again when the machines or the stack's `Outline` change, and then checks only what is new. With a registry,
+ * it also checks new images, because every roll-out of the stack comes after it.
  */
 export class AccountCheck extends Construct {
   private readonly machines: CheckedMachine[] = [];
   private readonly step: TerraformData;
+  private present: PresentMachines | undefined;
 
   public constructor(
     scope: Construct,
@@ -61,12 +76,16 @@ export class AccountCheck extends Construct {
     const account = (): AccountRequest =>
       JSON.parse(JSON.stringify(this.request(), withoutExpressions)) as AccountRequest;
     const confirmations = StackConfirmations.of(this);
+    const input = { account, confirmed: () => ({ ignoreChecks: confirmations.listAll('ignoreChecks') }) };
+    const outline = (): Outline => outlineOf(account());
     const pulled = (): EcsInput['imageHosts'] =>
       props.images.bucket === undefined ? this.describeImageHosts() : undefined;
     this.step = new TerraformData(this, 'check', {
       triggersReplace: Lazy.anyValue({
         produce: () => ({
           ...Object.fromEntries(this.machines.map(({ name, machine }) => [name, machine.instanceType])),
+          // Makes all purchases wait for the successor check of a changed outline.
+          outline: shortDigest(JSON.stringify(outline())),
           ...defined({
             images: pulled()
               ?.images.map(({ name }) => name)
@@ -76,8 +95,9 @@ export class AccountCheck extends Construct {
       }),
       provisioners: [
         agent.onCreate<EcsInput>('account', {
-          account,
-          confirmed: () => ({ ignoreChecks: confirmations.listAll('ignoreChecks') }),
+          ...input,
+          vpc: props.platform.network.vpcId,
+          plannedMachines: () => Computed.fromExpression(this.present?.names ?? '[]'),
           firewalls: () => this.firewalls,
           imageHosts: pulled,
           plannedBucket: () => props.images.bucket?.plannedName,
@@ -86,6 +106,17 @@ export class AccountCheck extends Construct {
       ],
     });
     PurchaseOrder.of(this.step).addCheck(this.step);
+    addSuccessorChecks(this, {
+      agent,
+      input,
+      outline,
+      stored: () => ({ firewalls: this.firewalls, ...defined({ identity: this.identity }) }),
+      watched: () => this.listWatched(),
+      guarded: () => [
+        ...listCloudResources(TerraformStack.of(this), this.provider),
+        ...scope.node.findAll().filter(hasDestroyStep),
+      ],
+    });
     listBesideStack(this, OWN_RESOURCES_FILE, () => listOwnResources(TerraformStack.of(this)));
     agent.onCommand<EcsInput>('account', this.step, 'account', () => ({
       account: account(),
@@ -102,6 +133,7 @@ export class AccountCheck extends Construct {
 
   public add(machine: CheckedMachine, present: PresentMachines): void {
     this.machines.push(machine);
+    this.present = present;
     if (this.machines.length === 1) rejectable(markFoundMachines(this, present));
   }
 
@@ -117,10 +149,38 @@ export class AccountCheck extends Construct {
     return [...new Set(this.machines.map(({ firewall }) => firewall))];
   }
 
+  /** Alias of the machines' provider, which is known only at synth. */
+  private get provider(): string | undefined {
+    return this.machines[0]?.instance.provider?.alias;
+  }
+
+  /** Lists what the stack buys from that provider besides machines and disks, each with its zones. */
+  private listOtherPurchases(): readonly (readonly [TerraformResource, readonly string[]])[] {
+    const { billable } = PurchaseOrder.of(this.step);
+    return sortById([...billable.keys()])
+      .filter(
+        (each) =>
+          each.provider?.alias === this.provider && ![INSTANCE, DISK].includes(each.terraformResourceType),
+      )
+      .map((each) => [each, billable.get(each) ?? []]);
+  }
+
+  private listWatched(): readonly (readonly [string, TerraformResource])[] {
+    return [
+      ...this.machines.flatMap(({ name, instance, disk }) =>
+        [instance, disk ?? []].flat().map((each) => [name, each] as const),
+      ),
+      ...this.listOtherPurchases().map(([each]) => [each.friendlyUniqueId, each] as const),
+    ];
+  }
+
   private request(): AccountRequest {
     const { platform, region, tags } = this.props;
     const bucket = this.props.images.madeBucket;
-    const provider = this.machines[0]?.instance.provider?.alias;
+    const { provider } = this;
+    const kinds = listCloudResources(TerraformStack.of(this), provider).map((each) =>
+      kindOf(each.terraformResourceType, each.friendlyUniqueId),
+    );
     return {
       stack: TerraformStack.of(this).node.id,
       // Terraform would read `${` and `%{` in a tag as a template.
@@ -128,7 +188,14 @@ export class AccountCheck extends Construct {
       region,
       needsApi: platform.rollOut !== false,
       ...defined({ provider }),
-      machines: this.machines.map(wantedOf),
+      machines: this.machines.map((each) => ({
+        ...wantedOf(each),
+        ...defined({ keyPair: platform.keyPair }),
+      })),
+      balancers: this.listOtherPurchases()
+        .filter(([, zones]) => zones.length > 0 && !zones.some(hasExpression))
+        .map(([each, zones]) => ({ type: each.terraformResourceType, name: each.friendlyUniqueId, zones })),
+      kinds: [...new Set(kinds)].sort(),
       ...(bucket && {
         bucket: {
           ...defined({ name: platform.imageBucket?.name, endpoint: platform.imageBucket?.endpoint }),
@@ -140,22 +207,30 @@ export class AccountCheck extends Construct {
   }
 }
 
-function wantedOf({ name, machine, hasData }: CheckedMachine): WantedMachine {
+/** Such a step stops a host, or removes it from its cluster. */
+function hasDestroyStep(construct: IConstruct): construct is TerraformData {
+  return construct instanceof TerraformData && (construct.provisioners ?? []).some((each) => 'when' in each);
+}
+
+function wantedOf({ name, address, machine, disk, findRole }: CheckedMachine): WantedMachine {
   const { instance_charge_type: chargeType, spot_strategy: spot = 'NoSpot' } =
     machine.overrides['alicloud_instance'] ?? {};
-  const diskOf = ({ category, size, performanceLevel }: Disk): WantedDisk => ({
+  const role = findRole();
+  const diskOf = ({ category, size, performanceLevel, kmsKeyId }: Disk): WantedDisk => ({
     category,
     size,
-    ...defined({ performanceLevel }),
+    ...defined({ performanceLevel, kmsKey: kmsKeyId && Token.asString(kmsKeyId) }),
   });
   return {
     name,
+    address,
+    ...defined({ role: role && Token.asString(role) }),
     zone: machine.vswitch.zone,
     type: machine.instanceType,
     image: machine.imageId,
     payment: chargeType === 'PrePaid' ? 'subscription' : spot === 'NoSpot' ? 'pay-as-you-go' : 'spot',
     systemDisk: diskOf(machine.systemDisk),
-    ...(hasData && { dataDisk: diskOf(machine.dataDisk) }),
+    ...(disk && { dataDisk: diskOf(machine.dataDisk) }),
   };
 }
 

@@ -199,7 +199,6 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         machines: this.machines,
         shown,
         imageChecks: () => this.props.supply.images.describeChecks(this.listImageUses()),
-        machineImage: this.machineOf(this.hostNames[0] ?? '').imageId,
         firewall: firewall.securityGroupId,
         advertisedIngress: () => [
           ...IngressRegistry.of(this).from(this.advertisedAddresses()),

@@ -14,7 +14,7 @@ import { createDataDisk } from './data-disk';
 import { EcsSettings } from './ecs-platform-props';
 import { HostMachine, traitsOf } from './host-machine';
 import { ImageBucket } from './image-bucket';
-import { machineLifecycle } from './machine-changes';
+import { machineLifecycle, requireDiskZone } from './machine-changes';
 import { cloudProtection, withoutDataDisks } from './machine-payment';
 import { RolledMachine } from './machine-roll-out';
 import { GroupRole } from './machine-roles';
@@ -122,8 +122,18 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
     },
   });
   RemovalGuard.of(scope).add(instance, 'machine', deletionProtection);
+  const findRole = (): string | undefined => props.role?.().name ?? props.platform.ramRole;
+  supply.roles.addSecretReader(() => ({ role: findRole(), secrets: userData.fetchedSecrets }));
   supply.accountCheck.add(
-    { name: host.name, machine, hasData: props.hasData, instance: billable(instance), firewall },
+    {
+      name: host.name,
+      address: host.address,
+      machine,
+      disk,
+      instance: billable(instance),
+      firewall,
+      findRole,
+    },
     present,
   );
   let role: TerraformResource | undefined;
@@ -158,7 +168,11 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
           diskId: disk.id,
           instanceId: instance.id,
           // The provider never reads `bootable`, so after an import it would detach the disk to set it.
-          lifecycle: { ...keptWhen(deletionProtection).lifecycle, ignoreChanges: ['bootable'] },
+          lifecycle: {
+            ...keptWhen(deletionProtection).lifecycle,
+            ignoreChanges: ['bootable'],
+            precondition: [requireDiskZone(host, disk, vswitch.zone)],
+          },
         });
   applyOverrides(machine.overrides, [instance, disk, diskAttachment]);
   // Each read of `id` gives another token, and front ends are found by this one.

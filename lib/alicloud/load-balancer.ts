@@ -205,7 +205,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
       },
     });
     RemovalGuard.of(this).add(this, 'classic load balancer', deletionProtection);
-    return billable(balancer);
+    return billable(balancer, [master.zone, slaveZone ?? []].flat());
   }
 
   private assertAddress(address: string, master: IVswitch): void {

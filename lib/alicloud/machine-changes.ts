@@ -1,4 +1,4 @@
-import { TerraformResourceLifecycle } from 'cdktf';
+import { TerraformResource, TerraformResourceLifecycle } from 'cdktf';
 import { Construct } from 'constructs';
 import { UNFINISHED_TAG } from './agent/unfinished';
 import { Assertion, TerraformCheck } from '../core/terraform/terraform-check';
@@ -78,6 +78,16 @@ export function machineLifecycle(
       ...(mayStop ? [] : [equal('self.private_ip', address, addressed)]),
     ],
   };
+}
+
+/** Rejects a plan that replaces a machine with one in another zone than its data disk. */
+export function requireDiskZone({ name }: HostAlias, disk: TerraformResource, zone: string): Assertion {
+  const present = `${disk.terraformResourceType}.${disk.friendlyUniqueId}.zone_id`;
+  return equal(
+    present,
+    zone,
+    `the data disk of ${name} is in zone \${${present}}, so its machine cannot move to ${zone}: revert the change of zones`,
+  );
 }
 
 /** Warns in each plan and deploy of machines whose type or key pair is not yet as declared. */

@@ -3,6 +3,7 @@ import { ramPolicy } from '@cdktf/provider-alicloud';
 import { Annotations, Fn, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
+import { SecretReference } from '../core/model/secret-reference';
 import { describeValue } from '../core/model/unresolved';
 import { RoleAccess } from '../core/savable';
 import { pathDigestOf } from '../core/terraform/addresses';
@@ -10,7 +11,7 @@ import { listBesideStack } from '../core/terraform/beside-stack';
 import { TOKEN } from '../core/terraform/text';
 import { EcsSettings } from './ecs-platform-props';
 import { ImageBucket } from './image-bucket';
-import { backupStatements, imageStatements } from './agent/permissions/machine-statements';
+import { backupStatements, imageStatements, secretStatements } from './agent/permissions/machine-statements';
 import { policyDocument, ROLE_POLICIES_FILE, RolePolicy } from './agent/permissions/policy-document';
 import { Attachment, attachPolicy, createRole } from './ram-role';
 import { markOwn } from './own-resources';
@@ -30,6 +31,12 @@ interface Grant {
   readonly clusters: string[];
 }
 
+/** A machine's role, and the secrets that it fetches. */
+interface SecretReader {
+  readonly role: string | undefined;
+  readonly secrets: readonly SecretReference[];
+}
+
 /**
  * Chooses the RAM role of each group's machines, and lets it keep that group's backups.
  * An instance has one role, so a group with backups in OSS gets its own, unless the user has named one.
@@ -39,6 +46,7 @@ export class MachineRoles {
   private readonly named = new Map<string, string | undefined>();
   private readonly created = new Map<string, GroupRole>();
   private readonly grants: Grant[] = [];
+  private readonly readers: (() => SecretReader)[] = [];
 
   /** @throws ValidationError for `ramPolicies: false` without a role */
   public constructor(
@@ -67,6 +75,11 @@ export class MachineRoles {
     }
     this.named.set(group, role ?? this.props.ramRole);
     this.letAllRead();
+  }
+
+  /** Adds a machine's secrets to the printed policy of its role. @param describe is called at synth */
+  public addSecretReader(describe: () => SecretReader): void {
+    this.readers.push(describe);
   }
 
   /** Lets the roles of the groups read the bucket, once there is one. */
@@ -139,10 +152,12 @@ export class MachineRoles {
   private policies(): readonly RolePolicy[] {
     const pattern = this.bucket()?.namePattern;
     const roles = new Set([this.props.ramRole, ...this.named.values()].filter((role) => role !== undefined));
+    const readers = this.readers.map((describe) => describe());
     const all = [...roles].map((role) => ({
       role,
       statements: [
         ...(pattern === undefined ? [] : imageStatements(pattern)),
+        ...secretStatements(readers.flatMap((each) => (each.role === role ? each.secrets : []))),
         ...this.grants.flatMap((each) =>
           each.role === role ? backupStatements(each.access, each.clusters) : [],
         ),

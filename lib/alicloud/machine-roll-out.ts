@@ -28,7 +28,7 @@ import { RequestFile } from '../rollout/delivery/request-file';
 import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { secretsDigest } from '../rollout/delivery/secrets';
-import { hasExpression, isUnresolved } from '../core/model/unresolved';
+import { hasExpression } from '../core/model/unresolved';
 
 /** A machine that a roll-out changes. */
 export interface RolledMachine extends MemberMachine {
@@ -56,7 +56,6 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
   readonly advertisedIngress: () => readonly TerraformResource[];
   /** Called at synth. */
   readonly imageChecks: () => ImageChecks;
-  readonly machineImage: string;
   readonly region: string;
   readonly platform: Pick<EcsSettings, 'imageBucket'>;
   readonly tags: Readonly<Record<string, string>>;
@@ -189,7 +188,7 @@ export class MachineRollOut extends Construct {
   }
 
   private declare(spec: GroupSpec): MachineAgentGroup {
-    const { region, firewall, tags, machineImage } = this.props;
+    const { region, firewall, tags } = this.props;
     return {
       ...declaredGroup(this.request, spec, (host) => this.declareHost(host)),
       region,
@@ -200,7 +199,6 @@ export class MachineRollOut extends Construct {
       }),
       tags: Object.entries(tags),
       imageChecks: this.props.imageChecks(),
-      ...(!isUnresolved(machineImage) && { machineImage }),
       scripts: {
         firstBoot: nodeScript('host-first-boot').text,
         update: nodeScript('host-update').text,

@@ -233,7 +233,10 @@ export class NetworkLoadBalancer
       ...keptWhen(deletionProtection),
     });
     RemovalGuard.of(this).add(this, 'network load balancer', deletionProtection);
-    return billable(balancer);
+    return billable(
+      balancer,
+      this.vswitches.map(({ zone }) => zone),
+    );
   }
 
   private mappingOf(vswitch: IVswitch): nlbLoadBalancer.NlbLoadBalancerZoneMappings {

@@ -17,6 +17,22 @@ export function markOwn<Resource extends TerraformResource>(resource: Resource):
   return resource;
 }
 
+/** Lists the library's cloud resources that use the provider with this alias. Call it at synth. */
+export function listCloudResources(
+  stack: TerraformStack,
+  alias: string | undefined,
+): readonly TerraformResource[] {
+  return stack.node
+    .findAll()
+    .filter((each) => each instanceof TerraformResource)
+    .filter(
+      (each) =>
+        marked.has(each) &&
+        each.terraformResourceType.startsWith('alicloud_') &&
+        each.provider?.alias === alias,
+    );
+}
+
 /** Lists the library's cloud resources, steps, secrets and guards. The list is complete only at synth. */
 export function listOwnResources(stack: TerraformStack): readonly OwnResource[] {
   return stack.node.findAll().flatMap((each) => {

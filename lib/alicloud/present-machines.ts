@@ -61,6 +61,11 @@ export class PresentMachines extends Construct {
     return `length(${this.instances})`;
   }
 
+  /** Returns an expression for the names of the machines. */
+  public get names(): string {
+    return `${this.instances}[*].name`;
+  }
+
   /** Returns an expression for an attribute of the machine of `host`. It is empty without a machine. */
   public attribute(host: string, name: 'id' | 'spot_strategy' | 'instance_charge_type'): string {
     return `join("", [for each in ${this.instances} : each.${name} if each.name == "${host}"])`;

@@ -14,6 +14,8 @@ export class PurchaseOrder {
     return order;
   }
 
+  /** The resources that cost money. Load balancers have their zones. */
+  public readonly billable = new Map<TerraformResource, readonly string[]>();
   private readonly checks: TerraformResource[] = [];
   private readonly rejectable: TerraformResource[] = [];
 
@@ -30,14 +32,18 @@ export class PurchaseOrder {
     this.addAfterChecks(resource);
   }
 
-  public addBillable(resource: TerraformResource): void {
+  public addBillable(resource: TerraformResource, zones: readonly string[]): void {
+    this.billable.set(resource, zones);
     dependAtSynth(resource, () => [...this.checks, ...this.rejectable]);
   }
 }
 
-/** Marks a resource that costs money, and returns it. */
-export function billable<Resource extends TerraformResource>(resource: Resource): Resource {
-  PurchaseOrder.of(resource).addBillable(resource);
+/** Marks a resource that costs money, and returns it. @param zones those of a load balancer */
+export function billable<Resource extends TerraformResource>(
+  resource: Resource,
+  zones: readonly string[] = [],
+): Resource {
+  PurchaseOrder.of(resource).addBillable(resource, zones);
   return resource;
 }
 

@@ -14,7 +14,7 @@ import { HostSpec, mainServiceOf, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
 import { NamedSecret } from '../core/model/secret';
 import { NOT_EMPTY } from '../core/model/secret-form';
-import { describeReference } from '../core/model/secret-reference';
+import { describeReference, SecretReference } from '../core/model/secret-reference';
 import {
   BUNDLE_PATH,
   bundleOf,
@@ -191,8 +191,13 @@ export class UserData extends Construct {
       .map(({ name, secret }) => ({ name: `${HOST_DIRECTORY}/${name}`, secret }));
   }
 
+  /** The secrets that the machine fetches with its RAM role. */
+  public get fetchedSecrets(): readonly SecretReference[] {
+    return fetchedSecrets(this.secrets());
+  }
+
   private assertRole(): void {
-    const [fetched] = fetchedSecrets(this.secrets());
+    const [fetched] = this.fetchedSecrets;
     if (fetched === undefined || this.props.platform.ramRole !== undefined) return;
     throw new ValidationError(
       this,

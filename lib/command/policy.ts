@@ -15,7 +15,8 @@ import { command, known, UsageError } from './usage';
 
 const MORE = `Prints the JSON for a custom policy in the RAM console. The policy allows you to plan, deploy
 and destroy this stack, and to run the cdktf-brokers commands. Print it again after you add a
-new kind of resource. This command needs no credentials.
+new kind of resource. If that deploy also removes one, keep the previous policy attached until
+it has finished. This command needs no credentials.
 
 Exit code: 0 done, 1 failed, 2 wrong usage.`;
 
@@ -26,10 +27,14 @@ export function policyCommand(): Command {
     .action((name: string | undefined, { role }: { readonly role?: string }) => {
       const stack = Project.synthesise().stack(name);
       const policies = printedPolicies(role === undefined ? ofDeploy(stack) : ofRole(stack, role));
-      if (policies.length === 0) console.error(`${role ?? ''} needs no policy for images or backups.`);
+      if (policies.length === 0)
+        console.error(`${role ?? ''} needs no policy for images, secrets or backups.`);
       if (policies.length > 1)
         console.error(`One policy would be too long for RAM. Create these ${policies.length}:`);
-      if (policies.join().includes('FILL-IN')) console.error('Replace FILL-IN with the name of the bucket.');
+      if (policies.join().includes('FILL-IN'))
+        console.error('Replace FILL-IN with the name of the bucket or secret.');
+      if (policies.join().includes('kms:GetSecretValue'))
+        console.error('If your own KMS key encrypts the secrets, also allow kms:Decrypt on that key.');
       if (policies.length > 0) console.log(policies.join('\n\n'));
     });
 }

@@ -34,7 +34,9 @@ describe('an environment with a registry', () => {
     prod.provider.faults.add({ kind: 'not-sold', item: simulatedSettings(prod.registry, prod.images).image });
     const { output } = await prod.replace(HOST);
     prod.provider.faults.clear();
-    expect(output.replace(/[\s│]+/g, ' ')).toContain(`${HOST} was not replaced, because its machine image`);
+    expect(output.replace(/[\s│]+/g, ' ')).toMatch(
+      new RegExp(`${HOST} was not replaced.* machine image .* FAILED`),
+    );
     expect(await inspect('State.StartedAt')).toBe(started);
   });
 

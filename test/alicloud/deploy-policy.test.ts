@@ -133,10 +133,10 @@ describe('the policy of a deploy', () => {
     ]);
   });
 
-  it('only passes an existing role', () => {
+  it('only reads and passes an existing role', () => {
     const policy = policyOf({ ramRole: 'brokers', ramPolicies: false });
     expect(policy.filter(({ Action }) => /ram:(?!Get|List)/.test(String(Action)))).toEqual([
-      { Effect: 'Allow', Action: ['ram:PassRole'], Resource: ['acs:ram:*:*:role/brokers'] },
+      { Effect: 'Allow', Action: ['ram:GetRole', 'ram:PassRole'], Resource: ['acs:ram:*:*:role/brokers'] },
     ]);
   });
 

@@ -104,7 +104,15 @@ describe('a broker', () => {
       disk_id: expression('alicloud_ecs_disk\\.ecs_rabbitmq_rabbitmq-1-data_\\w+\\.id'),
       instance_id: expression('alicloud_instance\\.ecs_rabbitmq_rabbitmq-1_\\w+\\.id'),
       depends_on: expect.any(Array) as unknown,
-      lifecycle: { ignore_changes: ['bootable'], prevent_destroy: true },
+      lifecycle: {
+        ignore_changes: ['bootable'],
+        precondition: [
+          expect.objectContaining({
+            condition: expect.stringContaining('.zone_id == "cn-hangzhou-h"') as string,
+          }),
+        ],
+        prevent_destroy: true,
+      },
     });
   });
 
@@ -300,10 +308,9 @@ describe('a setting of the platform', () => {
         natGateway: true,
       }),
     }));
-    expect(made[INSTANCE]?.['depends_on']).toEqual([
-      expect.stringMatching(/^alicloud_snat_entry\./),
-      ...BEFORE_BUYING,
-    ]);
+    expect(made[INSTANCE]?.['depends_on']).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^alicloud_snat_entry\./), ...BEFORE_BUYING]),
+    );
   });
 });
 

@@ -39,6 +39,15 @@ const REJECTIONS: Readonly<Record<string, Rejection>> = {
     faults: [{ kind: 'not-sold', item: IMAGE }],
     says: /set the image to one of ubuntu_24_04_x64_20G_alibase_20261115.vhd/,
   },
+  'a role, keys and a load balancer zone that do not exist': {
+    faults: [
+      { kind: 'missing', item: 'brokers' },
+      { kind: 'missing', item: 'key-hzz1' },
+      { kind: 'no-balancer', zone: 'cn-hangzhou-i' },
+    ],
+    settings: { ramRole: 'brokers', keyPair: 'ops', kmsKey: 'key-hzz1' },
+    says: /brokers does not exist.*ops does not exist.*key-hzz1 does not exist.*no classic load balancer is on sale/,
+  },
   'too few vCPUs': {
     faults: [{ kind: 'quota', type: 'alicloud_instance', most: 2 }],
     says: /need 6 vCPUs, and 4 are free -> raise/,
@@ -117,6 +126,17 @@ describe('a new account', () => {
     await succeeding(account.deploy());
     await succeeding(account.terraform('destroy', '-auto-approve'));
     expect([provider.size(), [...provider.faults.deniedActions]]).toEqual([0, []]);
+  });
+
+  it.each([
+    ['kms', /"kms:GetSecretValue".*"acs:kms:\*:\*:secret\/prod-erlang-cookie"/],
+    [
+      'oos',
+      /secret\/oos\/prod-erlang-cookie".*"oos:GetSecretParameter".*:secretparameter\/prod-erlang-cookie"/s,
+    ],
+  ])("gets a policy that lets the machines' role read secrets from %s", async (secrets, statements) => {
+    account.configure({ secrets, ramRole: 'brokers', ramPolicies: false });
+    expect(await succeeding(account.brokers('policy', '--role', 'brokers'))).toMatch(statements);
   });
 
   it('is only warned of what it may not ask', async () => {
@@ -199,6 +219,7 @@ describe('a new account', () => {
     const { provider } = account.cloud;
     provider.faults.add({ kind: 'no-public-oss' });
     provider.faults.add({ kind: 'denied', action: 'ram:CreatePolicy' });
+    provider.faults.add({ kind: 'nat-address', item: '10.0.0.11' });
     await provider.add('alicloud_oss_bucket', { bucket: 'acme-images' });
     const abroad = { imageBucket: { name: 'acme-images', region: 'cn-hongkong' }, natGateway: true };
     account.configure(abroad);
@@ -216,7 +237,7 @@ describe('a new account', () => {
 
     provider.faults.add({ kind: 'no-stock' });
     provider.faults.add({ kind: 'denied', action: 'vpc:CreateVpc' });
-    expect(await succeeding(account.brokers('check'))).toMatch(/warning .* may not call vpc:CreateVpc/);
+    expect(await succeeding(account.brokers('check'))).toMatch(/warning .* may need vpc:CreateVpc/);
     const before = account.billed;
     account.configure({ ...settings, hosts: 5 });
     expect((await account.deploy()).output).toContain('This deploy has bought nothing');

@@ -53,6 +53,8 @@ function changes(before: object, after: object): { readonly changed: string[]; r
     changed: Object.keys(old)
       // A plan never shows provisioners.
       .filter((name) => !name.endsWith(' provisioner'))
+      // The account check follows every change, and changes nothing itself.
+      .filter((name) => !name.includes('.ecs_Account_'))
       .filter((name) => JSON.stringify(old[name]) !== JSON.stringify(fresh[name]))
       .sort(),
     added: [
@@ -87,7 +89,6 @@ const MEMBERS = [
   'terraform_data.ecs_prod-rabbitmq_roll-out_first-deploy depends_on',
   ...ENDS,
   'terraform_data.deletionProtection for_each',
-  'terraform_data.ecs_Account_check triggers_replace',
   ...['depends_on', 'input', 'triggers_replace'].map(
     (argument) => `terraform_data.ecs_prod-rabbitmq_roll-out_hosts ${argument}`,
   ),
@@ -156,7 +157,7 @@ describe('what is on a machine is in the diff as text, and only the roll-out cha
     const { changed, added } = changes({ queues: [] }, { queues: [], [setting]: value });
     expect(changed).toContain('terraform_data.ecs_prod-rabbitmq_roll-out_hosts-serve triggers_replace');
     // A changed image_id is in Terraform's ignore_changes.
-    const running = changed.filter((name) => !/^local\.|_roll-out_|_Account_check | image_id$/.test(name));
+    const running = changed.filter((name) => !/^local\.|_roll-out_| image_id$/.test(name));
     expect(running).toEqual([]);
     expect(added).toEqual([]);
   });

@@ -2,6 +2,7 @@ import Credential from '@alicloud/credentials';
 import OpenApi, { $OpenApiUtil, OpenApiUtil } from '@alicloud/openapi-core';
 import { RuntimeOptions } from '@darabonba/typescript';
 import { AgentError, pause } from '../../rollout/agent/engine';
+import { isMainland } from './oss-endpoint';
 
 /** Network errors. */
 const UNREACHED = /Timeout|ECONN|ENOTFOUND|EAI_AGAIN|EPIPE|socket hang up/i;
@@ -21,14 +22,22 @@ const FAST_MILLISECONDS = 8000;
 
 /** The API version and regional endpoint of each service. */
 const SERVICES = {
-  ecs: ['2014-05-26', endpointOf],
+  ecs: [
+    '2014-05-26',
+    (region) => (CENTRAL.includes(region) ? 'ecs.aliyuncs.com' : `ecs.${region}.aliyuncs.com`),
+  ],
   vpc: ['2016-04-28', (region) => `vpc.${region}.aliyuncs.com`],
   slb: ['2014-05-15', (region) => `slb.${region}.aliyuncs.com`],
   nlb: ['2022-04-30', (region) => `nlb.${region}.aliyuncs.com`],
   sts: ['2015-04-01', (region) => `sts.${region}.aliyuncs.com`],
   ram: ['2015-05-01', () => 'ram.aliyuncs.com'],
   quotas: ['2020-05-10', () => 'quotas.aliyuncs.com'],
-  cloudcontrol: ['2022-08-30', () => 'cloudcontrol.aliyuncs.com'],
+  cloudcontrol: [
+    '2022-08-30',
+    (region) => `cloudcontrol.${isMainland(region) ? '' : 'ap-southeast-1.'}aliyuncs.com`,
+  ],
+  kms: ['2016-01-20', (region) => `kms.${region}.aliyuncs.com`],
+  resourcemanager: ['2020-03-31', () => 'resourcemanager.aliyuncs.com'],
 } as const satisfies Readonly<Record<string, readonly [string, (region: string) => string]>>;
 
 /** Regions that use the central endpoint, as in the official SDK and the provider. Others have their own. */
@@ -78,9 +87,8 @@ export class CloudApi {
     this.hint =
       proxy === '' ? '' : ' (only the Terraform provider uses HTTPS_PROXY; roll-outs connect directly)';
     const [, protocol = 'https', host = ''] = /^(?:(https?):\/\/)?(.*?)\/?$/.exec(named ?? '') ?? [];
-    const [version, hostOf] = SERVICES[service];
-    this.version = version;
-    const endpoint = host === '' ? hostOf(region) : host;
+    [this.version] = SERVICES[service];
+    const endpoint = host === '' ? endpointOf(region, service) : host;
     const readTimeout = failsFast === true ? FAST_MILLISECONDS : 60_000;
     this.client = new OpenApi(
       new $OpenApiUtil.Config({ credential, endpoint, protocol, regionId: region, readTimeout }),
@@ -134,9 +142,9 @@ export class CloudApi {
   }
 }
 
-/** Returns the ECS endpoint of `region`. */
-export function endpointOf(region: string): string {
-  return CENTRAL.includes(region) ? 'ecs.aliyuncs.com' : `ecs.${region}.aliyuncs.com`;
+/** Returns the public endpoint of a service for `region`. */
+export function endpointOf(region: string, service: Service): string {
+  return SERVICES[service][1](region);
 }
 
 function isServerError(error: unknown): boolean {

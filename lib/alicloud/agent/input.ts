@@ -1,6 +1,6 @@
 import { PoolInput } from '../../machine/agent/pool/input';
 import { PoolMachine } from '../../machine/agent/pool/request';
-import { AccountRequest } from './account/request';
+import { AccountRequest, Outline } from './account/request';
 import { ProviderIdentity } from './credentials';
 import { ImageHosts } from './image-hosts';
 import { ImageUpload } from './image-upload';
@@ -18,6 +18,20 @@ export interface EcsInput extends PoolInput {
   readonly firewalls?: readonly string[];
   /** Name of the image bucket, for the account check of a deploy. It may not exist yet. */
   readonly plannedBucket?: string | undefined;
+  /** Names of the machines that the plan has found, for the account check of a deploy. */
+  readonly plannedMachines?: readonly string[];
+  /** Id of the VPC, for the account check of a deploy. */
+  readonly vpc?: string;
+  /** The instance of the successor checks that Terraform destroys. */
+  readonly predecessor?: {
+    readonly id: string;
+    /** `TYPE.NAME` for a watched resource. */
+    readonly key: string;
+    /** The outline of the last deploy, or the id of the watched resource. */
+    readonly previous: Outline | string;
+  };
+  /** Ids of the successor checks that a destroy skips. */
+  readonly destroyed?: readonly string[];
   readonly imageHosts?: ImageHosts | undefined;
   readonly upload?: ImageUpload;
   readonly released?: ReleasedMachine;

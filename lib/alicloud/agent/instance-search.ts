@@ -13,7 +13,8 @@ export interface Description {
   readonly KeyPairName?: string;
   readonly DeletionProtection?: boolean;
   readonly LocalStorageAmount?: number;
-  readonly VpcAttributes?: { readonly VpcId?: string };
+  readonly VpcAttributes?: { readonly VpcId?: string; readonly VSwitchId?: string };
+  readonly ZoneId?: string;
   readonly SecurityGroupIds?: { readonly SecurityGroupId?: readonly string[] };
   /** Has entries while the cloud works on the instance. */
   readonly OperationLocks?: { readonly LockReason?: readonly unknown[] };
@@ -29,6 +30,8 @@ export interface FoundInstance {
   readonly id: string;
   readonly name: string;
   readonly vpc: string;
+  readonly vswitch: string;
+  readonly zone: string;
   readonly securityGroups: readonly string[];
   readonly status: string;
   /** Whether the cloud rejects to delete it. */
@@ -37,6 +40,7 @@ export interface FoundInstance {
   readonly isSpot: boolean;
   readonly hasLocalDisks?: true;
   readonly type: string;
+  readonly image: string;
   /** Empty without a key pair. */
   readonly keyPair: string;
 }
@@ -114,6 +118,8 @@ function foundOf(description: Description): FoundInstance {
     id: InstanceId,
     name: description.InstanceName ?? '',
     vpc: description.VpcAttributes?.VpcId ?? '',
+    vswitch: description.VpcAttributes?.VSwitchId ?? '',
+    zone: description.ZoneId ?? '',
     securityGroups: description.SecurityGroupIds?.SecurityGroupId ?? [],
     status: Status,
     isProtected: description.DeletionProtection === true,
@@ -121,6 +127,7 @@ function foundOf(description: Description): FoundInstance {
     ...((description.LocalStorageAmount ?? 0) > 0 && { hasLocalDisks: true }),
     isSpot: !['', 'NoSpot'].includes(SpotStrategy),
     type: InstanceType,
+    image: description.ImageId ?? '',
     keyPair: KeyPairName,
   };
 }

@@ -21,6 +21,7 @@ import { admitOneOlderDisk } from '../../rollout/rules/older-disks';
 import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, inParallel } from '../../rollout/rules/targets';
 import { actOnAccount } from './account/actions';
+import { checkBeforeRelease, checkSuccessor } from './account/successors';
 import { CloudAssistant } from './cloud-assistant';
 import { assertAllDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
@@ -43,7 +44,7 @@ import { actOnShared } from './shared/actions';
 import { SharedRequest } from './shared/request';
 import { logIn, removeRules } from './step';
 import { foundMachines } from './status';
-import { clearMarkers, markDissolved } from './run-markers';
+import { clearMarkers, isDissolved, markDestroyed, markDissolved } from './run-markers';
 import { taggedUntilDone } from './unfinished';
 
 const INPUT = readInput<EcsInput & CommandInput>();
@@ -55,6 +56,11 @@ async function main(action: string | undefined): Promise<void> {
   if (action === 'account') {
     await actOnAccount(process.env, IO);
     if (INPUT.imageHosts) await checkPushed(INPUT.imageHosts, await listOnlineMachines(INPUT.imageHosts), IO);
+    return;
+  }
+  if (action === 'check-successor') return checkSuccessor(process.env, IO);
+  if (action === 'skip-successors') {
+    markDestroyed(requireMember(INPUT, 'destroyed'));
     return;
   }
   if (action === 'upload-images')
@@ -101,6 +107,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     case 'release': {
       const released = requireMember(INPUT, 'released');
+      if (!isDissolved(group.name)) await checkBeforeRelease(group.region, process.env);
       await release(api, assistant, group, released);
       return;
     }
@@ -119,7 +126,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: account, upload-images, roll-out, remove-rules, operate, leave, check-deletion, release or dissolve`,
+        `unknown action ${action ?? '(none)'}: account, check-successor, skip-successors, upload-images, roll-out, remove-rules, operate, leave, check-deletion, release or dissolve`,
       );
   }
 }

@@ -1,5 +1,8 @@
+import { listConfirmed } from '../../rollout/agent/confirmed';
 import { AgentError } from '../../rollout/agent/engine';
+import { hasFailed } from '../../rollout/agent/findings';
 import { RollOutIo } from '../../rollout/rules/control';
+import { checkMachineImage } from './account/stock-check';
 import { IEcsApi, Parameters } from './ecs-api';
 import { FoundInstance, listInstances } from './instance-search';
 import { MachineAgentHost } from './request';
@@ -42,7 +45,8 @@ export async function withPossibleChanges<Host extends ChangedMachine>(
   for (const host of hosts) {
     const { name, instance } = host;
     const found = all.find(({ id }) => id === host.instanceId);
-    if (found !== undefined) await assertKeyPair(api, host, found);
+    if (found !== undefined)
+      await Promise.all([assertKeyPair(api, host, found), assertImage(api, host, found)]);
     if (found === undefined || found.type === instance.type) {
       possible.push(host);
     } else if (found.isSpot) {
@@ -89,6 +93,14 @@ async function assertKeyPair(api: IEcsApi, host: ChangedMachine, found: FoundIns
     `${host.name} cannot use the key pair ${keyPair}, which does not exist in its region: create it, or ` +
       'choose another keyPair',
   );
+}
+
+async function assertImage(api: IEcsApi, host: ChangedMachine, found: FoundInstance): Promise<void> {
+  const { image } = host.instance;
+  if (image === undefined || image.id === found.image) return;
+  const failed = (await checkMachineImage(api, found.zone, image.id)).find(hasFailed);
+  if (failed === undefined || listConfirmed('ignoreChecks').includes(failed.topic)) return;
+  throw new AgentError(`${host.name} keeps its system disk, because the image ${failed.text}: ${failed.fix}`);
 }
 
 /** Returns an empty response if the request fails, because the credentials need not allow it. */

@@ -9,12 +9,12 @@ import { labelled, Target, targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { assertDeletable } from './deletion';
 import { IEcsApi } from './ecs-api';
+import { checkPushed } from './image-checks';
 import { findMembers, FoundInstance } from './instance-search';
 import { idsOf, instanceLock } from './instance-lock';
 import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
-import { assertReplaceable } from './replacement';
 import { MachineAgentGroup } from './request';
 import { hasLeft, isDissolved } from './run-markers';
 import { IO } from '../../rollout/agent/console';
@@ -57,7 +57,7 @@ export async function release(
   if (own !== undefined) assertDeletable(host, own, isDeclared || forceDelete);
   // The machine may have been unreachable while its host was removed from the group.
   if (!isDeclared && hasLeft(group.name, instance)) return stopMachine(machine, { forGood: true });
-  if (isDeclared) await assertReplaceable(api, group, machine, IO);
+  if (isDeclared && group.imageChecks) await checkPushed(group.imageChecks, [machine], IO);
   // Terraform releases machines in parallel, and each release must see which others have stopped.
   await instanceLock(assistant, group.name, idsOf(found)).hold({ isSerial: true }, () =>
     isDeclared

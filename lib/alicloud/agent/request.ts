@@ -33,8 +33,6 @@ export interface MachineAgentGroup extends DeclaredGroup<MachineAgentHost> {
   readonly tags: readonly (readonly [key: string, value: string])[];
   /** @default none, as in the requests of earlier releases */
   readonly imageChecks?: ImageChecks;
-  /** Id of the image that a new machine boots from. @default only Terraform knows it */
-  readonly machineImage?: string;
   /** Texts of the scripts that the agent runs on machines. */
   readonly scripts: {
     readonly firstBoot: string;

@@ -31,8 +31,33 @@ export function isDissolved(group: string): boolean {
 
 /** Whether the host on `instance` has left `group` in this run. */
 export function hasLeft(group: string, instance: string): boolean {
-  const marker = markerPath('left', group);
-  return isRecent(marker) && readFileSync(marker, 'utf8').split('\n').includes(instance);
+  return hasLine(markerPath('left', group), instance);
+}
+
+/** Records that the successor checks with these ids end in a destroy. */
+export function markDestroyed(checks: readonly string[]): void {
+  appendFileSync(markerPath('destroyed', 'checks'), `${checks.join('\n')}\n`);
+}
+
+export function isDestroyed(check: string): boolean {
+  return hasLine(markerPath('destroyed', 'checks'), check);
+}
+
+/** Records that `machine` gets a new data disk in this run. */
+export function markDiskReplaced(machine: string): void {
+  writeFileSync(markerPath('new-disk', machine), '');
+}
+
+/** Returns whether `machine` gets a new data disk in this run, and removes the marker file. */
+export function takeDiskReplaced(machine: string): boolean {
+  const marker = markerPath('new-disk', machine);
+  const isMarked = isRecent(marker);
+  rmSync(marker, { force: true });
+  return isMarked;
+}
+
+function hasLine(marker: string, line: string): boolean {
+  return isRecent(marker) && readFileSync(marker, 'utf8').split('\n').includes(line);
 }
 
 function isRecent(marker: string): boolean {

@@ -6,7 +6,6 @@ import { GroupSpec, HostSpec, SingleContainerGroup } from '../../core/model/host
 import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind, assertOptions, checkedProps, defined } from '../../core/model/options';
 import { ITopologySource, Topology } from '../../core/model/topology';
-import { isUnresolved } from '../../core/model/unresolved';
 import { HOST_DIRECTORY } from '../../core/node/machine-folders';
 import {
   AddressRequest,
@@ -104,7 +103,6 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
       firewall: firewall.securityGroupId,
       tags: Object.entries(supply.tags()),
       imageChecks: supply.images.describeChecks(),
-      ...(!isUnresolved(machines.first.imageId) && { machineImage: machines.first.imageId }),
     });
     const revision = Lazy.stringValue({ produce: () => this.#steps.revision.id });
     const input: InputTemplate<EcsInput> = {

@@ -63,7 +63,7 @@ describe('the ECS API', () => {
   });
 
   it('is where the official SDK looks for it', () => {
-    expect(['cn-hangzhou', 'cn-north-2-gov-1'].map(endpointOf)).toEqual([
+    expect(['cn-hangzhou', 'cn-north-2-gov-1'].map((region) => endpointOf(region, 'ecs'))).toEqual([
       'ecs.cn-hangzhou.aliyuncs.com',
       'ecs.aliyuncs.com',
     ]);
@@ -91,4 +91,12 @@ describe('the ECS API', () => {
     expect(await api().request('StartInstance', {})).toEqual({ Done: true });
     expect(seen).toHaveLength(2);
   });
+});
+
+it.each([
+  ['cn-hangzhou', 'cloudcontrol.aliyuncs.com'],
+  ['cn-hongkong', 'cloudcontrol.ap-southeast-1.aliyuncs.com'],
+  ['eu-central-1', 'cloudcontrol.ap-southeast-1.aliyuncs.com'],
+])('asks for the prices of %s at %s', (region, endpoint) => {
+  expect(endpointOf(region, 'cloudcontrol')).toBe(endpoint);
 });

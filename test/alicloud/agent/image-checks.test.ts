@@ -1,7 +1,5 @@
-import { Account } from '../../../lib/alicloud/agent/account/account';
 import { bucketFindings } from '../../../lib/alicloud/agent/account/bucket-check';
 import { checkPushed, ImageChecks } from '../../../lib/alicloud/agent/image-checks';
-import { assertReplaceable } from '../../../lib/alicloud/agent/replacement';
 import { IMachine } from '../../../lib/machine/agent/machine';
 import { hasFailed } from '../../../lib/rollout/agent/findings';
 
@@ -53,23 +51,12 @@ describe('an image in a registry', () => {
   });
 });
 
-it('a machine is not replaced if its machine image is retired', async () => {
-  const Image = [{ ImageId: 'debian_13_x64_new.vhd' }];
-  const api = {
-    request: (_: string, filter: object) => Promise.resolve('ImageId' in filter ? {} : { Images: { Image } }),
-  };
-  const group = { region: 'cn-hangzhou', machineImage: 'debian_13_x64_old.vhd' };
-  await expect(assertReplaceable(api, group, machineOf(), io)).rejects.toThrow(
-    'one of debian_13_x64_new.vhd',
-  );
-});
-
 it.each([
   [200, []],
   [404, ['Docker']],
 ])('with no machine and no Docker, a bucket that answers %d fails the checks %j', async (status, topics) => {
   const region = 'cn-hangzhou';
-  const account: Account = {
+  const account: Parameters<typeof bucketFindings>[0] = {
     request: { stack: 'prod', region, needsApi: true, machines: [], bucket: { region, images: ['a:1'] } },
     ...{ resources: [], missing: [], plannedBucket: 'own', api: vi.fn() },
     oss: () => ({ probe: () => Promise.resolve({ status, code: 'NoSuchKey', host: '' }) }),

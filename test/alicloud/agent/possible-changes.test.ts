@@ -68,3 +68,16 @@ describe('a change that stops machines', () => {
     expect(await change(instance, [machine], answer)).toEqual([instance.type]);
   });
 });
+
+it('keeps a system disk if the new image is retired', async () => {
+  const listed = {
+    Instances: { Instance: [{ InstanceId: 'i-1' }] },
+    Images: { Image: [{ ImageId: 'debian_13_x64_new.vhd' }] },
+  };
+  const api = { request: (_: string, filter: object) => Promise.resolve('ImageId' in filter ? {} : listed) };
+  const image = { id: 'debian_13_x64_old.vhd', sizeGiB: 40, encrypted: true };
+  const host = { name: 'app-1', instanceId: 'i-1', instance: { type: TYPE, image } };
+  await expect(withPossibleChanges(api, [host], { print: vi.fn() })).rejects.toThrow(
+    'one of debian_13_x64_new.vhd',
+  );
+});

@@ -20,12 +20,19 @@ export interface NeighbourSettings {
   /** @default the stack has no cluster */
   readonly platform?: 'dedicated' | 'shared';
   readonly dataGiB?: number;
+  readonly deletionProtection?: boolean;
   /** @default the stack creates its network */
   readonly existing?: { readonly vpcId: string; readonly vswitchId: string; readonly cidr: string };
   readonly neighbours?: readonly ('resources' | 'old bucket' | 'stack' | 'rules')[];
 }
 
-export function synthesise({ platform, dataGiB = 100, existing, neighbours = [] }: NeighbourSettings): void {
+export function synthesise({
+  platform,
+  dataGiB = 100,
+  deletionProtection = true,
+  existing,
+  neighbours = [],
+}: NeighbourSettings): void {
   const app = new App({ context: { cdktfRelativeModules: ['./reports'] } });
   const stack = createStack(app, 'prod');
   const network =
@@ -44,6 +51,7 @@ export function synthesise({ platform, dataGiB = 100, existing, neighbours = [] 
     const machines = { instanceType: 'ecs.g8i.large', zoneSpread: 1, dataDisk: { sizeGiB: dataGiB } };
     const common = {
       network,
+      deletionProtection,
       machineImage: MachineImage.of(IMAGE, 'ubuntu-24.04'),
       images: Images.fromRegistry({ rabbitmq: 'registry.example.com/rabbitmq:4.3' }),
     };

@@ -81,8 +81,8 @@ export class NewAccount {
 
   /** Synthesises, and runs Terraform. Its output is on one line. */
   public async terraform(...words: readonly string[]): Promise<CommandResult> {
-    const inStack = (...rest: readonly string[]): Promise<CommandResult> =>
-      this.run('terraform', `-chdir=cdktf.out/stacks/${this.stack}`, ...rest, '-no-color');
+    const inStack = (command = '', ...rest: readonly string[]): Promise<CommandResult> =>
+      this.run('terraform', `-chdir=cdktf.out/stacks/${this.stack}`, command, '-no-color', ...rest);
     for (const step of [() => this.run(process.execPath, 'main.cjs'), () => inStack('init')]) {
       const result = await step();
       if (result.code !== 0) throw new Error(result.output);

@@ -17,6 +17,8 @@ const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export
 const COMMAND = /^set -- \d+ (.*) (?:plain|sealed)(?: \S+)*\n#!/ms;
 /** Extracts the action, the data folder and the id from a command that reads or writes the cluster id. */
 const CLUSTER_ID = /# rollout-cluster-id\nset -- (inspect|store|record) (\S+) \S+ \W*(\w+ \w+\n[^']*)?/;
+/** Extracts the entry from a command that takes or renews the lock. */
+const LOCK_ENTRY = /# machine-lock\nset -- exchange \d+ \S+ \W*([\w+/=-]+)/;
 
 /** A rule that fails the events that match it. */
 export interface Rejection {
@@ -168,7 +170,7 @@ export class ScriptedCloud {
 
   private dataOf(host: string, command: string): string {
     const [, action, folder = '', text = ''] = CLUSTER_ID.exec(command) ?? [];
-    if (action === undefined) return '';
+    if (action === undefined) return LOCK_ENTRY.exec(command)?.[1] ?? '';
     if (action !== 'inspect') this.ids.set(host + folder, text.replace('\n', ' '));
     const id = this.ids.get(host + folder);
     return id === undefined ? '' : `stored ${id}\n`;

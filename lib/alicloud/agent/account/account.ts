@@ -2,20 +2,24 @@ import { Finding, Verdict, warning } from '../../../rollout/agent/findings';
 import { StackResource } from '../../../rollout/status/stack-resources';
 import { CloudApi, CloudError, Service } from '../cloud-api';
 import { BucketAddress, OssApi } from '../oss-api';
-import { AccountRequest, WantedMachine } from './request';
+import { Change, ChangeFacts } from './change';
+import { AccountRequest } from './request';
 
 /** A cloud account, and what the stack needs from it. */
-export interface Account {
+export interface CloudAccount {
   readonly request: AccountRequest;
   /** The stack's resources and data sources that use this account. */
   readonly resources: readonly StackResource[];
-  /** The machines that a deploy would buy. */
-  readonly missing: readonly WantedMachine[];
+  /** Id of the platform's VPC. @default that of its machines */
+  readonly vpc?: string | undefined;
   /** Name of the image bucket, which may not exist yet. @default not known, as in a command */
   readonly plannedBucket?: string | undefined;
   readonly api: (service: Service) => Pick<CloudApi, 'request' | 'read'>;
   readonly oss: (address: BucketAddress) => Pick<OssApi, 'probe'>;
 }
+
+/** An account, and what a deploy would change in it. */
+export type Account = CloudAccount & ChangeFacts & Change;
 
 /**
  * Runs one check. If the cloud API returns an error, the result is only a warning.

@@ -16,8 +16,9 @@ import { listInstances } from '../instance-search';
 import { findMaintenance } from '../maintenance';
 import { OssApi } from '../oss-api';
 import { findOwnInstances } from '../own-instances';
-import { Account, distinct } from './account';
-import { checkAccount } from './findings';
+import { CloudAccount, distinct } from './account';
+import { INSTANCE, Occasion } from './change';
+import { checkAccount, Outcome } from './findings';
 import { priceTable } from './prices';
 import { AccountRequest } from './request';
 import { protectInstance, unprotect } from './unprotect';
@@ -30,53 +31,72 @@ export async function actOnAccount(
 ): Promise<void> {
   const input = readInput<EcsInput & CommandInput<AccountOperation>>(variables);
   const request = requireMember(input, 'account');
-  const { operation, firewalls = [] } = input;
-  const given = await accountOf(request, variables).catch((error: unknown) => {
-    // The credentials may be in the provider block, which the agent cannot read.
-    if (operation !== undefined || request.needsApi) throw error;
-    io.print(`Warning: the account is not checked: ${problemOf(error)}`);
-  });
-  if (given === undefined) return;
-  if (operation?.command === 'protect') return protectInstance(given, operation.id).catch(unlessGone);
-  if (operation?.command === 'unprotect') {
+  const { operation, plannedMachines: planned = [] } = input;
+  if (operation === undefined) return assertDeployable({ kind: 'purchase', planned }, variables, io);
+  if (operation.command === 'check-replacement')
+    return assertDeployable({ kind: 'replacement', type: INSTANCE, name: operation.machine }, variables, io);
+  const given = await accountOf(request, variables);
+  if (operation.command === 'protect') return protectInstance(given, operation.id).catch(unlessGone);
+  if (operation.command === 'unprotect') {
     for (const { type, id } of operation.resources) await unprotect(given, type, id).catch(unlessGone);
     return;
   }
-  if (operation !== undefined && operation.command !== 'check') {
+  if (operation.command !== 'check') {
     io.print(JSON.stringify(await answerQuery(given, operation)));
     return;
   }
-  const isDeploy = operation === undefined;
-  const ignored = listConfirmed('ignoreChecks', variables);
-  const { findings, account } = await checkAccount(given, {
-    isDeploy,
-    engine: new DockerCommand(),
-    ignored,
-    firewalls,
-  });
-  const table = (rows: readonly Finding[]): string =>
-    tableOf(rows, distinct(request.machines, ({ zone }) => zone).length, 'WHERE');
+  const { findings, account } = await runChecks(given, { kind: 'command' }, variables);
   const failed = findings.filter(hasFailed);
-  if (isDeploy) {
-    const problems = findings.filter(({ verdict }) => verdict !== 'ok');
-    // Terraform wraps the lines of an error, unless they are indented.
-    const lines = [...table(problems).split('\n'), ...afterFailure(request.stack, failed)].map(
-      (line) => `  ${line}`,
-    );
-    if (failed.length > 0) throw new AgentError(['the account cannot run this stack:', ...lines].join('\n'));
-    if (problems.length > 0) io.print(table(problems));
-    return;
-  }
-  io.print(table(findings));
+  io.print(formatTable(request, findings));
   if (account !== undefined) io.print(`\n${await priceTable(account)}`);
   if (failed.length > 0)
     throw new AgentError(`${failed.length} ${failed.length === 1 ? 'check has' : 'checks have'} failed`);
 }
 
-async function answerQuery(
-  { api, request }: Omit<Account, 'missing'>,
-  operation: AccountOperation,
-): Promise<unknown> {
+/** Checks the account in the input, and prints the warnings. @throws AgentError with the failed checks */
+export async function assertDeployable(
+  occasion: Occasion,
+  variables: NodeJS.ProcessEnv,
+  io: Pick<RollOutIo, 'print'>,
+): Promise<void> {
+  const request = requireMember(readInput<EcsInput>(variables), 'account');
+  const given = await accountOf(request, variables).catch((error: unknown) => {
+    // The credentials may be in the provider block, which the agent cannot read.
+    if (request.needsApi) throw error;
+    io.print(`Warning: the account is not checked: ${problemOf(error)}`);
+  });
+  if (given === undefined) return;
+  const { findings } = await runChecks(given, occasion, variables);
+  const problems = findings.filter(({ verdict }) => verdict !== 'ok');
+  const table = formatTable(request, problems);
+  const topics = distinct(problems.filter(hasFailed), ({ topic }) => topic);
+  if (topics.length === 0) {
+    if (problems.length > 0) io.print(table);
+    return;
+  }
+  const [heading, ...advice] = describeFailure(request.stack, occasion);
+  const lines = [
+    heading,
+    ...table.split('\n'),
+    ...advice,
+    `If a check is wrong, set ${CONFIRMATION_VARIABLES.ignoreChecks}='${topics.join(',')}'.`,
+    `Or ${adviseContext(request.stack, 'ignoreChecks', topics)}.`,
+  ];
+  // Terraform wraps the lines of an error, unless they are indented.
+  throw new AgentError(lines.join('\n  '));
+}
+
+function runChecks(given: CloudAccount, occasion: Occasion, variables: NodeJS.ProcessEnv): Promise<Outcome> {
+  const { firewalls = [] } = readInput<EcsInput>(variables);
+  const ignored = listConfirmed('ignoreChecks', variables);
+  return checkAccount(given, { occasion, engine: new DockerCommand(), ignored, firewalls });
+}
+
+function formatTable({ machines }: AccountRequest, findings: readonly Finding[]): string {
+  return tableOf(findings, distinct(machines, ({ zone }) => zone).length, 'WHERE');
+}
+
+async function answerQuery({ api, request }: CloudAccount, operation: AccountOperation): Promise<unknown> {
   if (operation.command === 'unreachable') return findUnreachable(api('ecs'), operation.ids);
   if (operation.command === 'instances') return listInstances(api('ecs'), { VpcId: operation.vpc });
   const tags = Object.entries(request.tags ?? {});
@@ -88,11 +108,8 @@ async function answerQuery(
   return operation.command === 'maintenance' ? findMaintenance(api('ecs'), instances) : instances;
 }
 
-async function accountOf(
-  request: AccountRequest,
-  variables: NodeJS.ProcessEnv,
-): Promise<Omit<Account, 'missing'>> {
-  const { identity, plannedBucket } = readInput<EcsInput>(variables);
+async function accountOf(request: AccountRequest, variables: NodeJS.ProcessEnv): Promise<CloudAccount> {
+  const { identity, plannedBucket, vpc } = readInput<EcsInput>(variables);
   const { region } = request;
   const credential = await provenCredentials(variables, region, identity ?? undefined);
   // A stack that was synthesised as HCL has no such file.
@@ -100,20 +117,34 @@ async function accountOf(
   return {
     request,
     plannedBucket,
+    vpc,
     resources: blocks.filter((each) => usesProvider(each, request.provider)),
     api: (service) => new CloudApi(service, { region, credential, variables, failsFast: true }),
     oss: (address) => new OssApi(address, () => credential.getCredential(), variables),
   };
 }
 
-function afterFailure(stack: string, failed: readonly Finding[]): readonly string[] {
-  const topics = distinct(failed, ({ topic }) => topic);
+/** Returns the line above the table, and then those below it. */
+function describeFailure(stack: string, occasion: Occasion): readonly string[] {
+  if (occasion.kind === 'replacement') {
+    const { type, name } = occasion;
+    return [
+      `${type === INSTANCE ? name : `the ${type} of ${name}`} was not replaced, because the check of its successor has failed:`,
+      'Fix the failures above, and try again.',
+    ];
+  }
+  if (occasion.kind === 'change') {
+    return [
+      'the account cannot make this change:',
+      'This deploy has bought nothing, and has kept the machines and front ends.',
+      'Fix the failures above or revert the change, and deploy again.',
+    ];
+  }
   return [
+    'the account cannot run this stack:',
     'This deploy has bought nothing. Fix the failures above, and deploy again.',
     `All findings: npx cdktf-brokers check ${stack}`,
     `To abandon a first deploy: npx cdktf-brokers discard ${stack}`,
-    `If a check is wrong, set ${CONFIRMATION_VARIABLES.ignoreChecks}='${topics.join(',')}'.`,
-    `Or ${adviseContext(stack, 'ignoreChecks', topics)}.`,
   ];
 }
 

@@ -6,15 +6,16 @@ import { defined } from '../../../core/model/options';
 import { archiveKey } from '../image-upload';
 import { OssApi } from '../oss-api';
 import { publicEndpointFix } from '../oss-endpoint';
-import { Account } from './account';
+import { Account, CloudAccount } from './account';
 import { WantedBucket } from './request';
 
 const DOCKER_SECONDS = 15;
 
+type BucketAccount = CloudAccount & Pick<Account, 'missing'>;
 type Probe = Awaited<ReturnType<OssApi['probe']>>;
 
 export async function bucketFindings(
-  account: Account,
+  account: BucketAccount,
   engine: Pick<Engine, 'run'>,
 ): Promise<readonly Finding[]> {
   const { bucket } = account.request;
@@ -33,7 +34,7 @@ export async function bucketFindings(
 }
 
 async function isOwnBucketIncomplete(
-  { request, missing, plannedBucket, oss }: Account,
+  { request, missing, plannedBucket, oss }: BucketAccount,
   { region, endpoint, images }: WantedBucket,
 ): Promise<boolean> {
   // A stack that has or had machines has uploaded before.

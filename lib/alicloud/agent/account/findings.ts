@@ -2,15 +2,15 @@
 import { Engine } from '../../../rollout/agent/engine';
 import { failure, Finding, hasFailed, ok, warning } from '../../../rollout/agent/findings';
 import { CloudError } from '../cloud-api';
-import { Account, isDenied, shortReason } from './account';
+import { Account, CloudAccount, isDenied, shortReason } from './account';
 import { bucketFindings } from './bucket-check';
+import { decideChange, isEmpty, Occasion } from './change';
 import { checkNames, NamedMachines } from './name-check';
+import { checkNetwork } from './network-check';
 import { permissionFindings } from './permission-check';
 import { quotaFindings } from './quota-check';
+import { checkReferences } from './reference-check';
 import { stockFindings } from './stock-check';
-
-/** A later deploy may need none of these, so their failures only warn then. */
-const OF_FIRST_DEPLOY = ['permissions', 'OSS', 'Docker'];
 
 /** The result of all checks. */
 export interface Outcome {
@@ -21,8 +21,7 @@ export interface Outcome {
 
 /** Options of the checks. */
 export interface CheckOptions {
-  /** A deploy that buys no machine is not checked, so that no check can keep it from repairing a cluster. */
-  readonly isDeploy: boolean;
+  readonly occasion: Occasion;
   readonly engine: Pick<Engine, 'run'>;
   /** The checks whose failures only warn. */
   readonly ignored: readonly string[];
@@ -30,8 +29,9 @@ export interface CheckOptions {
   readonly firewalls?: readonly string[];
 }
 
-export async function checkAccount(given: Omit<Account, 'missing'>, options: CheckOptions): Promise<Outcome> {
-  const { stack, region, machines, needsApi } = given.request;
+export async function checkAccount(given: CloudAccount, options: CheckOptions): Promise<Outcome> {
+  const { stack, region, needsApi } = given.request;
+  const { occasion } = options;
   const row = { topic: 'credentials', machine: region };
   let named: NamedMachines;
   try {
@@ -41,21 +41,33 @@ export async function checkAccount(given: Omit<Account, 'missing'>, options: Che
     const verdict = (needsApi ? failure : warning)(shortReason(error), credentialsFix(error, stack));
     return { findings: withIgnored([{ ...verdict, ...row }], options.ignored) };
   }
-  const missing = machines.filter(({ name }) => !named.own.some((each) => each.name === name));
-  const account = { ...given, missing };
-  if (options.isDeploy && account.missing.length === 0) return { findings: [], account };
+  const facts = { ...given, own: named.own };
+  const change = decideChange(facts, occasion);
+  const account = { ...facts, ...change };
+  // No check may keep a deploy that needs nothing new from repairing a cluster.
+  if (occasion.kind !== 'command' && isEmpty(change)) return { findings: [], account };
+  const isWhole = occasion.kind === 'command' || occasion.kind === 'purchase';
   const findings = await Promise.all([
     permissionFindings(account),
-    bucketFindings(account, options.engine),
+    isWhole ? bucketFindings(account, options.engine) : [],
     stockFindings(account),
+    checkReferences(account),
+    checkNetwork(account),
     quotaFindings(account),
   ]);
-  const all = [{ ...ok('the cloud accepts them'), ...row }, ...named.findings, ...findings.flat()];
-  const isFirst = account.missing.length === machines.length;
-  return {
-    findings: withIgnored(all, isFirst ? options.ignored : [...options.ignored, ...OF_FIRST_DEPLOY]),
-    account,
-  };
+  const all = [
+    { ...ok('the cloud accepts them'), ...row },
+    ...(isWhole ? named.findings : []),
+    ...findings.flat(),
+  ];
+  return { findings: withIgnored(all, [...options.ignored, ...listOptional(account, occasion)]), account };
+}
+
+/** Lists the checks that only warn, because a deployed stack may not need what they look for. */
+function listOptional({ isFirst, missing }: Account, { kind }: Occasion): readonly string[] {
+  if (isFirst) return [];
+  const ofCommand = ['load balancer', ...(missing.length === 0 ? ['RAM role', 'key pair'] : [])];
+  return ['OSS', 'Docker', ...(kind === 'command' ? ofCommand : [])];
 }
 
 function credentialsFix(error: CloudError, stack: string): string {

@@ -1,18 +1,20 @@
-/** Compares the policies of the caller with the actions that the stack needs. */
+/** Compares the caller's policies with the calls of a deploy. Fails only for a certain denial. */
 import { abbreviate } from '../../../core/model/abbreviated-list';
 import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
-import { deployStatements, neededActions } from '../permissions/deploy-policy';
-import { AttachedStatement, mayAllow } from '../permissions/policy-evaluation';
-import { ON_ALL_RESOURCES } from '../permissions/resource-actions';
-import { Parameters } from '../cloud-api';
-import { Account, checked, notChecked } from './account';
+import { Call, listCalls, neededActions } from '../permissions/deploy-policy';
+import { AttachedStatement, denies, mayAllow } from '../permissions/policy-evaluation';
+import { findDeletion, ON_ALL_RESOURCES } from '../permissions/resource-actions';
+import { Account, checked, distinct, notChecked } from './account';
+import { hasOnlyAccountPolicies, listPrincipals, Principal, readPolicies } from './caller';
+import { dryRun } from './dry-runs';
 
 const MAX_NAMED = 6;
 
-interface Policies {
-  readonly Policies?: {
-    readonly Policy?: readonly { readonly PolicyName: string; readonly PolicyType: string }[];
-  };
+interface Caller {
+  /** e.g. `user/deployer`. */
+  readonly name: string;
+  readonly principals: readonly Principal[];
+  readonly statements: readonly AttachedStatement[];
 }
 
 export function permissionFindings(account: Account): Promise<readonly Finding[]> {
@@ -22,83 +24,78 @@ export function permissionFindings(account: Account): Promise<readonly Finding[]
     };
     if (arn === '') return [notChecked('GetCallerIdentity')];
     if (arn.endsWith(':root')) return [ok('the credentials are those of the account itself')];
-    const policies = await policiesOf(account, arn);
+    const principals = await listPrincipals(account, arn);
+    const policies = await readPolicies(account, principals);
     // The caller was allowed to ask, so it has a policy.
     if (policies.length === 0) return [notChecked('the list of policies')];
     if (policies.some(({ length }) => length === 0)) return [notChecked('GetPolicy')];
-    return [verdictOf(account, arn, policies.flat())];
+    return [await judge(account, { name: arn.replace(/^.*:/, ''), principals, statements: policies.flat() })];
   });
 }
 
-function verdictOf(
-  { resources, request }: Account,
-  arn: string,
-  statements: readonly AttachedStatement[],
-): Verdict {
-  const { first, later } = neededActions(resources, request);
-  const missing = (actions: readonly string[]): string =>
-    abbreviate(
-      actions
-        .filter((action) => !mayAllow(statements, action))
-        .map((action) => (ON_ALL_RESOURCES.includes(action) ? `${action} on all resources` : action)),
-      MAX_NAMED,
-    );
-  const forOtherNames = deployStatements(resources, [request]).flatMap(({ Action, Resource = [] }) =>
-    [Action]
-      .flat()
-      .filter(
-        (action) =>
-          first.includes(action) && ![Resource].flat().some((each) => mayAllow(statements, action, each)),
-      ),
-  );
-  const [caller, fix] = [
-    arn.replace(/^.*:/, ''),
-    `attach the policy that this prints:\nnpx cdktf-brokers policy ${request.stack}`,
-  ];
-  if (missing(first) !== '') return failure(`${caller} may not call ${missing(first)}`, fix);
-  // A bucket policy may allow these.
-  if (forOtherNames.length > 0)
-    return warning(`${caller} may call ${abbreviate(forOtherNames, MAX_NAMED)} only on other resources`, fix);
-  if (missing(later) !== '') return warning(`later changes may need ${missing(later)}`, fix);
-  return ok(`the policies of ${caller} allow all required actions`);
+async function judge(account: Account, caller: Caller): Promise<Verdict> {
+  const { request, resources, deletedTypes } = account;
+  const { name, statements } = caller;
+  const isMissing = ({ action, resource }: Call): boolean => !mayAllow(statements, action, resource);
+  const needsBoth = deletedTypes.some((deleted) => !resources.some(({ type }) => type === deleted));
+  const fix =
+    (needsBoth ? 'keep the previous policy for this deploy, and also ' : '') +
+    `attach the policy that this prints:\nnpx cdktf-brokers policy ${request.stack}`;
+  const missing = listRequiredCalls(account).filter(isMissing);
+  if (missing.length > 0) {
+    const denied = await confirmDenials(account, caller, missing);
+    return denied.length > 0
+      ? failure(`${name} may not call ${describeCalls(denied, caller)}`, fix)
+      : warning(
+          `no account-wide policy of ${name} allows ${describeCalls(missing, caller)}`,
+          `unless the policy of a resource group or a bucket does, ${fix}`,
+        );
+  }
+  const later = [
+    ...listCalls(resources, resources, request),
+    ...neededActions(resources, request).later.map((action) => ({ action })),
+  ].filter(isMissing);
+  if (later.length > 0) return warning(`later changes may need ${describeCalls(later, caller)}`, fix);
+  return ok(`the policies of ${name} allow all required actions`);
 }
 
-/** Returns the statements of each policy of the caller. */
-async function policiesOf({ api }: Account, arn: string): Promise<readonly (readonly AttachedStatement[])[]> {
-  const ram = api('ram');
-  const list = async (
-    action: string,
-    parameters: Parameters,
-  ): Promise<NonNullable<NonNullable<Policies['Policies']>['Policy']>> =>
-    ((await ram.request(action, parameters)) as Policies).Policies?.Policy ?? [];
-  const [, kind, name = ''] = /:([\w-]+)\/([^/]+)/.exec(arn) ?? [];
-  const ofGroups = async (): ReturnType<typeof list> => {
-    const { Groups } = (await ram.request('ListGroupsForUser', { UserName: name })) as {
-      readonly Groups?: { readonly Group?: readonly { readonly GroupName: string }[] };
-    };
-    return (
-      await Promise.all(
-        (Groups?.Group ?? []).map(({ GroupName }) => list('ListPoliciesForGroup', { GroupName })),
-      )
-    ).flat();
-  };
-  const policies = await Promise.all(
-    kind === 'user'
-      ? [list('ListPoliciesForUser', { UserName: name }), ofGroups()]
-      : [list('ListPoliciesForRole', { RoleName: name })],
+function listRequiredCalls({
+  request,
+  resources,
+  isFirst,
+  missing,
+  created,
+  deletedTypes,
+}: Account): readonly Call[] {
+  const agent = isFirst ? request : { needsApi: request.needsApi && missing.length > 0 };
+  return [
+    ...listCalls(created, resources, agent),
+    ...distinct(deletedTypes, findDeletion).map((action) => ({ action })),
+  ];
+}
+
+/** A missing Allow proves nothing by itself, because the caller may have policies that RAM does not list. */
+async function confirmDenials(
+  account: Account,
+  caller: Caller,
+  missing: readonly Call[],
+): Promise<readonly Call[]> {
+  const answers = await Promise.all(missing.map(({ action }) => dryRun(account, action)));
+  const isComplete = !answers.includes(true) && (await hasOnlyAccountPolicies(account, caller.principals));
+  return missing.filter(
+    ({ action, resource }, index) =>
+      answers[index] === false ||
+      denies(caller.statements, action, resource) ||
+      // A bucket has a policy of its own.
+      (isComplete && !action.startsWith('oss:')),
   );
-  const documents = await Promise.all(
-    policies.flat().map(async ({ PolicyName, PolicyType }) => {
-      const { DefaultPolicyVersion: version } = (await ram.request('GetPolicy', {
-        PolicyName,
-        PolicyType,
-      })) as {
-        readonly DefaultPolicyVersion?: { readonly PolicyDocument?: string };
-      };
-      return JSON.parse(version?.PolicyDocument ?? '{}') as {
-        readonly Statement?: AttachedStatement | AttachedStatement[];
-      };
-    }),
-  );
-  return documents.map((each) => [each.Statement ?? []].flat());
+}
+
+/** Names the resource of a call if the action is allowed on others. */
+function describeCalls(calls: readonly Call[], { statements }: Caller): string {
+  const texts = distinct(calls, ({ action, resource }) => {
+    if (ON_ALL_RESOURCES.includes(action)) return `${action} on all resources`;
+    return resource !== undefined && mayAllow(statements, action) ? `${action} on ${resource}` : action;
+  });
+  return abbreviate(texts.sort(), MAX_NAMED);
 }

@@ -21,7 +21,7 @@ interface Attributes {
 
 export async function quotaFindings(account: Account): Promise<readonly Finding[]> {
   const { region } = account.request;
-  const hasHaVip = account.resources.some(({ type }) => type === 'alicloud_vpc_ha_vip');
+  const hasHaVip = account.created.some(({ type }) => type === 'alicloud_vpc_ha_vip');
   const findings = await Promise.all([
     checked('quotas', region, () => ecsVerdicts(account)),
     hasHaVip
@@ -37,7 +37,7 @@ export async function quotaFindings(account: Account): Promise<readonly Finding[
 }
 
 async function ecsVerdicts(account: Account): Promise<readonly Verdict[]> {
-  const { api, missing, request } = account;
+  const { api, missing, replaced, request } = account;
   const ofCpus = Object.values(VCPU_KINDS).flatMap((kind) =>
     ['max', 'used'].map((each) => `${each}-${kind}-instance-vcpu-count`),
   );
@@ -48,18 +48,19 @@ async function ecsVerdicts(account: Account): Promise<readonly Verdict[]> {
   if (attributes.length === 0) return [notChecked('DescribeAccountAttributes')];
   const valueOf = (name: string): string | undefined =>
     attributes.find(({ AttributeName }) => AttributeName === name)?.AttributeValues?.ValueItem?.[0]?.Value;
-  const types = distinct(missing, ({ type }) => type);
+  const types = distinct([...missing, replaced], (each) => each?.type);
   const shapes = types.length === 0 ? [] : await shapesOf(account.api('ecs'), { InstanceTypes: types });
+  const countCpus = (type: string | undefined): number =>
+    shapes.find((each) => each.InstanceTypeId === type)?.CpuCoreCount ?? NaN;
   const cpus = Object.entries(VCPU_KINDS).flatMap(([payment, kind]) => {
     const needed = missing
       .filter((each) => each.payment === payment && each.type !== undefined)
-      .reduce(
-        (sum, { type }) => sum + (shapes.find((each) => each.InstanceTypeId === type)?.CpuCoreCount ?? NaN),
-        0,
-      );
+      .reduce((sum, { type }) => sum + countCpus(type), 0);
+    const isFreed = replaced?.isSubscription === false && replaced.isSpot === (payment === 'spot');
     const free =
       Number(valueOf(`max-${kind}-instance-vcpu-count`)) -
-      Number(valueOf(`used-${kind}-instance-vcpu-count`) ?? 0);
+      Number(valueOf(`used-${kind}-instance-vcpu-count`) ?? 0) +
+      (isFreed ? countCpus(replaced.type) : 0);
     if (needed === 0) return [];
     if (Number.isNaN(needed)) return [notChecked('DescribeInstanceTypes')];
     if (Number.isNaN(free)) return [notChecked('DescribeAccountAttributes')];

@@ -4,16 +4,28 @@ export interface WantedDisk {
   readonly category?: string;
   readonly size?: number;
   readonly performanceLevel?: string;
+  readonly kmsKey?: string;
 }
 
 export interface WantedMachine {
   readonly name: string;
   readonly zone: string;
+  readonly address?: string;
   readonly type?: string;
+  readonly role?: string;
+  readonly keyPair?: string;
   readonly image?: string;
   readonly payment: 'pay-as-you-go' | 'subscription' | 'spot';
   readonly systemDisk: WantedDisk;
   readonly dataDisk?: WantedDisk;
+}
+
+export interface WantedBalancer {
+  /** Its type and name in Terraform. */
+  readonly type: string;
+  readonly name: string;
+  /** For a classic load balancer, the primary zone and then the standby zone. */
+  readonly zones: readonly string[];
 }
 
 /** The bucket that a deploy uploads to. */
@@ -38,6 +50,30 @@ export interface AccountRequest {
   readonly needsApi: boolean;
   readonly machines: readonly WantedMachine[];
   readonly bucket?: WantedBucket;
+  /** The library's load balancers in the stack that use the platform's provider. @default none */
+  readonly balancers?: readonly WantedBalancer[];
+  /** The `kindOf` all such resources of the library. @default none */
+  readonly kinds?: readonly string[];
+}
+
+/** The parts of a request whose change needs another check. The state has those of the last deploy. */
+export interface Outline {
+  readonly machines: readonly string[];
+  readonly roles: readonly string[];
+  readonly keyPairs: readonly string[];
+  readonly balancers: readonly WantedBalancer[];
+  readonly kinds: readonly string[];
+}
+
+export function outlineOf({ machines, balancers = [], kinds = [] }: AccountRequest): Outline {
+  const list = (key: 'name' | 'role' | 'keyPair'): readonly string[] =>
+    [...new Set(machines.flatMap((machine) => machine[key] ?? []))].sort();
+  return { machines: list('name'), roles: list('role'), keyPairs: list('keyPair'), balancers, kinds };
+}
+
+/** Resources of one kind need the same permissions. A policy names each role, policy and bucket. */
+export function kindOf(type: string, name: string): string {
+  return /^alicloud_(?:ram|oss)_/.test(type) ? `${type}.${name}` : type;
 }
 
 /** Lists the `OwnResource`s of a stack, in its synthesised folder. */

@@ -1,4 +1,5 @@
 /** Checks that each zone sells the instance types and disks, and that the region has the machine image. */
+import { defined } from '../../../core/model/options';
 import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { CloudError, Parameters } from '../cloud-api';
 import { IEcsApi } from '../ecs-api';
@@ -30,7 +31,7 @@ interface Offers {
 }
 
 export async function stockFindings(account: Account): Promise<readonly Finding[]> {
-  const { missing, request } = account;
+  const { missing, newDisks, request } = account;
   const kinds = distinct(missing, ({ type, payment }) =>
     type === undefined ? undefined : { type, payment },
   );
@@ -38,6 +39,10 @@ export async function stockFindings(account: Account): Promise<readonly Finding[
     ...kinds.map(({ type, payment }) => {
       const machines = missing.filter((each) => each.type === type && each.payment === payment);
       return typeFindings(account, type, machines, PAYMENTS[payment]);
+    }),
+    diskFindings(account, undefined, 'dataDisk', newDisks, {
+      ResourceType: 'disk',
+      DestinationResource: 'DataDisk',
     }),
     ...distinct(missing, ({ image }) => image).map((image) =>
       checkMachineImage(account.api('ecs'), request.region, image),
@@ -98,19 +103,21 @@ async function typeFindings(
 /** Asks for all categories, so that a failure can name those that are on sale. */
 async function diskFindings(
   account: Account,
-  type: string,
+  type: string | undefined,
   disk: 'systemDisk' | 'dataDisk',
   machines: readonly WantedMachine[],
   filter: Parameters,
 ): Promise<readonly Finding[]> {
   if (machines.length === 0) return [];
-  const offers = onSale(account, { ...filter, InstanceType: type });
+  const offers = onSale(account, { ...filter, ...defined({ InstanceType: type }) });
   const findings = distinct(machines, ({ zone }) => zone).map((zone) =>
     checked('disks', zone, async () => {
       const categories = (await offers).get(zone);
       if (categories === undefined) return [notChecked('DescribeAvailableResource')];
       const wanted = distinct(machines, (each) => (each.zone === zone ? each[disk]?.category : undefined));
-      return wanted.map((category) => diskVerdict(`${disk} of ${type}`, category, categories));
+      return wanted.map((category) =>
+        diskVerdict(type === undefined ? disk : `${disk} of ${type}`, category, categories),
+      );
     }),
   );
   return (await Promise.all(findings)).flat();
@@ -127,18 +134,21 @@ async function typeVerdict(
   const sells = (place: string, name: string): boolean => sold.get(place)?.includes(name) === true;
   if (sells(zone, type)) return ok(`${type} is on sale`);
   const others = [...sold.keys()].filter((each) => !zones.includes(each) && sells(each, type)).sort();
+  const ofType = account.request.machines.filter((each) => each.type === type);
   const alike = (await similarTypes(account, type)).filter((name) =>
-    zones.every((each) => sells(each, name)),
+    ofType.every((each) => sells(each.zone, name)),
   );
   const fixes = [
     ...(alike.length === 0
       ? []
       : [`set instanceType to one of ${alike.slice(0, MOST_ALTERNATIVES).join(', ')}`]),
-    ...(others.length === 0
+    // A deployed machine keeps its zone.
+    ...(others.length === 0 || !account.isFirst
       ? []
       : [`replace this zone with one of ${others.slice(-MOST_ALTERNATIVES).join(', ')}`]),
   ];
-  return failure(`${type} is not on sale`, fixes.join(',\nor ') || 'choose another instanceType or region');
+  const otherwise = `choose another instanceType${account.isFirst ? ' or region' : ', or try again later'}`;
+  return failure(`${type} is not on sale`, fixes.join(',\nor ') || otherwise);
 }
 
 /** Lists types with the same CPUs and memory. Those of the same class come first, the newest first. */

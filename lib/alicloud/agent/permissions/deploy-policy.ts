@@ -20,12 +20,33 @@ const CHECKS = actions(
   'ecs',
   `DescribeAccountAttributes DescribeAvailableResource DescribeImages DescribeInstanceTypes DescribePrice
     quotas:GetProductQuota cloudcontrol:GetPrice ram:GetPolicy ram:ListGroupsForUser ram:ListPoliciesForGroup
-    ram:ListPoliciesForRole ram:ListPoliciesForUser`,
+    ram:ListPoliciesForRole ram:ListPoliciesForUser ram:ListPolicyAttachments vpc:DescribeNatGateways`,
 ).first;
+/** The further look-ups of the checks, by a resource type that needs them. */
+const CHECKS_OF_TYPES: Readonly<Record<string, readonly string[]>> = {
+  alicloud_instance: ['ecs:DescribeKeyPairs', 'kms:DescribeKey'],
+  alicloud_slb_load_balancer: ['slb:DescribeAvailableResource'],
+  alicloud_nlb_load_balancer: ['nlb:DescribeZones'],
+};
+/** The types whose calls to RAM or OSS are allowed by name: the start of that name, and its argument. */
+const NAMED_BY: Readonly<Record<string, readonly [prefix: string, argument: string]>> = {
+  alicloud_ram_role: ['role/', 'role_name'],
+  alicloud_ram_policy: ['policy/', 'policy_name'],
+  alicloud_ram_role_policy_attachment: ['role/', 'role_name'],
+  alicloud_ecs_ram_role_attachment: ['role/', 'ram_role_name'],
+  alicloud_oss_bucket: ['', 'bucket'],
+};
 /** The services that create a service-linked role with their first resource. */
 const LINKED_SERVICES = ['nat.aliyuncs.com', 'nlb.aliyuncs.com'];
 
 type Needs = Pick<AccountRequest, 'needsApi' | 'bucket'>;
+
+/** A request to the cloud. */
+export interface Call {
+  readonly action: string;
+  /** The last part of an ARN, in which `*` stands for what is not known. @default not known */
+  readonly resource?: string;
+}
 
 /** Returns whether a block belongs to the provider of Alibaba Cloud with this alias. */
 export function usesProvider({ type, values }: StackResource, alias: string | undefined): boolean {
@@ -60,6 +81,24 @@ export function neededActions(blocks: readonly StackResource[], ...platforms: re
   };
 }
 
+/** Lists the distinct calls that create `created`, which are among `blocks`, and those of the agents. */
+export function listCalls(
+  created: readonly StackResource[],
+  blocks: readonly StackResource[],
+  needs: Needs,
+): readonly Call[] {
+  const callsOn = (resource: string, { first }: Actions): readonly Call[] =>
+    first.map((action) => (isNamed(action) ? { action, resource } : { action }));
+  const calls = [
+    ...created.flatMap((block) => {
+      const [prefix, argument] = NAMED_BY[block.type] ?? ['', ''];
+      return callsOn(prefix + patternOf(block.values[argument], blocks), neededActions([block]));
+    }),
+    ...callsOn(`${needs.bucket?.name ?? '*'}/${BUCKET_FOLDER}/*`, neededActions([], needs)),
+  ];
+  return [...new Map(calls.map((call) => [JSON.stringify(call), call])).values()];
+}
+
 /** Returns the policy. Its statements for RAM and OSS name the stack's own roles, policies and buckets. */
 export function deployStatements(
   blocks: readonly StackResource[],
@@ -89,8 +128,9 @@ export function deployStatements(
     .flatMap(({ bucket }) => bucket?.name ?? (bucket !== undefined && buckets.length === 0 ? '*' : []))
     .map((name) => `${name}/${BUCKET_FOLDER}/*`);
   const anywhere = sorted([
-    ...all.filter((each) => ON_ALL_RESOURCES.includes(each) || !/^(?:ram|oss):/.test(each)),
+    ...all.filter((each) => !isNamed(each)),
     ...CHECKS,
+    ...blocks.flatMap(({ type }) => CHECKS_OF_TYPES[type] ?? []),
   ]);
   const services = sorted(anywhere.map((each) => each.replace(/:.*/, '')));
   return [
@@ -113,7 +153,7 @@ export function deployStatements(
       existingPolicies.map((name) => `acs:ram:*:*:policy/${name}`),
     ),
     ...allow(
-      [passing],
+      ['ram:GetRole', passing],
       named('alicloud_ecs_ram_role_attachment', 'ram_role_name').map((name) => `acs:ram:*:*:role/${name}`),
     ),
     ...allow(
@@ -155,6 +195,11 @@ function allow(
 ): readonly Statement[] {
   if (Action.length === 0 || resources.length === 0) return [];
   return [{ Effect: 'Allow', Action, Resource: sorted(resources), ...(Condition && { Condition }) }];
+}
+
+/** Returns whether the policy limits `action` to the stack's own resources. */
+function isNamed(action: string): boolean {
+  return /^(?:ram|oss):/.test(action) && !ON_ALL_RESOURCES.includes(action);
 }
 
 function isOfCloud(type: string): boolean {

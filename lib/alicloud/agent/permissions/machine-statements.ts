@@ -1,4 +1,5 @@
 /** What the RAM role of a machine may do. */
+import { SecretReference } from '../../../core/model/secret-reference';
 import { RoleAccess } from '../../../core/savable';
 import { Statement } from './policy-document';
 
@@ -34,4 +35,17 @@ export function backupStatements(
     { Effect: 'Allow', Action: WRITING, Resource: [...clusters].sort().map((name) => `${folder}/${name}/*`) },
     { Effect: 'Deny', Action: ['oss:*'], Resource: [`${whole}/*.tfstate*`] },
   ];
+}
+
+/** Allows fetching `secrets`. OOS keeps each encrypted parameter in a KMS secret named `oos/NAME`. */
+export function secretStatements(secrets: readonly SecretReference[]): readonly Statement[] {
+  const inKms = secrets.map(({ store, name, region = '*' }) =>
+    name.startsWith('acs:kms:') ? name : `acs:kms:${region}:*:secret/${store === 'oos' ? 'oos/' : ''}${name}`,
+  );
+  const inOos = secrets.flatMap(({ store, name, region = '*' }) =>
+    store === 'oos' ? [`acs:oos:${region}:*:secretparameter/${name}`] : [],
+  );
+  return Object.entries({ 'kms:GetSecretValue': inKms, 'oos:GetSecretParameter': inOos })
+    .filter(([, names]) => names.length > 0)
+    .map(([action, names]) => ({ Effect: 'Allow', Action: [action], Resource: [...new Set(names)].sort() }));
 }

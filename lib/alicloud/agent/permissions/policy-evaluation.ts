@@ -9,33 +9,43 @@ export interface AttachedStatement extends Partial<Statement> {
 
 /**
  * Returns whether `statements` may allow `action`. Assumes that conditions are in the caller's favour.
- * @param resource an ARN in which `*` stands for the parts that are not known
+ * @param resource the last part of an ARN, in which `*` stands for the parts that are not known
  */
 export function mayAllow(statements: readonly AttachedStatement[], action: string, resource = '*'): boolean {
-  const ofAction = statements.filter(({ Action = [], NotAction }) =>
-    NotAction === undefined ? matches(Action, action) : !matches(NotAction, action),
-  );
-  const isDenied = ofAction.some(
-    ({ Effect, Condition, Resource }) =>
-      Effect === 'Deny' && Condition === undefined && [Resource].flat().includes('*'),
-  );
   const covers = (pattern: string): boolean =>
     ON_ALL_RESOURCES.includes(action)
       ? nameIn(pattern) === '*'
-      : mayOverlap(nameIn(pattern), nameIn(resource));
+      : mayOverlap(nameIn(pattern), resource.toLowerCase());
   return (
-    !isDenied &&
-    ofAction.some(({ Effect, Resource = '*' }) => Effect === 'Allow' && [Resource].flat().some(covers))
+    !denies(statements, action, resource) &&
+    selectFor(statements, action).some(
+      ({ Effect, Resource = '*' }) => Effect === 'Allow' && [Resource].flat().some(covers),
+    )
   );
 }
 
-function matches(patterns: Statement['Action'], action: string): boolean {
+/** Returns whether a statement denies `action` without a condition, which no other policy can override. */
+export function denies(statements: readonly AttachedStatement[], action: string, resource = '*'): boolean {
+  const arn = `acs:${action.replace(/:.*/, '')}:*:*:${resource}`;
+  return selectFor(statements, action).some(
+    ({ Effect, Condition, Resource = [] }) =>
+      Effect === 'Deny' && Condition === undefined && matches(Resource, arn),
+  );
+}
+
+function selectFor(statements: readonly AttachedStatement[], action: string): readonly AttachedStatement[] {
+  return statements.filter(({ Action = [], NotAction }) =>
+    NotAction === undefined ? matches(Action, action) : !matches(NotAction, action),
+  );
+}
+
+function matches(patterns: Statement['Action'], name: string): boolean {
   return [patterns].flat().some((pattern) => {
     const expression = pattern
       .replace(/[^\w*?]/g, '\\$&')
       .replaceAll('*', '.*')
       .replaceAll('?', '.');
-    return new RegExp(`^${expression}$`, 'i').test(action);
+    return new RegExp(`^${expression}$`, 'i').test(name);
   });
 }
 
@@ -47,5 +57,9 @@ function nameIn(arn: string): string {
 /** Compares two patterns up to their first wildcards. */
 function mayOverlap(one: string, other: string): boolean {
   const [first = '', second = ''] = [one, other].map((pattern) => pattern.replace(/[*?].*/, ''));
-  return first.startsWith(second) || second.startsWith(first);
+  return (
+    one === other ||
+    (second !== other && first.startsWith(second)) ||
+    (first !== one && second.startsWith(first))
+  );
 }

@@ -225,6 +225,13 @@ export const OF_TYPES: Readonly<Record<string, Actions>> = {
   'data.alicloud_vswitches': actions('vpc', 'DescribeVSwitches'),
 };
 
+/** Returns the action that deletes a resource of `type`. */
+export function findDeletion(type: string): string | undefined {
+  return OF_TYPES[type]?.later.find((action) =>
+    /:(?:Cancel|Delete|Detach|Release|Remove|Revoke|Unassociate)/.test(action),
+  );
+}
+
 /** The further actions of the arguments that only `overrides` sets, by type and argument. */
 export const OF_ARGUMENTS: Readonly<Record<string, Actions>> = {
   'alicloud_instance.instance_charge_type': actions(

@@ -4,10 +4,11 @@ import { runStep } from '../../../machine/agent/pool/steps';
 import { IO } from '../../../rollout/agent/console';
 import { readInput, requireMember } from '../../../rollout/agent/input';
 import { CommandInput } from '../../../rollout/operator/operation';
+import { checkBeforeRelease } from '../account/successors';
+import { checkPushed } from '../image-checks';
 import { EcsInput } from '../input';
 import { idsOf, instanceLock } from '../instance-lock';
 import { findOwnInstances } from '../own-instances';
-import { assertReplaceable } from '../replacement';
 import { isDissolved, clearMarkers, markDissolved } from '../run-markers';
 import { logIn, removeRules } from '../step';
 import { Instances } from './instances';
@@ -48,8 +49,9 @@ export async function actOnShared(action: string | undefined, request: SharedReq
   }
   if (released !== undefined) {
     const machine = instances.machine(released.host, released.instance);
-    if (hosts.includes(machine.name) && (await machine.answers(0)))
-      await assertReplaceable(api, access, machine, IO);
+    await checkBeforeRelease(access.region, process.env);
+    if (access.imageChecks && hosts.includes(machine.name) && (await machine.answers(0)))
+      await checkPushed(access.imageChecks, [machine], IO);
     return lock.hold({ isSerial: true }, () => releaseMachine(pool, instances, released));
   }
   if (action === 'leave' && 'groups' in request) {

@@ -7,7 +7,7 @@ export const MACHINE_STEPS = { setUp: 'pool.set-up', renew: 'pool.renew' } as co
 /** How the agent finds the instances of a pool. The login of each is its name. */
 export interface CloudAccess extends Pick<
   MachineAgentGroup,
-  'region' | 'identity' | 'ossEndpoint' | 'tags' | 'imageChecks' | 'machineImage'
+  'region' | 'identity' | 'ossEndpoint' | 'tags' | 'imageChecks'
 > {
   /** Id of the security group of all machines. */
   readonly firewall: string;

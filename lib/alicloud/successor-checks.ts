@@ -1,0 +1,72 @@
+import { Lazy, TerraformLocal, TerraformResource } from 'cdktf';
+import { Construct } from 'constructs';
+import { dependAtSynth } from '../core/terraform/late-dependencies';
+import { TerraformData } from '../core/terraform/terraform-data';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { Computed, InputTemplate } from '../rollout/delivery/input-template';
+import { Outline } from './agent/account/request';
+import { EcsInput } from './agent/input';
+
+/** Settings of `addSuccessorChecks`. The functions are called at synth. */
+export interface SuccessorCheckProps {
+  readonly agent: AgentProgram;
+  /** The part of the agent's input that has no reference to a resource or variable. */
+  readonly input: InputTemplate<EcsInput>;
+  /** The other part, which the state keeps for the destroy step. */
+  readonly stored: () => Pick<EcsInput, 'firewalls' | 'identity'>;
+  readonly outline: () => Outline;
+  /** The resources whose replacement is checked, each with its name for the agent. */
+  readonly watched: () => readonly (readonly [name: string, resource: TerraformResource])[];
+  /** The resources and steps that a failed check keeps from being destroyed. */
+  readonly guarded: () => readonly TerraformResource[];
+}
+
+/**
+ * Checks the account before a deploy deletes anything. Terraform deletes before it creates, and dependents
+ * first. So the check is the destroy step of a resource that depends on all others. That resource has an
+ * instance that is replaced with the outline, and one that is replaced with each watched resource.
+ */
+export function addSuccessorChecks(scope: Construct, props: SuccessorCheckProps): void {
+  const { agent, outline, watched } = props;
+  const listTriggers = (): object => ({
+    outline: outline(),
+    ...Object.fromEntries(
+      watched().map(([name, { terraformResourceType: type, friendlyUniqueId }]) => [
+        `${type}.${name}`,
+        `\${${type}.${friendlyUniqueId}.id}`,
+      ]),
+    ),
+  });
+  const triggers = new TerraformLocal(scope, 'triggers', Lazy.anyValue({ produce: listTriggers }));
+  const checks = new TerraformData(scope, 'successors', {
+    triggersReplace: `\${local.${triggers.friendlyUniqueId}[each.key]}`,
+    input: Lazy.anyValue({ produce: props.stored }),
+    provisioners: [
+      agent.onDestroy<EcsInput>('check-successor', {
+        ...props.input,
+        predecessor: Computed.fromExpression(
+          '{ id = self.id, key = each.key, previous = self.triggers_replace }',
+        ),
+        firewalls: Computed.fromExpression('self.input.firewalls'),
+        identity: Computed.fromExpression('try(self.input.identity, null)'),
+      }),
+    ],
+  });
+  checks.addOverride(
+    'for_each',
+    Lazy.stringValue({ produce: () => `\${toset(${JSON.stringify(Object.keys(listTriggers()).sort())})}` }),
+  );
+  dependAtSynth(checks, () => sortById(props.guarded()));
+  // A destroy creates no successors. It alone destroys this resource, and does so before the checks.
+  new TerraformData(scope, 'destruction', {
+    input: `\${[for check in ${checks.address} : check.id]}`,
+    provisioners: [
+      agent.onDestroy<EcsInput>('skip-successors', { destroyed: Computed.fromExpression('self.input') }),
+    ],
+  });
+}
+
+/** Unlike the order of constructs, this order stays the same when they move. */
+export function sortById(resources: readonly TerraformResource[]): readonly TerraformResource[] {
+  return [...resources].sort((one, other) => (one.friendlyUniqueId < other.friendlyUniqueId ? -1 : 1));
+}
