@@ -62,6 +62,8 @@ async function replaceInstance(
     [instance, ...(losesData ? disks : [])],
     options,
   );
+  if ((await runAgent(account, { command: 'check-replacement', machine: name })) !== 0)
+    throw new Error('Nothing was changed.');
   const old = replacement.findAttributes(instance);
   const mayServeUnseen = old !== undefined && old['status'] !== 'Stopped';
   const interruptions = await checkHosts(machine, { mayServeUnseen, losesData });

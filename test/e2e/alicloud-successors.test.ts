@@ -77,6 +77,12 @@ describe('a deployed stack', () => {
   });
   beforeAll(() => deploy());
 
+  it('is checked by the command replace before that asks', async () => {
+    addFaults(SOLD_OUT);
+    const { code, output } = await account.brokers('replace', 'prod', HOST);
+    expect([code, output]).toEqual([1, expect.stringMatching(/is not on sale.*Nothing was changed/s)]);
+  });
+
   it('keeps a machine, and names all that its successor is missing', async () => {
     addFaults(
       SOLD_OUT,
