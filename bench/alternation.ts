@@ -1,7 +1,7 @@
 /** Interleaves measurements, so that a temporary slowdown of the machine affects all of them alike. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { must } from './command';
+import { assertNotInterrupted, must } from './command';
 
 /** Runs each of `subjects` once per round, for `rounds` rounds. An extra warm-up round is not counted. */
 export async function alternate(
@@ -24,4 +24,16 @@ export async function wholeProcess(program: string, cwd: string): Promise<number
   const started = performance.now();
   await must(process.execPath, [program], { cwd });
   return performance.now() - started;
+}
+
+/** Runs `work` repeatedly, and returns the seconds of each round. */
+export async function timeRounds(rounds: number, work: () => Promise<unknown>): Promise<readonly number[]> {
+  const seconds: number[] = [];
+  while (seconds.length < rounds) {
+    assertNotInterrupted();
+    const started = performance.now();
+    await work();
+    seconds.push((performance.now() - started) / 1000);
+  }
+  return seconds;
 }

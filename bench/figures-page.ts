@@ -33,9 +33,21 @@ export const QUESTIONS: readonly Question[] = [
   },
   {
     what: 'RabbitMQ: `status` of five hosts',
-    part: 'Newcomer',
+    part: 'Status',
     answer: 'status of five hosts',
     beside: ['first status, with the synth', 'with a synth'],
+  },
+  {
+    what: 'RabbitMQ: `status` with 1,000 quorum queues',
+    part: 'Queues',
+    answer: 'status, 1,000 queues',
+    beside: ['status, 100 queues', 'with 100'],
+  },
+  {
+    what: 'RabbitMQ: restart three brokers with 1,000 quorum queues',
+    part: 'Queues',
+    answer: 'rolling restart, 1,000 queues',
+    beside: ['rolling restart, 100 queues', 'with 100'],
   },
   {
     what: 'RabbitMQ: deploy three brokers and two proxies',

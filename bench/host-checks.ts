@@ -1,16 +1,13 @@
 /** Measures what it costs that a plan asks the hosts: time on Docker, and Cloud Assistant commands on ECS. */
 import { PLAN_CHECKS_HOSTS } from '../lib/core/model/feature-flags';
 import { CommandResult } from '../scripts/command';
-import { engineImages } from '../scripts/engine-images';
 import { load } from '../scripts/load';
-import { MachineNetwork, Registry, startMachineCloud } from '../simulator/lib';
-import { Environments } from '../test/e2e/support/environments';
-import { BROKERS, prodSettings, PROXIES } from '../test/e2e/support/prod-settings';
 import { rollOutDeployment } from '../test/e2e/support/roll-out-deployment';
 import { alternate } from './alternation';
 import { assertNotInterrupted, BenchError, watchSignals } from './command';
+import { countCommands } from './ecs-commands';
 import { deployPrograms } from './machine';
-import { MACHINES, PREFIX, SUBNET } from './names';
+import { PREFIX, SUBNET } from './names';
 import { Part } from './report';
 import { median } from './statistics';
 
@@ -23,7 +20,9 @@ export async function measureHostChecks(say: (line: string) => void): Promise<Pa
   // That module exits the process on a signal, but here the hosts must be removed first.
   watchSignals();
   const [asking = [], without = []] = await timePlans(say);
-  const commands = await countCommands();
+  const commands = await countCommands(async (environments) => {
+    assertEmpty(await environments.plan('prod'));
+  });
   return {
     title: 'Host checks',
     method: [
@@ -71,35 +70,6 @@ async function timePlans(say: (line: string) => void): Promise<number[][]> {
     return await alternate(ROUNDS, [() => timePlan(true), () => timePlan(false)]);
   } finally {
     await deployment.remove();
-  }
-}
-
-/** Returns how many commands each machine gets in one plan. */
-async function countCommands(): Promise<readonly number[]> {
-  assertNotInterrupted();
-  const images = engineImages();
-  const network = await MachineNetwork.create(`${PREFIX}machines`, MACHINES.cidr);
-  const cloud = await startMachineCloud(network);
-  const environments = new Environments(cloud.provider.environment, {});
-  try {
-    const registry = await Registry.start(network, {
-      address: MACHINES.registry,
-      images: [images.rabbitmq, images.proxy],
-    });
-    environments.write('prod', prodSettings(registry, images, MACHINES.cidr));
-    environments.setContext({ [PLAN_CHECKS_HOSTS]: true });
-    const { code, output } = await environments.deploy('prod');
-    if (code !== 0) throw new BenchError(`the environment could not be deployed:\n${output}`);
-    const before = cloud.provider.executions.length;
-    assertEmpty(await environments.plan('prod'));
-    const sent = cloud.provider.executions.slice(before);
-    return [...BROKERS, ...PROXIES].map(
-      (name) => sent.filter(({ instanceId }) => instanceId === cloud.instances.instance(name).id).length,
-    );
-  } finally {
-    environments.remove();
-    await network.remove();
-    cloud.stop();
   }
 }
 

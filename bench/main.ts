@@ -15,9 +15,11 @@ import { measureMonitoring } from './monitoring';
 import { measureNewcomer } from './newcomer';
 import { measurePlans } from './plans';
 import { measureProd } from './prod';
+import { measureQueues } from './queues';
 import { Figure, isKept, Part, partAsText } from './report';
 import { measureRocketMq } from './rocketmq';
 import { measureServers } from './servers';
+import { measureStatus, measureStatusOnEcs } from './status';
 import { measureSynth } from './synth';
 import { measureThroughput } from './throughput';
 import { measureUsers } from './users';
@@ -27,6 +29,9 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   prod: measureProd,
   plans: measurePlans,
   'host-checks': measureHostChecks,
+  status: measureStatus,
+  'status-ecs': measureStatusOnEcs,
+  queues: measureQueues,
   deploy: measureDeploy,
   users: measureUsers,
   newcomer: measureNewcomer,

@@ -1,4 +1,4 @@
-/** Measures how long a new user of the package waits for the install, the first cluster, and its status. */
+/** Measures how long a new user of the package waits for the install and the first cluster. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,9 +8,7 @@ import { sweep } from './engine';
 import { deployPrograms } from './machine';
 import { PREFIX, ROOT } from './names';
 import { Figure, Part } from './report';
-import { median } from './statistics';
 
-const STATUS_ROUNDS = 5;
 /** A separate prefix for image names, so that the engine has none of the images or their layers cached. */
 const IMAGES = `${PREFIX}images/`;
 const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund', 'cdktf', 'constructs'];
@@ -53,19 +51,11 @@ export async function measureNewcomer(say: (line: string) => void): Promise<Part
     const deploy = await timed('deploy', place, 'npx', ...DEPLOY);
     const all = install + init + deploy;
 
-    rewrite(join(place.cwd, 'main.ts'), /platform, version/g, '$&, hosts: 5');
-    await must('npx', DEPLOY, place);
-    const first = await timed('first status', place, 'node_modules/.bin/cdktf-brokers', 'status');
-    const status: number[] = [];
-    for (let round = 1; round <= STATUS_ROUNDS; round++)
-      status.push(await timed('status', place, 'node_modules/.bin/cdktf-brokers', 'status'));
-
     return {
       title: 'Newcomer',
       method: [
         "Installs the package into empty folders, with npm's cache filled: from a git URL of the last commit, and from a tarball.",
         'Runs `init` and `cdktf deploy` in the second, once. No registry answers, so the deploy builds a Debian base image and the images for RabbitMQ and the published port.',
-        'Grows that cluster to five hosts and runs `status`, without `npx`. The first call runs the program, and the others reuse its output.',
       ],
       programs: await deployPrograms(),
       measurements: [
@@ -77,14 +67,8 @@ export async function measureNewcomer(say: (line: string) => void): Promise<Part
           values: [seconds],
           detail: true,
         })),
-        { what: 'status of five hosts', unit: 's', values: status },
-        { what: 'first status, with the synth', unit: 's', values: [first] },
       ],
-      figures: [
-        figure('from a git URL', fromGit, 45),
-        figure('to a serving RabbitMQ', all, 150),
-        { ...figure('a status', median(status), 1.5), rounds: status },
-      ],
+      figures: [figure('from a git URL', fromGit, 45), figure('to a serving RabbitMQ', all, 150)],
       remarks: [],
     };
   } finally {
