@@ -6,6 +6,7 @@ import { step } from '../contract/step';
 import { unconsumedTraffic } from '../recovery/scenario';
 import { cancelSteps } from './cancel';
 import { differingImagesStep } from './differing-images';
+import { statusCommandsStep } from './status-commands';
 
 // Valkey is the lightest product. Using one proxy without a virtual IP saves three containers.
 describeLifeCycle(
@@ -35,6 +36,8 @@ describeLifeCycle(
         expect(await traffic.stop()).toMatchObject({ lost: [] });
       },
     );
+
+    statusCommandsStep(life);
 
     differingImagesStep(life);
 
