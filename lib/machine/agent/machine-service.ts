@@ -6,7 +6,7 @@ import { shellQuote } from '../../core/node/container-options';
 import { HOST_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
 import { commandLine, DELIVERY_SECONDS, scriptCommand } from './commands';
 import { MachineEngine } from './machine-engine';
-import { UnitHost } from './unit-host';
+import { UnitHost, unitPath } from './unit-host';
 import { NEW_UNIT } from './unit-changes';
 import { MachineAgentService } from './machine';
 
@@ -64,9 +64,13 @@ export class MachineService extends ContainerService {
   }
 
   private async isImageMissing(): Promise<boolean> {
-    const inspection = commandLine('docker', 'image', 'inspect', this.service.image.name);
+    const { name } = this.service.image;
+    // The unit may still have the image of an earlier deploy.
+    const isUsed = commandLine('grep', '-F', name, unitPath(this.container));
+    const inspection = commandLine('docker', 'image', 'inspect', name);
     // The exit code is the same for a missing image and a stopped Docker engine.
-    return (await this.host.machine.exec(`{ ! ${inspection} && docker version; } >/dev/null`)).code === 0;
+    const command = `{ ${isUsed} && ! ${inspection} && docker version; } >/dev/null`;
+    return (await this.host.machine.exec(command)).code === 0;
   }
 
   public override async check(): Promise<string> {

@@ -26,9 +26,15 @@ export class ReadyTimeout {
     lastState?: string,
   ): Promise<CommandResult> {
     const seconds = this.extend(limitSeconds);
+    const started = Date.now();
     const result = await command(seconds);
-    if (result.code !== TIMED_OUT || this.seconds === undefined) return result;
+    if (!hasTimedOut(result, started, seconds) || this.seconds === undefined) return result;
     const state = lastState === undefined ? '' : `; last known state: ${lastState}`;
     return { ...result, stderr: this.explain(lastLine(result.stderr) + state, seconds) };
   }
+}
+
+/** Whether a command that began at `started` has used up its limit. A script's own has the same code. */
+export function hasTimedOut({ code }: CommandResult, started: number, limitSeconds: number): boolean {
+  return code === TIMED_OUT && Math.ceil((Date.now() - started) / 1000) >= limitSeconds;
 }

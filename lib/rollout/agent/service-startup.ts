@@ -3,7 +3,7 @@ import { shProgram } from '../../core/node/program';
 import { ReadyQuery } from '../rules/control';
 import { AgentError, CommandResult, lastLine, LIMIT_SECONDS, pause, problemOf, TIMED_OUT } from './engine';
 import { readyCommand } from './ready-command';
-import { ReadyTimeout } from './ready-timeout';
+import { hasTimedOut, ReadyTimeout } from './ready-timeout';
 import { ASK_SECONDS, Container } from './service-command';
 
 /** Minimum time that a new container gets until its entry point has put the first files in place. */
@@ -47,9 +47,10 @@ export class ServiceStartup {
     const first = declared.operations.limitSeconds?.ready ?? ASK_SECONDS;
     // One stuck check must not use up a long wait, but slow checks must be able to finish.
     const limitSeconds = Math.min(first * 2 ** this.timeouts, this.timeout.extend(first));
+    const started = Date.now();
     try {
       const answer = await engine.exec(container, readyCommand(declared, query), { limitSeconds });
-      if (answer.code === TIMED_OUT) {
+      if (hasTimedOut(answer, started, limitSeconds)) {
         this.timeouts++;
         return `its health check did not answer within ${limitSeconds} s; last known state: ${this.lastState}`;
       }

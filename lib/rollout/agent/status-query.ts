@@ -15,7 +15,8 @@ import { usageCommand, usageIn } from './usage';
 
 /** Linux limits one argument to 128 KiB, and quoting makes it longer. A longer script is sent as input. */
 const MAX_ARGUMENT_BYTES = 80_000;
-const USAGE_SECONDS = 20;
+/** The usage and the description are only shown, so they must not delay the report of a server that hangs. */
+const DETAIL_SECONDS = 30;
 const MARK = randomUUID();
 const CONDITIONS = { running: '', healthy: '$is_healthy && ', current: '$is_healthy && $is_current && ' };
 const STARTING = { problem: 'is starting', causes: [{ name: 'starting' }] };
@@ -73,10 +74,10 @@ export async function queryStatus(
   const readySeconds = limits?.ready ?? ASK_SECONDS;
   const ready = readyCommand(declared, { without, explain: true });
   const all = Object.entries<Question | undefined>({
-    usage: { command: usageCommand(declared), limitSeconds: USAGE_SECONDS, when: 'running' },
+    usage: { command: usageCommand(declared), limitSeconds: DETAIL_SECONDS, when: 'running' },
     describe: describe && {
       command: describe,
-      limitSeconds: limits?.describe ?? ASK_SECONDS,
+      limitSeconds: limits?.describe ?? DETAIL_SECONDS,
       when: 'running',
     },
     ...questions,
@@ -89,7 +90,7 @@ export async function queryStatus(
     ...all.map(renderQuestion),
     'exit 0',
   ].join('\n');
-  const limitSeconds = all.reduce((sum, each) => sum + each.limitSeconds, readySeconds);
+  const limitSeconds = readySeconds + Math.max(ASK_SECONDS, ...all.map((each) => each.limitSeconds));
   const whole = await (Buffer.byteLength(script) <= MAX_ARGUMENT_BYTES
     ? engine.exec(container, ['sh', '-c', script], { limitSeconds })
     : engine.exec(container, ['sh', '-c', 'eval "$(cat)"'], { limitSeconds, input: script }));

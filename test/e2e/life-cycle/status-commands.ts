@@ -43,6 +43,7 @@ export function statusCommandsStep(life: LifeCycle<ServersSite>): void {
     await last.must("docker ps --format '{{.Names}}.service' | xargs systemctl stop");
     await eventually('the others serve', 60, async () => {
       expect(await recordStatus()).toEqual({ state: 'degraded', commands: [1, 1, 1] });
+      return true;
     });
     await cluster.succeeds('repair');
   });

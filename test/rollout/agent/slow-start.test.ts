@@ -3,6 +3,7 @@ import { PooledHost } from '../../../lib/machine/agent/pool/request';
 import { sharedHost } from '../../../lib/machine/agent/pool/shared-host';
 import { CommandResult, Engine, pause, TIMED_OUT } from '../../../lib/rollout/agent/engine';
 import { groupControlOf } from '../../../lib/rollout/agent/group-control';
+import { ReadyTimeout } from '../../../lib/rollout/agent/ready-timeout';
 import { awaitHealthy } from '../../../lib/rollout/rules/readiness';
 import { targetsOf } from '../../../lib/rollout/rules/targets';
 import { AGENT_GROUP } from '../../docker/fake-engine';
@@ -88,4 +89,9 @@ describe.each(['Docker', 'a machine'])('a slow host on %s', (platform) => {
 it('a wait of fixed length does not advise the option', async () => {
   const group = { ...createControl('Docker', 180), readyTimeoutSeconds: 30 };
   expect(await findProblem(waitForHealth(group))).toMatch(/after 30 s:\n.*loads its queues$/);
+});
+
+it("a script's own timeout does not advise the option", async () => {
+  const result = { code: TIMED_OUT, stdout: '', stderr: 'no answer after 9 s' };
+  expect(await new ReadyTimeout(180).run(180, () => Promise.resolve(result))).toBe(result);
 });
