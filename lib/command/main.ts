@@ -2,81 +2,61 @@
 /** The program `cdktf-brokers`. Its first argument chooses the command. */
 import { Command, CommanderError } from 'commander';
 import { ValidationError } from '../core/model/errors';
-import { admitCommand } from './admit';
-import { adoptCommand } from './adopt';
-import { alertsCommand } from './alerts';
-import { backupCommand } from './backup';
-import { bundleCommand } from './bundle';
-import { certificatesCommand } from './certificates';
-import { checkCommand } from './check';
-import { cliCommand } from './cli';
-import { connectCommand } from './connect';
-import { discardCommand } from './discard';
-import { drillCommand } from './drill';
-import { exportMonitoringCommand } from './export-monitoring';
-import { imagesCommand } from './images';
-import { initCommand } from './init';
-import { logsCommand } from './logs';
-import { moveCommand } from './move';
-import { policyCommand } from './policy';
-import { rebootCommand } from './reboot';
-import { recoverCommand } from './recover';
-import { repairCommand } from './repair';
-import { replaceCommand } from './replace';
-import { restartCommand } from './restart';
-import { restoreCommand } from './restore';
-import { rotateCommand } from './rotate';
-import { statusCommand } from './status';
-import { supportCommand } from './support';
-import { switchOverCommand } from './switch-over';
 import { UsageError } from './usage';
-import { versionsCommand } from './versions';
 
 const WRONG_USAGE = 2;
 const MORE = `
 Run these in the folder of cdktf.json. On Alibaba Cloud they need the same credentials as a deploy.
 Exit code: 0 done, 1 failed, 2 wrong usage, 3 status found a difference.`;
 
-const program = new Command('cdktf-brokers')
-  .usage('COMMAND [--help]')
-  .addHelpText('after', MORE)
-  .configureHelp({ subcommandTerm: (each) => each.name() })
-  .exitOverride();
-for (const each of [
-  initCommand(),
-  checkCommand(),
-  policyCommand(),
-  discardCommand(),
-  statusCommand(),
-  versionsCommand(),
-  alertsCommand(),
-  logsCommand(),
-  cliCommand(),
-  connectCommand(),
-  restartCommand(),
-  rebootCommand(),
-  replaceCommand(),
-  rotateCommand(),
-  switchOverCommand(),
-  drillCommand(),
-  repairCommand(),
-  recoverCommand(),
-  backupCommand(),
-  restoreCommand(),
-  adoptCommand(),
-  moveCommand(),
-  admitCommand(),
-  supportCommand(),
-  imagesCommand(),
-  bundleCommand(),
-  certificatesCommand(),
-  exportMonitoringCommand(),
-])
-  program.addCommand(
-    each.exitOverride().showHelpAfterError(`Usage: cdktf-brokers ${each.name()} ${each.usage()}`),
-  );
+/** The commands in the order of the help. Only the one that is named is loaded, to start faster. */
+const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
+  init: async () => (await import('./init.js')).initCommand(),
+  check: async () => (await import('./check.js')).checkCommand(),
+  policy: async () => (await import('./policy.js')).policyCommand(),
+  discard: async () => (await import('./discard.js')).discardCommand(),
+  status: async () => (await import('./status.js')).statusCommand(),
+  versions: async () => (await import('./versions.js')).versionsCommand(),
+  alerts: async () => (await import('./alerts.js')).alertsCommand(),
+  logs: async () => (await import('./logs.js')).logsCommand(),
+  cli: async () => (await import('./cli.js')).cliCommand(),
+  connect: async () => (await import('./connect.js')).connectCommand(),
+  restart: async () => (await import('./restart.js')).restartCommand(),
+  reboot: async () => (await import('./reboot.js')).rebootCommand(),
+  replace: async () => (await import('./replace.js')).replaceCommand(),
+  rotate: async () => (await import('./rotate.js')).rotateCommand(),
+  'switch-over': async () => (await import('./switch-over.js')).switchOverCommand(),
+  drill: async () => (await import('./drill.js')).drillCommand(),
+  repair: async () => (await import('./repair.js')).repairCommand(),
+  recover: async () => (await import('./recover.js')).recoverCommand(),
+  backup: async () => (await import('./backup.js')).backupCommand(),
+  restore: async () => (await import('./restore.js')).restoreCommand(),
+  adopt: async () => (await import('./adopt.js')).adoptCommand(),
+  move: async () => (await import('./move.js')).moveCommand(),
+  admit: async () => (await import('./admit.js')).admitCommand(),
+  support: async () => (await import('./support.js')).supportCommand(),
+  images: async () => (await import('./images.js')).imagesCommand(),
+  bundle: async () => (await import('./bundle.js')).bundleCommand(),
+  certificates: async () => (await import('./certificates.js')).certificatesCommand(),
+  'export-monitoring': async () => (await import('./export-monitoring.js')).exportMonitoringCommand(),
+};
 
-program.parseAsync().catch((error: unknown) => {
+async function main(): Promise<void> {
+  const program = new Command('cdktf-brokers')
+    .usage('COMMAND [--help]')
+    .addHelpText('after', MORE)
+    .configureHelp({ subcommandTerm: (each) => each.name() })
+    .exitOverride();
+  const all = Object.entries(COMMANDS);
+  const named = all.filter(([name]) => name === process.argv[2]);
+  for (const each of await Promise.all((named.length > 0 ? named : all).map(([, load]) => load())))
+    program.addCommand(
+      each.exitOverride().showHelpAfterError(`Usage: cdktf-brokers ${each.name()} ${each.usage()}`),
+    );
+  await program.parseAsync();
+}
+
+main().catch((error: unknown) => {
   if (error instanceof CommanderError) {
     process.exitCode = error.exitCode === 0 ? 0 : WRONG_USAGE;
     return;

@@ -189,7 +189,8 @@ function shorten(command: string): string | undefined {
     Buffer.byteLength(shellQuote(shellQuote(text))) <= MAX_COMMAND_BYTES;
   if (fits(command)) return command;
   const packed = gzipSync(command, { level: 9 }).toString('base64');
-  const compressed = `# ${getTitle(command).replace(/^# /, '')}\neval "$(echo ${packed} | base64 -d | gzip -d)"`;
+  const title = getTitle(command).replace(/^# /, '');
+  const compressed = `# ${title}\n${scriptCommand('ecs-compressed', packed)}`;
   return fits(compressed) ? compressed : undefined;
 }
 
