@@ -43,14 +43,11 @@ afterAll(async () => {
 
 /** Counts the messages that Kafka's console consumer gets from the survivor. */
 async function countReadable(): Promise<number> {
-  const options = `--topic single --partition ${own} --offset earliest --max-messages 10 --timeout-ms 20000`;
-  const { output } = await cluster.brokers(
-    'cli',
-    SURVIVOR,
-    '--',
-    'kafka-console-consumer',
-    ...options.split(' '),
-  );
+  const command =
+    `cli ${GROUP} --host ${SURVIVOR} -- kafka-console-consumer --topic single --partition ${own} --offset 0 ` +
+    '--max-messages 10 --timeout-ms 20000 --command-property enable.auto.commit=false ' +
+    '--command-property socket.connection.setup.timeout.ms=2000';
+  const { output } = await cluster.brokers(...command.split(' '));
   const count = /Processed a total of (\d+)/.exec(output)?.[1];
   if (count === undefined) throw new Error(output);
   return Number(count);

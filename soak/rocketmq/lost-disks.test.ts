@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { eventually, must, run } from '../../scripts/command';
+import { eventually, must } from '../../scripts/command';
 import { GuardedCluster, LOSE_DISK, LOSE_END } from './guarded-cluster';
 import { ask, storedIn, untilAllServe } from '../../test/e2e/rocketmq/servers';
 import { FAULT_MILLISECONDS } from './waiting';
@@ -15,6 +15,7 @@ const cluster = new GuardedCluster(
   },
   { firstProxy: true },
 );
+const RECOVER = ['recover', 'e2e-rocket-lost-mq', '--yes'];
 const CONTROLLERS = [1, 2, 3].map((host) => cluster.container(host, 'name-server'));
 
 /** Kills the slave, and then the master once it is the only broker in sync. */
@@ -64,7 +65,9 @@ it('readmits running brokers after all controllers have lost their disks, and fi
   const count = await cluster.fill();
   await must('docker', 'kill', ...CONTROLLERS);
   for (const controller of CONTROLLERS) await cluster.onDisk(controller, LOSE_DISK);
-  expect(await cluster.recover()).toEqual(['readmit']);
+  await must('docker', 'start', ...CONTROLLERS);
+  for (const broker of cluster.brokers) await cluster.reason(broker, 'readmit');
+  expect(await cluster.deployment.succeeds(...RECOVER)).toContain('with the controllers again');
   await cluster.expectKept(count);
 
   const [master] = await cluster.roles();
@@ -86,8 +89,7 @@ it('erases messages that a master continued without, but only on confirmation', 
   await must('docker', 'start', slave);
   expect(await cluster.reason(slave, 'stays down to keep them')).not.toMatch(/run \/opt/);
   expect(await ask(slave, 'discard')).toMatchObject({ code: 1 });
-  const discard = ['exec', slave, '/opt/brokers/bin/rocketmq-node', 'discard', '--lose-messages'];
-  expect(await run('docker', discard)).toMatchObject({ code: 0 });
+  expect(await cluster.deployment.succeeds(...RECOVER)).toContain('Erases its messages');
   expect(await cluster.recover()).toEqual([]);
   await cluster.expectKept(left);
 });

@@ -91,7 +91,7 @@ describe('a ValkeyReplication whose hosts were all down', () => {
     expect(await valkey.tell(primary, 'server', 'accept-loss')).toContain(
       'run valkey-node accept-loss --confirm',
     );
-    await valkey.tell(primary, 'server', 'accept-loss', '--confirm');
+    expect(await valkey.succeeds('recover', `${PREFIX}-valkey`, '--yes')).toContain('loses the writes after');
     expect([await copiesOf('orders:first'), await copiesOf()]).toEqual([3, 0]);
   });
 

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must, run } from '../../scripts/command';
 import { HeldDisks } from '../recovery/held-disks';
-import { Hosts } from '../../test/e2e/recovery/hosts';
 import { containers } from '../../test/e2e/support/containers';
 import { buildFrugalImage, DeployedEnsemble, PATIENT } from '../../test/e2e/zookeeper/deployed-ensemble';
 import { installKazoo, Kazoo } from '../../test/e2e/zookeeper/kazoo';
@@ -77,7 +76,6 @@ describe('a ZooKeeper ensemble', () => {
 
   it('lets no empty member vote against a disk that may be fuller, and recovers by its advice', async () => {
     const [before] = await versions();
-    const hosts = await Hosts.of(ensemble.directory, `${PREFIX}-zookeeper`);
     await docker('kill', ...IDS);
     await disks.run(ensemble.names(2, 3), 'rm -r ./*');
     await docker('start', 2, 3);
@@ -88,7 +86,8 @@ describe('a ZooKeeper ensemble', () => {
     await ensemble.reasonOf(1, 'has no leader');
     expect(await ensemble.ask(2, 'accept-loss')).toContain(`only ${PREFIX}-zookeeper-3 has would be lost`);
     await docker('start', 3);
-    await hosts.recover(120);
+    await ensemble.reasonOf(3, 'its disk is empty');
+    expect(await ensemble.succeeds('recover', `${PREFIX}-zookeeper`, '--yes')).toContain('Loses the writes');
     expect(await versions()).toEqual([before, before, before]);
   });
 

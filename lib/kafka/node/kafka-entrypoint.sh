@@ -64,7 +64,7 @@ cd "$home"
 [[ ! -v REPLICATION_PORT ]] || /opt/brokers/bin/kafka-settings apply 86400 &
 server=("${as_kafka[@]}" java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
   -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
-  -XX:+ExitOnOutOfMemoryError -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties
+  -XX:+ExitOnOutOfMemoryError -XX:+EnableDynamicAgentLoading -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties
   -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
 "${server[@]}" &
 pid=$!

@@ -31,7 +31,7 @@ plan_survivor() {
     ((${#silent[@]} > 0 && 2 * (${#holders[@]} + 1) <= ${#nodes[@]})) || return 0
     [[ -e $bin/rabbitmq_alone ]] ||
       fail 'was deployed by an earlier release, which cannot keep returning hosts out. Replace the machines first.'
-    majority=$($bin/rabbitmq-node alone has-majority)
+    majority=$($bin/rabbitmq-node alone has-majority "${holders[@]}")
     [[ $majority == false ]] || return 0
     ((${#holders[@]} == 0)) ||
       fail "still reaches ${holders[*]#*@}. Only one host can continue alone: shut the others down first."

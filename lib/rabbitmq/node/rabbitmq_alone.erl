@@ -10,10 +10,10 @@
 -define(MAX_NAMES, 10).
 
 -spec alone([string()], rabbitmq_node:context()) -> term().
-alone(["has-majority"], #{store := Store}) ->
+alone(["has-majority" | Reached], #{store := Store}) ->
   Members = list_members(Store),
   Members =/= [] orelse fail(1, "is still starting. Try again in a minute.", []),
-  say("~s", [2 * length([Node || Node <- Members -- [node()], net_adm:ping(Node) =:= pang]) < length(Members)]);
+  say("~s", [2 * length(Members -- [node() | [list_to_atom(Node) || Node <- Reached]]) < length(Members)]);
 alone(["list-losses"], _) ->
   lists:keymember(force_shrink_member_to_current_member, 1, rabbit_quorum_queue:module_info(exports)) orelse
     fail(1, "runs RabbitMQ ~s, which cannot shrink a queue without its majority.", [rabbit:product_version()]),

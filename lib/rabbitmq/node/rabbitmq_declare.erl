@@ -112,10 +112,11 @@ definitions_of(Ids, Declared) ->
 
 %% A broker silently leaves queues out while fewer nodes run than its target size.
 %% A node that never came must not hold queues back, so a majority suffices, three nodes at most.
-%% The action `joined` adds the missing members later.
+%% A recovered cluster may have fewer members than that. The action `joined` adds the missing members later.
 -spec import(rabbitmq_items:definitions(), [node()]) -> ok.
 import(Definitions, Nodes) ->
-  Least = min(3, length(Nodes) div 2 + 1),
+  Recovered = [length(rabbit_nodes:all()) || filelib:is_file("/var/lib/rabbitmq/mnesia/generation")],
+  Least = lists:min([3, length(Nodes) div 2 + 1 | Recovered]),
   set_target_size(Least),
   Deadline = erlang:monotonic_time(second) + 120,
   retry(Deadline, fun() -> [too_few || not rabbit_nodes:reached_target_cluster_size()] end),

@@ -3,8 +3,10 @@
 # Valkey's part of `cdktf-brokers recover`, for a server or a sentinel.
 set -euo pipefail
 
-if [[ $1 == accept-loss ]]; then
-  /opt/brokers/bin/valkey-node accept-loss --confirm >/dev/null
-elif loss=$(cat /run/valkey/loss 2>/dev/null); then
+# The step of another server may have ended this one's wait.
+loss=$(cat /run/valkey/loss 2>/dev/null) || exit 0
+if [[ $1 == plan ]]; then
   printf '%s\n' accept-loss "${loss^}."
+else
+  /opt/brokers/bin/valkey-node accept-loss --confirm >/dev/null
 fi
