@@ -9,7 +9,7 @@ import { Case } from './case';
 
 const PREFIX = 'e2e-rabbit-alone';
 const GROUP = `${PREFIX}-it`;
-const QUEUES = { orders: {}, log: { type: 'stream' } } as const;
+const QUEUES = { orders: {}, log: { type: 'stream' }, plain: { type: 'classic' } } as const;
 const REPLICAS =
   '[length(Members) || Type <- [quorum, stream], Queue <- rabbit_amqqueue:list_by_type(Type), ' +
   '{_, Members} <- rabbit_amqqueue:info(Queue, [members])].';
@@ -32,6 +32,15 @@ describe.each([
         (connection) => connection.queueDeclare({ queue: `classic-${number}`, durable: true }),
         number,
       );
+    // Moves the declared queue to a host that will be lost.
+    await cluster.connected(async (connection) => {
+      await connection.queueDelete('plain');
+      await connection.queueDeclare({
+        queue: 'plain',
+        durable: true,
+        arguments: { 'x-queue-type': 'classic' },
+      });
+    }, 2);
     await publish();
   });
   afterAll(() => cluster.remove());
@@ -96,7 +105,8 @@ describe.each([
     await publish();
     await awaitAdvice(cluster, 'degraded', 'stopped');
     expect(await readOne('orders')).toMatchObject({ routingKey: 'orders' });
-    expect(await cluster.queues()).toEqual(['classic-1', 'log', 'orders']);
+    expect(await cluster.queues()).toEqual(['classic-1', 'log', 'orders', 'plain']);
+    expect(await cluster.offer('plain', 1, {}, 1)).toBe(1);
     expect(await cluster.fails('recover', GROUP, '--yes')).toContain('needs no recovery');
   });
 

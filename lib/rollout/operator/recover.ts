@@ -20,7 +20,6 @@ import { PlacedService, ReachedGroup } from './reached-group';
 
 /** Slightly above the timeouts of the products' own steps. */
 const STEP_SECONDS = 1800;
-const PROGRESS_SECONDS = 15;
 const POLL_SECONDS = 3;
 
 /** Continues a cluster with the data that is left, by the steps that its product proposes. */
@@ -53,16 +52,8 @@ export class GroupRecovery {
     const { name } = this.group.declared;
     if (!isDeepStrictEqual((await this.plan(host)).steps, steps))
       throw new AgentError(`The state of ${name} has changed since you confirmed. Run the command again.`);
-    const began = this.io.now();
-    const progress = setInterval(() => {
-      this.io.print(`${name}: still recovering after ${Math.round((this.io.now() - began) / 1000)} s`);
-    }, PROGRESS_SECONDS * 1000);
-    try {
-      await inParallel(this.servers, (server) => this.takeStep(server, steps));
-      return steps.some(({ action }) => action === ALONE) ? 0 : await this.awaitOutcome(steps);
-    } finally {
-      clearInterval(progress);
-    }
+    await inParallel(this.servers, (server) => this.takeStep(server, steps));
+    return steps.some(({ action }) => action === ALONE) ? 0 : this.awaitOutcome(steps);
   }
 
   private async takeStep({ host, service }: PlacedService, steps: readonly RecoveryStep[]): Promise<void> {
