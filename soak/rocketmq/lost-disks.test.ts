@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { eventually, must } from '../../scripts/command';
 import { GuardedCluster, LOSE_DISK, LOSE_END } from './guarded-cluster';
+import { awaitAdvice } from '../../test/e2e/recovery/advised';
 import { ask, storedIn, untilAllServe } from '../../test/e2e/rocketmq/servers';
 import { FAULT_MILLISECONDS } from './waiting';
 
@@ -57,7 +58,10 @@ it.for([
   await cluster.onDisk(master, damage);
   await must('docker', 'start', master);
   await cluster.reason(master, `waits for its replicas on ${slave.replace('-broker-a', '')}`);
-  expect(await cluster.recover()).toEqual(['lead']);
+  await must('docker', 'start', slave);
+  const advised = await awaitAdvice(cluster.deployment, 'out of service', 'needs-recovery');
+  expect(await cluster.deployment.succeeds(...advised, '--yes')).toContain('Becomes the master of broker-a');
+  expect(await cluster.recover()).toEqual([]);
   await cluster.expectKept(count);
 });
 

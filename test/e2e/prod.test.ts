@@ -3,7 +3,9 @@ import { EcsProd } from './ecs/prod';
 import { BROKERS } from './support/prod-settings';
 import { connect, drain, publish } from './support/traffic';
 
-/** Leaves a quarter of the cloud's limit on user data, 32 KiB before Base64 encoding, for a user's own files. */
+/**
+ * Leaves a quarter of the cloud's limit on user data, 32 KiB before Base64 encoding, for a user's own files.
+ */
 const MOST_BYTES = 24 * 1024;
 const MESSAGES = 100;
 

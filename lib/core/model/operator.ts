@@ -82,9 +82,9 @@ export interface ProductCommands {
    */
   readonly drill?: Command;
   /**
-   * Exits 0 if clients can publish or write, as far as this host knows. If only some writes succeed, it says so
-   * on standard output. Otherwise it prints its causes and then the reason to standard error. It runs on all
-   * hosts at once, and must leave the users' data unchanged.
+   * Exits 0 if clients can publish or write, as far as this host knows. If only some writes succeed, it says
+   * so on standard output. Otherwise it prints its causes and then the reason to standard error. It runs on
+   * all hosts at once, and must leave the users' data unchanged.
    * @default they can while any server of the group is healthy
    */
   readonly takesWrites?: Command;
@@ -95,8 +95,8 @@ export interface ProductCommands {
    */
   readonly monitorsWrites?: boolean;
   /**
-   * What `status` advises for the product's own causes. `takesWrites` and `ready --explain` report a cause with
-   * the line `cause: NAME [HOST [VALUE...]]` on standard error.
+   * What `status` advises for the product's own causes. `takesWrites` and `ready --explain` report a cause
+   * with the line `cause: NAME [HOST [VALUE...]]` on standard error.
    * @default only the causes that any product can have
    */
   readonly remedies?: Remedies;

@@ -3,8 +3,8 @@ export interface RemedyStep {
   /** Leads up to the command, and has no final punctuation. It may contain `{cluster}` and `{hosts}`. */
   readonly text: string;
   /**
-   * Either `deploy`, or the arguments of `cdktf-brokers` without the stack, e.g. `logs {host}`. They may contain
-   * `{cluster}`, `{host}` and `{values}`. Hosts that need different commands get a line each.
+   * Either `deploy`, or the arguments of `cdktf-brokers` without the stack, e.g. `logs {host}`. They may
+   * contain `{cluster}`, `{host}` and `{values}`. Hosts that need different commands get a line each.
    */
   readonly next: string;
 }

@@ -29,8 +29,8 @@ export function declareWritesAlert(series: Series): AlertRule {
 }
 
 /**
- * Ends an outage that the write check disproves, as on the survivor of a recovery. The check must be newer than
- * the fault, so the `condition` must have held for 90 s.
+ * Ends an outage that the write check disproves, as on the survivor of a recovery. The check must be newer
+ * than the fault, so the `condition` must have held for 90 s.
  */
 export function excludeWhileWritable(series: Series, condition: string): string {
   const earlier = `count_over_time((${condition})[90s:10s]) >= 9`;

@@ -55,7 +55,11 @@ function listHostCauses(group: GroupStatus, { data = 'replicated' }: ProductAdvi
 /** Names the cause of a service that reports none. */
 function nameByState({ host, isStopped, configuration }: HostStatus, { name, hosts }: GroupStatus): string {
   if (name === PUBLISHED_PORTS) return 'missing';
-  if (isStopped !== true) return configuration === undefined ? 'unreachable' : 'unknown';
+  if (isStopped !== true) {
+    if (configuration !== undefined) return 'unknown';
+    const areOthersHealthy = hosts.every((each) => each.host === host || each.problem === undefined);
+    return areOthersHealthy && hasReplicaElsewhere(host, hosts) ? 'host-unreachable' : 'unreachable';
+  }
   const isExactlyThisHost = hosts.every((each) => (each.host === host) === (each.isStopped === true));
   return isExactlyThisHost && hasReplicaElsewhere(host, hosts) ? 'host-stopped' : 'stopped';
 }

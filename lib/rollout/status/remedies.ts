@@ -43,8 +43,12 @@ export const COMMON_REMEDIES: Remedies = {
   // Unlike `restart`, this takes the groups in the right order, and stops nothing that is running.
   stopped: step('To start the stopped services', 'repair'),
   missing: step('To start or recreate the missing services of {hosts}', 'deploy'),
+  'host-unreachable': [
+    { text: 'If you cannot bring {hosts} back, replace its machine', next: 'replace {host}' },
+    { text: 'Once {hosts} can be reached again, start whatever has not started by itself', next: 'deploy' },
+  ],
   unreachable: step('Bring back or replace {hosts}, which cannot be reached. Then deploy', 'deploy'),
 };
 
-/** Causes that others can explain. Each is shown only while all causes of its cluster come later in this list. */
+/** Causes that others can explain. Each is hidden by those before it, and by any cause that is not listed. */
 export const EFFECTS: readonly string[] = ['starting', 'network', 'unknown', 'writes-rejected', 'waiting'];

@@ -4,6 +4,7 @@ import { ClusterState, GroupStatus } from '../../../lib/rollout/agent/drift';
 import { eventually, must, run } from '../../../scripts/command';
 import { DeployedRow } from '../contract/deployed-row';
 import { apart, hold } from '../monitoring/faults';
+import { Hosts } from '../recovery/hosts';
 
 const QUIET_MILLISECONDS = 4000;
 
@@ -72,4 +73,16 @@ export function describeCut(host: string, others: readonly string[]): Situation 
     inject: async () => (repair = await hold(apart([host], others))),
     byHand: () => repair?.(),
   };
+}
+
+/** Empties the disks of all hosts but the first. */
+export function describeLostDisks({ directory, group }: DeployedRow): Situation {
+  const inject = async (): Promise<void> => {
+    const hosts = await Hosts.of(directory, group);
+    const lost = hosts.names.slice(1);
+    // One after the other, so that the survivor has every confirmed message.
+    for (const name of lost) await hosts.kill(name).then(() => hosts.emptyDisk(name));
+    await hosts.start(lost);
+  };
+  return { cause: 'needs-recovery', state: 'out of service', inject };
 }

@@ -1,9 +1,8 @@
 import { must } from '../../../scripts/command';
 import { LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
-import { Hosts } from '../recovery/hosts';
 import { evaluate } from '../support/broker';
-import { describeCut, expectTrueAdvice, Situation } from './advice';
+import { describeCut, describeLostDisks, expectTrueAdvice, Situation } from './advice';
 
 const state = 'out of service';
 /** Keeps 650 MiB in use, as a backlog would. The watermark is at 614 MiB. */
@@ -56,14 +55,5 @@ export function adviceSteps(life: LifeCycle): void {
 
   step('advises on a cut link', () => check(describeCut(host(1), [host(2)])));
 
-  step('advises on two lost disks', async () => {
-    const hosts = await Hosts.of(life.cluster.directory, life.cluster.group);
-    const lost = [host(2), host(3)];
-    const inject = async (): Promise<void> => {
-      // One after the other, so that the survivor has every confirmed message.
-      for (const name of lost) await hosts.kill(name).then(() => hosts.emptyDisk(name));
-      await hosts.start(lost);
-    };
-    await check({ cause: 'needs-recovery', state, inject });
-  });
+  step('advises on two lost disks', () => check(describeLostDisks(life.cluster)));
 }

@@ -8,7 +8,7 @@ import { dockerSite } from '../contract/docker-site';
 import { soakStep, step } from '../contract/step';
 import { anonymously } from '../zookeeper/deployed-ensemble';
 import { installKazoo, Kazoo } from '../zookeeper/kazoo';
-import { describeCut, expectTrueAdvice } from './advice';
+import { describeCut, describeLostDisks, expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { cancelSteps } from './cancel';
 import { growthStep } from './growth';
@@ -63,6 +63,7 @@ describeLifeCycle(
       const inject = () => kill(...cluster.names(2, 3));
       await expectTrueAdvice(cluster, { cause: 'stopped', state: 'out of service', inject });
     });
+    step('advises on two lost disks', () => expectTrueAdvice(life.cluster, describeLostDisks(life.cluster)));
     recoveryStep(life);
     znodeBackupSteps();
     const watched = monitoringSteps(life, { absent: /^brokers_takes_writes$/ });
