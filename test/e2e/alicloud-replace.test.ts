@@ -1,0 +1,49 @@
+// Runs the commands that replace resources on `prod`, with its bucket, role and balancer. No broker runs.
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { NewAccount } from './ecs/new-account';
+
+const INSTANCE = 'alicloud_instance';
+const HOST = 'prod-rabbitmq-2';
+
+let account: NewAccount;
+
+const machine = () => account.cloud.provider.resources(INSTANCE).find(({ values }) => values['instance_name'] === HOST);
+
+beforeAll(async () => {
+  account = await NewAccount.start();
+  const { code, output } = await account.deploy();
+  if (code !== 0) throw new Error(output);
+});
+
+afterAll(() => {
+  account.remove();
+});
+
+it('deploys nothing from a project without the state', async () => {
+  const { output } = await account.addProject().brokers('replace', HOST, '--yes', '--with-changes');
+  expect(output).toContain('The Terraform state of prod is empty');
+});
+
+it('checks the bucket again, and changes no cloud resource', async () => {
+  const { journal } = account.cloud.provider;
+  journal.length = 0;
+  const { code, output } = await account.brokers('images', '--upload');
+  expect(code, output).toBe(0);
+  expect(output).toContain('already in bucket');
+  expect(journal).toEqual([]);
+});
+
+it('protects a machine again that it has failed to replace, and succeeds the next time', async () => {
+  const id = machine()?.id ?? '';
+  account.cloud.provider.change(INSTANCE, id, { status: 'Stopped' });
+  account.cloud.rejections = [{ of: /^delete alicloud_instance/ }];
+  expect((await account.brokers('replace', HOST, '--yes')).output).toContain('Terraform has failed');
+  expect(machine()).toMatchObject({ id, values: { deletion_protection: true } });
+
+  account.cloud.rejections = [];
+  const { code, output } = await account.brokers('replace', HOST, '--yes', '--with-changes');
+  expect(code, output).toBe(0);
+  expect(output).toContain('These pending changes are deployed too');
+  expect(machine()?.id).not.toBe(id);
+  expect((await account.terraform('plan')).output).toContain('No changes.');
+});
