@@ -7,7 +7,8 @@ const HOST = 'prod-rabbitmq-2';
 
 let account: NewAccount;
 
-const machine = () => account.cloud.provider.resources(INSTANCE).find(({ values }) => values['instance_name'] === HOST);
+const machine = () =>
+  account.cloud.provider.resources(INSTANCE).find(({ values }) => values['instance_name'] === HOST);
 
 beforeAll(async () => {
   account = await NewAccount.start();

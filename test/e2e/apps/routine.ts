@@ -29,10 +29,9 @@ export function declare(app: App, settings: RoutineSettings): void {
     docker: alicloud.DockerInstallation.fromDistribution(),
     images: brokers.Images.fromRegistry({ valkey: settings.image }),
     engine: { insecureRegistries: [settings.registry] },
-    overrides: { alicloud_instance: instance },
     deletionProtection,
   };
-  const machine = { instanceType: 'ecs.g8i.large' };
+  const machine = { instanceType: 'ecs.g8i.large', overrides: { alicloud_instance: instance } };
   const platform = isShared
     ? new alicloud.SharedEcsPlatform(stack, 'ecs', {
         ...common,
