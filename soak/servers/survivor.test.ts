@@ -16,8 +16,9 @@ it('recovers RabbitMQ with inter-node TLS while two servers are off, and takes t
   cluster.change({ tls: { ...cluster.tls, betweenNodes: cluster.tls.shown } });
   await cluster.mustApply();
   const { endpoint } = await cluster.loginOf();
-  const others = servers.machines.filter(({ address }) => !endpoint.startsWith(`${address}:`));
-  expect(others).toHaveLength(2);
+  const survivor = servers.machines.find(({ address }) => endpoint.startsWith(`${address}:`));
+  if (survivor === undefined) throw new Error(`no server has the proxy at ${endpoint}`);
+  const others = servers.machines.filter((machine) => machine !== survivor);
 
   await cluster.underTraffic('the loss of two servers', async (traffic) => {
     // The survivor may lag behind a majority of the other two, so it first becomes a part of every majority.
@@ -27,7 +28,19 @@ it('recovers RabbitMQ with inter-node TLS while two servers are off, and takes t
     cluster.changeComputer();
     console.log(await cluster.succeeds('recover', cluster.group, '--yes'));
     await traffic.goesOn(2);
+    // The old servers first run without the survivor, so that their running brokers must notice the recovery.
+    const filter = (flag: string): Promise<string> =>
+      survivor.must(`iptables -w ${flag} INPUT -s ${others.map(({ address }) => address).join()} -j DROP`);
+    await filter('-I');
     await Promise.all(others.map((machine) => machine.boot()));
+    for (const machine of others)
+      await eventually(
+        'an old broker',
+        120,
+        () => machine.must(`bash -c ': </dev/tcp/${machine.address}/5672'`),
+        2000,
+      );
+    await filter('-D');
     const status = await eventually('a healthy cluster', 120, () => cluster.succeeds('status'), 10_000);
     expect(status.match(/keeps its data from before a recovery/g)).toHaveLength(2);
   });

@@ -36,7 +36,7 @@ function build(stack: TerraformStack, platform: IPlatform): void {
 
 /** The scripts that a machine needs to start its containers. The roll-out delivers the others. */
 const FIRST =
-  /^(install-files|rabbitmq(-admission|-boot-import|-eval|-peers|_dismiss)|\w+-(cli|declared|entrypoint|health|redact|get|check|interface|leads|secrets))$/;
+  /^(install-files|rabbitmq(-admission|-boot-import|-eval|-generation|-peers|_dismiss)|\w+-(cli|declared|entrypoint|health|redact|get|check|interface|leads|secrets))$/;
 
 function forFirstBoot(bundle: string): string {
   return bundle.replace(

@@ -128,6 +128,10 @@ it.each(['generated', 'kms'])(
 );
 
 describe('settings of Kafka', () => {
+  it('can turn off the pause of an isolated broker', () => {
+    expect(JSON.stringify(prod({ pauseWhenIsolated: false }))).toMatch(/pauseWhenIsolated\\+": false/);
+  });
+
   it.each([
     [{}, 'registry.example.com/brokers/kafka:4.4'],
     [{ version: '4.3', images: { kafka: 'kafka:4.3.2' } }, 'registry.example.com/brokers/kafka:4.3.2'],

@@ -46,6 +46,10 @@ it("a load balancer of prod has addresses outside the machines' range, so that t
   expect(machines).not.toEqual(expect.arrayContaining([expect.stringMatching(/\.10$/)]));
 });
 
+it('prod can keep the listeners of a minority open', () => {
+  expect(prod({ closeListenersInMinority: false }).text).toContain('/etc/brokers/keep-listeners-open');
+});
+
 it('prod replicates the queues of clients, and takes applications, plugins and a disk limit', () => {
   expect(prod().text).toContain(String.raw`\"default_queue_type\": \"quorum\"`);
   const { text, stack } = prod({
