@@ -33,7 +33,7 @@ export function pairMetrics({ hosts, port, listeners, floatingAddress }: Watched
     endpoints: hosts.map((host) => ({ name: 'haproxy', host, service: PROXY_KIND, port, keep: KEPT })),
     alerts: (series) => [
       tooFewServers(series, PROXY_KIND, 1),
-      ...(needed.length === 0 ? [] : [withoutServer(series, needed), proxyWithoutServer(series, needed)]),
+      ...(needed.length === 0 ? [] : [...withoutServer(series, needed), proxyWithoutServer(series, needed)]),
       ...connectionAlerts(byListener(shareOfLimit(series), 'proxy')),
       ...(floatingAddress === undefined ? [] : addressAlerts(series, floatingAddress)),
     ],
@@ -52,16 +52,26 @@ function explained(series: Series): string {
   return `group by (proxy) (${servers} and on (target) (${hosts} and on (cluster) (${outages})))`;
 }
 
-function withoutServer(series: Series, listeners: readonly HaproxyListenerConfig[]): AlertRule {
+function withoutServer(series: Series, listeners: readonly HaproxyListenerConfig[]): readonly AlertRule[] {
   const healthy = `max by (proxy) (${healthyServers(series, listeners)})`;
-  return {
-    ...OUTAGE,
-    name: 'ListenerWithoutServer',
-    expression: `${healthy} == 0 unless ${explained(series)}`,
-    measuredBy: measured(`${healthy} > 0`, 'proxy'),
-    forSeconds: 30,
-    summary: { en: 'listener {proxy} has no healthy server', zh: '监听器 {proxy} 没有可用的后端服务器' },
-  };
+  const common = { ...OUTAGE, measuredBy: measured(`${healthy} > 0`, 'proxy') };
+  return [
+    {
+      ...common,
+      name: 'ListenerWithoutServer',
+      expression: `${healthy} == 0 unless ${explained(series)}`,
+      forSeconds: 30,
+      summary: { en: 'listener {proxy} has no healthy server', zh: '监听器 {proxy} 没有可用的后端服务器' },
+    },
+    {
+      ...common,
+      name: 'BackendClusterDown',
+      expression: `${healthy} == 0 and ${explained(series)}`,
+      // That cluster sends the message.
+      severity: 'none',
+      summary: { en: 'the cluster behind listener {proxy} is down', zh: '监听器 {proxy} 的后端集群不可用' },
+    },
+  ];
 }
 
 /** One proxy that is cut off from the servers leaves the pair without a spare. */

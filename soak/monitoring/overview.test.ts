@@ -114,6 +114,7 @@ describe('the overview', () => {
     onTestFinished(() => hosts.start(down));
     for (const text of [outage, ...down.map((host) => `${host} ${silent}`), backup])
       await overview.expectText(text, ORDERS);
+    await overview.expectText(outage, 'shop-front');
     await overview.expectToFit(`overview-${language}`);
     expect(await runCommand(overview)).toContain(`${ORDERS} is out of service`);
   });

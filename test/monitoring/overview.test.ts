@@ -84,6 +84,14 @@ describe('the overview', () => {
     ]);
   });
 
+  it('shows an outage that is not sent after the one that causes it', async () => {
+    const alerts = [{ ...OUTAGE, cluster: 'cache', severity: 'none' }, OUTAGE];
+    expect(await read({ alerts }, 'h1')).toEqual(['2 clusters are out of service']);
+    expect((await read({ alerts }, 'section'))[1]).toContain(
+      'cache|valkey|Out of service|NoPrimary|Critical',
+    );
+  });
+
   it('lists the outage first and each command once, and counts the alerts that do not fit', async () => {
     const alerts = [...Array.from({ length: 30 }, () => WARNING), DOWN, OUTAGE];
     const [section] = await read({ alerts }, 'section');

@@ -61,7 +61,8 @@ export interface AlertRule {
   readonly measuredBy?: Measurement;
   /** How long the condition must last. A flapping condition must hold three times as long in total. */
   readonly forSeconds: number;
-  readonly severity: 'critical' | 'warning';
+  /** An alert with `none` is sent to nobody, but its role still decides the state of the cluster. */
+  readonly severity: 'critical' | 'warning' | 'none';
   /** @default it does not change the state of the cluster */
   readonly role?: AlertRole;
   /** One sentence without a full stop. `{LABEL}` stands for a series' label, `{value}` for its value. */

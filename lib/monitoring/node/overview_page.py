@@ -10,6 +10,7 @@ from alerts_api import FiringAlert
 from overview_state import Assessment, Chart, Facts, Host, Settings, assess_all
 from overview_words import TEXTS
 from relay_message import format_duration, format_time, is_critical, name_of, one_line
+from relay_states import role_of
 
 MAX_ALERTS_PER_CLUSTER = 10
 # Far more than a command with the longest name that a broker accepts, so no command is cut.
@@ -153,7 +154,7 @@ class Page:
 
     def render_alert(self, alert: FiringAlert) -> Html:
         name, notes, texts = name_of(alert), alert["annotations"], self.texts
-        severity = "critical" if is_critical(alert) else "warning"
+        severity = "critical" if is_critical(alert) or role_of(alert) == "outage" else "warning"
         manual = notes.get("manual", "")
         age = self.format_age(datetime.fromisoformat(alert["startsAt"]).timestamp())
         details = tag(

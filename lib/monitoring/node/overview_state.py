@@ -79,9 +79,13 @@ class Assessment:
 
 
 def assess_all(clusters: Sequence[Cluster], facts: Facts) -> list[Assessment]:
-    """Lists the worst cluster first. Equal ones keep the order of the code."""
+    """Lists the worst cluster first, and a cluster before the proxies that only pass on its outage."""
     assessments = (assess(cluster, facts) for cluster in clusters)
-    return sorted(assessments, key=lambda each: (WORST_FIRST.index(each.state), not each.alerts))
+    return sorted(assessments, key=lambda it: (WORST_FIRST.index(it.state), not any(map(is_sent, it.alerts))))
+
+
+def is_sent(alert: FiringAlert) -> bool:
+    return alert["labels"].get("severity") != "none"
 
 
 def assess(cluster: Cluster, facts: Facts) -> Assessment:
@@ -92,7 +96,7 @@ def assess(cluster: Cluster, facts: Facts) -> Assessment:
     state = state_of(name, alerts)
     gap = None if facts.failures else find_gap(name, state, hosts, facts)
     is_known = state == "out of service" or not (facts.failures or gap)
-    shown = sorted((alert for alert in alerts if alert["labels"].get("severity") != "none"), key=rank_of)
+    shown = sorted((alert for alert in alerts if is_sent(alert) or role_of(alert)), key=rank_of)
     return Assessment(cluster, state if is_known else "unknown", gap, hosts, shown)
 
 

@@ -44,6 +44,10 @@ export const CASES: RuleCases = {
         faulty: { [OUTAGE]: undefined },
       },
     ],
+    BackendClusterDown: {
+      healthy: { ...EXPLAINED, [servers(1, 'active')]: 1, [servers(1, 'backup')]: 0 },
+      faulty: { [servers(1, 'active')]: 0 },
+    },
     ProxyWithoutServer: { healthy: LIVING, faulty: { [servers(1, 'active')]: 0 } },
     TooFewServers: { healthy: { [exporter(1)]: 1, [exporter(2)]: 0 }, faulty: { [exporter(1)]: 0 } },
     ConnectionsNearLimit: {
