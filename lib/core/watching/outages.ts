@@ -16,12 +16,11 @@ export function servers(series: Series, service: string): string {
 
 /** Declares the alert for writes that fail while no other alert names a cause. */
 export function declareWritesAlert(series: Series): AlertRule {
-  const name = 'WritesFail';
   const writable = `max(${series(TAKES_WRITES)})`;
-  const others = matching(series(CONDITION, { role: 'outage' }), 'alert', name, '!=');
+  const others = matching(series(CONDITION, { role: 'outage' }), 'alert', 'WritesFail', '!=');
   return {
     ...OUTAGE,
-    name,
+    name: 'WritesFail',
     expression: `${writable} == 0 unless on () last_over_time(${others}[1m])`,
     measuredBy: measured(writable),
     summary: { en: 'the write check fails on every host', zh: '所有主机上的写入检查均失败' },
