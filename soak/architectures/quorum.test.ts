@@ -6,7 +6,7 @@ import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check'
 import { diskAlarm } from '../../test/e2e/checker/disk-alarm';
 import { Findings } from '../../test/e2e/checker/findings';
 import { anyOf, kill, killAll, pause, stop, Target } from '../../test/e2e/checker/host-faults';
-import { cutLink, cutOff } from '../../test/e2e/checker/network-cut';
+import { CUT_SECONDS, cutLink, cutOff } from '../../test/e2e/checker/network-cut';
 import { broken } from '../../test/e2e/checker/report';
 import { run } from '../../test/e2e/checker/run';
 import { boundOf, ELECTION_BOUND } from '../../test/e2e/checker/wait-bounds';
@@ -101,10 +101,11 @@ describe('a quorum queue', () => {
     expect(lost).toBe(0);
   });
 
-  it('is available on every node again while one link of its leader stays cut', async () => {
+  it('serves two nodes while one link of its leader is cut, and all three afterwards', async () => {
+    const pinned = await pinnedPublishers(outputs, BROKERS, QUEUE);
     const publishers = [
       { group: 'publishers', site: siteOf(outputs), count: 4, routingKey: QUEUE },
-      ...(await pinnedPublishers(outputs, BROKERS, QUEUE)),
+      ...pinned,
     ];
     const {
       faults: [cut],
@@ -119,8 +120,10 @@ describe('a quorum queue', () => {
     });
     console.log(`waits in ms with a cut of ${cut?.target}:`, cut?.waits);
     expect([lost, cut?.notHealed]).toEqual([0, undefined]);
-    for (const { group } of publishers)
-      expect(cut?.waits.get(group)).toBeLessThan(boundOf('quorum', 'cut one link') * 1000);
+    const bound = boundOf('quorum', 'cut one link');
+    const secondsOf = (group: string): number => (cut?.waits.get(group) ?? Infinity) / 1000;
+    for (const { group } of publishers) expect(secondsOf(group)).toBeLessThan(CUT_SECONDS + bound);
+    expect(pinned.filter(({ group }) => secondsOf(group) < bound).length).toBeGreaterThanOrEqual(2);
   });
 });
 

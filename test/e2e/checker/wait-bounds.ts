@@ -8,7 +8,7 @@ export interface WaitBounds {
   readonly any: number;
   readonly faults?: Readonly<Record<string, number>>;
   /**
-   * The fault that cuts off the only host with the messages. Its bound counts from the end of the partition.
+   * The fault that cuts clients off from their queue's host. Its bound counts from the end of the partition.
    */
   readonly stoppedBy?: string;
 }
@@ -32,7 +32,7 @@ const VALKEY: WaitBounds = {
  */
 export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   // A channel that opens during the election waits 7 s for the dead node.
-  quorum: { any: 30, faults: { 'kill leader': 9 } },
+  quorum: { any: 30, faults: { 'kill leader': 9 }, stoppedBy: 'cut one link' },
   federation: { any: 25 },
   shovel: { any: 20 },
   warren: { any: 25 },
