@@ -161,7 +161,7 @@ function describeDeletion(name: string, old: Block | undefined): readonly string
     `This deletes ${name} (${String(id)}) with its system disk, and creates a new machine at the same address.`,
     ...(isProtected === true ? ['The deletion protection of this one machine is turned off for that.'] : []),
     ...(Array.isArray(windows) && windows.length > 0
-      ? ['The new machine has a maintenance window only if overrides declare one.']
+      ? ['A maintenance window from the console must be set again on the new machine.']
       : []),
   ];
 }

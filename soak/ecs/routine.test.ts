@@ -117,9 +117,9 @@ describe.each([
 
   it('replaces nothing with pending changes, without stock, or without a confirmation', async () => {
     cloud.provider.journal.length = 0;
-    project.change({ instance: { description: 'pending' } });
+    project.change({ deletionProtection: false });
     const pending = await project.fails('replace', 'cache-2', '--yes');
-    project.change({ instance: {} });
+    project.change({ deletionProtection: true });
     expect(pending).toMatch(/pending changes:\n +update alicloud_instance/);
     expect(await project.fails('replace', 'cache-2', '--delete-data', '--yes')).toContain('is protected');
     expect(await project.fails('replace', 'cache-2')).toMatch(/data disk is kept[^]*Add --yes/);
@@ -165,17 +165,12 @@ describe.each([
     expect([old, fresh].filter(({ password }) => output.includes(password))).toEqual([]);
   });
 
-  it('deploys a declared window, and replaces an unprotected data disk', async () => {
-    project.change({ deletionProtection: false, instance: { ...WINDOW, maintenance_time: HOURS } });
-    cloud.provider.faults.add({
-      kind: 'policy',
-      statements: parsePolicies(await project.succeeds('policy')),
-    });
+  it('replaces a data disk that is not declared as protected', async () => {
+    project.change({ deletionProtection: false });
     await project.mustApply();
     const before = disks();
     await project.succeeds('replace', 'cache-2', '--delete-data', '--yes');
     expect(disks().filter((id) => before.includes(id))).toHaveLength(2);
-    expect(instances().map(({ values }) => values)).toMatchObject([WINDOW, WINDOW, WINDOW]);
     expect(await ask(await logIn(machine), 'GET', 'kept')).toBe('yes');
   });
 });

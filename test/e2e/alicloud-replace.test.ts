@@ -1,5 +1,6 @@
 // Runs the commands that replace resources on `prod`, with its bucket, role and balancer. No broker runs.
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parsePolicies } from '../../simulator/lib';
 import { NewAccount } from './ecs/new-account';
 
 const INSTANCE = 'alicloud_instance';
@@ -47,4 +48,14 @@ it('protects a machine again that it has failed to replace, and succeeds the nex
   expect(output).toContain('These pending changes are deployed too');
   expect(machine()?.id).not.toBe(id);
   expect((await account.terraform('plan')).output).toContain('No changes.');
+});
+
+it('sets a declared maintenance window with the printed policy', async () => {
+  const hours = { start_time: '02:00:00', end_time: '04:00:00' };
+  account.configure({ overrides: { alicloud_instance: { maintenance_time: hours } } });
+  const statements = parsePolicies((await account.brokers('policy')).output);
+  account.cloud.provider.faults.add({ kind: 'policy', statements });
+  const { code, output } = await account.deploy();
+  expect(code, output).toBe(0);
+  expect(machine()?.values['maintenance_time']).toEqual([hours]);
 });

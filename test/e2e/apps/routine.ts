@@ -12,13 +12,11 @@ export interface RoutineSettings extends Place {
   readonly image: string;
   /** @default true */
   readonly deletionProtection?: boolean;
-  /** Overrides of all machines. */
-  readonly instance?: alicloud.ResourceArguments;
 }
 
 /** Declares Valkey on three protected ECS machines, with a remote state. */
 export function declare(app: App, settings: RoutineSettings): void {
-  const { subnet, isShared, deletionProtection = true, instance = {} } = settings;
+  const { subnet, isShared, deletionProtection = true } = settings;
   const stack = new TerraformStack(app, 'local');
   new HttpBackend(stack, { address: settings.backend });
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
@@ -31,7 +29,7 @@ export function declare(app: App, settings: RoutineSettings): void {
     engine: { insecureRegistries: [settings.registry] },
     deletionProtection,
   };
-  const machine = { instanceType: 'ecs.g8i.large', overrides: { alicloud_instance: instance } };
+  const machine = { instanceType: 'ecs.g8i.large' };
   const platform = isShared
     ? new alicloud.SharedEcsPlatform(stack, 'ecs', {
         ...common,
