@@ -52,10 +52,15 @@ it('protects a machine again that it has failed to replace, and succeeds the nex
 
 it('sets a declared maintenance window with the printed policy', async () => {
   const hours = { start_time: '02:00:00', end_time: '04:00:00' };
-  account.configure({ overrides: { alicloud_instance: { maintenance_time: hours } } });
-  const statements = parsePolicies((await account.brokers('policy')).output);
-  account.cloud.provider.faults.add({ kind: 'policy', statements });
-  const { code, output } = await account.deploy();
+  const project = account.addProject();
+  project.useNeighbours({ platform: 'dedicated', instance: { maintenance_time: hours } });
+  const { provider } = account.cloud;
+  provider.faults.add({
+    kind: 'policy',
+    statements: parsePolicies((await project.brokers('policy')).stdout),
+  });
+  const { code, output } = await project.deploy();
   expect(code, output).toBe(0);
-  expect(machine()?.values['maintenance_time']).toEqual([hours]);
+  const windows = provider.resources(INSTANCE).flatMap(({ values }) => values['maintenance_time'] ?? []);
+  expect(windows).toEqual([hours, hours, hours]);
 });

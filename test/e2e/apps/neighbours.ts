@@ -10,6 +10,7 @@ import {
   MachineImage,
   Network,
   PrivateDns,
+  ResourceArguments,
   SharedEcsPlatform,
 } from '../../../lib/alicloud';
 
@@ -19,6 +20,8 @@ const IMAGE = 'ubuntu_24_04_x64_20G_alibase_20260828.vhd';
 export interface NeighbourSettings {
   /** @default the stack has no cluster */
   readonly platform?: 'dedicated' | 'shared';
+  /** Overrides of dedicated instances. */
+  readonly instance?: ResourceArguments;
   readonly dataGiB?: number;
   readonly deletionProtection?: boolean;
   /** @default the stack creates its network */
@@ -31,6 +34,7 @@ export function synthesise({
   dataGiB = 100,
   deletionProtection = true,
   existing,
+  instance = {},
   neighbours = [],
 }: NeighbourSettings): void {
   const app = new App({ context: { cdktfRelativeModules: ['./reports'] } });
@@ -61,7 +65,11 @@ export function synthesise({
       platform:
         platform === 'shared'
           ? new SharedEcsPlatform(stack, 'ecs', { ...common, machines })
-          : new EcsPlatform(stack, 'ecs', { ...common, machines: { rabbitmq: machines } }),
+          : new EcsPlatform(stack, 'ecs', {
+              ...common,
+              machines: { rabbitmq: machines },
+              overrides: { alicloud_instance: instance },
+            }),
     });
     if (neighbours.includes('rules')) {
       declare(stack, 'security_group_rule', {
