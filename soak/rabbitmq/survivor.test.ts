@@ -83,9 +83,8 @@ describe.each([
     expect(await cluster.fails('recover', GROUP, '--yes')).toContain('needs no recovery');
   });
 
-  it.runIf(store === 'Khepri')(
-    'is not recovered during a cut, and reopens although its watcher died',
-    async () => {
+  if (store === 'Khepri')
+    it('is not recovered during a cut, and reopens although its watcher died', async () => {
       const heal = await hold(apart([survivor], others));
       await awaitListeners('closed');
       expect(await cluster.fails('recover', survivor, '--yes')).toContain('There would be two clusters');
@@ -93,8 +92,7 @@ describe.each([
       await heal();
       await awaitListeners('open');
       await expectThreeMembers();
-    },
-  );
+    });
 
   it('serves clients after the command that status advises', async () => {
     await hosts.kill(...others);
@@ -120,6 +118,9 @@ describe.each([
     await expectThreeMembers();
     for (const host of others)
       expect(await must('docker', 'exec', host, 'ls', '/var/lib/rabbitmq/set-aside')).toMatch(/^\d+$/);
+    const cookie = /[\da-f]{64}/.exec(await evaluate(survivor, `erlang:get_cookie('rabbit@${others[0]}').`));
+    expect(cookie).not.toBeNull();
+    expect(await must('docker', 'top', survivor, '-ww', '-eo', 'pid,args')).not.toContain(cookie?.[0]);
   });
 
   it('is recovered again during its own boot, and admits an old disk and a new one', async () => {
@@ -133,11 +134,12 @@ describe.each([
     await expectThreeMembers();
   });
 
-  it.runIf(store === 'Khepri')('serves readers with closeListenersInMinority: false', async () => {
-    const output = await cluster.outputOf({ options: { closeListenersInMinority: false } });
-    expect(output).not.toContain('restart');
-    await hosts.kill(...others);
-    await pauseFor(10_000);
-    expect(await readOne('classic-1')).toMatchObject({ routingKey: 'classic-1' });
-  });
+  if (store === 'Khepri')
+    it('serves readers with closeListenersInMinority: false', async () => {
+      const output = await cluster.outputOf({ options: { closeListenersInMinority: false } });
+      expect(output).not.toContain('restart');
+      await hosts.kill(...others);
+      await pauseFor(10_000);
+      expect(await readOne('classic-1')).toMatchObject({ routingKey: 'classic-1' });
+    });
 });

@@ -3,7 +3,7 @@
 #   is-outdated     exits 0 if another node has a newer generation
 #   check           sets outdated data aside, so that this node starts empty
 #   adopt NODE      takes the generation of the node that this one is about to join
-#   write-cookies   writes the Erlang arguments with this generation's cookie for the other nodes
+#   write-cookies   writes the Erlang script that sets this generation's cookie for the other nodes
 #
 # A host that continues alone starts a generation, whose number is the time. Nodes of different generations
 # cannot connect, so an old majority cannot overwrite the survivor's Raft logs. Tools keep the usual cookie.
@@ -53,7 +53,8 @@ case $1 in
     answer=$(cat .erlang.cookie - <<<"$own" | sha256sum)
     # Includes the nodes that a later deploy may add.
     for node in "${RABBITMQ_NODENAME%-*}"-{1..7}; do
-      [[ $node == "$RABBITMQ_NODENAME" ]] || echo "-setcookie $node ${answer%% *}"
+      [[ $node == "$RABBITMQ_NODENAME" ]] ||
+        echo "erlang:set_cookie('$node', '${answer%% *}'), erlang:disconnect_node('$node')."
     done | install -m 400 -o rabbitmq /dev/stdin /etc/rabbitmq/cookies
     ;;
 esac

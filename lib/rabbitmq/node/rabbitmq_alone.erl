@@ -31,10 +31,8 @@ alone(["new-generation"], _) ->
   ok = file:write_file(?GENERATION ".new", integer_to_list(Next), [sync]),
   ok = file:rename(?GENERATION ".new", ?GENERATION);
 alone(["metadata"], #{store := Store}) ->
-  {ok, Cookies} = file:read_file("/etc/rabbitmq/cookies"),
-  [erlang:set_cookie(binary_to_atom(Node), binary_to_atom(Cookie))
-    || Line <- string:lexemes(Cookies, "\n"), [_, Node, Cookie] <- [string:lexemes(Line, " ")]],
-  [erlang:disconnect_node(Node) || Node <- nodes()],
+  %% An error could quote a cookie.
+  true = file:eval("/etc/rabbitmq/cookies") =:= ok,
   shrink_metadata(Store, list_members(Store) -- [node()]),
   await(300, fun() -> ["the broker" || not rabbit:is_running()] end);
 alone(["queues"], _) ->
