@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect } from 'vitest';
 import { run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
@@ -19,6 +19,7 @@ const COMMAND = /^set -- \d+ (.*) (?:plain|sealed)(?: \S+)*\n#!/ms;
 const CLUSTER_ID = /# rollout-cluster-id\nset -- (inspect|store|record) (\S+) \S+ \W*(\w+ \w+\n[^']*)?/;
 /** Extracts the entry from a command that takes or renews the lock. */
 const LOCK_ENTRY = /# machine-lock\nset -- exchange \d+ \S+ \W*([\w+/=-]+)/;
+const GZIP_IN_BASE64 = /\bH4sI[\w+/=]+/;
 
 /** A rule that fails the events that match it. */
 export interface Rejection {
@@ -160,19 +161,41 @@ export class ScriptedCloud {
     this.events.push(event);
     const rejection = this.errorOf(event);
     const fails = rejection !== undefined;
+    const batch = listBatch(readArguments(`set -- ${command}`)[0] ?? '')
+      ?.map((each) => this.outputOf(host, each))
+      .map((output) => `0 ${output.length} 0\n${output}`);
     const printed = [
-      command.includes('systemctl show') ? 'ActiveState=active\n' : this.dataOf(host, command),
+      batch ? gzipSync(batch.join('')).toString('base64') : this.outputOf(host, command),
       fails ? 'refused' : '',
     ];
     const packed = printed.map((text) => gzipSync(text).toString('base64'));
     return [fails ? (rejection.code ?? 1) : 0, ...packed].join('\n');
   }
 
-  private dataOf(host: string, command: string): string {
+  private outputOf(host: string, command: string): string {
+    if (command.includes('systemctl show')) return 'ActiveState=active\n';
     const [, action, folder = '', text = ''] = CLUSTER_ID.exec(command) ?? [];
     if (action === undefined) return LOCK_ENTRY.exec(command)?.[1] ?? '';
     if (action !== 'inspect') this.ids.set(host + folder, text.replace('\n', ' '));
     const id = this.ids.get(host + folder);
     return id === undefined ? '' : `stored ${id}\n`;
   }
+}
+
+/** Returns the commands of a batch, which may be paged and compressed, or undefined for another command. */
+function listBatch(command: string): readonly string[] | undefined {
+  const args = readArguments(command);
+  if (command.startsWith('# ecs-page\n')) return listBatch(args[3] ?? '');
+  if (!command.startsWith('# machine-batch\n')) return undefined;
+  const [packed] = GZIP_IN_BASE64.exec(command) ?? [];
+  if (packed !== undefined) return listBatch(gunzipSync(Buffer.from(packed, 'base64')).toString());
+  // Each command follows its time limit.
+  return args.filter((_, index) => index % 2 === 1);
+}
+
+/** Returns the arguments of the first `set --` in a script, without their quotes. */
+function readArguments(script: string): readonly string[] {
+  const words =
+    script.slice(script.indexOf('set --') + 'set --'.length).match(/ (?:'[^']*'|\\.|[^\s'\\])+/gy) ?? [];
+  return words.map((word) => word.slice(1).replace(/'([^']*)'|\\(.)/g, '$1$2'));
 }
