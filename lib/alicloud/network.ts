@@ -264,10 +264,8 @@ export class Network extends Construct implements INetwork, ITopologySource {
   }
 
   private createVswitch(zone: string, cidr: string): IVswitch {
-    const vswitch = new Vswitch(this, `vswitch-${zone}`, {
-      ...this.configureVswitch(zone, zone),
-      cidrBlock: cidr,
-    });
+    const config = { ...this.configureVswitch(zone, zone), cidrBlock: cidr };
+    const vswitch = new Vswitch(this, `vswitch-${zone}`, config);
     // A protected vSwitch would keep a user from replacing a zone that the check finds sold out.
     PurchaseOrder.of(vswitch).addAfterChecks(vswitch);
     return { vswitchId: vswitch.id, zone, cidr };

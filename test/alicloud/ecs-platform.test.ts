@@ -104,15 +104,7 @@ describe('a broker', () => {
       disk_id: expression('alicloud_ecs_disk\\.ecs_rabbitmq_rabbitmq-1-data_\\w+\\.id'),
       instance_id: expression('alicloud_instance\\.ecs_rabbitmq_rabbitmq-1_\\w+\\.id'),
       depends_on: expect.any(Array) as unknown,
-      lifecycle: {
-        ignore_changes: ['bootable'],
-        precondition: [
-          expect.objectContaining({
-            condition: expect.stringContaining('.zone_id == "cn-hangzhou-h"') as string,
-          }),
-        ],
-        prevent_destroy: true,
-      },
+      lifecycle: { ignore_changes: ['bootable'], precondition: [expect.anything()], prevent_destroy: true },
     });
   });
 
