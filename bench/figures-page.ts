@@ -38,6 +38,18 @@ export const QUESTIONS: readonly Question[] = [
     beside: ['first status, with the synth', 'with a synth'],
   },
   {
+    what: 'RabbitMQ: `status` with 1,000 quorum queues',
+    part: 'Queues',
+    answer: 'status, 1,000 queues',
+    beside: ['status, 100 queues', 'with 100'],
+  },
+  {
+    what: 'RabbitMQ: restart three brokers with 1,000 quorum queues',
+    part: 'Queues',
+    answer: 'rolling restart, 1,000 queues',
+    beside: ['rolling restart, 100 queues', 'with 100'],
+  },
+  {
     what: 'RabbitMQ: deploy three brokers and two proxies',
     part: 'Deploy',
     answer: 'cdktf deploy',
