@@ -16,7 +16,8 @@ it('recovers RabbitMQ with inter-node TLS while two servers are off, and takes t
   cluster.change({ tls: { ...cluster.tls, betweenNodes: cluster.tls.shown } });
   await cluster.mustApply();
   const { endpoint } = await cluster.loginOf();
-  const survivor = servers.machines.find(({ address }) => endpoint.startsWith(`${address}:`));
+  const addresses = await Promise.all(servers.machines.map((machine) => machine.must('ip -o -4 address')));
+  const survivor = servers.machines[addresses.findIndex((own) => own.includes(endpoint.replace(/:.*/, '/')))];
   if (survivor === undefined) throw new Error(`no server has the proxy at ${endpoint}`);
   const others = servers.machines.filter((machine) => machine !== survivor);
 
