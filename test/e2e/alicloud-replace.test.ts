@@ -50,6 +50,22 @@ it('protects a machine again that it has failed to replace, and succeeds the nex
   expect((await account.terraform('plan')).output).toContain('No changes.');
 });
 
+it('replaces one data disk without a roll-out, but rotates nothing there', async () => {
+  const project = account.addProject();
+  project.useNeighbours({ platform: 'dedicated', rollOut: false, deletionProtection: false });
+  const deployed = await project.deploy();
+  expect(deployed.code, deployed.output).toBe(0);
+  const { journal } = account.cloud.provider;
+  journal.length = 0;
+  expect((await project.brokers('rotate', 'erlang-cookie', '--yes')).output).toContain('has rollOut: false');
+  const { code, output } = await project.brokers('replace', 'orders-2', '--delete-data', '--yes');
+  expect(code, output).toBe(0);
+  expect(output).toMatch(/DATA DISK IS DELETED.*\n.*NO SAFETY CHECK/);
+  const onDisks = journal.filter(({ type }) => type === 'alicloud_ecs_disk');
+  expect(onDisks.map(({ operation }) => operation)).toEqual(['delete', 'create']);
+  expect((await project.terraform('destroy', '-auto-approve')).code).toBe(0);
+});
+
 it('sets a declared maintenance window with the printed policy', async () => {
   const hours = { start_time: '02:00:00', end_time: '04:00:00' };
   const project = account.addProject();

@@ -22,6 +22,7 @@ export interface NeighbourSettings {
   readonly platform?: 'dedicated' | 'shared';
   /** Overrides of dedicated instances. */
   readonly instance?: ResourceArguments;
+  readonly rollOut?: boolean;
   readonly dataGiB?: number;
   readonly deletionProtection?: boolean;
   /** @default the stack creates its network */
@@ -35,6 +36,7 @@ export function synthesise({
   deletionProtection = true,
   existing,
   instance = {},
+  rollOut = true,
   neighbours = [],
 }: NeighbourSettings): void {
   const app = new App({ context: { cdktfRelativeModules: ['./reports'] } });
@@ -68,6 +70,7 @@ export function synthesise({
           : new EcsPlatform(stack, 'ecs', {
               ...common,
               machines: { rabbitmq: machines },
+              rollOut,
               overrides: { alicloud_instance: instance },
             }),
     });
