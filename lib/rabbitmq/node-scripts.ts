@@ -33,6 +33,9 @@ const VETTING = [
   'rabbitmq_default_type',
 ];
 
+/** Matches a character, string or quoted atom of Erlang, or else a separator with its optional whitespace. */
+const LITERAL_OR_SEPARATOR = /(\$\\?.|"(?:[^"\\]|\\.)*"|'[^']*')|[,;]\s|\s(?:->|\|\|)\s/g;
+
 const SHELL_SCRIPTS = [
   'admission',
   'check',
@@ -66,7 +69,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
     nodeScript('rabbitmq-remember'),
     ...scriptWithModule('rabbitmq-recover', 'rabbitmq_survivor'),
     ...scriptWithModule('rabbitmq-upgrade-check', 'rabbitmq_upgrade'),
-    ...scriptWithModule('rabbitmq-node', 'rabbitmq_node'),
+    ...scriptWithModule('rabbitmq-node', 'rabbitmq_node').map(removeIndentation),
     ...['rabbitmq_loader', 'rabbitmq_dismiss'].map((name) => erlangScript(name, 'script')),
     { ...nodeScript('rabbitmq-minority'), isOptional: true },
     { ...erlangScript('rabbitmq_minority', 'script'), isOptional: true },
@@ -106,6 +109,7 @@ export function erlangScript(name: string, extension = 'erl'): ScriptSpec {
   const text = sourceOf(`${name}.${extension}`)
     .replace(/^ *%.*$/gm, '')
     .replace(/^-(?:spec|type|export_type)\b.*?\.$/gms, '')
-    .replace(/\n\s+/g, '\n');
+    .replace(/\n\s+/g, '\n')
+    .replace(LITERAL_OR_SEPARATOR, (match, literal?: string) => literal ?? match.trim());
   return { name, text };
 }
