@@ -6,7 +6,7 @@ import { connect, drain, publish } from './support/traffic';
 /**
  * Leaves a quarter of the cloud's limit on user data, 32 KiB before Base64 encoding, for a user's own files.
  */
-const MOST_BYTES = 24 * 1024;
+const MAX_BYTES = 24 * 1024;
 const MESSAGES = 100;
 
 let prod: EcsProd;
@@ -48,7 +48,7 @@ describe('an environment', () => {
       bytes: prod.instances.instance(name).userData.length,
     }));
     console.log(sizes.map(({ name, bytes }) => `user data of ${name}: ${bytes} bytes`).join('\n'));
-    for (const { bytes } of sizes) expect(bytes).toBeLessThan(MOST_BYTES);
+    for (const { bytes } of sizes) expect(bytes).toBeLessThan(MAX_BYTES);
   });
 
   it('puts no secret into the synthesised stack', () => {
