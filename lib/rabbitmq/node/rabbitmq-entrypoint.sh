@@ -50,10 +50,12 @@ wait $!
 [[ ! -e /opt/brokers/bin/rabbitmq-boot-import ]] || /opt/brokers/bin/rabbitmq-boot-import
 if [[ -e mnesia/generation ]]; then
   /opt/brokers/bin/rabbitmq-generation write-cookies
-  # Sets them as soon as the node has a name, long before Raft starts. -setcookie would show them in the process
-  # list, even from an -args_file. The tools that the broker runs must keep the usual cookie.
-  export ERL_AFLAGS="${ERL_AFLAGS:-} -eval 'os:unsetenv(\"ERL_AFLAGS\"), spawn(fun Set() -> case is_alive() of \
-true -> file:eval(\"/etc/rabbitmq/cookies\") =:= ok orelse halt(1); false -> timer:sleep(1), Set() end end)'"
+  # -setcookie would show them in the process list, even from an -args_file. So a process sets them as soon as the
+  # node has its name, long before Raft starts. Those of the temporary name that comes first would be forgotten.
+  # The tools that the broker runs must keep the usual cookie.
+  export ERL_AFLAGS="${ERL_AFLAGS:-} -eval 'os:unsetenv(\"ERL_AFLAGS\"), spawn(fun Set() -> \
+case atom_to_list(node()) of \"$RABBITMQ_NODENAME\" -> file:eval(\"/etc/rabbitmq/cookies\") =:= ok orelse halt(1); \
+_ -> timer:sleep(1), Set() end end)'"
 fi
 
 # A RAM node needs another node for its metadata. Alone, it would start its own cluster as a disc node.

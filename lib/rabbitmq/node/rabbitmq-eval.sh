@@ -11,6 +11,8 @@ by_tool=(/opt/brokers/bin/rabbitmq-cli rabbitmqctl --quiet --node "$node" eval "
 # erl_call does not support TLS.
 [[ ! -e /etc/rabbitmq/tls/node.pem ]] || exec "${by_tool[@]}"
 erl=$(readlink -f "$(command -v erl)" || true)
+# The broker's own path begins with the folder of the runtime system.
+erl=${erl%/erts-*}
 answer=$(/opt/brokers/bin/rabbitmq-cli "${erl%/bin/erl}"/lib/erl_interface-*/bin/erl_call \
   -R -sname "$node" -fetch_stdout -e 2>&1 <<<"io:format(\"~p~n\", [begin ${1%.} end]).") || status=$?
 case $answer in

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Keeps data from before a recovery out of the recovered cluster.
-#   is-outdated     exits 0 if another node has a newer generation
+#   is-outdated NODE...   exits 0 if one of these has a newer generation
 #   check           sets outdated data aside, so that this node starts empty
 #   adopt NODE      takes the generation of the node that this one is about to join
 #   write-cookies   writes the Erlang script that sets this generation's cookie for the other nodes
@@ -38,7 +38,7 @@ check() {
 }
 
 case $1 in
-  is-outdated) is_outdated ;;
+  is-outdated) nodes=("${@:2}") && is_outdated ;;
   check) check ;;
   adopt)
     check

@@ -53,7 +53,7 @@ list_members(mnesia) -> rabbit_mnesia:cluster_nodes(all).
 shrink_metadata(khepri, _) -> shrink_group(rabbitmq_metadata);
 shrink_metadata(mnesia, Others) ->
   %% This process would end the pause in the middle of the change.
-  catch exit(whereis(rabbit_outside_app_process), kill),
+  [exit(Pid, kill) || Pid <- [whereis(rabbit_outside_app_process)], is_pid(Pid)],
   ok = mnesia:start(),
   [mnesia:force_load_table(Table) || Table <- mnesia:system_info(tables)],
   [ok = rabbit_mnesia:forget_cluster_node(Node, false) || Node <- Others],
