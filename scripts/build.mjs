@@ -47,7 +47,7 @@ async function compile(force) {
   // Delete output whose source was removed. Otherwise it would still be packaged and run.
   for (const path of readdirSync('dist', { recursive: true })) {
     const source = path.replace(/(\.d)?\.(ts|js)$/, '.ts');
-    const isStray = /\.(ts|js|sh|pl|py|erl|script|java)$/.test(path) && !existsSync(source);
+    const isStray = /\.(ts|js|sh|pl|py|erl|script|java|css)$/.test(path) && !existsSync(source);
     if (isStray && !path.startsWith('node_modules')) rmSync(join('dist', path));
   }
   embedBindings();
