@@ -48,7 +48,9 @@ describe('the packed files', () => {
     const library = below(join(installed, 'dist', 'lib')).filter(
       (path) => !path.endsWith('agent/package.json'),
     );
-    expect(library.filter((path) => !/\.(?:js|d\.ts|sh|pl|py|erl|script|java|css|mjs)$/.test(path))).toEqual([]);
+    expect(library.filter((path) => !/\.(?:js|d\.ts|sh|pl|py|erl|script|java|css|mjs)$/.test(path))).toEqual(
+      [],
+    );
     const made = library.filter((path) => !existsSync(join(ROOT, 'lib', sourceOf(path))));
     expect(made).toEqual([]);
     const scripts = library.filter((path) => path.endsWith('.js'));

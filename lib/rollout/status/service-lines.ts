@@ -47,10 +47,15 @@ function minutes(time: string): string {
   return local.toISOString().slice(0, 16).replace('T', ' ');
 }
 
-/** Aligns the columns. A long reason shifts only its own line. */
+/**
+ * Aligns the columns. A long reason shifts only its own line, and the last cell of a row widens no column.
+ */
 export function table(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = [0, 1, 2, 3].map((column) =>
-    Math.max(...rows.map((row) => row[column]?.length ?? 0).filter((width) => width <= MOST_WIDTH), 0),
+    Math.max(
+      ...rows.map((row) => row.slice(0, -1)[column]?.length ?? 0).filter((width) => width <= MOST_WIDTH),
+      0,
+    ),
   );
   return rows.map((row) =>
     `  ${row.flatMap((cell, column) => cell.padEnd(widths[column] ?? 0) || []).join('  ')}`.trimEnd(),
