@@ -65,5 +65,7 @@ export const OPERATIONS: readonly Operation[] = [
     ],
   },
   { tasks: ['Reboot a machine'], containers: [SECOND], machines: [SECOND] },
-  { tasks: ['Rotate a secret', 'Replace a machine'], containers: [LAST], machines: [LAST] },
+  { tasks: ['Replace a machine'], containers: [LAST], machines: [LAST] },
+  // Stands alone, because the clients have the old password and could not reconnect.
+  { tasks: ['Rotate a secret'], containers: [], machines: [] },
 ];
