@@ -18,10 +18,11 @@ parameter(_) -> cdktf_brokers_declared.
 -spec decode(term()) -> {unicode:chardata(), rabbitmq_ledger:ledger() | none}.
 decode(Value) ->
   Own = rabbit_nodes:persistent_cluster_id(),
-  case catch binary_to_term(base64:decode(Value)) of
+  try binary_to_term(base64:decode(Value)) of
     {Own, Ledger} -> {"the cluster's stack", Ledger};
     {Own, Ledger, Stack} -> {["stack ", Stack], Ledger};
     _ -> {"", none}
+  catch _:_ -> {"", none}
   end.
 
 %% Maps each object that another stack declares to a description of that stack.
@@ -68,12 +69,15 @@ records(<<"cdktf_brokers_declared", _/binary>>, Value, _) ->
   [{Who, [Id || {Id, {_, Digest}} <- maps:to_list(Ledger), Digest =/= pending]}
     || {Who, #{} = Ledger} <- [decode(Value)]];
 records(<<"cdktf_brokers_managed">>, Value, All) ->
-  [{"another stack", ids(Entries)} || #{} = ByOwner <- [catch rabbit_json:decode(Value)],
+  [{"another stack", ids(Entries)} || #{} = ByOwner <- [parse_json(Value)],
     {Owner, Entries} <- maps:to_list(ByOwner), not maps:is_key(<<"cdktf_brokers_managed_", Owner/binary>>, All)];
 records(<<"cdktf_brokers_managed_", _/binary>>, Value, _) ->
   [{["stack ", Stack], ids(Entries)}
-    || #{<<"stack">> := Stack, <<"entries">> := Entries} <- [catch rabbit_json:decode(Value)]];
+    || #{<<"stack">> := Stack, <<"entries">> := Entries} <- [parse_json(Value)]];
 records(_, _, _) -> [].
+
+-spec parse_json(term()) -> term().
+parse_json(Value) -> try rabbit_json:decode(Value) catch _:_ -> invalid end.
 
 -spec ids([map()]) -> [rabbitmq_items:id()].
 ids(Entries) ->
