@@ -23,6 +23,7 @@ const offsets = (...all: number[]): string =>
   `(status, _) -> [[{node, N}, {role, replica}, {offset, O}, {committed_offset, 5}] || {N, O} <- lists:zip(${ALL}, [${all.join()}])]`;
 /** Makes `erl_call` present a wrong cookie to the other nodes. */
 const ANOTHER_COOKIE = '[[ $* == *@n-3* ]] || set -- "$@" -c another';
+const TWO_REPLICAS = `(members, _) -> {ok, maps:from_keys(${nodes(1, 2)}, {self(), replica})}`;
 const DOWN = '(is_running, _) -> false';
 
 describe('the modules', () => {
@@ -153,7 +154,13 @@ describe('leave', () => {
 
 it('joined forgets a member that is not declared, and only warns about a stream that accepts no replica', async () => {
   const all = queues(quorum(1, 2, 3, 4), queue('stream', `members => ${nodes(1, 2)}`));
-  const told = await act('joined', [`(all, []) -> ${nodes(1, 2, 3, 4)}`, all, '(add_replica, _) -> busy']);
+  const told = await act('joined', [
+    `(all, []) -> ${nodes(1, 2, 3, 4)}`,
+    all,
+    TWO_REPLICAS,
+    offsets(5, 5, 5),
+    '(add_replica, _) -> busy',
+  ]);
   expect(told).toMatchObject({
     code: 0,
     output:
@@ -162,6 +169,13 @@ it('joined forgets a member that is not declared, and only warns about a stream 
   expect(told.calls).toMatch(
     /shrink_all \['rabbit@n-4'.*forget_cluster_node rabbit@n-4.*add_replica \S*n-3/s,
   );
+});
+
+it('adds no replica to a stream while empty replicas would then be a majority', async () => {
+  const answers = [queues(queue('stream', `members => ${nodes(1, 2)}`)), TWO_REPLICAS, offsets(5, -1, -1)];
+  const { output, calls } = await act('streams rabbit@n-1 rabbit@n-2 rabbit@n-3', answers);
+  expect(output).toBe('stream q in vhost / is still missing a replica: out_of_sync_replica');
+  expect(calls).not.toContain('add_replica');
 });
 
 describe('ready', () => {

@@ -17,7 +17,7 @@ replicate(Nodes) ->
   [fail(1, "the coordinator of streams has no member on ~s: has it lost its majority?", [Node])
     || Node <- retry(Deadline, fun() -> grow_coordinator(Nodes) end)],
   await(Deadline, fun() ->
-    [{Queue, on_stream(add_replica, Queue, [Node])}
+    [{Queue, add_replica(Queue, Node)}
       || Queue <- rabbit_amqqueue:list_by_type(stream), Node <- missing(Queue, Nodes)]
   end),
   Moving = [{Queue, lists:max([-1 | offsets(Queue, committed_offset, Members)])}
@@ -25,6 +25,23 @@ replicate(Nodes) ->
        Members <- [info(Queue, members)], Members -- Nodes =/= []],
   await(Deadline, fun() ->
     [{Queue, incomplete} || {Queue, Committed} <- Moving, not is_copied(Queue, Committed, Nodes)]
+  end).
+
+%% Each new replica causes an election, and empty replicas that are a majority can win it and erase the stream.
+%% So it gets one at a time, and only while a majority of its members has the messages.
+-spec add_replica(rabbitmq_node:queue(), node()) -> term().
+add_replica(Queue, Node) ->
+  global:trans({?MODULE, self()}, fun() ->
+    {ok, Known} = rabbit_stream_coordinator:members(maps:get(name, amqqueue:get_type_state(Queue))),
+    %% The record may be missing the newest member, and the coordinator still lists those that it is deleting.
+    Members = lists:usort(info(Queue, members) ++ [Each || {Each, {Pid, _}} <- maps:to_list(Known), is_pid(Pid)]),
+    Read = fun() -> offsets(Queue, offset, Members) end,
+    Last = lists:max([-1 | Read()]),
+    Lags = fun() -> [lags || 2 * length([Offset || Offset <- Read(), Offset >= Last]) =< length(Members)] end,
+    case retry(erlang:monotonic_time(second) + 2, Lags) of
+      [] -> on_stream(add_replica, Queue, [Node]);
+      _ -> out_of_sync_replica
+    end
   end).
 
 -spec await(integer(), fun(() -> [{rabbitmq_node:queue(), Why :: term()}])) -> [].
