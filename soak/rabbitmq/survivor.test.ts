@@ -1,6 +1,5 @@
 import { setTimeout as pauseFor } from 'node:timers/promises';
 import { eventually, must } from '../../scripts/command';
-import { stretched } from '../../scripts/time-limit';
 import { apart, hold } from '../../test/e2e/monitoring/faults';
 import { awaitAdvice } from '../../test/e2e/recovery/advised';
 import { Hosts } from '../../test/e2e/recovery/hosts';
@@ -51,9 +50,10 @@ describe.each([
     confirmed += 10;
     for (const queue of ['orders', 'log', 'classic-1']) {
       expect(await cluster.offer(queue, 10, {}, 1), queue).toBe(10);
-      await expect
-        .poll(() => cluster.count(queue), { message: queue, timeout: stretched(30_000), interval: 500 })
-        .toBe(confirmed);
+      await eventually(`all messages in ${queue}`, 30, async () => {
+        expect(await cluster.count(queue)).toBe(confirmed);
+        return true;
+      });
     }
   }
 
