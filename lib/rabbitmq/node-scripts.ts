@@ -34,7 +34,8 @@ const VETTING = [
 ];
 
 /** Matches a character, string or quoted atom of Erlang, or else a separator with its optional whitespace. */
-const LITERAL_OR_SEPARATOR = /(\$\\?.|"(?:[^"\\]|\\.)*"|'[^']*')|[,;]\s|\s(?:->|\|\|)\s/g;
+const LITERAL_OR_SEPARATOR =
+  /(\$\\?.|"(?:[^"\\]|\\.)*"|'[^']*')|[,;]\s|\s(?:->|\|\||<-|=[:/]=|[:=]?=|=>|\+\+|--)\s(?![<-])/g;
 
 const SHELL_SCRIPTS = [
   'admission',
