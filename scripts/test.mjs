@@ -19,16 +19,16 @@ import { summaryOf, tallied } from './suites/summary.mjs';
 
 const HELP = `Usage: npm test [-- OPTION]
 
-Sets up what is missing on this machine, then runs lint, types, unit tests, and checks the generated files with the real programs.
+Sets up what is missing on this machine, then runs lint, types, the fast unit tests, and checks the generated files with the real programs.
 Ends with the slowest files, the time and the line "N passed, N failed"; a skipped test counts as failed.
 
 Runs instead, with one of these:
-  --unit           lint, types and unit tests, without an engine
-  --rest           what CI runs after npm test: a first deploy of each product, the package, prod on the simulator,
-                   and the linters of shell, Python and workflows
+  --unit           lint, types and all unit tests, without an engine
+  --rest           what CI runs after npm test: the slow unit tests, a first deploy of each product, the package,
+                   prod on the simulator, and the linters of shell, Python and workflows
   --all            everything but the soak tests
-  --soak           the soak tests, before a release: timed bounds, long quiet periods, and the matrices of faults,
-                   platforms and versions; npm run soak is the same
+  --soak           the soak tests, before a release: data-loss faults, time bounds, and upgrades from
+                   earlier releases; npm run soak is the same
   --long           the life cycles
   --changed [REF]  the end-to-end files of --all that changes since REF can affect, uncommitted ones included;
                    REF defaults to the first that exists of origin/HEAD, origin/main, main and HEAD

@@ -21,7 +21,7 @@ import { DOCUMENTATION, LIFE_CYCLES, READS_DOCUMENTATION } from './table.mjs';
  * @property {string} [step]
  * @property {boolean} [fresh]
  */
-/** @typedef {'script types' | 'lint' | 'unit'} Check */
+/** @typedef {'script types' | 'lint' | 'unit' | 'slow unit'} Check */
 /**
  * @typedef {object} Selection
  * @property {readonly Check[]} checks
@@ -31,7 +31,9 @@ import { DOCUMENTATION, LIFE_CYCLES, READS_DOCUMENTATION } from './table.mjs';
 /** @typedef {Selection & { earlier: readonly Result[] }} Plan Omits the passes listed in `earlier`. */
 
 /** @type {readonly Check[]} */
-const CHECKS = ['script types', 'lint', 'unit'];
+const QUICK_CHECKS = ['script types', 'lint', 'unit'];
+/** @type {readonly Check[]} */
+const CHECKS = [...QUICK_CHECKS, 'slow unit'];
 /** The smoke steps take about this share of a life cycle's time. */
 const SMOKE_SHARE = 0.1;
 
@@ -55,7 +57,7 @@ export function select({ unit, rest, long, all, soak, shard = '1/1', changed, re
   }
   if (rest)
     return {
-      checks: [],
+      checks: ['slow unit'],
       files: files
         .filter(({ suite }) => suite === 'ci')
         .map(smokeOf)
@@ -64,7 +66,7 @@ export function select({ unit, rest, long, all, soak, shard = '1/1', changed, re
   if (long) return { checks: [], files: whole.filter(({ path }) => LIFE_CYCLES.includes(path)) };
   if (only !== undefined)
     return { checks: [], files: named(files, only).map((file) => withStep(file, step)) };
-  if (!changed) return { checks: CHECKS, files: files.filter(({ suite }) => suite === 'quick') };
+  if (!changed) return { checks: QUICK_CHECKS, files: files.filter(({ suite }) => suite === 'quick') };
   const changes = changesSince(ref);
   const affected = whole.filter((file) => changes.paths.some((path) => affects(path, file)));
   return { checks: [], files: affected, changes };

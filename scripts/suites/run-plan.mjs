@@ -11,6 +11,7 @@ import { setUp } from '../setup/setup.mjs';
 import { onCleanEngine, removeAll } from './engine-leftovers.mjs';
 import { namesIn } from './plan.mjs';
 import { roughly, runAll, secondsFor } from './schedule.mjs';
+import { SLOW_UNIT } from './table.mjs';
 import { setUpFor } from './test-setup.mjs';
 import { runFile, runUnitTests } from './vitest.mjs';
 
@@ -25,7 +26,12 @@ const COMPILER = 'node_modules/@typescript/native/bin/tsc';
 const CHECKS = {
   'script types': () => check('script types', process.execPath, COMPILER, '-p', 'tsconfig.scripts.json'),
   lint: () => check('lint', 'npm', 'run', '--silent', 'lint'),
-  unit: runUnitTests,
+  unit: () =>
+    runUnitTests(
+      'unit',
+      SLOW_UNIT.map((path) => `--exclude=${path}`),
+    ),
+  'slow unit': () => runUnitTests('slow unit', SLOW_UNIT),
 };
 
 /**
@@ -42,7 +48,7 @@ export async function runPlan(plan, journal) {
   journal.forget(namesIn(plan));
   await setUp({ engine: false, compile: false });
   // Some unit tests run Terraform. If it cannot be installed, only those fail.
-  if (plan.checks.includes('unit'))
+  if (plan.checks.length > 0)
     await setUp({ engine: false, terraform: true, compile: false }).catch((/** @type {unknown} */ error) =>
       say(String(error)),
     );

@@ -1,5 +1,5 @@
 // @ts-check
-// Defines when and how each end-to-end test file runs. `npm test` and vitest.e2e.config.mts read this.
+// Defines when and how each test file runs. `npm test` and vitest.e2e.config.mts read this.
 
 /** The folders of the tests that pack and install the package, start programs, or need a Docker engine. */
 export const FOLDERS = ['test/e2e', 'test/parsers', 'test/node', 'test/package', 'simulator/test/e2e'];
@@ -9,7 +9,21 @@ export const SOAK = 'soak';
 /** @type {(folder: string, ...names: string[]) => string[]} */
 const inFolder = (folder, ...names) => names.map((name) => `${folder}/${name}.test.ts`);
 
-/** The files that `npm test` runs. */
+/** The unit tests that `npm test` leaves to `--rest`, because they start Terraform or other slow programs. */
+export const SLOW_UNIT = [
+  ...inFolder('test/backup', 'key-guard'),
+  ...inFolder('test/command', 'bundle', 'init', 'main', 'starters'),
+  ...inFolder('test/core', 'across-stacks', 'client-values', 'deploy-summary', 'wrapper-twice'),
+  ...inFolder('test/core/terraform', 'format-guard', 'guards', 'move-guard', 'rename-guard', 'text'),
+  ...inFolder('test/docker', 'engine-containers'),
+  ...inFolder('test/docs', 'pictures', 'readme'),
+  ...inFolder('test/rabbitmq', 'upgrades'),
+  ...inFolder('test/releases', 'programs'),
+  ...inFolder('test/rollout/delivery', 'cluster-record', 'input-template', 'secret-conditions'),
+  ...inFolder('test/scripts', 'apt', 'commands', 'processes', 'suites/runner', 'test-results'),
+];
+
+/** The end-to-end files that `npm test` runs. */
 export const QUICK = inFolder('test/parsers', 'proxy-files', 'rabbitmq');
 /** CI runs the smoke steps of each product, and `--all` runs all steps. */
 export const LIFE_CYCLES = inFolder(
@@ -26,23 +40,20 @@ export const CI = [
 
 /**
  * How much of the machine each file needs. The first pattern that matches its path applies.
- * - `alone` asserts a time limit, or uses the same Docker names as a life cycle test. Nothing else runs.
+ * - `alone` asserts a time limit. Nothing else runs.
  * - `heavy` runs several Java servers. Only one such file runs at a time.
  * - `cluster` deploys one cluster, and is the default.
  * - `light` deploys no cluster, and starts last.
  * @type {readonly (readonly [RegExp, 'alone' | 'heavy' | 'cluster' | 'light'])[]}
  */
 export const LOADS = [
-  [/^soak\/(architectures|more-steps|timed)\//, 'alone'],
+  [/^soak\/(architectures|timed)\//, 'alone'],
   [/^(test\/(parsers|node|package)|simulator)\/|^test\/e2e\/(alicloud-|cdktn|scan|checker)/, 'light'],
-  [
-    /kafka|rocketmq|first-boots|newcomer|takeover|power-cut|dead-machine|pages|several-clusters|shop|\/tls\./,
-    'heavy',
-  ],
+  [/kafka|rocketmq|first-boots|takeover|power-cut|without-roll-out/, 'heavy'],
 ];
 
 /** Matches documentation. If only documentation changes, tests that do not read it still count as passed. */
 export const DOCUMENTATION = /^(?!test\/).*\.md$|^docs\//;
 /** Matches the checks and the files that read documentation. */
 export const READS_DOCUMENTATION =
-  /^(lint|unit)$|^test\/package\/|\/laptop\/|\/(applications|cdktn|current-engine|installed|move|operations|pages?|kafka\/settings|(ecs|life-cycle)\/rabbitmq)\.test/;
+  /^(lint|unit|slow unit)$|^test\/package\/|\/laptop\/|\/(applications|cdktn|current-engine|installed|move|operations|pages?|kafka\/settings|(ecs|life-cycle)\/rabbitmq)\.test/;

@@ -14,16 +14,20 @@ import { countResults } from '../setup/test-results.mjs';
 /** @import { Environment } from './test-setup.mjs' */
 
 /** Timeouts for a run, so that a test that hangs does not keep the others from running. */
-const LIMITS = { seconds: 900, timesUsual: 5, unmeasuredSeconds: 3600 };
+const LIMITS = { unitSeconds: 1800, seconds: 900, timesUsual: 5, unmeasuredSeconds: 3600 };
 
-/** @returns {Promise<Result>} */
-export async function runUnitTests() {
-  say('\n== unit tests');
+/**
+ * @param {string} name
+ * @param {readonly string[]} filters vitest's arguments that select the files
+ * @returns {Promise<Result>}
+ */
+export async function runUnitTests(name, filters) {
+  say(`\n== ${name} tests`);
   const times = scratchFile();
   const reporters = ['--reporter=minimal', '--reporter=./test/progress-reporter.mts'];
-  const args = ['--config', 'vitest.config.mts', ...reporters];
-  const counts = await vitest('unit tests', args, { BROKERS_TEST_TIMES: times }, LIMITS.seconds);
-  return { name: 'unit', ...counts, seconds: JSON.parse(textOf(times) || '{}') };
+  const args = ['--config', 'vitest.config.mts', ...filters, ...reporters];
+  const counts = await vitest(`${name} tests`, args, { BROKERS_TEST_TIMES: times }, LIMITS.unitSeconds);
+  return { name, ...counts, seconds: JSON.parse(textOf(times) || '{}') };
 }
 
 /**

@@ -12,7 +12,8 @@ import { ScratchRepository } from './scratch-repository';
 const VITEST = `
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-const name = process.argv.at(-1).endsWith('.test.ts') ? process.argv.at(-1) : 'unit';
+const unit = process.argv.some((word) => word.startsWith('--exclude=')) ? 'unit' : 'slow-unit';
+const name = process.argv.at(-1).endsWith('.test.ts') ? process.argv.at(-1) : unit;
 const steps = process.env.BROKERS_TEST_SMOKE ? 'smoke' : (process.env.BROKERS_TEST_STEP ?? 'whole');
 const does = (verb) => existsSync('.setup/' + verb) && readFileSync('.setup/' + verb, 'utf8') === name;
 if (does('hangs')) writeFileSync('.setup/worker', String(spawn('sleep', ['60'], { stdio: 'ignore' }).pid));

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PRODUCTS } from '../../../lib/products/adapters';
 import { ROOT } from '../../docs/repository';
@@ -30,6 +30,11 @@ describe('the table of suites', () => {
   it('lets a file run alone, as a soak test, if it holds a wait against a promise', async () => {
     const bounded = await filesWith(/\bbroken\(|import .*\bexpectServed\b/);
     expect(bounded.filter(({ load, suite }) => load !== 'alone' || suite !== 'soak')).toEqual([]);
+  });
+
+  it('lists only slow unit tests that exist', async () => {
+    const { SLOW_UNIT } = await loadSuites<{ SLOW_UNIT: readonly string[] }>('table');
+    expect(SLOW_UNIT.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
   it('knows the files that read a page', async () => {
