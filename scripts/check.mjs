@@ -15,10 +15,9 @@ const ARCHITECTURES = readdirSync(TESTS)
   .filter((name) => name.endsWith('.test.ts') && readFileSync(join(TESTS, name), 'utf8').includes(TITLE))
   .map((name) => name.replace('.test.ts', ''))
   .sort();
-const RECOVERIES = readdirSync(join(ROOT, 'soak/recovery'))
-  .filter((name) => name.endsWith('.test.ts'))
-  .map((name) => name.replace('.test.ts', ''))
-  .sort();
+/** The title of the life cycles' step that `--recovery` runs. */
+const RECOVERY_STEP = 'recovers after all hosts died';
+const RECOVERIES = ['kafka', 'power-cut', 'rabbitmq', 'rocketmq', 'valkey', 'zookeeper'];
 const HELP = `Usage: npm run check [-- OPTION]
 
 Sets up what is missing on this machine, then deploys each architecture, publishes and consumes numbered messages while
@@ -39,6 +38,11 @@ engine is removed by the next one.`;
 
 const namesFor = (recovery) => (recovery ? RECOVERIES : ARCHITECTURES);
 
+function chooseFolder(recovery, name) {
+  if (!recovery) return 'soak/architectures';
+  return name === 'power-cut' ? 'soak/recovery' : 'test/e2e/life-cycle';
+}
+
 async function check({ recovery, only = namesFor(recovery), minutes = '1', seed = '1', json, write }) {
   const environment = await setUp({ tests: true });
   const { code } = await run(
@@ -52,7 +56,7 @@ async function check({ recovery, only = namesFor(recovery), minutes = '1', seed 
       '--disable-console-intercept',
       // Client wait times are measured, so the files must not compete for CPU.
       '--no-file-parallelism',
-      ...only.map((name) => `soak/${recovery ? 'recovery' : 'architectures'}/${name}.test.ts`),
+      ...only.map((name) => `${chooseFolder(recovery, name)}/${name}.test.ts`),
     ],
     {
       output: 'inherit',
@@ -61,6 +65,7 @@ async function check({ recovery, only = namesFor(recovery), minutes = '1', seed 
         BROKERS_CHECK_SECONDS: String(60 * Number(minutes)),
         BROKERS_CHECK_SEED: seed,
         ...(json === undefined ? {} : { BROKERS_CHECK_JSON: json }),
+        ...(recovery ? { BROKERS_TEST_STEP: RECOVERY_STEP } : {}),
         ...(write ? { BROKERS_CHECK_WRITE: '1' } : {}),
       },
     },

@@ -8,7 +8,6 @@ import { KafkaLogin } from '../../test/e2e/kafka/client-process';
 /** Outputs of `test/e2e/apps/kafka-day-two.ts`. */
 interface Outputs {
   readonly bootstrap_servers: string;
-  readonly forwarded_servers: string;
   readonly app_password: string;
   readonly administrator_password: string;
 }
@@ -44,12 +43,9 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
     return [...offsets.matchAll(/:(\d+)$/gm)].map(([, offset]) => Number(offset));
   }
 
-  public async login(
-    user: 'app' | 'administrator',
-    way: 'bootstrap' | 'forwarded' = 'bootstrap',
-  ): Promise<KafkaLogin> {
+  public async login(user: 'app' | 'administrator'): Promise<KafkaLogin> {
     const outputs = await this.outputs<Outputs>();
-    return { servers: outputs[`${way}_servers`], user, password: outputs[`${user}_password`] };
+    return { servers: outputs.bootstrap_servers, user, password: outputs[`${user}_password`] };
   }
 }
 

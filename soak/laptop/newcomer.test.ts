@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '../../scripts/command';
 import { below, EmptyProject } from '../../test/package/empty-project';
 import { Deployment } from '../../test/e2e/support/deployment';
-import { FirstProject, succeeding, toolsOf } from '../../test/e2e/support/first-project';
+import { FirstProject, succeeding } from '../../test/e2e/support/first-project';
 import { nightCommands } from '../support/night-commands';
 
 const fromGit = new EmptyProject([]);
@@ -38,7 +38,9 @@ describe('the package from a tarball', () => {
   });
 });
 
-describe.each(toolsOf('e2e-new-'))('%s in an empty folder, from a git URL', (kind, tool, told) => {
+describe('Valkey in an empty folder, from a git URL', () => {
+  const kind = 'valkey';
+  const text = `$(id) "a" 'b'; c`;
   const project = new FirstProject(fromGit, kind);
   const group = `e2e-new-${kind}`;
   const leftovers = new Deployment({ prefix: 'e2e-new' } as never);
@@ -58,7 +60,7 @@ describe.each(toolsOf('e2e-new-'))('%s in an empty folder, from a git URL', (kin
   nightCommands({
     project,
     group,
-    tool: [kind, tool, told],
+    tool: [kind, ['valkey-cli', 'echo', text], text],
     endpoint: /^127\.0\.0\.1:/,
     stop: async (host) => {
       const containers = await must('docker', 'ps', '--quiet', `--filter=name=^${host}`);

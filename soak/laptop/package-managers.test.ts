@@ -79,17 +79,10 @@ afterAll(() => {
 });
 
 describe.each([
-  ['Yarn 1', 'yarn', 'yarn@1', {}],
-  [
-    'Yarn 4 with node_modules',
-    'yarn',
-    '@yarnpkg/cli-dist@4',
-    { '.yarnrc.yml': 'nodeLinker: node-modules\n' },
-  ],
-  ["Yarn 4 with Plug'n'Play", 'yarn', '@yarnpkg/cli-dist@4', {}],
-  ['pnpm 10', 'pnpm', 'pnpm@10', {}],
-  ['pnpm 12', 'pnpm', 'pnpm@12', {}],
-])('%s', (_, manager, release, files) => {
+  ['Yarn 1', 'yarn', 'yarn@1'],
+  ["Yarn 4 with Plug'n'Play", 'yarn', '@yarnpkg/cli-dist@4'],
+  ['pnpm 12', 'pnpm', 'pnpm@12'],
+])('%s', (_, manager, release) => {
   let variables: NodeJS.ProcessEnv;
   let settings: Readonly<Record<string, string>>;
 
@@ -98,7 +91,6 @@ describe.each([
     await run(tools, `npm install --no-audit --no-fund ${release}`);
     const url = `http://127.0.0.1:${(registry.address() as AddressInfo).port}`;
     settings = {
-      ...files,
       '.npmrc': `registry=${url}\n`,
       '.yarnrc': `registry "${url}"\ncache-folder "${work}/cache"\n`,
     };

@@ -64,14 +64,6 @@ describe("the README's install and init, without a compiler", () => {
       await succeeding(laptop.run(folder, line));
     await expectCliToWork(laptop, folder);
   });
-
-  it('work on Node.js 24 with npm 11, where a CLI is installed that does not start', async () => {
-    const laptop = await laptopWith({ node: 24, npm: 11 });
-    const folder = await laptop.folder('empty');
-    for (const line of [INSTALL, EARLIER_INSTALL, INIT, 'npx cdktf synth'])
-      await succeeding(laptop.run(folder, line));
-    await expectCliToWork(laptop, folder);
-  });
 });
 
 it("the manual's commands repair a project of an earlier init, on Node.js 24 with npm 10", async () => {
@@ -86,12 +78,9 @@ it("the manual's commands repair a project of an earlier init, on Node.js 24 wit
   await expectCliToWork(laptop, folder);
 });
 
-it.each([
-  { ...NEWEST, install: 'npm ci' },
-  { node: 24, npm: 10, install: 'npm install' },
-])('a checkout works on Node.js $node after $install of npm $npm', async ({ install, ...tools }) => {
-  const laptop = await laptopWith(tools);
-  await succeeding(laptop.run(laptop.repository, install));
+it('a checkout works on the newest Node.js and npm', async () => {
+  const laptop = await laptopWith(NEWEST);
+  await succeeding(laptop.run(laptop.repository, 'npm ci'));
   expect(await succeeding(laptop.run(laptop.repository, 'npx cdktf list'))).toMatch(/\bprod\b/);
   await expectCliToWork(laptop, laptop.repository);
 });

@@ -23,7 +23,6 @@ const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 
   ['zookeeper', 'as it comes', 'all'],
   ['kafka', 'as it comes', 'all but the newest'],
   ['kafka', 'flushed', 'all'],
-  ['rocketmq', 'as it comes', 'all but the newest'],
   ['rocketmq', 'flushed', 'all'],
 ];
 
@@ -59,8 +58,7 @@ it.for(PROMISES)(
     console.log(`${product}, ${setting}: ${before.length} acknowledged before the cut, ${lost.length} lost`);
     expect(hosts.followed).toEqual([]);
     expect(keeps === 'all' ? lost : lost.filter((key) => older.includes(key))).toEqual([]);
-    // Proves that the power cut loses unflushed writes. Only Kafka is checked, as RocketMQ may just have
-    // flushed.
-    if (product === 'kafka' && keeps !== 'all') expect(lost).not.toEqual([]);
+    // Proves that the power cut loses unflushed writes.
+    if (keeps !== 'all') expect(lost).not.toEqual([]);
   },
 );

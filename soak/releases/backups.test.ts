@@ -1,4 +1,4 @@
-// Uses the backups of the previous release, before and after the first deploy of this one.
+// Uses the backups of release a9ac1bb9 (format 1), before and after the first deploy of this one.
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must } from '../../scripts/command';
@@ -47,7 +47,7 @@ afterAll(async () => {
   rmSync(target, { recursive: true });
 });
 
-describe('a backup of the previous release', () => {
+describe('a backup of format 1', () => {
   it('is restored on hosts that still run that release', async () => {
     await swap('later');
     expect(await saved.type('restore GROUP --yes')).toMatch(

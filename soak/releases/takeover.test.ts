@@ -11,14 +11,17 @@ import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
 import { Traffic } from '../../test/e2e/traffic/traffic';
 
-/** The releases that have all five products. */
-const COMMITS = ['8d32646', 'a9ac1bb9'];
 const PROGRAM = 'test/e2e/apps/released';
 // The products run one after the other, so they share a subnet.
 const SUBNET = '172.31.96.0/24';
-const CASES = COMMITS.flatMap((commit) =>
-  (Object.keys(ROWS) as Product[]).map((each) => [each, commit] as const),
-);
+/** Deployment formats 3 and 4. `soak/upgrades` has format 5. */
+const CASES: readonly (readonly [Product, string])[] = [
+  ['kafka', '8d32646'],
+  ['valkey', '8d32646'],
+  ['zookeeper', '8d32646'],
+  ['rabbitmq', 'a9ac1bb9'],
+  ['rocketmq', 'a9ac1bb9'],
+];
 const versions = new Map<string, EarlierVersion>();
 
 /** Builds each release only once. */

@@ -20,7 +20,7 @@ let checkout: string;
 beforeEach(() => {
   // A separate checkout, so that the tests do not change the set-up of this one.
   checkout = mkdtempSync(join(tmpdir(), 'brokers-checkout-'));
-  for (const name of ['scripts', 'images', 'soak/architectures', 'soak/recovery'])
+  for (const name of ['scripts', 'images', 'soak/architectures'])
     cpSync(join(ROOT, name), join(checkout, name), { recursive: true });
   mkdirSync(join(checkout, 'bin'));
 });

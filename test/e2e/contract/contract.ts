@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { PLAN_CHECKS_HOSTS } from '../../../lib/core/model/feature-flags';
 import { EFFECTS } from '../../../lib/rollout/delivery/effects';
 import { ODD_CURVE, RSA_1024 } from '../../certificates/pairs';
 import { announced } from '../../rollout/announced';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
+import { EarlierVersion } from '../support/earlier-version';
 import { slowDownTraffic } from '../traffic/pace';
 import { DeployedRow } from './deployed-row';
 import { rotationStep } from './routine';
@@ -12,13 +13,16 @@ import { Deployed } from './row';
 import { Product } from './rows';
 import { CommandLines, generatedSecrets, shows, synthesisedText } from './secrets';
 import { containerNames, ISite } from './site';
-import { smokeStep, soakStep, step } from './step';
+import { IS_SOAK, LIMIT_MILLISECONDS, smokeStep, soakStep, step } from './step';
+import { expectUpgrade, PREVIOUS_RELEASE } from './upgrade';
 import { versionsStep } from './versions';
 
 /** The state that the steps share. It is filled in before the first step runs. */
 export interface LifeCycle<Site = ISite> {
   readonly site: Site;
   readonly cluster: DeployedRow;
+  /** The release that made the first deploy, in the soak tests. */
+  readonly earlier?: EarlierVersion;
 }
 
 const commandLines = new CommandLines();
@@ -35,7 +39,7 @@ export function describeLifeCycle<Site extends ISite>(
   { hasMonitoring = true } = {},
 ): void {
   describe(product, () => {
-    const life = {} as { site: Site; cluster: DeployedRow };
+    const life = {} as { site: Site; cluster: DeployedRow; earlier?: EarlierVersion };
 
     beforeAll(async () => {
       slowDownTraffic(5);
@@ -46,12 +50,17 @@ export function describeLifeCycle<Site extends ISite>(
         hasExtras: true,
       });
       life.cluster.setContext({ [PLAN_CHECKS_HOSTS]: true });
+      if (IS_SOAK) {
+        life.earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { onEngine: false, apps: ['contract'] });
+        life.cluster.use(life.earlier.app, 'contract');
+      }
       await commandLines.during(life.cluster.mustApply());
-    });
+    }, LIMIT_MILLISECONDS);
 
     afterAll(async () => {
       await life.site.remove?.();
       await life.cluster.remove();
+      life.earlier?.remove();
     });
 
     // Revert the settings after a failed step, so that they do not break later steps.
@@ -61,6 +70,12 @@ export function describeLifeCycle<Site extends ISite>(
       await life.cluster.apply();
     });
 
+    if (IS_SOAK)
+      it(
+        `is upgraded from ${PREVIOUS_RELEASE} with one restart of each server, and nothing lost`,
+        () => expectUpgrade(life.cluster),
+        LIMIT_MILLISECONDS,
+      );
     servingSteps(life);
     versionsStep(life);
     changeSteps(life, hasMonitoring);
@@ -124,27 +139,27 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     await cluster.expectRoundTrip('late');
   });
 
-  // With monitoring this is only a soak step, because the step that adds monitoring also changes the setting.
-  const rollStep = hasMonitoring ? soakStep : step;
-  rollStep('restarts one by one for a setting, with nothing lost', async () => {
-    const { site, cluster } = life;
-    const { row, servers } = cluster;
-    const [, value] = row.values;
-    await cluster.underTraffic('a setting', async (traffic) => {
-      const began = Date.now();
-      await expectAsAnnounced(life, { value });
+  // Otherwise the step that adds monitoring changes the setting.
+  if (!hasMonitoring)
+    step('restarts one by one for a setting, with nothing lost', async () => {
+      const { site, cluster } = life;
+      const { row, servers } = cluster;
+      const [, value] = row.values;
+      await cluster.underTraffic('a setting', async (traffic) => {
+        const began = Date.now();
+        await expectAsAnnounced(life, { value });
 
-      const rolled = (await site.restartsOf(servers)).sort((one, other) => one.startedAt - other.startedAt);
-      const times = [began, ...rolled.flatMap(({ stoppedAt, startedAt }) => [stoppedAt, startedAt])];
-      expect(times).not.toContain(NaN);
-      expect(times, 'each server stops after the one before has started').toEqual(
-        [...times].sort((one, other) => one - other),
-      );
-      const [firstStart = 0, lastStop = 0] = [rolled[0]?.startedAt, rolled.at(-1)?.stoppedAt];
-      expect(traffic.countBetween(firstStart, lastStop), 'acknowledged in the roll').toBeGreaterThan(0);
+        const rolled = (await site.restartsOf(servers)).sort((one, other) => one.startedAt - other.startedAt);
+        const times = [began, ...rolled.flatMap(({ stoppedAt, startedAt }) => [stoppedAt, startedAt])];
+        expect(times).not.toContain(NaN);
+        expect(times, 'each server stops after the one before has started').toEqual(
+          [...times].sort((one, other) => one - other),
+        );
+        const [firstStart = 0, lastStop = 0] = [rolled[0]?.startedAt, rolled.at(-1)?.stoppedAt];
+        expect(traffic.countBetween(firstStart, lastStop), 'acknowledged in the roll').toBeGreaterThan(0);
+      });
+      expect(await row.valuesOf(await described(life))).toEqual(servers.map(() => value));
     });
-    expect(await row.valuesOf(await described(life))).toEqual(servers.map(() => value));
-  });
 
   soakStep('rejects a weak TLS certificate before a server shows it', async () => {
     const { cluster } = life;

@@ -4,6 +4,7 @@ import { containers } from '../support/containers';
 import { Product } from './rows';
 import { logsOf } from './secrets';
 import { ISite } from './site';
+import { IS_SOAK } from './step';
 
 /** Finds the container whose network namespace the services and sidecars of a host share. */
 async function networkOwnerOf(container: string): Promise<string> {
@@ -13,7 +14,7 @@ async function networkOwnerOf(container: string): Promise<string> {
 
 /** The test site for a product on the local Docker engine. */
 export function dockerSite(product: Product, subnet: string, series?: string): ISite {
-  const prefix = `e2e-contract-${product}`;
+  const prefix = `e2e-${IS_SOAK ? 'upgrade' : 'contract'}-${product}`;
   return {
     place: { prefix, subnet, ...(series !== undefined && { series }) },
     serverOf: async (name) => ({

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, onTestFinished } from 'vitest';
+import { expect } from 'vitest';
 import { ClusterState, GroupStatus } from '../../../lib/rollout/agent/drift';
-import { eventually, must, run } from '../../../scripts/command';
+import { eventually, must } from '../../../scripts/command';
 import { DeployedRow } from '../contract/deployed-row';
 import { apart, hold } from '../monitoring/faults';
 import { Hosts } from '../recovery/hosts';
@@ -51,17 +51,6 @@ async function runPrinted(cluster: DeployedRow, line: string): Promise<void> {
   expect(program).toBe('cdktf-brokers');
   if (args[0] === 'status') await eventually('the recovery', 180, () => cluster.succeeds(...args));
   else await cluster.succeeds(...args, ...(args[0] === 'recover' ? ['--yes'] : []));
-}
-
-/** Makes the process `name` hang until the test ends, while its container keeps running. */
-export async function freezeProcess(container: string, name: string): Promise<void> {
-  const script =
-    'for each in /proc/[0-9]*; do [ "$(cat $each/comm)" != "$0" ] || kill -"$1" "${each##*/}"; done';
-  const signal = ['exec', container, 'sh', '-c', script, name];
-  await must('docker', ...signal, 'STOP');
-  onTestFinished(async () => {
-    await run('docker', [...signal, 'CONT']);
-  });
 }
 
 /** Cuts `host` off from `others`, and repairs the network when the advice says so. */

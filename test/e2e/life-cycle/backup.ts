@@ -1,8 +1,8 @@
-import { afterAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { backupsOf } from '../backup/saved';
 import { SmallFolder } from '../backup/small-folder';
 import { LifeCycle } from '../contract/contract';
-import { soakStep, step } from '../contract/step';
+import { IS_SOAK, LIMIT_MILLISECONDS, soakStep, step } from '../contract/step';
 import { expectStartOnlyWhenTold } from '../recovery/scenario';
 
 /** Runs the command `restore` on the backup that the steps have taken. */
@@ -20,7 +20,7 @@ export interface BackupCase {
   readonly fill: () => Promise<unknown>;
   /** Matches the counts that `backup verify` prints. */
   readonly verified: RegExp;
-  /** Whether `backup verify` and the restore after a mistake run outside the soak tests. @default false */
+  /** Whether `backup verify` and the restore after a mistake also run outside the soak tests. @default false */
   readonly isCheap?: boolean;
   /** Changes or deletes those objects, then restores them. */
   readonly restoreAfterMistake: (restore: Restore) => Promise<void>;
@@ -33,15 +33,23 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
   afterAll(() => folder?.remove());
   let taken: Promise<Restore> | undefined;
   const backup = (): Promise<Restore> => (taken ??= take());
+  // The previous release takes the backup, before the upgrade.
+  if (IS_SOAK)
+    beforeAll(async () => {
+      await backup();
+    }, LIMIT_MILLISECONDS);
 
   async function take(): Promise<Restore> {
-    const { cluster } = life;
+    const { cluster, earlier } = life;
     const last = async (wanted: string): Promise<string> =>
       (await backupsOf(cluster)).filter(({ reason }) => reason === wanted).at(-1)?.id ?? '';
     await product.fill();
     folder = await SmallFolder.create(cluster.group.replace('e2e-', 'e2e-backups-'));
     await cluster.outputOf({ backupTo: folder.path });
-    await cluster.succeeds('backup', 'now');
+    const { code, output } = await (earlier === undefined
+      ? cluster.brokers('backup', 'now')
+      : cluster.run(process.execPath, earlier.compiled('lib/command/main'), 'backup', 'now'));
+    expect(code, output).toBe(0);
     // Select the backup by id, because the schedule also takes one at an unpredictable time.
     const words = ['restore', cluster.group, '--at', await last('command')];
     return {
@@ -51,7 +59,7 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
     };
   }
 
-  const costlyStep = product.isCheap === true ? step : soakStep;
+  const costlyStep = product.isCheap === true && !IS_SOAK ? step : soakStep;
   costlyStep('verifies a backup in a cluster that leaves nothing behind', async () => {
     await backup();
     const told = await life.cluster.succeeds('backup', 'verify');

@@ -3,7 +3,7 @@ import { eventually, must } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
 import { loginOf } from '../contract/kafka';
-import { soakStep, step } from '../contract/step';
+import { IS_SOAK, soakStep, step } from '../contract/step';
 import { ClusterState, KafkaAdmin, kafkaTool } from '../kafka/administration';
 import { roundTrip } from '../traffic/kafka';
 import { describeCut, expectTrueAdvice } from './advice';
@@ -31,7 +31,7 @@ const replicasOn = async (broker: number): Promise<number> =>
 
 describeLifeCycle(
   'kafka',
-  () => dockerSite('kafka', '172.31.113.0/24'),
+  () => dockerSite('kafka', IS_SOAK ? '172.31.91.0/24' : '172.31.113.0/24'),
   (given) => {
     life = given;
 

@@ -7,7 +7,7 @@ import { diskAlarm } from '../checker/disk-alarm';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
 import { accessOf } from '../contract/rabbitmq';
-import { soakStep, step } from '../contract/step';
+import { IS_SOAK, soakStep, step } from '../contract/step';
 import { apart, hold, logFilesOf } from '../monitoring/faults';
 import { accepts, endpointOf, evaluate } from '../support/broker';
 import { ask, membersOf, QueueDescription, statusFor, tell } from '../support/management';
@@ -39,7 +39,7 @@ const connectTo = async (host: string) =>
 
 describeLifeCycle(
   'rabbitmq',
-  () => dockerSite('rabbitmq', '172.26.72.0/24'),
+  () => dockerSite('rabbitmq', IS_SOAK ? '172.31.93.0/24' : '172.26.72.0/24'),
   (given) => {
     life = given;
     removalStep(life, ['queue'], async () => JSON.stringify(await get('queues?columns=name')));
@@ -150,6 +150,7 @@ function definitionsBackupSteps(): void {
       await expectDefinitions();
       expect(await restore.undo()).toContain('queue orders in vhost shop: the backup does not have it');
       expect(await statusFor(await urlOfApi(), 'night', HAND_MADE)).toBe(401);
+      await restore.run().then(expectDefinitions);
       expect(await life.site.restartsOf(life.cluster.servers)).toEqual(before);
     },
     restoreIntoEmptyCluster: (restore) => restore.run().then(expectDefinitions),

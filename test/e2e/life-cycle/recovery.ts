@@ -2,7 +2,7 @@ import { LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
 import { expectRecovery } from '../recovery/scenario';
 
-/** The soak tests cover the other orders in which hosts can fail and start. */
+/** `npm run check -- --recovery` selects this step by its title. */
 export function recoveryStep(life: LifeCycle): void {
   step('recovers after all hosts died in turn and a disk was lost, with nothing lost', () =>
     expectRecovery(life.cluster, { emptied: 3, late: 2 }),

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { eventually } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
-import { step } from '../contract/step';
+import { IS_SOAK, step } from '../contract/step';
 import { request, roleOf, sendTo, usersOf, whichever } from '../rocketmq/servers';
 import { logIn } from '../traffic/rocketmq';
 import { expectTrueAdvice } from './advice';
@@ -24,7 +24,7 @@ const tableOf = async (code: number): Promise<string> => (await request(await ma
 
 describeLifeCycle(
   'rocketmq',
-  () => dockerSite('rocketmq', '172.31.114.0/24'),
+  () => dockerSite('rocketmq', IS_SOAK ? '172.31.92.0/24' : '172.31.114.0/24'),
   (given) => {
     life = given;
 

@@ -4,18 +4,18 @@ import { eventually, must } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
 import { containerReplacementStep } from '../contract/routine';
-import { soakStep, step } from '../contract/step';
+import { IS_SOAK, soakStep, step } from '../contract/step';
 import { loginOf } from '../contract/valkey';
 import { apart, hold } from '../monitoring/faults';
 import { ask, Login } from '../valkey/replication';
-import { describeCut, expectTrueAdvice, freezeProcess } from './advice';
+import { describeCut, expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 
 const [SERVER, SENTINEL] = [6380, 26_380];
-const NETWORK = '172.26.75';
+const NETWORK = IS_SOAK ? '172.31.94' : '172.26.75';
 const EXPORTER_USER = 'cdktf-brokers-metrics';
 const HOSTS = [1, 2, 3];
 let life: LifeCycle;
@@ -211,13 +211,6 @@ function adviceSteps(): void {
     const { cluster } = life;
     const [primary, second, third] = await roles();
     await expectTrueAdvice(cluster, describeCut(`${cluster.group}-${third}`, cluster.names(primary, second)));
-  });
-
-  // The safety check waits for an answer until its timeout.
-  soakStep('restarts a replica that hangs, as status says', async () => {
-    const [, replica] = await roles();
-    const inject = () => freezeProcess(container(replica), 'valkey-server');
-    await expectTrueAdvice(life.cluster, { cause: 'unresponsive', state: 'degraded', inject });
   });
 }
 

@@ -5,7 +5,7 @@ import { eventually, must, run } from '../../../scripts/command';
 import { backupsOf } from '../backup/saved';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
-import { soakStep, step } from '../contract/step';
+import { IS_SOAK, soakStep, step } from '../contract/step';
 import { anonymously } from '../zookeeper/deployed-ensemble';
 import { installKazoo, Kazoo } from '../zookeeper/kazoo';
 import { describeCut, describeLostDisks, expectTrueAdvice } from './advice';
@@ -33,7 +33,7 @@ async function expectVoters(count: number): Promise<void> {
 
 describeLifeCycle(
   'zookeeper',
-  () => dockerSite('zookeeper', '172.31.112.0/24'),
+  () => dockerSite('zookeeper', IS_SOAK ? '172.31.36.0/24' : '172.31.112.0/24'),
   (given) => {
     life = given;
 

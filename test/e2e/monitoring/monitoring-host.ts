@@ -85,15 +85,6 @@ export class MonitoringHost {
     await eventually('the first minute of Alertmanager', 90, async () => (await this.query(age))[0]);
   }
 
-  /** Waits until the silence of the last roll-out has ended, and restarts are counted again. */
-  public async awake(): Promise<void> {
-    await eventually('the end of the silence', 240, async () => {
-      const names = (await this.alerts()).map(({ name }) => name);
-      const working = await this.query('brokers_at_work == 1');
-      return (names.includes('Heartbeat') && !names.includes('RollOut') && working.length === 0) || undefined;
-    });
-  }
-
   /** Lists the series that a rule reads but no target has exported. */
   public async missingSeries(): Promise<readonly string[]> {
     const { data } = await this.json<{ data: { groups: { rules: { query: string }[] }[] } }>(

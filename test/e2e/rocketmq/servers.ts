@@ -73,6 +73,8 @@ export async function storedIn(container: string, topic: string, queues: number)
  */
 export async function usersOf(container: string, filter: string): Promise<readonly string[]> {
   const [, body] = await request(container, 3005, { filter });
+  // The response has no body if no user matches.
+  if (body.trim() === '') return [];
   return (JSON.parse(body) as { readonly username: string }[]).map(({ username }) => username);
 }
 

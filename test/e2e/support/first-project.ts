@@ -8,17 +8,6 @@ import { Product } from '../contract/rows';
 /** A product, the arguments of one of its tools, and what that prints. */
 export type ProductTool = readonly [Product, readonly string[], string];
 
-/** Lists a tool of each product. The first argument contains every character that is special to a shell. */
-export function toolsOf(prefix: string): readonly ProductTool[] {
-  return [
-    ['valkey', ['valkey-cli', 'echo', `$(id) "a" 'b'; c`], `$(id) "a" 'b'; c`],
-    ['rabbitmq', ['rabbitmqctl', 'list_queues', 'name'], 'orders'],
-    ['zookeeper', ['zkCli', 'ls', '/'], 'zookeeper]'],
-    ['kafka', ['kafka-topics', '--list'], 'orders'],
-    ['rocketmq', ['mqadmin', 'listUser', '-c', `${prefix}rocketmq`], 'administrator'],
-  ];
-}
-
 /** Resolves to the output of a command, which must exit with code 0. */
 export async function succeeding(ending: Promise<CommandResult>): Promise<string> {
   const { code, output } = await ending;

@@ -8,19 +8,10 @@ const LEAST_ACKNOWLEDGED = 100;
 
 /** Keeps messages flowing through a queue of RabbitMQ, until it is stopped or the test fails. */
 export class SteadyTraffic extends Traffic {
-  private readonly connections: { made: number };
-
   public constructor(access: Access, queue: string) {
-    const connections = { made: 0 };
-    const client = rabbitMqClient(access, queue, { connected: () => (connections.made += 1) });
+    const client = rabbitMqClient(access, queue);
     super(client);
-    this.connections = connections;
     onTestFailed(() => client.close());
-  }
-
-  /** Counts the reconnections, which are all connections after the first two. */
-  public get reconnected(): number {
-    return this.connections.made - 2;
   }
 }
 

@@ -27,8 +27,6 @@ export function open(outputs: Access, connectMilliseconds = 500): Connection {
 
 /** Options of a client. */
 export interface ClientOptions {
-  /** Called each time a connection is established. */
-  readonly connected?: () => unknown;
   /** The consumer begins once this is fulfilled. @default at once */
   readonly consumeAfter?: Promise<unknown>;
 }
@@ -37,11 +35,10 @@ export interface ClientOptions {
 export function rabbitMqClient(
   access: Access,
   queue: string,
-  { connected = () => undefined, consumeAfter = Promise.resolve() }: ClientOptions = {},
+  { consumeAfter = Promise.resolve() }: ClientOptions = {},
 ): NodeClient {
   return new NodeClient((take) => {
     const [publishing, consuming] = [open(access), open(access)];
-    for (const connection of [publishing, consuming]) connection.on('connection', connected);
     const publisher = publishing.createPublisher({ confirm: true, maxAttempts: 1 });
     const options = { queue, queueOptions: { passive: true, durable: true }, qos: { prefetchCount: 100 } };
     let consumer: Consumer | undefined;

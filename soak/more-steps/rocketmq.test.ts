@@ -1,2 +1,0 @@
-// Runs the smoke steps and the soak steps of the life cycle.
-import '../../test/e2e/life-cycle/rocketmq.test';

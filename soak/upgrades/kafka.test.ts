@@ -1,0 +1,2 @@
+// Upgrades a cluster of the previous release, restores its backup, and runs the life cycle's soak steps.
+import '../../test/e2e/life-cycle/kafka.test';

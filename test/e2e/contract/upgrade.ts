@@ -1,0 +1,25 @@
+// In the soak tests, a life cycle begins with a deployment of the previous release.
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { ROOT } from '../../../scripts/load';
+import { startsDuring } from '../support/containers';
+import { DeployedRow } from './deployed-row';
+
+export const PREVIOUS_RELEASE = '6828eb98';
+
+/** Deploys this release over the previous one on Docker, under traffic. */
+export async function expectUpgrade(cluster: DeployedRow): Promise<void> {
+  const printed = cluster.transcript.length;
+  cluster.use(join(ROOT, 'dist/test/e2e/app.js'), 'contract');
+  const containers = await cluster.leftovers();
+  const started = await cluster.underTraffic(`an upgrade from ${PREVIOUS_RELEASE}`, () =>
+    startsDuring(containers, () => cluster.mustApply()),
+  );
+  expect(started).toEqual(expect.arrayContaining([...cluster.servers]));
+  expect(started).toEqual([...new Set(started)]);
+  expect(cluster.transcript.slice(printed)).not.toMatch(
+    /docker_(network|volume)\.\S+: (Creating|Destroying)/,
+  );
+  await cluster.succeeds('status');
+  await cluster.expectEmptyPlan();
+}
