@@ -1,8 +1,9 @@
 import * as v from 'valibot';
 import { about, flag, section, text, whole } from './values';
 
+const KIND = 'Type of storage. With `machines`, use `s3` or `folder`.';
 const bucket = about('Name of an existing bucket.', text);
-const prefix = v.optional(about('Folder in the bucket.', text));
+const prefix = v.optional(about('Folder in the bucket; its root when absent.', text));
 const secret = v.optional(
   v.never('is a secret: remove it, and set the Terraform variable that the deploy asks for'),
 );
@@ -12,29 +13,37 @@ const TARGET = v.variant(
   [
     section(
       {
-        kind: v.literal('oss'),
+        kind: v.pipe(v.literal('oss'), v.description(KIND)),
         bucket,
         prefix,
-        region: v.optional(about("Region of the bucket; the machines' when absent.", text)),
+        region: v.optional(about("Region of the bucket; the machines' region when absent.", text)),
         endpoint: v.optional(about("OSS endpoint; the region's endpoint when absent.", text)),
       },
       { bucket: 'name the bucket' },
     ),
     section(
       {
-        kind: v.literal('s3'),
-        endpoint: about('Host of the S3 service. TLS is used unless it begins with http://.', text),
+        kind: v.pipe(v.literal('s3'), v.description(KIND)),
+        endpoint: about('Host of the S3 service. TLS is used unless it begins with `http://`.', text),
         bucket,
         prefix,
-        region: v.optional(text),
-        bucketInHost: v.optional(about('Whether the bucket is a part of the host name.', flag)),
+        region: v.optional(about('Region of the bucket. By default, the service is asked for it.', text)),
+        bucketInHost: v.optional(
+          about(
+            'Whether the bucket is a part of the host name. By default it is for OSS, COS and Amazon S3.',
+            flag,
+          ),
+        ),
         accessKeyId: secret,
         secretAccessKey: secret,
       },
       { endpoint: 'name the host of the service', bucket: 'name the bucket' },
     ),
     section(
-      { kind: v.literal('folder'), path: about('A folder that all machines share.', text) },
+      {
+        kind: v.pipe(v.literal('folder'), v.description(KIND)),
+        path: about('A folder that all machines share.', text),
+      },
       { path: 'name the folder' },
     ),
   ],
@@ -47,7 +56,7 @@ export const BACKUP_SETTINGS = section(
     to: about('Where backups are stored.', TARGET),
     every: v.optional(
       about(
-        'Time between two backups; 6h when absent.',
+        'Time between two backups, e.g. 30m or 1d; 6h when absent.',
         v.pipe(
           v.string('must be e.g. 30m, 6h or 1d'),
           v.regex(/^[1-9]\d{0,3}[mhd]$/, 'must be e.g. 30m, 6h or 1d'),
@@ -61,10 +70,10 @@ export const BACKUP_SETTINGS = section(
     key: secret,
     snapshots: v.optional(
       about(
-        "Schedules ECS snapshots of the clusters' data disks, which hold the messages.",
+        "Schedules ECS snapshots of the clusters' data disks, which hold the messages. Only on Alibaba Cloud.",
         section({
           hours: v.optional(
-            about('Hours of each day in UTC+8; 3 when absent.', v.array(whole(0, 23), 'must be a list')),
+            about('Hours of each day in UTC+8; [3] when absent.', v.array(whole(0, 23), 'must be a list')),
           ),
           keepDays: v.optional(about('Days to keep a snapshot; 7 when absent.', whole(1, 65_535))),
         }),

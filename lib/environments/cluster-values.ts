@@ -30,9 +30,11 @@ export const userName = v.pipe(
   v.regex(/^[A-Za-z][\w-]*$/, 'must be named with letters, digits, _ and -'),
 );
 export const removalPolicy = v.optional(
-  about('With `delete`, removing the declaration later deletes its messages too.', oneOf('retain', 'delete')),
+  about(
+    'With `delete`, removing the declaration in a later deploy deletes the object and its messages; retain when absent.',
+    oneOf('retain', 'delete'),
+  ),
 );
-export const count = v.optional(whole(1));
 
 type ByName<Entries extends v.ObjectEntries> = Record<
   string,
@@ -58,6 +60,11 @@ export function list(description: string): v.OptionalSchema<v.GenericSchema<unkn
   return v.optional(about(description, texts));
 }
 
+export function count(description: string): v.OptionalSchema<v.GenericSchema<unknown, number>, undefined> {
+  return v.optional(about(description, whole(1)));
+}
+
+export const PRODUCT = 'Product that the cluster runs.';
 export const USERS = 'Users by name. Each gets a password of its own.';
 export const version = v.optional(about("Release series or patch release, e.g. '4.3'.", seriesOrRelease));
 
@@ -66,18 +73,23 @@ export const COMMON = {
     'A unique number that determines the IP addresses of its machines and front end. Never change it. Not used with `machines`.',
     whole(1, MOST_SLOTS),
   ),
-  hosts: v.optional(about('Number of machines.', whole(1))),
+  hosts: v.optional(about('Number of machines; 3 when absent.', whole(1))),
   addresses,
   floatingAddress: SERVER_SETTINGS.floatingAddress,
-  instanceType: v.optional(about("Instance type. Defaults to the environment's.", text)),
+  instanceType: v.optional(
+    about("Instance type. Defaults to the environment's. Only on Alibaba Cloud.", text),
+  ),
   ramRole: v.optional(
     about(
-      "RAM role of its machines. Overrides the environment's `ramRole`, which must be set too.",
+      "RAM role of its machines. Overrides the environment's `ramRole`, which must be set too. Only on Alibaba Cloud.",
       identifier,
     ),
   ),
   dataDiskGiB: v.optional(
-    about("Size of each data disk. Defaults to the environment's.", whole(20, 32_768, 'GiB')),
+    about(
+      "Size of each data disk. Defaults to the environment's. Only on Alibaba Cloud.",
+      whole(20, 32_768, 'GiB'),
+    ),
   ),
   frontEnd: v.optional(
     about(
@@ -117,7 +129,12 @@ export const COMMON = {
           ),
           authority: v.optional(about('PEM file of the CA that signed the certificate.', path)),
           serverName: v.optional(about('Name or address that clients expect in the certificate.', text)),
-          plain: v.optional(about('Also accepts clients without TLS.', flag)),
+          plain: v.optional(
+            about(
+              'Also accepts clients without TLS. RabbitMQ and RocketMQ do by default, and Kafka cannot.',
+              flag,
+            ),
+          ),
         },
         { certificate: 'name its PEM file' },
       ),

@@ -4,6 +4,7 @@ import { addresses } from './server-schema';
 import { about, alternatives, flag, oneOf, path, section, text, texts, threshold, whole } from './values';
 
 const KINDS = ['dingTalk', 'feishu', 'weCom', 'slack', 'webhook', 'email'];
+const KIND = 'Service through which the alerts are sent.';
 /** Messages use this phrase instead of the value, which could be a secret. */
 const HIDDEN = 'got something else';
 
@@ -26,13 +27,13 @@ const mention = v.optional(
 const cluster = v.optional(about('A name from `clusters`. Required if there are several.', text));
 /** A summary may have any quotes. */
 const sentence = v.string('must be a string');
-const expression = about('PromQL. $cluster stands for the name of the cluster.', text);
+const expression = about('Query in PromQL. `$cluster` stands for the name of the cluster.', text);
 
 const RECEIVER = v.variant(
   'kind',
   [
     section({
-      kind: v.picklist(['dingTalk', 'feishu']),
+      kind: v.pipe(v.picklist(['dingTalk', 'feishu']), v.description(KIND)),
       signed: v.optional(
         about('Whether the chat bot requires signed requests. The signing key is a secret too.', flag),
       ),
@@ -41,14 +42,29 @@ const RECEIVER = v.variant(
       url: secret,
       secret,
     }),
-    section({ kind: v.picklist(['weCom', 'slack']), severity, mention, url: secret }),
-    section({ kind: v.literal('webhook'), ...AUTHORITY, severity, url: secret }),
+    section({
+      kind: v.pipe(v.picklist(['weCom', 'slack']), v.description(KIND)),
+      severity,
+      mention,
+      url: secret,
+    }),
+    section({ kind: v.pipe(v.literal('webhook'), v.description(KIND)), ...AUTHORITY, severity, url: secret }),
     section(
       {
-        kind: v.literal('email'),
+        kind: v.pipe(v.literal('email'), v.description(KIND)),
         host: about('Name or IPv4 address of the SMTP server.', text),
-        port: v.optional(whole(1, 65_535)),
-        tls: v.optional(oneOf('starttls', 'implicit', 'none')),
+        port: v.optional(
+          about(
+            'Port of the SMTP server. Defaults to 587, to 465 with `tls: implicit`, and to 25 with `tls: none`.',
+            whole(1, 65_535),
+          ),
+        ),
+        tls: v.optional(
+          about(
+            'How TLS is started. Defaults to `implicit` on port 465, and otherwise to `starttls`.',
+            oneOf('starttls', 'implicit', 'none'),
+          ),
+        ),
         ...AUTHORITY,
         from: about("The sender's address.", text),
         to: about('Addresses that get the alerts.', texts),
@@ -87,8 +103,11 @@ const CLOUD_MONITOR = v.pipe(
 const THRESHOLD = section(
   {
     cluster,
-    match: about('Queues, topics, or consumer groups of RocketMQ. * stands for any characters.', text),
-    vhost: v.optional(about('RabbitMQ only; all vhosts when absent.', text)),
+    match: about(
+      'Pattern for the names of queues, topics, or consumer groups of RocketMQ. `*` stands for any characters.',
+      text,
+    ),
+    vhost: v.optional(about('RabbitMQ: vhost of the queues; all vhosts when absent.', text)),
     backlog: threshold('RabbitMQ: messages in one queue.'),
     withoutConsumer: threshold('RabbitMQ: messages in one queue that has no consumer; 1 when absent.'),
     consumerLag: threshold('Kafka and RocketMQ: messages that a consumer group has not read.'),
@@ -117,10 +136,10 @@ const ALERT = section(
 const PANEL = section(
   {
     cluster,
-    title: sentence,
+    title: about('Title of the chart.', sentence),
     expression,
     legend: v.optional(about('Label of each line in the chart; {host} when absent.', sentence)),
-    unit: v.optional(oneOf(...UNITS)),
+    unit: v.optional(about('Unit of the values; count when absent.', oneOf(...UNITS))),
   },
   { title: 'name the panel', expression: 'write its PromQL' },
 );
@@ -162,11 +181,19 @@ export const MONITORING_SETTINGS = section({
   ),
   addresses,
   instanceType: v.optional(
-    about("Instance type of the monitoring host. Defaults to the environment's.", text),
+    about(
+      "Instance type of the monitoring host. Defaults to the environment's. Only on Alibaba Cloud.",
+      text,
+    ),
   ),
-  dataDiskGiB: v.optional(about('Size of the disk for metrics; 40 when absent.', whole(20, 32_768, 'GiB'))),
+  dataDiskGiB: v.optional(
+    about('Size of the disk for metrics; 40 when absent. Only on Alibaba Cloud.', whole(20, 32_768, 'GiB')),
+  ),
   cloudMonitor: v.optional(
-    about('Alarms of CloudMonitor for all machines and load balancers.', CLOUD_MONITOR),
+    about(
+      'Alarms of CloudMonitor for all machines and load balancers. Only on Alibaba Cloud.',
+      CLOUD_MONITOR,
+    ),
   ),
 });
 

@@ -2,13 +2,22 @@ import * as v from 'valibot';
 import { about, flag, oneOf, path, section, text, whole } from './values';
 
 const address = v.pipe(v.string('must be an IPv4 address'), v.ipv4('must be an IPv4 address'));
-const mirror = v.optional(text);
+
+const MIRRORS = section({
+  registry: v.optional(about('Mirror of Docker Hub, with the official images under `library`.', text)),
+  debian: v.optional(about('URL of a Debian mirror, ending in `/debian`.', text)),
+  maven: v.optional(about('URL of a Maven Central mirror.', text)),
+  go: v.optional(about('URL of a Go module proxy.', text)),
+});
 
 const MACHINE = v.union(
   [
     text,
     section({
-      login: about('SSH destination, e.g. ops@10.0.0.11:2222, or a host from your SSH configuration.', text),
+      login: about(
+        'SSH destination, e.g. `ops@10.0.0.11:2222`, or a host from your SSH configuration.',
+        text,
+      ),
       address: v.optional(
         about(
           'IP address at which the other machines reach it; the address in `login` when absent.',
@@ -45,17 +54,23 @@ export const SERVER_SETTINGS = {
     ),
   ),
   deploymentName: v.optional(
-    about("Name of the deployment on the `machines`; the environment's when absent.", text),
+    about("Name of the deployment on the `machines`; the environment's name when absent.", text),
   ),
   sshConfig: v.optional(about('File for `ssh -F`; your own configuration when absent.', path)),
   dataDirectory: v.optional(
     about('Folder for data on the `machines`; /var/lib/brokers/data when absent.', text),
   ),
   removalPolicy: v.optional(
-    about('With `delete`, a destroy deletes the data on the `machines` too.', oneOf('retain', 'delete')),
+    about(
+      'With `delete`, a destroy deletes the data on the `machines` too; retain when absent.',
+      oneOf('retain', 'delete'),
+    ),
   ),
   openPorts: v.optional(
-    about('Adds ufw or firewalld rules on the `machines`, instead of printing them.', flag),
+    about(
+      'Adds ufw or firewalld rules on the `machines`, instead of printing them; false when absent.',
+      flag,
+    ),
   ),
   sidecarPorts: v.optional(
     about(
@@ -67,7 +82,7 @@ export const SERVER_SETTINGS = {
     about(
       'Mirrors that image builds for the `machines` download from.',
       v.union(
-        [v.literal('china'), section({ registry: mirror, debian: mirror, maven: mirror, go: mirror })],
+        [v.literal('china'), MIRRORS],
         'must be china, or have only registry, debian, maven and go, got something else',
       ),
     ),

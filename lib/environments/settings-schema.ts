@@ -82,7 +82,7 @@ export const SETTINGS = section(
     ),
     nodes: v.optional(about('Deprecated: use `hosts`.', whole(1))),
     instanceType: about('Instance type of the brokers.', text),
-    proxyInstanceType: v.optional(about('Instance type of the proxies.', text)),
+    proxyInstanceType: v.optional(about('Instance type of the proxies. Defaults to `instanceType`.', text)),
     image: about("Id of the machines' image. A change applies only to new machines.", identifier),
     os: about(
       'Operating system of that image.',
@@ -117,7 +117,7 @@ export const SETTINGS = section(
     ),
     deploymentSet: v.optional(
       about(
-        'Use false for an instance family that does not support deployment sets. Decide before the first deploy.',
+        'Spreads the machines over physical servers. Use false for an instance family that does not support deployment sets. Decide before the first deploy.',
         flag,
       ),
       true,
@@ -161,10 +161,10 @@ export const SETTINGS = section(
         'Your own images, by product; the package provides the others. Names are relative to `registry`, if that is set.',
         section({
           ...PRODUCT_IMAGES,
-          proxy: v.optional(text),
-          exporter: v.optional(text),
-          monitoring: v.optional(text),
-          backup: v.optional(text),
+          proxy: v.optional(about('Image of HAProxy and keepalived.', text)),
+          exporter: v.optional(about('Image of the sidecars that export metrics.', text)),
+          monitoring: v.optional(about('Image of the monitoring host.', text)),
+          backup: v.optional(about('Image of the backup sidecars.', text)),
         }),
       ),
       {},
@@ -246,7 +246,12 @@ export const SETTINGS = section(
       'generated',
     ),
     ramRole: v.optional(about('RAM role of the machines, needed for kms and oos.', identifier)),
-    ramPolicies: v.optional(about('With false, the stack creates no RAM policy, and needs ramRole.', flag)),
+    ramPolicies: v.optional(
+      about(
+        'Whether the stack creates RAM policies; true when absent. With false, it needs `ramRole`.',
+        flag,
+      ),
+    ),
     keyPair: v.optional(about('Name of a key pair for SSH to the machines; none when absent.', identifier)),
     renewSystemDisks: v.optional(
       about('Also installs a changed `image` on running machines, one at a time.', flag),
@@ -273,14 +278,14 @@ export const SETTINGS = section(
     providerVersion: v.optional(
       about("Version constraint for the provider aliyun/alicloud, in Terraform's syntax.", text),
     ),
-    assumeRole: v.optional(about('Role to assume, as acs:ram::<account>:role/<name>.', text)),
+    assumeRole: v.optional(about('Role to assume, as `acs:ram::<account>:role/<name>`.', text)),
     backend: v.optional(
       about(
-        'Where the state is kept; in this folder when absent.',
+        'Keeps the Terraform state in OSS instead of this folder.',
         section({
-          bucket: text,
-          region: v.optional(text),
-          prefix: v.optional(text),
+          bucket: about('Name of an existing OSS bucket.', text),
+          region: v.optional(about("Region of the bucket; the environment's region when absent.", text)),
+          prefix: v.optional(about("Folder in the bucket; the environment's name when absent.", text)),
           endpoint: v.optional(
             about(
               'Address of OSS, e.g. oss-cn-hangzhou-internal.aliyuncs.com from within a VPC; that of the region when absent.',
@@ -291,10 +296,10 @@ export const SETTINGS = section(
             'Tablestore instance for state locking. Its table `lockTable` needs the primary key LockID.',
             text,
           ),
-          lockTable: text,
+          lockTable: about('Table in `lockInstance` that holds the lock.', text),
           lockEndpoint: v.optional(
             about(
-              'Address of that instance, e.g. https://NAME.REGION.vpc.tablestore.aliyuncs.com; the public one when absent.',
+              'Address of that instance, e.g. `https://NAME.REGION.vpc.tablestore.aliyuncs.com`; the public one when absent.',
               text,
             ),
           ),
@@ -316,7 +321,10 @@ export const SETTINGS = section(
       {},
     ),
     topics: v.optional(
-      about('Topics to declare. With RocketMQ, each also gets a consumer group of the same name.', texts),
+      about(
+        'Topics of Kafka or RocketMQ to declare. With RocketMQ, each also gets a consumer group of the same name.',
+        texts,
+      ),
       [],
     ),
     settings: v.optional(about("Settings of the servers, by the product's own names.", properties)),

@@ -13,7 +13,7 @@ import { alternatives, FRONT_ENDS } from './values';
 /** Settings that only some products read. */
 const OF_PRODUCTS = [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))];
 /** Settings that describe the one cluster of an environment without `clusters`. */
-const OF_ONE_CLUSTER = [
+export const OF_ONE_CLUSTER = [
   'architecture',
   'hosts',
   'nodes',

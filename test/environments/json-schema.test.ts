@@ -8,7 +8,8 @@ import { SETTINGS } from '../../lib/environments/settings-schema';
 import { SITES_ARCHITECTURES } from '../../lib/environments/site-settings';
 import { about } from '../../lib/environments/values';
 import { ROOT } from '../docs/repository';
-import { yamlReference } from './yaml-reference';
+import { listKeys } from './schema-keys';
+import { renderYamlReference } from './yaml-reference';
 
 /** No setting is required in a file, because a site or a variable may supply it. */
 const SOME = v.partial(SETTINGS);
@@ -52,15 +53,22 @@ describe('the JSON Schema of environments', () => {
     const required = Object.entries(SETTINGS.entries).flatMap(([key, { type }]) =>
       type === 'optional' ? [] : key,
     );
-    await expect(yamlReference(schema, required)).toMatchFileSnapshot(join(ROOT, 'docs/yaml-reference.md'));
+    await expect(renderYamlReference({ ...schema, required })).toMatchFileSnapshot(
+      join(ROOT, 'docs/yaml-reference.md'),
+    );
   });
 
-  it('explains every setting', () => {
-    const settings = Object.entries(schema.properties ?? {});
-    expect(settings.length).toBeGreaterThan(50);
-    expect(settings.filter(([, each]) => typeof each !== 'object' || each.description === undefined)).toEqual(
-      [],
+  it('describes every key, at any depth', () => {
+    const keys = listKeys(schema);
+    expect(keys.map(({ path }) => path)).toEqual(
+      expect.arrayContaining([
+        'region',
+        'machines[].login',
+        'mirrors.go',
+        'clusters.NAME.queues.NAME.alarm.backlog',
+      ]),
     );
+    expect(keys.filter((key) => !key.schema.description).map(({ path }) => path)).toEqual([]);
   });
 
   it('is named by prod', () => {

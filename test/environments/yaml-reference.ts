@@ -1,132 +1,140 @@
 import { JsonSchema } from '@valibot/to-json-schema';
+import { SERVER_SETTINGS } from '../../lib/environments/server-schema';
+import { misplacedSettings } from '../../lib/environments/server-settings';
+import { OF_ONE_CLUSTER } from '../../lib/environments/settings';
+import { PRODUCTS } from '../../lib/products/adapters';
+import { Key, listAlternatives, listKeys, toSchema } from './schema-keys';
 
 const INTRODUCTION = `# YAML reference
 
-This page lists the keys of an [environment](environments.md). It is generated from \`environment.schema.json\`, from
-which your editor shows the description and limits of each key.
+This page explains the keys of an [environment](environments.md). It is generated from \`environment.schema.json\`, from
+which your editor shows the same descriptions.
 
 Choices may be written in any letter case, and numbers and booleans in quotes. Always quote \`version\`. Where no default
-is shown, the key is unset or the construct's default applies. With \`machines\`, only \`clients\` is required at the top
+is given, the key is unset or the construct's default applies. With \`machines\`, only \`clients\` is required at the top
 level, and clusters have no \`slot\`. A nested key that is marked as required is needed only if you
-use its parent, and only for the \`kind\` that has it. NAME is a name of your choice.`;
+use its parent. A product may have tighter limits than a range shows. NAME is a name of your choice, and \`[]\` is an item of a list.`;
 
-type Members = readonly (readonly [string, JsonSchema])[];
+const HEADER = ['Key', 'Type', 'Default', 'Meaning'];
+/** A literal default in a description, which the table shows in its own column. */
+const DESCRIBED_DEFAULT = /; (?!none )(\S+) when absent(?=\.)/;
+const ALL_PLATFORMS = 'Top level';
+const CLOUD = 'Top level, on Alibaba Cloud';
+const SERVERS = 'Top level, on your own servers';
+const ONE_CLUSTER = 'Top level, without `clusters`';
 
-const schemaOf = (definition: unknown): JsonSchema =>
-  typeof definition === 'object' ? (definition as JsonSchema) : {};
-
-/** Lists the alternatives of a schema, apart from `null`. */
-function alternativesOf(schema: JsonSchema): JsonSchema[] {
-  const all = (schema.oneOf ?? schema.anyOf)?.map(schemaOf).flatMap(alternativesOf) ?? [schema];
-  return all.filter(({ type }) => type !== 'null');
-}
-
-/** Lists the keys that a file may have, apart from deprecated ones. */
-function membersOf({ properties = {} }: JsonSchema): Members {
-  return Object.entries(properties)
-    .map(([key, member]) => [key, schemaOf(member)] as const)
-    .filter(([, { not, description = '' }]) => not === undefined && !description.startsWith('Deprecated'));
-}
-
-function typeOf(schema: JsonSchema): string {
-  const types = alternativesOf(schema).flatMap((each) => {
+function listTypes(schema: JsonSchema): string[] {
+  return listAlternatives(schema).flatMap((each) => {
+    const { type, minimum, maximum } = each;
     const choices = each.enum ?? (each.const === undefined ? undefined : [each.const]);
     if (choices !== undefined) return choices.map((choice) => `\`${choice as string}\``);
-    if (each.type === 'array') return typeOf(schemaOf(each.items)) === 'string' ? 'strings' : 'list';
-    return each.type === 'object' ? 'map' : String(each.type);
+    if (type === 'array') return listTypes(toSchema(each.items)).join() === 'string' ? 'strings' : 'list';
+    if (type === 'integer')
+      return maximum === Number.MAX_SAFE_INTEGER
+        ? `integer from ${minimum}`
+        : `integer, ${minimum} to ${maximum}`;
+    return type === 'object' ? 'map' : String(type);
   });
-  return [...new Set(types)].join(', ');
 }
 
-function defaultOf({ default: value, description = '' }: JsonSchema): string {
-  const [, described] =
-    /; (\d+|false|text|cloud_essd|tolerant|warning)(?: for a new cluster)? when absent/.exec(description) ??
-    [];
-  const shown = typeof value === 'object' ? undefined : (value ?? described);
-  return shown === undefined ? '' : `\`${String(shown)}\``;
+function renderDefault({ path, schema, parent }: Key): string {
+  // The JSON Schema cannot require `slot`, because clusters on `machines` have none.
+  if (path === 'slot' || parent.required?.includes(path.replace(/.*\./, ''))) return 'required';
+  const value = schema.default ?? DESCRIBED_DEFAULT.exec(schema.description ?? '')?.[1];
+  return value === undefined || typeof value === 'object' ? '' : `\`${String(value)}\``;
 }
 
-/** Renders a row for each key of `schema` that has a value of its own, by its path. */
-function rowsOf(path: string, schema: JsonSchema, isRequired = false): string[] {
-  const rows = alternativesOf(schema).flatMap((each) => {
-    const prefix = path === '' ? '' : `${path}.`;
-    const [named, item] = [schemaOf(each.additionalProperties), schemaOf(each.items)];
-    const inner = [
-      ...membersOf(each).flatMap(([key, member]) =>
-        rowsOf(`${prefix}${key}`, member, each.required?.includes(key)),
-      ),
-      ...(alternativesOf(named).some(({ properties }) => properties) ? rowsOf(`${prefix}NAME`, named) : []),
-      ...(alternativesOf(item).some(({ properties }) => properties) ? rowsOf(`${path}[]`, item) : []),
-    ];
-    const own = `| \`${path}\` | ${typeOf(schema)} | ${isRequired ? 'required' : defaultOf(schema)} |`;
-    return inner.length > 0 ? inner : [own];
+/** Lists the values of `kind` with which one of the keys may be used. */
+function listKinds(keys: readonly Key[]): string[] {
+  return keys.flatMap(({ parent }) => {
+    const kind = parent.properties?.['kind'];
+    return kind === undefined ? [] : listTypes(toSchema(kind));
   });
-  return joined([...new Set(rows)]);
 }
 
-/** Joins the rows that several alternatives have for one key. */
-function joined(rows: readonly string[]): string[] {
-  const byKey = new Map<string, string[]>();
-  for (const [, key = '', type = '', byDefault = ''] of rows.map((row) =>
-    row.split('|').map((cell) => cell.trim()),
-  )) {
-    const [types = type, first = byDefault] = byKey.get(key) ?? [];
-    byKey.set(key, [[...new Set([...types.split(', '), ...type.split(', ')])].join(', '), first]);
-  }
-  return [...byKey].map(([key, cells]) => `| ${[key, ...cells].join(' | ')} |`);
+function isSameKey(one: Key, other: Key): boolean {
+  return one.path === other.path && one.schema.description === other.schema.description;
+}
+
+/** Renders one row for all alternatives in `keys` that have `key` with the same meaning. */
+function renderRow(key: Key, keys: readonly Key[]): string[] {
+  const same = keys.filter((other) => isSameKey(key, other));
+  const kinds = listKinds(same);
+  const allKinds = listKinds(keys.filter(({ path }) => path === key.path.replace(/\w+$/, 'kind')));
+  const meaning = (key.schema.description ?? '').replace(DESCRIBED_DEFAULT, '');
+  return [
+    `\`${key.path}\``,
+    [...new Set(same.flatMap(({ schema }) => listTypes(schema)))].join(', '),
+    renderDefault(key),
+    kinds.length < allKinds.length ? `For ${kinds.join(', ')}: ${meaning}` : meaning,
+  ];
 }
 
 /** Renders a section with a table, whose columns are aligned as the formatter wants them. */
-function section(title: string, rows: readonly string[]): string {
-  const cells = ['| Key | Type | Default |', ...rows].map((row) =>
-    row
-      .split('|')
-      .slice(1, -1)
-      .map((cell) => cell.trim()),
+function renderSection(title: string, keys: readonly Key[]): string {
+  const rows = keys
+    .filter((key) => key === keys.find((other) => isSameKey(key, other)))
+    .map((key) => renderRow(key, keys));
+  const widths = HEADER.map((name, column) =>
+    Math.max(name.length, ...rows.map((row) => row[column]?.length ?? 0)),
   );
-  const widths = [0, 1, 2].map((column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
-  const [head = '', ...body] = cells.map(
+  const lines = [HEADER, widths.map((width) => '-'.repeat(width)), ...rows].map(
     (row) => `| ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(' | ')} |`,
   );
-  return [
-    `## ${title}`,
-    '',
-    head,
-    `| ${widths.map((width) => '-'.repeat(width)).join(' | ')} |`,
-    ...body,
-  ].join('\n');
+  return [`## ${title}`, '', ...lines].join('\n');
 }
 
-/**
- * Renders docs/yaml-reference.md.
- * @param required the top-level keys that an environment on Alibaba Cloud needs
- */
-export function yamlReference(file: JsonSchema, required: readonly string[]): string {
-  const members = new Map(membersOf(file));
-  const own = ['clusters', 'monitoring', 'backup'];
-  const top = [...members].flatMap(([key, member]) => {
-    if (key === 'sites') return '| `sites.NAME` | top-level keys | |';
-    return own.includes(key) ? `| \`${key}\` | map | |` : rowsOf(key, member, required.includes(key));
-  });
-  const clusters = alternativesOf(schemaOf(members.get('clusters')?.additionalProperties)).map((each) => ({
-    product: typeOf(schemaOf(each.properties?.['product'])),
-    rows: rowsOf('', each).filter((row) => !row.startsWith('| `product`')),
+/** Chooses the section of a top-level key by the rules that reject it where it has no effect. */
+function chooseSection({ path }: Key): string {
+  const name = path.replace(/\W.*/, '');
+  const [product, ...others] = Object.values(PRODUCTS).filter(({ settings }) => settings.includes(name));
+  if (product !== undefined && others.length === 0) return `${ONE_CLUSTER}, for \`${product.kind}\``;
+  if (OF_ONE_CLUSTER.includes(name)) return ONE_CLUSTER;
+  if (name in SERVER_SETTINGS) return SERVERS;
+  return name === 'sites' || misplacedSettings({ machines: [], [name]: true }).length > 0
+    ? CLOUD
+    : ALL_PLATFORMS;
+}
+
+function renderTopLevel(file: JsonSchema): string[] {
+  const keys = listKeys(file).filter(({ path }) => !/^(?:clusters|monitoring|backup|sites)\./.test(path));
+  const titles = new Set([ALL_PLATFORMS, CLOUD, SERVERS, ONE_CLUSTER, ...keys.map(chooseSection)]);
+  return [...titles].map((title) =>
+    renderSection(
+      title,
+      keys.filter((key) => chooseSection(key) === title),
+    ),
+  );
+}
+
+function renderClusters(entry: JsonSchema): string[] {
+  const products = listAlternatives(entry).map((each) => ({
+    name: listTypes(toSchema(each.properties?.['product'])).join(),
+    keys: listKeys(each),
   }));
-  const common = clusters[0]?.rows.filter((row) => clusters.every(({ rows }) => rows.includes(row))) ?? [];
-  const products = `| \`product\` | ${clusters.map(({ product }) => product).join(', ')} | required |`;
-  const sections = [
-    section('Top level', top),
-    section('Each entry of `clusters`', [
-      products,
-      ...common.map((row) => row.replace(/^(\| `slot` \|.*\|) +\|$/, '$1 required |')),
-    ]),
-    ...clusters.map(({ product, rows }) =>
-      section(
-        `Clusters of ${product}`,
-        rows.filter((row) => !common.includes(row)),
+  // Every product has `users`, but with its own keys below it.
+  const isCommon = (key: Key): boolean =>
+    key.path !== 'users' && products.every(({ keys }) => keys.some((other) => isSameKey(key, other)));
+  return [
+    renderSection('Each entry of `clusters`', listKeys(entry).filter(isCommon)),
+    ...products.map(({ name, keys }) =>
+      renderSection(
+        `Clusters of ${name}`,
+        keys.filter((key) => !isCommon(key)),
       ),
     ),
-    ...own.slice(1).map((key) => section(`Keys of \`${key}\``, rowsOf('', members.get(key) ?? {}))),
+  ];
+}
+
+/** Renders docs/yaml-reference.md. */
+export function renderYamlReference(file: JsonSchema): string {
+  const { properties = {} } = file;
+  const sections = [
+    ...renderTopLevel(file),
+    ...renderClusters(toSchema(toSchema(properties['clusters']).additionalProperties)),
+    ...['monitoring', 'backup'].map((name) =>
+      renderSection(`Keys of \`${name}\``, listKeys(properties[name])),
+    ),
   ];
   return `${[INTRODUCTION, ...sections].join('\n\n')}\n`;
 }

@@ -5,6 +5,7 @@ import {
   count,
   list,
   MISSING,
+  PRODUCT,
   removalPolicy,
   userName,
   USERS,
@@ -23,9 +24,13 @@ import {
 
 /** Describes the options of a topic. */
 const KAFKA_TOPIC = {
-  partitions: count,
-  replicationFactor: count,
-  config: v.optional(properties),
+  partitions: count(
+    'Number of partitions, which can only be raised. By default a new topic gets 3, and an existing one keeps its own.',
+  ),
+  replicationFactor: count(
+    'Replicas of each partition. By default a new topic gets 3, or 1 on a single host, and an existing one keeps its own.',
+  ),
+  config: v.optional(about("Settings of the topic, by Kafka's own names, e.g. `retention.ms`.", properties)),
   alarm: alarm({ consumerLag: threshold('Alerts when a consumer group is this many messages behind.') }),
 };
 const topic = v.strictObject(KAFKA_TOPIC, 'must be partitions, replicationFactor, config or alarm');
@@ -74,13 +79,11 @@ export const KAFKA_SETTINGS = {
 /** Describes an entry of `clusters` with Kafka. */
 export const KAFKA_CLUSTER = section(
   {
-    product: v.literal('kafka'),
+    product: v.pipe(v.literal('kafka'), v.description(PRODUCT)),
     ...COMMON,
     version,
-    metadataVersion: v.optional(
-      about('Release series whose features Kafka uses. Raising it cannot be undone.', releaseSeries),
-    ),
-    rebalance: v.optional(about('Moves replicas to brokers that join.', flag)),
+    metadataVersion: KAFKA_SETTINGS.metadataVersion,
+    rebalance: KAFKA_SETTINGS.rebalance,
     timeouts: KAFKA_SETTINGS.timeouts,
     moveMiBPerSecond: KAFKA_SETTINGS.moveMiBPerSecond,
     diskFreeLimitMiB: KAFKA_SETTINGS.diskFreeLimitMiB,

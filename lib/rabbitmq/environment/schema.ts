@@ -5,6 +5,7 @@ import {
   count,
   list,
   MISSING,
+  PRODUCT,
   removalPolicy,
   userName,
   USERS,
@@ -44,7 +45,7 @@ const OF_EACH_CLUSTER = {
   diskFreeLimit: v.optional(
     about(
       'Free disk space below which publishers are blocked. Defaults to the size of the memory.',
-      section({ absoluteMiB: about('The limit.', whole(16)) }),
+      section({ absoluteMiB: about('The limit in MiB.', whole(16)) }),
     ),
   ),
 };
@@ -63,29 +64,65 @@ export const RABBITMQ_SETTINGS = {
 /** Describes an entry of `clusters` with RabbitMQ. */
 export const RABBITMQ_CLUSTER = section(
   {
-    product: v.literal('rabbitmq'),
+    product: v.pipe(v.literal('rabbitmq'), v.description(PRODUCT)),
     ...COMMON,
     version,
     ...OF_EACH_CLUSTER,
     exchanges: byName('Exchanges by name.', {
-      type: v.optional(oneOf('direct', 'fanout', 'topic', 'headers')),
+      type: v.optional(
+        about(
+          'How the exchange routes messages; direct when absent.',
+          oneOf('direct', 'fanout', 'topic', 'headers'),
+        ),
+      ),
     }),
     queues: byName('Queues by name.', {
-      type: v.optional(oneOf('quorum', 'classic', 'stream')),
+      type: v.optional(
+        about(
+          'Type of the queue. Defaults to `defaultQueueType`, or to `quorum` if that is unset.',
+          oneOf('quorum', 'classic', 'stream'),
+        ),
+      ),
       bindings: v.optional(
         about('Routing keys by the name of an exchange.', v.record(text, texts, 'must be lists by name')),
       ),
-      deadLetterExchange: v.optional(text),
-      deadLetterRoutingKey: v.optional(text),
-      deadLetterStrategy: v.optional(oneOf('at-most-once', 'at-least-once')),
-      deliveryLimit: v.optional(whole(-1)),
-      maxAgeSeconds: count,
-      maxLength: v.optional(whole(0)),
-      maxLengthBytes: v.optional(whole(0)),
-      maxPriority: count,
-      messageTtlMilliseconds: v.optional(whole(0)),
-      overflow: v.optional(oneOf('drop-head', 'reject-publish', 'reject-publish-dlx')),
-      singleActiveConsumer: v.optional(flag),
+      deadLetterExchange: v.optional(
+        about(
+          'Exchange for rejected, expired and overflowing messages, which are otherwise dropped. Not for streams.',
+          text,
+        ),
+      ),
+      deadLetterRoutingKey: v.optional(
+        about("Routing key of dead letters; the message's own key when absent.", text),
+      ),
+      deadLetterStrategy: v.optional(
+        about(
+          'Whether a quorum queue may lose dead letters; at-most-once when absent. `at-least-once` needs `deadLetterExchange` and `overflow: reject-publish`.',
+          oneOf('at-most-once', 'at-least-once'),
+        ),
+      ),
+      deliveryLimit: v.optional(
+        about(
+          'Redeliveries before a quorum queue drops or dead-letters a message. From RabbitMQ 4.0 the default is 20, and -1 means no limit.',
+          whole(-1),
+        ),
+      ),
+      maxAgeSeconds: count('Age after which a stream may delete messages.'),
+      maxLength: v.optional(about('Maximum number of messages. Not for streams.', whole(0))),
+      maxLengthBytes: v.optional(about('Maximum size of all messages together.', whole(0))),
+      maxPriority: count('Highest message priority of a classic queue, up to 255.'),
+      messageTtlMilliseconds: v.optional(
+        about('Age after which a message is dropped or dead-lettered. Not for streams.', whole(0)),
+      ),
+      overflow: v.optional(
+        about(
+          'Whether a full queue drops its oldest messages or rejects new ones; drop-head when absent. `reject-publish-dlx` is only for classic queues.',
+          oneOf('drop-head', 'reject-publish', 'reject-publish-dlx'),
+        ),
+      ),
+      singleActiveConsumer: v.optional(
+        about('Delivers to one consumer at a time; false when absent. Not for streams.', flag),
+      ),
       arguments: v.optional(about('Additional x-arguments.', properties)),
       alarm: alarm({
         backlog: threshold('Messages in the queue.'),

@@ -5,6 +5,7 @@ import {
   count,
   list,
   MISSING,
+  PRODUCT,
   removalPolicy,
   userName,
   USERS,
@@ -14,8 +15,18 @@ import { about, alarm, flag, oneOf, threshold, whole, section } from '../../envi
 
 /** Describes the settings of an environment that only RocketMQ reads. */
 export const ROCKETMQ_SETTINGS = {
-  groups: v.optional(about('Groups of brokers, over which topics are spread; 2 when absent.', whole(1))),
-  replication: v.optional(about('Replication mode of RocketMQ.', oneOf('controllers', 'sync', 'async'))),
+  groups: v.optional(
+    about(
+      'Number of broker groups, over which topics are spread; 2 when absent. A single host gets 1.',
+      whole(1),
+    ),
+  ),
+  replication: v.optional(
+    about(
+      "Whether RocketMQ's masters are elected by controllers, or are fixed and replicate synchronously or asynchronously; controllers when absent.",
+      oneOf('controllers', 'sync', 'async'),
+    ),
+  ),
   retentionHours: v.optional(
     about('Hours for which RocketMQ keeps messages; 48 for a new cluster when absent.', whole(1)),
   ),
@@ -27,22 +38,36 @@ export const ROCKETMQ_SETTINGS = {
 /** Describes an entry of `clusters` with RocketMQ. */
 export const ROCKETMQ_CLUSTER = section(
   {
-    product: v.literal('rocketmq'),
+    product: v.pipe(v.literal('rocketmq'), v.description(PRODUCT)),
     ...COMMON,
     version,
-    groups: v.optional(about('Number of broker groups, over which topics are spread.', whole(1))),
-    replication: v.optional(about('Replication mode.', oneOf('controllers', 'sync', 'async'))),
-    retentionHours: v.optional(about('Hours for which messages are kept.', whole(1))),
-    remotingPort: v.optional(about("The proxies' port for remoting clients.", whole(1024, 65_535))),
+    ...ROCKETMQ_SETTINGS,
     topics: byName('Topics by name.', {
-      type: v.optional(oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED')),
-      queues: count,
-      permission: v.optional(oneOf('read-write', 'read-only', 'write-only')),
+      type: v.optional(
+        about(
+          'Type of the messages that the topic accepts; NORMAL when absent.',
+          oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED'),
+        ),
+      ),
+      queues: count('Queues of the topic in each broker group; 8 when absent.'),
+      permission: v.optional(
+        about(
+          'Whether clients may receive from the topic, send to it, or both; read-write when absent.',
+          oneOf('read-write', 'read-only', 'write-only'),
+        ),
+      ),
       removalPolicy,
     }),
     consumerGroups: byName('Consumer groups by name.', {
-      ordered: v.optional(flag),
-      retries: v.optional(whole(0)),
+      ordered: v.optional(
+        about('Whether each message of a FIFO topic waits for the one before it; false when absent.', flag),
+      ),
+      retries: v.optional(
+        about(
+          'Redeliveries to gRPC consumers before a message becomes a dead letter; 16 when absent.',
+          whole(0),
+        ),
+      ),
       alarm: alarm({
         consumerLag: threshold('Messages that it has yet to consume.'),
         deadLetters: threshold('Its dead letters that nobody has read.'),

@@ -1,11 +1,22 @@
 import * as v from 'valibot';
-import { byName, COMMON, list, MISSING, userName, USERS, version } from '../../environments/cluster-values';
+import {
+  byName,
+  COMMON,
+  list,
+  MISSING,
+  PRODUCT,
+  userName,
+  USERS,
+  version,
+} from '../../environments/cluster-values';
 import { about, whole, section } from '../../environments/values';
 
 const PERMISSIONS = {
-  keys: list('Patterns of the keys that it may use.'),
-  channels: list('Patterns of the channels that it may use.'),
-  commands: list('Rules for commands, e.g. +@read.'),
+  keys: list('Patterns of the keys that it may use; all keys when absent.'),
+  channels: list('Patterns of the channels that it may publish and subscribe to.'),
+  commands: list(
+    'ACL rules for commands, e.g. `+@read`. They replace the default, `+@all -@dangerous +info +role`.',
+  ),
 };
 
 /** Describes the settings of an environment that only Valkey reads. */
@@ -18,7 +29,7 @@ export const VALKEY_SETTINGS = {
   ),
   appPermissions: v.optional(
     about(
-      "Permissions of Valkey's user app. It has all keys and the channels app:* when absent.",
+      "Permissions of Valkey's user `app`. It has all keys and the channels `app:*` when absent.",
       section(PERMISSIONS),
     ),
   ),
@@ -27,15 +38,10 @@ export const VALKEY_SETTINGS = {
 /** Describes an entry of `clusters` with Valkey. */
 export const VALKEY_CLUSTER = section(
   {
-    product: v.literal('valkey'),
+    product: v.pipe(v.literal('valkey'), v.description(PRODUCT)),
     ...COMMON,
     version,
-    downAfterMilliseconds: v.optional(
-      about(
-        'How long the primary may be unresponsive before sentinels replace it.',
-        whole(500, 600_000, 'milliseconds'),
-      ),
-    ),
+    downAfterMilliseconds: VALKEY_SETTINGS.downAfterMilliseconds,
     users: byName(USERS, PERMISSIONS, userName),
   },
   MISSING,

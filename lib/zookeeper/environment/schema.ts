@@ -1,11 +1,19 @@
 import * as v from 'valibot';
-import { byName, COMMON, MISSING, userName, USERS, version } from '../../environments/cluster-values';
+import {
+  byName,
+  COMMON,
+  MISSING,
+  PRODUCT,
+  userName,
+  USERS,
+  version,
+} from '../../environments/cluster-values';
 import { section } from '../../environments/values';
 
 /** Describes an entry of `clusters` with ZooKeeper. */
 export const ZOOKEEPER_CLUSTER = section(
   {
-    product: v.literal('zookeeper'),
+    product: v.pipe(v.literal('zookeeper'), v.description(PRODUCT)),
     ...COMMON,
     version,
     users: byName(USERS, {}, userName),
