@@ -181,8 +181,27 @@ export function withSummaries(figures: string, measurements: string): string {
 function answerRows({ what, part, answer, beside }: Question, sections: readonly string[]): string[][] {
   const section = sections.find((text) => text.startsWith(`## ${part}\n`));
   if (section === undefined) return [];
-  const other = beside === undefined ? '' : `${valueOf(section, beside[0])} ${beside[1]}`;
-  return [[what, `**${valueOf(section, answer)}**`, other, benchmarkOf(section)]];
+  const figure = `**${valueOf(section, answer)}**${markSingleRun(section, answer)}`;
+  if (beside === undefined) return [[what, figure, '', benchmarkOf(section)]];
+  const [other, label] = beside;
+  const comparison = `${valueOf(section, other)} ${label}${markSingleRun(section, other)}`;
+  const isNoise = isInRangeOf(section, answer, other) || isInRangeOf(section, other, answer);
+  return [[what, figure, isNoise ? `${comparison}; within the noise` : comparison, benchmarkOf(section)]];
+}
+
+function findMeasurement(section: string, name: string): Record<string, string> | undefined {
+  return rowsOf(section, 'measured').find((row) => row['measured'] === name);
+}
+
+function markSingleRun(section: string, name: string): string {
+  return findMeasurement(section, name)?.['runs'] === '1' ? ' (one run)' : '';
+}
+
+/** Returns whether the median of the measurement `name` lies in the range of the runs of `other`. */
+function isInRangeOf(section: string, name: string, other: string): boolean {
+  const median = Number.parseFloat(findMeasurement(section, name)?.['median'] ?? '');
+  const [lowest, highest] = findMeasurement(section, other)?.['range']?.split(' to ') ?? [];
+  return Number(lowest) <= median && median <= Number(highest);
 }
 
 /**
@@ -191,7 +210,7 @@ function answerRows({ what, part, answer, beside }: Question, sections: readonly
  */
 function valueOf(section: string, name: string): string {
   const text =
-    rowsOf(section, 'measured').find((row) => row['measured'] === name)?.['median'] ??
+    findMeasurement(section, name)?.['median'] ??
     rowsOf(section, 'figure').find((row) => row['figure'] === name)?.['of medians'];
   if (text === undefined) throw new Error(`nothing is measured as "${name}": correct QUESTIONS`);
   const value = Number.parseFloat(text.replaceAll('*', ''));

@@ -79,22 +79,27 @@ describe('withPart', () => {
   });
 });
 
-it('the summary has the figure and its benchmark, and leaves a missed bound to the measurements', () => {
+it.each([
+  { ours: [1, 3, 2], other: [3, 4, 5], cells: '**2.0 s** | 4.0 s for empty machines' },
+  { ours: [1, 3, 2], other: [1, 4, 5], cells: '**2.0 s** | 4.0 s for empty machines; within the noise' },
+  { ours: [1, 5, 2], other: [3, 4, 5], cells: '**2.0 s** | 4.0 s for empty machines; within the noise' },
+  { ours: [2], other: [3, 4, 5], cells: '**2.0 s** (one run) | 4.0 s for empty machines' },
+  { ours: [1, 3, 2], other: [4], cells: '**2.0 s** | 4.0 s for empty machines (one run)' },
+])('the summary of $ours and $other is $cells, without the missed bound', ({ ours, other, cells }) => {
   const head = '## Speed\n\n| What |\n| --- |\n';
   const measurements = withPart(
     '',
     {
       ...part('Boot', 1.6),
-      measurements: ['boot to healthy', 'empty user data'].map((what) => ({
-        what,
-        unit: 's',
-        values: [1, 3, 2],
-      })),
+      measurements: [
+        { what: 'boot to healthy', unit: 's', values: ours },
+        { what: 'empty user data', unit: 's', values: other },
+      ],
     },
     { ...CIRCUMSTANCES, command: 'npm run bench -- --only boot' },
   );
   expect(measurements).toContain('MISSED');
   expect(withSummaries(`${head}| old |\n\nText.\n`, measurements)).toBe(
-    `${head}| RabbitMQ: boot five ECS machines until healthy | **2.0 s** | 2.0 s for empty machines | \`boot\` |\n\nText.\n`,
+    `${head}| RabbitMQ: boot five ECS machines until healthy | ${cells} | \`boot\` |\n\nText.\n`,
   );
 });
