@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { codeOf, ROOT, textFiles } from './repository';
+import { LAYER_IMPORTS } from './layer-imports';
+import { ROOT, textFiles } from './repository';
 
 /** A row of the table of layers: a folder or file, and what it may import. */
 interface Layer {
@@ -8,10 +9,7 @@ interface Layer {
   readonly imports: readonly string[];
 }
 
-const page = readFileSync(join(ROOT, 'docs/contributing/architecture.md'), 'utf8');
-const layers: readonly Layer[] = [...page.matchAll(/^\| `(lib[\w./-]*)` +\|[^|]*\|([^|]*)\|$/gm)].map(
-  ([, path = '', imports = '']) => ({ path, imports: codeOf(imports).map(({ text }) => text) }),
-);
+const layers: readonly Layer[] = Object.entries(LAYER_IMPORTS).map(([path, imports]) => ({ path, imports }));
 const sources = textFiles().filter(
   ({ path }) => /^lib\/.*\.ts$/.test(path) && !/^lib\/(?:alicloud\/)?index\.ts$/.test(path),
 );

@@ -62,7 +62,7 @@ export function codeOf(page: string): readonly Code[] {
 }
 
 /** The text without its code. */
-export function proseOf(page: string): string {
+function proseOf(page: string): string {
   return page.replace(/^ *```\w*\n[\s\S]*?^ *```$|`[^`\n]+`/gm, '');
 }
 
