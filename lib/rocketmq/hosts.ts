@@ -235,7 +235,7 @@ export class ClusterHosts {
       secrets: declared.secrets().map((secret) => ({ ...secret, onChange: 'none' })),
       scripts: [
         ...['rocketmq-joined', 'rocketmq-leave'].map(pythonScript),
-        ...['ledger', 'rocketmq_ledger', 'rocketmq_users'].map(pythonModule),
+        ...['ledger', 'rocketmq_ledger', 'rocketmq_unread', 'rocketmq_users'].map(pythonModule),
         ...(host.name in peers
           ? [
               pythonScript('rocketmq-controller'),

@@ -1,20 +1,19 @@
-"""Runs the table of a module that decides, and then again with each condition of that module inverted.
+"""Runs a table of decisions, and then again with each condition of the code that decides inverted.
 
-decision_table.py MODULE_FILE prints the outcome as JSON. The table is `CASES` of MODULE_cases.py.
+decision_table.py NAME... prints the outcomes as JSON. A table is `CASES` of NAME_cases.py.
+It covers the module NAME, unless its `COVERS` names the functions and classes of each file, or `*` for all.
 """
 
-import ast
 import json
 import sys
-from collections.abc import Callable, Iterator
-from pathlib import Path
-from types import CodeType, ModuleType
+from collections.abc import Callable, Mapping
+from importlib import import_module
+
+from node_code import SWITCHES, compile_source, install_loader
 
 # A title, a call, and its result. A call that raises CommandError results in `CommandError: SENTENCE`.
 # An expected string that begins with `CommandError: ` need only be the start of the result.
 Case = tuple[str, Callable[[], object], object]
-
-OPPOSITES = {"any": "all", "all": "any", "min": "max", "max": "min"}
 
 
 def problem_of(call: Callable[[], object], expected: object) -> str:
@@ -31,48 +30,46 @@ def problem_of(call: Callable[[], object], expected: object) -> str:
     return "" if result == expected else f"expected {expected!r}, got {result!r}"
 
 
-def cases_with(name: str, tree: ast.Module, table: CodeType) -> list[Case]:
-    module, cases = ModuleType(name), ModuleType("table")
-    sys.modules[name] = module
-    exec(compile(ast.fix_missing_locations(tree), name, "exec"), vars(module))
-    exec(table, vars(cases))
-    return list(cases.CASES)
+def find_conditions(covers: Mapping[str, str]) -> list[int]:
+    found = []
+    for module, owners in covers.items():
+        compile_source(module)
+        for owner in owners.split():
+            indexes = [
+                index
+                for index, each in enumerate(SWITCHES.conditions)
+                if each.module == module and owner in ("*", each.owner)
+            ]
+            if not indexes:
+                raise LookupError(f"{module} has no condition in {owner}")
+            found += indexes
+    return found
 
 
-def is_condition(node: ast.AST, field: str, child: object) -> bool:
-    is_test = field in ("test", "ifs") or (isinstance(node, ast.BoolOp) and field == "values")
-    return isinstance(child, ast.expr) and (is_test or isinstance(child, ast.Compare))
+def run_case(case: Case, inverted: int | None) -> str:
+    SWITCHES.reset(inverted)
+    return problem_of(*case[1:])
 
 
-def inversions(tree: ast.Module) -> Iterator[str]:
-    """Changes the tree in one place before each item, which describes the change."""
-    for node in list(ast.walk(tree)):
-        if isinstance(node, ast.Name) and (name := node.id) in OPPOSITES:
-            node.id = OPPOSITES[name]
-            yield f"{node.lineno}:{node.col_offset}: {node.id} for {name}"
-            node.id = name
-        for field, value in list(ast.iter_fields(node)):
-            children = value if isinstance(value, list) else [value]
-            for child in [each for each in children if is_condition(node, field, each)]:
-                changed = [ast.UnaryOp(ast.Not(), each) if each is child else each for each in children]
-                setattr(node, field, changed if isinstance(value, list) else changed[0])
-                yield f"{child.lineno}:{child.col_offset}: not ({ast.unparse(child)})"
-                setattr(node, field, value)
-
-
-def main(source: Path) -> None:
-    sys.path[:0] = [str(source.parent), str(source.parents[2] / "core/node")]
-    path = Path(__file__).with_name(f"{source.stem}_cases.py")
-    tree, table = ast.parse(source.read_text()), compile(path.read_text(), path, "exec")
-    cases = [
-        (title, problem_of(call, wanted)) for title, call, wanted in cases_with(source.stem, tree, table)
+def run_table(name: str) -> dict[str, object]:
+    SWITCHES.reset(None)
+    table = import_module(f"{name}_cases")
+    runs = [(case, run_case(case, None), SWITCHES.evaluated) for case in table.CASES]
+    shortest_first = sorted(runs, key=lambda run: len(run[2]))
+    conditions = find_conditions(getattr(table, "COVERS", {name: "*"}))
+    unnoticed = [
+        SWITCHES.conditions[index]
+        for index in conditions
+        if not any(run_case(case, index) for case, _, evaluated in shortest_first if index in evaluated)
     ]
-    noticed = {
-        change: any(problem_of(call, expected) for _, call, expected in cases_with(source.stem, tree, table))
-        for change in inversions(tree)
+    return {
+        "name": name,
+        "cases": [(case[0], problem) for case, problem, _ in runs],
+        "inverted": len(conditions),
+        "unnoticed": [f"{each.module}.py:{each.line}:{each.column}" for each in unnoticed],
     }
-    print(json.dumps({"cases": cases, "noticed": noticed}))
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]))
+    install_loader()
+    print(json.dumps([run_table(name) for name in sys.argv[1:]]))

@@ -8,6 +8,7 @@ import sys, time
 
 sys.dont_write_bytecode = True
 import rocketmq_remoting as remoting
+from rocketmq_unread import Offsets, count_unread
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 ALL_TOPICS, ALL_OFFSETS, HIGHEST, LOWEST, TIMED, LEVELS, SETTINGS = 21, 43, 30, 31, 61, 45, 26
@@ -40,21 +41,17 @@ def timed_in(address: str, settings: list[bytes]) -> dict[str, int]:
   # A timer in RocksDB leaves the wheel empty.
   return {} if b'timerRocksDBEnable=false' in settings else counts
 
-def left_in(address, settings):
+def read_offsets(address: str) -> Offsets:
+  return remoting.command(address, ALL_OFFSETS, {}).get('offsetTable', {})
+
+def left_in(address, settings, subscriptions):
   """Counts the messages that consumers have yet to get from a broker, by kind."""
   def ask(kind, topic, queue):
     return int(remoting.told(address, kind, {'topic': topic, 'queueId': queue}, signed=True)['offset'])
   def behind(topic, queue, next_one):
     return ask(HIGHEST, topic, queue) - max(next_one, ask(LOWEST, topic, queue))
-  left, consumed = {}, set()
-  for key, queues in remoting.told(address, ALL_OFFSETS, signed=True).get('offsetTable', {}).items():
-    topic, consumers = key.rsplit('@', 1)
-    consumed.add(topic)
-    if not topic.startswith('rmq_sys_REVIVE_LOG'):
-      left['of topic %s for consumer group %s' % (topic, consumers)] = sum(behind(topic, queue, next_one) for queue, next_one in queues.items())
-  for topic, its in remoting.told(address, ALL_TOPICS, signed=True)['topicConfigTable'].items():
-    if topic not in consumed and topic not in OWN and not topic.upper().startswith('RMQ_SYS_'):
-      left['of topic %s, which nobody consumes' % topic] = sum(behind(topic, queue, 0) for queue in range(its['readQueueNums']))
+  topics = remoting.told(address, ALL_TOPICS, signed=True)['topicConfigTable']
+  left = count_unread(topics, {**subscriptions, **read_offsets(address)}, OWN, behind)
   left['that wait for a retry or a delay'] = sum(
     behind(WAITING, int(level) - 1, next_one) for level, next_one in remoting.told(address, LEVELS, signed=True).get('offsetTable', {}).items())
   left.update(timed_in(address, settings))
@@ -66,10 +63,12 @@ def empty(group):
   if b'popConsumerKVServiceEnable=true' in settings:
     raise Trouble(f'{group} cannot count unacknowledged messages with popConsumerKVServiceEnable: deploy the former '
       'groups without it, keep popConsumerKVServiceInit, wait out the longest invisible time, and lower groups then', STAYS)
+  # A consumer group that has read a topic only from other brokers has no offsets on this one.
+  subscriptions = {key: {} for other in CLUSTER['groups'] if other != group for key in read_offsets(remoting.master_of(other))}
   remoting.configure(master, 'brokerPermission=4')
   left, since = None, time.monotonic()
   while True:
-    now = left_in(master, settings)
+    now = left_in(master, settings, subscriptions)
     if now != left:
       left, since = now, time.monotonic()
     if not left and time.monotonic() - since > SETTLED:

@@ -1,0 +1,141 @@
+"""A RocketMQ cluster of three hosts, as seen from a container on one of them."""
+
+import json
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+
+from fake_node import FakeNode, Files, Json
+
+HOSTS = {f"mq-{number}": f"192.0.2.{number}" for number in (1, 2, 3)}
+PORTS = {"a": 10911, "b": 10921, "name-server": 9876, "controller": 9878}
+
+
+def address_of(host: int, server: str = "a") -> str:
+    return f"192.0.2.{host}:{PORTS[server]}"
+
+
+def host_of(address: str) -> int:
+    return int(address.split(":")[0][-1])
+
+
+@dataclass
+class FakeRocketMq(FakeNode):
+    """Hosts are known by their number. The state is that of the broker group `a`."""
+
+    host: int = 1
+    role: str = "broker"
+    groups: str = "a"
+    replicas: int = 3
+    # Without controllers, the first host has the fixed master.
+    controllers: int = 3
+    master: int = 1
+    in_sync: Collection[int] = (1, 2, 3)
+    down: Collection[int] = ()
+    # Brokers that run, and are not in sync yet.
+    catching_up: Collection[int] = ()
+    # How far slaves have copied the 100 bytes of a fixed master.
+    copied: Mapping[int, int] = field(default_factory=lambda: {2: 100, 3: 100})
+    epoch: int = 1
+
+    def configure(self) -> tuple[Files, dict[str, str]]:
+        def list_servers(server: str, count: int) -> dict[str, str]:
+            return {f"mq-{host}": address_of(host, server) for host in range(1, count + 1)}
+
+        cluster = {
+            "name": "mq",
+            "hosts": HOSTS,
+            "nameServers": list_servers("name-server", self.replicas),
+            "controllers": list_servers("controller", self.controllers),
+            "groups": {group: list_servers(group, self.replicas) for group in self.groups},
+        }
+        port = str(PORTS.get(self.role, PORTS["a"]))
+        variables = {"HOST_NAME": f"mq-{self.host}", "ROLE": self.role, "BROKER_GROUP": "a", "PORT": port}
+        return {"/etc/rocketmq/cluster.json": json.dumps(cluster)}, variables
+
+    def list_fakes(self) -> dict[str, object]:
+        return {
+            "rocketmq_remoting.ask": self.ask,
+            "rocketmq_remoting.listens": lambda address: host_of(address) not in self.down,
+            "rocketmq_remoting.take_password": lambda: "inner-1",
+        }
+
+    def ask(
+        self, address: str, code: int, fields: Json | None = None, body: bytes = b"", **_: object
+    ) -> tuple[Json, bytes]:
+        if host_of(address) in self.down:
+            raise OSError(f"{address} does not answer")
+        answer = self.answer(address, REQUESTS[code], fields or {}, body)
+        return {"code": 0}, answer if isinstance(answer, bytes) else json.dumps(answer).encode()
+
+    def describe_group(self, group: str) -> Json:
+        def describe(host: int) -> Json:
+            is_alive = host in self.catching_up or (host in self.in_sync and self.master > 0)
+            return {"brokerId": host, "brokerAddress": address_of(host, group), "alive": is_alive}
+
+        return {
+            "masterAddress": address_of(self.master, group) if self.master else None,
+            "masterEpoch": self.epoch,
+            "inSyncReplicas": [describe(host) for host in self.in_sync],
+            "notInSyncReplicas": [describe(host) for host in (1, 2, 3) if host not in self.in_sync],
+        }
+
+    def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        match request:
+            case "controller":
+                return {"controllerLeaderAddress": address}
+            case "replicas":
+                return {"replicasInfoTable": {group: self.describe_group(group) for group in self.groups}}
+            case "routes":
+                return {"brokerAddrTable": {"a": {"brokerAddrs": {"0": address_of(self.master)}}}}
+            case "replication":
+                links = [
+                    {"addr": f"/{address_of(n)}", "slaveAckOffset": end} for n, end in self.copied.items()
+                ]
+                is_master = host_of(address) == self.master
+                return {"master": is_master, "masterCommitLogMaxOffset": 100, "haConnectionInfo": links}
+            case "configure":
+                action = {b"brokerPermission=4": "stop", b"brokerPermission=6": "allow"}[body]
+                self.effects.append(f"{action} writes on {host_of(address)}")
+            case "elect":
+                self.master = fields["brokerId"] if fields["designateElect"] else self.master
+                self.effects.append(f"elect {self.master}")
+            case _:
+                raise NotImplementedError(request)
+        return {}
+
+
+REQUESTS = {
+    10: "send",
+    18: "put topics",
+    21: "topics",
+    25: "configure",
+    26: "settings",
+    28: "runtime",
+    30: "max offset",
+    31: "min offset",
+    33: "message",
+    43: "offsets",
+    45: "delay offsets",
+    61: "timer",
+    106: "routes",
+    201: "groups",
+    207: "delete group",
+    215: "delete topic",
+    216: "delete route",
+    225: "put groups",
+    907: "replication",
+    1002: "elect",
+    1005: "controller",
+    1006: "replicas",
+    1007: "epochs",
+    1011: "forget group",
+    1013: "take id",
+    3001: "create user",
+    3003: "delete user",
+    3004: "user",
+    3005: "users",
+    3006: "put acl",
+    3007: "put acl",
+    3008: "delete acl",
+    3009: "acl",
+}

@@ -1,0 +1,101 @@
+import { App, TerraformStack } from 'cdktf';
+import { readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import * as brokers from '../../lib';
+import { GroupSpec } from '../../lib/core/model/host';
+import { ServiceSpec } from '../../lib/core/model/service';
+import { forFirstBoot, withoutUnused } from '../../lib/machine/first-scripts';
+
+const LIBRARY_FILES = new Set(
+  readdirSync(join(__dirname, '../../lib'), { recursive: true, encoding: 'utf8' }).map((path) =>
+    basename(path),
+  ),
+);
+const FOLDER = brokers.Backup.folder('/mnt/backups');
+
+function createSite() {
+  const stack = new TerraformStack(new App(), 'local');
+  const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24' });
+  const place = vi.spyOn(platform, 'place');
+  const listGroups = (): GroupSpec[] => place.mock.calls.map(([spec]) => spec() as GroupSpec);
+  const readJson = (path: string): unknown => {
+    const files = listServices(listGroups()).flatMap((service) => service.files);
+    return JSON.parse(files.find((file) => file.path === path)?.text ?? '');
+  };
+  return { stack, platform, listGroups, readJson };
+}
+
+function listServices(groups: readonly GroupSpec[]): ServiceSpec[] {
+  return groups.flatMap(({ hosts }) => hosts).flatMap(({ services }) => services);
+}
+
+/** Lists the library's modules that the scripts of a service import. */
+function listImports({ scripts }: ServiceSpec): string[] {
+  return scripts
+    .flatMap(({ text }) => text.match(/(?<=^(?:from|import) )\w+/gm) ?? [])
+    .map((name) => `${name}.py`)
+    .filter((file) => LIBRARY_FILES.has(file));
+}
+
+it.each([false, true])(
+  'each service has the modules that it imports (monitoring and backups: %s)',
+  (hasAll) => {
+    const { stack, platform, listGroups } = createSite();
+    const clusters = [
+      new brokers.KafkaCluster(stack, 'events', { platform }),
+      new brokers.RocketMqCluster(stack, 'elected', { platform }),
+      new brokers.RocketMqCluster(stack, 'fixed', { platform, replication: 'sync' }),
+      new brokers.ZooKeeperEnsemble(stack, 'locks', { platform }),
+    ];
+    if (hasAll) {
+      new brokers.Monitoring(stack, 'monitoring', { platform }).watch(...clusters);
+      new brokers.Backup(stack, 'backup', { of: clusters, to: FOLDER });
+    }
+    const services = listServices(
+      listGroups().flatMap((group) => [group, forFirstBoot(group), withoutUnused(group)]),
+    );
+    const missing = services.flatMap((service) =>
+      listImports(service)
+        .filter((file) => !service.scripts.some(({ name }) => name === file))
+        .map((file) => `${service.name}: ${file}`),
+    );
+    expect(services.flatMap(listImports)).toContain('rocketmq_unread.py');
+    expect(missing).toEqual([]);
+  },
+);
+
+// The tables continue from these files to the requests that delete.
+describe.each([{}, { removalPolicy: 'retain' }, { removalPolicy: 'delete' }] as const)('%j', (options) => {
+  const expectPolicy = (declared: unknown, kind: string): void => {
+    const objects = (declared as Record<string, { removalPolicy?: string }[]>)[kind];
+    expect(objects?.map((each) => each.removalPolicy ?? 'retain')).toEqual([
+      options.removalPolicy ?? 'retain',
+    ]);
+  };
+
+  it('reaches the nodes for a Kafka topic', () => {
+    const { stack, platform, readJson } = createSite();
+    new brokers.KafkaCluster(stack, 'events', { platform }).addTopic('orders', options);
+    expectPolicy(readJson('/etc/kafka/declared.json'), 'topics');
+  });
+
+  it('reaches the nodes for a RocketMQ topic and consumer group', () => {
+    const { stack, platform, readJson } = createSite();
+    const cluster = new brokers.RocketMqCluster(stack, 'trades', { platform });
+    cluster.addTopic('orders', options);
+    cluster.addConsumerGroup('billing', options);
+    const declared = readJson('/etc/rocketmq/declared.json');
+    expectPolicy(declared, 'topics');
+    expectPolicy(declared, 'consumerGroups');
+  });
+});
+
+it.each([
+  [{}, 28],
+  [{ keep: 2 }, 2],
+])('a Backup with %j tells its sidecars to keep %i', (options, keep) => {
+  const { stack, platform, readJson } = createSite();
+  const of = [new brokers.ZooKeeperEnsemble(stack, 'locks', { platform })];
+  new brokers.Backup(stack, 'backup', { of, to: FOLDER, ...options });
+  expect(readJson('/etc/backup/settings.json')).toMatchObject({ keep });
+});

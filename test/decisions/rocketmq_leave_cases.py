@@ -1,0 +1,169 @@
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+
+from decision_table import Case
+from fake_node import Ends, Json, Outcome
+from fake_rocketmq import FakeRocketMq, address_of
+
+COVERS = {"rocketmq-leave": "*", "rocketmq_unread": "*"}
+STOP = "stop writes on 1"
+HALF, REVIVE, DELAYS = "RMQ_SYS_TRANS_HALF_TOPIC", "rmq_sys_REVIVE_LOG_mq", "SCHEDULE_TOPIC_XXXX"
+PROBE = "cdktf-brokers-probe"
+
+
+@dataclass
+class Brokers(FakeRocketMq):
+    # The end of each queue, by topic.
+    ends: dict[str, list[int]] = field(default_factory=dict)
+    first_offset: int = 0
+    read_queues: int | None = None
+    offsets: Json = field(default_factory=dict)
+    offsets_on_b: Json = field(default_factory=dict)
+    delay_offsets: Json = field(default_factory=dict)
+    timer_counts: dict[str, int] = field(default_factory=dict)
+    in_timer: int = 0
+    settings: bytes = b"timerRocksDBEnable=false"
+    # Changes of these fields, by the second at which they happen.
+    later: dict[int, Json] = field(default_factory=dict)
+
+    def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        vars(self).update(self.later.get(self.now, {}))
+        if request == "max offset":
+            return {"offset": self.ends[fields["topic"]][int(fields["queueId"])]}
+        topics = {
+            name: {"readQueueNums": self.read_queues or len(ends), "writeQueueNums": len(ends)}
+            for name, ends in self.ends.items()
+        }
+        answers = {
+            "settings": self.settings,
+            "topics": {"topicConfigTable": topics},
+            "min offset": {"offset": self.first_offset},
+            "offsets": {"offsetTable": self.offsets_on_b if address == address_of(1, "b") else self.offsets},
+            "delay offsets": {"offsetTable": self.delay_offsets},
+            "timer": {"timingCount": {name: {"count": count} for name, count in self.timer_counts.items()}},
+            "runtime": {"table": {"timerCongestNum": self.in_timer, "timerOffsetBehind": 0}},
+        }
+        return answers.get(request) or super().answer(address, request, fields, body)
+
+
+def leave(hosts: str, **state: Any) -> Callable[[], Outcome]:
+    return lambda: Brokers(**state).run(f"rocketmq-leave {hosts}")
+
+
+def remove(**state: Any) -> Callable[[], Outcome]:
+    return leave("mq-1/a mq-2/a mq-3/a", groups="ab", **state)
+
+
+def remove_orders(offsets: dict[str, dict[int, int]], **state: Any) -> Callable[[], Outcome]:
+    """Removes a group whose topic has five messages in each of two queues."""
+    stored = {f"orders@{group}": queues for group, queues in offsets.items()}
+    return remove(ends={"orders": [5, 5]}, offsets=stored, **state)
+
+
+def stays(messages: str) -> Ends:
+    return Ends(3, f"a takes no more messages, and has {messages}: consume them", STOP)
+
+
+def unread(count: int) -> Ends:
+    return stays(f"{count} of topic orders for consumer group billing")
+
+
+LEAVES, READ = Ends(0, "", STOP), {0: 5, 1: 5}
+PROGRESS = {40 * step: {"offsets": {"orders@billing": {0: 5, 1: 2 + step}}} for step in (1, 2, 3)}
+NOT_IN_SYNC = Ends(3, "is in sync: deploy again")
+
+CASES: list[Case] = [
+    ("a group whose messages are all read leaves", remove_orders({"billing": READ}), LEAVES),
+    ("one unread message keeps it", remove_orders({"billing": {0: 5, 1: 4}}), unread(1)),
+    (
+        "a queue in which a consumer group has no offset is unread",
+        remove_orders({"billing": {0: 5}}),
+        unread(5),
+    ),
+    (
+        "even if another consumer group has read it",
+        remove_orders({"billing": {0: 5}, "mail": READ}),
+        unread(5),
+    ),
+    (
+        "and if the consumer group has offsets only on another broker group",
+        remove_orders({"mail": READ}, offsets_on_b={"orders@billing": READ}),
+        unread(10),
+    ),
+    (
+        "what is unread on another broker group does not count",
+        remove_orders({"billing": READ}, offsets_on_b={"orders@billing": {0: 0}, "other@billing": {0: 0}}),
+        LEAVES,
+    ),
+    ("an empty queue needs no offset", remove(ends={"t": [5, 0]}, offsets={"t@billing": {0: 5}}), LEAVES),
+    ("expired messages do not count", remove_orders({"billing": {0: 1}}, first_offset=5), LEAVES),
+    ("a queue that takes only writes counts", remove_orders({"billing": {0: 5}}, read_queues=1), unread(5)),
+    ("an offset beyond the end hides no other queue", remove_orders({"billing": {0: 9, 1: 3}}), unread(2)),
+    (
+        "a topic without consumers keeps it",
+        remove_orders({}),
+        stays("10 of topic orders, which nobody consumes"),
+    ),
+    ("the probe and system topics do not", remove(ends={PROBE: [3], HALF: [3], DELAYS: [3]}), LEAVES),
+    (
+        "nor do their queues without an offset",
+        remove(
+            ends={PROBE: [3], HALF: [3, 3]},
+            offsets={f"{HALF}@system": {0: 3}},
+            offsets_on_b={f"{PROBE}@viewer": {0: 1}},
+        ),
+        LEAVES,
+    ),
+    (
+        "nor records of acknowledgements",
+        remove(ends={REVIVE: [3]}, offsets={f"{REVIVE}@system": {0: 1}}),
+        LEAVES,
+    ),
+    (
+        "an open transaction keeps it",
+        remove(ends={HALF: [3]}, offsets={f"{HALF}@system": {0: 2}}),
+        stays(f"1 of topic {HALF} for consumer group system"),
+    ),
+    (
+        "a retry keeps it",
+        remove(ends={DELAYS: [0, 3]}, delay_offsets={"2": 1}),
+        stays("2 that wait for a retry or a delay"),
+    ),
+    ("a delay keeps it", remove(in_timer=1, timer_counts={"t": 1}), stays("1 of topic t that are delayed")),
+    ("also if the timer has lost count", remove(in_timer=2), stays("2 that are delayed or unacknowledged")),
+    ("a stale count of an empty timer does not", remove(timer_counts={"t": 1}), LEAVES),
+    (
+        "unless the timer is in RocksDB",
+        remove(timer_counts={"t": 1}, settings=b"timerRocksDBEnable=true"),
+        stays("1 of topic t that are delayed"),
+    ),
+    (
+        "an unacknowledged message keeps it",
+        remove(in_timer=1, timer_counts={REVIVE: 1}),
+        stays("messages that consumers have taken and may give back"),
+    ),
+    (
+        "it is awaited longer",
+        remove(in_timer=1, timer_counts={REVIVE: 1}, later={80: {"in_timer": 0}}),
+        LEAVES,
+    ),
+    (
+        "a message that comes back after 20 s keeps it",
+        remove_orders({"billing": READ}, later={20: {"ends": {"orders": [5, 6]}}}),
+        unread(1),
+    ),
+    ("consumers get time while they make progress", remove_orders({"billing": {}}, later=PROGRESS), LEAVES),
+    (
+        "a group that cannot count stays",
+        remove(settings=b"popConsumerKVServiceEnable=true"),
+        Ends(3, "count"),
+    ),
+    ("so does one whose master is down", remove(down=[1]), Ends(69, "does not answer")),
+    ("a slave leaves", leave("mq-3"), Ends(0)),
+    ("a master hands over to a replica that stays", leave("mq-1 mq-2"), Ends(0, "", STOP, "elect 3")),
+    ("the only replicas in sync stay", leave("mq-1 mq-2", in_sync=[1, 2]), NOT_IN_SYNC),
+    ("the slaves of a fixed master leave", leave("mq-2 mq-3", controllers=0, copied={}), Ends(0)),
+    ("a fixed master leaves if a slave has everything", leave("mq-1", controllers=0), Ends(0)),
+    ("and otherwise stays", leave("mq-1", controllers=0, copied={2: 99}), NOT_IN_SYNC),
+]
