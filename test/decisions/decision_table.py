@@ -1,7 +1,7 @@
 """Runs a table of decisions, and then again with each condition of the code that decides inverted.
 
 decision_table.py NAME... prints the outcomes as JSON. A table is `CASES` of NAME_cases.py.
-It covers the module NAME, unless its `COVERS` names the functions and classes of each file, or `*` for all.
+It covers the module NAME, unless its `COVERS` names the functions of each file, or `*` for all.
 """
 
 import json

@@ -59,6 +59,12 @@ def write_files(files: Files) -> None:
             locate(name).write_bytes(content.encode() if isinstance(content, str) else content)
 
 
+def create_error(name: str, *arguments: object) -> Exception:
+    """Uses the class MODULE:NAME that the running command has imported."""
+    error: Exception = resolve_name(name)(*arguments)
+    return error
+
+
 def ignore(*_args: object, **_options: object) -> None:
     pass
 

@@ -94,8 +94,9 @@ class FakeRocketMq(FakeNode):
                 is_master = host_of(address) == self.master
                 return {"master": is_master, "masterCommitLogMaxOffset": 100, "haConnectionInfo": links}
             case "configure":
-                action = {b"brokerPermission=4": "stop", b"brokerPermission=6": "allow"}[body]
-                self.effects.append(f"{action} writes on {host_of(address)}")
+                permissions = {b"brokerPermission=4": "stop writes", b"brokerPermission=6": "allow writes"}
+                action = permissions.get(body, f"set {body.decode()}")
+                self.effects.append(f"{action} on {host_of(address)}")
             case "elect":
                 self.master = fields["brokerId"] if fields["designateElect"] else self.master
                 self.effects.append(f"elect {self.master}")

@@ -22,7 +22,7 @@ FORBIDDEN_EVENTS = "socket.", "subprocess.", "os.exec", "os.kill", "os.system"
 
 class Condition(NamedTuple):
     module: str
-    # The top-level function or class that contains it.
+    # The outermost function or method that contains it.
     owner: str
     line: int
     column: int
@@ -56,6 +56,9 @@ def is_condition(parent: ast.AST, field: str, node: ast.expr) -> bool:
 
 
 def instrument(parent: ast.AST, module: str, owner: str) -> None:
+    if isinstance(parent, ast.FunctionDef):
+        owner = owner or parent.name
+
     def add_switch(node: ast.expr, value: ast.expr) -> ast.expr:
         index = ast.Constant(len(SWITCHES.conditions))
         SWITCHES.conditions.append(Condition(module, owner, node.lineno, node.col_offset + 1))
@@ -85,8 +88,7 @@ def instrument(parent: ast.AST, module: str, owner: str) -> None:
 @functools.cache
 def compile_source(name: str) -> CodeType:
     tree = ast.parse(SOURCES[name].read_text())
-    for statement in tree.body:
-        instrument(statement, name, getattr(statement, "name", ""))
+    instrument(tree, name, "")
     return compile(ast.fix_missing_locations(tree), SOURCES[name], "exec")
 
 

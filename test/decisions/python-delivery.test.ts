@@ -91,6 +91,16 @@ describe.each([{}, { removalPolicy: 'retain' }, { removalPolicy: 'delete' }] as 
 });
 
 it.each([
+  [{}, true],
+  [{ retentionHours: 1 }, false],
+])('RocketMQ with %j checks that its retention gets no shorter: %s', (options, isChecked) => {
+  const { stack, platform, listGroups } = createSite();
+  new brokers.RocketMqCluster(stack, 'trades', { platform, ...options });
+  const broker = listServices(listGroups()).find(({ name }) => name === 'broker-a');
+  expect(broker?.operations.check?.some((each) => each.startsWith('fileReservedTime='))).toBe(isChecked);
+});
+
+it.each([
   [{}, 28],
   [{ keep: 2 }, 2],
 ])('a Backup with %j tells its sidecars to keep %i', (options, keep) => {

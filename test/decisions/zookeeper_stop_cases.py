@@ -1,0 +1,47 @@
+from collections.abc import Callable
+from typing import Any
+
+from decision_table import Case
+from fake_node import Ends, Outcome
+from fake_zookeeper import FakeZooKeeper
+
+COVERS = {"zookeeper-node": "may_stop leave joined", "zookeeper_ensemble": "serving ask_myself"}
+YES, ONE_DOWN = Ends(0), {3: "down"}
+FIVE = {"declared": 5, "voters": [1, 2, 3, 4, 5]}
+
+
+def run(action: str, **state: Any) -> Callable[[], Outcome]:
+    return lambda: FakeZooKeeper(**state).run(f"zookeeper-node {action}")
+
+
+CASES: list[Case] = [
+    ("a member stops beside two others", run("may-stop"), YES),
+    ("not if one is down", run("may-stop", states=ONE_DOWN), Ends(75, "while zk-3 is not ready")),
+    ("nor if one has no leader", run("may-stop", states={2: "electing"}), Ends(75, "while zk-2")),
+    ("three of five are enough", run("may-stop", states=ONE_DOWN, **FIVE), YES),
+    ("two of four are not", run("may-stop", states=ONE_DOWN, voters=[1, 2, 3, 4]), Ends(75, "no majority")),
+    ("a member without a leader stops", run("may-stop", states={1: "electing", 3: "down"}), YES),
+    ("so does one with a full disk", run("may-stop", states=ONE_DOWN, free_mib=3), YES),
+    (
+        "new members get their vote first",
+        run("may-stop", declared=5, states={5: "down"}),
+        Ends(0, "", "voters [1, 2, 3, 4]"),
+    ),
+    ("it waits if that fails", run("may-stop", declared=5, accepts_changes=False), Ends(75, "in progress")),
+    ("status changes no votes", run("may-stop", declared=5, environment={"ONLY_ASKING": "1"}), YES),
+    (
+        "members leave a majority behind",
+        run("leave zk-5 zk-4", states=ONE_DOWN, **FIVE),
+        Ends(0, "", "voters [1, 2, 3]"),
+    ),
+    ("they stay if half of the rest is down", run("leave zk-2", states=ONE_DOWN), Ends(3, "while zk-3")),
+    ("a member that is down leaves", run("leave zk-3", states=ONE_DOWN), Ends(0, "", "voters [1, 2]")),
+    ("none leaves without a leader", run("leave zk-3", states={1: "electing"}), Ends(3, "no leader")),
+    ("nor if it keeps its vote", run("leave zk-3", accepts_changes=False), Ends(1, "cannot be changed")),
+    ("leaving twice changes nothing", run("leave zk-4"), YES),
+    (
+        "a deploy makes the declared members the voters",
+        run("joined", voters=[1]),
+        Ends(0, "", "voters [1, 2, 3]"),
+    ),
+]
