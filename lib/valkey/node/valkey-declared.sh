@@ -151,7 +151,7 @@ revert() {
   load_users
   names=$(drifted_settings)
   # shellcheck disable=SC2086 # each name is a word
-  [[ -z $names ]] || { /opt/brokers/bin/valkey-node fits && set_declared $names; }
+  [[ -z $names ]] || { /opt/brokers/bin/valkey-node fits; set_declared $names; }
   echo "${told//$'\n'/$': set back\n'}: set back"
 }
 
