@@ -21,8 +21,10 @@ survey
 ((${#holders[@]} > 0)) || fail 'no node has data: the nodes bootstrap a new cluster by themselves'
 
 # The node that saw the fewest others at its end has outlived them, and so has the latest metadata.
-latest=$(for node in "${holders[@]}"; do echo "$(step "$node" company) $node"; done |
-  sort -n | sed -n '1s/.* //p')
+latest=$(for node in "${holders[@]}"; do
+  seen=$(step "$node" company) || fail "${node#*@} did not report how recent its data is: try again"
+  echo "$seen $node"
+done | sort -n | sed -n '1s/.* //p')
 step "$latest" metadata "$RABBITMQ_NODENAME" "${empty[@]}"
 until /opt/brokers/bin/rabbitmq-health "${latest#*@}"; do
   ((SECONDS < 300)) || fail "${latest#*@} is not healthy after 300 s: see its log, and try again"

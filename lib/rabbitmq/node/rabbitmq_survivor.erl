@@ -11,8 +11,9 @@
 survivor([Step | Empty], _) -> step(Step, [list_to_atom(Node) || Node <- Empty]).
 
 -spec step(string(), [node()]) -> term().
+%% The node with the lowest count is chosen, so one that cannot read its status reports more than any cluster has.
 step("company", _) ->
-  say("~b", [try length(element(3, rabbit_node_monitor:read_cluster_status())) catch _:_ -> 0 end]);
+  say("~b", [try length(element(3, rabbit_node_monitor:read_cluster_status())) catch _:_ -> 99 end]);
 %% Mnesia waits for each node that may have outlived this one. Khepri waits for a majority.
 step("metadata", Empty) ->
   Khepri = local_members(rabbitmq_metadata),
