@@ -1,0 +1,194 @@
+%% Fakes RabbitMQ, the other nodes, the clock and the files. `BrokerFacts` in erlang-table.ts describes the facts.
+%% All state is in the process dictionary.
+-module(fake_broker).
+-export([set_facts/1, observe/2, call/3]).
+
+-spec set_facts(map()) -> term().
+set_facts(Facts) ->
+  [put({global, Name}, Value) || {Name, Value} <- maps:to_list(atom_keys(maps:get(<<"records">>, Facts, #{})))],
+  maps:foreach(fun put/2, atom_keys(Facts)),
+  answer(rabbit_definitions, import_parsed, [fact(previous, #{})]),
+  put(queue, atom_keys(fact(queue, #{}))).
+
+-spec observe(map(), fun(() -> byte())) -> map().
+observe(Definitions, Action) ->
+  maps:foreach(fun put/2, #{definitions => Definitions, effects => [], output => []}),
+  maps:is_key(<<"owner">>, Definitions) orelse put(own, Definitions),
+  Code = Action(),
+  #{code => Code, effects => get(effects), output => unicode:characters_to_binary(get(output))}.
+
+-spec call(module(), atom(), [term()]) -> term().
+call(Module, Function, Arguments) ->
+  get(failing) =:= atom_to_binary(Function) andalso error(badarg),
+  answer(Module, Function, Arguments).
+
+-spec answer(module(), atom(), [term()]) -> term().
+%% The runtime system
+answer(erlang, apply, [Module, Function, Arguments]) -> call(Module, Function, Arguments);
+answer(erlang, node, []) -> fact(node, rabbit@a);
+answer(erlang, nodes, []) -> running(hosts(<<"bc">>));
+answer(erlang, whereis, [Name]) -> get(Name) =/= undefined andalso self();
+answer(erlang, is_process_alive, _) -> field(isLeaderAlive, true);
+answer(erlang, spawn, _) -> erase(down), record([start]);
+answer(erlang, monotonic_time, _) -> fact(clock, 0);
+answer(timer, sleep, _) -> put(clock, fact(clock, 0) + 50), update(offsets, field(laterOffsets, field(offsets, #{})));
+answer(io, format, [Format, Values]) -> put(output, [get(output), io_lib:format(Format, Values)]), ok;
+answer(file, read_file, ["/etc/rabbitmq/definitions.json"]) -> {ok, iolist_to_binary(json:encode(fact(own, #{})))};
+answer(filelib, file_size, _) -> map_size(fact(previous, #{}));
+answer(file, read_file, ["/var/lib/rabbitmq/former" ++ _]) -> {ok, iolist_to_binary(json:encode(get(previous)))};
+answer(file, read_file, _) -> {ok, iolist_to_binary(json:encode(get(definitions)))};
+answer(file, eval, _) -> ok;
+answer(global, trans, [_, Work]) -> put(locked, true), try Work() after erase(locked) end;
+answer(erpc, send_request, [_, Work]) -> Work();
+answer(erpc, receive_response, [Result]) -> Result;
+answer(_, call, [Node, Module, Function, Arguments, _]) ->
+  put(node, Node),
+  try call(Module, Function, Arguments) after erase(node) end;
+%% Nodes and Raft groups
+answer(rabbit, is_running, []) -> running([answer(erlang, node, [])]) =/= [];
+answer(rabbit, is_running, [Node]) -> running([Node]) =/= [];
+answer(rabbit, is_booting, []) -> false;
+answer(rabbit, stop, []) -> record([stop, get(node)]);
+answer(rabbit_maintenance, Function, []) -> record([Function, get(node)]);
+answer(rabbit_nodes, all, []) -> hosts(fact(cluster, <<"abc">>));
+answer(rabbit_mnesia, cluster_nodes, _) -> answer(rabbit_nodes, all, []);
+answer(rabbit_mnesia, forget_cluster_node, [Node, _]) -> record([forget, Node]);
+answer(rabbit_node_monitor, _, _) -> {[], [], running(answer(rabbit_nodes, all, []))};
+answer(mnesia, system_info, _) -> [table];
+answer(mnesia, force_load_table, _) -> record([force_load]);
+answer(mnesia, _, []) -> ok;
+answer(ra, members, [{local, Id}]) -> answer(ra, members, [Id]);
+answer(ra, members, [{Name, _} | _]) ->
+  get(Name) =/= undefined andalso {ok, [{Name, Node} || Node <- hosts(get(Name))], Name};
+answer(ra, cast_aux_command, [Name, _]) -> put(Name, <<"abc">>), record([grow, Name]);
+answer(ra_server_proc, _, [{Name, Node}]) -> record([force, Name, Node]);
+answer(ra_leaderboard, _, [Name]) -> {Name, hd(members())};
+answer(rabbit_upgrade_preparation, _, []) ->
+  [#{<<"name">> => Name, <<"virtual_host">> => <<"/">>, <<"readable_name">> => "it"}
+    || Name <- [<<"q">> | [rabbitmq_metadata || fact(isMetadataCritical, false)]]];
+%% The queue
+answer(rabbit_amqqueue, list, _) -> [q || field(type, none) =/= none];
+answer(rabbit_amqqueue, list_down, _) -> [];
+answer(rabbit_amqqueue, list_by_type, [Type]) -> [q || field(type, none) =:= atom_to_binary(Type)];
+answer(rabbit_amqqueue, list_local_mirrored_classic_without_synchronised_mirrors, []) ->
+  [q || field(type, none) =:= <<"classic">>, field(syncedMirrors, <<>>) =:= <<>>];
+answer(rabbit_amqqueue, info, _) -> [{members, members()}, {online, running(members())}, {messages, field(messages, 0)}];
+answer(rabbit_amqqueue, internal_delete, _) -> update(type, none), record([delete, q]);
+answer(amqqueue, Function, [q]) -> read_queue(Function, field(type, none));
+answer(gen_server2, call, [_, stat, _]) -> {ok, field(lateMessages, 0), 0};
+answer(sys, get_state, _) -> {{q, 2, 3, 4, backing_queue, state}};
+answer(sys, Function, _) -> put(clock, fact(clock, 0) + field(secondsToSuspend, 0)), record([Function]);
+answer(backing_queue, depth, _) -> field(unacknowledged, 0);
+answer(Type, status, _) -> [status(Type, Node) || Node <- running(members())];
+answer(rabbit_quorum_queue, module_info, _) -> [{force_shrink_member_to_current_member, 2}];
+answer(rabbit_quorum_queue, force_shrink_member_to_current_member, _) -> record([force, q, get(node)]);
+answer(rabbit_quorum_queue, grow, [Node | _]) -> add_member(Node), [];
+answer(rabbit_quorum_queue, shrink_all, [Node]) -> field(type, none) =:= <<"quorum">> andalso remove_member(Node), [];
+answer(rabbit_stream_queue, add_replica, [_, _, Node]) -> fact(locked, false) orelse record([unlocked]), add_member(Node);
+answer(_, delete_replica, Arguments) -> remove_member(lists:last(Arguments));
+answer(rabbit_stream_coordinator, members, _) ->
+  {ok, maps:from_keys(members() ++ hosts(field(joining, <<>>)), {self(), replica})};
+answer(rabbit_misc, table_lookup, _) -> {long, field(size, none)};
+answer(rabbit_misc, rs, _) -> "q";
+%% Definitions
+answer(rabbit_json, Function, [Value]) -> json:Function(Value);
+answer(rabbit_misc, version, []) -> "4.3.0";
+answer(rabbit_misc, r, [_, _, Name]) -> Name;
+answer(rabbit_misc, amqp_table, [Table]) -> Table;
+answer(rabbit_data_coercion, to_binary, [Atom]) -> atom_to_binary(Atom);
+answer(rabbit_data_coercion, to_proplist, [List]) -> List;
+answer(rabbit_nodes, persistent_cluster_id, []) -> id;
+answer(rabbit_nodes, reached_target_cluster_size, []) -> true;
+answer(rabbit_runtime_parameters, value_global, [Name]) -> get({global, Name});
+answer(rabbit_runtime_parameters, set_global, [Name, Value, _]) -> put({global, Name}, Value), ok;
+answer(rabbit_runtime_parameters, clear_global, [Name, _]) -> erase({global, Name});
+answer(rabbit_runtime_parameters, list_global, []) -> [[{name, Name}, {value, Value}] || {{global, Name}, Value} <- get()];
+answer(rabbit_definitions, import_parsed, [Definitions]) ->
+  maps:foreach(fun(Id, Item) -> put({live, Id}, Item) end, rabbitmq_items:declared(Definitions));
+answer(rabbit_definitions, all_definitions, []) ->
+  maps:from_list([{Kind, live(Kind)} || {{live, {Kind, _}}, _} <- get(), Kind =/= <<"exchanges">>]);
+answer(rabbit_exchange, list, []) -> lists:map(fun atom_keys/1, live(<<"exchanges">>));
+answer(rabbit_exchange, info, [#{vhost := Vhost, name := Name} = Exchange, [name | Keys]]) ->
+  [{name, {resource, Vhost, exchange, Name}} | [{Key, maps:get(Key, Exchange)} || Key <- Keys]];
+answer(rabbit_vhost, exists, _) -> false;
+answer(rabbit_vhost, list_names, []) -> [<<"/">>];
+answer(rabbit_policy, list, []) ->
+  [[{vhost, <<"/">>}, {name, Name}, {definition, maps:to_list(Keys)}]
+    || #{<<"name">> := Name, <<"definition">> := Keys} <- live(<<"policies">>)];
+answer(rabbit_policy, list_op, []) -> [];
+answer(rabbit_policy, match_all, [_, Policies]) -> lists:sort(fun(A, B) -> name_of(A) < name_of(B) end, Policies);
+answer(rabbit_policy, delete, [_, Name, _]) -> record([delete, Name]);
+answer(rabbit_amqqueue, check_max_age, [Age]) -> string:to_integer(Age);
+answer(rabbit_amqqueue, lookup, [Name]) -> {ok, Name};
+answer(rabbit_auth_backend_internal, user_login_authentication, _) -> {ok, user};
+answer(rabbit_auth_backend_internal, Function, [User | _]) -> record([Function, User]);
+answer(rabbit_connection_tracking, _, _) -> [];
+answer(Module, delete, [Name | _]) when Module =:= rabbit_amqqueue; Module =:= rabbit_exchange; Module =:= rabbit_vhost ->
+  record([delete, Name]);
+answer(Module, Function, Arguments) -> apply(Module, Function, Arguments).
+
+-spec read_queue(atom(), Type :: binary()) -> term().
+read_queue(get_name, _) -> {resource, <<"/">>, queue, <<"q">>};
+read_queue(get_type, Type) -> binary_to_atom(<<"rabbit_", Type/binary, "_queue">>);
+read_queue(get_type_state, <<"classic">>) -> #{};
+read_queue(get_type_state, _) -> #{name => q, nodes => members()};
+read_queue(get_arguments, _) -> [];
+read_queue(get_exclusive_owner, _) -> field(owner, none);
+read_queue(get_slave_pids, _) -> hosts(field(mirrors, <<>>));
+read_queue(get_sync_slave_pids, _) -> hosts(field(syncedMirrors, <<>>));
+read_queue(qnode, _) -> hd(members());
+read_queue(get_pid, <<"quorum">>) -> {q, hd(members())};
+%% Builds the identifier of a process on another node, in the external term format.
+read_queue(get_pid, _) ->
+  <<131, Node/binary>> = term_to_binary(hd(members())),
+  binary_to_term(<<131, 88, Node/binary, 0:96>>).
+
+-spec status(module(), node()) -> proplists:proplist().
+status(rabbit_stream_queue, Node) -> [{node, Node}, {role, replica}, {offset, offset(Node)}, {committed_offset, 5}];
+status(rabbit_quorum_queue, Node) ->
+  Membership = case field(joining, none) =:= word(Node) of true -> promotable; false -> voter end,
+  [{<<"Node Name">>, Node}, {<<"Raft State">>, follower}, {<<"Membership">>, Membership}, {<<"Commit Index">>, 5},
+    {<<"Last Written">>, offset(Node)}, {<<"Snapshot Index">>, field(snapshot, undefined)}].
+
+-spec offset(node()) -> integer().
+offset(Node) -> maps:get(word(Node), field(offsets, #{}), 5).
+
+-spec members() -> [node()].
+members() -> hosts(field(members, <<>>)).
+
+-spec add_member(node()) -> ok.
+add_member(Node) -> update(members, iolist_to_binary([field(members, <<>>), word(Node)])), record([add, Node]).
+
+-spec remove_member(node()) -> ok.
+remove_member(Node) -> update(members, binary:replace(field(members, <<>>), word(Node), <<>>)), record([remove, Node]).
+
+-spec running([node()]) -> [node()].
+running(Nodes) -> Nodes -- hosts(fact(down, <<>>)).
+
+-spec hosts(binary()) -> [node()].
+hosts(Letters) -> [binary_to_atom(<<"rabbit@", Letter>>) || <<Letter>> <= Letters].
+
+-spec live(binary()) -> [map()].
+live(Kind) -> [Item || {{live, {Own, _}}, Item} <- get(), Own =:= Kind].
+
+-spec name_of(proplists:proplist()) -> binary().
+name_of(Policy) -> proplists:get_value(name, Policy).
+
+-spec record([atom() | binary()]) -> ok.
+record(Words) -> put(effects, get(effects) ++ [iolist_to_binary(lists:join(" ", lists:map(fun word/1, Words)))]), ok.
+
+-spec word(atom() | binary()) -> binary().
+word(Atom) when is_atom(Atom) -> binary:replace(atom_to_binary(Atom), <<"rabbit@">>, <<>>);
+word(Text) -> Text.
+
+-spec fact(atom(), term()) -> term().
+fact(Name, Default) -> case get(Name) of undefined -> Default; Value -> Value end.
+
+-spec field(atom(), term()) -> term().
+field(Name, Default) -> maps:get(Name, get(queue), Default).
+
+-spec update(atom(), term()) -> term().
+update(Name, Value) -> put(queue, (get(queue))#{Name => Value}).
+
+-spec atom_keys(map()) -> map().
+atom_keys(Map) -> maps:from_list([{binary_to_atom(Key), Value} || {Key, Value} <- maps:to_list(Map)]).

@@ -1,0 +1,60 @@
+#!/bin/bash
+# Fakes the brokers for the scripts of host a. The variable named after another host is `empty`, `data`
+# (healthy), `booting` (with data), or unset for a host that does not answer.
+
+erl() { :; }
+rabbitmq-admission() { return "${admission:-0}"; }
+rabbitmq-minority() { :; }
+setpriv() { record start; }
+
+# Answers the query of `survey` to a port mapper.
+timeout() {
+  case ${!5:-} in
+    empty) echo 'name empty at port 1' ;;
+    data | booting) echo 'name rabbit at port 25672' ;;
+    *) return 124 ;;
+  esac
+}
+
+rabbitmq-health() {
+  local host=${1:-a}
+  [[ $host == 127.0.0.1 || ${!host:-} == data ]]
+}
+
+rabbitmq-cli() {
+  [[ $1 != rabbitmqctl ]] || record "${@: -2}"
+}
+
+# Prints the variable named $1, or else $2. Fails for an answer that begins with "Error".
+reply() {
+  local text=${!1:-${2:-}}
+  [[ $text != Error* ]] || { echo "$text" >&2 && return 69; }
+  echo "$text"
+}
+
+rabbitmq-eval() {
+  local request
+  case $1 in
+    file:read_file*) reply "generation_${2#*@}" '{error,enoent}' ;;
+    dismiss*) record "dismiss at ${2#*@}" && reply dismissal member ;;
+    load*)
+      mapfile -t request < <(base64 -d <<<"${1:6:-3}")
+      record "${request[@]:5}" && reply "${request[5]}" 0
+      ;;
+  esac
+}
+
+rabbitmq-node() {
+  case ${2:-} in
+    company) reply "company_${RABBITMQ_NODENAME#*@}" 3 ;;
+    has-majority) reply has_majority false ;;
+    list-losses) reply losses ;;
+    *) record "${RABBITMQ_NODENAME#*@}:" "${@//rabbit@/}" ;;
+  esac
+}
+
+# Lets the operator run `begin --without-their-data` when the node reports that it waits.
+tee() {
+  [[ -z ${operator_begins:-} ]] || : >/run/brokers/begin
+  command tee "$@"
+}

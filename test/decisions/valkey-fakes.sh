@@ -1,0 +1,81 @@
+#!/bin/bash
+# Fakes Valkey for the scripts of host a. The variable named after a host has the lines of its server's INFO,
+# separated by spaces, or is unset if the server does not answer.
+# The sentinels of the hosts in `live_sentinels` report `named_primary`, and `promotes` after a failover.
+
+id() { :; }
+kill() { false; }
+valkey-server() { :; }
+valkey-declared() { :; }
+valkey-hand-over() { record "hand over $1"; }
+valkey-trial() { TRIAL=/trial "${@:2}"; }
+
+setpriv() {
+  local lines
+  lines=$(grep -E '^(replicaof|replica-priority|sentinel)' "$5")
+  echo "starts with [${lines//$'\n'/, }]"
+}
+
+stat() {
+  if [[ $1 == -f ]]; then echo "${free_bytes:-9999999999}"; else echo "${owner:-root}"; fi
+}
+
+# `aof` is `torn`, which the server repairs, `damaged`, which --fix repairs, or `ruined`.
+valkey-check-aof() {
+  [[ $1 != --fix ]] || record truncate
+  [[ -z ${aof:-} ]] || { [[ $aof == damaged ]] && was_called truncate; }
+}
+
+# Only the server that test-loads the append-only file runs with -s.
+timeout() {
+  if [[ $1 != -s ]]; then "${@:2}"; else echo '# Bad file format' && [[ ${aof:-} == torn ]]; fi
+}
+
+valkey-cli() {
+  if [[ $5 == -s ]]; then
+    answer_as_test_server "${*:7}"
+  elif [[ $8 == 26379 ]]; then
+    answer_as_sentinel "${6/127.0.0.1/a}" "${*:9}"
+  else
+    answer_as_server "${6/127.0.0.1/a}" "${*:9}"
+  fi
+}
+
+answer_as_test_server() {
+  [[ $1 != 'config get maxmemory' ]] || printf '%s\n' maxmemory 100
+}
+
+has_failed_over() {
+  [[ ${promotes:-} ]] && was_called failover
+}
+
+answer_as_sentinel() {
+  local named=${named_primary:-a} own_quorum=quorum_$1
+  [[ ${live_sentinels-abc} == *$1* ]] || return
+  ! has_failed_over || named=$promotes
+  case $2 in
+    'sentinel master'*) printf '%s\n' name main ip "$named" config-epoch 1 quorum "${!own_quorum:-2}" flags master ;;
+    'sentinel replicas'*) printf 'name\nreplica\nip\n%s\nflags\nslave\nslave-priority\n100\n' b c ;;
+    'sentinel failover'*) record failover ;;
+    'sentinel set main quorum'*) record "${2#*main }" ;;
+  esac
+}
+
+answer_as_server() {
+  local lines=${!1:-} last_write=written_$1
+  [[ $lines ]] || return
+  ! has_failed_over || [[ $1 != "$promotes" ]] || lines='role:master slave0:ip=c,state=online,offset=9,lag=0'
+  case $2 in
+    info*) echo "${lines// /$'\n'}" ;;
+    'config get min-replicas-to-write') echo "${min_replicas:-1}" ;;
+    'config get cluster-config-file') echo "written-${!last_write:-0}" ;;
+    'config get maxmemory') printf '%s\n' maxmemory "${live_maxmemory:-100}" ;;
+    'config set'* | 'client '*pause* | replicaof*) record "$1: ${2#config set }" ;;
+  esac
+}
+
+# Lets the operator accept a loss as soon as it is offered.
+tee() {
+  command tee "$@"
+  [[ -z ${operator_accepts:-} || $1 != */loss ]] || /opt/brokers/bin/valkey-node accept-loss --confirm
+}

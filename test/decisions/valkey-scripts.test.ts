@@ -1,0 +1,263 @@
+import { describeScript, FakeNode, ShellFacts, WAITS } from './shell-table';
+
+const HOME = '/var/lib/valkey';
+
+function nodeWith(scripts: readonly string[], facts: ShellFacts = {}): FakeNode {
+  return {
+    scripts: ['common', 'rules', 'node', ...scripts].map((name) => `valkey-${name}`),
+    fakes: 'valkey-fakes.sh',
+    facts: {
+      ROLE: 'server',
+      ADDRESS: 'a',
+      PRIMARY_NAME: 'main',
+      '/etc/brokers/manifest': '',
+      '/etc/brokers/secrets/inner-password': '',
+      '/etc/valkey/down-after': 5000,
+      '/etc/valkey/limits': '100 16 no\n',
+      '/etc/valkey/members': 'host-a a\nhost-b b\nhost-c c\n',
+      '/etc/valkey/sentinel.conf': 'sentinel monitor main a 6379 2\n',
+      '/etc/valkey/users.acl': '',
+      '/etc/valkey/valkey.conf': 'maxmemory 100\n',
+      '/run/brokers/started': '',
+      '/run/valkey/users.acl': '',
+      [`${HOME}/lost+found`]: '',
+      ...facts,
+    },
+    watched: /set-aside(?=\/)|(joined|copying|loss|accepted|brought|incr.aof|dump.rdb|valkey\/cluster-id)$/,
+  };
+}
+
+const primaryOf = (...hosts: string[]): string =>
+  [
+    'role:master loading:0 master_repl_offset:9',
+    ...hosts.map((host, n) => `slave${n}:ip=${host},state=online,offset=9,lag=0`),
+  ].join(' ');
+const replicaOf = (host: string, link = 'up', priority = 100): string =>
+  `role:slave loading:0 master_host:${host} master_link_status:${link} slave_priority:${priority} slave_repl_offset:9`;
+const HEALTHY = { a: primaryOf('b', 'c'), b: replicaOf('a'), c: replicaOf('a') };
+const SENTINEL = { ROLE: 'sentinel' };
+const KEYS = 'db0:keys=1';
+
+describeScript(nodeWith([]), 'valkey-node may-stop', [
+  ['a primary with a successor and a replica may', HEALTHY, 0, ''],
+  ['one with only a successor may not', { a: primaryOf('b') }, 75, '', 'need 2 other replicas'],
+  ['unless writes need no replica', { a: primaryOf('b'), min_replicas: 0 }, 0, ''],
+  ['one without a successor never may', { a: primaryOf(), min_replicas: 0 }, 75, ''],
+  ['a replica that still syncs does not count', { a: HEALTHY.a.replace('online', 'wait_bgsave') }, 75, ''],
+  ['one of two replicas may', { a: replicaOf('b'), b: primaryOf('a', 'c') }, 0, ''],
+  ['the last replica may not', { a: replicaOf('b'), b: primaryOf('a') }, 75, ''],
+  ['nor one whose primary is silent', { a: replicaOf('b') }, 75, '', 'host-b does not answer'],
+  ['a disconnected replica may', { a: replicaOf('b', 'down') }, 0, ''],
+  ['a server that hangs may not', {}, 69, ''],
+  ['one that waits to start may', { '/run/valkey/waiting': '' }, 0, ''],
+  ['one of three sentinels may', SENTINEL, 0, ''],
+  ['one of the last two may not', { ...SENTINEL, live_sentinels: 'ab' }, 75, ''],
+  ['a sentinel that is down may', { ...SENTINEL, live_sentinels: 'b' }, 0, ''],
+]);
+
+describeScript(nodeWith([]), 'valkey-node before-stop', [
+  ['a primary hands over', HEALTHY, 0, 'hand over a'],
+  ['it fails if that fails', { ...HEALTHY, failing: 'hand over' }, 1, 'hand over a'],
+  ['a replica does nothing', { a: replicaOf('b') }, 0, ''],
+]);
+
+describeScript(nodeWith([], HEALTHY), 'valkey-node leave', [
+  ['a replica becomes the last choice', { args: 'host-c' }, 0, 'c: replica-priority 1000'],
+  ['a primary hands over', { args: 'host-a' }, 0, 'a: replica-priority 1000, hand over a'],
+  ['a host that is down leaves', { args: 'host-c', a: primaryOf('b'), c: '' }, 0, ''],
+  ['the last replicas stay', { args: 'host-b host-c' }, 3, '', 'writes would stop'],
+  ['all stay without the primary', { args: 'host-c', a: '' }, 3, ''],
+  ['or without a majority of sentinels', { args: 'host-c', live_sentinels: 'a' }, 3, '', 'no majority'],
+]);
+
+const [PAUSE, RESUME] = ['a: client pause 45000 write', 'a: client unpause'];
+
+describeScript(nodeWith(['hand-over'], { ...HEALTHY, rounds: 1 }), 'valkey-hand-over a', [
+  [
+    'pauses writes until it is a replica',
+    { promotes: 'b' },
+    0,
+    `${PAUSE}, failover, a: replicaof b 6379, ${RESUME}`,
+  ],
+  ['needs a replica', { a: primaryOf() }, 1, '', 'no replica follows'],
+  ['needs all replicas in sync', { c: replicaOf('a', 'up', 0) }, 1, '', 'all replicas in sync'],
+  ['promotes nothing without the pause', { failing: PAUSE }, 1, `${PAUSE}, ${RESUME}`],
+  ['or while a replica is behind', { c: `slave_repl_offset:8 ${HEALTHY.c}` }, 1, `${PAUSE}, ${RESUME}`],
+  ['stays the primary without a successor', {}, 1, `${PAUSE}, failover, failover, failover, ${RESUME}`],
+]);
+
+const LOSS = { '/run/valkey/loss': 'loses writes' };
+
+describeScript(nodeWith([]), 'valkey-node accept-loss', [
+  ['needs its flag', LOSS, 1, '', 'loses writes'],
+  ['accepts with it', { ...LOSS, args: '--confirm' }, 0, '+accepted'],
+  ['accepts nothing in advance', { args: '--confirm' }, 1, ''],
+]);
+
+describeScript(nodeWith(['recovery']), 'valkey-recovery', [
+  ['a plan accepts nothing', { ...LOSS, args: 'plan' }, 0, '', 'accept-loss\nLoses writes.'],
+  ['its step does', { ...LOSS, args: 'accept-loss' }, 0, '+accepted'],
+  ['unless the wait has ended', { args: 'accept-loss' }, 0, ''],
+]);
+
+const using = (bytes: number, limit = 500, keys = KEYS): ShellFacts => ({
+  a: `used_memory:${bytes} mem_not_counted_for_evict:0 maxmemory:${limit} ${keys}`,
+  live_maxmemory: limit,
+});
+
+describeScript(nodeWith([]), 'valkey-node fits', [
+  ['data at the new limit fits', using(100), 0, ''],
+  ['more does not', using(101), 1, '', 'raise maxmemory'],
+  ['nor under a first limit', using(101, 0), 1, ''],
+  [
+    'a replica checks the primary',
+    { ...using(1), named_primary: 'b', b: 'db16:keys=1' },
+    1,
+    '',
+    'database 16',
+  ],
+  ['or else itself', { ...using(101), named_primary: 'b' }, 1, '', 'raise maxmemory'],
+  ['an unchanged limit passes', using(101, 100), 0, ''],
+  ['so does no limit', { ...using(101), '/etc/valkey/limits': '0 16 no\n' }, 0, ''],
+  ['a cache may evict keys', { ...using(101), '/etc/valkey/limits': '100 16 yes\n' }, 0, ''],
+  ['no database with keys is dropped', using(1, 500, 'db16:keys=1'), 1, '', 'database 16 has keys'],
+]);
+
+describeScript(nodeWith(['declared']), 'valkey-declared repair', [
+  ['changes nothing without drift', using(1, 100), 0, ''],
+  ['reverts a limit', using(1), 0, 'a: maxmemory 100', 'set back'],
+  ['fails if that would evict keys', using(101), 1, '', 'raise maxmemory'],
+  ['fails if the server rejects it', { ...using(1), failing: 'a: maxmemory' }, 1, 'a: maxmemory 100'],
+]);
+
+const AOF = `${HOME}/appendonlydir/appendonly.aof`;
+const UNLISTED = { [`${AOF}.1.incr.aof`]: '#TS:1000000000\n', [`${HOME}/joined`]: '' };
+const DISK = { ...UNLISTED, [`${AOF}.manifest`]: 'file' };
+const DAMAGED = { ...DISK, aof: 'damaged' };
+const DUMP = { [`${HOME}/dump.rdb`]: 'REDIS' };
+const KNOWN = { '/etc/brokers/no-bootstrap': 'the servers had data' };
+const RESTARTED = replicaOf('a', 'down', 0);
+const EMPTY_PEERS = { b: RESTARTED, c: RESTARTED };
+const FOLLOWS = { named_primary: 'b', b: primaryOf('c') };
+const ACCEPTS = { operator_accepts: 1, rounds: 2 };
+const AS_PRIMARY = 'starts with []';
+const AS_REPLICA = 'starts with [replicaof b 6379, replica-priority 0]';
+const STARTING = ['entrypoint', 'disk', 'role'];
+
+describeScript(nodeWith(STARTING), 'valkey-entrypoint', [
+  ['empty servers bootstrap', EMPTY_PEERS, 0, '+joined', AS_PRIMARY],
+  ['not if they have had data', { ...EMPTY_PEERS, ...KNOWN }, WAITS, '', 'the servers had data'],
+  [
+    'not beside a silent server',
+    { b: RESTARTED },
+    WAITS,
+    '',
+    'its disk is empty, and host-c does not report',
+  ],
+  ['not beside keys', { ...EMPTY_PEERS, c: `${RESTARTED} ${KEYS}` }, WAITS, '', 'a replica with data'],
+  ['not beside a server that loads', { ...EMPTY_PEERS, b: `loading:1 ${RESTARTED}` }, WAITS, ''],
+  ['a marker file without data does not count', { [`${HOME}/joined`]: '' }, WAITS, '-joined'],
+  [
+    'a primary resumes',
+    { ...DISK, ...KNOWN, '/etc/brokers/cluster-id': 'id' },
+    0,
+    '+valkey/cluster-id',
+    AS_PRIMARY,
+  ],
+  ['not without the sentinels', { ...DISK, live_sentinels: 'a' }, WAITS, '', 'no majority'],
+  ['not on a full disk', { ...DISK, free_bytes: 1 }, WAITS, '', 'its disk is full'],
+  [
+    'not with a copied file beside a later write',
+    { ...DISK, ...EMPTY_PEERS, written_b: 1.1e12, '/etc/valkey/valkey.conf': 'aof-timestamp-enabled yes\n' },
+    WAITS,
+    '',
+    'a replica with more',
+  ],
+  ['a renamed manifest is found', { ...UNLISTED, [`${AOF}.old.manifest`]: 'file' }, 0, '', AS_PRIMARY],
+  [
+    'a torn end is no damage',
+    { ...DISK, aof: 'torn', [`${AOF}.1.incr.aof`]: 'SET\n\0' },
+    0,
+    '',
+    'cut the zeros',
+  ],
+  ['a dump is loaded', { ...DUMP, ...EMPTY_PEERS, ...KNOWN }, 0, '-dump.rdb, +brought, +joined', AS_PRIMARY],
+  ['a dump beside data is set aside', { ...DISK, ...DUMP }, 0, '-dump.rdb, +set-aside'],
+  [
+    "the server's own dump stays",
+    { ...DISK, ...DUMP, owner: 'valkey', '/etc/valkey/valkey.conf': 'save 60 1\n' },
+    0,
+    '',
+  ],
+  ['unless it saves none', { ...DISK, ...DUMP, owner: 'valkey' }, 0, '-dump.rdb, +set-aside'],
+  ['data without a manifest is damaged', UNLISTED, WAITS, '+loss', 'its manifest is missing'],
+  [
+    'damaged data yields to a primary',
+    { ...DAMAGED, ...FOLLOWS },
+    0,
+    '-incr.aof, -joined, +copying, +set-aside',
+    AS_REPLICA,
+  ],
+  ['it waits for a replica with data', { ...DAMAGED, c: `${RESTARTED} ${KEYS}` }, WAITS, ''],
+  ['the last data is not truncated without consent', { ...DAMAGED, rounds: 1 }, WAITS, '+loss'],
+  [
+    'it is copied and truncated with consent',
+    { ...DAMAGED, ...ACCEPTS },
+    0,
+    'truncate, +set-aside',
+    AS_PRIMARY,
+  ],
+  [
+    'or emptied',
+    { ...DISK, aof: 'ruined', ...ACCEPTS, ...EMPTY_PEERS, ...KNOWN },
+    0,
+    'truncate, -incr.aof, +set-aside',
+  ],
+]);
+
+const rewriting = (info: string, count: number): string =>
+  `${info} aof_rewrite_in_progress:${count} aof_rewrite_scheduled:0`;
+const ORPHAN = { ...DISK, a: replicaOf('b', 'down', 0), b: '', written_a: 5 };
+const [IN_SYNC, OFFERED] = ['a: replica-priority 100', 'a: replica-priority 1000000'];
+
+describeScript(nodeWith(STARTING, { ...FOLLOWS, rounds: 1 }), 'valkey-entrypoint', [
+  [
+    'a replica in sync may be promoted',
+    { a: rewriting(replicaOf('b'), 0) },
+    0,
+    `${IN_SYNC}, +joined`,
+    AS_REPLICA,
+  ],
+  [
+    'a promoted one distrusts its old file',
+    { ...DISK, a: rewriting(primaryOf(), 1) },
+    0,
+    `${IN_SYNC}, -joined, +copying`,
+  ],
+  ['the newest replica replaces a lost primary', { ...ORPHAN, c: RESTARTED }, 0, `${OFFERED}, +copying`],
+  ['an older one does not', { ...ORPHAN, c: RESTARTED, written_c: 6 }, 0, '+copying'],
+  ['none replaces a running primary', { ...ORPHAN, ...FOLLOWS, c: RESTARTED }, 0, '+copying'],
+  ['a silent replica is not given up without consent', ORPHAN, 0, '+copying, +loss'],
+  ['it is given up with consent', { ...ORPHAN, ...ACCEPTS }, 0, `${OFFERED}, +copying`],
+]);
+
+const REMEMBERED = {
+  [`${HOME}/sentinel.conf`]: 'sentinel monitor main c 6379 2\nsentinel config-epoch main 4\n',
+};
+
+describeScript(
+  nodeWith(STARTING, { ...SENTINEL, named_primary: 'b', quorum_a: 99, rounds: 1 }),
+  'valkey-entrypoint',
+  [
+    [
+      'a sentinel keeps its primary',
+      { ...REMEMBERED, quorum_a: 2 },
+      0,
+      '',
+      'c 6379 2, sentinel config-epoch main 4',
+    ],
+    ['an empty one votes once its guess is confirmed', {}, 0, 'quorum 2', 'monitor main b 6379 99'],
+    ['not without a majority', { live_sentinels: 'ab' }, 0, '+loss'],
+    ['unless the loss is accepted', { live_sentinels: 'ab', ...ACCEPTS }, 0, 'quorum 2'],
+  ],
+);

@@ -1,0 +1,21 @@
+/** Runs the Erlang tables of test/decisions, which need the broker image for its compiler. */
+import { runErlang } from '../decisions/erlang-table';
+import { MEMBER_CASES } from '../decisions/rabbitmq-member-cases';
+import { REMOVAL_CASES } from '../decisions/rabbitmq-removal-cases';
+import { expectOutcome, Outcome } from '../decisions/row';
+
+const CASES = Object.entries({ ...MEMBER_CASES, ...REMOVAL_CASES }).flatMap(([command, rows]) =>
+  rows.map((row) => ({ command, row })),
+);
+let outcomes: readonly Outcome[];
+
+beforeAll(async () => {
+  outcomes = await runErlang(CASES.map(({ command, row: [, facts] }) => ({ command, facts })));
+});
+
+it.each(CASES.map(({ command, row }, index) => [command, row[0], row, index] as const))(
+  '%s: %s',
+  (_command, _title, row, index) => {
+    expectOutcome(outcomes[index] as Outcome, row);
+  },
+);
