@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Connection } from 'rabbitmq-client';
 import { addressOf } from './checker/network-cut';
-import { evaluate } from './support/broker';
+import { endpointOf, evaluate } from './support/broker';
 import { eventually, must, run } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
+import { stretched } from '../../scripts/time-limit';
 import { containers } from './support/containers';
 import { Deployment, Outputs } from './support/deployment';
 import { brokersOf, LocalCluster } from './support/local-cluster';
@@ -289,5 +290,71 @@ describe('a cluster whose nodes were all stopped', () => {
     const kept = await again.queueDeclare({ queue: 'unconfirmed', passive: true });
     await again.close();
     expect(kept.messageCount).toBe(MESSAGES);
+  });
+});
+
+describe('streams with one replica', () => {
+  const STREAMS = Array.from({ length: 40 }, (_, index) => `log-${index}`);
+  const LENGTH = 20;
+  const [survivor = '', ...joining] = BROKERS;
+  const forEachStream = (expression: string): Promise<string> =>
+    evaluate(survivor, `lists:usort([${expression} || Q <- rabbit_amqqueue:list_by_type(stream)]).`);
+  const awaitReplicas = (count: number): Promise<true> =>
+    eventually(`${count} replicas of each stream`, 60, async () => {
+      const counts = await forEachStream(
+        'length(proplists:get_value(members, rabbit_amqqueue:info(Q, [members])))',
+      );
+      return counts === `[${count}]` || undefined;
+    });
+
+  it('keep their messages when two empty nodes add replicas at the same time', async () => {
+    const connection = connect({ ...outputs, amqp_endpoint: await endpointOf(survivor) });
+    // With x-initial-cluster-size 1 they would never grow, so they shrink as they do in a recovery.
+    const type = { 'x-queue-type': 'stream', 'x-queue-leader-locator': 'client-local' } as const;
+    for (const queue of STREAMS) await connection.queueDeclare({ queue, durable: true, arguments: type });
+    for (const [index, host] of joining.entries()) {
+      await forEachStream(
+        `ok = rabbit_stream_queue:delete_replica(<<"/">>, element(4, amqqueue:get_name(Q)), 'rabbit@${host}')`,
+      );
+      await awaitReplicas(joining.length - index);
+    }
+    for (const queue of STREAMS) await publish(connection, queue, LENGTH);
+
+    // A node that rejoins also repeats this action until it succeeds.
+    const addReplicas = (host: string): Promise<string> =>
+      eventually(`replicas on ${host}`, 300, () =>
+        must(
+          'docker',
+          'exec',
+          host,
+          '/opt/brokers/bin/rabbitmq-node',
+          'streams',
+          `rabbit@${survivor}`,
+          `rabbit@${host}`,
+        ),
+      );
+    await Promise.all(joining.map(addReplicas));
+    await awaitReplicas(BROKERS.length);
+
+    const readers = STREAMS.map((queue) => {
+      const ids = new Set<string | undefined>();
+      const options = {
+        queue,
+        queueOptions: { passive: true },
+        qos: { prefetchCount: LENGTH },
+        arguments: { 'x-stream-offset': 'first' },
+      };
+      const consumer = connection.createConsumer(options, ({ messageId }) => {
+        ids.add(messageId);
+      });
+      // The consumer subscribes again if its stream is still electing a leader.
+      consumer.on('error', () => undefined);
+      return { queue, ids, consumer };
+    });
+    const listIncomplete = (): string[] =>
+      readers.filter(({ ids }) => ids.size < LENGTH).map(({ queue }) => queue);
+    await expect.poll(listIncomplete, { timeout: stretched(30_000) }).toEqual([]);
+    await Promise.all(readers.map(({ consumer }) => consumer.close()));
+    await connection.close();
   });
 });
