@@ -24,7 +24,7 @@ export const SLOW_UNIT = [
 ];
 
 /** The end-to-end files that `npm test` runs. */
-export const QUICK = inFolder('test/parsers', 'proxy-files', 'rabbitmq');
+export const QUICK = inFolder('test/parsers', 'proxy-files', 'rabbitmq', 'rabbitmq-decisions');
 /** CI runs the smoke steps of each product, and `--all` runs all steps. */
 export const LIFE_CYCLES = inFolder(
   'test/e2e/life-cycle',
