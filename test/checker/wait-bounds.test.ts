@@ -45,9 +45,9 @@ describe('the bounds of waits', () => {
     expect(cells.filter(({ held }) => !held)).toEqual([]);
   });
 
-  it("hold README's waits for a killed leader", () => {
-    expect(read('README.md').replace(/\s+/g, ' ')).toContain(
-      'leader is killed, publishers wait about a second on the other nodes. One that reconnects during the election [waits about 7 s]',
+  it("hold the manual's waits for a killed leader", () => {
+    expect(read('docs/rabbitmq.md').replace(/\s+/g, ' ')).toContain(
+      'leader is killed, clients on other nodes continue within about a second. A channel that first uses the queue during the election waits 7 s',
     );
     expect(ELECTION_BOUND).toBeLessThanOrEqual(2);
     expect(boundOf('quorum', 'kill leader')).toBeLessThanOrEqual(9);

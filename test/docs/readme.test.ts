@@ -8,14 +8,68 @@ import { problemsOf } from './compiler';
 import { synthesise } from './program';
 import { LocalStack } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
+import { addEnvironment } from '../../lib/environments';
 import { parseSettings } from '../../lib/environments/settings';
-import { codeOf, sectionsOf, composingSnippet, ROOT } from './repository';
+import { codeOf, linksOf, sectionsOf, composingSnippet, ROOT } from './repository';
 import { synthWithRequests } from '../rollout/requests';
 
 const blocksOf = (page: string): string[] =>
   codeOf(readFileSync(join(ROOT, page), 'utf8'))
     .filter(({ language }) => language !== '')
     .map((code) => code.text.replace(/ +# .*/g, ''));
+
+function readBlock(section: string, language: string): string {
+  const block = codeOf(sectionsOf('README.md').get(section) ?? '').find((code) => code.language === language);
+  if (block === undefined) throw new Error(`the README has no ${language} block under "${section}"`);
+  return block.text;
+}
+
+/** Collects the values of the key `name`, at any depth. */
+function findValues(value: unknown, name: string): unknown[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, member]: [string, unknown]) =>
+    key === name ? [member] : findValues(member, name),
+  );
+}
+
+it('both READMEs link to the same pages, in the same order', () => {
+  const listPages = (path: string): string[] =>
+    linksOf({ path, text: readFileSync(join(ROOT, path), 'utf8') }).filter((link) => /\/.*\.md/.test(link));
+  expect(listPages('README.md')).toContain('docs/figures.md');
+  expect(listPages('README.zh-CN.md')).toEqual(listPages('README.md'));
+});
+
+describe("the README's environment", () => {
+  const section = 'Deploy an environment from YAML';
+
+  it('has a program that compiles', () => {
+    expect(problemsOf(readBlock(section, 'ts'))).toEqual([]);
+  });
+
+  it('synthesises three machines and their load balancer', () => {
+    const settings = parseSettings('README.md', parse(readBlock(section, 'yaml')));
+    const stack = addEnvironment(new cdktf.App(), { name: 'prod', source: 'README.md', settings });
+    const { resource } = JSON.parse(cdktf.Testing.synth(stack, true)) as ReturnType<typeof synthesise>;
+    expect(Object.keys(resource['alicloud_instance'] ?? {})).toHaveLength(3);
+    expect(Object.keys(resource['alicloud_slb_load_balancer'] ?? {})).toHaveLength(1);
+  });
+});
+
+it("the README's diff has each change in the file and under the effect that synth gives it", () => {
+  const text = composingSnippet();
+  const changed = text.replace('order.*', 'order.#').replace('hosts: 3', 'hosts: 3, heartbeatSeconds: 30');
+  const stacks = [text, changed].map(synthesise);
+  const changes = [
+    ...readBlock('See what a change will do', 'text').matchAll(
+      /~ (\w+) += \{\s+~ files += \{\s+~ "(.+?)".*?(?:= "|- )(.+?)(?:" -> "|\s+\+ )([^"\n]+)/gs,
+    ),
+  ];
+  expect(changes).toHaveLength(2);
+  for (const [, effect = '', file = '', ...values] of changes) {
+    const contents = stacks.map((stack) => findValues(findValues(stack, effect), file).join());
+    expect(contents).toEqual(values.map((value): unknown => expect.stringContaining(value)));
+  }
+});
 
 describe("the README's application", () => {
   const text = composingSnippet();
@@ -75,7 +129,8 @@ describe("the README's application", () => {
 
   it('is for the packed file of this version', () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
-    expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(`cdktf-brokers-${version}.tgz`);
+    for (const page of ['README.md', 'README.zh-CN.md'])
+      expect(readFileSync(join(ROOT, page), 'utf8')).toContain(`cdktf-brokers-${version}.tgz`);
   });
 });
 
