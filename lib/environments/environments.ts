@@ -50,7 +50,7 @@ export function readEnvironments(
     ...siteNames(values).map((site) => `${name}-${site}`),
   ]);
   const chosenFor = (scope: string) => overridesOf(scope, scopes, variables);
-  strayVariables(scopes, variables).forEach(warn);
+  for (const warning of strayVariables(scopes, variables)) warn(warning);
   return read.map(({ name, source, values }) => {
     const chosen = chosenFor(name);
     if (!isOfSites(values)) return { name, source, settings: parseSettings(source, values, chosen) };

@@ -114,7 +114,7 @@ describe('environments', () => {
       BROKERS_DEPRECATED: '1',
     };
     const heard: string[] = [];
-    readEnvironments(folder, variables, (sentence) => heard.push(sentence));
+    readEnvironments(folder, variables, (...values) => heard.push(...values));
     expect(heard).toEqual([
       'BROKERS_STAGING_NODES matches no environment and has no effect: use BROKERS_PROD_NODES',
       'BROKERS_prod_NODES matches no environment and has no effect: use BROKERS_PROD_NODES',
