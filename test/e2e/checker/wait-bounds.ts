@@ -26,7 +26,7 @@ const VALKEY: WaitBounds = {
 };
 
 /**
- * A bound for each wait that the README and the figures page state, at about twice the stated figure. Short
+ * A bound for each wait that the manual and its figures page state, at about twice the stated figure. Short
  * waits get room for one client timeout. `test/checker/wait-bounds.test.ts` compares the bounds with the
  * figures.
  */
