@@ -13,7 +13,7 @@ const KEPT = JSON.parse(readFileSync(join(ROOT, 'test/golden/releases.json'), 'u
   Record<string, Readonly<Record<string, object>>>
 >;
 
-describe.each(PROGRAMS)('a program of commit $commit $about', ({ commit, about, text }) => {
+describe.each(PROGRAMS)('a program of $commits $about', ({ commits, about, text }) => {
   it('compiles', () => {
     expect(problemsOf(text)).toEqual([]);
   });
@@ -21,13 +21,15 @@ describe.each(PROGRAMS)('a program of commit $commit $about', ({ commit, about, 
   it('keeps what it has deployed', () => {
     const { resource, moved = [] } = synthesise(text);
     const targets = new Map(moved.map(({ from, to }) => [from, to]));
-    const kept = Object.entries(KEPT[`${commit} ${about}`] ?? {});
-    expect(kept.length).toBeGreaterThan(0);
-    const found = kept.map(([address]) => {
-      const [type = '', name = ''] = (targets.get(address) ?? address).split('.');
-      return [address, resource[type]?.[name]];
-    });
-    expect(Object.fromEntries(found)).toMatchObject(Object.fromEntries(kept));
+    for (const commit of commits) {
+      const kept = Object.entries(KEPT[`${commit} ${about}`] ?? {});
+      expect(kept.length).toBeGreaterThan(0);
+      const found = kept.map(([address]) => {
+        const [type = '', name = ''] = (targets.get(address) ?? address).split('.');
+        return [address, resource[type]?.[name]];
+      });
+      expect(Object.fromEntries(found), commit).toMatchObject(Object.fromEntries(kept));
+    }
   });
 });
 
