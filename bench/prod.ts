@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { USER_DATA_BUDGET_BYTES } from '../test/alicloud/user-data-budget';
 import { alternate, wholeProcess } from './alternation';
 import { synthPrograms, terraformProgram } from './machine';
 import { ROOT } from './names';
@@ -13,8 +14,6 @@ const ROUNDS = 15;
 const DIST = join(__dirname, '..');
 const PROD = join(DIST, 'bench/prod-app.js');
 const ALL = join(DIST, 'stacks/main.js');
-/** Three quarters of the user data limit of an ECS instance. */
-const MAX_BYTES = 24 * 1024;
 
 /** Measures `prod`. */
 export async function measureProd(): Promise<Part> {
@@ -34,7 +33,7 @@ export async function measureProd(): Promise<Part> {
       method: [
         'Measures the whole process of an app that has only the stack of `environments/prod.yaml` (`bench/prod-app.ts`).',
         'For comparison, `node dist/stacks/main.js`, which always synthesises every stack, runs with and without that file.',
-        `The user data of each instance is measured as Terraform passes it to the provider, with a simulated cloud. Its target is half of the ECS limit, ${MAX_BYTES} bytes.`,
+        `The user data of each instance is measured as Terraform passes it to the provider, with a simulated cloud. Its target is the ECS limit less a quarter, ${USER_DATA_BUDGET_BYTES} bytes.`,
       ],
       programs: [...synthPrograms(), await terraformProgram()],
       measurements: [
@@ -51,8 +50,8 @@ export async function measureProd(): Promise<Part> {
         { what: 'synth: prod stack, seconds', value: median(ours) / 1000, bound: { atMost: 1 } },
         ratio('synth: all stacks / all but prod', all, without),
         {
-          what: `user data: largest / ${MAX_BYTES} bytes`,
-          value: Math.max(...sizes.flatMap(({ bytes }) => bytes)) / MAX_BYTES,
+          what: `user data: largest / ${USER_DATA_BUDGET_BYTES} bytes`,
+          value: Math.max(...sizes.flatMap(({ bytes }) => bytes)) / USER_DATA_BUDGET_BYTES,
           bound: { atMost: 1 },
         },
       ],

@@ -15,6 +15,7 @@ import { ROOT } from '../docs/repository';
 import { platformIn, topology } from './ecs-fixture';
 import { resourcesOf, stackOf } from './synthesis';
 import { UserDataDocument, userDataOf, userDataSizes } from './user-data-document';
+import { USER_DATA_BUDGET_BYTES } from './user-data-budget';
 
 /** The user data of `host` in a topology on a platform with `props`. */
 function of(
@@ -94,12 +95,12 @@ describe('the user data of a broker', () => {
   });
 });
 
-it('leaves a quarter of the limit of 32 KiB free, for each machine of a small topology', () => {
+it('stays within the budget, for each machine of a small topology', () => {
   const stack = stackOf((made) => topology(made, platformIn(made)));
   const sizes = userDataSizes(stack);
   expect(sizes).toHaveLength(5);
   expect(Math.min(...sizes)).toBeGreaterThan(4096);
-  expect(Math.max(...sizes)).toBeLessThan(24 * 1024);
+  expect(Math.max(...sizes)).toBeLessThan(USER_DATA_BUDGET_BYTES);
 });
 
 it('has no disk and no volume for a proxy', () => {

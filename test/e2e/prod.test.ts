@@ -1,12 +1,9 @@
 import { describeBoot } from '../../simulator/lib';
+import { USER_DATA_BUDGET_BYTES } from '../alicloud/user-data-budget';
 import { EcsProd } from './ecs/prod';
 import { BROKERS } from './support/prod-settings';
 import { connect, drain, publish } from './support/traffic';
 
-/**
- * Leaves a quarter of the cloud's limit on user data, 32 KiB before Base64 encoding, for a user's own files.
- */
-const MAX_BYTES = 24 * 1024;
 const MESSAGES = 100;
 
 let prod: EcsProd;
@@ -42,13 +39,13 @@ describe('an environment', () => {
     await connection.close();
   });
 
-  it('hands each instance user data of less than 24 KiB', () => {
+  it('hands each instance user data within the budget', () => {
     const sizes = prod.hosts.map((name) => ({
       name,
       bytes: prod.instances.instance(name).userData.length,
     }));
     console.log(sizes.map(({ name, bytes }) => `user data of ${name}: ${bytes} bytes`).join('\n'));
-    for (const { bytes } of sizes) expect(bytes).toBeLessThan(MAX_BYTES);
+    for (const { bytes } of sizes) expect(bytes).toBeLessThan(USER_DATA_BUDGET_BYTES);
   });
 
   it('puts no secret into the synthesised stack', () => {

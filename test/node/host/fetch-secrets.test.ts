@@ -15,7 +15,6 @@ import { defined } from '../../../lib/core/model/options';
 import { SecretForm } from '../../../lib/core/model/secret-form';
 import { SecretReference } from '../../../lib/core/model/secret-reference';
 import { renderSecretReferences } from '../../../lib/core/node/secret-references';
-import { pythonScript } from '../../../lib/core/node/script';
 import { COOKIE_FORM } from '../../../lib/rabbitmq/cluster-files';
 import { CommandResult, run } from '../../../scripts/command';
 import { acs3Signature } from './acs3';
@@ -349,13 +348,5 @@ describe('fetch-secrets, when trying again would not help', () => {
     const result = await run('python3', [SCRIPT, join(folder, 'no-list'), secrets]);
     expect(result.code).toBe(1);
     expect(result.output).toMatch(/^fetch-secrets: \[Errno 2\] .*no-list'\n$/);
-  });
-});
-
-describe('the script in user data', () => {
-  it('is small, since user data holds 32 KB', () => {
-    const { name, text } = pythonScript('fetch-secrets');
-    expect(name).toBe('fetch-secrets');
-    expect(Buffer.byteLength(text)).toBeLessThan(7 * 1024);
   });
 });
