@@ -4,6 +4,7 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { platformIn } from './ecs-fixture';
 import { stackOf } from './synthesis';
+import { readProtection } from '../core/terraform/protection';
 
 it.each([
   [undefined, 9],
@@ -20,4 +21,19 @@ it.each([
   expect(removed.map(({ from }) => Number(/rabbitmq-(\d+)-data_/.exec(from)?.[1]))).toEqual(
     Array.from({ length: last - 3 }, (_, index) => index + 4),
   );
+});
+
+it.each([
+  [
+    { deleteDisks: ['rabbitmq-5'] },
+    ['alicloud_ecs_disk', 'alicloud_ecs_disk_attachment', 'alicloud_instance'],
+    ['machine'],
+    [4, 6, 7, 8, 9],
+  ],
+  [{ deletionProtection: false }, [], [], [4, 5, 6, 7, 8, 9]],
+])('with %j protects %j and %j, and keeps the disks %j', (props, types, guarded, keptDisks) => {
+  const stack = stackOf(
+    (scope) => new RabbitMqCluster(scope, 'rabbitmq', { platform: platformIn(scope, props) }),
+  );
+  expect(readProtection(stack)).toEqual({ types, guarded, keptDisks });
 });

@@ -2,7 +2,10 @@ import { TerraformStack } from 'cdktf';
 import * as brokers from '../../lib';
 import * as alicloud from '../../lib/alicloud';
 import { platformIn } from './ecs-fixture';
-import { Arguments, changed, ofType, Resources, resourcesOf } from './synthesis';
+import { Arguments, changed, ofType, Resources, resourcesOf, stackOf } from './synthesis';
+import { PLATFORMS } from '../core/terraform/platforms';
+import { readProtection } from '../core/terraform/protection';
+import { destroyPool } from '../machine/agent/folder-machines';
 
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 const instanceType = 'ecs.g8i.large';
@@ -15,16 +18,24 @@ interface Scene {
   readonly cache: brokers.ValkeyReplication;
 }
 
+function createPlatform(
+  stack: TerraformStack,
+  network: alicloud.Network,
+  props: object,
+): alicloud.SharedEcsPlatform {
+  return new alicloud.SharedEcsPlatform(stack, 'shared', {
+    network,
+    machineImage: alicloud.MachineImage.of('debian_13_x64_20G_alibase_20260815.vhd', 'debian-13'),
+    machines: { instanceType },
+    ...props,
+  });
+}
+
 /** Synthesises two products on shared machines, with what `more` adds. */
 function shared(props: object = {}, more?: (scene: Scene) => unknown): Resources {
   return resourcesOf((stack) => {
     const network = new alicloud.Network(stack, 'network', { cidr: '10.0.0.0/16', zones: ZONES });
-    const platform = new alicloud.SharedEcsPlatform(stack, 'shared', {
-      network,
-      machineImage: alicloud.MachineImage.of('debian_13_x64_20G_alibase_20260815.vhd', 'debian-13'),
-      machines: { instanceType },
-      ...props,
-    });
+    const platform = createPlatform(stack, network, props);
     const orders = new brokers.RabbitMqCluster(stack, 'orders', {
       platform,
       hosts: 3,
@@ -149,5 +160,34 @@ describe('shared machines on ECS', () => {
     [/no host orders-4/, ({ platform }) => platform.instanceId('orders-4')],
   ])('reject with %s', (message, more) => {
     expect(() => shared({}, more)).toThrow(message);
+  });
+});
+
+describe('the data on shared machines', () => {
+  it('stays when their services are destroyed', async () => {
+    const left = await destroyPool((app) => {
+      const stack = new TerraformStack(app, 'stack');
+      new brokers.ZooKeeperEnsemble(stack, 'locks', { platform: PLATFORMS['shared ECS'](stack, 'shared') });
+      return stack;
+    });
+    expect(left).toEqual({ withPrograms: 0, withData: 3 });
+  });
+
+  it.each([
+    [
+      {},
+      ['alicloud_ecs_disk', 'alicloud_ecs_disk_attachment', 'alicloud_instance'],
+      ['group', 'machine'],
+      [4, 5],
+    ],
+    [{ deletionProtection: false, deleteDisks: ['stack-shared-4'] }, [], [], [5, 6]],
+  ])('with %j has protection for %j and %j', (props, types, guarded, firstKept) => {
+    const stack = stackOf((scope) => {
+      const network = new alicloud.Network(scope, 'network', { cidr: '10.0.0.0/16', zones: ZONES });
+      new brokers.ZooKeeperEnsemble(scope, 'locks', { platform: createPlatform(scope, network, props) });
+    });
+    const { keptDisks, ...protection } = readProtection(stack);
+    expect(protection).toEqual({ types, guarded });
+    expect(keptDisks.slice(0, 2)).toEqual(firstKept);
   });
 });

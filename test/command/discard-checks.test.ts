@@ -1,5 +1,9 @@
 import { assertNoneUsable, whyMayHoldData } from '../../lib/command/discard-checks';
 import { StateResource } from '../../lib/core/terraform/state-file';
+import { RabbitMqCluster } from '../../lib';
+import { discardCommand } from '../../lib/command/discard';
+import { PLATFORMS } from '../core/terraform/platforms';
+import { Outcome, Scene, StubProject } from './stub-project';
 
 function resource(type: string, value?: object): StateResource {
   return { mode: 'managed', type, name: 'x', instances: [{ attributes: { input: { value } } }] };
@@ -42,4 +46,69 @@ it('keeps a stack whose state has a cluster that is no longer in the code', () =
   const rollOut = { ...resource('terraform_data'), name: 'docker_cache_roll-out_0A1B2C3D' };
   expect(whyMayHoldData([found(0)], ONE, [rollOut])).toContain('no longer in the code');
   expect(whyMayHoldData([found(0)], ONE, [DISK])).toBeUndefined();
+});
+
+describe('the command', () => {
+  const project = new StubProject(
+    (stack) => new RabbitMqCluster(stack, 'mq', { platform: PLATFORMS.ECS(stack, 'ecs') }),
+  );
+  const report = (state: string) => ({ status: { name: 'mq', state, hosts: [] } });
+  const UNTOUCHED = { operations: [], applied: [], isStateWritten: false };
+  const DESTROYED = {
+    error: '',
+    operations: [{ command: 'unprotect', resources: [1, 2, 3].map(() => ({ type: 'alicloud_instance' })) }],
+    applied: [['-destroy']],
+  };
+
+  /** Runs it on a first deploy that has created all machines. */
+  function discard(line: string, { answers, ...scene }: Scene = {}, hasServed = false): Promise<Outcome> {
+    const has = (each: StateResource, key: string): boolean =>
+      key in Object(each.instances[0]?.attributes.input?.value);
+    const state = project
+      .createState()
+      .filter((each) => hasServed || !has(each, 'hasServed'))
+      .map((each) => (has(each, 'foundMachines') ? { ...found(0), name: each.name } : each));
+    const all = { instances: [], unreachable: [], ...report('out of service'), ...answers };
+    return project.run(discardCommand(), line, { state, answers: all, ...scene });
+  }
+
+  it.each([
+    ['is healthy', report('healthy'), 'can already use mq'],
+    ['is degraded', report('degraded'), 'can already use mq'],
+    ['has an unreachable machine', { unreachable: ['mq-1 is stopped'] }, 'mq-1 is stopped'],
+    ['has machines that cannot be listed', { unreachable: new Error('denied') }, 'denied'],
+    ['does not report its status', { status: new Error('timed out') }, 'timed out'],
+  ])('destroys a cluster that %s only with --delete-data', async (_, answers, reason) => {
+    const outcome = await discard('--yes', { answers });
+    expect(outcome.error).toContain(reason);
+    expect(outcome).toMatchObject(UNTOUCHED);
+    expect(await discard('--yes --delete-data', { answers })).toMatchObject(DESTROYED);
+  });
+
+  it.each([
+    ['--yes', {}, DESTROYED],
+    ['', { typed: 'shop' }, DESTROYED],
+    ['', { typed: 'yes' }, UNTOUCHED],
+    ['--delete-data', {}, UNTOUCHED],
+  ])('destroys an unusable cluster only if confirmed: %j, %j', async (line, scene, expected) => {
+    expect(await discard(line, scene)).toMatchObject(expected);
+  });
+
+  it('keeps a cluster that a deploy has completed, even with --delete-data', async () => {
+    const outcome = await discard('--yes --delete-data', {}, true);
+    expect(outcome.error).toContain('a deploy has brought one of its clusters up');
+    expect(outcome).toMatchObject(UNTOUCHED);
+  });
+
+  it.each<[string, Scene]>([
+    ['Cannot turn off deletion protection', { failing: 'unprotect' }],
+    [
+      'would also destroy own.database',
+      { changes: [{ address: 'own.database', mode: 'managed', change: { actions: ['delete'] } }] },
+    ],
+  ])('applies nothing after the error %j', async (reason, scene) => {
+    const { error, applied } = await discard('--yes', scene);
+    expect(error).toContain(reason);
+    expect(applied).toEqual([]);
+  });
 });

@@ -1,10 +1,15 @@
-import { expect, it } from 'vitest';
+import { RabbitMqCluster } from '../../lib';
+import { AlibabaCloudProvider } from '../../lib/alicloud';
+import { replaceCommand } from '../../lib/command/replace';
 import {
   describeInterruption,
   findObjections,
   MachineFacts,
   ReplacedHost,
 } from '../../lib/command/replace-checks';
+import { platformIn } from '../alicloud/ecs-fixture';
+import { PLATFORMS } from '../core/terraform/platforms';
+import { Scene, StubProject } from './stub-project';
 
 const STATES = {
   healthy: { configuration: 'c', mayStop: true },
@@ -62,4 +67,66 @@ it('announces the outage of a group with one host', () => {
   expect(describeInterruption(hostIn(['healthy']))).toEqual([
     'mq has only one host, and is DOWN until mq-1 is back.',
   ]);
+});
+
+describe('the command', () => {
+  const onEcs = (props: object): StubProject =>
+    new StubProject((stack) => {
+      new AlibabaCloudProvider(stack, 'alicloud', { region: 'cn-hangzhou' });
+      new RabbitMqCluster(stack, 'mq', { platform: platformIn(stack, props) });
+    });
+  const onPlatform = (name: keyof typeof PLATFORMS): StubProject =>
+    new StubProject(
+      (stack) => new RabbitMqCluster(stack, 'mq', { platform: PLATFORMS[name](stack, 'site') }),
+    );
+  const projects = {
+    ECS: onEcs({}),
+    'unprotected ECS': onEcs({ deletionProtection: false }),
+    Docker: onPlatform('Docker'),
+    SSH: onPlatform('SSH'),
+  };
+  const answers = {
+    status: { hosts: hostIn(['healthy', 'healthy', 'healthy']).statuses },
+    'single-replicas': [],
+  };
+  const ONLY_COPY = { answers: { ...answers, 'single-replicas': ['jobs is only here'] } };
+  const PENDING = {
+    changes: [{ address: 'own.database', mode: 'managed', change: { actions: ['delete'] } }],
+  };
+  const [MACHINE, DISK] = ['alicloud_instance.ecs_mq_mq-2_', 'alicloud_ecs_disk.ecs_mq_mq-2-data_'];
+
+  it.each<[keyof typeof projects, string, Scene, string[]]>([
+    ['ECS', '--yes', ONLY_COPY, [MACHINE]],
+    ['ECS', '', { typed: 'mq-2' }, [MACHINE]],
+    ['ECS', '--yes --with-changes', PENDING, [MACHINE]],
+    ['unprotected ECS', '--yes', {}, [MACHINE]],
+    ['unprotected ECS', '--yes --delete-data', {}, [MACHINE, DISK]],
+    ['Docker', '--yes', ONLY_COPY, ['terraform_data.site_mq_roll-out_']],
+  ])('on %s with %j replaces only what it should', async (platform, flags, scene, replaced) => {
+    expect(
+      await projects[platform].run(replaceCommand(), `mq-2 ${flags}`, { answers, ...scene }),
+    ).toMatchObject({
+      error: '',
+      applied: [replaced.map((each): unknown => expect.stringContaining(`-replace=${each}`))],
+    });
+  });
+
+  it.each<[keyof typeof projects, string, RegExp, Scene]>([
+    ['ECS', '--yes --delete-data', /data disk of mq-2 is protected/, {}],
+    ['ECS', '--yes', /other pending changes/, PENDING],
+    ['ECS', '--yes', /^Nothing was changed/, { failing: 'check-replacement' }],
+    ['unprotected ECS', '--delete-data', /Add --yes/, {}],
+    ['unprotected ECS', '--yes --delete-data --dry-run', /^$/, {}],
+    ['unprotected ECS', '--yes --delete-data', /data without a replica/, ONLY_COPY],
+    ['Docker', '--yes --dry-run', /^$/, {}],
+    ['Docker', '--yes --delete-data', /is not on ECS/, {}],
+    ['SSH', '--yes', /data without a replica/, ONLY_COPY],
+  ])('on %s with %j replaces nothing: %s', async (platform, flags, reason, scene) => {
+    const { error, applied } = await projects[platform].run(replaceCommand(), `mq-2 ${flags}`, {
+      answers,
+      ...scene,
+    });
+    expect(error).toMatch(reason);
+    expect(applied).toEqual([]);
+  });
 });

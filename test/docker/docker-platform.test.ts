@@ -19,6 +19,8 @@ import {
   stack,
 } from './fixture';
 import { shownService } from '../rollout/requests';
+import { ValkeyReplication } from '../../lib';
+import { readProtection } from '../core/terraform/protection';
 
 const shown = (resources: Resources) => shownService(resources['terraform_data'], 'app-1');
 
@@ -345,4 +347,13 @@ describe('DockerPlatform', () => {
       new DockerPlatform(stack(), 'docker', { subnet: '172.29.0.0/24', images, ...props });
     expect(create).toThrow(`stack/docker: ${message}`);
   });
+});
+
+it.each([
+  [{}, [], []],
+  [{ deletionProtection: true }, ['docker_volume'], ['volume']],
+])('a platform with %j protects %j', (props, types, guarded) => {
+  const scope = stack();
+  new ValkeyReplication(scope, 'cache', { platform: new DockerPlatform(scope, 'docker', props) });
+  expect(readProtection(scope)).toMatchObject({ types, guarded });
 });

@@ -7,6 +7,7 @@ import { codeOf, sectionsOf } from '../docs/repository';
 import { errorOf } from '../error-of';
 import { FEWEST } from '../stacks/fewest-settings';
 import { Synthesised, synthesised } from '../stacks/synthesised';
+import { destroyPool } from '../machine/agent/folder-machines';
 
 const ADDRESSES = [11, 12, 13, 14, 15, 16].map((last) => `10.0.0.${last}`);
 const SERVERS = { machines: ADDRESSES.map((address) => `ops@${address}`), clients: ['10.0.0.0/16'] };
@@ -83,4 +84,20 @@ describe('an environment with machines', () => {
     const settings = { ...SERVERS, architecture: 'shovel', sites: { near: {}, far: {} } };
     expect(() => parseSitesSettings('prod.yaml', settings)).toThrow('sites works only on Alibaba Cloud');
   });
+});
+
+it.each([
+  [{}, 3],
+  [{ removalPolicy: 'retain' }, 3],
+  [{ removalPolicy: 'delete' }, 0],
+] as const)('a destroy with %j leaves the data on %i servers', async (policy, withData) => {
+  const left = await destroyPool(
+    (app) =>
+      new ProdStack(
+        app,
+        'prod',
+        parseSettings('prod.yaml', { ...SERVERS, architecture: 'zookeeper', ...policy }),
+      ),
+  );
+  expect(left).toEqual({ withPrograms: 0, withData });
 });

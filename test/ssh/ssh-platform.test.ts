@@ -8,11 +8,12 @@ import { machineAgents } from '../../lib/rollout/status/stack-agents';
 import { SshClient } from '../../lib/ssh/agent/client';
 import { SshRequest } from '../../lib/ssh/agent/request';
 import { errorOf } from '../error-of';
+import { destroyPool } from '../machine/agent/folder-machines';
 
 const MACHINES = ['ops@10.0.0.11', 'ops@10.0.0.12:2222', { login: 'third', address: '10.0.0.13' }];
 
-function placed(props: object = {}) {
-  const stack = new TerraformStack(new App(), 'messaging');
+function placed(props: object = {}, app = new App()) {
+  const stack = new TerraformStack(app, 'messaging');
   const platform = new brokers.SshPlatform(stack, 'servers', { machines: MACHINES, ...props });
   const cache = (id = 'cache', more: object = {}) =>
     new brokers.ValkeyReplication(stack, id, { platform, ...more });
@@ -153,4 +154,17 @@ describe('SshPlatform', () => {
   it('does not print a password that is part of a login', () => {
     expect(errorOf(() => placed({ machines: ['ops:hunter2@10.0.0.11'] }))).not.toContain('hunter2');
   });
+});
+
+it.each([
+  [{}, 3],
+  [{ removalPolicy: 'retain' }, 3],
+  [{ removalPolicy: 'delete' }, 0],
+] as const)('a destroy with %j leaves the data on %i servers', async (policy, withData) => {
+  const left = await destroyPool((app) => {
+    const { stack, cache } = placed(policy, app);
+    cache();
+    return stack;
+  });
+  expect(left).toEqual({ withPrograms: 0, withData });
 });

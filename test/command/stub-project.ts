@@ -1,0 +1,132 @@
+import { TerraformStack } from 'cdktf';
+import { Command } from 'commander';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import * as projects from '../../lib/command/project';
+import { Block } from '../../lib/core/terraform/references';
+import { StateResource } from '../../lib/core/terraform/state-file';
+import * as agents from '../../lib/rollout/status/stack-agents';
+import * as terraform from '../../lib/rollout/status/terraform-process';
+import { writeStack } from '../written-stack';
+
+type Operation = Parameters<typeof agents.runAgent>[1];
+
+/** What a command finds. */
+export interface Scene {
+  /** The agents' answers by operation. An error is thrown. */
+  readonly answers?: Partial<Record<Operation['command'], unknown>>;
+  /** The operation whose agent exits with 1. @default none */
+  readonly failing?: Operation['command'];
+  /** @default all declared resources */
+  readonly state?: readonly StateResource[];
+  /** The `resource_changes` of each plan. @default none */
+  readonly changes?: readonly object[];
+  /** What the user types. @default there is no terminal */
+  readonly typed?: string;
+}
+
+/** What a command has done. */
+export interface Outcome {
+  /** Its error, and all its error output. */
+  error: string;
+  /** What the agents were told to do, without questions. */
+  readonly operations: Operation[];
+  /** The options of each plan that was applied. */
+  readonly applied: string[][];
+  isStateWritten: boolean;
+}
+
+/** Runs commands on a synthesised stack, with stubs for Terraform and the agents. Create it outside a test. */
+export class StubProject {
+  private directory = '';
+
+  public constructor(program: (stack: TerraformStack) => unknown) {
+    beforeAll(() => {
+      const outdir = mkdtempSync(join(tmpdir(), 'brokers-project-'));
+      this.directory = writeStack((app) => {
+        const stack = new TerraformStack(app, 'shop');
+        program(stack);
+        return stack;
+      }, outdir);
+      return () => {
+        rmSync(outdir, { recursive: true });
+      };
+    });
+  }
+
+  /** Returns a state with all declared resources. The id of each is its name. */
+  public createState(): readonly StateResource[] {
+    const { resource } = JSON.parse(readFileSync(join(this.directory, 'cdk.tf.json'), 'utf8')) as {
+      readonly resource: Record<string, Record<string, Block>>;
+    };
+    return Object.entries(resource).flatMap(([type, blocks]) =>
+      Object.entries(blocks).map(([name, block]) => {
+        const attributes = { ...block, id: name, input: { value: block['input'] } };
+        return { mode: 'managed', type, name, instances: 'for_each' in block ? [] : [{ attributes }] };
+      }),
+    );
+  }
+
+  public async run(command: Command, line: string, scene: Scene = {}): Promise<Outcome> {
+    const outcome: Outcome = { error: '', operations: [], applied: [], isStateWritten: false };
+    const project = Reflect.construct(projects.Project, [dirname(this.directory)]) as projects.Project;
+    vi.spyOn(projects.Project, 'synthesise').mockReturnValue(project);
+    vi.spyOn(projects.Project, 'forDeploy').mockReturnValue(project);
+    vi.spyOn(projects, 'temporaryFolder').mockReturnValue(this.directory);
+    stubProcess(scene, outcome);
+    stubAgents(scene, outcome);
+    stubTerraform({ state: this.createState(), ...scene }, outcome);
+    const { exitCode } = process;
+    try {
+      await command.exitOverride().parseAsync(line.split(' ').filter(Boolean), { from: 'user' });
+    } catch (error) {
+      outcome.error += (error as Error).message;
+    } finally {
+      process.exitCode = exitCode;
+      vi.restoreAllMocks();
+    }
+    return outcome;
+  }
+}
+
+function stubProcess({ typed }: Scene, outcome: Outcome): void {
+  const input = Object.assign(new PassThrough(), { isTTY: typed !== undefined });
+  input.write(`${typed ?? ''}\n`);
+  vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as never);
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  // Commands keep their signal listeners until the process ends.
+  vi.spyOn(process, 'on').mockReturnThis();
+  vi.spyOn(console, 'log').mockReturnValue();
+  vi.spyOn(console, 'error').mockImplementation((line: string) => {
+    outcome.error += line;
+  });
+}
+
+function stubAgents({ answers = {}, failing }: Scene, outcome: Outcome): void {
+  vi.spyOn(agents, 'askAgent').mockImplementation((_, { command }) => {
+    const answer = answers[command] ?? new Error(`the test has no answer to ${command}`);
+    return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);
+  });
+  vi.spyOn(agents, 'runAgent').mockImplementation((_, operation) => {
+    outcome.operations.push(operation);
+    return Promise.resolve(Number(operation.command === failing));
+  });
+}
+
+function stubTerraform({ state, changes }: Scene, outcome: Outcome): void {
+  let plan: string[] = [];
+  const run = (_: string, [action, ...args]: readonly string[]): Promise<string> => {
+    if (action === 'plan') plan = args.filter((each) => !each.startsWith('-out='));
+    if (action === 'apply') outcome.applied.push(plan);
+    if (args[0] === 'push') outcome.isStateWritten = true;
+    return Promise.resolve(
+      JSON.stringify(action === 'show' ? { resource_changes: changes } : { resources: state }),
+    );
+  };
+  vi.spyOn(terraform, 'runTerraform').mockImplementation(run);
+  vi.spyOn(terraform, 'runTerraformAtTerminal').mockImplementation((folder, args) =>
+    run(folder, args).then(() => 0),
+  );
+}

@@ -1,0 +1,94 @@
+import { depart, moveObjections } from '../../../lib/machine/agent/pool/departures';
+import { FolderMachines, SUCCESS } from './folder-machines';
+import { createRequest, DENIED, OFF } from './pool-request';
+
+let machines: FolderMachines;
+
+beforeEach(() => {
+  machines = new FolderMachines(createRequest([1, 2, 3]));
+  vi.spyOn(console, 'log').mockReturnValue();
+});
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  vi.restoreAllMocks();
+});
+
+describe('a host that would start empty on another machine', () => {
+  const MOVED = ['mq-3 has its data here, and would start empty on 10.0.0.4'];
+
+  async function listObjections(...numbers: readonly number[]): Promise<readonly string[]> {
+    const request = createRequest(numbers);
+    return (await moveObjections(machines.connect(request), request, machines.record)).map(
+      ({ text }) => text,
+    );
+  }
+
+  it('is rejected if machines are reordered, but not if one is added', async () => {
+    expect(await listObjections(1, 2, 3, 4)).toEqual([]);
+    expect(await listObjections(2, 1, 3)).toEqual([
+      'mq-1 has its data here, and would start empty on 10.0.0.2',
+      'mq-2 has its data here, and would start empty on 10.0.0.1',
+    ]);
+  });
+
+  it('is rejected until its old machine is off', async () => {
+    expect(await listObjections(1, 2, 4)).toEqual(MOVED);
+    machines.problems.set('10.0.0.3', OFF);
+    expect(await listObjections(1, 2, 4)).toEqual([]);
+  });
+
+  it('is rejected while other machines reach its port, even with BROKERS_WITHOUT', async () => {
+    vi.stubEnv('BROKERS_WITHOUT', '10.0.0.3');
+    machines.problems.set('10.0.0.3', OFF);
+    machines.answer.mockReturnValueOnce({ ...SUCCESS, stdout: '5672\n' });
+    expect(await listObjections(1, 2, 4)).toEqual(MOVED);
+    expect(machines.answer).toHaveBeenCalledWith(expect.stringMatching(/10\.0\.0\.3\W+5672/));
+  });
+
+  it.each([
+    ['5672\n', MOVED],
+    ['', []],
+  ])('is judged by its open ports %j if the old login leads to the new machine', async (stdout, expected) => {
+    machines.aliases.set('10.0.0.3', '10.0.0.4');
+    machines.answer.mockReturnValue({ ...SUCCESS, stdout });
+    expect(await listObjections(1, 2, 4)).toEqual(expected);
+  });
+
+  it('needs BROKERS_WITHOUT if its old machine rejects the login', async () => {
+    machines.problems.set('10.0.0.3', DENIED);
+    expect(await listObjections(1, 2, 4)).toEqual(['mq-3 may still run here, but the login fails']);
+    vi.stubEnv('BROKERS_WITHOUT', '10.0.0.3');
+    expect(await listObjections(1, 2, 4)).toEqual([]);
+  });
+});
+
+describe('a machine that is removed from the code', () => {
+  const request = { ...createRequest([1, 2]), deletesData: true };
+  const listLeaves = (): readonly string[] =>
+    machines.answer.mock.calls.flatMap(
+      ([command]) => /leave-cluster.*/.exec(command.replaceAll("'", '')) ?? [],
+    );
+
+  it('leaves its cluster, and keeps its data whatever the removal policy', async () => {
+    await depart(machines.connect(request), request, machines.record);
+    expect(listLeaves()).toEqual(['leave-cluster mq-3']);
+    expect([machines.count('program'), machines.count('messages')]).toEqual([2, 3]);
+  });
+
+  it('stays if its host cannot leave', async () => {
+    machines.answer.mockImplementation((command) =>
+      command.includes('leave-cluster') ? { code: 3, stdout: '', stderr: 'it has messages' } : SUCCESS,
+    );
+    await expect(depart(machines.connect(request), request, machines.record)).rejects.toThrow(
+      'mq-3 cannot leave mq: it has messages',
+    );
+    expect(machines.count('program')).toBe(3);
+  });
+
+  it('is not cleared through a login that now leads to a remaining machine', async () => {
+    machines.aliases.set('10.0.0.3', '10.0.0.1');
+    await depart(machines.connect(request), request, machines.record);
+    expect(machines.count('program')).toBe(3);
+  });
+});

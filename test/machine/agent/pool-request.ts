@@ -1,0 +1,30 @@
+import { Unreachable } from '../../../lib/machine/agent/pool/pool';
+import { PoolRequest } from '../../../lib/machine/agent/pool/request';
+
+export const OFF = new Unreachable('it does not answer', 'start it', true);
+export const DENIED = new Unreachable('the login fails', 'add your key', false);
+
+/** Creates the request for a cluster with one host on each machine `10.0.0.NUMBER`. */
+export function createRequest(numbers: readonly number[]): PoolRequest {
+  const machines = numbers.map((number) => ({ address: `10.0.0.${number}`, login: `server-${number}` }));
+  const hosts = machines.map(({ address }, index) => {
+    const name = `mq-${index + 1}`;
+    const service = {
+      name: 'server',
+      folder: `prod/${name}/server`,
+      container: `prod.${name}.server`,
+      ports: [{ protocol: 'tcp', from: 5672, to: 5672 }],
+      operations: {},
+      files: [],
+      scripts: [],
+      secrets: [],
+      settings: {},
+    };
+    return { name, address, hasData: true, files: [], services: [service] };
+  });
+  return {
+    pool: { name: 'prod', stack: 'prod', key: 'prod', dataDirectory: '/var/data', machines },
+    groups: [{ name: 'mq', commandService: 'server', leaveCommand: ['leave-cluster'], hosts }],
+    deletesData: false,
+  } as unknown as PoolRequest;
+}

@@ -1,0 +1,49 @@
+import { RestoreOperation } from '../../../lib/rollout/operator/operation';
+import { Restore } from '../../../lib/rollout/operator/restore';
+import { IO, stubGroup } from './stub-group';
+
+const OPERATION: RestoreOperation = {
+  command: 'restore',
+  source: { group: 'mq', id: 'old' },
+  flags: [],
+  savesFirst: true,
+  digest: 'digest',
+};
+const STAGED = { 'sha256sum file': { stdout: 'digest' } };
+const FAILS = { code: 1 };
+
+it.each([
+  ['takes a safety backup first', true, STAGED, ['take', 'restore']],
+  ['takes none with --without-saving', false, STAGED, ['restore']],
+  ['stages its backup again if the staged file has changed', false, {}, ['stage', 'check', 'restore']],
+  [
+    'resumes without a second safety backup',
+    true,
+    { ...STAGED, 'sidecar take': FAILS, 'agent is-held': { code: 0 } },
+    ['take', 'restore'],
+  ],
+])('a restore %s', async (_, savesFirst, answers, steps) => {
+  const { group, commands } = stubGroup(answers);
+  await new Restore(group, IO).run({ ...OPERATION, savesFirst });
+  expect(commands.flatMap((each) => /^\w+ (take|stage|check|restore)/.exec(each)?.[1] ?? [])).toEqual(steps);
+});
+
+it.each(['sidecar take', 'sidecar stage', 'product check'])('a restore ends if %s fails', async (step) => {
+  const { group, commands } = stubGroup({ [step]: FAILS });
+  await expect(new Restore(group, IO).run(OPERATION)).rejects.toThrow('Nothing was overwritten');
+  expect(commands.join()).not.toContain('product restore');
+});
+
+it('a restore passes its flags to the product', async () => {
+  const { group, commands } = stubGroup();
+  await new Restore(group, IO).run({ ...OPERATION, flags: ['without-logs'] });
+  expect(commands).toContain('product check file without-logs');
+  expect(commands).toContainEqual(expect.stringMatching(/^product restore file \d+ without-logs$/));
+});
+
+it('a restore rejects --no-offsets for a release that would overwrite the offsets', async () => {
+  const { group } = stubGroup({ 'agent version': FAILS });
+  await expect(new Restore(group, IO).run({ ...OPERATION, flags: ['no-offsets'] })).rejects.toThrow(
+    'runs a release without --no-offsets',
+  );
+});
