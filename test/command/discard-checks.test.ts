@@ -94,6 +94,12 @@ describe('the command', () => {
     expect(await discard(line, scene)).toMatchObject(expected);
   });
 
+  it('plans without the protection of the machines and disks', async () => {
+    const { applied, protectedInPlan } = await discard('--yes');
+    expect(applied).toHaveLength(1);
+    expect(protectedInPlan.join()).not.toContain('alicloud_');
+  });
+
   it('keeps a cluster that a deploy has completed, even with --delete-data', async () => {
     const outcome = await discard('--yes --delete-data', {}, true);
     expect(outcome.error).toContain('a deploy has brought one of its clusters up');

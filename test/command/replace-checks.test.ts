@@ -7,9 +7,10 @@ import {
   MachineFacts,
   ReplacedHost,
 } from '../../lib/command/replace-checks';
+import { addressOf } from '../../lib/core/terraform/state-file';
 import { platformIn } from '../alicloud/ecs-fixture';
 import { PLATFORMS } from '../core/terraform/platforms';
-import { Scene, StubProject } from './stub-project';
+import { Outcome, Scene, StubProject } from './stub-project';
 
 const STATES = {
   healthy: { configuration: 'c', mayStop: true },
@@ -128,5 +129,30 @@ describe('the command', () => {
     });
     expect(error).toMatch(reason);
     expect(applied).toEqual([]);
+  });
+
+  /** Replaces a protected machine that has `status` in the cloud, while it and a peer do not answer. */
+  function replaceSilent(status: string): Promise<Outcome> {
+    const address = projects.ECS.createState()
+      .map(addressOf)
+      .find((each) => each.startsWith(MACHINE));
+    const before = { id: 'i-2', status, deletion_protection: true };
+    return projects.ECS.run(replaceCommand(), 'mq-2 --yes', {
+      answers: { ...answers, status: { hosts: hostIn(['down', 'down', 'healthy']).statuses } },
+      changes: [{ address, mode: 'managed', change: { actions: ['no-op'], before } }],
+    });
+  }
+
+  it('keeps a running machine that may be part of the majority', async () => {
+    const { error, applied } = await replaceSilent('Running');
+    expect(error).toContain('mq-2 may still serve clients');
+    expect(applied).toEqual([]);
+  });
+
+  it('turns off the protection of a stopped machine, but not that of its disk', async () => {
+    const { operations, protectedInPlan } = await replaceSilent('Stopped');
+    expect(operations.at(-1)).toMatchObject({ command: 'unprotect', resources: [{ id: 'i-2' }] });
+    expect(protectedInPlan.join()).toContain(DISK);
+    expect(protectedInPlan.join()).not.toContain(MACHINE);
   });
 });

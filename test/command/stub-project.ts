@@ -35,6 +35,8 @@ export interface Outcome {
   readonly operations: Operation[];
   /** The options of each plan that was applied. */
   readonly applied: string[][];
+  /** The resources that had `prevent_destroy` during the last plan. */
+  protectedInPlan: readonly string[];
   isStateWritten: boolean;
 }
 
@@ -58,19 +60,20 @@ export class StubProject {
 
   /** Returns a state with all declared resources. The id of each is its name. */
   public createState(): readonly StateResource[] {
-    const { resource } = JSON.parse(readFileSync(join(this.directory, 'cdk.tf.json'), 'utf8')) as {
-      readonly resource: Record<string, Record<string, Block>>;
-    };
-    return Object.entries(resource).flatMap(([type, blocks]) =>
-      Object.entries(blocks).map(([name, block]) => {
-        const attributes = { ...block, id: name, input: { value: block['input'] } };
-        return { mode: 'managed', type, name, instances: 'for_each' in block ? [] : [{ attributes }] };
-      }),
-    );
+    return listBlocks(this.directory).map(({ type, name, block }) => {
+      const attributes = { ...block, id: name, input: { value: block['input'] } };
+      return { mode: 'managed', type, name, instances: 'for_each' in block ? [] : [{ attributes }] };
+    });
   }
 
   public async run(command: Command, line: string, scene: Scene = {}): Promise<Outcome> {
-    const outcome: Outcome = { error: '', operations: [], applied: [], isStateWritten: false };
+    const outcome: Outcome = {
+      error: '',
+      operations: [],
+      applied: [],
+      protectedInPlan: [],
+      isStateWritten: false,
+    };
     const project = Reflect.construct(projects.Project, [dirname(this.directory)]) as projects.Project;
     vi.spyOn(projects.Project, 'synthesise').mockReturnValue(project);
     vi.spyOn(projects.Project, 'forDeploy').mockReturnValue(project);
@@ -89,6 +92,15 @@ export class StubProject {
     }
     return outcome;
   }
+}
+
+function listBlocks(directory: string): readonly { type: string; name: string; block: Block }[] {
+  const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
+    readonly resource: Record<string, Record<string, Block>>;
+  };
+  return Object.entries(resource).flatMap(([type, blocks]) =>
+    Object.entries(blocks).map(([name, block]) => ({ type, name, block })),
+  );
 }
 
 function stubProcess({ typed }: Scene, outcome: Outcome): void {
@@ -117,8 +129,13 @@ function stubAgents({ answers = {}, failing }: Scene, outcome: Outcome): void {
 
 function stubTerraform({ state, changes }: Scene, outcome: Outcome): void {
   let plan: string[] = [];
-  const run = (_: string, [action, ...args]: readonly string[]): Promise<string> => {
-    if (action === 'plan') plan = args.filter((each) => !each.startsWith('-out='));
+  const run = (folder: string, [action, ...args]: readonly string[]): Promise<string> => {
+    if (action === 'plan') {
+      plan = args.filter((each) => !each.startsWith('-out='));
+      outcome.protectedInPlan = listBlocks(folder)
+        .filter(({ block }) => (block['lifecycle'] as Block | undefined)?.['prevent_destroy'] === true)
+        .map(({ type, name }) => `${type}.${name}`);
+    }
     if (action === 'apply') outcome.applied.push(plan);
     if (args[0] === 'push') outcome.isStateWritten = true;
     return Promise.resolve(

@@ -1,4 +1,5 @@
 import { depart, moveObjections } from '../../../lib/machine/agent/pool/departures';
+import { withLockCheck } from '../../../lib/rollout/rules/safe-point';
 import { FolderMachines, SUCCESS } from './folder-machines';
 import { createRequest, DENIED, OFF } from './pool-request';
 
@@ -55,6 +56,12 @@ describe('a host that would start empty on another machine', () => {
     expect(await listObjections(1, 2, 4)).toEqual(expected);
   });
 
+  it('is allowed if its old machine has no data, whatever listens there', async () => {
+    machines.aliases.set('10.0.0.3', '10.0.0.9');
+    machines.answer.mockReturnValue({ ...SUCCESS, stdout: '5672\n' });
+    expect(await listObjections(1, 2, 4)).toEqual([]);
+  });
+
   it('needs BROKERS_WITHOUT if its old machine rejects the login', async () => {
     machines.problems.set('10.0.0.3', DENIED);
     expect(await listObjections(1, 2, 4)).toEqual(['mq-3 may still run here, but the login fails']);
@@ -86,9 +93,23 @@ describe('a machine that is removed from the code', () => {
     expect(machines.count('program')).toBe(3);
   });
 
+  it('stays if the lock is lost, even if its product has no leave command', async () => {
+    const plain = { ...request, groups: request.groups.map(({ leaveCommand: _, ...group }) => group) };
+    const work = (): Promise<void> => depart(machines.connect(plain), plain, machines.record);
+    await expect(withLockCheck(() => Promise.reject(new Error('no lock')), work)).rejects.toThrow('no lock');
+    expect(machines.count('program')).toBe(3);
+  });
+
   it('is not cleared through a login that now leads to a remaining machine', async () => {
     machines.aliases.set('10.0.0.3', '10.0.0.1');
     await depart(machines.connect(request), request, machines.record);
     expect(machines.count('program')).toBe(3);
   });
+});
+
+it('a service that is removed from a remaining host leaves its cluster', async () => {
+  machines = new FolderMachines(createRequest([1], ['broker-a', 'broker-b']));
+  const request = createRequest([1], ['broker-a']);
+  await depart(machines.connect(request), request, machines.record);
+  expect(machines.answer).toHaveBeenCalledWith(expect.stringMatching(/leave-cluster\W+mq-1\/broker-b\W*$/));
 });

@@ -165,3 +165,19 @@ it('only warns when the id cannot be written to a full disk', async () => {
   expect(printed.join()).toContain('mq-2: WARNING: cannot record the cluster id');
   expect(existsSync(pathOf('mq-2', 'etc/cluster-id'))).toBe(false);
 });
+
+it('does not start empty while an unreachable host may have the data', async () => {
+  const hosts = [...run.group.hosts, { name: 'mq-4', services: [], unreachable: 'mq-4 is off' }];
+  run = { ...run, group: { ...run.group, hosts } };
+  await expect(deploy({ startsEmpty: true })).rejects.toThrow(
+    'not started empty, because mq-4 may have its data',
+  );
+});
+
+it('still forbids a bootstrap during a deploy without the confirmation', async () => {
+  await deploy(FIRST);
+  await deploy(LATER, () => {
+    expect(existsSync(pathOf('mq-1', 'etc/no-bootstrap'))).toBe(true);
+    return Promise.resolve();
+  });
+});

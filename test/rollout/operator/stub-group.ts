@@ -1,8 +1,9 @@
 import { BACKUP_SIDECAR } from '../../../lib/core/model/backup';
 import { CommandResult } from '../../../lib/rollout/agent/engine';
 import { ReachedGroup } from '../../../lib/rollout/operator/reached-group';
+import { RollOutIo } from '../../../lib/rollout/rules/control';
 
-export const IO = { print: () => undefined, now: () => 0, pause: () => Promise.resolve() };
+export const IO: RollOutIo = { print: () => undefined, now: () => 0, pause: () => Promise.resolve() };
 
 /**
  * Creates a group of one server with its backup sidecar, and the list of the commands that they get.
