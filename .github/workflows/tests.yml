@@ -1,4 +1,4 @@
-# Runs CI on each push and pull request, all tests each night, and the soak tests on request.
+# Runs CI on each push and pull request, all tests each night, and the soak tests each week and on request.
 name: Tests
 
 on:
@@ -6,27 +6,28 @@ on:
   pull_request:
   schedule:
     - cron: '17 1 * * *'
+    - cron: '17 7 * * 6'
   workflow_dispatch:
 
 permissions:
   contents: read
 
-# A push ends the run of the push before it, but not that of the night.
+# A push cancels the run of the previous push. The nightly and the weekly run do not cancel each other.
 concurrency:
-  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.event.schedule || github.ref }}
   cancel-in-progress: true
 
 jobs:
   tests:
-    # Has Docker, and sudo without a password.
+    # Has Docker, Chromium, and sudo without a password.
     runs-on: ubuntu-24.04
     # The forge ends any job after 360 minutes.
     timeout-minutes: 355
     strategy:
       fail-fast: false
       matrix:
-        # The soak tests take longer than one job may.
-        run: ${{ fromJSON(github.event_name == 'schedule' && '["all"]' || github.event_name == 'workflow_dispatch' && '["1/4", "2/4", "3/4", "4/4"]' || '["ci"]') }}
+        # The soak tests take about four hours, so they run in shards.
+        run: ${{ fromJSON((github.event.schedule == '17 7 * * 6' || github.event_name == 'workflow_dispatch') && '["1/4", "2/4", "3/4", "4/4"]' || github.event_name == 'schedule' && '["all"]' || '["ci"]') }}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -37,16 +38,25 @@ jobs:
         with:
           node-version: 20
           package-manager-cache: false
-      # Builds actionlint.
-      - uses: actions/setup-go@v6
+      # Installs actionlint, OpenTofu, an S3 server, and other releases of RabbitMQ and Node.js.
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          go-version: stable
-          cache: false
+          init-shell: none
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
       - uses: hashicorp/setup-terraform@v3
         with:
           terraform_version: '~1.11.0'
           # The wrapper adds to the output, which the tests read.
           terraform_wrapper: false
+      - name: Install Maven, venv and the clients that tests run
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends amqp-tools maven openssh-client python3-venv
+      - name: Check that root finds the programs
+        run: sudo env "PATH=$PATH" which chromium docker javac keytool micromamba mvn openssl perl script terraform
       - name: Let root read the checkout
         run: sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
 
