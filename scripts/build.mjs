@@ -1,5 +1,6 @@
 // Compiles the project into dist/ and copies the node scripts next to the code that reads them.
 // Every cdktf command does this first, so the compiler is loaded only when a source has changed.
+// With --package it compiles only lib/, without the type check, and needs no package of tools/.
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -22,6 +23,7 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const STAMP = 'dist/.compiled';
 const { include } = createRequire(import.meta.url)('../tsconfig.json');
 const COMPILER = 'node_modules/@typescript/native/bin/tsc';
+const IS_PACKAGE = process.argv.includes('--package');
 const SOURCES = [...include, 'tsconfig.json', 'package-lock.json', 'providers'];
 
 const compiledAt = statSync(STAMP, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity;
@@ -40,7 +42,7 @@ async function compile(force) {
     writeOptionLists('lib');
   }
   const started = new Date();
-  const command = [COMPILER, '-b', ...(force ? ['--force'] : [])];
+  const command = [COMPILER, '-b', IS_PACKAGE ? 'tsconfig.package.json' : '.', ...(force ? ['--force'] : [])];
   const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });
   // The compiler writes nothing on errors, so the previous output is still consistent.
   if (status !== 0) return status ?? 1;
@@ -53,6 +55,7 @@ async function compile(force) {
   embedBindings();
   await bundleAgents();
   cpSync('lib', 'dist/lib', { recursive: true, filter: (path) => !path.endsWith('.ts') });
+  if (IS_PACKAGE) return 0;
   // Date the stamp to the start, so that files changed during compilation are compiled next time.
   writeFileSync(STAMP, '');
   utimesSync(STAMP, started, started);
@@ -76,6 +79,8 @@ async function bundleAgents() {
     const { output } = await build({
       input: `${agent}.ts`,
       platform: 'node',
+      // `debug` loads it if it is installed, so the bundle would depend on whether tools/ is.
+      external: ['supports-color'],
       transform: { define },
       output: { file: `dist/${agent}.js`, format: 'cjs' },
       logLevel: 'warn',

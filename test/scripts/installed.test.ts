@@ -25,6 +25,14 @@ describe('node_modules', () => {
     expect(await isInstalled(LOCK, { packages })).toBe(false);
   });
 
+  it.each([
+    ['tools', 'cdktf-brokers-tools', true],
+    ['providers/alicloud', '@cdktf/provider-alicloud', false],
+  ])('without the workspace %s (%s) is up to date: %s', async (folder, name, expected) => {
+    const packages = { [folder]: { name }, [`node_modules/${name}`]: { resolved: folder, link: true } };
+    expect(await isInstalled({ packages }, {})).toBe(expected);
+  });
+
   it('may omit packages for other systems', async () => {
     const lock = { packages: { ...LOCK.packages, 'node_modules/mac': { ...A, optional: true } } };
     expect(await isInstalled(lock, { packages: { 'node_modules/a': A } })).toBe(true);

@@ -33,7 +33,11 @@ async function generate(directory) {
   // where that fails.
   process.env.CHECKPOINT_DISABLE = '1';
   process.env.TERRAFORM_BINARY_NAME = 'no-terraform';
-  const { CodeMaker, TerraformProviderGenerator } = require('@cdktf/provider-generator');
+  const { CodeMaker } = require('codemaker');
+  // The generator's index needs jsii-pacmak, which it does not declare, and which only cdktf-cli installs.
+  const {
+    TerraformProviderGenerator,
+  } = require('@cdktf/provider-generator/lib/get/generator/provider-generator');
   const code = new CodeMaker();
   new TerraformProviderGenerator(code, JSON.parse(readFileSync(SCHEMA, 'utf8'))).generateAll();
   await code.save(directory);
