@@ -2,8 +2,9 @@ import { eventually, must, run } from '../../scripts/command';
 import { Case } from './case';
 
 const SUBNET = '172.31.53.0/24';
-const DISK_MIB = 400;
-const MEMORY_MIB = 256;
+const DISK_MIB = 528;
+/** With 256, two of the largest messages can keep the broker above its memory watermark. */
+const MEMORY_MIB = 384;
 /** The largest message that RabbitMQ 4 accepts by default. */
 const LARGEST_BYTES = 16 * 2 ** 20;
 const QUEUES = { orders: {}, log: { type: 'stream', maxSegmentSizeBytes: 10_000_000 } } as const;
