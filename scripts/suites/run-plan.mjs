@@ -11,7 +11,7 @@ import { setUp } from '../setup/setup.mjs';
 import { onCleanEngine, removeAll } from './engine-leftovers.mjs';
 import { namesIn } from './plan.mjs';
 import { roughly, runAll, secondsFor } from './schedule.mjs';
-import { SLOW_UNIT } from './table.mjs';
+import { SLOW_UNIT } from './slow-unit-tests.mjs';
 import { setUpFor } from './test-setup.mjs';
 import { runFile, runUnitTests } from './vitest.mjs';
 

@@ -1,5 +1,5 @@
 // @ts-check
-// Defines when and how each test file runs. `npm test` and vitest.e2e.config.mts read this.
+// Defines when and how each end-to-end test file runs. `npm test` and vitest.e2e.config.mts read this.
 
 /** The folders of the tests that pack and install the package, start programs, or need a Docker engine. */
 export const FOLDERS = ['test/e2e', 'test/parsers', 'test/node', 'test/package', 'simulator/test/e2e'];
@@ -8,20 +8,6 @@ export const SOAK = 'soak';
 
 /** @type {(folder: string, ...names: string[]) => string[]} */
 const inFolder = (folder, ...names) => names.map((name) => `${folder}/${name}.test.ts`);
-
-/** The unit tests that `npm test` leaves to `--rest`, because they start Terraform or other slow programs. */
-export const SLOW_UNIT = [
-  ...inFolder('test/backup', 'key-guard'),
-  ...inFolder('test/command', 'bundle', 'init', 'main', 'starters'),
-  ...inFolder('test/core', 'across-stacks', 'client-values', 'deploy-summary', 'wrapper-twice'),
-  ...inFolder('test/core/terraform', 'format-guard', 'guards', 'move-guard', 'rename-guard', 'text'),
-  ...inFolder('test/docker', 'engine-containers'),
-  ...inFolder('test/docs', 'pictures', 'readme'),
-  ...inFolder('test/rabbitmq', 'upgrades'),
-  ...inFolder('test/releases', 'programs'),
-  ...inFolder('test/rollout/delivery', 'cluster-record', 'input-template', 'secret-conditions'),
-  ...inFolder('test/scripts', 'apt', 'commands', 'processes', 'suites/runner', 'test-results'),
-];
 
 /** The end-to-end files that `npm test` runs. */
 export const QUICK = inFolder('test/parsers', 'proxy-files', 'rabbitmq', 'rabbitmq-decisions');

@@ -33,7 +33,7 @@ describe('the table of suites', () => {
   });
 
   it('lists only slow unit tests that exist', async () => {
-    const { SLOW_UNIT } = await loadSuites<{ SLOW_UNIT: readonly string[] }>('table');
+    const { SLOW_UNIT } = await loadSuites<{ SLOW_UNIT: readonly string[] }>('slow-unit-tests');
     expect(SLOW_UNIT.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
