@@ -77,13 +77,13 @@ export async function runPlan(plan, journal) {
  * @returns {Promise<Result[]>} failures that belong to no file
  */
 async function runFiles(files, checked, note) {
+  // Only the light files of `npm test` and their set-up share the cores with lint and unit tests.
+  if (files.some(({ suite }) => suite !== 'quick')) await checked;
   const environment = await setUpFor(files);
   if (environment === undefined) {
     say('End-to-end tests cannot run without the set-up: counted as one failure');
     return [failure('set-up')];
   }
-  // Only the light files of `npm test` share the cores with lint and unit tests.
-  if (files.some(({ suite }) => suite !== 'quick')) await checked;
   const progress = progressOf(files);
   /** @param {TestFile} file */
   const runOne = async (file) => {
