@@ -49,10 +49,11 @@ export function describeLifeCycle<Site extends ISite>(
         users: ['app', 'leaver'],
         hasExtras: true,
       });
-      life.cluster.setContext({ [PLAN_CHECKS_HOSTS]: true });
       if (IS_SOAK) {
         life.earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { onEngine: false, apps: ['contract'] });
         life.cluster.use(life.earlier.app, 'contract');
+      } else {
+        life.cluster.setContext({ [PLAN_CHECKS_HOSTS]: true });
       }
       await commandLines.during(life.cluster.mustApply());
     }, LIMIT_MILLISECONDS);
