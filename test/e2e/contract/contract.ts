@@ -2,7 +2,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { PLAN_CHECKS_HOSTS } from '../../../lib/core/model/feature-flags';
 import { EFFECTS } from '../../../lib/rollout/delivery/effects';
-import { ODD_CURVE, RSA_1024 } from '../../certificates/pairs';
 import { announced } from '../../rollout/announced';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
 import { EarlierVersion } from '../support/earlier-version';
@@ -13,7 +12,7 @@ import { Deployed } from './row';
 import { Product } from './rows';
 import { CommandLines, generatedSecrets, shows, synthesisedText } from './secrets';
 import { containerNames, ISite } from './site';
-import { IS_SOAK, LIMIT_MILLISECONDS, smokeStep, soakStep, step } from './step';
+import { IS_SOAK, LIMIT_MILLISECONDS, smokeStep, step } from './step';
 import { expectUpgrade, PREVIOUS_RELEASE } from './upgrade';
 import { versionsStep } from './versions';
 
@@ -161,28 +160,6 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
       });
       expect(await row.valuesOf(await described(life))).toEqual(servers.map(() => value));
     });
-
-  soakStep('rejects a weak TLS certificate before a server shows it', async () => {
-    const { cluster } = life;
-    const { pairs, tls } = cluster;
-    const [shown, weak] = [await cluster.shown(), { ...tls, shown: pairs.issue('weak', RSA_1024) }];
-    expect(await cluster.errorOf({ tls: weak })).toMatch(/tls is rejected: .*key too weak/);
-    expect(await cluster.shown()).toEqual(shown);
-    await cluster.outputOf({ tls });
-  });
-
-  soakStep('reverts a TLS certificate that makes no handshake, with nothing lost', async () => {
-    const { site, cluster } = life;
-    const { pairs, tls, servers } = cluster;
-    const seen = (): Promise<unknown> => Promise.all([cluster.shown(), site.restartsOf(servers)]);
-    const before = await seen();
-    await cluster.underTraffic('a revert', async () => {
-      const rejection = await cluster.errorOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
-      expect(rejection).toContain('the previous certificate was restored');
-      expect(await seen()).toEqual(before);
-      await cluster.outputOf({ tls });
-    });
-  });
 
   step('renews its TLS certificate without a restart, with nothing lost', async () => {
     const { site, cluster } = life;

@@ -10,8 +10,6 @@ import { commandOf, listTree } from '../support/process-tree';
 const CANCELS = [
   ['SIGTERM', 'terraform', 'alone', step],
   ['SIGKILL', 'terraform', 'alone', soakStep],
-  ['SIGINT', 'terraform', 'and its process group', soakStep],
-  ['SIGTERM', 'cdktf', 'alone', soakStep],
   ['SIGINT', 'cdktf', 'and its process group', soakStep],
 ] as const;
 

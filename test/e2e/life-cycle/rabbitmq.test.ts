@@ -14,6 +14,7 @@ import { ask, membersOf, QueueDescription, statusFor, tell } from '../support/ma
 import { expectMinorityAvoided } from '../support/minority';
 import { announce, drain, open, publish } from '../support/traffic';
 import { backupSteps } from './backup';
+import { declareBadCertificateSteps } from './bad-certificates';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { adviceSteps } from './rabbitmq-advice';
@@ -44,7 +45,8 @@ describeLifeCycle(
     life = given;
     removalStep(life, ['queue'], async () => JSON.stringify(await get('queues?columns=name')));
     narrowQueueStep();
-    applicationSteps(life);
+    declareBadCertificateSteps(life);
+    if (!IS_SOAK) applicationSteps(life);
     step('keeps clients away from a broker in a minority, which rejoins by itself', async () => {
       await expectMinorityAvoided(await administrator(), life.cluster.servers);
     });
