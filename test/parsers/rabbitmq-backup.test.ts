@@ -179,6 +179,19 @@ describe('the backup of a RabbitMQ broker', () => {
     ]);
   });
 
+  it('reports a link whose plugin is not enabled, with the reason on the same line', async () => {
+    const link = { vhost: '/', component: 'federation-upstream', name: 'far', value: { uri: 'amqp://' } };
+    broker.copy({ '/tmp/link.json': JSON.stringify({ parameters: [link] }) });
+    const { code, stderr } = await broker.exec(
+      '/opt/brokers/bin/rabbitmq-backup',
+      'restore',
+      '/tmp/link.json',
+      '0',
+    );
+    expect(stderr).toMatch(/^.*component federation-upstream not found.*"far".*$/);
+    expect(code).toBe(1);
+  });
+
   it('leaves out a binding that is not UTF-8, and an undo leaves that alone', async () => {
     const binding = `{binding, {resource, <<"/">>, exchange, <<"amq.direct">>}, <<255>>,
       {resource, <<"/">>, queue, <<"orders">>}, []}`;

@@ -16,7 +16,7 @@ case $1 in
     ;;
   check | preview | restore)
     chown rabbitmq "$2"
-    # An error may quote the URI of a link.
-    { $bin/rabbitmq-node import "$@" 2>&1 >&3 | $bin/rabbitmq-redact >&2; } 3>&1
+    # An error may quote the URI of a link. Its lines are joined, because commands show only the last one.
+    { $bin/rabbitmq-node import "$@" 2>&1 >&3 | $bin/rabbitmq-redact | tr -s '\n' ' ' >&2; } 3>&1
     ;;
 esac
