@@ -49,7 +49,7 @@ export function describeLifeCycle<Site extends ISite>(
         hasExtras: true,
       });
       if (IS_SOAK) {
-        life.earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { onEngine: false, apps: ['contract'] });
+        life.earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { apps: ['contract'] });
         life.cluster.use(life.earlier.app, 'contract');
       } else {
         life.cluster.setContext({ [PLAN_CHECKS_HOSTS]: true });
