@@ -26,7 +26,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The soak tests take about four hours, so they run in shards.
+        # The soak tests take hours, so they run in shards.
         run: ${{ fromJSON((github.event.schedule == '17 7 * * 6' || github.event_name == 'workflow_dispatch') && '["1/4", "2/4", "3/4", "4/4"]' || github.event_name == 'schedule' && '["all"]' || '["ci"]') }}
     steps:
       - uses: actions/checkout@v6
