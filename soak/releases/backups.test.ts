@@ -27,6 +27,10 @@ function swap(value: string): Promise<unknown> {
   );
 }
 
+function askSidecar(number: number, ...words: readonly string[]): Promise<string> {
+  return must('docker', 'exec', `${saved.group}-${number}-backup`, '/opt/brokers/bin/backup-node', ...words);
+}
+
 beforeAll(async () => {
   earlier = await EarlierVersion.at('a9ac1bb9', { apps: ['saved'] });
   saved.use(earlier.app, 'saved');
@@ -34,10 +38,9 @@ beforeAll(async () => {
   const { addresses, password } = await saved.access();
   logins = addresses.map((host) => ({ host, port: 6379, username: 'app', password }));
   await swap('saved');
-  const take = ['/opt/brokers/bin/backup-node', 'take', 'command'];
-  await eventually('a backup of a replica', 60, () =>
-    must('docker', 'exec', `${saved.group}-2-backup`, ...take),
-  );
+  // Pauses the schedule, as `backup now` does. Otherwise two hosts could create the repository at once.
+  for (const number of [1, 2, 3]) await askSidecar(number, 'yield');
+  await eventually('a backup of a replica', 60, () => askSidecar(2, 'take', 'command'));
   saved.use(`${ROOT}/dist/test/e2e/app.js`, 'saved');
 });
 
