@@ -57,8 +57,12 @@ describe('one group of RocketMQ under the checker', () => {
         promises: {
           lost: { atMost: 0 },
           unhealed: { atMost: 0 },
-          // The controllers detect a missing broker after 10 s. Clients then have to look up the new master.
-          waits: { 'stop master': { publishers: { atMost: 30 } } },
+          waits: {
+            // The controllers detect a missing broker after 10 s. Clients then look up the new master.
+            'stop master': { publishers: { atMost: 30 } },
+            // Longer than publishers wait without a fault, which proves that the disk was full.
+            'fill disk of the master': { publishers: { atLeast: 5 } },
+          },
         },
       });
       expect(broken(outcome)).toEqual([]);

@@ -4,21 +4,16 @@ import { stretched } from '../../scripts/time-limit';
 import { eventually, must } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { consumerOptionsOf, Login, optionsOf } from '../../examples/rocketmq/clients';
-import { check } from '../../test/e2e/checker/check';
 import { begin, end } from '../../test/e2e/checker/fault';
-import { kill } from '../../test/e2e/checker/host-faults';
 import { cutOff } from '../../test/e2e/checker/network-cut';
-import { broken } from '../../test/e2e/checker/report';
 import type { RocketMqSettings } from '../../test/e2e/apps/products';
 import { agentLines } from '../../test/e2e/support/agent-lines';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
-import { clientsOf, fillDisk } from '../rocketmq/checked';
 import { buildFrugalImage, RARE_TIMER_FLUSH } from '../../test/e2e/rocketmq/frugal-servers';
 import { expectSameLog } from '../rocketmq/log';
 import { remotingJob } from '../../test/e2e/rocketmq/remoting-clients';
 import {
-  allServe,
   request,
   sendTo,
   storedIn,
@@ -109,25 +104,6 @@ describe('a RocketMQ cluster with controllers', () => {
     const login = { ...loginOf(outputs), endpoint: outputs.remoting_endpoint };
     expect([...new Set(await remotingJob(login, 'order FIFO FIFO'))]).toEqual(['took bad', 'took good']);
     expect(await storedIn(leader, '%DLQ%FIFO', 1)).toBeGreaterThan(0);
-  });
-
-  it('lets the other copy take over when the machine of a master dies, waits while its disk is full, and loses nothing confirmed', async () => {
-    const outcome = await check({
-      ...clientsOf(outputs),
-      architecture: 'rocketmq',
-      faults: [kill('kill master', master), fillDisk('fill disk of the master', master)],
-      whole: () => allServe(BROKERS),
-      promises: {
-        lost: { atMost: 0 },
-        unhealed: { atMost: 0 },
-        waits: {
-          // Longer than publishers wait without a fault, which proves that the disk was full.
-          'fill disk of the master': { publishers: { atLeast: 5 } },
-        },
-      },
-    });
-    expect(broken(outcome)).toEqual([]);
-    expect(outcome.findings.confirmed).toBeGreaterThan(500);
   });
 
   it('makes a previous master drop unconfirmed messages, even when it restarts immediately under little traffic', async () => {
