@@ -90,6 +90,12 @@ answer(rabbit_stream_coordinator, members, _) ->
   {ok, maps:from_keys(members() ++ hosts(field(joining, <<>>)), {self(), replica})};
 answer(rabbit_misc, table_lookup, _) -> {long, field(size, none)};
 answer(rabbit_misc, rs, _) -> "q";
+%% A warren's hand-back
+answer(rabbit_amqqueue, stat, _) -> {ok, field(lateMessages, 0), 0};
+answer(persistent_term, get, [hand_back]) -> "password";
+answer(rabbit_runtime_parameters, parse_set, [_, <<"shovel">>, _, Json, _]) ->
+  Shovel = json:decode(iolist_to_binary(Json)),
+  record([shovel | [maps:get(Key, Shovel) || Key <- [<<"src-queue">>, <<"dest-queue">>, <<"ack-mode">>]]]);
 %% Definitions
 answer(rabbit_json, Function, [Value]) -> json:Function(Value);
 answer(rabbit_misc, version, []) -> "4.3.0";
@@ -132,6 +138,8 @@ read_queue(get_name, _) -> {resource, <<"/">>, queue, <<"q">>};
 read_queue(get_type, Type) -> binary_to_atom(<<"rabbit_", Type/binary, "_queue">>);
 read_queue(get_type_state, <<"classic">>) -> #{};
 read_queue(get_type_state, _) -> #{name => q, nodes => members()};
+read_queue(is_durable, _) -> true;
+read_queue(is_auto_delete, _) -> false;
 read_queue(get_arguments, _) -> [];
 read_queue(get_exclusive_owner, _) -> field(owner, none);
 read_queue(get_slave_pids, _) -> hosts(field(mirrors, <<>>));

@@ -1,4 +1,4 @@
-/** When a RabbitMQ node may stop, leave, rejoin, or continue without the others. */
+/** When a RabbitMQ node may stop, leave, rejoin, continue without the others, or hand messages back. */
 import { BrokerFacts, ErlangTables, QueueFacts } from './erlang-table';
 
 const ofType =
@@ -160,5 +160,16 @@ export const MEMBER_CASES: ErlangTables = {
       0,
       'force rabbit_stream_coordinator a, remove b, remove c',
     ],
+  ],
+  'rabbitmq_hand_back:hand_back start b': [
+    ['a message is deleted only after a confirm', quorum('a', { messages: 1 }), 0, 'shovel q q on-confirm'],
+    [
+      'it moves before the statistics count it',
+      classic('a', { lateMessages: 1 }),
+      0,
+      'shovel q q on-confirm',
+    ],
+    ['an empty queue needs no shovel', quorum('a'), 0, ''],
+    ['a stream cannot be emptied', stream('a', { messages: 1 }), 0, ''],
   ],
 };

@@ -12,6 +12,7 @@ export function createRequest(numbers: readonly number[], serviceNames = ['serve
     const services = serviceNames.map((service) => ({
       name: service,
       isMain: false,
+      image: { name: 'broker:1' },
       folder: `prod/${name}/${service}`,
       container: `prod.${name}.${service}`,
       ports: [{ protocol: 'tcp', from: 5672, to: 5672 }],

@@ -1,0 +1,87 @@
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from typing import Any
+
+from decision_table import Case
+from fake_node import Ends, Files, Json, Outcome, ignore
+from fake_rocketmq import FakeRocketMq, address_of, host_of
+
+COVERS = {
+    "rocketmq-node": "is_awaited standing serve_names serve_messages readmit",
+    "rocketmq_remoting": "is_known",
+}
+YES, BEHIND, UNKNOWN = Ends(0), Ends(1, "still lacks messages"), Ends(1, "rocketmq-node readmit")
+RESTARTS = Ends(0, "", "restart")
+SLAVE = {"host": 2, "controllers": 0}
+
+
+@dataclass
+class RunningServer(FakeRocketMq):
+    # The newest epoch in this broker's log.
+    own_epoch: int = 1
+    is_group_known: bool = True
+    has_controller_leader: bool = True
+    # Name servers at which no broker is registered.
+    without_routes: Collection[int] = ()
+    # Brokers that start only after all others have stopped.
+    waiting: Collection[int] = ()
+
+    def configure(self) -> tuple[Files, dict[str, str]]:
+        files, variables = super().configure()
+        return {**files, "/etc/hosts": ""}, variables
+
+    def list_fakes(self) -> dict[str, object]:
+        restart = {"os.kill": lambda *_: self.effects.append("restart"), "subprocess.Popen": ignore}
+        return super().list_fakes() | restart
+
+    def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        match request:
+            case "routes":
+                hosts = () if host_of(address) in self.without_routes else (1, 2, 3)
+                return {"brokerAddrTable": {"a": {"brokerAddrs": {n - 1: address_of(n) for n in hosts}}}}
+            case "epochs":
+                return {"epochList": [{"epoch": n, "startOffset": 0} for n in (1, self.own_epoch)]}
+            case "delay offsets":
+                return {"needsAll": host_of(address) in self.waiting}
+            case "replicas" if not self.is_group_known:
+                return {}
+            case "controller" if not self.has_controller_leader:
+                return {}
+        return super().answer(address, request, fields, body)
+
+
+def run(action: str, **state: Any) -> Callable[[], Outcome]:
+    return lambda: RunningServer(**state).run(f"rocketmq-node {action}")
+
+
+CASES: list[Case] = [
+    ("a broker in sync is ready", run("ready", host=2), YES),
+    ("one that is behind is not", run("ready", host=2, in_sync=[1, 3]), BEHIND),
+    ("nor is one without a master", run("ready", master=0), Ends(1, "no broker leads a")),
+    ("nor one that is down", run("ready", down=[1]), Ends(1, "nobody listens")),
+    ("nor one with a full disk", run("ready", files={"/run/rocketmq/full": "is full"}), Ends(1, "is full")),
+    ("every name server must know it", run("ready", without_routes=[3]), Ends(1, "name server of mq-3")),
+    ("except that of an excluded host", run("ready --without mq-3", down=[3]), YES),
+    ("the controllers must know its group", run("ready", is_group_known=False), UNKNOWN),
+    ("and its newest epoch", run("ready", own_epoch=2), UNKNOWN),
+    ("a waiting replica asks for a restart", run("ready", waiting=[2]), UNKNOWN),
+    ("a fixed master is ready without slaves", run("ready", controllers=0, copied={}), YES),
+    ("its slave is ready with the whole log", run("ready", **SLAVE), YES),
+    ("not if it is a byte behind", run("ready", **SLAVE, copied={2: 99}), BEHIND),
+    ("unless the master is excluded", run("ready --without mq-1", **SLAVE, down=[1]), YES),
+    ("a name server is ready without controllers", run("ready", role="name-server", controllers=0), YES),
+    (
+        "a controller needs a leader",
+        run("ready", role="name-server", has_controller_leader=False),
+        Ends(1, "no controller leads"),
+    ),
+    ("readmit restarts no known broker", run("readmit"), Ends(1, "the controllers know this broker")),
+    ("it restarts an unknown one", run("readmit", is_group_known=False), RESTARTS),
+    ("and one that another replica waits for", run("readmit", waiting=[3]), RESTARTS),
+    ("but none that has not started", run("readmit", is_group_known=False, down=[1]), YES),
+    (
+        "and none while no controller leads",
+        run("readmit", has_controller_leader=False),
+        Ends(1, "no controller leads"),
+    ),
+]
