@@ -24,10 +24,9 @@ const INSTANCE = 'alicloud_instance';
 const HOURS = { start_time: '02:00:00', end_time: '04:00:00' };
 const WINDOW = { maintenance_notify: true, maintenance_time: [HOURS] };
 
-describe.each([
-  { kind: 'dedicated', machine: 'cache-2', other: 'cache-3', event: 'SystemMaintenance.Reboot' },
-  { kind: 'shared', machine: 'shared-2', other: 'shared-3', event: 'SystemMaintenance.Redeploy' },
-])('routine work on $kind machines, with the printed policy', ({ kind, machine, other, event }) => {
+// `soak/timed/operations` and `alicloud-replace` run these commands on dedicated machines.
+describe('routine work on shared machines, with the printed policy', () => {
+  const [machine, other, event] = ['shared-2', 'shared-3', 'SystemMaintenance.Redeploy'];
   let network: MachineNetwork;
   let cloud: MachineCloud;
   let backend: Server;
@@ -60,7 +59,6 @@ describe.each([
       {
         prefix: 'e2e-rtn',
         subnet: SUBNET,
-        isShared: kind === 'shared',
         backend: `http://127.0.0.1:${(backend.address() as AddressInfo).port}/state`,
         registry: registry.endpoint,
         image: registry.nameOf(valkey),

@@ -5,7 +5,6 @@ import { AlicloudProvider, Machine } from '../../simulator/lib';
 import { backupsOf } from '../../test/e2e/backup/saved';
 import { SmallFolder } from '../../test/e2e/backup/small-folder';
 import { DeployedRow } from '../../test/e2e/contract/deployed-row';
-import { dockerSite } from '../../test/e2e/contract/docker-site';
 import { ServersSite } from '../../test/e2e/contract/servers-site';
 import { expectUpgrade, PREVIOUS_RELEASE } from '../../test/e2e/contract/upgrade';
 import { EcsProd } from '../../test/e2e/ecs/prod';
@@ -59,8 +58,8 @@ describe(`an upgrade from ${PREVIOUS_RELEASE} with the package's images`, { time
   it('restarts each sidecar once, and keeps the metrics and the backups', async () => {
     const folder = await SmallFolder.create('e2e-backups-default-images');
     onTestFinished(() => folder.remove());
-    const { place } = dockerSite('rabbitmq', SUBNET);
-    const deployment = await DeployedRow.of('rabbitmq', { ...place, isWatched: true, backupTo: folder.path });
+    const place = { prefix: 'e2e-sidecar-images', subnet: SUBNET };
+    const deployment = await DeployedRow.of('valkey', { ...place, isWatched: true, backupTo: folder.path });
     onTestFinished(() => deployment.remove());
     deployment.use(earlier.app, 'contract');
     await deployment.mustApply();

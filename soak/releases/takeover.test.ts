@@ -4,7 +4,7 @@ import { ROOT } from '../../scripts/load';
 import { engineImages } from '../../scripts/engine-images';
 import type { ReleasedSettings } from '../../test/e2e/apps/released';
 import { Row } from '../../test/e2e/contract/row';
-import { Product, ROWS } from '../../test/e2e/contract/rows';
+import { ROWS } from '../../test/e2e/contract/rows';
 import { startsDuring } from '../../test/e2e/support/containers';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
@@ -14,13 +14,11 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 const PROGRAM = 'test/e2e/apps/released';
 // The products run one after the other, so they share a subnet.
 const SUBNET = '172.31.96.0/24';
-/** Deployment formats 3 and 4. `soak/upgrades` has format 5. */
-const CASES: readonly (readonly [Product, string])[] = [
-  ['kafka', '8d32646'],
+/** Deployment formats 3 and 4. `soak/upgrades` has format 5, for all five products. */
+const CASES: readonly (readonly [ReleasedSettings['product'], string])[] = [
   ['valkey', '8d32646'],
   ['zookeeper', '8d32646'],
   ['rabbitmq', 'a9ac1bb9'],
-  ['rocketmq', 'a9ac1bb9'],
 ];
 const versions = new Map<string, EarlierVersion>();
 

@@ -7,10 +7,8 @@ import {
   HaproxyListener,
   HaproxyPair,
   Images,
-  KafkaCluster,
   RabbitMqCluster,
   RabbitMqVersion,
-  RocketMqCluster,
   Secret,
   ValkeyReplication,
   ZooKeeperEnsemble,
@@ -50,28 +48,6 @@ const PRODUCTS = {
     for (const user of USERS)
       cluster.addUser(user, { password, permissions: [{ write: '.*', read: '^orders$' }] });
     return pairBefore(stack, common, HaproxyListener.amqp(cluster));
-  },
-  kafka: (stack, common, password) => {
-    const brokerProperties = { 'offsets.topic.num.partitions': 3, 'log.retention.hours': 240 };
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- earlier releases run this too
-    const cluster = new KafkaCluster(stack, 'kafka', { ...common, brokerProperties });
-    const orders = cluster.addTopic('orders');
-    for (const name of USERS) {
-      const user = cluster.addUser(name, { password });
-      orders.grantProduce(user);
-      orders.grantConsume(user, { groups: [name] });
-    }
-    return cluster.bootstrapServers.join(',');
-  },
-  rocketmq: (stack, common, password) => {
-    const cluster = new RocketMqCluster(stack, 'rocketmq', { ...common, groups: 1 });
-    cluster.addTopic('orders');
-    cluster.addConsumerGroup('orders');
-    for (const user of USERS) {
-      cluster.addUser(user, { password });
-      cluster.addAcl(user, { topics: ['*'], consumerGroups: ['*'], actions: ['Pub', 'Sub', 'Get'] });
-    }
-    return cluster.endpoints[0] ?? '';
   },
   zookeeper: (stack, common, password) => {
     const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', common);

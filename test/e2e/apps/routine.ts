@@ -5,7 +5,6 @@ import { Place } from './stack';
 
 /** Settings of the app `routine`. */
 export interface RoutineSettings extends Place {
-  readonly isShared: boolean;
   /** URL of the state. */
   readonly backend: string;
   readonly registry: string;
@@ -16,27 +15,21 @@ export interface RoutineSettings extends Place {
 
 /** Declares Valkey on three protected ECS machines, with a remote state. */
 export function declare(app: App, settings: RoutineSettings): void {
-  const { subnet, isShared, deletionProtection = true } = settings;
+  const { subnet, deletionProtection = true } = settings;
   const stack = new TerraformStack(app, 'local');
   new HttpBackend(stack, { address: settings.backend });
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
   const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
-  const common = {
+  const platform = new alicloud.SharedEcsPlatform(stack, 'ecs', {
+    name: 'shared',
+    machines: { instanceType: 'ecs.g8i.large', count: 3 },
     network: new alicloud.Network(stack, 'network', { cidr: subnet, zones }),
     machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
     docker: alicloud.DockerInstallation.fromDistribution(),
     images: brokers.Images.fromRegistry({ valkey: settings.image }),
     engine: { insecureRegistries: [settings.registry] },
     deletionProtection,
-  };
-  const machine = { instanceType: 'ecs.g8i.large' };
-  const platform = isShared
-    ? new alicloud.SharedEcsPlatform(stack, 'ecs', {
-        ...common,
-        name: 'shared',
-        machines: { ...machine, count: 3 },
-      })
-    : new alicloud.EcsPlatform(stack, 'ecs', { ...common, machines: { valkey: machine } });
+  });
   const cache = new brokers.ValkeyReplication(stack, 'cache', {
     platform,
     memoryMiB: 128,
