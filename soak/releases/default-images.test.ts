@@ -58,7 +58,8 @@ describe(`an upgrade from ${PREVIOUS_RELEASE} with the package's images`, { time
   it('restarts each sidecar once, and keeps the metrics and the backups', async () => {
     const folder = await SmallFolder.create('e2e-backups-default-images');
     onTestFinished(() => folder.remove());
-    const place = { prefix: 'e2e-sidecar-images', subnet: SUBNET };
+    // The app turns on JSON logs together with monitoring, and those need Valkey 9.
+    const place = { prefix: 'e2e-sidecar-images', subnet: SUBNET, series: '9.1' };
     const deployment = await DeployedRow.of('valkey', { ...place, isWatched: true, backupTo: folder.path });
     onTestFinished(() => deployment.remove());
     deployment.use(earlier.app, 'contract');
