@@ -5,6 +5,7 @@ import { CurrentEngine } from '../../test/e2e/engine/current-engine';
 import { useProgram } from '../../test/e2e/engine/program';
 import { expectBackAfterRestart, runningOn } from '../../test/e2e/engine/restart';
 import { Deployment } from '../../test/e2e/support/deployment';
+import { frugalImages } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-current';
 const SUBNET = '172.30.78.0/24';
@@ -41,7 +42,7 @@ describe("the README's stack on a current Docker, which a context names", () => 
   it('meets an engine of release 28 or later, which gives a container 1,024 open files', async () => {
     const release = await engine.docker('version', '--format={{.Server.Version}}');
     expect(Number.parseInt(release, 10)).toBeGreaterThanOrEqual(28);
-    const limit = ['--entrypoint=sh', 'rabbitmq:4.3.5', '-c', 'ulimit -Sn'];
+    const limit = ['--entrypoint=sh', frugalImages().rabbitmq, '-c', 'ulimit -Sn'];
     expect(await engine.docker('run', '--rm', '--network=none', ...limit)).toBe('1024');
   });
 

@@ -57,7 +57,8 @@ export class CurrentEngine {
   public async provideRabbitMq(): Promise<void> {
     const { rabbitmq, proxy } = frugalImages();
     await this.load(rabbitmq, proxy);
-    await this.docker('tag', rabbitmq, 'rabbitmq:4.3.5');
+    const { official = '' } = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
+    await this.docker('tag', rabbitmq, official);
     // Tag the image to skip its build, which newcomer.test.ts covers.
     await this.docker('tag', proxy, buildSpecFor('test', { kind: 'proxy', version: '3.2' }).name);
     await this.machine.must('mkdir /opt/node_modules');
