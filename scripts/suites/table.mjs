@@ -33,7 +33,7 @@ export const CI = [
  * @type {readonly (readonly [RegExp, 'alone' | 'heavy' | 'cluster' | 'light'])[]}
  */
 export const LOADS = [
-  [/^soak\/(architectures|timed)\//, 'alone'],
+  [/^soak\/(architectures|timed)\/|rejected-plan/, 'alone'],
   [/^(test\/(parsers|node|package)|simulator)\/|^test\/e2e\/(alicloud-|cdktn|scan|checker)/, 'light'],
   [/kafka|rocketmq|first-boots|power-cut|without-roll-out/, 'heavy'],
 ];

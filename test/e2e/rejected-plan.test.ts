@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { ROOT } from '../docs/repository';
 import { TestProject } from '../runner/project';
 
+// Runs alone, because cdktf has only 200 ms to read the output that is left when Terraform exits.
 it('cdktf deploy shows the error at the end of a long plan', () => {
   const project = new TestProject(`new brokers.DockerPlatform(stack, 'docker', { subnet: '172.26.184.0/24' });
     const postcondition = [{ condition: '\${self.input == 2}', error_message: 'This is the reason.' }];

@@ -29,6 +29,12 @@ export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
   const deployAll = (): Promise<CommandResult> => deployment.cdktf('deploy', '*', '--auto-approve');
   const move = (): Promise<CommandResult> => deployment.brokers('move', 'local', 'brokers', '--yes');
 
+  /** Reads the reason from a diff, because a deploy on a busy computer can drop it. */
+  async function expectRejection(stack: string, reason: string): Promise<void> {
+    await expectFailure(deployAll(), 'Invoking Terraform CLI failed');
+    await expectFailure(deployment.cdktf('diff', stack), reason);
+  }
+
   it('deploys the cluster beside a resource of the user', async () => {
     await deployment.mustApply();
     first = await deployment.outputs();
@@ -39,14 +45,14 @@ export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
 
   it('rejects a move into a wrapper, and plans no change once it is recorded', async () => {
     deployment.change({ movedTo: 'wrapper' });
-    await expectFailure(deployAll(), 'call recordMoves');
+    await expectRejection('local', 'call recordMoves');
     deployment.change({ recorded: ALL });
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
   it('rejects a move to another stack, in cdktf and in Terraform alone', async () => {
     deployment.change({ movedTo: 'stack', recorded: [] });
-    await expectFailure(deployAll(), 'npx cdktf-brokers move local brokers');
+    await expectRejection('local', 'npx cdktf-brokers move local brokers');
     await expectFailure(deployment.apply(), 'npx cdktf-brokers move local brokers');
   });
 
@@ -77,7 +83,7 @@ export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
 
   it('rejects the removal of recordMoves, which would rename the resources', async () => {
     deployment.change({ recorded: [] });
-    await expectFailure(deployAll(), 'call recordMoves');
+    await expectRejection('brokers', 'call recordMoves');
   });
 
   it('destroys the cluster from its new stack', async () => {
