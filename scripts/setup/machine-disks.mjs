@@ -61,6 +61,11 @@ export async function formatDisk(volume) {
   );
 }
 
+/** Writes the page cache of the disk in a volume to it. A second mount shares the cache of the first. */
+export async function flushDisk(volume) {
+  await inVolume(volume, `mkdir -p /mnt && mount ${DEVICE} /mnt && sync --file-system /mnt`);
+}
+
 /** Takes a snapshot of the disk in a volume. Data that is only in the kernel's page cache is not included. */
 export async function snapshotDisk(volume) {
   await inVolume(

@@ -6,7 +6,7 @@ const SIZE_MIB = 32_768;
 type Step = (volume: string) => Promise<void>;
 
 /** Lists what this file uses of `scripts/setup/machine-disks.mjs`. */
-interface MachineDisks extends Record<'formatDisk' | 'snapshotDisk' | 'revertDisk' | 'releaseDisk', Step> {
+interface MachineDisks extends Record<`${'format' | 'flush' | 'snapshot' | 'revert' | 'release'}Disk`, Step> {
   readonly DISK_LABEL: string;
   readonly createDisk: (volume: string, sizeMiB: number) => Promise<{ readonly device: string }>;
 }
@@ -28,6 +28,12 @@ export class Disks {
       this.devices.push(`/dev/${(await createDisk(volume, SIZE_MIB)).device}`);
       await formatDisk(volume);
     }
+  }
+
+  /** Flushes all writes so far, as the kernel does after `vm.dirty_expire_centisecs`. */
+  public async flush(): Promise<void> {
+    const { flushDisk } = await load<MachineDisks>('machine-disks');
+    await Promise.all(this.volumes.map(flushDisk));
   }
 
   /**

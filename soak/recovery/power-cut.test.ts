@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { DeployedRow } from '../../test/e2e/contract/deployed-row';
 import { Product } from '../../test/e2e/contract/rows';
@@ -7,11 +6,6 @@ import { Hosts } from '../../test/e2e/recovery/hosts';
 import { RECOVERY_SECONDS, unconsumedTraffic } from '../../test/e2e/recovery/scenario';
 
 const PLACE = { prefix: 'e2e-power-cut', subnet: '172.31.85.0/24' };
-/**
- * Linux writes a dirty page within 35 s, according to `vm.dirty_expire_centisecs` and
- * `vm.dirty_writeback_centisecs`.
- */
-const WRITE_BACK_MILLISECONDS = 45_000;
 
 /**
  * The guarantees in the manual: the product, whether it is configured to flush, and whether it keeps all
@@ -46,7 +40,10 @@ it.for(PROMISES)(
     const [traffic, consume] = await unconsumedTraffic(cluster);
     await traffic.goesOn(100);
     const older = traffic.keys;
-    if (keeps !== 'all') await pause(WRITE_BACK_MILLISECONDS);
+    if (keeps !== 'all') {
+      await disks.flush();
+      await traffic.goesOn(100);
+    }
     await hosts.freeze();
     const before = traffic.keys;
     await disks.cutPower(() => hosts.kill(...hosts.names));
