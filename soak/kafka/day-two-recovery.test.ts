@@ -118,7 +118,7 @@ it('recovers the quorum from a stale survivor, with what only the brokers know',
   await complaintOf(controller(1), /2 of 3 controllers have lost their metadata: .* recover-quorum$/);
   await hosts.recover(120);
   expect(hosts.followed.splice(0).join()).toMatch(
-    /newest metadata from broker [^]*all 3 controllers vote again$/,
+    /newest metadata, from broker [^]*all 3 controllers vote again$/,
   );
   await whole();
   expect((await traffic.stop()).lost).toEqual([]);
