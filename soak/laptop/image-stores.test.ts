@@ -50,12 +50,13 @@ function recipe(kind: string, series: string, base: string, lines: string): Buil
   return { name: `${PREFIX}/${kind}:${series}-0123`, kind, version: series, expected: series, base };
 }
 
+const RABBITMQ = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
 const OFFICIAL = {
   name: `${PREFIX}/official:1.0-0123`,
   kind: 'official',
   version: '1.0',
   expected: '1.0',
-  official: 'rabbitmq:4.3.5',
+  official: RABBITMQ.official ?? '',
 };
 const BUILT = recipe('built', '1.0', 'base:1', 'RUN echo "$http_proxy" >/build-proxy');
 const CARRIED: readonly TransferredImage[] = [
@@ -115,7 +116,7 @@ function useClientSettings(): void {
 beforeAll(async () => {
   network = await MachineNetwork.create(PREFIX, `${NET}.0/24`);
   laptop = await LaptopEngine.start(network, `${NET}.11`);
-  await laptop.publish('rabbitmq:4.3.5', 'base:1', 'named:1');
+  await laptop.publish(OFFICIAL.official, 'base:1', 'named:1');
   laptop.configure({
     proxies: { default: { httpProxy: PROXY, ftpProxy: PROXY, noProxy: 'localhost,127.0.0.1' } },
     ...{
@@ -162,9 +163,8 @@ describe.each(['containerd', 'classic'] as const)('a laptop with the %s image st
     it('uploads the other architecture to OSS, and pushes it to a registry', async () => {
       for (const order of [OFFICIAL, BUILT]) expect(await loaded([await upload(order)])).toEqual([OTHER]);
 
-      const order = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
-      const name = `${REGISTRY}/pushed/${order.name.split('/').at(-1)}-${OTHER}`;
-      const wanted = { name, order, architecture: OTHER, mirrors };
+      const name = `${REGISTRY}/pushed/${RABBITMQ.name.split('/').at(-1)}-${OTHER}`;
+      const wanted = { name, order: RABBITMQ, architecture: OTHER, mirrors };
       writeFileSync(join(folder, IMAGES_FILE), JSON.stringify([wanted]));
       writeFileSync(join(folder, 'cdk.tf.json'), '{}');
       await supplyImages({ name: 'prod', directory: folder }, { push: `${REGISTRY}/pushed` }, print);
