@@ -88,5 +88,5 @@ it('a deploy and status warn about the host whose image does not have the patch'
   const { code, output } = await cluster.deploy({ topics: { ...FOR_APPLICATIONS.topics, added: {} } });
   expect(output).toMatch(warning);
   expect(code).toBe(0);
-  expect((await cluster.deployment.brokers('status')).output).toMatch(warning);
+  expect((await cluster.deployment.brokers('status')).output.replace(/\s+/g, ' ')).toMatch(warning);
 });

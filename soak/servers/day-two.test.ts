@@ -58,7 +58,9 @@ it('grows to five machines and shrinks to three, and loses nothing', () =>
   underTraffic(deployment, 'growing and shrinking', async () => {
     use(1, 2, 3, 4, 5);
     const grown = await deployment.outputOf({ brokers: 5, caches: 5 });
-    expect(grown.match(/^\S+(?=: receiving )/gm)?.sort()).toEqual(servers.logins.slice(3));
+    // Each new machine gets the images of RabbitMQ and Valkey in separate transfers.
+    const receivers = servers.logins.slice(3).flatMap((login) => [login, login]);
+    expect(grown.match(/^\S+(?=: receiving )/gm)?.sort()).toEqual(receivers);
     expect(grown).toContain('orders-5: healthy');
     use(1, 2, 3);
     expect(await deployment.outputOf({ brokers: 3, caches: 3 })).toContain('orders: orders-5 leaves');
