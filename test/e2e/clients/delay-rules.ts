@@ -114,14 +114,16 @@ export function delayRules(login: () => RedisLogin, replicas: number): void {
       const [queue, redis] = [await open(), await clients().connect()];
       await queue.add(message('stored'));
       const { maxmemory = '0' } = await redis.configGet('maxmemory');
-      await redis.configSet('maxmemory', '1');
+      const { 'maxmemory-clients': buffers = '0' } = await redis.configGet('maxmemory-clients');
+      // The limit of client buffers is a percentage of maxmemory, and would disconnect every client.
+      await redis.configSet({ maxmemory: '1', 'maxmemory-clients': '0' });
       try {
         await expect(queue.add(message('refused'))).rejects.toThrow(/^OOM/);
         const handed = clients().consume(queue);
         await emptied(queue);
         expect(handed.map(({ id }) => id)).toEqual(['stored']);
       } finally {
-        await redis.configSet('maxmemory', maxmemory);
+        await redis.configSet({ maxmemory, 'maxmemory-clients': buffers });
       }
     });
 
