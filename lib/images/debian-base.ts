@@ -10,6 +10,8 @@ const PACKAGES = ['mmdebstrap', 'debian-archive-keyring'];
 /** Debian testing updates its package lists constantly, and apt would reject a mirror that lags behind. */
 const TESTING = 'forky';
 const IMPORT_SECONDS = 1800;
+/** Matches mmdebstrap's errors for an architecture whose programs this computer cannot run. */
+const NO_EMULATION = /arch-test|qemu/;
 
 /** Which Debian base image to build, and from which mirror. */
 export interface DebianBase {
@@ -25,9 +27,10 @@ export interface DebianBase {
  */
 export async function buildDebianBase(
   engine: Engine,
-  { name, suite, architecture, mirror }: DebianBase,
+  base: DebianBase,
   print: (line: string) => void,
 ): Promise<void> {
+  const { name, suite, architecture, mirror } = base;
   await provideMmdebstrap(print);
   print(`building Debian ${suite} from ${mirror}`);
   const folder = mkdtempSync(join(tmpdir(), 'brokers-debian-'));
@@ -41,7 +44,7 @@ export async function buildDebianBase(
     `${deb} ${mirror}-security ${suite}-security main`,
   ];
   try {
-    await run('mmdebstrap', args, `Debian cannot be built from ${mirror}; set another mirror in mirrors`);
+    await run('mmdebstrap', args, (reason) => explainBuildFailure(base, reason));
     await engine.require(
       ['import', `--platform=linux/${architecture}`, archive, name],
       `${name} cannot be imported`,
@@ -52,6 +55,13 @@ export async function buildDebianBase(
   }
 }
 
+/** Returns the error message, with its fix, for the last line of a failed mmdebstrap run. */
+export function explainBuildFailure({ architecture, mirror }: DebianBase, reason: string): string {
+  return NO_EMULATION.test(reason)
+    ? `Debian for ${architecture} cannot be built on this computer; set a registry in mirrors, or install the packages arch-test and qemu-user-static: ${reason}`
+    : `Debian cannot be built from ${mirror}; set another mirror in mirrors: ${reason}`;
+}
+
 async function provideMmdebstrap(print: (line: string) => void): Promise<void> {
   if (existsSync('/usr/bin/mmdebstrap') && existsSync(KEYRING)) return;
   if (process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get')) {
@@ -60,14 +70,18 @@ async function provideMmdebstrap(print: (line: string) => void): Promise<void> {
     );
   }
   print(`installing ${PACKAGES.join(' and ')}, because no registry is reachable`);
-  const failure = 'mmdebstrap cannot be installed';
-  await run('apt-get', ['update'], failure);
-  await run('apt-get', ['install', '--yes', '--no-install-recommends', ...PACKAGES], failure);
+  const explain = (reason: string) => `mmdebstrap cannot be installed: ${reason}`;
+  await run('apt-get', ['update'], explain);
+  await run('apt-get', ['install', '--yes', '--no-install-recommends', ...PACKAGES], explain);
 }
 
-async function run(program: string, args: readonly string[], failure: string): Promise<void> {
+async function run(
+  program: string,
+  args: readonly string[],
+  explain: (reason: string) => string,
+): Promise<void> {
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   await promisify(execFile)(program, args, { env, maxBuffer: Infinity }).catch((error: unknown) => {
-    throw new AgentError(`${failure}: ${lastLine((error as Error).message)}`);
+    throw new AgentError(explain(lastLine((error as Error).message)));
   });
 }
