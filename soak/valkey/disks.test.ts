@@ -19,6 +19,10 @@ const LAST_FILE = '$(ls -v appendonlydir/*.incr.aof | tail -n 1)';
 /** Overwrites the first byte of the command that has set the key `orders:last`. */
 const DAMAGE = `at=$(grep -ab -B4 orders:last ${LAST_FILE} | tail -n 5 | head -n 1 | cut -d - -f 1)
   printf x | dd of=${LAST_FILE} bs=1 seek=$at conv=notrunc status=none`;
+/** Appends an incomplete write and zeros. Keeps the file's time, since a later one would mark it as edited. */
+const TEAR = `touch -r ${LAST_FILE} /tmp/time
+  { printf '*3\\r\\n$3\\r\\nSE'; head -c 4096 /dev/zero; } >>${LAST_FILE}
+  touch -r /tmp/time ${LAST_FILE}`;
 const docker = (action: string, ...hosts: number[]) => must('docker', action, ...valkey.containers(hosts));
 let disks: HeldDisks;
 let primary = 0;
@@ -69,7 +73,7 @@ afterAll(() => valkey.remove());
 describe('a ValkeyReplication whose hosts were all down', () => {
   it('keeps every write after a loss of power has left zeros in all files', async () => {
     await docker('kill', ...HOSTS);
-    await onDisks(HOSTS, `printf '*3\\r\\n$3\\r\\nSE' >>${LAST_FILE}; head -c 4096 /dev/zero >>${LAST_FILE}`);
+    await onDisks(HOSTS, TEAR);
     await docker('start', ...HOSTS);
     expect(await copiesOf()).toBe(3);
     expect(await valkey.primaries()).toEqual([primary]);

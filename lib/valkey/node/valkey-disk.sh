@@ -48,10 +48,15 @@ name_manifest() {
   [[ -z $newest || $newest == "$(manifest)" ]] || mv "$newest" "$(manifest)"
 }
 
+# Prints the part that the server appends to.
+last_part() {
+  parts -name '*.incr.aof' | sort -V | tail -n 1
+}
+
 # Truncates the zeros that a power cut leaves in place of an unfinished write.
 cut_zeros() {
   local file modified
-  file=$(parts -name '*.incr.aof' | sort -V | tail -n 1)
+  file=$(last_part)
   [[ -s $file && $(tail -c 1 "$file" | tr -d '\0' | wc -c) == 0 ]] || return 0
   modified=$(find "$file" -printf '%T@')
   truncate --size="-$(tail -n 1 "$file" | wc -c)" "$file"
@@ -111,13 +116,15 @@ was_changed() {
 
 # Prints why the server cannot load the store, or would load only a part. Prints nothing for a sound one.
 damage() {
-  local log=$COPIES/trial.log code=0
+  local log=$COPIES/trial.log code=0 file modified
   [[ -d $STORE ]] || return 0
   [[ -e $(manifest) ]] || { echo 'its manifest is missing' && return; }
   [[ -z $(parts -name '*.base.rdb' -empty) ]] || { echo 'its base is empty' && return; }
   ! "$brand-check-aof" "$(manifest)" &>/dev/null || return 0
+  file=$(last_part)
+  [[ -z $file ]] || modified=$(find "$file" -printf '%T@')
   # That program also fails for a torn end, which the server repairs. A replica expires no key, so this writes
-  # nothing.
+  # nothing else.
   timeout -s KILL 3600 "${as_user[@]}" "$brand-server" "$COPIES/valkey.conf" --port 0 --tls-port 0 \
     --unixsocket "$COPIES/trial" --replicaof 127.0.0.1 "$SERVER" --pidfile '' --save '' \
     --loglevel notice &>"$log" &
@@ -126,6 +133,8 @@ damage() {
     sleep 0.1
   done
   wait $! || code=$?
+  # With a later time, a primary would yield to a replica that may lack its last writes.
+  [[ ! -e $file ]] || touch --date="@$modified" "$file"
   ((code != 1)) || tail -n 1 "$log" | sed 's/^[^#]*# //; s/: make a backup.*//'
   rm -f "$log"
 }

@@ -74,9 +74,9 @@ prepare_server() {
   local primary reason named='' written damaged repair gave_up=0
   tidy_disk
   own_home
-  written=$(last_write)
   waits 'checks its append-only file' >/dev/null
   damaged=$(damage)
+  written=$(last_write)
   for (( ; ; )); do
     primary=$(elected) || primary=''
     case $(role_at_start address="$ADDRESS" primary="$primary" damaged="$(flag test -n "$damaged")") in

@@ -1,0 +1,62 @@
+import { useValkeyContainer } from './valkey-container';
+
+/** The second at which the power was cut. */
+const CUT = 1_700_000_000;
+const FILE = 'appendonly.aof.1.incr.aof';
+const WRITE = String.raw`*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n`;
+const TORN = String.raw`*3\r\n$3\r\nSE`;
+const ZEROS = String.raw`\0\0\0\0`;
+/** The server takes all that follows this wrong length for an incomplete write. */
+const WRONG_LENGTH = String.raw`*3\r\n$9999\r\nSET\r\n`;
+
+const { output } = useValkeyContainer('power-cut', ['valkey-disk', 'valkey-role'], {
+  '/etc/server.conf': 'dir /var/lib/valkey\nappendonly yes\naof-timestamp-enabled yes\n',
+});
+
+const stamp = (second: number): string => String.raw`#TS:${second}\r\n`;
+
+/**
+ * Prepares the former primary, whose append-only file has `content`, and returns the last line that it prints.
+ * Its replica has restarted too, and wrote to its own disk 5 ms after the primary.
+ */
+async function preparePrimary(content: string, modified = CUT): Promise<string | undefined> {
+  const printed = await output(`set -uo pipefail
+    source valkey-common; source valkey-disk; source valkey-role
+    install -d -o "$user" "$COPIES" "$STORE"
+    cp /etc/server.conf "$COPIES/valkey.conf"
+    echo 'file ${FILE} seq 1 type i' >"$(manifest)"
+    printf '${content}' >"$STORE/${FILE}"
+    touch --date=@${modified} "$STORE/${FILE}" "$JOINED"
+
+    own_home() { chown -R "$user" "$HOME_FOLDER"; }
+    waits() { [[ $1 != 'waits to start'* ]] || { echo "$1"; exit; }; }
+    elected() { echo "$ADDRESS"; }
+    others() { echo replica; }
+    ask() { printf '%s\\n' role:slave slave_priority:0 db0:keys=1 written-${CUT}005; }
+    prepare_server
+    echo "starts with $(grep -ac SET "$STORE/${FILE}") write"`);
+  return printed.split('\n').at(-1);
+}
+
+describe('a Valkey primary after a power cut of all hosts', () => {
+  it.each([
+    ['a complete write', ''],
+    ['zeros', ZEROS],
+    ['an incomplete write', TORN],
+    ['an incomplete write and zeros', TORN + ZEROS],
+  ])('stays the primary if its file ends with %s', async (_name, end) => {
+    expect(await preparePrimary(stamp(CUT) + WRITE + end)).toBe('starts with 1 write');
+  });
+
+  it('lets the replica take over if the repair has removed complete writes', async () => {
+    expect(await preparePrimary(stamp(CUT - 60) + WRITE + WRONG_LENGTH + stamp(CUT) + WRITE)).toContain(
+      'must promote a replica with more',
+    );
+  });
+
+  it('lets the replica take over if its file was truncated later', async () => {
+    expect(await preparePrimary(stamp(CUT - 60) + WRITE + TORN, CUT + 60)).toContain(
+      'must promote a replica with more',
+    );
+  });
+});
