@@ -16,6 +16,17 @@ it('a proxy starts although its first request times out', async () => {
   expect(code, output).toBe(0);
 });
 
+it("a redelivery of another group's message ends before the offset advances, and blocks no response", async () => {
+  const source = readFileSync(join(__dirname, 'RemoteRedelivery.java'), 'utf8');
+  const script = `printf %s "$1" >/tmp/Main.java && java -cp '/opt/rocketmq/lib/*' /tmp/Main.java`;
+  const { output } = await runInImage('sh', '-c', script, 'sh', source);
+  expect(output.match(/(?<=^step: ).*/gm), output).toEqual([
+    'checkpoint stored',
+    'offset may advance',
+    'responses arrive',
+  ]);
+});
+
 it('only an image without the patch gives a warning', async () => {
   const command = ROCKETMQ.commands?.().imageWarnings ?? [];
   expect(await runInImage(...command)).toMatchObject({ code: 0, output: '' });
