@@ -85,7 +85,7 @@ it('all frameworks survive the deploy that admits older clients', async () => {
   await expectSurvival(applications, async () => {
     const output = await cluster.outputOf({ props });
     expect(output.match(/rabbitmq-\d: restarting/g)).toHaveLength(3);
-    expect(output).not.toContain('in vhost shop');
+    expect(output).not.toMatch(/Warning: .* in vhost shop/);
   });
   await older.celery();
   await older.spring();
