@@ -60,7 +60,7 @@ beforeAll(async () => {
         password: host.secret(LOGIN.password),
         to: ['a@example.com', 'b@example.com'],
       },
-      authority: readFileSync(issued.authority.certificate, 'utf8'),
+      certificateAuthority: readFileSync(issued.authority.certificate, 'utf8'),
       ...changes,
     });
   const notify = [
