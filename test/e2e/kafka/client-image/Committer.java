@@ -1,12 +1,15 @@
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Commits rising offsets for a group. Fetches its offset before each commit, which would hide the loss of the last one. */
 final class Committer {
     private static final int PAUSE_MILLISECONDS = 1000;
+    /** Fetches as a consumer does. Otherwise a new coordinator reads only up to its high watermark, which can lag behind. */
+    private static final ListConsumerGroupOffsetsOptions STABLE = new ListConsumerGroupOffsetsOptions().requireStable(true);
 
     private final Admin admin;
     private final String group;
@@ -22,7 +25,7 @@ final class Committer {
     void commit() throws InterruptedException {
         for (long offset = 1; ; Thread.sleep(PAUSE_MILLISECONDS)) {
             try {
-                OffsetAndMetadata stored = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().get(partition);
+                OffsetAndMetadata stored = admin.listConsumerGroupOffsets(group, STABLE).partitionsToOffsetAndMetadata().get().get(partition);
                 Clients.tell("fetched " + group + " " + (stored == null ? 0 : stored.offset()));
                 admin.alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(offset))).all().get();
                 Clients.tell("committed " + group + " " + offset);
