@@ -60,7 +60,7 @@ beforeAll(async () => {
         password: host.secret(LOGIN.password),
         to: ['a@example.com', 'b@example.com'],
       },
-      certificateAuthority: readFileSync(issued.authority.certificate, 'utf8'),
+      authority: readFileSync(issued.authority.certificate, 'utf8'),
       ...changes,
     });
   const notify = [
@@ -104,7 +104,7 @@ it('follows changed receivers without a restart, and gives the reason of each re
     Notify.slack({ url: host.secret(robots.url('slack')) }),
     Notify.webhook({ url: host.secret(`http://127.0.0.1:1/${robots.token}`) }),
     mailTo(starttls, { password: host.secret('another password') }),
-    mailTo(implicit, { certificateAuthority: undefined }),
+    mailTo(implicit, { authority: undefined }),
     mailTo(starttls, { to: ['a@example.com', 'c@example.com'] }),
   ];
   await host.change({ ...alerting, notify });
