@@ -107,6 +107,28 @@ describe('a host', () => {
     ...first,
     services: first.services.flatMap((service) => ['a', 'b'].map((name) => ({ ...service, name }))),
   };
+
+  it.each([
+    ['app-1', first, ''],
+    ['app-1', several, 'app-1-a\n'],
+    ['app-1-a', several, 'app-1\n'],
+  ])('names the deploy if a restart finds that %s has been removed', async (name, host, stdout) => {
+    const engine = new FakeEngine((line) => {
+      if (line.startsWith('ps ')) return { stdout };
+      return line.endsWith(` ${name}`) ? { code: 1, stderr: 'No such container' } : undefined;
+    });
+    await expect(serviceOn(engine, host).restart()).rejects.toThrow(
+      `there is no container ${name}. To recreate it: npx cdktf deploy ${AGENT_GROUP.stack}`,
+    );
+  });
+
+  it("gives the engine's reason if an existing container cannot be restarted", async () => {
+    const engine = new FakeEngine((line) =>
+      line.startsWith('ps ') ? { stdout: 'app-1\n' } : { code: 1, stderr: 'no space left' },
+    );
+    await expect(serviceOn(engine).restart()).rejects.toThrow('cannot be restarted: no space left');
+  });
+
   const inspecting = (container: string, answer: string): FakeEngine =>
     running((line) => {
       if (!line.startsWith('inspect') || line.includes('ExitCode')) return undefined;

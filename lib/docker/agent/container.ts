@@ -162,3 +162,9 @@ async function isGoneOr(engine: Engine, name: string, states: readonly string[])
   const state = await engine.inspect(name, '{{.State.Status}}');
   return state === undefined || states.includes(state);
 }
+
+/** @throws AgentError if `container` has been removed, with the command that recreates it */
+export async function assertContainerExists(engine: Engine, container: string, stack: string): Promise<void> {
+  if (!(await engine.has(container)))
+    throw new AgentError(`there is no container ${container}. To recreate it: npx cdktf deploy ${stack}`);
+}

@@ -7,7 +7,7 @@ import { otherMainService } from '../../rollout/agent/main-service';
 import { ReadyTimeout } from '../../rollout/agent/ready-timeout';
 import { SerialQueue } from '../../rollout/agent/serial-queue';
 import { ServiceState } from '../../rollout/rules/control';
-import { createContainer, removeContainer, stopContainer, valueOf } from './container';
+import { assertContainerExists, createContainer, removeContainer, stopContainer, valueOf } from './container';
 import { GROUP_LABEL } from './labels';
 import { containerName } from './container-name';
 import { dockerData } from './docker-data';
@@ -62,7 +62,10 @@ export class DockerService extends ContainerService {
     const { code, stderr } = await this.timeout.run(stopTimeoutSeconds + 60, (seconds) =>
       this.engine.run(['restart', '--time', String(stopTimeoutSeconds), this.container], undefined, seconds),
     );
-    if (code !== 0) throw new AgentError(`the container cannot be restarted: ${engineReason(stderr)}`);
+    if (code !== 0) {
+      await assertContainerExists(this.engine, this.container, this.group.stack);
+      throw new AgentError(`the container cannot be restarted: ${engineReason(stderr)}`);
+    }
     await this.startup.awaitStart();
   }
 

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { createNetworkHolder, removeContainer, valueOf } from './container';
+import { assertContainerExists, createNetworkHolder, removeContainer, valueOf } from './container';
 import { holderBesideMain, holderName } from './container-name';
 import { otherMainService } from '../../rollout/agent/main-service';
 import { AgentError, Engine } from '../../rollout/agent/engine';
@@ -74,6 +74,7 @@ export class HostNetwork {
   /** Starts the holder of the address if it has stopped. The services cannot start without it. */
   public async resume(): Promise<void> {
     if (this.sharedOf === undefined || (await this.holder()) !== undefined) return;
+    await assertContainerExists(this.engine, this.sharedOf, this.group.stack);
     await this.engine.require(
       ['start', this.sharedOf],
       'the container that holds its address cannot be started',
