@@ -389,6 +389,15 @@ describe('several services of a host', () => {
     expect(await declared(both, 'app').inspect()).toMatchObject({ presence: 'running', current: true });
   });
 
+  it('restart after the container with their address has stopped, but not after its removal', async () => {
+    await started(both);
+    await docker('stop', '--time', '0', NAME);
+    await declared(both, 'app').restart();
+    expect(await declared(both, 'app').inspect()).toMatchObject({ presence: 'running' });
+    await docker('rm', '--force', '--volumes', NAME);
+    await expect(declared(both, 'app').restart()).rejects.toThrow('To recreate it: npx cdktf deploy');
+  });
+
   it('are down while nobody holds their address, and are made with it', async () => {
     await started(both);
     await docker('rm', '--force', '--volumes', NAME);
