@@ -8,8 +8,10 @@ import {
   inside,
   inspected,
   NAME,
+  reloaded,
   removeContainers,
   removeNetwork,
+  rolledOut,
   started,
   startedByPreviousVersion,
   write,
@@ -17,23 +19,6 @@ import {
 
 /** Runs `docker`, which must succeed. */
 const docker = (...args: readonly string[]): Promise<string> => must('docker', ...args);
-
-/** Runs a whole delivery: installs the files, has the software read them, and records that. */
-async function rolledOut(what: Declared): Promise<readonly string[]> {
-  const service = declared({ ...RELOADING, ...what });
-  if ((await service.inspect()).current) return [];
-  const changes = await service.put();
-  if (changes.some(({ effect }) => effect === 'reload')) await service.reload();
-  await service.settled();
-  return changes.map(({ effect, path }) => `${effect} ${path}`);
-}
-
-const RELOADING: Declared = {
-  operations: { reload: ['sh', '-c', 'cat /etc/app.conf >>/tmp/reloaded; test ! -e /tmp/refuse'] },
-};
-
-/** The file contents that the software was asked to read, in order. */
-const reloaded = async (): Promise<string> => (await content('/tmp/reloaded')) ?? '';
 
 beforeAll(createNetwork);
 afterEach(removeContainers);

@@ -191,3 +191,20 @@ function requestOf({
     readyTimeoutSeconds: 10,
   };
 }
+
+/** Runs a whole delivery: installs the files, has the software read them, and records that. */
+export async function rolledOut(what: Declared): Promise<readonly string[]> {
+  const service = declared({ ...RELOADING, ...what });
+  if ((await service.inspect()).current) return [];
+  const changes = await service.put();
+  if (changes.some(({ effect }) => effect === 'reload')) await service.reload();
+  await service.settled();
+  return changes.map(({ effect, path }) => `${effect} ${path}`);
+}
+
+const RELOADING: Declared = {
+  operations: { reload: ['sh', '-c', 'cat /etc/app.conf >>/tmp/reloaded; test ! -e /tmp/refuse'] },
+};
+
+/** The file contents that the software was asked to read, in order. */
+export const reloaded = async (): Promise<string> => (await content('/tmp/reloaded')) ?? '';
