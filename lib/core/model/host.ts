@@ -55,14 +55,27 @@ export interface GroupSpec {
   /** Runs in every roll-out, once all hosts are healthy. Must be idempotent. */
   readonly joinedCommand?: Command;
   /**
+   * Applies those declarations that need no other host, such as a retention, and prints each change. Runs on
+   * a healthy host while unhealthy hosts delay `joinedCommand`, whose names are its arguments. It must place
+   * no replicas, and must do nothing in a cluster that `joinedCommand` has never run in.
+   * @default a reload applies them
+   */
+  readonly degradedCommand?: Command;
+  /**
    * Prints a line for each way in which the running group differs from its declarations. Changes nothing.
+   * A line is a sentence with both values, or has fields that are separated by tabs:
+   * - `kept SUBJECT RUNNING DECLARED CODE REVERT`: a value that was changed by hand, and that no command of
+   *   the group reverts, because that could delete data. `CODE` is the line that adopts it. `REVERT` follows
+   *   `cdktf-brokers cli STACK CLUSTER --`, and is quoted for a shell.
+   * - `password SUBJECT`: a password that was changed by hand. A command that reverts it prints this too.
    * @default `status` compares only the files
    */
   readonly driftCommand?: Command;
   /** Fixes the drift that `driftCommand` reports, and prints each change. @default `joinedCommand` */
   readonly repairCommand?: Command;
   /**
-   * Whether the three commands above run on every host in turn, for servers that share no state.
+   * Whether `joinedCommand`, `driftCommand` and `repairCommand` run on every host in turn, for servers that
+   * share no state.
    * @default false
    */
   readonly joinsEachHost?: boolean;

@@ -112,6 +112,10 @@ export interface ServiceOperations {
    * - `--wait SECONDS`: wait up to this long.
    * - `--explain`: print all reasons.
    * - `--without HOST`, repeatable: ignore that this host is missing or unhealthy.
+   *
+   * While the variable `IGNORE_ALARMS` is set, it ignores conditions that only stop writes, such as an alarm
+   * on any host. Exit code 77 means that an operator has taken this service out of service, so that a deploy
+   * neither waits for it nor restarts it.
    */
   readonly ready: Command;
   /**
@@ -146,6 +150,13 @@ export interface ServiceOperations {
    * @default they suffice
    */
   readonly fits?: Command;
+  /**
+   * Prints a `kept` line, as `GroupSpec.driftCommand` does, for each kept value that a restart would lose.
+   * Any line prevents the stop. If the deploy brings new files, the variable `STAGED_FILES` names a folder
+   * that has them under their paths. Exit code 69 means that the software does not respond.
+   * @default a restart loses no such value
+   */
+  readonly lostByRestart?: Command;
   /**
    * Prints a short reason if the running software needs a restart, and nothing otherwise. Runs before and
    * after files are installed, so it can determine which changed settings apply at run time.
