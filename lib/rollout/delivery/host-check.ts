@@ -14,6 +14,8 @@ import { AgentProgram } from './agent-program';
 import { Computed, InputTemplate, renderInput } from './input-template';
 import { RequestFile } from './request-file';
 
+const NO_FIX = 'The plan includes no change for this.';
+
 /** What the check needs to know of its group. */
 export interface HostCheckProps<Input> {
   readonly group: GroupSpec;
@@ -84,15 +86,17 @@ export function askInPlan<Input extends AgentInput = AgentInput>(
   const warn = (id: 'differences' | 'unchecked', heading: string, advice: string): void => {
     // A warning prints its condition and the values in it.
     const isEmpty = new TerraformLocal(own, `no-${id}`, `\${${isDeployed} ? ${read(id)} == "" : true}`);
-    const errorMessage = `${heading}\n\${${read(id)}}\n${terraformText(advice)}`;
+    const errorMessage = `${heading}\n\${${read(id)}}\n${advice}`;
     new TerraformCheck(own, id, [{ condition: `\${local.${isEmpty.friendlyUniqueId}}`, errorMessage }]);
   };
+  // A value that is kept differs too, but starts no step.
+  const effect = `%{ if ${read('rollOut')} == "true" }${terraformText(fix)}%{ else }${NO_FIX}%{ endif }`;
   // The apply prints the warnings again, after its repairs.
-  warn('differences', `When the plan was made, ${subject} differed from the code:`, fix);
+  warn('differences', `When the plan was made, ${subject} differed from the code:`, effect);
   warn(
     'unchecked',
     `The plan could not check all of ${subject}:`,
-    `For details: npx cdktf-brokers status ${TerraformStack.of(scope).node.id}`,
+    `For details: npx cdktf-brokers status ${terraformText(TerraformStack.of(scope).node.id)}`,
   );
   return read;
 }
