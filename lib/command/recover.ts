@@ -8,7 +8,11 @@ import { Project } from './project';
 import { command, UsageError } from './usage';
 
 const MORE = `Use it when machines or disks will not come back. It prints what may be lost, and asks. It
-changes nothing if no recovery is needed, or if the missing hosts are only cut off.
+changes nothing if no recovery is needed.
+
+A host that does not answer may only be cut off, and still serve clients. The command cannot
+tell, so it stops. Switch that machine off first. Unless it is an ECS instance, also set
+BROKERS_WITHOUT to its address.
 
 After lost disks, it lets the servers that wait for them continue with the remaining data.
 When only one host is left:

@@ -45,8 +45,20 @@ export class GroupRecovery {
     const { stack, name: group } = this.group.declared;
     const { survivorLimit } = this.recovery;
     const reports = await this.askServers();
-    this.assertAllKnown(reports);
-    return planRecovery({ stack, group, ...defined({ host, survivorLimit }) }, reports);
+    this.assertGone(
+      reports.filter(({ isUnknown }) => isUnknown),
+      'the state of these hosts is unknown',
+      'Restore your access. If the machines are gone for good',
+    );
+    const plan = planRecovery({ stack, group, ...defined({ host, survivorLimit }) }, reports);
+    // Comes last, so that nobody switches off machines for a recovery that is not needed or not possible.
+    this.assertGone(
+      reports.filter(({ isSilent }) => isSilent),
+      'these hosts do not answer, and may still serve clients',
+      'If they are only cut off, repair the network: a recovery gives up what they have confirmed since.\n' +
+        'Otherwise switch them off first. If they are off, and this message stays',
+    );
+    return plan;
   }
 
   /**
@@ -61,19 +73,24 @@ export class GroupRecovery {
     return steps.some(({ action }) => action === ALONE) ? 0 : this.awaitOutcome(steps);
   }
 
-  /** A host that cannot be asked may be running, with the data that a recovery gives up. */
-  private assertAllKnown(reports: readonly ServerReport[]): void {
+  /**
+   * A host that cannot be asked may be running, with the data that a recovery gives up.
+   * @throws AgentError unless the user has confirmed that the machines of `unasked` are gone
+   */
+  private assertGone(unasked: readonly ServerReport[], state: string, advice: string): void {
     const { name, hosts } = this.group.declared;
-    const unknown = hosts.flatMap(({ name: host, address }) => {
-      const report = reports.find((each) => each.host === host && each.isUnknown);
-      return report && !listConfirmed('without').includes(address)
-        ? `${host} (${address}): ${report.down}`
-        : [];
+    const found = hosts.flatMap(({ name: host, address }) => {
+      const report = unasked.find((each) => each.host === host);
+      return report === undefined ? [] : { address, text: `${host} (${address}): ${report.down}` };
     });
-    if (unknown.length === 0) return;
+    const confirmed = listConfirmed('without');
+    const open = found.filter(({ address }) => !confirmed.includes(address));
+    if (open.length === 0) return;
+    const addresses = [...confirmed, ...open.map(({ address }) => address)];
+    const reasons = open.map(({ text }) => text);
     throw new AgentError(
-      `${lines(`${name} cannot be recovered while the state of these hosts is unknown:`, unknown)}\n` +
-        `Restore your access. If a machine is gone for good, add its address to ${CONFIRMATION_VARIABLES.without}.`,
+      `${lines(`${name} cannot be recovered while ${state}:`, reasons)}\n` +
+        `${advice}, run the command again with ${CONFIRMATION_VARIABLES.without}=${addresses.join()}`,
     );
   }
 
@@ -124,11 +141,13 @@ export class GroupRecovery {
     const gone = this.group.hosts.gone.filter(({ service }) => !isSidecar(service));
     return [
       ...(await inParallel(this.servers, (server) => this.askServer(server))),
-      ...gone.map(({ host, service, problem = 'is unreachable', isUnknown = false }) => ({
+      ...gone.map(({ host, service, problem = 'is unreachable', isUnknown = false, causes = [] }) => ({
         host,
         service,
         down: problem,
         isUnknown,
+        // Only this cause says that the platform has found the machine stopped, deleted or empty.
+        isSilent: !isUnknown && !causes.some(({ name }) => name === 'missing'),
       })),
     ];
   }
@@ -142,17 +161,20 @@ export class GroupRecovery {
       const [action = '', ...effects] = output.split('\n');
       return action === '' ? server : { ...server, action, effects };
     } catch (error) {
-      const denial = findAccessProblem(error);
-      if (denial !== undefined) return { ...server, down: denial.reason, isUnknown: true };
+      if (findAccessProblem(error) !== undefined) return { ...server, ...describeFailure(error) };
       const obstacle = problemOf(error);
       // A machine that is listed as running may still be unreachable.
-      const down = await service.engine
+      const state = await service.engine
         .whyDown(service.container)
-        .catch((failure: unknown) => findAccessProblem(failure) ?? problemOf(failure));
-      if (typeof down === 'object') return { ...server, down: down.reason, isUnknown: true };
-      return down === undefined ? { ...server, obstacle } : { ...server, down };
+        .then((down) => (down === undefined ? { obstacle } : { down }), describeFailure);
+      return { ...server, ...state };
     }
   }
+}
+
+function describeFailure(error: unknown): Pick<ServerReport, 'down' | 'isUnknown' | 'isSilent'> {
+  const denial = findAccessProblem(error);
+  return denial ? { down: denial.reason, isUnknown: true } : { down: problemOf(error), isSilent: true };
 }
 
 function isSameAction(one: RecoveryStep, other: RecoveryStep): boolean {

@@ -26,6 +26,8 @@ export interface ServerReport extends Pick<RecoveryStep, 'host' | 'service'> {
   readonly down?: string;
   /** Whether `down` only says why this computer cannot ask it. */
   readonly isUnknown?: boolean;
+  /** Whether `down` only says that its machine or Docker engine does not answer. */
+  readonly isSilent?: boolean;
 }
 
 /** What the user confirms. */
@@ -62,8 +64,13 @@ export function planRecovery(scope: RecoveryScope, reports: readonly ServerRepor
   if (steps.length === 0) throw reject(scope, explainNoStep(scope, reports));
   const survivor = steps.find(({ action }) => action === ALONE);
   if (survivor !== undefined) assertAlone(scope, survivor.host, reports);
-  const down = listDown(reports);
+  const [down, obstacles] = [listDown(reports), listObstacles(reports)];
+  const unasked = listHosts(reports.filter(({ isSilent, isUnknown }) => isSilent === true || isUnknown));
   const warning = [
+    ...(unasked.length > 0
+      ? [`${unasked.join(', ')} cannot be reached, and may still serve clients unless switched off.`]
+      : []),
+    ...(obstacles.length > 0 ? [lines('These hosts are running, but report an error:', obstacles)] : []),
     ...(down.length > 0
       ? [lines('If you can bring these back, do that instead. It loses nothing:', down)]
       : []),
@@ -90,9 +97,7 @@ function assertAlone(scope: RecoveryScope, survivor: string, reports: readonly S
 function explainNoStep({ group, survivorLimit }: RecoveryScope, reports: readonly ServerReport[]): string {
   const running = listHosts(reports.filter(({ down }) => down === undefined));
   const limit = 2 * running.length > listHosts(reports).length ? undefined : survivorLimit;
-  const obstacles = reports.flatMap(({ host, obstacle }) =>
-    obstacle === undefined ? [] : `${host}: ${obstacle}`,
-  );
+  const obstacles = listObstacles(reports);
   if (limit === undefined && obstacles.length === 0)
     return `${group} needs no recovery: no server reports a lost majority, or waits for lost data.`;
   const reasons = lines(`${group} cannot be recovered now:`, [...obstacles, ...listDown(reports)]);
@@ -101,6 +106,10 @@ function explainNoStep({ group, survivorLimit }: RecoveryScope, reports: readonl
 
 function listHosts(reports: readonly ServerReport[]): readonly string[] {
   return [...new Set(reports.map(({ host }) => host))];
+}
+
+function listObstacles(reports: readonly ServerReport[]): readonly string[] {
+  return reports.flatMap(({ host, obstacle }) => (obstacle === undefined ? [] : `${host}: ${obstacle}`));
 }
 
 function listDown(reports: readonly ServerReport[]): readonly string[] {
