@@ -2,6 +2,7 @@
 import { isSidecar } from '../core/model/sidecar';
 import { explainUnknownHosts, HostStatus } from '../rollout/agent/host-status';
 import { DeclaredService } from '../rollout/agent/request';
+import { SingleReplicasAnswer } from '../rollout/agent/single-replicas';
 
 /** A host that is to be replaced, and what its group reports. */
 export interface ReplacedHost {
@@ -15,7 +16,7 @@ export interface ReplacedHost {
   };
   readonly statuses: readonly HostStatus[];
   /** Sentences about the queues or topics that have no replica on another host. */
-  readonly singleReplicas: readonly string[];
+  readonly singleReplicas: SingleReplicasAnswer;
 }
 
 /** What is known of the host's machine. */
@@ -23,15 +24,17 @@ export interface MachineFacts {
   /** Whether an instance runs, so that a host that does not answer may still serve clients. */
   readonly mayServeUnseen: boolean;
   readonly losesData: boolean;
+  /** Whether the user has confirmed that it is gone, although its address rejects the login. @default false */
+  readonly isGone?: boolean;
 }
 
 /** Lists the reasons not to replace the host now. */
 export function findObjections(
   replaced: ReplacedHost,
-  { mayServeUnseen, losesData }: MachineFacts,
+  { mayServeUnseen, losesData, isGone = false }: MachineFacts,
 ): readonly string[] {
   const { host, statuses } = replaced;
-  const unknown = explainUnknownHosts(statuses);
+  const unknown = explainUnknownHosts(statuses.filter((each) => !isGone || each.host !== host));
   if (unknown.length > 0) return unknown;
   const servers = statuses.filter(({ service }) => !isSidecar(service));
   const own = servers.filter((each) => each.host === host);
@@ -45,9 +48,7 @@ export function findObjections(
       ...own
         .filter(({ mayStop }) => mayStop === false)
         .map(({ neededFor }) => `${host} must not stop: ${neededFor}`),
-      ...(losesData && hasOnlyReplica(replaced)
-        ? [`${host} has data without a replica on another host.`, ...replaced.singleReplicas]
-        : []),
+      ...(losesData ? findDataObjections(replaced, own) : []),
     ];
   }
   // A broken host can make its running peers unhealthy, and replacing it is then the fix.
@@ -72,16 +73,34 @@ export function describeInterruption({
     runs
       ? `${host} stops, and its clients must reconnect to the other hosts of ${group.name}.`
       : `${host} is down or unreachable, so it is not drained.`,
-    ...singleReplicas,
+    ...describeSingleReplicas(host, singleReplicas),
   ];
 }
 
-function hasOnlyReplica({ host, group, singleReplicas }: ReplacedHost): boolean {
+/** A disk is deleted only after all questions about its data were answered. */
+function findDataObjections(replaced: ReplacedHost, own: readonly HostStatus[]): readonly string[] {
+  const { host, singleReplicas } = replaced;
+  const isOnly = hasOnlyReplica(replaced) || (!('failure' in singleReplicas) && singleReplicas.length > 0);
+  const isUnasked = own.some((each) => isHealthy(each) && each.mayStop === undefined);
+  return [
+    ...(isOnly ? [`${host} has data without a replica on another host.`] : []),
+    ...describeSingleReplicas(host, singleReplicas),
+    ...(isUnasked ? [`It is unknown whether ${host} may stop, because its files differ from the code.`] : []),
+  ];
+}
+
+function describeSingleReplicas(host: string, answer: SingleReplicasAnswer): readonly string[] {
+  return 'failure' in answer
+    ? [`It is unknown whether ${host} has data without a replica on another host: ${answer.failure}`]
+    : answer;
+}
+
+function hasOnlyReplica({ host, group }: ReplacedHost): boolean {
   const setsOn = (isOwn: boolean): readonly string[] =>
     group.hosts
       .filter(({ name }) => (name === host) === isOwn)
       .flatMap(({ services }) => services.flatMap(({ data }) => data?.replicaSet ?? []));
-  return singleReplicas.length > 0 || setsOn(true).some((set) => !setsOn(false).includes(set));
+  return setsOn(true).some((set) => !setsOn(false).includes(set));
 }
 
 function isHealthy({ problem }: HostStatus): boolean {

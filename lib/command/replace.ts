@@ -1,7 +1,9 @@
 import { Command } from 'commander';
+import { CONFIRMATION_VARIABLES, readVariable } from '../core/model/confirmation';
 import { Block, referencesIn } from '../core/terraform/references';
 import { REPLACED_HOST_VARIABLE } from '../docker/agent/input';
 import { GroupStatus } from '../rollout/agent/drift';
+import { SingleReplicasAnswer } from '../rollout/agent/single-replicas';
 import { askAgent, runAgent } from '../rollout/status/stack-agents';
 import { chooseMachine, ChosenMachine } from './chosen-machine';
 import { AccountAgent } from './cloud-accounts';
@@ -84,7 +86,9 @@ async function replaceInstance(
   ];
   if (!(await replacement.propose(name, effects, [instance, ...diskAttachments]))) return;
   await runUnprotected(account, old, () =>
-    replacement.apply().catch((error: unknown) => {
+    replacement.apply().catch(async (error: unknown) => {
+      // The address can be the cause only if the old machine is deleted, and no new one was created.
+      if (!(await replacement.isMissing(instance))) throw error;
       throw new Error(`${(error as Error).message}\n${LATE_ADDRESS}`);
     }),
   );
@@ -105,25 +109,34 @@ async function replaceContainers(machine: ChosenMachine, options: Options): Prom
 }
 
 async function explainServer(machine: ChosenMachine): Promise<never> {
-  const { stack, name } = machine;
+  const { stack, name, address = '' } = machine;
+  const isGone = readVariable('without').includes(address);
+  const confirmation = `${CONFIRMATION_VARIABLES.without}=${address}`;
+  const ifUnknown = `If ${name} is broken, shut it down. If its address still answers then, set ${confirmation}.`;
   throw new Error(
     [
-      ...(await checkHosts(machine, { mayServeUnseen: false, losesData: true })),
+      ...(await checkHosts(
+        machine,
+        { mayServeUnseen: false, losesData: true, isGone },
+        isGone ? [] : [ifUnknown],
+      )),
       `The safety checks have passed. Nothing was changed, because ${name} is your own server. To replace it:`,
       '  1. Shut it down. Wipe it before it rejoins the network.',
       '  2. Put the new server at the same position in machines.',
-      `  3. Run: ${formatDeployCommand(stack)}`,
+      `  3. Run: ${isGone ? `${confirmation} ` : ''}${formatDeployCommand(stack)}`,
     ].join('\n'),
   );
 }
 
 /**
  * Returns what the replacement interrupts. The deploy checks again, under the lock, before it stops a host.
+ * @param ifUnknown the advice if this computer has no access to the machine, but to all others
  * @throws Error with all objections
  */
 async function checkHosts(
   { stack, name, hosts }: ChosenMachine,
   facts: MachineFacts,
+  ifUnknown: readonly string[] = [],
 ): Promise<readonly string[]> {
   if (hosts.length > 0) console.log(`${name}: running the safety checks`);
   const replaced = await Promise.all(
@@ -131,15 +144,19 @@ async function checkHosts(
       host,
       group: agent.request,
       statuses: ((await askAgent(agent, { command: 'status' })) as GroupStatus).hosts,
-      singleReplicas: (await askAgent(agent, { command: 'single-replicas', host })) as readonly string[],
+      singleReplicas: (await askAgent(agent, { command: 'single-replicas', host })) as SingleReplicasAnswer,
     })),
   );
   const objections = replaced.flatMap((each) => findObjections(each, facts));
   if (objections.length === 0) return replaced.flatMap(describeInterruption);
+  const isOnlyUnknown = replaced.every(({ host, statuses }) =>
+    statuses.every((each) => (each.isUnknown === true) === (each.host === host)),
+  );
   throw new Error(
     [
       `It is not safe to replace ${name} now:`,
       ...objections.map((line) => `  ${line}`),
+      ...(isOnlyUnknown ? ifUnknown : []),
       `Nothing was changed. For the next step: npx cdktf-brokers status ${stack.name}`,
     ].join('\n'),
   );

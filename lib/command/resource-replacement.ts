@@ -119,6 +119,14 @@ export class ResourceReplacement {
     );
   }
 
+  /** Whether the state is now known to have no resource at `address`. */
+  public isMissing(address: string): Promise<boolean> {
+    return TerraformState.pullForChange(this.terraform, this.stack.name).then(
+      (state) => !state.has(address),
+      () => false,
+    );
+  }
+
   private checkPending(): void {
     const { name } = this.stack;
     this.pending = findPendingChanges(this.ordinary, this.configuration, this.addresses);

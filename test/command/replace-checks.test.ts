@@ -16,6 +16,8 @@ const STATES = {
   healthy: { configuration: 'c', mayStop: true },
   needed: { configuration: 'c', mayStop: false, neededFor: 'a replica is behind' },
   broken: { configuration: 'c', problem: 'disk alarm' },
+  unasked: { configuration: 'c' },
+  denied: { problem: 'no key', isUnknown: true as const },
   down: { problem: 'is stopped' },
 };
 type State = keyof typeof STATES;
@@ -24,7 +26,7 @@ const LOSES = { ...KEEPS, losesData: true };
 const HANGS = { ...KEEPS, mayServeUnseen: true };
 
 /** The first host is the replaced one. */
-function hostIn(states: readonly State[], singleReplicas: readonly string[] = []): ReplacedHost {
+function hostIn(states: readonly State[], singleReplicas: ReplacedHost['singleReplicas'] = []): ReplacedHost {
   const statuses = states.map((state, index) => ({
     host: `mq-${index + 1}`,
     service: 'server',
@@ -51,6 +53,11 @@ it.each<[State[], MachineFacts, RegExp]>([
   [['down', 'down', 'broken'], KEEPS, /^$/],
   [['down', 'down', 'healthy'], HANGS, /first stop it in the ECS console/],
   [['down', 'down', 'broken'], LOSES, /^mq-2 is not healthy/],
+  [['unasked', 'healthy', 'healthy'], KEEPS, /^$/],
+  [['unasked', 'healthy', 'healthy'], LOSES, /unknown whether mq-1 may stop/],
+  [['denied', 'healthy', 'healthy'], LOSES, /^The state of mq-1 is unknown/],
+  [['denied', 'healthy', 'healthy'], { ...LOSES, isGone: true }, /^$/],
+  [['denied', 'denied', 'healthy'], { ...LOSES, isGone: true }, /^The state of mq-2 is unknown/],
   [['healthy'], KEEPS, /^$/],
   [['healthy'], LOSES, /data without a replica/],
 ])('hosts that are %j, with %j: %s', (states, facts, expected) => {
@@ -62,6 +69,14 @@ it('announces a queue without a replica, and does not delete it', () => {
   expect(findObjections(host, KEEPS)).toEqual([]);
   expect(describeInterruption(host)).toContain('jobs is unavailable');
   expect(findObjections(host, LOSES)).toContain('jobs is unavailable');
+});
+
+it('announces a failed query for single replicas, and deletes no disk after it', () => {
+  const host = hostIn(['down', 'healthy', 'healthy'], { failure: 'timed out' });
+  const line = 'It is unknown whether mq-1 has data without a replica on another host: timed out';
+  expect(findObjections(host, KEEPS)).toEqual([]);
+  expect(describeInterruption(host)).toContain(line);
+  expect(findObjections(host, LOSES)).toEqual([line]);
 });
 
 it('announces the outage of a group with one host', () => {
@@ -129,6 +144,16 @@ describe('the command', () => {
     });
     expect(error).toMatch(reason);
     expect(applied).toEqual([]);
+  });
+
+  it('leads to the replacement of a server that rejects the login', async () => {
+    const status = { hosts: hostIn(['healthy', 'denied', 'healthy']).statuses };
+    const run = (): Promise<Outcome> =>
+      projects.SSH.run(replaceCommand(), 'mq-2', { answers: { ...answers, status } });
+    const [, address] = /set BROKERS_WITHOUT=([\d.]+\d)/.exec((await run()).error) ?? [];
+    vi.stubEnv('BROKERS_WITHOUT', address);
+    const { error } = await run().finally(() => vi.unstubAllEnvs());
+    expect(error).toContain(`3. Run: BROKERS_WITHOUT=${address} npx cdktf deploy`);
   });
 
   /** Replaces a protected machine that has `status` in the cloud, while it and a peer do not answer. */

@@ -39,7 +39,9 @@ it('protects a machine again that it has failed to replace, and succeeds the nex
   const id = machine()?.id ?? '';
   account.cloud.provider.change(INSTANCE, id, { status: 'Stopped' });
   account.cloud.rejections = [{ of: /^delete alicloud_instance/ }];
-  expect((await account.brokers('replace', HOST, '--yes')).output).toContain('Terraform has failed');
+  const failed = await account.brokers('replace', HOST, '--yes');
+  expect(failed.output).toContain('Terraform has failed');
+  expect(failed.output).not.toContain('the old address');
   expect(machine()).toMatchObject({ id, values: { deletion_protection: true } });
 
   account.cloud.rejections = [];

@@ -2,7 +2,7 @@
 import { abbreviate } from '../../core/model/abbreviated-list';
 import { SingleReplicas } from '../../core/model/operator';
 import { ContainerService } from './container-service';
-import { AgentError } from './engine';
+import { problemOf } from './engine';
 
 const LIMIT_SECONDS = 30;
 const MAX_NAMES = 5;
@@ -10,15 +10,27 @@ const MAX_NAMES = 5;
 /** The output of `SingleReplicas.command`. */
 type NamesByHost = Readonly<Record<string, { readonly count: number; readonly names: readonly string[] }>>;
 
+/** The warnings about single replicas, or why it is unknown whether there are any. */
+export type SingleReplicasAnswer = readonly string[] | { readonly failure: string };
+
+/** Like `querySingleReplicas`, but returns nothing after a failure. Use it only for warnings. */
+export async function findSingleReplicas(
+  ...query: Parameters<typeof querySingleReplicas>
+): Promise<readonly string[]> {
+  const answer = await querySingleReplicas(...query);
+  return 'failure' in answer ? [] : answer;
+}
+
 /**
  * Returns a warning for each of `hosts` that has the only replica of something, and then the advice.
- * Asks `services` in turn until one answers, and returns nothing if none does.
+ * Asks `services` in turn until one answers.
  */
-export async function findSingleReplicas(
+export async function querySingleReplicas(
   { command, what, advice }: SingleReplicas,
   services: readonly Pick<ContainerService, 'requireAnswer'>[],
   hosts: readonly string[],
-): Promise<readonly string[]> {
+): Promise<SingleReplicasAnswer> {
+  let failure = 'no server is reachable';
   for (const service of services) {
     try {
       const found = JSON.parse(await service.requireAnswer(command, LIMIT_SECONDS)) as NamesByHost;
@@ -30,10 +42,10 @@ export async function findSingleReplicas(
       });
       return lines.length === 0 ? [] : [...lines, advice];
     } catch (error) {
-      if (!(error instanceof AgentError || error instanceof SyntaxError)) throw error;
+      failure = error instanceof SyntaxError ? 'the answer is incomplete' : problemOf(error);
     }
   }
-  return [];
+  return { failure };
 }
 
 /** Lists the first names. Clients choose them, so they may contain control characters. */

@@ -3,7 +3,7 @@ import { IO } from '../agent/console';
 import { AgentError } from '../agent/engine';
 import { readInput, requireMember } from '../agent/input';
 import { DeclaredGroup } from '../agent/request';
-import { findSingleReplicas } from '../agent/single-replicas';
+import { querySingleReplicas, SingleReplicasAnswer } from '../agent/single-replicas';
 import { Lock } from '../lock/lock';
 import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
@@ -143,10 +143,10 @@ async function runTool(group: ReachedGroup, { tool, words, host }: CliOperation)
 async function listSingleReplicas(
   { declared, services }: ReachedGroup,
   host: string,
-): Promise<readonly string[]> {
+): Promise<SingleReplicasAnswer> {
   const query = declared.operator?.singleReplicas;
   const servers = services
     .map(({ service }) => service)
     .filter(({ name }) => name === declared.commandService);
-  return query === undefined ? [] : findSingleReplicas(query, servers, [host]);
+  return query === undefined ? [] : querySingleReplicas(query, servers, [host]);
 }
