@@ -4,6 +4,11 @@ import { FoundInstance, listInstances } from './instance-search';
 import { PlacedMachine } from './request';
 
 const CONVERT = 'convert it to pay-as-you-go in the ECS console first (docs/alicloud.md#payment)';
+/** The limit of DescribeInstances and DescribeDisks. */
+const MAX_IDS = 100;
+
+/** Machines, each with the name of its host. */
+type HostMachines = readonly (readonly [string, Pick<PlacedMachine, 'instanceId' | 'forceDelete'>])[];
 
 /**
  * Checks that Terraform can delete the machine of `host`, before its services are stopped.
@@ -11,14 +16,22 @@ const CONVERT = 'convert it to pay-as-you-go in the ECS console first (docs/alic
  * @throws AgentError if the cloud or the provider would not delete the machine
  */
 export function assertDeletable(host: string, found: FoundInstance, forceDelete: boolean | undefined): void {
+  const obstacle = findObstacle(host, found, forceDelete);
+  if (obstacle !== undefined) throw new AgentError(obstacle);
+}
+
+function findObstacle(
+  host: string,
+  found: FoundInstance,
+  forceDelete: boolean | undefined,
+): string | undefined {
   // Comes first, since the provider does not change the protection of a subscription.
-  if (found.isSubscription && forceDelete === false) throw new AgentError(describeSubscription(host));
-  if (found.isProtected) {
-    throw new AgentError(
-      `${host} is protected against deletion: deploy with deletionProtection: false, then replace or remove its ` +
-        'machine',
-    );
-  }
+  if (found.isSubscription && forceDelete === false) return describeSubscription(host);
+  if (!found.isProtected) return undefined;
+  return (
+    `${host} is protected against deletion: deploy with deletionProtection: false, then replace or remove its ` +
+    'machine'
+  );
 }
 
 export function describeSubscription(host: string): string {
@@ -29,28 +42,44 @@ export function describeSubscriptionDisk(disk: string): string {
   return `the data disk ${disk} is a subscription, which cannot be detached: ${CONVERT}`;
 }
 
-/** @throws AgentError if the data disk exists, and the cloud would not detach it */
-export async function assertDetachable(api: IEcsApi, id: string): Promise<void> {
-  const answer = (await api.request('DescribeDisks', { DiskIds: JSON.stringify([id]) })) as {
-    readonly Disks?: {
-      readonly Disk?: readonly { readonly DiskName: string; readonly DiskChargeType: string }[];
+/** Gives a reason for each of the data disks that exists, and that the cloud would not detach. */
+export async function findDiskObstacles(api: IEcsApi, ids: readonly string[]): Promise<readonly string[]> {
+  const disks = await lookUp(ids, async (DiskIds) => {
+    const answer = (await api.request('DescribeDisks', { DiskIds, MaxResults: MAX_IDS })) as {
+      readonly Disks?: {
+        readonly Disk?: readonly { readonly DiskName: string; readonly DiskChargeType: string }[];
+      };
     };
-  };
-  const [disk] = answer.Disks?.Disk ?? [];
-  if (disk?.DiskChargeType === 'PrePaid') throw new AgentError(describeSubscriptionDisk(disk.DiskName));
+    return answer.Disks?.Disk ?? [];
+  });
+  return disks
+    .filter(({ DiskChargeType }) => DiskChargeType === 'PrePaid')
+    .map(({ DiskName }) => describeSubscriptionDisk(DiskName));
 }
 
-/**
- * Looks machines up, and checks those that exist.
- * @param machines each with its host
- * @throws AgentError as `assertDeletable`
- */
-export async function assertAllDeletable(
-  api: IEcsApi,
-  machines: readonly (readonly [string, Pick<PlacedMachine, 'instanceId' | 'forceDelete'>])[],
-): Promise<void> {
-  for (const [host, { instanceId, forceDelete }] of machines) {
-    const [found] = await listInstances(api, { InstanceIds: JSON.stringify([instanceId]) });
-    if (found !== undefined) assertDeletable(host, found, forceDelete);
-  }
+/** Gives a reason for each of the machines that exists, and that Terraform cannot delete. */
+export async function findMachineObstacles(api: IEcsApi, machines: HostMachines): Promise<readonly string[]> {
+  const ids = machines.map(([, { instanceId }]) => instanceId);
+  const instances = await lookUp(ids, (InstanceIds) => listInstances(api, { InstanceIds }));
+  return machines.flatMap(([host, { instanceId, forceDelete }]) => {
+    const found = instances.find(({ id }) => id === instanceId);
+    return (found && findObstacle(host, found, forceDelete)) ?? [];
+  });
+}
+
+/** Looks machines up, and checks those that exist. @throws AgentError as `assertDeletable` */
+export async function assertAllDeletable(api: IEcsApi, machines: HostMachines): Promise<void> {
+  const [obstacle] = await findMachineObstacles(api, machines);
+  if (obstacle !== undefined) throw new AgentError(obstacle);
+}
+
+/** Calls `request` for each batch of `ids`, which it gets as JSON. */
+async function lookUp<Found>(
+  ids: readonly string[],
+  request: (batch: string) => Promise<readonly Found[]>,
+): Promise<readonly Found[]> {
+  const found: Found[] = [];
+  for (let start = 0; start < ids.length; start += MAX_IDS)
+    found.push(...(await request(JSON.stringify(ids.slice(start, start + MAX_IDS)))));
+  return found;
 }

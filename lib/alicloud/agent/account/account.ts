@@ -1,5 +1,6 @@
 import { Finding, Verdict, warning } from '../../../rollout/agent/findings';
 import { StackResource } from '../../../rollout/status/stack-resources';
+import { DENIED } from '../api-access';
 import { CloudApi, CloudError, Service } from '../cloud-api';
 import { BucketAddress, OssApi } from '../oss-api';
 import { Change, ChangeFacts } from './change';
@@ -46,9 +47,9 @@ export function notChecked(action: string): Verdict {
   return warning(`not checked: ${action} returned no data`, 'check it in the console');
 }
 
-/** Returns whether the error means a missing permission. Each service has its own code for that. */
+/** Returns whether the error means a missing permission. */
 export function isDenied({ code }: CloudError): boolean {
-  return /Forbidden|NoPermission|NotAuthorized|AccessDenied/i.test(code);
+  return DENIED.test(code);
 }
 
 /** Names the action and the cloud's code. The whole message would not fit into a table. */

@@ -4,9 +4,9 @@ import { listConfirmed } from '../../../rollout/agent/confirmed';
 import { AgentError, problemOf } from '../../../rollout/agent/engine';
 import { readInput, requireMember } from '../../../rollout/agent/input';
 import { RollOutIo } from '../../../rollout/rules/control';
-import { CloudApi, CloudError } from '../cloud-api';
+import { CloudApi } from '../cloud-api';
 import { provenCredentials } from '../credentials';
-import { assertAllDeletable, assertDetachable } from '../deletion';
+import { findDiskObstacles, findMachineObstacles } from '../deletion';
 import { EcsInput } from '../input';
 import { DISK, INSTANCE } from './change';
 
@@ -32,14 +32,15 @@ export async function checkDeletion(
   try {
     const credential = await provenCredentials(variables, region, input.identity ?? undefined);
     const api = new CloudApi('ecs', { region, credential, variables, failsFast: !needsApi });
-    for (const { type, name, id } of deleted) {
-      const machine = { instanceId: id, forceDelete: input.forceDelete?.[name] === true };
-      const check = type === DISK ? assertDetachable(api, id) : assertAllDeletable(api, [[name, machine]]);
-      await check.catch((error: unknown) => {
-        if (error instanceof CloudError) throw error;
-        reasons.push(problemOf(error));
-      });
-    }
+    const machines = deleted
+      .filter(({ type }) => type === INSTANCE)
+      .map(
+        ({ name, id }) =>
+          [name, { instanceId: id, forceDelete: input.forceDelete?.[name] === true }] as const,
+      );
+    const disks = deleted.filter(({ type }) => type === DISK).map(({ id }) => id);
+    reasons.push(...(await findDiskObstacles(api, disks)));
+    reasons.push(...(await findMachineObstacles(api, machines)));
   } catch (error) {
     const problem = `cannot check the billing method: ${problemOf(error)}`;
     // Without a roll-out, only the provider has to reach the cloud.
