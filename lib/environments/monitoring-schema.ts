@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { CONTACT_FORMS } from '../alicloud/cloud-monitor/contact-forms';
 import { UNITS } from '../monitoring/additions';
 import { addresses } from './server-schema';
 import { about, alternatives, flag, oneOf, path, section, text, texts, threshold, whole } from './values';
@@ -87,11 +88,19 @@ const receiverName = v.pipe(
   v.regex(/^[a-z][a-z0-9]*$/, 'must be named with lower-case letters and digits'),
 );
 
+const email = v.pipe(
+  text,
+  v.check((value) => CONTACT_FORMS.email.form.test(value), `must look like ${CONTACT_FORMS.email.example}`),
+);
+
 const CLOUD_MONITOR = v.pipe(
   section({
     contactGroups: v.optional(about('Names of contact groups that exist in CloudMonitor.', texts)),
     emails: v.optional(
-      about('E-mail addresses for which contacts are created. Add new ones at the end.', texts),
+      about(
+        'E-mail addresses for which contacts are created. Add new ones at the end.',
+        v.array(email, 'must be a list'),
+      ),
     ),
   }),
   v.check(

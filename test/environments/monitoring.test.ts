@@ -170,6 +170,10 @@ describe('bad settings of monitoring', () => {
     ],
     [{ monitoring: { notify: { ops: { kind: 'email' } } } }, 'ops.host: is missing: name the SMTP server'],
     [{ monitoring: { cloudMonitor: {} } }, 'monitoring.cloudMonitor: must have at least one recipient'],
+    [
+      { monitoring: { cloudMonitor: { emails: ['ops'] } } },
+      'monitoring.cloudMonitor.emails.0: must look like ops@example.com',
+    ],
     [{ monitoring: { retentionDays: 365 } }, 'retentionDays must fit the data disk, got 365 for 40 GiB'],
     [{ monitoring: {}, rollOut: false }, 'monitoring: needs the roll-out'],
     [

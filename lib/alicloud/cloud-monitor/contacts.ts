@@ -8,13 +8,10 @@ import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
 import { markOwn } from '../own-resources';
 import { PurchaseOrder } from '../purchase-order';
+import { CONTACT_FORMS } from './contact-forms';
 
 /** A contact's name has at most 40 characters, and ends with its number. */
 const NAME = /^[\p{L}\d][\p{L}\d._-]{1,35}$/u;
-const FORMS = {
-  email: { form: /^[\w.+'=-]+@[a-z\d][a-z\d.-]*$/i, example: 'ops@example.com' },
-  phone: { form: /^\+?\d[\d-]{4,19}$/, example: '13800000000' },
-};
 
 /** A recipient of CloudMonitor alarms. Set at least one channel. */
 export interface CloudMonitorContact {
@@ -73,7 +70,7 @@ function assertContact(subject: ErrorSubject, option: string, contact: CloudMoni
   if ((email ?? phone ?? url) === undefined)
     throw new ValidationError(subject, `${option} must have email, phone or dingTalkUrl, got none: add one`);
   for (const way of ['email', 'phone'] as const) {
-    const [given, { form, example }] = [contact[way], FORMS[way]];
+    const [given, { form, example }] = [contact[way], CONTACT_FORMS[way]];
     if (given === undefined || form.test(given) || isUnresolved(given)) continue;
     throw new ValidationError(subject, `${option}.${way} must look like ${example}, got "${given}"`);
   }
