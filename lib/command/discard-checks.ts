@@ -69,7 +69,11 @@ export function assertNoneUsable({ groups, failures }: Answers): void {
       `clients can already use ${usable.map(({ name }) => name).join(', ')}, so it may hold data. ` +
         'Deploy again to complete it, or add --delete-data to destroy it.',
     );
-  const unchecked = [...failures, ...explainUnknownHosts(groups.flatMap(({ hosts }) => hosts))];
+  // A write check that times out looks like an outage.
+  const undecided = groups
+    .filter(({ hosts }) => hosts.length > 0 && hosts.every(({ problem }) => problem === undefined))
+    .map(({ name }) => `${name}: its write check has failed, although all hosts are healthy`);
+  const unchecked = [...failures, ...undecided, ...explainUnknownHosts(groups.flatMap(({ hosts }) => hosts))];
   if (unchecked.length > 0)
     throw new Error(
       [

@@ -42,6 +42,13 @@ it('keeps a stack in which a cluster cannot be checked', () => {
   }).toThrow(/Cannot check .*\n {2}orders: the request timed out\n.* add --delete-data/);
 });
 
+it('keeps a cluster with healthy hosts whose write check has failed', () => {
+  const hosts = [{ host: 'orders-1', service: 'server', differing: [] }];
+  expect(() => {
+    assertNoneUsable({ groups: [{ name: 'orders', state: 'out of service', hosts }], failures: [] });
+  }).toThrow('orders: its write check has failed');
+});
+
 it('keeps a stack whose state has a cluster that is no longer in the code', () => {
   const rollOut = { ...resource('terraform_data'), name: 'docker_cache_roll-out_0A1B2C3D' };
   expect(whyMayHoldData([found(0)], ONE, [rollOut])).toContain('no longer in the code');

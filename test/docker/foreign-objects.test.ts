@@ -46,3 +46,18 @@ it('a command recognises the network of an earlier release, which has no owner, 
     'BROKERS_DEPLOYMENT=def',
   );
 });
+
+it.each(['volume ls', 'ps'])('a deploy takes no name for free if docker %s fails', async (command) => {
+  const engine = new FakeEngine((line) => (line.startsWith(command) ? { code: 124 } : {}));
+  const request = { ...PLATFORM, subnet: '10.1.0.0/24', images: [], pulls: false, hosts: [] };
+  await expect(preflight(engine, request)).rejects.toThrow('cannot list the');
+});
+
+it.each([
+  ['read', /^undefined$/],
+  ['change', /does not answer/],
+])('a command that wants to %s, and cannot list the networks, gets %s', async (purpose, expected) => {
+  vi.stubEnv(INPUT_VARIABLE, JSON.stringify({ stateIds: { purpose, owners: ['abc'] } }));
+  const engine = new FakeEngine(() => ({ code: 1 }));
+  expect(await assertOwnContainers(engine, PLATFORM, []).then(String, String)).toMatch(expected);
+});

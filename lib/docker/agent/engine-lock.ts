@@ -1,6 +1,6 @@
 import { shortDigest } from '../../core/model/digest';
 import { IO } from '../../rollout/agent/console';
-import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
+import { AgentError, Engine, engineReason, TIMED_OUT } from '../../rollout/agent/engine';
 import { decodeHolder, encodeHolder, Holder } from '../../rollout/lock/holder';
 import { EXPIRY_SECONDS, Lock } from '../../rollout/lock/lock';
 import { DiskFull, ILockStore } from '../../rollout/lock/lock-stores';
@@ -9,6 +9,7 @@ import { LOCK_LABEL } from './labels';
 const PREFIX = 'cdktf-brokers-lock';
 /** The kernel's messages for ENOSPC and EDQUOT. Docker has no exit code for them. */
 const NO_SPACE = /no space left on device|disk quota exceeded/i;
+const MAX_ATTEMPTS = 10;
 const DETAILS = `{{.Name}} {{.CreatedAt}} {{index .Labels "${LOCK_LABEL}"}}`;
 
 /**
@@ -44,11 +45,21 @@ export class VolumeStore implements ILockStore {
   }
 
   /** Lists the entries, and deletes outdated ones. @param name the volume that now has the entry of `own` */
-  private async list(own: Holder, name?: string): Promise<readonly Holder[]> {
+  private async list(own: Holder, name?: string, attempt = 1): Promise<readonly Holder[]> {
     const names = await this.names();
     if (names.every((each) => each === name)) return names.map(() => own);
-    // The command fails for a volume that has gone meanwhile, and prints the others.
-    const { stdout } = await this.engine.run(['volume', 'inspect', '--format', DETAILS, ...names]);
+    const { code, stdout, stderr } = await this.engine.run([
+      'volume',
+      'inspect',
+      '--format',
+      DETAILS,
+      ...names,
+    ]);
+    if (code !== 0) {
+      // A volume that has gone meanwhile may have been renewed, so its holder may still have the lock.
+      if (code !== TIMED_OUT && attempt < MAX_ATTEMPTS) return this.list(own, name, attempt + 1);
+      throw new AgentError(`The Docker engine cannot list the holders: ${engineReason(stderr)}`);
+    }
     const entries = stdout.split('\n').flatMap((line) => {
       const [volume = '', created = '', text = ''] = line.split(' ');
       return volume === '' ? [] : [{ volume, created: Date.parse(created), holder: decodeHolder(text) }];

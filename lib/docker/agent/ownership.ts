@@ -3,7 +3,8 @@ import { adviseContext, CONFIRMATION_VARIABLES } from '../../core/model/confirma
 import { shortDigest } from '../../core/model/digest';
 import { listConfirmed } from '../../rollout/agent/confirmed';
 import { assertOwned } from '../../rollout/agent/deployment-owner';
-import { AgentError, Engine } from '../../rollout/agent/engine';
+import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
+import { readInput } from '../../rollout/agent/input';
 import { labelFilters, labelled, removeContainers } from './docker-hosts';
 import { STATE_LABEL } from './labels';
 import { assertFreeNames } from './preflight';
@@ -92,11 +93,13 @@ export async function assertOwnContainers(
     '--format',
     `{{.Label "${STATE_LABEL}"}} {{.ID}}`,
   ];
-  // An engine that does not respond is reported by the command itself.
-  const [{ stdout }] = await Promise.all([
-    engine.run(listing),
-    assertFreeNames(engine, { labels, hosts: names }),
-  ]);
+  const { code, stdout, stderr } = await engine.run(listing);
+  if (code !== 0) {
+    // A command that only reads reports such an engine itself.
+    if (readInput().stateIds?.purpose === 'read') return;
+    throw new AgentError(`the Docker engine does not answer: ${engineReason(stderr)}`);
+  }
+  await assertFreeNames(engine, { labels, hosts: names });
   const ids = stdout.split(/\s+/).filter(Boolean);
   if (ids.length > 0) assertOwned({ title: `${network} on this Docker engine`, ids });
 }

@@ -89,7 +89,10 @@ export async function assertFreeNames(
   engine: Engine,
   { hosts, labels }: Pick<Preflight, 'hosts' | 'labels'>,
 ): Promise<void> {
-  const { stdout } = await engine.run(['ps', '--all', '--format', listFormat('Names', labels)]);
+  const stdout = await engine.require(
+    ['ps', '--all', '--format', listFormat('Names', labels)],
+    'cannot list the containers',
+  );
   for (const line of stdout.split('\n')) {
     const [names = '', stack = '', ...values] = line.split('\t');
     const taken = names.split(',').find((name) => hosts.includes(name));
@@ -100,7 +103,10 @@ export async function assertFreeNames(
 
 /** The engine would reuse a volume that has the name of a new one, and a destroy would then delete it. */
 async function assertFreeVolumes(engine: Engine, { volumes = [], labels }: Preflight): Promise<void> {
-  const { stdout } = await engine.run(['volume', 'ls', '--format', listFormat('Name', labels)]);
+  const stdout = await engine.require(
+    ['volume', 'ls', '--format', listFormat('Name', labels)],
+    'cannot list the volumes',
+  );
   for (const [name = '', stack = '', ...values] of stdout.split('\n').map((line) => line.split('\t'))) {
     if (!volumes.includes(name) || values.join() === Object.values(labels).join()) continue;
     throw new AgentError(`volume name ${name} is taken: ${describeOwner('volume', stack)}`);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { RestoreFlag } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { isAdded } from '../../core/model/sidecar';
-import { AgentError, lastLine } from '../agent/engine';
+import { AgentError, CommandResult, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
 import { withProgress } from '../rules/progress';
 import { awaitHealthy } from '../rules/readiness';
@@ -14,6 +14,8 @@ import { suppliedFile } from './supplied-file';
 import { PreviewOperation, RestoreOperation } from './operation';
 import { PlacedService, ReachedGroup } from './reached-group';
 
+/** Exit code of the backup agent of an earlier release for `version`. */
+const UNKNOWN_ACTION = 2;
 const UPLOAD_SECONDS = 3600;
 /** Servers that start with restored data report elections and empty disks. Print that only if it lasts. */
 const QUIET_MILLISECONDS = 60_000;
@@ -89,7 +91,7 @@ export class Restore {
         );
       // Another command may have staged its file since the preview, and another host may be chosen by now.
       const digests = await Promise.all(receivers.map((each) => this.stagedDigest(each)));
-      const stale = receivers.filter((_, index) => digests[index] !== digest);
+      const stale = receivers.filter((_, index) => digest === '' || digests[index] !== digest);
       if (stale.length > 0) await this.stage(stale, operation);
     });
     const restore = [...program, 'restore', staged, String(Math.floor(Date.now() / 60_000)), ...flags];
@@ -182,7 +184,7 @@ export class Restore {
     }
   }
 
-  /** Is empty where nothing is staged. */
+  /** Is empty where nothing is staged, or the file cannot be read. */
   private async stagedDigest(server: PlacedService): Promise<string> {
     return (await answerOf(server, ['sha256sum', this.backups.declared.staged]).catch(() => '')).slice(0, 64);
   }
@@ -246,17 +248,22 @@ export class Restore {
     );
   }
 
-  private isHeld(server: PlacedService): Promise<boolean> {
-    return this.affirms(server, 'is-held');
+  private async isHeld(server: PlacedService): Promise<boolean> {
+    return (await this.ask(server, 'is-held')).code === 0;
   }
 
-  /** Whether this release's programs are deployed, which support `preview` and all flags. */
-  private isCurrent(server: PlacedService): Promise<boolean> {
-    return this.affirms(server, 'version');
+  /**
+   * Whether this release's programs are deployed, which support `preview` and all flags.
+   * @throws AgentError without an answer, since an earlier release skips some checks
+   */
+  private async isCurrent(server: PlacedService): Promise<boolean> {
+    const { code, stderr } = await this.ask(server, 'version');
+    if (code === 0 || code === UNKNOWN_ACTION) return code === 0;
+    throw new AgentError(`${server.host}: ${lastLine(stderr) || `exit code ${code}`}`);
   }
 
-  private async affirms({ service: { engine, container } }: PlacedService, action: string): Promise<boolean> {
-    return (await engine.exec(container, [...this.backups.declared.courier, action])).code === 0;
+  private ask({ service: { engine, container } }: PlacedService, action: string): Promise<CommandResult> {
+    return engine.exec(container, [...this.backups.declared.courier, action]);
   }
 
   private tell(server: PlacedService, action: 'hold' | 'release'): Promise<string> {

@@ -56,6 +56,12 @@ describe('a host that would start empty on another machine', () => {
     expect(await listObjections(1, 2, 4)).toEqual(expected);
   });
 
+  it('is rejected if the other machines fail to check its ports', async () => {
+    machines.problems.set('10.0.0.3', OFF);
+    machines.answer.mockReturnValue({ ...SUCCESS, code: 124 });
+    await expect(listObjections(1, 2, 4)).rejects.toThrow('cannot check whether 10.0.0.3 is still running');
+  });
+
   it('is allowed if its old machine has no data, whatever listens there', async () => {
     machines.aliases.set('10.0.0.3', '10.0.0.9');
     machines.answer.mockReturnValue({ ...SUCCESS, stdout: '5672\n' });

@@ -28,11 +28,14 @@ it.each([
   expect(commands.flatMap((each) => /^\w+ (take|stage|check|restore)/.exec(each)?.[1] ?? [])).toEqual(steps);
 });
 
-it.each(['sidecar take', 'sidecar stage', 'product check'])('a restore ends if %s fails', async (step) => {
-  const { group, commands } = stubGroup({ [step]: FAILS });
-  await expect(new Restore(group, IO).run(OPERATION)).rejects.toThrow('Nothing was overwritten');
-  expect(commands.join()).not.toContain('product restore');
-});
+it.each(['sidecar take', 'sidecar stage', 'product check', 'agent version'])(
+  'a restore ends if %s fails',
+  async (step) => {
+    const { group, commands } = stubGroup({ [step]: FAILS });
+    await expect(new Restore(group, IO).run(OPERATION)).rejects.toThrow('Nothing was overwritten');
+    expect(commands.join()).not.toContain('product restore');
+  },
+);
 
 it('a restore passes its flags to the product', async () => {
   const { group, commands } = stubGroup();
@@ -42,8 +45,14 @@ it('a restore passes its flags to the product', async () => {
 });
 
 it('a restore rejects --no-offsets for a release that would overwrite the offsets', async () => {
-  const { group } = stubGroup({ 'agent version': FAILS });
+  const { group } = stubGroup({ 'agent version': { code: 2 } });
   await expect(new Restore(group, IO).run({ ...OPERATION, flags: ['no-offsets'] })).rejects.toThrow(
     'runs a release without --no-offsets',
   );
+});
+
+it('a restore does not take two failed checksums for the same file', async () => {
+  const { group, commands } = stubGroup({ 'sha256sum file': FAILS });
+  await new Restore(group, IO).run({ ...OPERATION, digest: '' });
+  expect(commands).toContain('sidecar stage mq old');
 });

@@ -4,6 +4,7 @@ import { deliver, must, scriptCommand } from '../../../machine/agent/commands';
 import { BOOTSTRAP_SECONDS, ownFiles } from '../../../machine/agent/machine-host';
 import { assertAllReachable, Pool, Reached } from '../../../machine/agent/pool/pool';
 import { reboot, residentsOf } from '../../../machine/agent/pool/reboot';
+import { AgentError } from '../../../rollout/agent/engine';
 import { labelled, inParallel } from '../../../rollout/rules/targets';
 import { awaitFirstBoot } from '../first-boot';
 import { addPushAdvice, assertSourcesKept, printSources } from '../image-checks';
@@ -68,6 +69,9 @@ export async function renewMachines(pool: Pool, { api }: Instances, request: Mac
   for (const { name, instanceId, instance } of machines) {
     for (const target of reached.filter(({ login }) => login === name)) {
       const { code } = await target.machine.exec(`cmp ${DECLARED_ENGINE} ${ENGINE_SETTINGS}`);
+      // 1 means a difference, and 2 a missing file. A timeout is no reason for a reboot.
+      if (![0, 1, 2].includes(code))
+        throw new AgentError(`${name}: cannot compare its Docker settings (exit code ${code})`);
       const changes = [
         ...(await new Instance(api, instanceId).differing(instance)),
         ...(code === 0 ? [] : ['engine']),

@@ -3,7 +3,7 @@ import { Member, takeOut } from '../../../rollout/agent/leave';
 import { PlannedStops } from '../../../rollout/agent/planned-stops';
 import { disrupt } from '../../../rollout/rules/safe-point';
 import { inParallel } from '../../../rollout/rules/targets';
-import { commandLine, scriptCommand } from '../commands';
+import { commandLine, must, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
 import { MachineEngine } from '../machine-engine';
 import { GoneMachines } from './gone-machines';
@@ -60,8 +60,10 @@ export async function moveObjections(
 async function isHeard({ address, services }: PooledHost, others: readonly Reached[]): Promise<boolean> {
   const ports = services.flatMap((service) => service.ports).filter(({ protocol }) => protocol === 'tcp');
   const command = scriptCommand('pool-open-ports', address, ...ports.map(({ from }) => String(from)));
-  const answers = await inParallel(others, ({ machine }) => machine.exec(command));
-  return answers.some(({ stdout }) => stdout !== '');
+  const answers = await inParallel(others, ({ machine, login }) =>
+    must(machine, command, `${login} cannot check whether ${address} is still running`),
+  );
+  return answers.some((open) => open !== '');
 }
 
 /**
