@@ -6,16 +6,16 @@ import { command } from './usage';
 
 const MORE = `Reverts the drift that status reports: creates missing objects, reverts manual changes, and
 revokes permissions that declared users were granted by hand (in RabbitMQ, only in declared
-vhosts). Objects that the stack never declared are left alone. Like a deploy, it fails if
-reverting to an unset option would delete data, such as a longer retention that was set by
-hand.
+vhosts). Objects that the stack never declared are left alone. So is a value whose reversal
+could delete data, such as a longer retention that was set by hand: repair prints how to adopt
+or revert it.
 
 It also starts stopped services, but restarts nothing that is running. The current code must
 be deployed to all hosts. What the stack declares with declareIn or fromAttributes needs its
 Terraform state and variables.
 
-Exit code: 0 all hosts are healthy and match the code, 1 something still differs or is
-unhealthy, 2 wrong usage.`;
+Exit code: 0 all hosts are healthy and match the code apart from such values, 1 something else
+still differs or is unhealthy, 2 wrong usage.`;
 
 export function repairCommand(): Command {
   return command('repair', 'Start stopped services, and revert drift from the code', MORE)

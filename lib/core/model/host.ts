@@ -64,9 +64,9 @@ export interface GroupSpec {
   /**
    * Prints a line for each way in which the running group differs from its declarations. Changes nothing.
    * A line is a sentence with both values, or has fields that are separated by tabs:
-   * - `kept SUBJECT RUNNING DECLARED CODE REVERT`: a value that was changed by hand, and that no command of
-   *   the group reverts, because that could delete data. `CODE` is the line that adopts it. `REVERT` follows
-   *   `cdktf-brokers cli STACK CLUSTER --`, and is quoted for a shell.
+   * - `kept SUBJECT RUNNING DECLARED CODE REVERT [RISK]`: a value that was changed by hand, and that no
+   *   command reverts, because that could `RISK`, by default "delete data". `CODE` is the line that adopts
+   *   it. `REVERT` follows `cdktf-brokers cli STACK CLUSTER --`, and is quoted for a shell.
    * - `password SUBJECT`: a password that was changed by hand. A command that reverts it prints this too.
    * @default `status` compares only the files
    */

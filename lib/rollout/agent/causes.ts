@@ -1,12 +1,7 @@
-/** Why a service is unhealthy or writes fail, as data. `status` chooses its advice by the name. */
-export interface Cause {
-  /** A key of the common remedies, or of `ProductCommands.remedies`. */
-  readonly name: string;
-  /** The host that has the fault. @default the one that reports it */
-  readonly host?: string;
-  /** Further arguments for the command that fixes it. @default none */
-  readonly values?: readonly string[];
-}
+import { Cause } from '../../core/model/remedy';
+
+/** The cause of a host that serves no clients. Its own status says why, unless it is a standby. */
+export const NOT_SERVING = 'not-serving';
 
 /** Allows only characters that a shell takes as they are, since the words end up in a printed command. */
 const CAUSE_LINE = /^cause: ([a-z][a-z-]*(?: \w[\w.:-]*)*) ?$/gm;

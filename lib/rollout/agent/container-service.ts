@@ -1,6 +1,6 @@
 import { defined } from '../../core/model/options';
 import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
-import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
+import { Fault, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { disrupt } from '../rules/safe-point';
 import { changeIn, comparison, Difference, differenceIn, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto, renderFlush } from './copies';
@@ -10,7 +10,7 @@ import { ReadyTimeout } from './ready-timeout';
 import { DeclaredSecret, DeclaredService } from './request';
 import { ASK_SECONDS, describeFailure, requireOutput } from './service-command';
 import { ServiceStartup, START_TIMEOUT_SECONDS } from './service-startup';
-import { STAGED, stagedCheck } from './staged-check';
+import { STAGED, stagedCheck, withStagedFiles } from './staged-check';
 import { queryStatus, StatusQuery, StatusReply } from './status-query';
 
 /** Default timeout of a command that moves or imports data. */
@@ -21,6 +21,8 @@ const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
   69: 'unknown',
   124: 'unknown',
 };
+/** Exit codes for an unknown action or program, which the scripts of an earlier release give. */
+const UNSUPPORTED: readonly number[] = [64, 126, 127];
 
 /**
  * The container of one service on one host. Delivering files and querying work the same on every platform.
@@ -38,6 +40,8 @@ export abstract class ContainerService implements IServiceControl {
   protected imageDiffers = false;
   /** Whether `inspect` found a change that restarts the software. */
   private needsRestart = false;
+  /** Whether `inspect` found differing files, which are not installed yet. */
+  private hasNewFiles = false;
   /** Start time of a container that awaits a full stop, as `inspect` found it. */
   private beforeFullStop: string | undefined;
 
@@ -67,11 +71,25 @@ export abstract class ContainerService implements IServiceControl {
     const name = this.imageDiffers ? 'upgrade' : 'check';
     const command = stagedCheck(this.declared.operations, name);
     if (command === undefined) return '';
-    const staged = this.copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
     return this.unlessEnded(async () => {
-      await copyInto(this.engine, this.container, staged);
+      await this.stage();
       return this.requireWithOtherStacks(command, this.limit(name));
     });
+  }
+
+  private async stage(): Promise<void> {
+    const staged = this.copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
+    await copyInto(this.engine, this.container, staged);
+  }
+
+  /** Returns the lines of `ServiceOperations.lostByRestart`. @throws AgentError if it fails */
+  public async listLostByRestart(): Promise<readonly string[]> {
+    const { lostByRestart } = this.declared.operations;
+    if (lostByRestart === undefined) return [];
+    if (this.hasNewFiles) await this.stage();
+    const command = this.hasNewFiles ? withStagedFiles(lostByRestart) : lostByRestart;
+    const answer = await this.execWithOtherStacks(command, this.limit('lostByRestart'));
+    return UNSUPPORTED.includes(answer.code) ? [] : requireOutput(answer).split('\n');
   }
 
   /**
@@ -112,6 +130,7 @@ export abstract class ContainerService implements IServiceControl {
     const changed = this.copies.filter(({ to }) => paths.has(to));
     await this.deliver(changed);
     const changes = await this.install();
+    this.hasNewFiles = false;
     const cause = await this.recordRestartCause();
     const isNew = cause !== '' && !changes.some(({ path }) => path === cause);
     return isNew ? [...changes, { effect: 'restart', path: cause }] : changes;
@@ -136,15 +155,16 @@ export abstract class ContainerService implements IServiceControl {
       .map(changeIn);
   }
 
-  public async reload(): Promise<void> {
-    await this.orPreviousCertificates(() => this.reloadFiles());
+  public reload(): Promise<string> {
+    return this.orPreviousCertificates(() => this.reloadFiles());
   }
 
-  private async reloadFiles(): Promise<void> {
+  private async reloadFiles(): Promise<string> {
     const { reload } = this.declared.operations;
-    if (reload === undefined) return;
+    if (reload === undefined) return '';
     const answer = await this.execWithOtherStacks(reload, this.limit('reload', WORK_SECONDS));
     if (answer.code !== 0) throw new AgentError(`reload failed: ${lastLine(answer.stderr)}`);
+    return answer.stdout;
   }
 
   public async verify(what: 'files' | 'listeners'): Promise<void> {
@@ -161,9 +181,9 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   /** Runs `step`. If it fails while a new certificate is installed, restores the previous certificate. */
-  private async orPreviousCertificates(step: () => Promise<unknown>): Promise<void> {
+  private async orPreviousCertificates(step: () => Promise<string>): Promise<string> {
     try {
-      await step();
+      return await step();
     } catch (error) {
       if (!(error instanceof AgentError)) throw error;
       const restored = (await this.certificates('restore').catch(() => '')).split('\n').filter(Boolean);
@@ -192,6 +212,10 @@ export abstract class ContainerService implements IServiceControl {
 
   public ready(query: ReadyQuery): Promise<string | undefined> {
     return this.startup.ready(query);
+  }
+
+  public get fault(): Fault | undefined {
+    return this.startup.fault;
   }
 
   public async mayStop(): Promise<MayStop> {
@@ -283,12 +307,15 @@ export abstract class ContainerService implements IServiceControl {
       this.declared.files.some(
         ({ onChange, deliveredTo }) => onChange === 'restart' && differing.paths.has(deliveredTo),
       );
+    this.hasNewFiles = differing.paths.size > 0;
     this.beforeFullStop = fullStop.length > 0 ? await this.engine.startedAt(this.container) : undefined;
     return {
       presence: 'running',
       settings,
       current: differing.paths.size === 0 && !differing.unapplied && !due,
       fullStop,
+      ...(this.needsRestart && { needsRestart: true }),
+      ...(differing.unapplied && !this.hasNewFiles && { isUnconfirmed: true }),
     };
   }
 
@@ -317,6 +344,8 @@ export abstract class ContainerService implements IServiceControl {
       await this.deliver(scripts);
       await this.requireAnswer(remember, this.limit('remember'));
       await this.deliver(quiet);
+      // That command may have converted the files of an earlier release.
+      if (paths.size > copies.length) return this.differing();
     }
     return { ...found, paths: new Set([...paths].filter((path) => !copies.some(({ to }) => to === path))) };
   }

@@ -1,12 +1,21 @@
 /**
  * Compares a running group with its declarations, and reverts drift. Needs no state, and delivers no files.
  */
-import { defined } from '../../core/model/options';
+import { Cause } from '../../core/model/remedy';
 import { isSidecar } from '../../core/model/sidecar';
 import { RollOutError, RollOutIo } from '../rules/control';
 import { labelled } from '../rules/targets';
-import { Cause } from './causes';
 import { ContainerService, WORK_SECONDS } from './container-service';
+import {
+  describeChanges,
+  describeKeptValue,
+  Drift,
+  DriftSource,
+  KeptValue,
+  listDifferences,
+  mergeDrift,
+  parseDrift,
+} from './drift-lines';
 import { ContainerHost } from './group-control';
 import { explainUnknownHosts, HostStatus, ServiceReport } from './host-status';
 import { DeclaredGroup } from './request';
@@ -14,6 +23,8 @@ import { requireOutput } from './service-command';
 
 /** A comparison reads every declared object. */
 export const DRIFT_SECONDS = 600;
+/** An unhealthy server may never answer. */
+const UNHEALTHY_SECONDS = 20;
 
 /** Names the published ports of an engine, which `status` lists like a group. */
 export const PUBLISHED_PORTS = 'published ports';
@@ -37,6 +48,8 @@ export interface GroupStatus {
   readonly hosts: readonly HostStatus[];
   /** Each way in which the servers differ from the declarations. @default none */
   readonly drift?: readonly string[];
+  /** Those of `drift` that nothing reverts, because that could delete data. @default none */
+  readonly keptValues?: readonly KeptValue[];
   /** Why the servers could not be compared. @default they were */
   readonly uncompared?: string;
   /** @default its hosts run the same images */
@@ -86,17 +99,30 @@ export interface SeenHosts {
 
 /** A service in which a group-wide command runs. */
 interface Coordinator {
-  /** Precedes each of its lines. */
-  readonly prefix: string;
+  readonly source: DriftSource;
+  readonly isHealthy: boolean;
   readonly service: Pick<ContainerService, 'requireWithOtherStacks'>;
+}
+
+/** Whether `repair` has anything to do. */
+export function hasRevertibleDrift({
+  drift = [],
+  keptValues = [],
+}: Pick<GroupStatus, 'drift' | 'keptValues'>): boolean {
+  return drift.length > keptValues.length;
 }
 
 /** Adds the drift to the status of the hosts. If no host can be queried, their own status says why. */
 export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promise<GroupStatus> {
   const status = { name: group.name, hosts: seen.statuses };
   try {
-    const drift = await driftOf(group, seen);
-    return { ...status, ...defined({ drift: drift.length === 0 ? undefined : drift }) };
+    const found = await compare(group, seen);
+    const drift = listDifferences(found);
+    return {
+      ...status,
+      ...(drift.length > 0 && { drift }),
+      ...(found.kept.length > 0 && { keptValues: found.kept }),
+    };
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
     return { ...status, uncompared: error.message };
@@ -104,29 +130,37 @@ export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promis
 }
 
 /**
- * Reverts the servers to their declarations, and prints each change.
- * @throws RollOutError if a host is unreachable or needs a deploy, or if differences remain afterwards
+ * Reverts the servers to their declarations, and prints each change. Leaves the kept values.
+ * @param printsKept false if the kept values have just been printed
+ * @throws RollOutError if a host is unreachable or needs a deploy, or if other differences remain afterwards
  */
-export function repair(group: DeclaredGroup, seen: SeenHosts, io: RollOutIo): Promise<void> {
+export function repair(
+  group: DeclaredGroup,
+  seen: SeenHosts,
+  io: RollOutIo,
+  printsKept = true,
+): Promise<void> {
   return labelled(group.name, async () => {
     const command = group.repairCommand ?? group.joinedCommand;
     if (group.driftCommand === undefined || command === undefined) return;
     assertDeployed(seen.statuses.filter(({ service }) => !isSidecar(service)));
-    // Nothing can be compared while no host is healthy.
-    if (coordinatorsOf(group, seen).length === 0) return;
-    if ((await driftOf(group, seen)).length === 0) {
-      io.print(`${group.name}: matches the code`);
-      return;
+    const print = (text: string): void => {
+      for (const line of text.split('\n')) io.print(`${group.name}: ${line}`);
+    };
+    const before = await compare(group, seen);
+    if (before.coordinators.length === 0) return;
+    const differs = before.revertible.length > 0;
+    for (const { service, source } of differs ? before.coordinators : []) {
+      const output = await service.requireWithOtherStacks(
+        command,
+        group.limitSeconds?.joined ?? WORK_SECONDS,
+      );
+      describeChanges(output, source).forEach(print);
     }
-    const output = await linesOf(
-      coordinatorsOf(group, seen),
-      command,
-      group.limitSeconds?.joined ?? WORK_SECONDS,
-    );
-    for (const line of output) io.print(`${group.name}: ${line}`);
-    const left = await driftOf(group, seen);
-    if (left.length > 0) throw new RollOutError(['still differs:', ...left].join('\n  '));
-    io.print(`${group.name}: matches the code again`);
+    const { revertible, kept } = differs ? await compare(group, seen) : before;
+    if (printsKept) for (const value of kept) print(`Warning: ${describeKeptValue(value)}`);
+    if (revertible.length > 0) throw new RollOutError(['still differs:', ...revertible].join('\n  '));
+    print(`${kept.length > 0 ? 'everything else ' : ''}matches the code${differs ? ' again' : ''}`);
   });
 }
 
@@ -141,44 +175,58 @@ function assertDeployed(statuses: readonly HostStatus[]): void {
     throw new RollOutError(`${other.host} has files that differ from the code. Deploy first.`);
 }
 
-function driftOf(group: DeclaredGroup, seen: SeenHosts): Promise<readonly string[]> {
+/**
+ * Returns the drift, and the services that have answered.
+ * @throws RollOutError if a healthy one fails. The status of an unhealthy one says why it does
+ */
+async function compare(
+  group: DeclaredGroup,
+  seen: SeenHosts,
+): Promise<Drift & { readonly coordinators: readonly Coordinator[] }> {
   const { driftCommand } = group;
-  if (driftCommand === undefined) return Promise.resolve([]);
-  const coordinators = coordinatorsOf(group, seen).map((each): Coordinator => {
-    const answer = seen.reports?.find(({ service }) => service === each.service)?.answers['drift'];
-    if (answer === undefined) return each;
-    return {
-      ...each,
-      service: { requireWithOtherStacks: () => Promise.resolve(answer).then(requireOutput) },
-    };
-  });
-  return linesOf(coordinators, driftCommand, DRIFT_SECONDS);
-}
-
-/** Chooses among the healthy services that have the declared files and scripts. */
-function coordinatorsOf(group: DeclaredGroup, { reached, statuses }: SeenHosts): readonly Coordinator[] {
-  const eachHost = group.joinsEachHost === true;
-  const able = statuses
-    .filter(({ service, problem }) => service === group.commandService && problem === undefined)
-    .filter(({ configuration, differing }) => configuration !== undefined && differing.length === 0)
-    .flatMap(({ host }) => reached.filter(({ name }) => name === host))
-    .flatMap(({ name: host, services }) =>
-      services
-        .filter(({ name }) => name === group.commandService)
-        .map((service) => ({ prefix: eachHost ? `${host}: ` : '', service })),
-    );
-  return eachHost ? able : able.slice(0, 1);
-}
-
-async function linesOf(
-  coordinators: readonly Coordinator[],
-  command: readonly string[],
-  limitSeconds: number,
-): Promise<readonly string[]> {
-  const lines: string[] = [];
-  for (const { prefix, service } of coordinators) {
-    const answer = await service.requireWithOtherStacks(command, limitSeconds);
-    lines.push(...answer.split('\n').flatMap((line) => (line === '' ? [] : prefix + line)));
+  if (driftCommand === undefined) return { ...mergeDrift([]), coordinators: [] };
+  const parts = new Map<Coordinator, Drift>();
+  for (const coordinator of coordinatorsOf(group, seen)) {
+    const { service, source, isHealthy } = coordinator;
+    const answer = seen.reports?.find((report) => report.service === service)?.answers['drift'];
+    try {
+      const output =
+        answer === undefined
+          ? await service.requireWithOtherStacks(
+              isHealthy ? driftCommand : ['timeout', String(UNHEALTHY_SECONDS), ...driftCommand],
+              DRIFT_SECONDS,
+            )
+          : requireOutput(answer);
+      parts.set(coordinator, parseDrift(output.split('\n'), source));
+    } catch (error) {
+      if (isHealthy || !(error instanceof RollOutError)) throw error;
+    }
   }
-  return lines;
+  return { ...mergeDrift([...parts.values()]), coordinators: [...parts.keys()] };
+}
+
+/**
+ * Chooses among the services that have the declared files and scripts, the healthy ones first. A server that
+ * reports a cause of its own product, such as an alarm, is running and may answer too.
+ */
+function coordinatorsOf(group: DeclaredGroup, { reached, statuses }: SeenHosts): readonly Coordinator[] {
+  const { stack, name: cluster, joinsEachHost = false, operator } = group;
+  const ownCauses = ['disk-full', ...Object.keys(operator?.remedies ?? {})];
+  const able = statuses
+    .filter(({ service }) => service === group.commandService)
+    .filter(
+      ({ problem, causes = [] }) =>
+        problem === undefined || causes.some(({ name }) => ownCauses.includes(name)),
+    )
+    .filter(({ configuration, differing }) => configuration !== undefined && differing.length === 0)
+    .flatMap(({ host, problem }) =>
+      (reached.find(({ name }) => name === host)?.services ?? [])
+        .filter(({ name }) => name === group.commandService)
+        .map((service) => ({
+          service,
+          source: { stack, cluster, host: joinsEachHost ? host : undefined },
+          isHealthy: problem === undefined,
+        })),
+    );
+  return joinsEachHost ? able : [...able.filter(({ isHealthy }) => isHealthy), ...able].slice(0, 1);
 }

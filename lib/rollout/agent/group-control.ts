@@ -1,9 +1,12 @@
 import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { IGroupControl, IHostControl } from '../rules/control';
+import { warnOfFailingWrites, warnOfKeptValues } from './closing-warnings';
 import { ContainerService, WORK_SECONDS } from './container-service';
+import { describeChanges, describeKeptValue, parseDrift } from './drift-lines';
 import { findImageWarnings } from './image-warnings';
 import { PlannedStops } from './planned-stops';
+import { adviseOnCauses } from './remedy-steps';
 import { describeProgress } from './replica-progress';
 import { DeclaredGroup } from './request';
 import { ASK_SECONDS } from './service-command';
@@ -19,9 +22,13 @@ export function groupControlOf(
   group: DeclaredGroup,
   hosts: readonly ContainerHost[],
 ): Omit<IGroupControl, 'hosts'> & { readonly hosts: readonly ContainerHost[] } {
-  const coordinators = hosts
-    .flatMap(({ services }) => services)
-    .filter(({ name }) => name === group.commandService);
+  const source = { stack: group.stack, cluster: group.name };
+  const findService = (host: string, service = group.commandService): ContainerService | undefined =>
+    hosts.find(({ name }) => name === host)?.services.find(({ name }) => name === service);
+  const servers = hosts.flatMap(({ name: host, services }) =>
+    services.flatMap((service) => (service.name === group.commandService ? { host, service } : [])),
+  );
+  const coordinators = servers.map(({ service }) => service);
   const ask = (name: 'joined' | 'settle'): (() => Promise<string>) | undefined => {
     const command = group[`${name}Command`];
     if (command === undefined || coordinators.length === 0) return undefined;
@@ -32,14 +39,30 @@ export function groupControlOf(
         answers.push(
           await coordinator.requireWithOtherStacks(command, group.limitSeconds?.[name] ?? WORK_SECONDS),
         );
-      return answers.join('\n');
+      return describeChanges(answers.join('\n'), source).join('\n');
     };
   };
   const check = async (host: string): Promise<string> => {
-    const { checkCommand, commandService, limitSeconds } = group;
-    const own = hosts.find(({ name }) => name === host)?.services.find(({ name }) => name === commandService);
+    const { checkCommand, limitSeconds } = group;
+    const own = findService(host);
     if (checkCommand === undefined || own === undefined) return '';
     return own.unlessEnded(() => own.requireAnswer(checkCommand, limitSeconds?.check ?? ASK_SECONDS));
+  };
+  const { degradedCommand } = group;
+  const declareWithout =
+    degradedCommand &&
+    (async (host: string, unhealthy: readonly string[]): Promise<string> => {
+      const output = await findService(host)?.requireWithOtherStacks(
+        [...degradedCommand, ...unhealthy],
+        ASK_SECONDS,
+      );
+      return describeChanges(output ?? '', source).join('\n');
+    });
+  const listLostByRestart = async (host: string, service: string): Promise<readonly string[]> => {
+    const lines = (await findService(host, service)?.listLostByRestart()) ?? [];
+    return parseDrift(lines, { ...source, host }).kept.map((value) =>
+      describeKeptValue(value, `A restart would revert it, which could ${value.risk}.`),
+    );
   };
   const warnings = async (): Promise<string> => {
     const command = [...(group.backup?.keeper ?? []), 'warnings'];
@@ -49,7 +72,12 @@ export function groupControlOf(
         each.requireAnswer(command, ASK_SECONDS).catch(() => ''),
       ),
     );
-    const texts = [...new Set(output), ...(await findImageWarnings(group, hosts))];
+    const others = await Promise.all([
+      findImageWarnings(group, hosts),
+      warnOfKeptValues(group, servers),
+      warnOfFailingWrites(group, servers),
+    ]);
+    const texts = [...new Set(output), ...others.flat()];
     return texts.flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
   };
   const unavailableWithout = async (host: string, stopped: readonly string[]): Promise<readonly string[]> => {
@@ -65,6 +93,10 @@ export function groupControlOf(
   return {
     warnings,
     unavailableWithout,
+    listLostByRestart,
+    listReloadWarnings: (output) =>
+      describeChanges((output.match(/^password\t.*/gm) ?? []).join('\n'), source),
+    advise: (causes) => adviseOnCauses(group, causes),
     plannedStops: new PlannedStops(hosts),
     commandService: group.commandService,
     check,
@@ -73,6 +105,6 @@ export function groupControlOf(
     readyTimeoutSeconds: group.readyTimeoutSeconds,
     declaredTimeoutSeconds: group.readyTimeoutSeconds,
     describeProgress: () => describeProgress(group, coordinators[0]),
-    ...defined({ waves: group.rollOut?.waves, joined: ask('joined'), settle: ask('settle') }),
+    ...defined({ waves: group.rollOut?.waves, joined: ask('joined'), settle: ask('settle'), declareWithout }),
   };
 }

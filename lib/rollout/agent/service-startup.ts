@@ -1,6 +1,7 @@
 import { defined } from '../../core/model/options';
 import { shProgram } from '../../core/node/program';
-import { ReadyQuery } from '../rules/control';
+import { Fault, ReadyQuery } from '../rules/control';
+import { parseCauses } from './causes';
 import { AgentError, CommandResult, lastLine, LIMIT_SECONDS, pause, problemOf, TIMED_OUT } from './engine';
 import { readyCommand } from './ready-command';
 import { hasTimedOut, ReadyTimeout } from './ready-timeout';
@@ -12,9 +13,14 @@ export const START_TIMEOUT_SECONDS = 60;
 const STARTED = '/run/brokers/started';
 /** How long one command waits for `STARTED` before the agent checks whether the container still runs. */
 const AWAIT_SECONDS = 2;
+/** See `ServiceOperations.ready`. */
+const OUT_OF_SERVICE = 77;
+const UNEXPLAINED: Fault = { causes: [], isOutOfService: false };
 
 /** Follows the start of a service, and remembers its last known state for the report of a timeout. */
 export class ServiceStartup {
+  /** Works as `IServiceControl.fault`. */
+  public fault: Fault | undefined;
   private lastState = 'has not answered a health check yet';
   private timeouts = 0;
 
@@ -48,6 +54,7 @@ export class ServiceStartup {
     // One stuck check must not use up a long wait, but slow checks must be able to finish.
     const limitSeconds = Math.min(first * 2 ** this.timeouts, this.timeout.extend(first));
     const started = Date.now();
+    this.fault = UNEXPLAINED;
     try {
       const answer = await engine.exec(container, readyCommand(declared, query), { limitSeconds });
       if (hasTimedOut(answer, started, limitSeconds)) {
@@ -55,6 +62,7 @@ export class ServiceStartup {
         return `its health check did not answer within ${limitSeconds} s; last known state: ${this.lastState}`;
       }
       const reason = answer.code === 0 ? undefined : await this.whyNotReady(answer);
+      if (reason === undefined) this.fault = undefined;
       this.lastState = reason ?? 'healthy';
       return reason;
     } catch (error) {
@@ -99,12 +107,17 @@ export class ServiceStartup {
     return engine.whyDown(container, declared.operations.failures);
   }
 
-  private async whyNotReady({ stderr }: CommandResult): Promise<string> {
+  private async whyNotReady({ code, stderr }: CommandResult): Promise<string> {
     const down = await this.whyDown();
-    if (down !== undefined) return down;
+    if (down !== undefined) {
+      this.fault = { ...UNEXPLAINED, causes: [{ name: 'crashing' }] };
+      return down;
+    }
     // A unit is active a moment before it has created its container.
     if (stderr.includes(`No such container: ${this.service.container}`)) return 'is starting';
     // The scripts may be in place before the files that they read.
-    return (await this.isStarted()) ? lastLine(stderr) : 'is starting';
+    if (!(await this.isStarted())) return 'is starting';
+    this.fault = { causes: parseCauses(stderr), isOutOfService: code === OUT_OF_SERVICE };
+    return lastLine(stderr);
   }
 }

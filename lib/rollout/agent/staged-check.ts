@@ -7,6 +7,11 @@ import { shProgram } from '../../core/node/program';
 export const STAGED = '/etc/brokers/staged';
 export const RENDERED = '/run/brokers/staged';
 
+/** Returns a command that runs `command` with the rendered files in the folder `STAGED_FILES`. */
+export function withStagedFiles(command: Command): Command {
+  return shProgram('rollout-check-staged', STAGED, RENDERED, '', 'ask', ...command);
+}
+
 /**
  * Returns the command that checks the files below `STAGED`, or nothing where the service checks none.
  * @param name `upgrade` for another image, whose files the running software cannot judge

@@ -1,6 +1,7 @@
 import { defined } from '../../core/model/options';
+import { Cause } from '../../core/model/remedy';
 import { isSidecar } from '../../core/model/sidecar';
-import { Cause, parseCauses } from '../agent/causes';
+import { NOT_SERVING, parseCauses } from '../agent/causes';
 import { ClusterState, GroupStatus } from '../agent/drift';
 import { CommandResult, lastLine } from '../agent/engine';
 import { HostStatus } from '../agent/host-status';
@@ -16,8 +17,6 @@ export interface WriteFailures extends Pick<GroupStatus, 'outage' | 'partialOuta
   readonly isUndecided?: true;
 }
 
-/** The cause of a host that serves no clients. Its own status says why, unless it is a standby. */
-const NOT_SERVING = 'not-serving';
 const NO_HOST = { outage: 'no host is healthy' };
 
 /** Decides the state of a cluster, as the alerts of monitoring do. */

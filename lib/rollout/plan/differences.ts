@@ -2,6 +2,7 @@
 import { abbreviate } from '../../core/model/abbreviated-list';
 import { SCRIPTS_DIRECTORY } from '../../core/model/service';
 import { HOSTS_PATH } from '../../core/node/bundle';
+import { describeKeptValue, Drift, listDifferences, mergeDrift, parseDrift } from '../agent/drift-lines';
 import { Repairs } from '../agent/input';
 import { DeclaredGroup } from '../agent/request';
 import { decideIdentity } from '../rules/identity';
@@ -19,7 +20,10 @@ const EFFECTS = {
 
 /** What a plan knows of a group apart from its hosts. */
 export interface PlanContext {
-  readonly group: Pick<DeclaredGroup, 'name' | 'hosts' | 'driftCommand' | 'commandService' | 'joinsEachHost'>;
+  readonly group: Pick<
+    DeclaredGroup,
+    'name' | 'stack' | 'hosts' | 'driftCommand' | 'commandService' | 'joinsEachHost'
+  >;
   /** Whether the code of the hosts has changed since the last deploy. The diff itself shows that change. */
   readonly isChanged: boolean;
   /** The commands that start the cluster empty and restore it. */
@@ -32,8 +36,11 @@ interface Service extends ServiceFacts {
 
 export function decidePlan(hosts: readonly HostFacts[], context: PlanContext): PlanResult {
   const services = hosts.flatMap(({ name: host, services: own }) => own.map((each) => ({ ...each, host })));
-  const drift = services.flatMap(({ host, drift: lines = [] }) =>
-    lines.map((line) => (context.group.joinsEachHost === true ? `${host}: ${line}` : line)),
+  const { stack, name: cluster, joinsEachHost = false } = context.group;
+  const drift = mergeDrift(
+    services.map(({ host, drift: lines = [] }) =>
+      parseDrift(lines, { stack, cluster, host: joinsEachHost ? host : undefined }),
+    ),
   );
   const poolSteps = hosts.some(({ isPoolUnfinished }) => isPoolUnfinished);
   const isUnfinished = hosts.some((host) => host.isUnfinished) || services.some((each) => each.isUnapplied);
@@ -42,21 +49,29 @@ export function decidePlan(hosts: readonly HostFacts[], context: PlanContext): P
     ...(isUnfinished || poolSteps ? ['the last roll-out has not finished'] : []),
     ...describeOutages(hosts, services, context),
     ...describeFiles(hosts, services, context),
-    ...drift,
   ];
+  // The hosts compare with the code of the last deploy.
+  const kept = drift.kept.map((value) =>
+    describeKeptValue(
+      value,
+      context.isChanged
+        ? `It is left as it is, unless this plan changes it, which could ${value.risk}.`
+        : undefined,
+    ),
+  );
   const repairs: Repairs = {
     files: services.flatMap(({ host, declared, edited = [] }) =>
       edited.length > 0 ? `${host}/${declared.name}` : [],
     ),
-    declarations: drift.length > 0,
+    declarations: drift.revertible.length > 0,
   };
   // The machine of such a service may have lost Docker or the image.
   const isDown = services.some(({ state }) => state === 'missing' || state === 'stopped');
   return {
-    rollOut: `${differences.length > 0}`,
+    rollOut: `${differences.length + drift.revertible.length > 0}`,
     prepare: `${poolSteps || isDown}`,
     poolSteps: `${poolSteps}`,
-    differences: formatLines(differences),
+    differences: formatLines([...differences, ...kept, ...drift.revertible]),
     unchecked: formatLines(describeUnchecked(hosts, services, context)),
     repairs: JSON.stringify(repairs),
   };
@@ -68,13 +83,13 @@ export function describeFailure(reason: string): PlanResult {
 }
 
 /** Returns the result of a check that has compared only declarations. */
-export function describeDrift(lines: readonly string[]): PlanResult {
+export function describeDrift(lines: readonly string[], kept: Drift['kept'] = []): PlanResult {
   const repairs: Repairs = lines.length > 0 ? { declarations: true } : {};
   return {
     rollOut: `${lines.length > 0}`,
     prepare: 'false',
     poolSteps: 'false',
-    differences: formatLines(lines),
+    differences: formatLines(listDifferences({ revertible: lines, kept })),
     unchecked: '',
     repairs: JSON.stringify(repairs),
   };

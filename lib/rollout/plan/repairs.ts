@@ -34,7 +34,7 @@ export async function rollOutWithRepairs(
   if (!declarations) return;
   try {
     await withProgress(io, `${group.name}: still reverting manual changes`, async () =>
-      repair(group, { reached, statuses: await hostStatuses(reached) }, io),
+      repair(group, { reached, statuses: await hostStatuses(reached) }, io, false),
     );
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;

@@ -1,5 +1,7 @@
-import { Effect, PutChange } from './control';
+import { Effect, PutChange, RollOutError } from './control';
 import { withProgress } from './progress';
+import { findOwnProblem } from './order';
+import { describeTimeout } from './readiness';
 import { disrupt, haltIfCancelled } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { Found } from './missing-services';
@@ -23,6 +25,8 @@ export interface Change {
   readonly noting: readonly Found[];
   /** Whether something was stopped for it. */
   readonly stopped: boolean;
+  /** Why unhealthy services could not reload. That does not hold up the other hosts. @default none */
+  readonly failures?: readonly string[];
 }
 
 /**
@@ -31,6 +35,7 @@ export interface Change {
  * @param all every service of the group
  * @param own the host's services that differ
  * @param counted false for a service that was unhealthy when the run began, and is still to be changed
+ * @param beforeStop is called before the safety checks, if anything must stop
  * @throws RollOutError when a service rejects its change, or must not stop
  */
 export async function changeHost(
@@ -39,12 +44,15 @@ export async function changeHost(
   host: string,
   own: readonly Found[],
   counted: (target: Target) => boolean,
+  beforeStop: () => Promise<void>,
 ): Promise<Change> {
   await haltIfCancelled();
   const steps: Step[] = [];
   for (const target of own) steps.push(await prepare(run, target));
   const stops = steps.filter(({ effect }) => effect === 'restart' || effect === 'replace');
   const targets = stops.map(({ target }) => target);
+  if (run.restartsDrained !== true) await assertInService(run, targets);
+  if (stops.length > 0) await beforeStop();
   const beside = all.filter((target) => target.host === host && isServer(target) && !own.includes(target));
   // A setting that differs for several services may be one of their machine, whose restart stops them all.
   const settings = targets.flatMap(({ state }) => state.settings);
@@ -52,6 +60,7 @@ export async function changeHost(
   const others = all.filter((target) => target.host !== host && counted(target));
   await warnOfUnavailable(run, host, [...targets, ...along].filter(counted));
   await awaitSafetyChecks(run, others, host, [...targets, ...along], counted);
+  const failures = new Map<Step, string>();
   const apply = async (): Promise<void> => {
     if (stops.length > 0) await run.group.plannedStops?.begin(host);
     for (const target of targets) await handOver(run, target, counted(target));
@@ -60,15 +69,30 @@ export async function changeHost(
         run.io,
         `${step.target.label}: still ${step.effect === 'reload' ? 'reloading' : 'restarting'}`,
         () => act(run, step),
-      );
+      ).catch((error: unknown) => {
+        if (stops.length > 0 || counted(step.target) || !(error instanceof RollOutError)) throw error;
+        failures.set(step, error.message);
+      });
   };
   await (stops.length > 0 ? disrupt(apply) : apply());
   const awaited = [...own, ...(own.some(isServer) ? beside : along)];
   return {
     services: all.filter((target) => awaited.includes(target)),
-    noting: steps.filter(({ effect }) => effect !== 'replace').map(({ target }) => target),
+    noting: steps
+      .filter((step) => step.effect !== 'replace' && !failures.has(step))
+      .map(({ target }) => target),
     stopped: stops.length > 0,
+    failures: [...failures.values()],
   };
+}
+
+/** @throws RollOutError if an operator has taken one out of service, which a restart would undo */
+async function assertInService(run: Run, targets: readonly Target[]): Promise<void> {
+  for (const target of targets.filter(({ service }) => service.fault?.isOutOfService)) {
+    const reason = await findOwnProblem(run, target);
+    const heading = `${target.label}: not restarted, because that would put it back into service`;
+    if (reason !== undefined) throw new RollOutError(describeTimeout(run, heading, [reason]));
+  }
 }
 
 /** Installs the files, which reveals the action that they need. Skips a container that will be replaced. */
@@ -91,10 +115,13 @@ async function act(run: Run, { target, effect, due }: Step): Promise<void> {
   switch (effect) {
     case 'none':
       return;
-    case 'reload':
-      await ask(target, (service) => service.reload());
+    case 'reload': {
+      const output = await ask(target, (service) => service.reload());
       run.io.print(`${target.label}: reloaded (${reason})`);
+      for (const line of run.group.listReloadWarnings?.(output) ?? [])
+        run.io.print(`${target.label}: Warning: ${line}`);
       return;
+    }
     case 'restart':
       run.io.print(`${target.label}: restarting (${reason})`);
       await ask(target, (service) => service.restart());

@@ -5,6 +5,7 @@
  * A run may be killed between calls or during one.
  * So every call must be repeatable, and `inspect` must report all remaining work.
  */
+import { Cause } from '../../core/model/remedy';
 import { StopReason } from '../../core/model/service';
 
 /** A failure that is printed as a sentence or a few lines, without a stack trace. Contains no secret. */
@@ -32,6 +33,10 @@ export interface ServiceState {
   readonly fullStop: readonly string[];
   /** Whether `settings` has one of the machine, which is then changed in place. @default false */
   readonly changesMachine?: boolean;
+  /** Whether a differing file is already known to need a restart. `put` may find more. @default false */
+  readonly needsRestart?: boolean;
+  /** Whether it has all files from an earlier run, which did not see it healthy with them. @default false */
+  readonly isUnconfirmed?: boolean;
 }
 
 /** Effect of a changed file, script or secret on its service, from weakest to strongest. */
@@ -51,7 +56,19 @@ export interface ReadyQuery {
   readonly waitSeconds?: number;
   /** Whether to give all reasons, which takes some seconds. */
   readonly explain?: boolean;
+  /** Whether to pass despite a condition that only stops writes, such as an alarm on any host. */
+  readonly ignoresAlarms?: boolean;
 }
+
+/** Why a readiness check has failed, as data. */
+export interface Fault {
+  readonly causes: readonly Cause[];
+  /** Whether an operator has taken the service out of service, e.g. by draining it. */
+  readonly isOutOfService: boolean;
+}
+
+/** A cause with the host that has it. */
+export type PlacedCause = Cause & { readonly host: string };
 
 /** Whether a service may stop now without loss to anybody. */
 export type MayStop =
@@ -109,6 +126,8 @@ export interface IServiceControl {
   readonly name: string;
   /** @default it stores no data of a cluster */
   readonly data?: IDataControl | undefined;
+  /** What the last call of `ready` has found. @default it has passed */
+  readonly fault?: Fault | undefined;
 
   /**
    * Returns the service's state. Waits a limited time for a starting container's first files.
@@ -130,8 +149,8 @@ export interface IServiceControl {
    */
   put(): Promise<readonly PutChange[]>;
 
-  /** Makes the software reload its files without stopping. */
-  reload(): Promise<void>;
+  /** Makes the software reload its files without stopping. Returns its output. */
+  reload(): Promise<string>;
 
   /**
    * Stops the software gracefully, if it runs, and starts it with the installed files.
@@ -254,6 +273,18 @@ export interface IGroupControl {
 
   /** Returns lines that name what is unavailable while `services` of `host` are stopped. Never throws. */
   unavailableWithout?(host: string, services: readonly string[]): Promise<readonly string[]>;
+
+  /** Describes each kept value that a restart of a service would lose. Throws if that is unknown. */
+  listLostByRestart?(host: string, service: string): Promise<readonly string[]>;
+
+  /** Finds in the output of a reload what the user must know, such as a reverted password. */
+  listReloadWarnings?(output: string): readonly string[];
+
+  /** Returns lines with the commands that help with `causes`. */
+  advise?(causes: readonly PlacedCause[]): readonly string[];
+
+  /** Applies in `host` the declarations that do not need the `unhealthy` hosts. Returns lines to print. */
+  declareWithout?(host: string, unhealthy: readonly string[]): Promise<string>;
 
   /** Notifies the group that all hosts are healthy. Returns a line for each resulting change. */
   joined?(): Promise<string>;

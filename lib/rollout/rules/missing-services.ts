@@ -19,6 +19,11 @@ export function hasWork({ state }: Found): boolean {
   return state.presence === 'running' && (state.settings.length > 0 || !state.current || mustStop(state));
 }
 
+/** Whether `found` is known to need a stop before its files are installed. */
+export function needsStop({ state }: Found): boolean {
+  return state.settings.length > 0 || state.needsRestart === true || mustStop(state);
+}
+
 /** Whether a secret changes that hosts cannot adopt one by one. */
 function mustStop(state: ServiceState): boolean {
   return state.fullStop.length > 0;

@@ -6,7 +6,7 @@ const RECOVERY_MILLISECONDS = 5000;
 const POLL_MILLISECONDS = 500;
 
 /**
- * Finds the `targets` that are unhealthy themselves. Ignores errors from other hosts, such as their alarms.
+ * Finds the `targets` that are unhealthy themselves. Ignores alarms, and errors from other hosts.
  */
 export async function brokenOf(run: Run, targets: readonly Target[]): Promise<readonly Target[]> {
   const answers = await inParallel(targets, async (target) => {
@@ -17,15 +17,19 @@ export async function brokenOf(run: Run, targets: readonly Target[]): Promise<re
   return answers.flat();
 }
 
+/** Asks once why `target` is unhealthy, apart from alarms and the errors of other hosts. */
+export function findOwnProblem({ group }: Run, target: Target): Promise<string | undefined> {
+  const without = group.hosts.map(({ name }) => name).filter((name) => name !== target.host);
+  return ask(target, (service) => service.ready({ without, ignoresAlarms: true }));
+}
+
 async function problemOf(run: Run, target: Target): Promise<string | undefined> {
-  const without = run.group.hosts.map(({ name }) => name).filter((name) => name !== target.host);
-  const ready = (): Promise<string | undefined> => ask(target, (service) => service.ready({ without }));
-  let reason = await ready();
+  let reason = await findOwnProblem(run, target);
   // Counts from the first answer, which may be stale after waiting for an unreachable host.
   const deadline = run.io.now() + RECOVERY_MILLISECONDS;
-  while (reason !== undefined && run.io.now() < deadline) {
+  while (reason !== undefined && target.service.fault?.isOutOfService !== true && run.io.now() < deadline) {
     await run.io.pause(POLL_MILLISECONDS);
-    reason = await ready();
+    reason = await findOwnProblem(run, target);
   }
   return reason;
 }

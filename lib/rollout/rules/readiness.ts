@@ -1,6 +1,7 @@
 import { RollOutError } from './control';
 import { withProgress } from './progress';
-import { Run, Target, ask, hostsOf, inParallel } from './targets';
+import { Run, Target, ask, hostsOf, inParallel, targetsOf } from './targets';
+import { canWaitingHelp } from './timeout-advice';
 
 /** Pause before a service is asked again. It grows each time, since some states last long. */
 const POLL_MILLISECONDS = { first: 200, longest: 1000 };
@@ -31,10 +32,19 @@ export function notHealthyError(run: Run, complaints: readonly string[]): RollOu
   return new RollOutError(describeTimeout(run, `${run.group.name} is not healthy`, complaints));
 }
 
-/** Describes a wait for health that has timed out. Names the option only where it has set that time. */
+/**
+ * Describes a wait for health that has failed, and what helps. Names the option only where it has set that
+ * time, and a longer wait can help.
+ */
 export function describeTimeout({ group }: Run, heading: string, complaints: readonly string[]): string {
   const seconds = group.readyTimeoutSeconds;
-  const text = lines(`${heading} after ${seconds} s:`, complaints);
+  const faults = targetsOf(group).flatMap(({ host, service: { fault } }) =>
+    fault === undefined ? [] : { ...fault, causes: fault.causes.map((cause) => ({ host, ...cause })) },
+  );
+  const hasWaited = !faults.some(({ isOutOfService }) => isOutOfService);
+  const text = lines(hasWaited ? `${heading} after ${seconds} s:` : `${heading}:`, complaints);
+  if (!canWaitingHelp(faults))
+    return [text, ...(group.advise?.(faults.flatMap(({ causes }) => causes)) ?? [])].join('\n');
   return seconds === group.declaredTimeoutSeconds ? `${text}\n${adviseLongerTimeout(seconds)}` : text;
 }
 
@@ -76,7 +86,8 @@ export async function complaintsOf(
 }
 
 /**
- * Waits until all `targets` are healthy or the group's timeout expires.
+ * Waits until all `targets` are healthy or the group's timeout expires. Does not wait for one that an
+ * operator has taken out of service.
  * @param report is called for each answer of a service that is not healthy yet
  * @returns one sentence for each unhealthy service
  */
@@ -95,10 +106,11 @@ export async function stillOpen(
       const last = left <= 0;
       const wait = asked === 1 ? WAIT_SECONDS.first : WAIT_SECONDS.later;
       const option = last ? { explain: true } : { waitSeconds: Math.min(wait, left) };
-      const reason = await ask(target, (service) => service.ready({ without: others, ...option }));
+      const query = { without: others, ignoresAlarms: run.countsAlarms !== true, ...option };
+      const reason = await ask(target, (service) => service.ready(query));
       if (reason === undefined) return undefined;
       const complaint = await complaintOf(target, reason);
-      if (last) return complaint.sentence;
+      if (last || target.service.fault?.isOutOfService === true) return complaint.sentence;
       states.set(target, complaint.reason);
       report(complaint);
       await run.io.pause(Math.min(asked * POLL_MILLISECONDS.first, POLL_MILLISECONDS.longest));

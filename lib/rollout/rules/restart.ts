@@ -1,4 +1,5 @@
 import { IServiceControl, RollOutError } from './control';
+import { assertNoValueIsLost } from './kept-values';
 import { Found } from './missing-services';
 import { brokenOf } from './order';
 import { lines } from './readiness';
@@ -40,7 +41,7 @@ export async function restart(given: Run, { chosen, reason, stack }: RestartRequ
   };
   const targets = targetsOf(given.group);
   const { started, run, down } = await startStopped(
-    { ...given, io: { ...given.io, print } },
+    { ...given, restartsDrained: true, io: { ...given.io, print } },
     targets,
     chosen,
   );
@@ -51,6 +52,7 @@ export async function restart(given: Run, { chosen, reason, stack }: RestartRequ
     state: UNCHANGED,
   }));
   const rolled = all.filter(({ label }) => running.has(label));
+  await assertNoValueIsLost(run, rolled);
   const broken = await brokenOf(run, all);
   const failing = rolled.filter((found) => broken.includes(found));
   const healthy = rolled.filter((found) => !broken.includes(found));

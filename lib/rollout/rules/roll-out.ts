@@ -1,15 +1,16 @@
 import { IGroupControl, RollOutError, RollOutIo } from './control';
-import { Found, Made, hasWork, createMissing } from './missing-services';
-import { brokenOf } from './order';
+import { assertNoValueIsLost } from './kept-values';
+import { Found, Made, hasWork, createMissing, needsStop } from './missing-services';
+import { brokenOf, findOwnProblem } from './order';
 import { withProgress } from './progress';
 import { awaitHealthy } from './readiness';
 import { RollOver } from './roll-over';
-import { Run, Target, ask, hostsOf, labelled, inParallel, targetsOf, verify } from './targets';
+import { Run, Target, ask, hostsOf, labelled, inParallel, isServer, targetsOf, verify } from './targets';
 
 /**
  * Brings all services of `group` to the declared state. Creates missing services at once.
- * Changes running services host by host, each only while the others are healthy. Resumes an interrupted run.
- * Running hosts get their changed files even if another host is unreachable or cannot be created.
+ * Changes running services host by host, and stops each only while the others are healthy. Resumes an
+ * interrupted run. A change without a restart reaches all running hosts, whatever the state of the others.
  * @throws RollOutError with host, service and reason at the first failure; later hosts are unchanged
  */
 export function rollOut(group: IGroupControl, io: RollOutIo): Promise<void> {
@@ -27,6 +28,7 @@ async function applyChanges(run: Run): Promise<void> {
   if (unreachable.size > 0 && all.some(({ state }) => state.fullStop.length > 0))
     throw new RollOutError([...unreachable.values()].join('\n'));
   const changed = all.filter(hasWork);
+  await assertNoValueIsLost(run, changed.filter(needsStop));
   // Checks first, so that a bad file costs nothing.
   const output = await inParallel(changed, (target) => ask(target, (service) => service.check()));
   for (const text of new Set(output)) printLines(run, text);
@@ -35,7 +37,10 @@ async function applyChanges(run: Run): Promise<void> {
   if (changed.length > 0) await checkGroup(run, all, broken);
   const { made, failures } = await createMissing(run, all);
   if (failures.size + unreachable.size > 0) await changeOthers(run, all, { rolled, broken, made, failures });
-  const stopped = rolled.length > 0 && (await new RollOver(run, all, rolled, broken).roll(made));
+  const rollOver = new RollOver(run, all, rolled, broken);
+  const stopped = rolled.length > 0 && (await rollOver.roll(made));
+  if (rolled.length === 0 || broken.length + made.length > 0) await declareWithoutUnhealthy(run, all);
+  if (rollOver.failures.length > 0) throw new RollOutError(rollOver.failures.join('\n'));
   await joinUp(run, all, rolled.length > 0);
   const existed = all.some(({ state }) => state.presence !== 'absent');
   if (stopped || group.resumed === true || (made.length > 0 && existed)) await settle(run);
@@ -61,17 +66,43 @@ async function changeOthers(
   const reasons = [...unreachable.values(), ...failures.values()];
   const others = all.filter((found) => !failures.has(found));
   const changed = rolled.filter(({ state }) => state.settings.length === 0);
-  if (changed.length > 0) {
-    for (const reason of reasons) run.io.print(reason);
-    const without = { ...run, absent: [...unreachable.keys(), ...hostsOf([...failures.keys()])] };
-    try {
-      await new RollOver(without, others, changed, broken).roll(made);
-    } catch (error) {
-      if (!(error instanceof RollOutError)) throw error;
-      reasons.push(error.message);
+  const without = { ...run, absent: [...unreachable.keys(), ...hostsOf([...failures.keys()])] };
+  const rollOver = new RollOver(without, others, changed, broken);
+  try {
+    if (changed.length > 0) {
+      for (const reason of reasons) run.io.print(reason);
+      await rollOver.roll(made);
     }
+    await declareWithoutUnhealthy(without, others);
+  } catch (error) {
+    if (!(error instanceof RollOutError)) throw error;
+    reasons.push(error.message);
   }
-  throw new RollOutError(reasons.join('\n'));
+  throw new RollOutError([...reasons, ...rollOver.failures].join('\n'));
+}
+
+/**
+ * Applies declarations through a healthy host while others are not, since `joined` needs them all. A failure
+ * is only printed: `joined` tries again.
+ */
+async function declareWithoutUnhealthy(run: Run, all: readonly Found[]): Promise<void> {
+  const { group } = run;
+  const coordinators = all.filter(
+    (found) => isKept(found) && found.service.name === (group.commandService ?? found.service.name),
+  );
+  if (group.declareWithout === undefined || coordinators.length === 0) return;
+  const servers = all.filter(isServer);
+  const problems = await inParallel(servers, (target) => findOwnProblem(run, target));
+  const failing = servers.filter((_, index) => problems[index] !== undefined);
+  const unhealthy = [...new Set([...(run.absent ?? []), ...hostsOf(failing)])];
+  const coordinator = coordinators.find(({ host }) => !unhealthy.includes(host));
+  if (unhealthy.length === 0 || coordinator === undefined) return;
+  try {
+    printLines(run, await group.declareWithout(coordinator.host, unhealthy));
+  } catch (error) {
+    if (!(error instanceof RollOutError)) throw error;
+    printLines(run, `the declarations cannot be applied without ${unhealthy.join(', ')}: ${error.message}`);
+  }
 }
 
 /** Runs the group-wide check in a running service, preferably a healthy one. */

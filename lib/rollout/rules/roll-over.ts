@@ -1,12 +1,14 @@
 import { Change, changeHost } from './change-host';
 import { RollOutError } from './control';
-import { Found } from './missing-services';
+import { Found, needsStop } from './missing-services';
 import { nextHost } from './order';
 import { complaintsOf, notHealthyError } from './readiness';
 import { Run, Target, ask, hostsOf, isServer, verify } from './targets';
 
 /** Changes the running hosts of a group, one after the other. */
 export class RollOver {
+  /** Why unhealthy services could not reload their files. The other hosts were changed all the same. */
+  public readonly failures: string[] = [];
   /** Hosts that are still to be changed. */
   private readonly open: Set<string>;
   /** Names of the services that were unhealthy when the run began, without sidecars. */
@@ -15,6 +17,11 @@ export class RollOver {
   private readonly unreliable: Set<string>;
   /** Changes that are waited for again when no broken host is left to be changed. */
   private late: Change[] = [];
+  /**
+   * Services that were unhealthy before their change. They are waited for only before something stops, since
+   * the reload of another host may be what they need.
+   */
+  private postponed: Found[] = [];
   /** Services that were unhealthy when the run began, while those of their name had no majority. */
   private readonly stranded: ReadonlySet<string>;
 
@@ -36,21 +43,28 @@ export class RollOver {
   }
 
   /**
-   * Waits for the services that were just created (`made`), then changes all hosts.
+   * Waits for the services that were just created (`made`), then changes all hosts. Services that were
+   * unhealthy before may still be so afterwards.
    * @returns whether something was stopped
    * @throws RollOutError at the first host that rejects its change, must not stop, or does not recover in
    * time
    */
   public async roll(made: readonly Found[]): Promise<boolean> {
     let stopped = false;
-    await this.proceed({ services: made, noting: [], stopped: false });
+    if (!this.rolled.some(needsStop)) this.postponed = made.filter(({ state }) => state.presence === 'down');
+    await this.proceed({
+      services: made.filter((found) => !this.postponed.includes(found)),
+      noting: [],
+      stopped: false,
+    });
     while (this.open.size > 0) {
       const host = await nextHost(this.run, this.all, [...this.open], (each) => this.severityOf(each));
       try {
         const change = await this.change(host);
         this.open.delete(host);
         stopped ||= change.stopped;
-        await this.proceed(change);
+        this.failures.push(...(change.failures ?? []));
+        await this.proceed(change.stopped ? change : await this.postponeUnhealthy(change));
       } finally {
         await this.run.group.plannedStops?.end(host);
       }
@@ -64,19 +78,43 @@ export class RollOver {
     const own = this.rolled.filter((found) => found.host === host);
     // A healthy service still waits for all services of the same name, since they are its replicas.
     const healthy = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
-    const waiting = this.late.flatMap(({ services }) => services);
+    const isLate = ({ label }: Target): boolean =>
+      this.late.some(({ services }) => services.some((each) => each.label === label));
     const counted = (target: Target): boolean =>
       healthy.includes(target.service.name) ||
-      (!this.isBroken(target) &&
-        !waiting.some(({ label }) => label === target.label && this.stranded.has(label)));
+      (!this.isBroken(target) && !(isLate(target) && this.stranded.has(target.label)));
+    if (own.some(needsStop)) await this.awaitPostponed();
     try {
-      return await changeHost(this.run, this.all, host, own, counted);
+      return await changeHost(this.run, this.all, host, own, counted, () => this.awaitPostponed());
     } catch (error) {
       if (!(error instanceof RollOutError)) throw error;
       const complaints = await this.lateComplaints();
       if (complaints.length === 0) throw error;
       throw new RollOutError(`${notHealthyError(this.run, complaints).message}\n${error.message}`);
     }
+  }
+
+  /**
+   * Returns the part of a change without a stop that must be confirmed before the next host gets it. That
+   * includes a service that has been unhealthy since it got these very files, which may be the cause.
+   */
+  private async postponeUnhealthy(change: Change): Promise<Change> {
+    const isPostponed = (found: Found): boolean =>
+      this.postponed.includes(found) || (this.broken.has(found.label) && found.state.isUnconfirmed !== true);
+    this.postponed = [...new Set([...this.postponed, ...change.services.filter(isPostponed)])];
+    for (const target of change.noting.filter(isPostponed)) await ask(target, (service) => service.settled());
+    return {
+      ...change,
+      services: change.services.filter((found) => !isPostponed(found)),
+      noting: change.noting.filter((found) => !isPostponed(found)),
+    };
+  }
+
+  private async awaitPostponed(): Promise<void> {
+    const services = this.postponed.splice(0);
+    if (services.length === 0) return;
+    await this.proceed({ services, noting: [], stopped: false });
+    if (!this.hasBroken()) await this.concludeLate();
   }
 
   /** Asks once why the changed services that have not been seen healthy are unhealthy. */
@@ -115,7 +153,8 @@ export class RollOver {
   private async conclude({ services, noting, stopped }: Change): Promise<void> {
     const hosts = hostsOf(services);
     for (const host of hosts) this.unreliable.delete(host);
-    const complaints = await complaintsOf(this.run, services, [...this.unreliable]);
+    const without = new Set([...this.unreliable, ...hostsOf(this.postponed.filter(isServer))]);
+    const complaints = await complaintsOf(this.run, services, [...without]);
     if (complaints.length > 0) {
       if (!this.hasBroken())
         throw notHealthyError(this.run, [...(await this.lateComplaints()), ...complaints]);

@@ -1,4 +1,5 @@
 import { MayStop, RollOutError } from './control';
+import { assertNoValueIsLost } from './kept-values';
 import { withProgress } from './progress';
 import { adviseLongerTimeout, describeTimeout, stillOpen } from './readiness';
 import { Run, Target, ask, hostsOf, isServer, targetsOf } from './targets';
@@ -33,6 +34,7 @@ export async function awaitSafetyChecks(
   stops: readonly Target[],
   isHealthy: (target: Target) => boolean,
 ): Promise<void> {
+  await assertNoValueIsLost(run, stops, isHealthy);
   const waits = announcer(run, host);
   if (stops.filter(isServer).some(isHealthy)) {
     const servers = others.filter(isServer);

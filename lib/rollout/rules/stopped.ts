@@ -1,11 +1,14 @@
 /** Starts services that have exited. That stops nothing, so it needs no safety check. */
 import { RollOutError } from './control';
+import { findOwnProblem } from './order';
 import { withProgress } from './progress';
 import { complaintsOf, lines, notHealthyError } from './readiness';
 import { Run, Target, ask, isServer, inParallel, targetsOf } from './targets';
 
 /** How long to wait for services while other hosts stay down, without which they may never recover. */
 const DEGRADED_SECONDS = 30;
+/** How long an alarm may last after a command. A node that catches up can raise one for a moment. */
+const ALARM_SECONDS = 30;
 
 /** What `startStopped` has done, and what it leaves. */
 export interface Started {
@@ -58,13 +61,20 @@ export async function assertHealthy(run: Run, stack: string): Promise<void> {
     ...run.group.hosts.flatMap(({ unreachable }) => unreachable ?? []),
     ...[...stopped].map(sentenceOf),
   ];
-  const complaints = down.length > 0 ? down : await complaintsOf(run, all, [], true);
-  if (complaints.length === 0) return;
-  const text =
-    down.length > 0
-      ? lines(`${run.group.name} ${areAllUnknown(run, down) ? 'cannot be checked' : 'is not healthy'}:`, down)
-      : notHealthyError(run, complaints).message;
-  throw new RollOutError(`${text}\n${adviceOf(run, stack, down)}`);
+  const fail = (text: string): never => {
+    const advice = adviceOf(run, stack, down);
+    // The advice for a cause may be the same command.
+    throw new RollOutError(text.endsWith(`status ${stack}`) ? text : `${text}\n${advice}`);
+  };
+  if (down.length > 0)
+    fail(
+      lines(`${run.group.name} ${areAllUnknown(run, down) ? 'cannot be checked' : 'is not healthy'}:`, down),
+    );
+  const readyTimeoutSeconds = Math.min(run.group.readyTimeoutSeconds, ALARM_SECONDS);
+  for (const wait of [run, { ...run, countsAlarms: true, group: { ...run.group, readyTimeoutSeconds } }]) {
+    const complaints = await complaintsOf(wait, all, [], true);
+    if (complaints.length > 0) fail(notHealthyError(wait, complaints).message);
+  }
 }
 
 /** Whether `down` lists only hosts to which this computer has no access. */
@@ -90,8 +100,7 @@ async function stoppedOf(run: Run, targets: readonly Target[]): Promise<Readonly
       const reason = await service.whyDown();
       if (reason === undefined) return [];
       // A service is reported as crashing for a while after it has recovered.
-      const without = run.group.hosts.map(({ name }) => name).filter((name) => name !== target.host);
-      return (await service.ready({ without })) === undefined ? [] : [[target, reason]];
+      return (await findOwnProblem(run, target)) === undefined ? [] : [[target, reason]];
     }),
   );
   return new Map(found.flat());

@@ -7,6 +7,10 @@ export interface Run {
   readonly io: RollOutIo;
   /** Hosts that are not waited for: unreachable, or their services could not be created. @default none */
   readonly absent?: readonly string[];
+  /** Whether an alarm makes a host unhealthy. The remaining changes may be what ends it. @default false */
+  readonly countsAlarms?: boolean;
+  /** Whether a host is restarted even if an operator has taken it out of service. @default false */
+  readonly restartsDrained?: boolean;
 }
 
 /** A service with the host that it runs on. */

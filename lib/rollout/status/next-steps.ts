@@ -1,10 +1,10 @@
 /** Chooses the commands that help a group, by the names of its causes. Reads no sentence. */
 import { ProductCommands } from '../../core/model/operator';
-import { RemedyStep } from '../../core/model/remedy';
 import { isSidecar } from '../../core/model/sidecar';
-import { Cause } from '../agent/causes';
-import { GroupStatus, NextStep, PUBLISHED_PORTS } from '../agent/drift';
+import { GroupStatus, hasRevertibleDrift, NextStep, PUBLISHED_PORTS } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
+import { fillInStep } from '../agent/remedy-steps';
+import { PlacedCause } from '../rules/control';
 import { ACCESS_REMEDIES, COMMON_REMEDIES, EFFECTS } from './remedies';
 
 /** What the advice needs to know of a product. */
@@ -14,8 +14,6 @@ export interface ProductAdvice extends Pick<ProductCommands, 'remedies'> {
   /** Whether the hosts have data, and whether they copy it to each other. @default 'replicated' */
   readonly data?: 'none' | 'replicated' | 'unreplicated';
 }
-
-type PlacedCause = Cause & { readonly host: string };
 
 const RESTARTS: readonly string[] = ['unresponsive', 'needs-restart'];
 
@@ -41,7 +39,7 @@ export function chooseNextSteps(
   return [...Object.entries(ACCESS_REMEDIES), ...remedies].flatMap(([name, steps]) => {
     const own = shown.filter((cause) => cause.name === name);
     return steps.flatMap((step) =>
-      fillIn(step, own, stack, group.name).map((each) => ({ cause: name, ...each })),
+      fillInStep(step, own, stack, group.name).map((each) => ({ cause: name, ...each })),
     );
   });
 }
@@ -80,20 +78,15 @@ function hasReplicaElsewhere(host: string, all: readonly HostStatus[]): boolean 
     );
 }
 
-function listWriteCauses({
-  outage,
-  partialOutage,
-  writeCauses = [],
-  drift,
-  hosts,
-}: GroupStatus): readonly PlacedCause[] {
+function listWriteCauses(group: GroupStatus): readonly PlacedCause[] {
+  const { outage, partialOutage, writeCauses = [], hosts } = group;
   const host = hosts[0]?.host ?? '';
   const specific = writeCauses
     .filter(({ name }) => name !== 'writes-rejected')
     .map((cause) => ({ host, ...cause }));
   if ((outage ?? partialOutage) === undefined || specific.length > 0) return specific;
   if (hosts.some(({ problem, service }) => problem !== undefined && !isSidecar(service))) return [];
-  return [{ host, ...writeCauses[0], name: drift === undefined ? 'writes-rejected' : 'drift' }];
+  return [{ host, ...writeCauses[0], name: hasRevertibleDrift(group) ? 'drift' : 'writes-rejected' }];
 }
 
 /** Finds the one running host of a cluster that is out of service. */
@@ -117,22 +110,4 @@ function removeExplained(causes: readonly PlacedCause[]): readonly PlacedCause[]
   return causes.filter(
     ({ name }) => EFFECTS.indexOf(name) === depth && !(canStart && name === 'needs-recovery'),
   );
-}
-
-function fillIn(
-  { text, next }: RemedyStep,
-  causes: readonly PlacedCause[],
-  stack: string,
-  cluster: string,
-): readonly Omit<NextStep, 'cause'>[] {
-  const fill = (template: string, values: Readonly<Record<string, string>>): string =>
-    template.replace(/\{(\w+)\}/g, (whole, name: string) => values[name] ?? whole);
-  const formatCommand = ({ host, values = [] }: PlacedCause): string => {
-    const [verb, ...args] = fill(next, { cluster, host, values: values.join(' ') }).split(' ');
-    return ['npx', verb === 'deploy' ? 'cdktf' : 'cdktf-brokers', verb, stack, ...args].join(' ');
-  };
-  return [...new Set(causes.map(formatCommand))].map((command) => {
-    const hosts = new Set(causes.filter((cause) => formatCommand(cause) === command).map(({ host }) => host));
-    return { text: fill(text, { cluster, hosts: [...hosts].join(', ') }), command };
-  });
 }

@@ -1,4 +1,4 @@
-import { GroupStatus } from '../agent/drift';
+import { GroupStatus, hasRevertibleDrift } from '../agent/drift';
 import { DeclarationsStatus } from './declarations-status';
 import { adviseOnMaintenance, MaintenanceEvent } from './maintenance';
 import { formatRecoveryAdvice } from './recovery-advice';
@@ -25,9 +25,7 @@ export function verdictOf(
   const hosts = groups.flatMap((group) => group.hosts);
   const advice = hosts.some(({ differing }) => differing.length > 0)
     ? [`The hosts' files differ from the code. To deploy it: npx cdktf deploy ${stack}`]
-    : [...groups, ...declarations].some(({ drift = [] }) => drift.length > 0)
-      ? [`The servers have drifted from the code. To revert that: npx cdktf-brokers repair ${stack}`]
-      : [];
+    : adviseOnDrift([...groups, ...declarations], stack);
   advice.push(...adviseOnImages(groups, stack));
   // The status of a stack with hosts needs no state, so declarations that were not compared do not count.
   const required = groups.length === 0 ? declarations : [];
@@ -51,6 +49,19 @@ export function verdictOf(
     hosts.some(({ problem }) => problem !== undefined) ||
     [...groups, ...required].some(({ uncompared }) => uncompared !== undefined);
   return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };
+}
+
+function adviseOnDrift(
+  compared: readonly Pick<GroupStatus, 'drift' | 'keptValues'>[],
+  stack: string,
+): string[] {
+  const hasKept = compared.some(({ keptValues = [] }) => keptValues.length > 0);
+  const repair = `The servers have drifted from the code. To revert ${hasKept ? 'what deletes no data' : 'that'}`;
+  const adopt = 'To adopt the values that were changed by hand, put the lines above into the code. Then';
+  return [
+    ...(compared.some(hasRevertibleDrift) ? [`${repair}: npx cdktf-brokers repair ${stack}`] : []),
+    ...(hasKept ? [`${adopt}: npx cdktf deploy ${stack}`] : []),
+  ];
 }
 
 function adviseOnImages(groups: readonly GroupStatus[], stack: string): readonly string[] {

@@ -8,10 +8,19 @@ import { verdictOf } from '../../../lib/rollout/status/verdict';
 
 const GROUP = {
   name: 'mq',
+  stack: 'prod',
+  operator: { remedies: { alarm: [] } },
   commandService: 'broker',
   driftCommand: ['drift'],
   joinedCommand: ['declare'],
 } as unknown as DeclaredGroup;
+const KEPT = 'kept\tmax-length of mail\t900\t100\tmaxLength: 900\tset_policy mail 100';
+const KEPT_LINES = [
+  'max-length of mail is 900, but the code declares 100. It is left as it is, because reverting it could delete data.',
+  '  To keep it, put this into the code: maxLength: 900',
+  '  To revert it: npx cdktf-brokers cli prod mq -- set_policy mail 100',
+];
+const ALARMED = { problem: 'has an alarm', causes: [{ name: 'alarm' }] };
 const SERVES: HostStatus = { host: 'mq-1', service: 'broker', configuration: '3f2a91bc', differing: [] };
 
 /** Creates hosts with these statuses, which return `answers` in order. */
@@ -51,9 +60,47 @@ describe('the drift of a group', () => {
     expect(drift).toEqual(['mq-2: user a is missing']);
   });
 
+  it('shows both values of a kept one, and the way to each', async () => {
+    expect((await groupStatus(GROUP, hosts([{}], KEPT).seen)).drift).toEqual([KEPT_LINES.join('\n')]);
+    const { keptValues } = await groupStatus(
+      { ...GROUP, joinsEachHost: true },
+      hosts([{}, {}], '', KEPT).seen,
+    );
+    expect(keptValues).toMatchObject([
+      { host: 'mq-2', revertCommand: 'npx cdktf-brokers cli prod mq --host mq-2 -- set_policy mail 100' },
+    ]);
+  });
+
+  it.each<[string, readonly Partial<HostStatus>[], string | Error, readonly string[], object]>([
+    ['a healthy host before one with an alarm', [ALARMED, {}], 'one', ['mq-2 drift'], { drift: ['one'] }],
+    [
+      'a host with an alarm if all have it',
+      [ALARMED, ALARMED],
+      'one',
+      ['mq-1 timeout 20 drift'],
+      { drift: ['one'] },
+    ],
+    ['nobody if that host fails', [ALARMED], new RollOutError('no answer'), ['mq-1 timeout 20 drift'], {}],
+  ])('comes from %s', async (_, changes, answer, commands, found) => {
+    const { seen, asked } = hosts(changes, answer);
+    expect(await groupStatus(GROUP, seen)).toEqual({ name: 'mq', hosts: seen.statuses, ...found });
+    expect(asked).toEqual(commands);
+  });
+
+  it('says that reverting a password makes the old one work again', async () => {
+    const line = 'password\tuser app';
+    const { drift = [] } = await groupStatus(GROUP, hosts([{}], line).seen);
+    expect(drift[0]).toMatch(
+      /^the password of user app .* will work again.*: npx cdktf-brokers rotate prod$/,
+    );
+    expect((await repaired(hosts([{}], line, line, '').seen))[0]).toMatch(/works again.*rotate prod$/);
+  });
+
   it.each<[string, Partial<HostStatus>, string | Error, number, string | undefined]>([
     ['nothing differs', {}, '', 0, undefined],
     ['a queue is missing', {}, 'queue a is missing', 3, 'npx cdktf-brokers repair prod'],
+    ['only a kept value differs', {}, KEPT, 3, 'npx cdktf deploy prod'],
+    ['more than a kept value differs', {}, `${KEPT}\nqueue a is missing`, 3, 'npx cdktf-brokers repair prod'],
     ['a deploy is due', { differing: ['/a'] }, '', 3, 'npx cdktf deploy prod'],
     ['a host is down', { problem: 'is stopped', isStopped: true }, '', 1, 'npx cdktf-brokers repair prod'],
     ['the comparison fails', {}, new RollOutError('no answer'), 1, undefined],
@@ -74,6 +121,20 @@ describe('a repair', () => {
     const { seen, asked } = hosts([{}], 'queue a is missing', 'made queue a', '');
     expect(await repaired(seen)).toEqual(['mq: made queue a', 'mq: matches the code again']);
     expect(asked).toEqual(['mq-1 drift', 'mq-1 declare', 'mq-1 drift']);
+  });
+
+  it.each([
+    ['runs nothing for a kept value', [KEPT], ['drift']],
+    [
+      'leaves a kept value, and does everything else',
+      [`${KEPT}\nqueue a is missing`, '', KEPT],
+      ['drift', 'declare', 'drift'],
+    ],
+  ])('%s', async (_, answers, commands) => {
+    const { seen, asked } = hosts([{}], ...answers);
+    const printed = (await repaired(seen)).join('\n');
+    for (const line of [...KEPT_LINES, 'everything else matches the code']) expect(printed).toContain(line);
+    expect(asked).toEqual(commands.map((command) => `mq-1 ${command}`));
   });
 
   it('fails with what it could not fix', async () => {

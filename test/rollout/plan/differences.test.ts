@@ -60,6 +60,14 @@ describe('what a plan says of its hosts', () => {
     expect(decide([COMPARED, host], true).differences).toBe('');
   });
 
+  it('is a warning without a roll-out for a kept value', () => {
+    const hosts = [createHost({ drift: ['kept\tlimit\t9\t1\tlimit: 9\tset 1'] })];
+    const { rollOut, repairs, differences } = decide(hosts);
+    expect([rollOut, JSON.parse(repairs)]).toMatchObject(['false', { declarations: false }]);
+    expect(differences).toMatch(/limit is 9, but the code declares 1\. .*\n.*limit: 9\n.* -- set 1$/);
+    expect(decide(hosts, true).differences).toContain('unless this plan changes it, which could delete data');
+  });
+
   it('is nothing of hosts that the code has just added', () => {
     const old = createHost({ differing: [HOSTS_PATH], drift: [] });
     const added: Host[] = [

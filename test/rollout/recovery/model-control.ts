@@ -85,8 +85,12 @@ export class ModelControl implements IServiceControl {
     return own.isRestartDue ? [{ path: 'settings', effect: 'restart' }] : [];
   }
 
-  public reload(): Promise<void> {
-    return this.process.change(() => undefined);
+  public reload(): Promise<string> {
+    return this.process.change(() => undefined).then(() => '');
+  }
+
+  public listLostByRestart(): Promise<readonly string[]> {
+    return Promise.resolve([]);
   }
 
   public async restart(): Promise<void> {

@@ -210,7 +210,7 @@ describe('failure of a roll-out', () => {
     async (call) => {
       const group = await serving(['a', 'b', 'c']);
       group.declare({
-        files: { '/x.json': '2', ...(call === 'restart' ? { '/x.conf': '2' } : {}) },
+        files: { '/x.json': '2', ...(call === 'restart' || call === 'whyDown' ? { '/x.conf': '2' } : {}) },
         settings: call === 'replace' ? { image: '2' } : {},
       });
       if (call === 'whyDown') group.service('a').instead['ready'] = () => 'it is not up';

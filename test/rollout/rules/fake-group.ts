@@ -18,6 +18,8 @@ export interface FakeOptions {
   readonly exporters?: boolean;
   /** Whether each host also has a `node-exporter`, which the rules treat as a sidecar. */
   readonly sidecars?: boolean;
+  /** Whether the group can apply declarations while hosts are unhealthy. */
+  readonly declaresDegraded?: boolean;
 }
 
 /** An in-memory group of hosts that needs a majority to be healthy, with a simulated clock. */
@@ -207,6 +209,12 @@ export class FakeGroup {
     return alarmed === undefined ? undefined : `${alarmed.host} has an alarm`;
   }
 
+  /** Names a member whose full disk stops the writes of all. */
+  public findFullDisk(): string | undefined {
+    const full = this.members.find((member) => member.has('full'));
+    return full && `the disk of ${full.host} is full`;
+  }
+
   /** Whether the majority is lost when `service` stops. */
   public needs(service: FakeService): boolean {
     if (!service.member || !service.isUp() || this.members.length === 1) return false;
@@ -261,6 +269,15 @@ export class FakeGroup {
       },
       unavailableWithout: (host, services) =>
         Promise.resolve(services.includes('member') ? (this.unreplicated[host] ?? []) : []),
+      advise: (causes) => causes.map(({ name, host }) => `end the ${name} of ${host}`),
+      listLostByRestart: (host, name) => {
+        const { keptValues } = this.service(host, name);
+        return keptValues instanceof Error ? Promise.reject(keptValues) : Promise.resolve(keptValues);
+      },
+      ...(this.options.declaresDegraded === true && {
+        declareWithout: (host, unhealthy) =>
+          Promise.resolve(`${host} declares without ${unhealthy.join(' ')}`),
+      }),
       joined: async () => {
         await this.point();
         this.calls.push('group joined');

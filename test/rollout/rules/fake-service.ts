@@ -1,5 +1,6 @@
 import {
   Effect,
+  Fault,
   IServiceControl,
   MayStop,
   PutChange,
@@ -42,11 +43,15 @@ function effectOf(path: string): Effect {
 
 /**
  * An in-memory service. The contents of the files that it has loaded decide how it behaves: with `alarm` it
- * raises an alarm for the whole group, with `hang` it never becomes healthy, and with `crash` it exits at
+ * makes the whole group unhealthy, with `full` it only stops the group's writes, with
+ * `hang` it never becomes healthy, and with `crash` it exits at
  * startup. `refused` in a new file fails its check. A run can be killed at every step of a call.
  */
 export class FakeService implements IServiceControl {
   public container: Container | undefined;
+  public fault: Fault | undefined;
+  /** What a restart would lose. */
+  public keptValues: readonly string[] | Error = [];
   /** Replacement implementations for the service's calls, by call name. */
   public readonly instead: Record<string, (() => unknown) | undefined> = {};
 
@@ -72,7 +77,15 @@ export class FakeService implements IServiceControl {
       const fullStop = container.cookie === declared.cookie ? [] : ['cookie'];
       const current =
         this.differing(container).length === 0 && container.due.size === 0 && fullStop.length === 0;
-      return { presence: container.running ? 'running' : 'down', settings, current, fullStop };
+      const differing = this.differing(container);
+      return {
+        presence: container.running ? 'running' : 'down',
+        settings,
+        current,
+        fullStop,
+        needsRestart: differing.some((path) => effectOf(path) === 'restart'),
+        isUnconfirmed: differing.length === 0 && container.due.size > 0,
+      };
     });
   }
 
@@ -100,12 +113,13 @@ export class FakeService implements IServiceControl {
     });
   }
 
-  public reload(): Promise<void> {
+  public reload(): Promise<string> {
     return this.call('reload', async () => {
       const container = this.inContainer();
       for (const [path, text] of Object.entries(container.files))
         if (effectOf(path) !== 'restart') container.read = { ...container.read, [path]: text };
       await this.group.point();
+      return '';
     });
   }
 
@@ -156,13 +170,22 @@ export class FakeService implements IServiceControl {
     });
   }
 
-  public ready({ without, waitSeconds = 0, explain = false }: ReadyQuery): Promise<string | undefined> {
+  public ready({
+    without,
+    waitSeconds = 0,
+    explain = false,
+    ignoresAlarms = false,
+  }: ReadyQuery): Promise<string | undefined> {
     return this.call(`ready${without.length === 0 ? '' : ` without ${without.join(' ')}`}`, async () => {
       if (without.includes(this.host)) throw new Error('a host cannot do without itself');
       const until = this.group.clock.now() + waitSeconds * 1000;
       for (;;) {
-        const problem = this.group.problemOf(this, without);
-        if (problem === undefined) return undefined;
+        const problem =
+          this.group.problemOf(this, without) ?? (ignoresAlarms ? undefined : this.group.findFullDisk());
+        const isOutOfService = this.container?.drained === true && !this.container.due.has('drain');
+        const causes = isOutOfService ? [{ name: 'maintenance' }] : [];
+        this.fault = problem === undefined ? undefined : { causes, isOutOfService };
+        if (problem === undefined || isOutOfService) return problem;
         if (this.group.clock.now() >= until) return explain ? `${problem}, explained` : problem;
         await this.group.clock.pause(1000);
       }

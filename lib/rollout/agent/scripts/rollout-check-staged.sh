@@ -3,7 +3,7 @@
 # $1: the folder of the files as delivered
 # $2: the folder to render them into
 # $3: a shell command that checks the certificates, or an empty string
-# $4: "check", or "upgrade" for another image, whose files the running software cannot judge
+# $4: "check" for a command that validates the files. Any other finds them in STAGED_FILES, and its output is kept
 # Further arguments: the service's command for that, if it has one
 staged=${1:?} rendered=${2:?} certificates=$3 kind=$4
 shift 4
@@ -25,7 +25,7 @@ done
 
 eval "$certificates" || exit
 [ $# -gt 0 ] || exit 0
-if [ "$kind" = upgrade ]; then
+if [ "$kind" != check ]; then
   STAGED_FILES=$rendered "$@"
 else
   program=$1
