@@ -5,6 +5,7 @@ const CUT = 1_700_000_000;
 const FILE = 'appendonly.aof.1.incr.aof';
 const WRITE = String.raw`*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n`;
 const TORN = String.raw`*3\r\n$3\r\nSE`;
+const MULTI = String.raw`*1\r\n$5\r\nMULTI\r\n`;
 const ZEROS = String.raw`\0\0\0\0`;
 /** The server takes all that follows this wrong length for an incomplete write. */
 const WRONG_LENGTH = String.raw`*3\r\n$9999\r\nSET\r\n`;
@@ -46,6 +47,12 @@ describe('a Valkey primary after a power cut of all hosts', () => {
     ['zeros', ZEROS],
     ['an incomplete write', TORN],
     ['an incomplete write and zeros', TORN + ZEROS],
+    ['an incomplete transaction', MULTI + WRITE],
+    ['an incomplete write in a transaction', MULTI + WRITE + TORN],
+    ['an incomplete timestamp', '#TS:17'],
+    ['the first byte of a write', '*'],
+    ['half of a line end', String.raw`*3\r`],
+    ['a write without its last byte', WRITE.slice(0, -2)],
   ])('stays the primary if its file ends with %s', async (_name, end) => {
     expect(await preparePrimary(stamp(CUT) + WRITE + end)).toBe('starts with 1 write');
   });
@@ -59,6 +66,19 @@ describe('a Valkey primary after a power cut of all hosts', () => {
       'starts with 1 write',
     );
   });
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16])(
+    'stays the primary after two crashes, each after step %i of the repairs',
+    async (step) => {
+      const crash = `(steps=0
+        for name in touch mv sync truncate rm wait; do
+          eval "$name"'() { command "$FUNCNAME" "$@"; ((++steps < ${step})) || exit; }'
+        done
+        tidy_disk; own_home; damage) || :`;
+      const content = stamp(CUT - 2) + WRITE + MULTI + WRITE + TORN + ZEROS;
+      expect(await preparePrimary(content, CUT, `${crash}; ${crash}`)).toBe('starts with 1 write');
+    },
+  );
 
   it('lets the replica take over if the repair has removed complete writes', async () => {
     expect(await preparePrimary(stamp(CUT - 60) + WRITE + WRONG_LENGTH + stamp(CUT) + WRITE)).toContain(

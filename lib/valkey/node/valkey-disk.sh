@@ -74,7 +74,7 @@ restore_time() {
 cut_zeros() {
   local file
   file=$(last_part)
-  [[ -s $file && $(tail -c 1 "$file" | tr -d '\0' | wc -c) == 0 ]] || return 0
+  [[ -s $file && $(tail -c 1 "$file" | tr -cd '\0' | wc -c) == 1 ]] || return 0
   save_time "$file"
   truncate --size="-$(tail -n 1 "$file" | wc -c)" "$file"
   restore_time
@@ -108,7 +108,9 @@ take_brought_files() {
 
 # Brings the store in line with what is on the disk.
 tidy_disk() {
-  if [[ -z $(parts -size +0 -print -quit) ]]; then
+  local part
+  part=$(parts -size +0 -print -quit) || fail "cannot list the files in $STORE"
+  if [[ -z $part ]]; then
     rm -rf "$JOINED" "$STORE"
     sync "$HOME_FOLDER"
   fi
@@ -134,12 +136,12 @@ was_changed() {
 
 # Prints why the server cannot load the store, or would load only a part. Prints nothing for a sound one.
 damage() {
-  local log=$COPIES/trial.log code=0 file
+  local log=$COPIES/trial.log code=0 file sizes
   [[ -d $STORE ]] || return 0
   [[ -e $(manifest) ]] || { echo 'its manifest is missing' && return; }
   [[ -z $(parts -name '*.base.rdb' -empty) ]] || { echo 'its base is empty' && return; }
   ! "$brand-check-aof" "$(manifest)" &>/dev/null || return 0
-  file=$(last_part)
+  file=$(last_part) sizes=$(parts -printf '%s ')
   [[ -z $file ]] || save_time "$file" || return
   # That program also fails for a torn end, which the server repairs. A replica expires no key, so this writes
   # nothing else.
@@ -155,11 +157,15 @@ damage() {
   ((code != 137)) || fail 'the check of the append-only file was killed: raise memoryMiB if this repeats'
   ((code != 1)) || tail -n 1 "$log" | sed 's/^[^#]*# //; s/: make a backup.*//'
   rm -f "$log"
+  # One load removes an incomplete write, and only the next one the transaction around it.
+  ((code == 1)) || [[ $(parts -printf '%s ') == "$sizes" ]] || damage
 }
 
 # Keeps a copy of a damaged store, and truncates the store at the damage. Empties it if that does not help.
 cut_at_damage() {
+  local remaining
   set_aside "$STORE" 'it is damaged' cp -a
   "$brand-check-aof" --fix "$(manifest)" <<<y &>/dev/null || true
-  [[ -z $(damage) ]] || rm -rf "$JOINED" "$STORE"
+  remaining=$(damage)
+  [[ -z $remaining ]] || rm -rf "$JOINED" "$STORE"
 }
