@@ -23,5 +23,19 @@ export const VALKEY_REMEDIES: Remedies = {
       next: `${CLI} client list`,
     },
   ],
+  'sync-loop': [
+    {
+      text:
+        'More writes arrive during a full sync of {hosts} than the primary may buffer. ' +
+        "As first aid, if the primary's machine has that much free memory",
+      next: `${CLI} config set client-output-buffer-limit 'replica {values} 0 0'`,
+    },
+    {
+      text:
+        'A deploy or a restart reverts that. To keep it, give client-output-buffer-limit the same value in ' +
+        'settings, make room for it in memoryMiB, and deploy',
+      next: 'deploy',
+    },
+  ],
   'writes-paused': [{ text: 'To end a CLIENT PAUSE on {hosts}', next: `${CLI} client unpause` }],
 };

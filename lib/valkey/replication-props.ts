@@ -86,6 +86,7 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    * They override these defaults, and synth warns about values that weaken durability:
    * - `appendfsync always`: the primary's disk has every acknowledged write.
    * - `aof-timestamp-enabled yes`: the timestamps show which disk is the newest.
+   * - `client-output-buffer-limit replica`: half of the memory beyond `maxmemory`, so that a full sync ends.
    * - `maxmemory-clients 20%`, and `client-output-buffer-limit normal`: a client that stops reading is
    *   disconnected. Your own `maxmemory-clients` replaces both.
    * - `maxmemory-policy noeviction`: a full server rejects writes instead of dropping keys.

@@ -84,6 +84,8 @@ export function valkeyService(
       'valkey-entrypoint',
       'valkey-node',
       'valkey-declared',
+      'valkey-kept',
+      'valkey-sync',
       'valkey-rules',
       'valkey-common',
     ].map(nodeScript),
@@ -145,6 +147,7 @@ function withHandOver(server: ServiceSpec, settings: ReplicationSettings): Servi
     operations: {
       ...server.operations,
       check: [`${SCRIPTS_DIRECTORY}/valkey-trial`],
+      lostByRestart: [NODE, 'lost-by-restart'],
       leads: [NODE, 'leads'],
       beforeStop: [NODE, 'before-stop'],
     },

@@ -2,6 +2,7 @@
 # Fakes Valkey for the scripts of host a. The variable named after a host has the lines of its server's INFO,
 # separated by spaces, or is unset if the server does not answer.
 # The sentinels of the hosts in `live_sentinels` report `named_primary`, and `promotes` after a failover.
+# A query whose arguments contain `times_out` gets no answer.
 
 id() { :; }
 kill() { false; }
@@ -14,6 +15,10 @@ setpriv() {
   local lines
   lines=$(grep -E '^(replicaof|replica-priority|sentinel)' "$5")
   echo "starts with [${lines//$'\n'/, }]"
+}
+
+find() {
+  [[ -z ${unreadable:-} ]] && { [[ $* == *' chown '* ]] || command find "$@"; }
 }
 
 stat() {
@@ -34,6 +39,7 @@ timeout() {
 
 valkey-cli() {
   [[ -z ${killed:-} ]] || return 137
+  [[ -z ${times_out:-} || $* != *"$times_out"* ]] || return 124
   if [[ $5 == -s ]]; then
     answer_as_test_server "${*:7}"
   elif [[ $8 == 26379 ]]; then
@@ -45,6 +51,7 @@ valkey-cli() {
 
 answer_as_test_server() {
   [[ $1 != 'config get maxmemory' ]] || printf '%s\n' maxmemory 100
+  [[ $1 != 'config get maxmemory-policy' ]] || printf '%s\n' maxmemory-policy allkeys-lru
 }
 
 has_failed_over() {
@@ -64,14 +71,16 @@ answer_as_sentinel() {
 }
 
 answer_as_server() {
-  local lines=${!1:-} last_write=written_$1
+  local lines=${!1:-} last_write=written_$1 maxmemory=maxmemory_$1 policy=policy_$1
   [[ $lines ]] || return
   ! has_failed_over || [[ $1 != "$promotes" ]] || lines='role:master slave0:ip=c,state=online,offset=9,lag=0'
   case $2 in
     info*) echo "${lines// /$'\n'}" ;;
-    'config get min-replicas-to-write') echo "${min_replicas:-1}" ;;
+    'config get min-replicas-to-write') printf '%s\n' min-replicas-to-write "${min_replicas:-1}" ;;
     'config get cluster-config-file') echo "written-${!last_write:-0}" ;;
-    'config get maxmemory') printf '%s\n' maxmemory "${live_maxmemory:-100}" ;;
+    'config get maxmemory') printf '%s\n' maxmemory "${!maxmemory:-100}" ;;
+    'config get maxmemory-policy') printf '%s\n' maxmemory-policy "${!policy:-allkeys-lru}" ;;
+    'config get client-output-buffer-limit') echo 'normal 0 0 0 slave 268435456 0 0' ;;
     'config set'* | 'client '*pause* | replicaof*) record "$1: ${2#config set }" ;;
   esac
 }

@@ -1,10 +1,14 @@
 import { describeScript, FakeNode, ShellFacts, WAITS } from './shell-table';
 
 const HOME = '/var/lib/valkey';
+const APPLIED = '/run/valkey/applied.conf';
+
+const confWith = (maxmemory: number | string, policy = 'allkeys-lru'): string =>
+  `maxmemory ${maxmemory}\nmaxmemory-policy ${policy}\n`;
 
 function nodeWith(scripts: readonly string[], facts: ShellFacts = {}): FakeNode {
   return {
-    scripts: ['common', 'rules', 'node', ...scripts].map((name) => `valkey-${name}`),
+    scripts: ['common', 'rules', 'kept', 'sync', 'node', ...scripts].map((name) => `valkey-${name}`),
     fakes: 'valkey-fakes.sh',
     facts: {
       ROLE: 'server',
@@ -17,7 +21,7 @@ function nodeWith(scripts: readonly string[], facts: ShellFacts = {}): FakeNode 
       '/etc/valkey/members': 'host-a a\nhost-b b\nhost-c c\n',
       '/etc/valkey/sentinel.conf': 'sentinel monitor main a 6379 2\n',
       '/etc/valkey/users.acl': '',
-      '/etc/valkey/valkey.conf': 'maxmemory 100\n',
+      '/etc/valkey/valkey.conf': confWith(100),
       '/run/brokers/started': '',
       '/run/valkey/users.acl': '',
       [`${HOME}/lost+found`]: '',
@@ -53,12 +57,30 @@ describeScript(nodeWith([]), 'valkey-node may-stop', [
   ['one of three sentinels may', SENTINEL, 0, ''],
   ['one of the last two may not', { ...SENTINEL, live_sentinels: 'ab' }, 75, ''],
   ['a sentinel that is down may', { ...SENTINEL, live_sentinels: 'b' }, 0, ''],
+  ['a slow one may beside a majority', { ...SENTINEL, times_out: 'ping' }, 0, ''],
+  ['but not without one', { ...SENTINEL, times_out: 'ping', live_sentinels: 'ab' }, 69, ''],
+  ['the number of needed replicas is not guessed', { ...HEALTHY, times_out: 'min-replicas' }, 75, ''],
   ['a killed query gives no permission', { ...SENTINEL, killed: 1 }, 137, ''],
 ]);
 
 describeScript(nodeWith([]), 'valkey-node before-stop', [
   ['a primary hands over', HEALTHY, 0, 'hand over a'],
   ['it fails if that fails', { ...HEALTHY, failing: 'hand over' }, 1, 'hand over a'],
+  [
+    'not to a replica without its raised limit',
+    { ...HEALTHY, maxmemory_a: 200, maxmemory_b: 200 },
+    1,
+    '',
+    '100 on host-c',
+  ],
+  [
+    'unless the code has changed the limit',
+    { ...HEALTHY, maxmemory_a: 200, [APPLIED]: confWith(150) },
+    0,
+    'hand over a',
+  ],
+  ['a silent server is not taken for a replica', {}, 1, '', 'does not answer'],
+  ['one that waits to start does nothing', { '/run/valkey/waiting': '' }, 0, ''],
   ['a replica does nothing', { a: replicaOf('b') }, 0, ''],
 ]);
 
@@ -66,6 +88,17 @@ describeScript(nodeWith([], HEALTHY), 'valkey-node leave', [
   ['a replica becomes the last choice', { args: 'host-c' }, 0, 'c: replica-priority 1000'],
   ['a primary hands over', { args: 'host-a' }, 0, 'a: replica-priority 1000, hand over a'],
   ['a host that is down leaves', { args: 'host-c', a: primaryOf('b'), c: '' }, 0, ''],
+  ['a primary with a raised limit stays', { args: 'host-a', maxmemory_a: 0 }, 3, '', "'maxmemory': '0'"],
+  ['so does one with another policy', { args: 'host-a', policy_a: 'noeviction' }, 3, ''],
+  ['or with an unknown one', { args: 'host-a', times_out: 'maxmemory-policy' }, 3, ''],
+  ['its replica may leave', { args: 'host-c', maxmemory_a: 0 }, 0, 'c: replica-priority 1000'],
+  [
+    'no leaving replica is promoted',
+    { args: 'host-c host-a', min_replicas: 0, c: '' },
+    1,
+    '',
+    'could become',
+  ],
   ['the last replicas stay', { args: 'host-b host-c' }, 3, '', 'writes would stop'],
   ['all stay without the primary', { args: 'host-c', a: '' }, 3, ''],
   ['or without a majority of sentinels', { args: 'host-c', live_sentinels: 'a' }, 3, '', 'no majority'],
@@ -103,11 +136,20 @@ describeScript(nodeWith(['recovery']), 'valkey-recovery', [
 
 const using = (bytes: number, limit = 500, keys = KEYS): ShellFacts => ({
   a: `used_memory:${bytes} mem_not_counted_for_evict:0 maxmemory:${limit} ${keys}`,
-  live_maxmemory: limit,
+  maxmemory_a: limit,
 });
 
-describeScript(nodeWith([]), 'valkey-node fits', [
-  ['a killed query does not pass', { killed: 1 }, 137, ''],
+const LOWERED = { [APPLIED]: confWith(500) };
+const HAS_JOINED = { [`${HOME}/joined`]: '' };
+
+describeScript(nodeWith([], LOWERED), 'valkey-node fits', [
+  ['a killed query does not pass', { ...HAS_JOINED, killed: 1 }, 1, '', 'no server with all data'],
+  ['nor does a server that loads', { ...HAS_JOINED, a: 'loading:1' }, 1, '', 'no server with all data'],
+  ['or that syncs', { ...HAS_JOINED, a: replicaOf('b', 'down', 0) }, 1, '', 'no server with all data'],
+  ['fewer databases need an answer', { ...HAS_JOINED, '/etc/valkey/limits': '500 8 no\n' }, 1, ''],
+  ['other changes need none', { ...HAS_JOINED, [APPLIED]: confWith(100) }, 0, ''],
+  ['nor do servers that never had data', {}, 0, ''],
+  ['a limit that was raised by hand passes', { ...using(101), [APPLIED]: confWith(100) }, 0, ''],
   ['data at the new limit fits', using(100), 0, ''],
   ['more does not', using(101), 1, '', 'raise maxmemory'],
   ['nor under a first limit', using(101, 0), 1, ''],
@@ -127,9 +169,75 @@ describeScript(nodeWith([]), 'valkey-node fits', [
 
 describeScript(nodeWith(['declared']), 'valkey-declared repair', [
   ['changes nothing without drift', using(1, 100), 0, ''],
-  ['reverts a limit', using(1), 0, 'a: maxmemory 100', 'set back'],
-  ['fails if that would evict keys', using(101), 1, '', 'raise maxmemory'],
-  ['fails if the server rejects it', { ...using(1), failing: 'a: maxmemory' }, 1, 'a: maxmemory 100'],
+  [
+    'reverts a lowered limit',
+    using(1, 50),
+    0,
+    'a: maxmemory 100',
+    'is 50, but the code declares 100: set back',
+  ],
+  ['leaves a raised one', using(101), 0, ''],
+  [
+    'leaves a policy, and reverts the rest',
+    { ...using(1, 50), policy_a: 'noeviction' },
+    0,
+    'a: maxmemory 100',
+  ],
+  ['applies a limit that the code has changed', { ...using(1), ...LOWERED }, 0, 'a: maxmemory 100'],
+  ['fails if that would evict keys', { ...using(101), ...LOWERED }, 1, '', 'raise maxmemory'],
+  ['fails if the server rejects it', { ...using(1, 50), failing: 'a: maxmemory' }, 1, 'a: maxmemory 100'],
+  ['reverts no unknown value', { ...using(1), times_out: '6379 config get' }, 1, ''],
+  ['fails without the declared users', { ...using(1), times_out: 'trial acl list' }, 1, ''],
+]);
+
+const REJECTED = { '/etc/valkey/tls.pem': 'pem', times_out: 'tls-cert-file' };
+
+describeScript(nodeWith(['declared'], using(101)), 'valkey-declared reload', [
+  ['leaves a limit whose spelling has changed', { [APPLIED]: confWith('"100B"') }, 0, ''],
+  [
+    'applies a policy beside a raised limit',
+    { [APPLIED]: confWith(100, 'noeviction') },
+    0,
+    'a: maxmemory-policy allkeys-lru',
+  ],
+  ['checks a lower limit again', LOWERED, 1, '', 'raise maxmemory'],
+  ['fails for a rejected new certificate', REJECTED, 1, '', 'rejects its certificate'],
+  ['not for the one in use', { ...REJECTED, '/run/valkey/tls.pem': 'pem' }, 0, ''],
+  ['drops no users that it could not list', { times_out: 'acl list' }, 1, ''],
+]);
+
+describeScript(nodeWith([], HEALTHY), 'valkey-node lost-by-restart', [
+  [
+    'names a raised limit',
+    { maxmemory_a: 2 ** 33, '/etc/valkey/valkey.conf': confWith('4GB') },
+    0,
+    '',
+    "kept\tmaxmemory\t8192mb\t4096mb\t'maxmemory': '8192mb' (in settings)\tvalkey-cli -h a config set maxmemory 4096mb\n",
+  ],
+  [
+    'reads decimal units',
+    { maxmemory_a: 0, '/etc/valkey/valkey.conf': confWith('5m') },
+    0,
+    '',
+    '\t0\t5000000\t',
+  ],
+  ['does not guess for a silent server', { a: '' }, 69, ''],
+  ['needs no answer before the start', { a: '', '/run/valkey/waiting': '' }, 0, ''],
+]);
+
+const COUNTERS = '/run/valkey/sync-counters';
+const SYNCING = {
+  named_primary: 'b',
+  a: `${replicaOf('b', 'down')} aof_last_write_status:ok`,
+  b: 'run_id:x sync_full:5 client_output_buffer_limit_disconnections:3',
+};
+
+describeScript(nodeWith([], SYNCING), 'valkey-node ready --explain', [
+  ['names a loop of full syncs', { [COUNTERS]: 'x 3 2\n' }, 1, '', 'cause: sync-loop host-a 512mb\n'],
+  ['also while it loads one', { a: `loading:1 master_sync_in_progress:1 ${SYNCING.a}` }, 1, '', 'sync-loop'],
+  ['not while it loads its own file', { a: `loading:1 ${SYNCING.a}` }, 1, '', 'cause: starting'],
+  ['ignores earlier disconnections', { [COUNTERS]: 'x 3 3\n' }, 1, '', 'cause: waiting'],
+  ['and the counters of another primary', { [COUNTERS]: 'y 9 9\n' }, 1, '', 'sync-loop'],
 ]);
 
 const AOF = `${HOME}/appendonlydir/appendonly.aof`;
@@ -175,6 +283,7 @@ describeScript(nodeWith(STARTING), 'valkey-entrypoint', [
     '',
     'a replica with more',
   ],
+  ['an unreadable store is not taken for empty', { ...DISK, unreadable: 1 }, 1, '', 'cannot list'],
   ['a renamed manifest is found', { ...UNLISTED, [`${AOF}.old.manifest`]: 'file' }, 0, '', AS_PRIMARY],
   ['a killed check of the file does not pass', { ...DISK, aof: 'too-large' }, 1, '', 'was killed'],
   [

@@ -6,6 +6,8 @@ type Case = readonly [string, string, string];
 
 const REPLICA = 'role=slave priority=0';
 const ALONE = 'role=slave link=down priority=0 loading=0 seconds=60';
+const LIMIT = 'name=maxmemory deployed=100 declared=100';
+const POLICY = 'name=maxmemory-policy deployed=allkeys-lru declared=allkeys-lru';
 const opinions = (...lines: string[]) => `sentinels=3 opinions='${lines.join('\n')}'`;
 
 const CASES: Readonly<Record<string, readonly Case[]>> = {
@@ -36,6 +38,7 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
       `joined=1 changed=1 written=5 theirs=6 ${REPLICA}`,
       'has-more',
     ],
+    ['it waits for an unreported last write', `joined=1 changed=1 ${REPLICA}`, 'may-have-more'],
     ['not to the same write', `joined=1 changed=1 written=5 theirs=5 ${REPLICA}`, 'none'],
     ['an empty disk leads empty ones', REPLICA, 'none'],
     ['an empty disk never overwrites data', `has_data=1 theirs=0 seconds=999 ${REPLICA}`, 'has-data'],
@@ -80,6 +83,29 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
     ['a write may take 2 s', 'written=1000 modified=3000', '0'],
     ['a later change is none of the server', 'written=1000 modified=3001', '1'],
     ['loading a dump is no change', 'brought=1 modified=9000', '0'],
+  ],
+  decide_setting: [
+    ['a raised limit stays', `${LIMIT} running=101`, 'keep'],
+    ['so does a removed one', `${LIMIT} running=0`, 'keep'],
+    ['a lowered one is reverted', `${LIMIT} running=99`, 'apply'],
+    ['so is an added one', `${LIMIT} running=99 deployed=0 declared=0`, 'apply'],
+    ['a change of the code wins', `${LIMIT} running=300 declared=200`, 'apply'],
+    ['eviction stays off', `${POLICY} running=noeviction`, 'keep'],
+    ['keys without an expiry stay safe', `${POLICY} running=volatile-lru`, 'keep'],
+    ['the declared policy is not kept', `${POLICY} running=allkeys-lru`, 'apply'],
+    [
+      'ending eviction deletes nothing',
+      `${POLICY} running=allkeys-lru deployed=noeviction declared=noeviction`,
+      'apply',
+    ],
+  ],
+  advise_replica_buffer: [
+    ['a loop doubles the buffer', `syncs=2 drops=1 hard=${2 ** 30} soft=1`, '2048'],
+    ["to at least Valkey's default", 'syncs=2 drops=1 soft=1', '256'],
+    ['or the backlog, if that is larger', `syncs=2 drops=1 hard=1 backlog=${2 ** 29}`, '1024'],
+    ['the first sync is no loop', 'syncs=1 drops=9 hard=1', 'none'],
+    ['syncs may fail for other reasons', 'syncs=9 hard=1', 'none'],
+    ['a buffer without a limit does not overflow', 'syncs=9 drops=9', 'none'],
   ],
   use_of_file: [
     ['a dump on an empty disk is loaded', '', 'load'],

@@ -118,6 +118,7 @@ describe('settings', () => {
     ['valkey', { secrets: 'kms', ramRole: 'brokers' }, 'shop-probe-password'],
     ['valkey', { downAfterMilliseconds: 4000 }, /down-after-milliseconds \S+ 4000/],
     ['valkey', { memoryMiB: 3000 }, 'maxmemory 1500mb'],
+    ['valkey', { settings: { 'client-output-buffer-limit': 'replica 1gb 0 0' } }, 'limit replica 1gb 0 0'],
     ['valkey', {}, /~\* &app:\* \+@connection -@dangerous \+info \+role \+@all -@dangerous \+info \+role\\/],
     [
       'valkey',

@@ -124,7 +124,21 @@ describe('the limits of client buffers', () => {
     expect(
       made(props)
         .file('server', 'valkey.conf')
-        .match(/^.*client.*$/gm),
+        .match(/^(?!.* replica .* 60$).*client.*$/gm),
     ).toEqual(lines);
+  });
+
+  it.each<[Partial<ValkeyReplicationProps>, string]>([
+    [{ memoryMiB: 128 }, '256mb 64mb 60'],
+    [{}, '256mb 256mb 60'],
+    [{ memoryMiB: 3072 }, '768mb 768mb 60'],
+    [{ memoryMiB: 3072, settings: { [TOTAL]: 0, maxmemory: 0 } }, '768mb 768mb 60'],
+    [{ memoryMiB: 8192, settings: { maxmemory: '7gb' } }, '512mb 512mb 60'],
+    [{ memoryMiB: 8192, settings: { maxmemory: '1gb' } }, '1024mb 1024mb 60'],
+    [{ settings: { maxmemory: '8gb' } }, '256mb 64mb 60'],
+    [{ settings: { [EACH]: 'SLAVE 1gb 0 0' } }, '1gb 0 0'],
+  ])('follow %j for replicas', (props, limits) => {
+    const conf = made(props).file('server', 'valkey.conf');
+    expect(conf.match(/(?<=limit (?:replica|slave) ).*/gi)).toEqual([limits]);
   });
 });

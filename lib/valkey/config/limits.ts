@@ -10,6 +10,8 @@ const FOR_DATA =
 const CLIENTS_PERCENT = 20;
 /** With the default memory, this equals Valkey's own soft limit for subscribers: 8 MiB for 60 s. */
 const SOFT_LIMIT = { share: 1 / 64, seconds: 60 };
+/** Valkey's own limits for the output buffer of a replica. */
+const REPLICA_LIMIT = { hardMiB: 256, softMiB: 64, seconds: 60 };
 
 /** Returns the default `maxmemory` in MiB. The rest is for buffers, and for the copy of a rewrite. */
 export function dataMiBOf({ memoryMiB }: ReplicationSettings): number {
@@ -27,13 +29,30 @@ export function renderClientLimits(settings: ReplicationSettings): readonly stri
   const { directives } = settings;
   if (valueIn(directives, 'maxmemory-clients') !== undefined) return [];
   const total = `maxmemory-clients ${CLIENTS_PERCENT}%`;
-  if (
-    directives.some(({ name, value }) => name === 'client-output-buffer-limit' && /\bnormal\b/i.test(value))
-  )
-    return [total];
+  if (hasBufferLimit(settings, /\bnormal\b/i)) return [total];
   const bytes = resolveMaxmemory(settings);
   const [hard, soft] = [CLIENTS_PERCENT / 100, SOFT_LIMIT.share].map((share) => Math.floor(bytes * share));
   return [total, `client-output-buffer-limit normal ${hard} ${soft} ${SOFT_LIMIT.seconds}`];
+}
+
+/**
+ * Renders the default limit of the buffer that holds the writes during a full sync, and that all replicas
+ * share. It gets half of the memory beyond `maxmemory`, since the fork needs the rest. It is at most
+ * `maxmemory`, and at least Valkey's own limits.
+ */
+export function renderReplicaLimit(settings: ReplicationSettings): readonly string[] {
+  if (hasBufferLimit(settings, /\b(?:replica|slave)\b/i)) return [];
+  const dataMiB = resolveMaxmemory(settings) / 2 ** 20 || dataMiBOf(settings);
+  const bufferMiB = Math.floor(Math.min(dataMiB, (settings.memoryMiB - dataMiB) / 2));
+  const { hardMiB, softMiB, seconds } = REPLICA_LIMIT;
+  const [hard, soft] = [hardMiB, softMiB].map((least) => Math.max(least, bufferMiB));
+  return [`client-output-buffer-limit replica ${hard}mb ${soft}mb ${seconds}`];
+}
+
+function hasBufferLimit({ directives }: ReplicationSettings, clientClass: RegExp): boolean {
+  return directives.some(
+    ({ name, value }) => name === 'client-output-buffer-limit' && clientClass.test(value),
+  );
 }
 
 function resolveMaxmemory(settings: ReplicationSettings): number {

@@ -2,7 +2,7 @@ import { HostAlias } from '../../core/model/host';
 import { ReplicationSettings } from '../settings';
 import { INNER_USER } from '../user';
 import { commonLines, INNER_PLACEHOLDER } from './common-lines';
-import { dataMiBOf, renderClientLimits } from './limits';
+import { dataMiBOf, renderClientLimits, renderReplicaLimit } from './limits';
 
 /**
  * Renders a server's `valkey.conf`. It names no other host, so adding one restarts no server. The entry point
@@ -35,6 +35,7 @@ export function renderValkeyConf(settings: ReplicationSettings, host: HostAlias)
       .filter(([name]) => !directives.some((given) => given.name === name))
       .map((pair) => pair.join(' ')),
     ...renderClientLimits(settings),
+    ...renderReplicaLimit(settings),
     ...directives.map(({ name, value }) => `${name} ${value}`),
   ];
   return `${lines.join('\n')}\n`;

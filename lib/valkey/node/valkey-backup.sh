@@ -10,7 +10,7 @@ readonly ANOTHER=75
 readonly MARK_BYTES=40
 
 take() {
-  local info mark=0 told=/run/brokers/backup-told
+  local info diskless mark=0 told=/run/brokers/backup-told
   info=$(ask 127.0.0.1 "$SERVER" info replication persistence) || fail 'the server does not answer' "$ANOTHER"
   [[ ! -e $COPIES/copying && $(field loading "$info") == 0 ]] || fail 'does not have the data yet' "$ANOTHER"
   if [[ $(field role "$info") != master ]]; then
@@ -20,7 +20,8 @@ take() {
     [[ -z $(followers "$info") ]] || fail 'is the primary, and leaves the backup to a replica' "$ANOTHER"
     [[ $(elected || echo "$ADDRESS") == "$ADDRESS" ]] || fail 'is no longer the primary' "$ANOTHER"
   fi
-  [[ $(ask 127.0.0.1 "$SERVER" config get repl-diskless-sync) != *yes ]] || mark=$MARK_BYTES
+  diskless=$(ask 127.0.0.1 "$SERVER" config get repl-diskless-sync) || fail 'the server does not answer' "$ANOTHER"
+  [[ $diskless != *yes ]] || mark=$MARK_BYTES
   REDISCLI_AUTH=$(</etc/brokers/secrets/inner-password) "$brand-cli" --user inner -p "$SERVER" \
     "${over_tls[@]}" ${over_tls[@]:+--insecure} --rdb - 2>"$told" | head -c "-$mark" || fail "$(tail -n 1 "$told")"
 }

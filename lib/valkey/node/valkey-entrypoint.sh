@@ -8,6 +8,8 @@ if [[ $ROLE == server ]]; then
   source /opt/brokers/bin/valkey-disk
   # shellcheck source=lib/valkey/node/valkey-role.sh
   source /opt/brokers/bin/valkey-role
+  # shellcheck source=lib/valkey/node/valkey-sync.sh
+  source /opt/brokers/bin/valkey-sync
 fi
 
 # Reports to `ready` and the log why nothing is running yet.

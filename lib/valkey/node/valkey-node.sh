@@ -1,11 +1,15 @@
 #!/bin/bash
 # valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
 # valkey-node may-stop | leads | before-stop | describe | leave HOST...
-# valkey-node fits | accept-loss [--confirm]
+# valkey-node fits | lost-by-restart | accept-loss [--confirm]
 # Answers a roll-out for the server or the sentinel of this container. A failure prints one line on standard error.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
+# shellcheck source=lib/valkey/node/valkey-kept.sh
+source /opt/brokers/bin/valkey-kept
+# shellcheck source=lib/valkey/node/valkey-sync.sh
+source /opt/brokers/bin/valkey-sync
 
 readonly NOT_YET=75 NO_ANSWER=69 STAYS=3 TIMED_OUT=124
 readonly ACCEPTING='to continue, run valkey-node accept-loss --confirm'
@@ -51,25 +55,38 @@ scarce_room() {
   (($(free_mib) >= ${bytes:-0} >> 19)) || echo ", and its disk has only $(free_mib) MiB free"
 }
 
+# Fails if this replica, which is not in sync, keeps overflowing its buffer on the primary at $1.
+assert_no_sync_loop() {
+  local mib
+  ! mib=$(find_sync_loop "$1") || fail_as "sync-loop $(name_of "$ADDRESS") ${mib}mb" \
+    "repeats its full sync, because the primary $(name_of "$1") has disconnected it at client-output-buffer-limit"
+}
+
 server_ready() {
   local info primary follows
   assert_started
   info=$(own info) || fail_unanswered $?
-  [[ $(field loading "$info") == 0 ]] || fail_as starting 'is loading its data'
-  [[ $(field aof_last_write_status "$info") == ok ]] || fail 'cannot write its append-only file'
   follows=$(field master_host "$info")
+  if [[ $(field loading "$info") != 0 ]]; then
+    [[ $(field master_sync_in_progress "$info") != 1 ]] || assert_no_sync_loop "$follows"
+    fail_as starting 'is loading its data'
+  fi
+  [[ $(field aof_last_write_status "$info") == ok ]] || fail 'cannot write its append-only file'
   primary=$(elected) || primary=${follows:-$ADDRESS}
   counts "$primary" || return 0
   [[ ${follows:-$ADDRESS} == "$primary" ]] ||
     fail_as waiting "takes $(name_of "${follows:-$ADDRESS}") for the primary, but the sentinels name $(name_of "$primary")"
   if [[ -n $follows ]]; then
+    [[ $(field master_link_status "$info") == up ]] || assert_no_sync_loop "$primary"
     [[ $(field master_link_status "$info") == up && $(field slave_priority "$info") != 0 &&
       ! -e $COPIES/copying ]] ||
       fail_as waiting "does not have the data of the primary $(name_of "$primary") yet$(scarce_room "$primary")"
+    record_sync_counters "$primary" "$ADDRESS"
   elif [[ $(field min_slaves_good_slaves "$info") == 0 ]]; then
     for follows in $(others); do ! counts "$follows" || fail_as waiting 'takes no writes, since no replica follows'; done
   fi
-  [[ -z $explain || $(field role "$info") != master ]] || ! is_full "$info" || fail "$(explain_full "$info")"
+  [[ -z $explain || ${IGNORE_ALARMS:-} || $(field role "$info") != master ]] || ! is_full "$info" ||
+    fail "$(explain_full "$info")"
 }
 
 sentinel_ready() {
@@ -113,7 +130,7 @@ ready() {
 assert_writable() {
   local info needed address left=0
   info=$(ask "$1" "$SERVER" info replication) || fail "the primary $(name_of "$1") does not answer" "$2"
-  needed=$(ask "$1" "$SERVER" config get min-replicas-to-write | tail -n 1) || needed=1
+  needed=$(get_setting "$1" min-replicas-to-write) || fail "the primary $(name_of "$1") does not answer" "$2"
   # One of the replicas becomes the primary.
   counts "$1" || needed=$((needed + 1))
   for address in $(followers "$info" | cut -d ' ' -f 1); do ! counts "$address" || left=$((left + 1)); done
@@ -132,14 +149,18 @@ server_may_stop() {
   fi
 }
 
-# Ends a check whose query has failed with exit code $1. It passes, unless the query was killed.
-pass_unless_killed() {
-  exit $(($1 > 128 ? $1 : 0))
+sentinel_may_stop() {
+  local code=0 address answers
+  own ping >/dev/null || code=$?
+  # A sentinel that refuses connections has no vote to lose. One that is only slow has.
+  ((code == 0 || code == TIMED_OUT)) || exit $((code > 128 ? code : 0))
+  answers=$(for address in $(others); do view "$address" master ip & done | wc -l)
+  ((answers >= $(majority))) ||
+    fail 'the other sentinels would not be a majority' $((code == 0 ? NOT_YET : NO_ANSWER))
 }
 
-sentinel_may_stop() {
-  own ping >/dev/null || pass_unless_killed $?
-  (($(opinions | wc -l) > $(majority))) || fail 'the other sentinels would not be a majority' "$NOT_YET"
+lost_by_restart() {
+  [[ -e $COPIES/waiting ]] || list_kept "${STAGED_FILES:-}$CONF" || fail 'the server does not answer' "$NO_ANSWER"
 }
 
 leads() {
@@ -147,34 +168,64 @@ leads() {
 }
 
 before_stop() {
+  local info address
+  [[ ! -e $COPIES/waiting ]] || return 0
+  info=$(ASK_SECONDS=60 own info replication) || fail 'the server does not answer'
   /opt/brokers/bin/valkey-declared keep-users
-  ! leads || /opt/brokers/bin/valkey-hand-over "$ADDRESS"
+  [[ $(field role "$info") == master ]] || return 0
+  for address in $(followers "$info" | cut -d ' ' -f 1); do assert_successor_keeps "$ADDRESS" "$address" 1; done
+  /opt/brokers/bin/valkey-hand-over "$ADDRESS"
 }
 
 # Moves the primary to a host that stays. The sentinels forget the others when the roll-out restarts them.
 leave() {
-  local host primary address
+  local host primary address info replicas
   for host in "$@"; do without+="$(address_of "$host") "; done
   primary=$(elected) || fail 'no majority of the sentinels answers' "$STAYS"
   assert_writable "$primary" "$STAYS"
+  info=$(ask "$primary" "$SERVER" info replication) || fail "the primary $(name_of "$primary") does not answer" "$STAYS"
+  replicas=$(followers "$info" | cut -d ' ' -f 1)
+  for address in $replicas; do
+    counts "$primary" || ! counts "$address" || assert_successor_keeps "$primary" "$address" "$STAYS"
+  done
   for address in $without; do
-    ask "$address" "$SERVER" config set replica-priority $((IN_SYNC * 10)) >/dev/null || true
+    ask "$address" "$SERVER" config set replica-priority $((IN_SYNC * 10)) >/dev/null ||
+      counts "$primary" || ! grep -qxF "$address" <<<"$replicas" ||
+      fail "$(name_of "$address") does not answer, and could become the primary"
   done
   counts "$primary" || /opt/brokers/bin/valkey-hand-over "$primary"
 }
 
+# Prints the INFO of a server that has all data, preferably the primary. Fails if none answers.
+measure_data() {
+  local address info
+  for address in $(elected) 127.0.0.1 $(others); do
+    info=$(ask "$address" "$SERVER" info memory keyspace persistence replication) || continue
+    [[ $(field loading "$info") == 1 || $(field slave_priority "$info") == 0 ]] || { echo "$info" && return; }
+  done
+  return 1
+}
+
 # Fails if the declared limits would drop keys of the primary, or reject all writes.
 fits() {
-  local info limit databases may_evict used present last
-  info=$(ask "$(elected || echo "$ADDRESS")" "$SERVER" info memory keyspace || own info memory keyspace) ||
-    pass_unless_killed $?
+  local info limit databases may_evict deployed used last
   read -r limit databases may_evict </etc/valkey/limits
+  deployed=$(read_deployed maxmemory)
+  # A limit that the code has not changed is never lowered, and that of a cache may be.
+  [[ $limit != "$deployed" && $may_evict == no ]] || limit=0
+  if ! info=$(measure_data); then
+    [[ -e $HOME_FOLDER/joined || -s /etc/brokers/no-bootstrap ]] || return 0
+    last=$(read_deployed databases)
+    ((databases < ${last:-16})) || is_lower_limit "$limit" "$deployed" || return 0
+    fail "no server with all data answers, so the data may not fit the lower limits: \
+keep memoryMiB, maxmemory and databases as they were until the servers are healthy"
+  fi
   last=$(sed -n 's/^db\([0-9]*\):.*/\1/p' <<<"$info" | sort -n | tail -n 1)
   ((${last:--1} < databases)) ||
     fail "database $last has keys, and only $databases databases are declared: \
 add databases: $((last + 1)) to settings"
-  used=$(data_bytes "$info") present=$(field maxmemory "$info")
-  ((limit > 0 && used > limit && (limit < present || present == 0))) && [[ $may_evict == no ]] || return 0
+  used=$(data_bytes "$info")
+  ((used > limit)) && is_lower_limit "$limit" "$(field maxmemory "$info")" || return 0
   fail "its data takes $((used >> 20)) MiB, and the declared maxmemory is $((limit >> 20)) MiB: \
 raise maxmemory, which is half of memoryMiB, or delete keys. \
 A cache may evict them if settings have both maxmemory and maxmemory-policy"
@@ -242,7 +293,7 @@ describe() {
 }
 
 case ${1:-} in
-  ready | leads | before-stop | leave | describe | fits | accept-loss) "${1/-/_}" "${@:2}" ;;
+  ready | leads | before-stop | leave | describe | fits | lost-by-restart | accept-loss) "${1//-/_}" "${@:2}" ;;
   may-stop) "${ROLE}_may_stop" ;;
-  *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|describe|fits|accept-loss' 64 ;;
+  *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|describe|fits|lost-by-restart|accept-loss' 64 ;;
 esac

@@ -106,6 +106,7 @@ answers. Continuing loses the writes after the damage, or all if the damage is i
       replica)
         printf '%s\n' "replicaof $primary $SERVER" 'replica-priority 0' >>"$COPIES/valkey.conf"
         touch "$COPIES/copying"
+        record_sync_counters "$primary"
         break
         ;;
       primary)

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Decides the role of a server and what happens to its disk. No function asks a server or reads a file.
+# Decides the role of a server and what happens to its disk and settings. No function asks a server or reads a file.
 # Each takes its facts as NAME=VALUE, with 1 and 0 for yes and no, and prints its decision.
 #   written   the millisecond of a disk's last write
 #   joined    the store has held the replication's data
@@ -65,7 +65,15 @@ objection_to_primary() {
   elif [[ $priority != 0 ]] && ((seconds < FAILOVER_SECONDS)); then
     echo may-be-promoted
   elif ((joined)); then
-    if ((changed)) && ((${theirs:-0} > written)); then echo has-more; else echo none; fi
+    if ((!changed)); then
+      echo none
+    elif [[ -z $theirs ]] && ((seconds < FAILOVER_SECONDS)); then
+      echo may-have-more
+    elif ((${theirs:-0} > written)); then
+      echo has-more
+    else
+      echo none
+    fi
   elif ((!has_data)); then
     echo none
   elif ((brought)) && [[ $priority == 0 ]] && [[ $theirs == 0 ]]; then
@@ -171,5 +179,39 @@ use_of_file() {
     echo set-aside
   else
     echo leave
+  fi
+}
+
+# Prints whether the `running` value of maxmemory or maxmemory-policy stays, or the `declared` one is applied.
+# `deployed` is the value of the last deploy.
+decide_setting() {
+  local name='' running='' deployed='' declared='' "$@"
+  if [[ $running == "$declared" ]] || [[ $declared != "$deployed" ]]; then
+    echo apply
+  elif [[ $name == maxmemory-policy ]]; then
+    if [[ $declared == noeviction ]]; then echo apply; else echo keep; fi
+  elif is_lower_limit "$declared" "$running"; then
+    echo keep
+  else
+    echo apply
+  fi
+}
+
+# Succeeds if the limit $1 is below the limit $2. 0 means no limit.
+is_lower_limit() {
+  (($1 > 0)) && { (($2 == 0)) || (($1 < $2)); }
+}
+
+# Prints a larger output buffer in MiB for a replica that is not in sync, or `none` if the buffer is not why.
+# Since the replica was last in sync, its primary has begun `syncs` full syncs, and closed `drops` connections
+# for their buffers. `hard` and `soft` are the limits for replicas, which Valkey raises to the `backlog`.
+advise_replica_buffer() {
+  local syncs=0 drops=0 hard=0 soft=0 backlog=0 "$@"
+  local limit=$((hard > soft ? hard : soft))
+  local doubled=$((2 * (limit > backlog ? limit : backlog) >> 20))
+  if ((syncs < 2)) || ((drops < 1)) || ((limit == 0)); then
+    echo none
+  else
+    echo $((doubled > 256 ? doubled : 256))
   fi
 }

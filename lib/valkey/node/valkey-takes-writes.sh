@@ -50,3 +50,6 @@ esac
   [[ $info =~ maxmemory_policy:(allkeys|volatile.*,expires=[1-9]) ]] || reject_as_full
 ask 127.0.0.1 "$SENTINEL" ping >/dev/null || [[ -n $(opinions) ]] ||
   reject writes-rejected 'no sentinel answers, so clients that ask them find no primary'
+# This check does not verify the certificate, but clients do, each time that they connect.
+[[ ! -e $COPIES/tls.pem || $(openssl x509 -in "$COPIES/tls.pem" -noout -checkend 0 2>&1) != *'will expire'* ]] ||
+  echo 'the certificate has expired, so clients that verify it can write only on connections that are already open'

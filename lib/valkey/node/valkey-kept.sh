@@ -1,0 +1,68 @@
+#!/bin/bash
+# Functions that find the memory settings that were changed by hand, and that nothing may revert.
+# They start no test server, so they can also read the files for another image.
+# shellcheck disable=SC2153
+
+readonly KEPT_SETTINGS=(maxmemory maxmemory-policy)
+
+# read_setting NAME FILE: prints a number or a keyword of a valkey.conf as CONFIG GET would.
+read_setting() {
+  awk -v name="$1" '$1 == name { value = tolower($2) }
+    END {
+      gsub(/["\047]/, "", value)
+      if (value !~ /^[0-9]/) { print value; exit }
+      power = match(value, /[kmg]/) ? index("kmg", substr(value, RSTART, 1)) : 0
+      printf "%.0f\n", value * (value ~ /b$/ ? 1024 : 1000) ^ power
+    }' "$2"
+}
+
+# Prints the value of setting $1 that the last deploy has applied. Early releases recorded none.
+read_deployed() {
+  local file=$COPIES/applied.conf
+  [[ -e $file ]] || file=$CONF
+  read_setting "$1" "$file"
+}
+
+# get_setting ADDRESS NAME: prints the value of a running server. Fails if it gives none.
+get_setting() {
+  local answer
+  answer=$(ASK_SECONDS=10 ask "$1" "$SERVER" config get "$2") && [[ $answer == *$'\n'* ]] && echo "${answer#*$'\n'}"
+}
+
+format_value() {
+  if [[ $1 == [1-9]* ]] && (($1 % (1 << 20) == 0)); then echo "$(($1 >> 20))mb"; else echo "$1"; fi
+}
+
+# format_code NAME VALUE: prints the line that declares a value, in TypeScript and in YAML.
+format_code() {
+  echo "'$1': '$(format_value "$2")' (in settings)"
+}
+
+# Prints a `kept` line for each value of this server that the file $1 would revert. Fails without an answer.
+list_kept() {
+  local name running deployed declared
+  for name in "${KEPT_SETTINGS[@]}"; do
+    running=$(get_setting 127.0.0.1 "$name") && deployed=$(read_deployed "$name") &&
+      declared=$(read_setting "$name" "$1") || return
+    [[ $(decide_setting name="$name" running="$running" deployed="$deployed" declared="$declared") == keep ]] || continue
+    declared=$(format_value "$declared")
+    # Without -h, `cli` would go to the primary.
+    printf 'kept\t%s\t%s\t%s\t%s\t%s\n' "$name" "$(format_value "$running")" "$declared" \
+      "$(format_code "$name" "$running")" "valkey-cli -h $ADDRESS config set $name $declared"
+  done
+}
+
+# assert_successor_keeps PRIMARY REPLICA CODE: exits with CODE if the primary has a kept value that the replica
+# does not have. A replica ignores maxmemory, and evicts as soon as it is promoted.
+assert_successor_keeps() {
+  local name running deployed theirs
+  for name in "${KEPT_SETTINGS[@]}"; do
+    running=$(get_setting "$1" "$name") || fail "the primary $(name_of "$1") does not answer" "$3"
+    theirs=$(get_setting "$2" "$name") || fail "the replica $(name_of "$2") does not answer" "$3"
+    deployed=$(read_deployed "$name")
+    [[ $(decide_setting name="$name" running="$running" deployed="$deployed" declared="$theirs") == apply ]] ||
+      fail "$name was set to $(format_value "$running") by hand on the primary $(name_of "$1"), but is \
+$(format_value "$theirs") on $(name_of "$2"), so a hand-over could delete data. \
+First deploy only this change: $(format_code "$name" "$running")" "$3"
+  done
+}
