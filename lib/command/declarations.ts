@@ -1,6 +1,7 @@
 /** Runs `status` and `repair` for what a stack declares on clusters that it does not run. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
+import { describeKeptValue, Drift, listDifferences } from '../rollout/agent/drift-lines';
 import { readInput } from '../rollout/agent/input';
 import { DeclarationsStatus } from '../rollout/status/declarations-status';
 import {
@@ -44,7 +45,12 @@ export async function compareDeclarations({
 }: PreparedDeclarations): Promise<DeclarationsStatus> {
   if (agent === undefined) return status;
   try {
-    return { ...status, drift: (await askAgent(agent, { command: 'status' })) as string[] };
+    const found = (await askAgent(agent, { command: 'status' })) as Drift;
+    return {
+      ...status,
+      drift: listDifferences(found),
+      ...(found.kept.length > 0 && { keptValues: found.kept }),
+    };
   } catch (error) {
     return { ...status, uncompared: (error as Error).message };
   }
@@ -57,14 +63,16 @@ export async function compareDeclarations({
 export async function repairDeclarations(stack: Stack, hasHosts: boolean): Promise<boolean> {
   let succeeds = true;
   for (const prepared of await prepareDeclarations(stack)) {
-    const { name, drift, uncompared } = await compareDeclarations(prepared);
+    const { name, drift, keptValues = [], uncompared } = await compareDeclarations(prepared);
     if (prepared.agent === undefined || drift === undefined) {
       const reason = uncompared ?? `the code is not deployed. Run: npx cdktf deploy ${stack.name}`;
       console.error(`Cannot repair the declarations on ${name}: ${reason}`);
       succeeds &&= hasHosts;
     } else if (drift.length === 0) console.log(`${name}: matches the code`);
     else {
-      for (const line of drift) console.log(`${name}: ${line}`);
+      // The agent prints the kept values.
+      const kept = new Set(keptValues.map((value) => describeKeptValue(value)));
+      for (const line of drift) if (!kept.has(line)) console.log(`${name}: ${line}`);
       if ((await runAgent(prepared.agent, { command: 'repair' })) !== 0) succeeds = false;
     }
   }

@@ -29,6 +29,8 @@ const VETTING = [
   'rabbitmq_items',
   'rabbitmq_ledger',
   'rabbitmq_owners',
+  'rabbitmq_deployed',
+  'rabbitmq_kept',
   'rabbitmq_omissions',
   'rabbitmq_default_type',
 ];

@@ -133,9 +133,11 @@ describe('one broker', () => {
     expect(Math.max(classic, stream)).toBeLessThan(25);
   });
 
-  it('rejects removing a key that was set by hand, before any change', async () => {
+  it('rejects removing a key from the code, before any change', async () => {
     const definition = { ...BOUNDED.definition, overflow: 'reject-publish' };
-    await setPolicy('bounded', '^orders$', definition);
+    broker.change({ policies: { bounded: { ...BOUNDED, definition } } });
+    await broker.mustApply();
+    broker.change({ policies: { bounded: BOUNDED } });
     const before = await started();
     const restarting = { ...options, extraLines: [...LINES, 'frame_max = 65536'] };
     const { output } = await broker.applyWith({ options: restarting });

@@ -152,6 +152,7 @@ describeScript(
     ['one with the feature flag starts', { ...UPGRADE, [FLAGS]: '[needed].' }, 0, NEW_VERSION],
     ['the version that created the data starts', { ...UPGRADE, [`${HOME}/begun-by`]: '4.3' }, 0, NO_IMPORT],
     ['an empty file of feature flags is deleted', { [FLAGS]: '' }, 0, 'start, -flags'],
+    ['a node with messages then imports nothing', { [`${DATA}/msg_stores/vhosts`]: '' }, 0, NO_IMPORT],
     ['a node that joins imports nothing', { '/run/brokers/joins': '' }, 0, NO_IMPORT],
     ['nor does RabbitMQ 3 with a shovel', { ...SHOVEL, DECLARED_VERSION: '3.13' }, 0, NEW_VERSION],
     [

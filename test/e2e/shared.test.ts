@@ -69,7 +69,10 @@ describe('stacks that share a RabbitMQ cluster', () => {
     await control('change_password', 'clerk', 'by hand');
     await control('delete_queue', 'invoices');
     const { code, output } = await deployment.brokers('status', stack);
-    expect([code, output]).toEqual([3, expect.stringMatching(/clerk"? differs in password/)]);
+    expect([code, output]).toEqual([
+      3,
+      expect.stringContaining('the password of user clerk was changed by hand'),
+    ]);
     expect(output).toMatch(/queue .*invoices.* is missing/);
     expect(await deployment.succeeds('repair', stack)).toContain('matches the code again');
     await control('authenticate_user', 'clerk', PASSWORD);

@@ -92,7 +92,7 @@ async function deploy(stack: string, document = NOTHING, action = 'declare'): Pr
   const otherStacks = listOtherStacks(stack);
   if (stack.startsWith('api')) {
     const request = { ...createRequest(stack, document), otherStacks: JSON.stringify(otherStacks) };
-    if (action === 'drift') return (await compare(request, IO)).join('\n');
+    if (action === 'drift') return (await compare(request, IO)).revertible.join('\n');
     const lines: string[] = [];
     await declare(request, { ...IO, print: (line) => void lines.push(line) });
     return lines.join('\n');
@@ -113,7 +113,8 @@ async function plan(definitions: string, isChanged = false): Promise<readonly st
   return (await runWithInput(input, bashProgram('rabbitmq-stack', 'plan'))).match(/.+/g) ?? [];
 }
 
-const findDrift = (document: DefinitionsDocument) => compare(createRequest('reader', document), IO);
+const findDrift = async (document: DefinitionsDocument) =>
+  (await compare(createRequest('reader', document), IO)).revertible;
 
 async function expectGone(document: DefinitionsDocument): Promise<void> {
   const missing = (await findDrift(document)).filter((line) => line.endsWith('is missing'));
@@ -295,7 +296,7 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
     expect(await plan(code)).toEqual([
       'binding of plan to plan by "#" in vhost plan is missing',
       'queue plan in vhost plan is missing',
-      'policy plan in vhost plan differs in definition',
+      'policy plan in vhost plan differs in definition: max-length-bytes is 9, but the code declares unset',
     ]);
     expect(await plan(changed, true)).toEqual(['queue plan in vhost plan is missing']);
     await deploy('app', document, 'repair');

@@ -1,14 +1,17 @@
 import { DefinitionsDocument } from '../config/definitions';
+import { describeKeptValue, Drift, parseDrift } from '../../rollout/agent/drift-lines';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
 import { assertRedeclarable } from './default-type';
-import { findDrift } from './drift';
+import { findDrift, findOtherPasswords } from './drift';
 import { ManagedObjects } from './managed-objects';
 import { Ask, send, Unreachable } from './management-api';
+import { listPolicies } from './policy-fields';
+import { planPolicies } from './policy-plan';
 import { parseOtherStacks } from './records';
 import { assertNoOmissions } from './unset-options';
-import { ManagementRequest } from './request';
+import { ManagementRequest, toDriftSource } from './request';
 import { fillInSecrets, maskSecrets } from './secrets';
 
 /** The next node is tried if a login gets no response within this time. */
@@ -29,7 +32,7 @@ export async function declare(request: ManagementRequest, io: RollOutIo): Promis
   try {
     const timeoutSeconds = isEmpty ? 0 : request.timeoutSeconds;
     const work = (ask: Ask): Promise<readonly string[]> => sendAll(request, document, ask, io);
-    const { url, lines } = await sendSomewhere({ ...request, timeoutSeconds }, work, io);
+    const { url, result: lines } = await sendSomewhere({ ...request, timeoutSeconds }, work, io);
     for (const line of [...lines, `declared at ${url}`]) io.print(`${request.name}: ${line}`);
   } catch (error) {
     if (isEmpty && error instanceof Unreachable) {
@@ -48,25 +51,27 @@ export async function declare(request: ManagementRequest, io: RollOutIo): Promis
  * Describes how the brokers differ from the declarations. Tries each URL once.
  * @throws AgentError as `declare` does
  */
-export async function compare(request: ManagementRequest, io: RollOutIo): Promise<readonly string[]> {
-  const work = async (ask: Ask): Promise<readonly string[]> => {
+export async function compare(request: ManagementRequest, io: RollOutIo): Promise<Drift> {
+  const work = async (ask: Ask): Promise<Drift> => {
     const document = fillInSecrets(request);
     const managed = await readManaged(request, document, ask);
-    return [...(await findDrift(document, ask)), ...((await managed?.findUndeclared()) ?? [])];
+    const { applied, kept } = await planPolicies(document, ask, managed);
+    const lines = [...(await findDrift(applied, ask)), ...((await managed?.findUndeclared()) ?? [])];
+    return { ...parseDrift(lines, toDriftSource(request)), kept };
   };
   try {
-    return (await sendSomewhere({ ...request, timeoutSeconds: 0 }, work, io)).lines;
+    return (await sendSomewhere({ ...request, timeoutSeconds: 0 }, work, io)).result;
   } catch (error) {
     throw error instanceof AgentError ? new AgentError(maskSecrets(error.message, request)) : error;
   }
 }
 
 /** Returns the URL that took all calls of `work`, and its result. */
-async function sendSomewhere(
+async function sendSomewhere<Result>(
   request: ManagementRequest,
-  work: (ask: Ask) => Promise<readonly string[]>,
+  work: (ask: Ask) => Promise<Result>,
   io: RollOutIo,
-): Promise<{ readonly url: string; readonly lines: readonly string[] }> {
+): Promise<{ readonly url: string; readonly result: Result }> {
   const { urls, user, timeoutSeconds } = request;
   const deadline = io.now() + timeoutSeconds * 1000;
   for (;;) {
@@ -74,7 +79,7 @@ async function sendSomewhere(
     for (const url of urls) {
       try {
         await send(request, url, loginCall(user), LOGIN_SECONDS);
-        return { url, lines: await work((call) => send(request, url, call, CALL_SECONDS)) };
+        return { url, result: await work((call) => send(request, url, call, CALL_SECONDS)) };
       } catch (error) {
         if (!(error instanceof Unreachable)) throw error;
         reasons.push(error.message);
@@ -106,11 +111,24 @@ async function sendAll(
   io: RollOutIo,
 ): Promise<readonly string[]> {
   const managed = await readManaged(request, document, ask);
-  await assertNoOmissions(document, ask, managed?.removed);
+  const { applied, kept, deployed } = await planPolicies(document, ask, managed);
+  await assertNoOmissions(applied, ask, managed?.removed);
   await assertRedeclarable(document, ask);
+  // New policies are recorded first, or a failed deploy would make them look deleted by hand.
+  await managed?.policies.write(deployed);
   await managed?.open(io);
-  const warnings = (await managed?.findOverwritten()) ?? [];
-  for (const call of declaringCalls(document)) await ask(call);
+  const warnings = [
+    ...((await managed?.findOverwritten(applied)) ?? []),
+    // No record tells who has changed a password, since other users could test guesses against it.
+    ...(await findOtherPasswords(document, ask)).map(
+      (user) =>
+        `user ${user} now has the password of the code. If it had been changed by hand, the old password works again. ` +
+        `If that has leaked, replace it: npx cdktf-brokers rotate ${toDriftSource(request).stack}`,
+    ),
+    ...kept.map((value) => describeKeptValue(value)),
+  ];
+  for (const call of declaringCalls(applied)) await ask(call);
+  await managed?.policies.write(listPolicies(document));
   if (managed !== undefined) return [...warnings, ...(await managed.close())];
   return ['objects that are removed from the code are not deleted: give management.user the tag policymaker'];
 }

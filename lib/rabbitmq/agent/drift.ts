@@ -1,6 +1,7 @@
 /** Compares declarations with the management API, as rabbitmq_drift.erl does with a broker. */
 import { createHash } from 'node:crypto';
 import { DefinitionsDocument } from '../config/definitions';
+import { describeValues } from './drift-values';
 import {
   DeclaredObject,
   Entry,
@@ -14,9 +15,10 @@ import {
 } from './entries';
 import { Ask } from './management-api';
 
-const NOT_FOUND = 404;
+const [UNAUTHORISED, NOT_FOUND] = [401, 404];
 /** A hash begins with its salt; see "Credentials and Passwords" in RabbitMQ's documentation. */
 const SALT_BYTES = 4;
+const PASSWORDS = ['password', 'password_hash'];
 const COMPARED: Readonly<Record<string, readonly string[]>> = {
   parameters: ['value'],
   'global-parameters': ['value'],
@@ -29,26 +31,63 @@ const COMPARED: Readonly<Record<string, readonly string[]>> = {
   exchanges: ['type', 'durable', 'auto_delete', 'internal', 'arguments'],
 };
 
-/** Describes each difference. Names no values, since they may be secret. */
+/** Describes each difference from deployed code, in the format of `GroupSpec.driftCommand`. */
 export async function findDrift(document: DefinitionsDocument, ask: Ask): Promise<readonly string[]> {
   const objects = listObjects(document);
   const temporary = new Set(objects.filter(({ item }) => mayVanish(item)).map(({ entry }) => keyOf(entry)));
   const lines: string[] = [];
   for (const object of objects) {
-    const changes = await findChanges(object, ask);
-    if (changes === undefined && !listDependencies(object).some((key) => temporary.has(key)))
+    const live = await readLive(object, ask);
+    if (live !== undefined) lines.push(...describeChanges(object, live));
+    else if (!listDependencies(object).some((key) => temporary.has(key)))
       lines.push(`${labelOf(object.entry)} is missing`);
-    if (changes?.length) lines.push(`${labelOf(object.entry)} differs in ${changes.join(', ')}`);
   }
   return lines;
 }
 
+function describeChanges({ entry, item }: DeclaredObject, live: Item): readonly string[] {
+  const all = compareMembers({ entry, item }, live);
+  const members = all.filter((member) => !PASSWORDS.includes(member));
+  const values = members.flatMap((member) => describeValues(entry, member, live, item));
+  return [
+    ...(members.length < all.length ? [`password\tuser ${String(item['name'])}`] : []),
+    ...(members.length > 0
+      ? [`${labelOf(entry)} differs in ${members.join(', ')}: ${values.join('; ')}`]
+      : []),
+  ];
+}
+
+/** Names the existing users whose password differs from the code. */
+export async function findOtherPasswords(
+  { users }: DefinitionsDocument,
+  ask: Ask,
+): Promise<readonly string[]> {
+  if (users.length === 0) return [];
+  // The import explains a missing permission.
+  const listed = await ask({
+    what: 'list the users',
+    method: 'GET',
+    path: ['users'],
+    passes: [UNAUTHORISED],
+  });
+  const byName = new Map(((listed ?? []) as readonly Item[]).map((user) => [user['name'], user]));
+  return users.flatMap((user) => {
+    const live = byName.get(user.name);
+    return live && PASSWORDS.some((member) => member in user && !isSame(member, { ...user }, live))
+      ? user.name
+      : [];
+  });
+}
+
 /** Lists the members that differ on the brokers. Returns undefined for a missing object. */
 export async function findChanges(object: DeclaredObject, ask: Ask): Promise<readonly string[] | undefined> {
-  const { entry, item } = object;
   const live = await readLive(object, ask);
+  return live && compareMembers(object, live);
+}
+
+function compareMembers({ entry, item }: DeclaredObject, live: Item): readonly string[] {
   const members = COMPARED[entry.path[0] ?? ''] ?? [];
-  return live && members.filter((member) => member in item && !isSame(member, item, live));
+  return members.filter((member) => member in item && !isSame(member, item, live));
 }
 
 /** Returns whether the brokers have the object of `entry`. */

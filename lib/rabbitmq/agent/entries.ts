@@ -100,3 +100,8 @@ export function labelOf({ path: [kind = '', ...names], binding }: Entry): string
     return `binding of ${quoted[4]} to ${quoted[2]} by ${JSON.stringify(binding['routing_key'])} in vhost ${quoted[0]}`;
   return `${kind.replace(/ies$/, 'y').replace(/s$/, '').replace('-', ' ')} ${quoted.join(' ')}`;
 }
+
+/** Writes a value for a message. */
+export function showValue(value: unknown): string {
+  return value === undefined ? 'unset' : JSON.stringify(value);
+}

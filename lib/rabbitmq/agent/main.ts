@@ -1,6 +1,7 @@
 /** The program that applies the declarations of a stack to brokers that the stack does not run. */
 import { runAgentProcess } from '../../rollout/agent/agent-process';
 import { IO } from '../../rollout/agent/console';
+import { describeChanges, describeKeptValue, Drift } from '../../rollout/agent/drift-lines';
 import { AgentError } from '../../rollout/agent/engine';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { readRequest } from '../../rollout/agent/request';
@@ -9,8 +10,8 @@ import { answerPlan } from '../../rollout/plan/check';
 import { withProgress } from '../../rollout/rules/progress';
 import { compare, declare } from './declare';
 import { checkDeclarations } from './plan';
-import { runInBroker } from './platform-agent';
-import { ManagementRequest, PlatformRequest } from './request';
+import { parseBrokerDrift, runInBroker } from './platform-agent';
+import { ManagementRequest, PlatformRequest, toDriftSource } from './request';
 
 type Request = ManagementRequest | PlatformRequest;
 
@@ -28,25 +29,33 @@ async function main(action: string | undefined): Promise<void> {
 
 async function repair(request: Request): Promise<void> {
   await apply(request, 'repair');
-  const left = await listDrift(request);
+  const { revertible: left, kept } = await listDrift(request);
   if (left.length > 0) throw new AgentError([`${request.name}: still differs:`, ...left].join('\n  '));
-  IO.print(`${request.name}: matches the code again`);
+  IO.print(`${request.name}: matches the code again${kept.length > 0 ? ', except for the kept values' : ''}`);
 }
 
-async function listDrift(request: Request): Promise<readonly string[]> {
+async function listDrift(request: Request): Promise<Drift> {
   if ('urls' in request) return compare(request, IO);
   const lines: string[] = [];
   await runInBroker(request, 'drift', (line) => lines.push(line));
-  return lines;
+  return parseBrokerDrift(request, lines);
 }
 
 function apply(request: Request, action: 'declare' | 'destroy' | 'repair'): Promise<void> {
-  const print = (line: string): void => {
-    IO.print(`${request.name}: ${line}`);
-  };
   return withProgress(IO, `${request.name}: still applying declarations`, () =>
-    'urls' in request ? declare(request, IO) : runInBroker(request, action, print),
+    'urls' in request
+      ? declare(request, IO)
+      : runInBroker(request, action, (line) => {
+          printChange(request, line);
+        }),
   );
+}
+
+function printChange(request: PlatformRequest, line: string): void {
+  const [kept] = parseBrokerDrift(request, [line]).kept;
+  const texts =
+    kept === undefined ? describeChanges(line, toDriftSource(request)) : [describeKeptValue(kept)];
+  for (const text of texts) IO.print(`${request.name}: ${text}`);
 }
 
 runAgentProcess(main);

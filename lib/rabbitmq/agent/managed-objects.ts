@@ -1,6 +1,7 @@
 /** Records on the brokers which objects a stack manages, and removes those that no stack declares. */
 import { RollOutIo } from '../../rollout/rules/control';
 import { DefinitionsDocument } from '../config/definitions';
+import { DeployedPolicies, listPolicyIds } from './deployed-policies';
 import { exists, findChanges } from './drift';
 import {
   DeclaredObject,
@@ -36,6 +37,7 @@ interface Owner {
  * two parallel deploys at least one sees what the other is about to do.
  */
 export class ManagedObjects {
+  public readonly policies: DeployedPolicies;
   private readonly declared: readonly Entry[];
   /** What was removed from the code. */
   private readonly dropped: readonly Entry[];
@@ -43,12 +45,13 @@ export class ManagedObjects {
   private constructor(
     private readonly ask: Ask,
     private readonly own: Owner,
-    private readonly objects: readonly DeclaredObject[],
+    objects: readonly DeclaredObject[],
     private parameters: GlobalParameters,
   ) {
     this.declared = objects.map(({ entry }) => entry);
     const staying = new Set(this.declared.map(keyOf));
     const { entries = [] } = parseRecords(parameters).find(({ owner }) => owner === own.owner) ?? {};
+    this.policies = new DeployedPolicies(ask, parameters, listPolicyIds(entries));
     this.dropped = entries.filter(
       (entry) => !staying.has(keyOf(entry)) && findName(entry, 'user') !== own.user,
     );
@@ -97,10 +100,10 @@ export class ManagedObjects {
   }
 
   /** Warns of the values that the deploy changes in objects that another stack declares too. */
-  public async findOverwritten(): Promise<readonly string[]> {
+  public async findOverwritten(applied: DefinitionsDocument): Promise<readonly string[]> {
     const owners = mapOwners(this.others.map((record) => this.narrowToCode(record)));
     const lines: string[] = [];
-    for (const object of this.objects) {
+    for (const object of listObjects(applied)) {
       const who = owners.get(keyOf(object.entry));
       const changes = who === undefined ? [] : ((await findChanges(object, this.ask)) ?? []);
       if (changes.length === 0) continue;
@@ -121,6 +124,7 @@ export class ManagedObjects {
       (entry) => entry.isPending === true && !deployed.has(keyOf(entry)),
     );
     await this.write([...pending, ...this.declared]);
+    await this.policies.forget(listPolicyIds(this.removed));
     await this.leaveSharedRecord();
     const owners = mapOwners([...this.own.planned, ...this.others]);
     return this.dropped.map((entry) => {

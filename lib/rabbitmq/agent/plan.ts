@@ -5,7 +5,7 @@ import { readInput } from '../../rollout/agent/input';
 import { DeclaredGroup } from '../../rollout/agent/request';
 import { describeDrift } from '../../rollout/plan/differences';
 import { PlanResult } from '../../rollout/plan/result';
-import { runInBroker } from './platform-agent';
+import { parseBrokerDrift, runInBroker } from './platform-agent';
 import { DeclarationsInput, PlatformRequest } from './request';
 
 /** @throws AgentError if no broker can be asked */
@@ -18,5 +18,6 @@ export async function checkDeclarations(request: PlatformRequest): Promise<PlanR
   }
   const lines: string[] = [];
   await runInBroker(request, 'plan', (line) => lines.push(line));
-  return describeDrift(lines);
+  const { revertible, kept } = parseBrokerDrift(request, lines);
+  return describeDrift(revertible, kept);
 }

@@ -4,12 +4,14 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
+import { Drift, parseDrift } from '../../rollout/agent/drift-lines';
 import { AgentError } from '../../rollout/agent/engine';
 import { INPUT_VARIABLE, readInput, requireMember } from '../../rollout/agent/input';
+import { DeclaredGroup } from '../../rollout/agent/request';
 import { createTemporaryFolder, onShutdown } from '../../rollout/agent/shutdown';
 import { forwardSignal } from '../../rollout/agent/signals';
 import { CommandInput, RunOperation } from '../../rollout/operator/operation';
-import { DeclarationsInput, PlatformRequest } from './request';
+import { DeclarationsInput, PlatformRequest, toDriftSource } from './request';
 import { fillInSecrets, maskSecrets, parseWithoutValues } from './secrets';
 
 /** Slightly above the timeout of `rabbitmq-node`. */
@@ -81,4 +83,10 @@ export async function runInBroker(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Reads the output of a broker. The command that reverts a kept value runs in the cluster's stack. */
+export function parseBrokerDrift(request: PlatformRequest, lines: readonly string[]): Drift {
+  const { stack, name: cluster } = JSON.parse(request.group) as DeclaredGroup;
+  return { ...parseDrift(lines, toDriftSource(request)), kept: parseDrift(lines, { stack, cluster }).kept };
 }

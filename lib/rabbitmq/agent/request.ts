@@ -1,4 +1,5 @@
 import { Command } from '../../core/model/service';
+import { DriftSource } from '../../rollout/agent/drift-lines';
 import { AgentInput } from '../../rollout/agent/input';
 import { Entry } from './entries';
 
@@ -55,4 +56,9 @@ export interface PlatformRequest extends DeclarationsRequest {
   readonly group: string;
   /** Runs `rabbitmq-stack.sh`. */
   readonly command: Command;
+}
+
+/** Names the declaring stack, which has the passwords. */
+export function toDriftSource({ stack = 'STACK', name }: DeclarationsRequest): DriftSource {
+  return { stack, cluster: name };
 }

@@ -7,7 +7,9 @@
 set -euo pipefail
 
 conf=/etc/rabbitmq/conf.d/zzz-boot-import.conf empty=/etc/rabbitmq/empty.json
-if [[ -e /var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME-feature_flags || -e /run/brokers/joins ||
+# A power cut can leave a node with messages, but without its feature flags.
+data=/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME
+if [[ -e $data-feature_flags || -e $data/msg_stores || -e /run/brokers/joins ||
   ${DECLARED_VERSION:-} == 3* && $(</etc/rabbitmq/definitions.json) == *'"component": "shovel'* ]]; then
   [[ -s $empty ]] || echo '{}' >$empty
   [[ -s $conf ]] || echo "definitions.local.path = $empty" >$conf

@@ -4,18 +4,19 @@
 %% An import adds and updates, and never deletes. A queue or exchange that exists keeps its arguments.
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
 -module(rabbitmq_declare).
--export([declare/2, repair/2, restore/2, apply_file/2, import_items/2, revoke/3, conclude/3]).
+-export([declare/2, repair/2, restore/2, apply_file/2, import_items/2, begin_import/3, end_import/3, conclude/3]).
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
 -import(rabbitmq_ledger, [entries/1, left/2, handed_over/2, pending/2]).
 -import(rabbitmq_owners, [with_other_stacks/2]).
--import(rabbitmq_vet, [assert_possible/4, overwritten/2]).
+-import(rabbitmq_vet, [assert_possible/3, overwritten/2]).
 -import(rabbitmq_removal, [remove/1, holds_messages/1, removal_message/1, narrowed/2, disconnect/1]).
--import(rabbitmq_drift, [surplus/2, told/1]).
+-import(rabbitmq_drift, [surplus/2, split_passwords/4, told/1]).
+-import(rabbitmq_deployed,
+  [is_taken/1, mark_import/1, is_policy/1, list_policies/1, read_policies/3, write_policies/1, forget_policies/1]).
+-import(rabbitmq_kept, [keep/3]).
 
 -define(DEFINITIONS, "/etc/rabbitmq/definitions.json").
-%% The global parameter with the digest of the last whole import. `BROKER_PARAMETERS` reserves the name.
--define(IMPORTED, cdktf_brokers_imported).
 
 %% Ends a deploy: all hosts are healthy with this file. Reports and keeps permissions that were given by hand.
 -spec declare([], rabbitmq_node:context()) -> term().
@@ -32,8 +33,8 @@ repair([], Context) ->
 -spec restore([], rabbitmq_node:context()) -> term().
 restore([], #{nodes := Nodes}) ->
   {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
-  Declared = declared(Definitions),
-  is_taken(Text) andalso import(definitions_of(missing(Declared), Declared), Nodes).
+  Wanted = declared(element(1, keep(Definitions, live(), rabbitmq_ledger:read(Definitions)))),
+  is_taken(Text) andalso import(definitions_of(missing(Wanted), Wanted), Nodes).
 
 %% Imports items that are not declared, and fails unless the broker has created them.
 -spec import_items(rabbitmq_items:items(), [node()]) -> ok.
@@ -50,14 +51,23 @@ conclude(Action, Definitions, {Live, Left}) ->
   Ledger = rabbitmq_ledger:read(Definitions),
   tell([[label(Id), " is kept for ", Who] || {Id, Who} <- handed_over(Ledger, Definitions)]),
   rabbitmq_ledger:write(Definitions, maps:merge(pending(Ledger, Definitions), entries(declared(Definitions)))),
+  forget_policies([Id || {Id, _} <- Left]),
   tell([case Action of
       declare -> [label(Id), " is not declared, but is kept: cdktf-brokers repair removes it"];
       repair -> remove({Id, Live}), removal_message({Id, delete})
     end || Id <- surplus(Definitions, Live) -- [Id || {Id, _} <- Left]]).
 
+%% Records the declared items. New policies come first, or a failed import would make them look deleted by hand.
+-spec begin_import(rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger()) -> term().
+begin_import(Definitions, Live, Ledger) ->
+  write_policies(read_policies(declared(Definitions), Live, Ledger)),
+  rabbitmq_ledger:extend(Definitions, Ledger).
+
+%% Records the policies as deployed.
 %% Removes what was removed from the code and holds no messages, and closes connections that lose access.
--spec revoke(rabbitmq_items:items(), rabbitmq_items:items(), list()) -> term().
-revoke(Declared, Live, Left) ->
+-spec end_import(rabbitmq_items:items(), rabbitmq_items:items(), list()) -> term().
+end_import(Declared, Live, Left) ->
+  write_policies(maps:merge(list_policies(Declared), maps:from_list([{Id, #{}} || {Id, _} <- Left, is_policy(Id)]))),
   [disconnect(Id) || Id <- narrowed(Declared, Live)],
   [remove({Id, Live}) || {Id, delete} <- Left, not holds_messages(Id)].
 
@@ -69,31 +79,28 @@ apply_file(Scope, #{nodes := Nodes} = Context) ->
   {Text, Own} = rabbitmq_items:read(?DEFINITIONS),
   Definitions = with_other_stacks(Own, Context),
   {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read(Definitions)},
+  {Applied, _} = keep(Definitions, Live, Ledger),
+  Wanted = declared(Applied),
   {Stuck, Due} = lists:partition(fun({{Kind, _}, How}) -> is_fixed(Kind) andalso How =/= missing end,
-    differing(Declared, Live)),
+    differing(Wanted, Live)),
+  {Passwords, Reverted} = split_passwords(Due, Declared, Ledger, is_taken(Text)),
   IsTaken = Scope =:= differing andalso is_taken(Text),
   Left = left(Ledger, Definitions),
-  (IsTaken andalso Due ++ Left =:= []) orelse assert_possible(Definitions, Live, Ledger, Context),
-  Due =:= [] orelse tell(overwritten(Definitions, Live)),
-  rabbitmq_ledger:write(Definitions, maps:merge(Ledger, entries(Declared))),
+  (IsTaken andalso Due ++ Left =:= []) orelse assert_possible(Definitions, Live, Ledger),
+  Due =:= [] orelse tell(overwritten(Applied, Live)),
+  begin_import(Definitions, Live, Ledger),
   (IsTaken andalso Due =:= []) orelse begin
-    note(<<"unfinished">>),
-    import(case IsTaken of true -> definitions_of([Id || {Id, _} <- Due], Declared); false -> Own end, Nodes),
-    assert_made(missing(Declared)),
-    note(digest(Text))
+    mark_import(unfinished),
+    import(case IsTaken of
+      true -> definitions_of([Id || {Id, _} <- Due], Wanted);
+      false -> maps:with(maps:keys(Own), Applied)
+    end, Nodes),
+    assert_made(missing(Wanted)),
+    mark_import(Text)
   end,
-  revoke(Declared, Live, Left),
-  tell([[told(Each), ": declared again"] || IsTaken, Each <- Due] ++ [told(Each) || Each <- Stuck]),
+  end_import(Declared, Live, Left),
+  tell(Passwords ++ [[told(Each), ": declared again"] || IsTaken, Each <- Reverted] ++ [told(Each) || Each <- Stuck]),
   {Definitions, {Live, Left}}.
-
--spec digest(binary()) -> binary().
-digest(Text) -> base64:encode(crypto:hash(sha256, Text)).
-
--spec is_taken(binary()) -> boolean().
-is_taken(Text) -> rabbit_runtime_parameters:value_global(?IMPORTED) =:= digest(Text).
-
--spec note(binary()) -> ok.
-note(State) -> ok = rabbit_runtime_parameters:set_global(?IMPORTED, State, <<"cdktf-brokers">>).
 
 -spec missing(rabbitmq_items:items()) -> [rabbitmq_items:id()].
 missing(Declared) -> [Id || {Id, missing} <- differing(Declared, live())].

@@ -1,6 +1,7 @@
 %% Reads definitions and the running broker into one form, and compares them.
 -module(rabbitmq_items).
--export([read/1, declared/1, live/0, differing/2, is_fixed/1, may_vanish/2, label/1, tell/1]).
+-export([read/1, declared/1, live/0, plain/1, part/2, differing/2, is_fixed/1, may_vanish/2, label/1, show/1,
+  join_fields/1, tell/1]).
 -export_type([id/0, items/0, definitions/0]).
 -import(rabbitmq_node, [say/2, fail/3]).
 
@@ -125,6 +126,16 @@ label({_, #{<<"component">> := Component, <<"name">> := Name}}) -> [Component, "
 label({<<"policies">>, #{<<"name">> := Name}}) -> ["policy ", Name];
 label({<<"global_parameters">>, #{<<"name">> := Name}}) -> ["global parameter ", Name];
 label({Kind, #{<<"name">> := Name}}) -> [binary:part(Kind, 0, byte_size(Kind) - 1), " ", Name].
+
+%% Writes a value for a message.
+-spec show(term()) -> binary().
+show(none) -> <<"unset">>;
+show(Value) -> iolist_to_binary(rabbit_json:encode(Value)).
+
+%% Writes a line with fields; see `GroupSpec.driftCommand`.
+-spec join_fields([unicode:chardata()]) -> unicode:chardata().
+join_fields(Fields) ->
+  lists:join("\t", [re:replace(Field, "\\p{Cc}", "?", [global, unicode, {return, binary}]) || Field <- Fields]).
 
 %% Prints the first lines, because Cloud Assistant truncates long output.
 -spec tell([unicode:chardata()]) -> term().

@@ -4,7 +4,7 @@
 %% An object is recorded before it is created. Its record is removed only once all hosts are healthy. A deploy
 %% that is interrupted, or that misses a host, therefore loses track of nothing.
 -module(rabbitmq_ledger).
--export([ledger/2, read/1, write/2, entries/1, left/2, handed_over/2, pending/2]).
+-export([ledger/2, read/1, write/2, extend/2, compare_password/3, entries/1, left/2, handed_over/2, pending/2]).
 -export_type([ledger/0]).
 -import(rabbitmq_items, [declared/1, is_fixed/1]).
 -import(rabbitmq_owners, [parameter/1, decode/1, others/1, planned/1]).
@@ -13,7 +13,7 @@
 %% Holds the definitions of a release that kept no record; see `rabbitmq-remember`.
 -define(PREVIOUS, "/var/lib/rabbitmq/former-definitions.json").
 
-%% Holds for each item its removal policy, and a digest of what cannot change; see also `pending`.
+%% Holds for each item its removal policy, and a digest of what cannot change or of a password; see also `pending`.
 -type ledger() :: #{rabbitmq_items:id() => {retain | delete, non_neg_integer() | pending}}.
 
 %% Starts the record of a cluster that has none.
@@ -44,6 +44,25 @@ write(Definitions, Ledger) ->
   stored(Definitions) =:= Ledger orelse
     (ok = rabbit_runtime_parameters:set_global(parameter(Definitions), Text, ?ACTOR)).
 
+%% Records the declared items before an import. A password is recorded only once it applies.
+-spec extend(rabbitmq_items:definitions(), ledger()) -> term().
+extend(Definitions, Ledger) ->
+  write(Definitions, maps:merge(Ledger, maps:map(
+    fun({<<"users">>, _} = Id, {Policy, _}) -> {Policy, read_digest(Id, Ledger)}; (_, Entry) -> Entry end,
+    entries(declared(Definitions))))).
+
+%% Compares the password of a user in the code with the one that was last deployed.
+-spec compare_password(rabbitmq_items:id(), rabbitmq_items:items(), ledger()) -> same | changed | unknown.
+compare_password({Kind, _} = Id, Declared, Ledger) ->
+  case {read_digest(Id, Ledger), digest(Kind, maps:get(Id, Declared))} of
+    {0, _} -> unknown;
+    {Same, Same} -> same;
+    _ -> changed
+  end.
+
+-spec read_digest(rabbitmq_items:id(), ledger()) -> non_neg_integer().
+read_digest(Id, Ledger) -> case Ledger of #{Id := {_, Digest}} when is_integer(Digest) -> Digest; _ -> 0 end.
+
 -spec entries(rabbitmq_items:items()) -> ledger().
 entries(Declared) ->
   Limits = [{{<<"limits">>, #{<<"user">> => User, <<"name">> => Name}}, {delete, 0}}
@@ -56,6 +75,10 @@ policy(_, #{<<"removalPolicy">> := <<"delete">>}) -> delete;
 policy(Kind, _) -> case Kind =:= <<"vhosts">> orelse is_fixed(Kind) of true -> retain; false -> delete end.
 
 -spec digest(binary(), map()) -> non_neg_integer().
+digest(<<"users">>, User) ->
+  %% A policymaker can read the record, but cannot test guesses against it without the cookie.
+  Login = [[maps:get(Key, User, <<>>), 0] || Key <- [<<"name">>, <<"password">>, <<"password_hash">>]],
+  erlang:phash2(crypto:mac(hmac, sha256, atom_to_binary(erlang:get_cookie()), Login));
 digest(Kind, Item) ->
   case is_fixed(Kind) of true -> erlang:phash2(maps:remove(<<"removalPolicy">>, Item)); false -> 0 end.
 

@@ -4,7 +4,7 @@
 %% its messages, or fall to a policy with limits that nobody declared.
 %% agent/unset-options.ts has the same rules.
 -module(rabbitmq_omissions).
--export([check/2]).
+-export([check/2, drops_sooner/3]).
 -import(rabbitmq_node, [fail/3, name_of/1]).
 
 -define(LIMITS, [<<"message-ttl">>, <<"expires">>, <<"max-length">>, <<"max-length-bytes">>, <<"max-age">>]).
@@ -31,6 +31,43 @@ check(Definitions, Leaving) ->
     || Problem <- lists:sublist(lists:usort([Each || {Each, _} <- Found]), ?MOST_TOLD)],
   Told =:= [] orelse
     fail(3, "the policy change would drop messages sooner: ~ts", [lists:join("; ", Told)]).
+
+%% Returns whether other policies would make a queue drop messages sooner, implicitly or by their own values.
+%% A lower length counts with `reject-publish` too: dead letters and unconfirmed messages would be lost.
+-spec drops_sooner(rabbitmq_node:queue(), [[policy()]], [[policy()]]) -> boolean().
+drops_sooner(Queue, LevelsBefore, LevelsAfter) ->
+  {Before, After} = {followed(Queue, LevelsBefore), followed(Queue, LevelsAfter)},
+  Loses = fun(Key) ->
+    [Had, Has] = [keeps(Key, hd(list_values(Key, Queue, Each) ++ [<<"drop-head">>]),
+      maps:merge(arguments(Queue), settings(After)), amqqueue:get_type(Queue)) || Each <- [Before, After]],
+    Had andalso not Has
+  end,
+  Falls = fun(Key) -> find_limit(Key, Queue, After) < find_limit(Key, Queue, Before) end,
+  lists:any(Falls, [<<"delivery-limit">> | ?LIMITS]) orelse
+    lists:any(Loses, [<<"overflow">>, <<"dead-letter-strategy">>]) orelse problems(Queue, Before, After) =/= [].
+
+%% Lists the values that a queue gets for a key, by precedence; see `lifetimeOf` in declarations/lifetime.ts.
+-spec list_values(binary(), rabbitmq_node:queue(), [policy()]) -> [term()].
+list_values(Key, Queue, [Policy, Operator]) ->
+  OfPolicies = [settings([Operator]), settings([Policy])],
+  Sources = case {Key, amqqueue:get_type(Queue)} of
+    {<<"overflow">>, rabbit_quorum_queue} -> OfPolicies ++ [arguments(Queue)];
+    _ -> [arguments(Queue) | OfPolicies]
+  end,
+  [Value || #{Key := Value} <- Sources].
+
+%% The lowest value counts. An atom is greater than any number.
+-spec find_limit(binary(), rabbitmq_node:queue(), [policy()]) -> number() | unlimited.
+find_limit(Key, Queue, Policies) ->
+  Values = case {list_values(Key, Queue, Policies), Key, amqqueue:get_type(Queue)} of
+    {[], <<"delivery-limit">>, rabbit_quorum_queue} -> [20 || not lists:prefix("3.", rabbit_misc:version())];
+    {Given, <<"max-age">>, _} -> [rabbit_amqqueue:check_max_age(Age) || Age <- Given];
+    {Given, _, _} -> Given
+  end,
+  lists:min([unlimited | [Value || Value <- Values, Value >= 0]]).
+
+-spec arguments(rabbitmq_node:queue()) -> settings().
+arguments(Queue) -> maps:from_list([{Key, Value} || {<<"x-", Key/binary>>, _, Value} <- amqqueue:get_arguments(Queue)]).
 
 -spec policy(map()) -> policy().
 policy(Item) ->
@@ -71,9 +108,7 @@ settings(Policies) ->
 
 -spec problems(rabbitmq_node:queue(), [policy()], [policy()]) -> [tuple()].
 problems(Queue, Before, After) ->
-  Arguments =
-    maps:from_list([{Key, Value} || {<<"x-", Key/binary>>, _, Value} <- amqqueue:get_arguments(Queue)]),
-  Next = maps:merge(Arguments, settings(After)),
+  Next = maps:merge(arguments(Queue), settings(After)),
   Pairs = lists:zip(Before, After),
   IsLimited = maps:with(?LIMITS, Next) =/= #{},
   [case leaves(Old) of

@@ -3,10 +3,12 @@
 -export([stack/2]).
 -import(rabbitmq_node, [say/2, fail/3]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, tell/1]).
--import(rabbitmq_ledger, [entries/1, left/2]).
--import(rabbitmq_vet, [assert_possible/4, is_policy/1]).
--import(rabbitmq_declare, [import_items/2, revoke/3, conclude/3]).
--import(rabbitmq_drift, [report/1, told/1]).
+-import(rabbitmq_ledger, [left/2]).
+-import(rabbitmq_vet, [assert_possible/3]).
+-import(rabbitmq_deployed, [is_policy/1]).
+-import(rabbitmq_kept, [keep/3]).
+-import(rabbitmq_declare, [import_items/2, begin_import/3, end_import/3, conclude/3]).
+-import(rabbitmq_drift, [report/1, split_passwords/4, told/1]).
 
 -spec stack([string()], rabbitmq_node:context()) -> term().
 stack([Action, Path], Context) ->
@@ -18,20 +20,23 @@ stack([Action, Path], Context) ->
 run(drift, Definitions, _) -> report(Definitions);
 run(destroy, Nothing, Context) ->
   Ledger = rabbitmq_ledger:read(Nothing),
-  try assert_possible(Nothing, live(), Ledger, Context)
+  try assert_possible(Nothing, live(), Ledger)
   catch {failed, 3, _} ->
     say("the policies of this stack are kept, since queues would drop messages sooner without them: "
       "remove them with rabbitmqctl clear_policy", []),
     rabbitmq_ledger:write(Nothing, maps:filter(fun(Id, _) -> not is_policy(Id) end, Ledger))
   end,
   run(declare, Nothing, Context);
-run(Action, Definitions, #{nodes := Nodes} = Context) ->
+run(Action, Definitions, #{nodes := Nodes}) ->
   {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read(Definitions)},
-  assert_possible(Definitions, Live, Ledger, Context),
-  tell(rabbitmq_vet:overwritten(Definitions, Live) ++
-    [told(Each) || {{Kind, _}, [_ | _]} = Each <- differing(Declared, Live), is_fixed(Kind)]),
-  rabbitmq_ledger:write(Definitions, maps:merge(Ledger, entries(Declared))),
-  map_size(Declared) > 0 andalso import_items(Declared, Nodes),
+  assert_possible(Definitions, Live, Ledger),
+  {Applied, Kept} = keep(Definitions, Live, Ledger),
+  Wanted = declared(Applied),
+  {Passwords, Found} = split_passwords(differing(Wanted, Live), Declared, Ledger, false),
+  tell(rabbitmq_vet:overwritten(Applied, Live) ++ [told(Each) || {{Kind, _}, [_ | _]} = Each <- Found, is_fixed(Kind)]),
+  begin_import(Definitions, Live, Ledger),
+  map_size(Wanted) > 0 andalso import_items(Wanted, Nodes),
   Left = left(Ledger, Definitions),
-  revoke(Declared, Live, Left),
+  end_import(Declared, Live, Left),
+  [say("~ts", [Line]) || Line <- Passwords ++ Kept],
   conclude(Action, Definitions, {Live, Left}).

@@ -2,10 +2,12 @@
 %% code may not be deployed yet.
 -module(rabbitmq_stack_plan).
 -export([stack_plan/2]).
--import(rabbitmq_node, [fail/3]).
+-import(rabbitmq_node, [say/2, fail/3]).
 -import(rabbitmq_items, [declared/1, differing/2, may_vanish/2, label/1, tell/1]).
 -import(rabbitmq_ledger, [left/2]).
 -import(rabbitmq_drift, [surplus/2, told/1]).
+-import(rabbitmq_deployed, [list_policies/1, read_policies/3]).
+-import(rabbitmq_kept, [keep/3, with_policies/2]).
 
 %% See `UNKNOWN` in rollout/agent/request.ts.
 -define(UNKNOWN, <<"(known after apply)">>).
@@ -16,7 +18,9 @@ stack_plan([Path], _) ->
   {_, #{<<"isChanged">> := IsChanged} = Definitions} = rabbitmq_items:read(Path),
   {Declared, Live, Ledger} = {declared(Definitions), rabbitmq_items:live(), rabbitmq_ledger:read(Definitions)},
   Deployed = maps:filter(fun(_, {_, Digest}) -> Digest =/= pending end, Ledger),
-  Found = [Each || {Id, _} = Each <- differing(Declared, Live), not has_unknown(Id)],
+  Assumed = assume_unchanged(list_policies(Declared), read_policies(Declared, Live, Ledger)),
+  {Applied, Kept} = keep(with_policies(Definitions, Assumed), Live, maps:with(maps:keys(Declared), Ledger)),
+  Found = [Each || {Id, _} = Each <- differing(declared(Applied), Live), not has_unknown(Id)],
   %% After a change of the code, a new object is not missing, and another value may be that change.
   Missing = [Each || {Id, missing} = Each <- Found, not may_vanish(Id, Declared),
     not IsChanged orelse maps:is_key(Id, Deployed)],
@@ -24,7 +28,17 @@ stack_plan([Path], _) ->
   Left = [Id || {Id, delete} <- left(Ledger, Definitions), maps:is_key(Id, Live)],
   %% A deployed object was either just removed from the code, or is identified by an unknown value.
   Undeclared = [Id || Id <- lists:usort(Left ++ surplus(Definitions, Live)), not maps:is_key(Id, Deployed)],
-  tell([told(Each) || Each <- Missing ++ Changed] ++ [[label(Id), " is not declared"] || Id <- Undeclared]).
+  tell([told(Each) || Each <- Missing ++ Changed] ++ [[label(Id), " is not declared"] || Id <- Undeclared]),
+  [say("~ts", [Line]) || Line <- Kept].
+
+%% Gives the unknown fields of policies their deployed values. A policy without a record is not compared.
+-spec assume_unchanged(rabbitmq_deployed:policies(), rabbitmq_deployed:policies()) -> rabbitmq_deployed:policies().
+assume_unchanged(InCode, Deployed) ->
+  maps:map(fun(Id, Fields) ->
+    Unknown = [Key || {Key, Value} <- maps:to_list(Fields), has_unknown(Value)],
+    Assumed = maps:merge(Fields, maps:with(Unknown, maps:get(Id, Deployed))),
+    case has_unknown(Assumed) of true -> #{}; false -> Assumed end
+  end, maps:filter(fun(_, Fields) -> has_unknown(Fields) end, InCode)).
 
 %% Keeps the changes that no unknown value can explain.
 -spec known([{binary(), term(), term()}]) -> [{binary(), term(), term()}].

@@ -1,10 +1,12 @@
 %% Rejects definitions that the broker would take without doing what they say, or that would lose messages.
 -module(rabbitmq_vet).
--export([vet/2, assert_possible/4, overwritten/2, is_policy/1, stuck/2]).
+-export([vet/2, assert_possible/3, overwritten/2, stuck/2]).
 -import(rabbitmq_node, [fail/3]).
--import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, label/1]).
+-import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, label/1, show/1]).
 -import(rabbitmq_ledger, [entries/1, left/2]).
 -import(rabbitmq_owners, [staying/1, with_other_stacks/2]).
+-import(rabbitmq_deployed, [is_policy/1]).
+-import(rabbitmq_kept, [keep/3]).
 -import(rabbitmq_default_type, [assert_redeclarable/1]).
 
 -define(MOST_TOLD, 5).
@@ -19,13 +21,12 @@
 vet([Path], Context) ->
   Definitions = with_other_stacks(element(2, rabbitmq_items:read(Path)), Context),
   rabbit:is_running() andalso
-    assert_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(Definitions), Context).
+    assert_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(Definitions)).
 
 %% Lets a difference pass that an earlier deploy has left, so that it blocks no other change.
--spec assert_possible(
-  rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger(), rabbitmq_node:context()
-) -> term().
-assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
+-spec assert_possible(rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger()) -> term().
+assert_possible(Definitions, Live, Ledger) ->
+  {Applied, _} = keep(Definitions, Live, Ledger),
   Declared = declared(Definitions),
   Entries = entries(Declared),
   Changed = maps:filter(
@@ -35,7 +36,7 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
   Rejected = [stuck(Id, Changes) || {Id, [_ | _] = Changes} <- differing(Changed, Live)],
   Rejected =:= [] orelse fail(3, "~ts", [lists:join("; ", lists:sublist(Rejected, ?MOST_TOLD))]),
   %% A stack that already has the object may change it. Otherwise no stack could be the first to do so.
-  Taken = [Text || {Id, Text} <- conflicts(Definitions, Live),
+  Taken = [Text || {Id, Text} <- conflicts(Applied, Live),
     element(2, maps:get(Id, Ledger, {none, pending})) =:= pending],
   Taken =:= [] orelse
     fail(3, "~ts: declare the same values, choose another name, or first remove it from that stack "
@@ -43,11 +44,8 @@ assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
       [lists:join("; ", lists:sublist(Taken, ?MOST_TOLD))]),
   assert_redeclarable(Definitions),
   Leaving = [Id || {Id, _} <- left(Ledger, Definitions), is_policy(Id)],
-  %% Other stacks are spared the compiler.
-  lists:any(fun is_policy/1, Leaving ++ maps:keys(Declared)) andalso begin
-    Load(node(), "rabbitmq_omissions"),
-    rabbitmq_omissions:check(Definitions, Leaving)
-  end.
+  lists:any(fun(Id) -> is_policy(Id) end, Leaving ++ maps:keys(Declared)) andalso
+    rabbitmq_omissions:check(Applied, Leaving).
 
 %% Warns of the values that an import changes in objects that another stack declares too.
 -spec overwritten(rabbitmq_items:definitions(), rabbitmq_items:items()) -> [unicode:chardata()].
@@ -62,14 +60,10 @@ conflicts(Definitions, Live) ->
     || {{Kind, _} = Id, [_ | _] = Changes} <- differing(maps:with(maps:keys(Others), declared(Definitions)), Live),
        not is_fixed(Kind)].
 
--spec is_policy(rabbitmq_items:id()) -> boolean().
-is_policy({_, #{<<"component">> := Component}}) -> Component =:= <<"operator_policy">>;
-is_policy({Kind, _}) -> Kind =:= <<"policies">>.
-
 %% Says how a queue or an exchange differs, and what can be done instead.
 -spec stuck(rabbitmq_items:id(), [{binary(), term(), term()}]) -> unicode:chardata().
 stuck(Id, Changes) ->
-  Told = [[Key, " ", shown(Has), " in the broker and ", shown(Wants), " in the code"]
+  Told = [[Key, " ", show(Has), " in the broker and ", show(Wants), " in the code"]
     || {Key, Has, Wants} <- Changes],
   %% An argument beats a policy, or the lower of two limits counts.
   IsOfPolicy = fun({Key, Has, Wants}) ->
@@ -79,7 +73,3 @@ stuck(Id, Changes) ->
   end,
   [label(Id), " has ", lists:join(", ", Told), ", which cannot change in place: declare it as it is",
     [" and set that by a policy" || lists:all(IsOfPolicy, Changes)], ", or give it a new name"].
-
--spec shown(term()) -> iodata().
-shown(none) -> "unset";
-shown(Value) -> rabbit_json:encode(Value).

@@ -1,5 +1,14 @@
 import { App, TerraformStack } from 'cdktf';
-import { Backup, ImageNames, Images, Monitoring, Notify, Secret } from '../../../lib';
+import {
+  Backup,
+  ImageNames,
+  Images,
+  Monitoring,
+  Notify,
+  PolicyOptions,
+  RabbitMqCluster,
+  Secret,
+} from '../../../lib';
 import { CertificateFiles } from '../../../lib/certificates/certificate-folder';
 import { GroupSpec } from '../../../lib/core/model/host';
 import { Declared, Wanted } from '../contract/row';
@@ -30,6 +39,8 @@ export interface ContractSettings
         readonly plain?: boolean;
       }
     | undefined;
+  /** RabbitMQ's policies by name. @default none */
+  readonly policies?: Readonly<Record<string, PolicyOptions>>;
   /** Target folder of a `Backup`. @default no backups */
   readonly backupTo?: string;
   /** Whether a `Monitoring` watches the product. If so, the product logs in JSON. @default false */
@@ -79,6 +90,8 @@ export async function declare(app: App, settings: ContractSettings): Promise<voi
   const common = { platform, name: `${prefix}-it`, readyTimeoutSeconds: 600, ...logs };
   const declared = ROW.declare(stack, { ...others, common, users, props: { ...tlsOf(tls), ...props } });
   const { product, endpoint } = declared;
+  for (const [name, policy] of Object.entries(settings.policies ?? {}))
+    if (product instanceof RabbitMqCluster) product.addPolicy(name, policy);
   const logins = [...users, [product.administratorName, product.administratorPassword] as const];
   const passwords = Object.fromEntries(logins.map(([name, { value }]) => [name, value]));
   const addresses = product.nodes.map(({ address }) => address);

@@ -19,6 +19,7 @@ import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { adviceSteps } from './rabbitmq-advice';
 import { applicationSteps } from './rabbitmq-applications';
+import { keptLimitStep } from './rabbitmq-kept';
 import { recoveryStep } from './recovery';
 import { removalStep } from './removal';
 
@@ -45,6 +46,7 @@ describeLifeCycle(
     life = given;
     removalStep(life, ['queue'], async () => JSON.stringify(await get('queues?columns=name')));
     narrowQueueStep();
+    keptLimitStep(life);
     declareBadCertificateSteps(life);
     if (!IS_SOAK) applicationSteps(life);
     step('keeps clients away from a broker in a minority, which rejoins by itself', async () => {
