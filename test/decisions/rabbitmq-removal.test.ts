@@ -40,8 +40,10 @@ describe('the definitions of a node', () => {
 });
 
 /** Deploys the definitions of each stack in turn to a fake management API. Resolves to the deleted paths. */
-async function deploy(steps: readonly Readonly<Record<string, DefinitionsDocument>>[]): Promise<string[]> {
-  const parameters = new Map<string | undefined, object>();
+async function deploy(
+  steps: readonly Readonly<Record<string, DefinitionsDocument>>[],
+  parameters = new Map<string | undefined, object>(),
+): Promise<string[]> {
   const deleted = new Set<string>();
   const ask: Ask = ({ method, path, body }) => {
     if (method === 'PUT') parameters.set(path[1], { name: path[1], ...body });
@@ -71,4 +73,14 @@ describe('data on an existing RabbitMQ cluster', () => {
   ])('%s', async (_, steps, deleted) => {
     expect(await deploy(steps)).toEqual(deleted);
   });
+
+  it.each(['cdktf_brokers_managed_b', 'cdktf_brokers_declared'])(
+    'is kept if %s is unreadable',
+    async (name) => {
+      const parameters = new Map([[name, { name, value: '?' }]]);
+      await expect(deploy([{ a: DELETE }, { a: NOTHING }], parameters)).rejects.toThrow(
+        '"jobs" is not deleted',
+      );
+    },
+  );
 });

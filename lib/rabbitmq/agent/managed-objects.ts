@@ -1,4 +1,5 @@
 /** Records on the brokers which objects a stack manages, and removes those that no stack declares. */
+import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { DefinitionsDocument } from '../config/definitions';
 import { DeployedPolicies, listPolicyIds } from './deployed-policies';
@@ -15,7 +16,14 @@ import {
   listObjects,
 } from './entries';
 import { Ask } from './management-api';
-import { GlobalParameters, mapOwners, parseRecords, SHARED_RECORD, StackRecord } from './records';
+import {
+  findUnreadable,
+  GlobalParameters,
+  mapOwners,
+  parseRecords,
+  SHARED_RECORD,
+  StackRecord,
+} from './records';
 
 const PARAMETERS = 'global-parameters';
 const [UNAUTHORISED, NOT_FOUND, NOT_ALLOWED, SERVER_ERROR] = [401, 404, 405, 500];
@@ -163,6 +171,13 @@ export class ManagedObjects {
   }
 
   private async remove(entry: Entry): Promise<void> {
+    const unreadable = holdsData(entry) ? findUnreadable(this.parameters) : undefined;
+    if (unreadable !== undefined) {
+      throw new AgentError(
+        `${labelOf(entry)} is not deleted, because the record ${unreadable} of another stack cannot be read: ` +
+          'deploy that stack, or remove the record with rabbitmqctl clear_global_parameter',
+      );
+    }
     const [collection = ''] = entry.path;
     const user = findName(entry, 'user') ?? '';
     const call = { what: `remove ${labelOf(entry)}`, method: 'DELETE', passes: [NOT_FOUND] } as const;

@@ -23,13 +23,20 @@ export interface StackRecord {
 
 /** Skips a record that cannot be read, as a broker does. */
 export function parseRecords(parameters: GlobalParameters): readonly StackRecord[] {
-  return [...parameters.keys()].flatMap((name) => {
-    try {
-      return parseRecord(name, parameters);
-    } catch {
-      return [];
-    }
-  });
+  return [...parameters.keys()].flatMap((name) => tryParseRecord(name, parameters) ?? []);
+}
+
+/** Names a record that cannot be read. Its stack may declare any object. */
+export function findUnreadable(parameters: GlobalParameters): string | undefined {
+  return [...parameters.keys()].find((name) => tryParseRecord(name, parameters) === undefined);
+}
+
+function tryParseRecord(name: string, parameters: GlobalParameters): readonly StackRecord[] | undefined {
+  try {
+    return parseRecord(name, parameters);
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns the records that the app's other stacks will have once they are deployed. */

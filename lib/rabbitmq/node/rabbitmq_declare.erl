@@ -8,7 +8,7 @@
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
 -import(rabbitmq_ledger, [entries/1, left/2, handed_over/2, pending/2]).
--import(rabbitmq_owners, [with_other_stacks/2]).
+-import(rabbitmq_owners, [with_other_stacks/2, list_unreadable/0]).
 -import(rabbitmq_vet, [assert_possible/3, overwritten/2]).
 -import(rabbitmq_removal, [remove/1, holds_messages/1, removal_message/1, narrowed/2, disconnect/1]).
 -import(rabbitmq_drift, [surplus/2, split_passwords/4, told/1]).
@@ -46,6 +46,9 @@ import_items(Items, Nodes) ->
 %% A repair also revokes the permissions that were given by hand.
 -spec conclude(declare | repair, rabbitmq_items:definitions(), {rabbitmq_items:items(), list()}) -> term().
 conclude(Action, Definitions, {Live, Left}) ->
+  [fail(2, "~ts is not deleted, because the record ~ts of another stack cannot be read: deploy that stack, "
+      "or remove the record with rabbitmqctl clear_global_parameter", [label(Id), Record])
+    || Record <- list_unreadable(), {Id, delete} <- Left, holds_messages(Id)],
   [remove({Id, Live}) || {Id, delete} <- Left, holds_messages(Id)],
   tell([removal_message(Each) || {Id, Policy} = Each <- Left, Policy =:= delete orelse maps:is_key(Id, Live)]),
   Ledger = rabbitmq_ledger:read(Definitions),

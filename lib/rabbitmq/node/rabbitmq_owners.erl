@@ -6,7 +6,7 @@
 %%   cdktf_brokers_managed_OWNER   a stack with `fromAttributes`
 %%   cdktf_brokers_managed         all such stacks that an earlier release has deployed last
 -module(rabbitmq_owners).
--export([parameter/1, decode/1, others/1, with_other_stacks/2, planned/1, staying/1]).
+-export([parameter/1, decode/1, others/1, with_other_stacks/2, planned/1, staying/1, list_unreadable/0]).
 -import(rabbitmq_items, [declared/1]).
 
 %% Names the record of the stack that has these definitions.
@@ -58,11 +58,25 @@ in_code(Definitions) ->
 
 -spec recorded(rabbitmq_items:definitions()) -> [{unicode:chardata(), [rabbitmq_items:id()]}].
 recorded(Definitions) ->
-  All = maps:from_list([{rabbit_data_coercion:to_binary(proplists:get_value(name, Each)),
-    proplists:get_value(value, Each)} || Each <- rabbit_runtime_parameters:list_global()]),
+  All = read_parameters(),
   [{[Who, [[" (record ", Name, ")"] || Name =/= <<"cdktf_brokers_declared">>]], Ids}
     || {Name, Value} <- maps:to_list(maps:remove(atom_to_binary(parameter(Definitions)), All)),
        {Who, Ids} <- records(Name, Value, All)].
+
+-spec read_parameters() -> #{binary() => term()}.
+read_parameters() ->
+  maps:from_list([{rabbit_data_coercion:to_binary(proplists:get_value(name, Each)), proplists:get_value(value, Each)}
+    || Each <- rabbit_runtime_parameters:list_global()]).
+
+%% Names the records that cannot be read. Their stacks may declare any object.
+-spec list_unreadable() -> [binary()].
+list_unreadable() ->
+  maps:keys(maps:filter(fun
+    (<<"cdktf_brokers_declared", _/binary>>, Value) ->
+      try not is_map(element(2, binary_to_term(base64:decode(Value)))) catch _:_ -> true end;
+    (<<"cdktf_brokers_managed", _/binary>>, Value) -> not is_map(parse_json(Value));
+    (_, _) -> false
+  end, read_parameters())).
 
 -spec records(binary(), term(), map()) -> [{unicode:chardata(), [rabbitmq_items:id()]}].
 records(<<"cdktf_brokers_declared", _/binary>>, Value, _) ->
