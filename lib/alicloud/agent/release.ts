@@ -5,7 +5,7 @@ import { restartIfCancelled } from '../../rollout/rules/machine-stop';
 import { disrupt } from '../../rollout/rules/safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from '../../rollout/rules/safety-checks';
 import { brokenOf } from '../../rollout/rules/order';
-import { labelled, Target, targetsOf } from '../../rollout/rules/targets';
+import { inParallel, labelled, Target, targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { assertDeletable } from './deletion';
 import { IEcsApi } from './ecs-api';
@@ -49,10 +49,18 @@ export async function release(
 ): Promise<void> {
   if (isDissolved(group.name)) return;
   const machine = new Machine(assistant, host, instance);
-  if (!(await machine.answers(0))) return;
+  const answers = await machine.answers(0);
+  if (!answers && !(await machine.runs())) return;
   const found = await findMembers(api, firewall, group.name, [host, ...group.hosts.map(({ name }) => name)]);
   const own = found.get(host);
   const isDeclared = group.hosts.some(({ name }) => name === host);
+  if (!answers) {
+    const others = group.hosts.map(({ name }) => name).filter((name) => isDeclared && name !== host);
+    return assertOthersAnswer(host, others, async (name) => {
+      const id = found.get(name)?.id;
+      return id !== undefined && new Machine(assistant, name, id).answers(0);
+    });
+  }
   // For a declared host, only the disk may be being replaced, which a subscription allows.
   if (own !== undefined) assertDeletable(host, own, isDeclared || forceDelete);
   // The machine may have been unreachable while its host was removed from the group.
@@ -63,6 +71,23 @@ export async function release(
     isDeclared
       ? drainAndStop(api, assistant, group, machine, found)
       : takeOutUndeclared(assistant, group, machine, found),
+  );
+}
+
+/**
+ * Checks that the running machine `silent` may go without the safety checks, which it cannot answer.
+ * @throws AgentError if another machine does not answer either, since its cluster may then depend on it
+ */
+export async function assertOthersAnswer(
+  silent: string,
+  others: readonly string[],
+  answers: (name: string) => Promise<boolean>,
+): Promise<void> {
+  const absent = (await inParallel(others, async (name) => ((await answers(name)) ? [] : [name]))).flat();
+  if (absent.length === 0) return;
+  throw new AgentError(
+    `${silent} was not replaced. It does not answer, but may still serve clients, and there is no answer ` +
+      `from ${absent.join(', ')} either. To replace it anyway, first stop it in the ECS console`,
   );
 }
 

@@ -21,6 +21,7 @@ const LEAVE = '# systemctl disable --now';
 class Machines extends CloudAssistant {
   public readonly asked: string[] = [];
   public readonly off: string[] = [];
+  public readonly silent: string[] = [];
   public refuses: Readonly<Record<string, string>> = {};
 
   public constructor() {
@@ -28,11 +29,11 @@ class Machines extends CloudAssistant {
   }
 
   public override isOnline(instance: string): Promise<boolean> {
-    return Promise.resolve(!this.off.includes(instance));
+    return Promise.resolve(![...this.off, ...this.silent].includes(instance));
   }
 
   public override isRunning(instance: string): Promise<boolean> {
-    return this.isOnline(instance);
+    return Promise.resolve(!this.off.includes(instance));
   }
 
   public override run(instance: string, name: string, script: string): Promise<Execution> {
@@ -178,6 +179,19 @@ describe('a machine that Terraform is about to delete', () => {
       `cannot release app-${host}, because its services did not stop or its data disk is still in use: umount: target is busy`,
     );
   });
+
+  it.each(['silent', 'off'] as const)(
+    'stays while it runs without answering, and another is %s',
+    async (state) => {
+      machines.silent.push('i-1');
+      await end(1);
+      machines[state].push('i-2');
+      await expect(end(1)).rejects.toThrow(/app-1 was not replaced.* no answer from app-2/);
+      machines.off.push('i-1');
+      await end(1);
+      expect(machines.asked).toEqual([]);
+    },
+  );
 
   it('gets no command when it is off, or its whole group is destroyed', async () => {
     machines.off.push('i-1');

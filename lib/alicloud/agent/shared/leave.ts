@@ -15,7 +15,7 @@ import { RollOutError } from '../../../rollout/rules/control';
 import { drainMachine, restartIfCancelled } from '../../../rollout/rules/machine-stop';
 import { assertDeletable } from '../deletion';
 import { stopMachine } from '../leave';
-import { OTHERS_SECONDS, ReleasedMachine } from '../release';
+import { assertOthersAnswer, OTHERS_SECONDS, ReleasedMachine } from '../release';
 import { Instances } from './instances';
 
 /**
@@ -86,8 +86,16 @@ export async function releaseMachine(
 ): Promise<void> {
   const machine = instances.machine(name, instance);
   const found = instances.found.get(name);
-  if (found === undefined || !(await machine.answers(0))) return;
+  if (found === undefined) return;
   const declared = pool.settings.machines.filter(({ login }) => login === name);
+  if (!(await machine.answers(0))) {
+    if (declared.length === 0 || !(await machine.runs())) return;
+    const others = pool.settings.machines.map(({ login }) => login).filter((login) => login !== name);
+    return assertOthersAnswer(name, others, async (login) => {
+      const id = instances.found.get(login)?.id;
+      return id !== undefined && instances.machine(login, id).answers(0);
+    });
+  }
   // For a declared machine, only the disk may be being replaced, which a subscription allows.
   assertDeletable(name, found, declared.length > 0);
   // The hosts of an undeclared machine have left.
