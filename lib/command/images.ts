@@ -40,7 +40,7 @@ export function imagesCommand(): Command {
         'architecture',
       ]),
     )
-    .option('--with-changes', 'with --upload, also deploy the other changes that cdktf diff shows')
+    .option('--with-changes', 'with --upload, also deploy what cdktf diff shows, and revert drift')
     .action(async (name: string | undefined, options: Options) => {
       if (options.upload === true) return upload(Project.forDeploy().stack(name), options);
       if (options.push !== undefined) assertRegistry('images', '--push', options.push);

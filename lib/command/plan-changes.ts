@@ -20,6 +20,19 @@ export interface ResourceChange {
   };
 }
 
+/** The output of `terraform show -json` for a plan. */
+export interface Plan {
+  readonly resource_changes?: readonly ResourceChange[];
+  /** Has the data sources that the plan has read. */
+  readonly prior_state?: {
+    readonly values?: {
+      readonly root_module: {
+        readonly resources?: readonly { readonly type: string; readonly values: Block }[];
+      };
+    };
+  };
+}
+
 export function isChanged({ mode, change }: ResourceChange): boolean {
   return mode === 'managed' && (change.actions.join() !== 'no-op' || change.importing !== undefined);
 }

@@ -24,7 +24,7 @@ export interface MachineFacts {
   /** Whether an instance runs, so that a host that does not answer may still serve clients. */
   readonly mayServeUnseen: boolean;
   readonly losesData: boolean;
-  /** Whether the user has confirmed that it is gone, although its address rejects the login. @default false */
+  /** Whether the user has confirmed that it is gone, although its address answers. @default false */
   readonly isGone?: boolean;
 }
 

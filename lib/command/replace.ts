@@ -7,15 +7,18 @@ import { SingleReplicasAnswer } from '../rollout/agent/single-replicas';
 import { askAgent, runAgent } from '../rollout/status/stack-agents';
 import { chooseMachine, ChosenMachine } from './chosen-machine';
 import { AccountAgent } from './cloud-accounts';
+import { IsReplaced } from './drift-checks';
 import { formatDeployCommand, Project } from './project';
 import { describeInterruption, findObjections, MachineFacts } from './replace-checks';
 import { addReplacementOptions, ReplacementOptions, ResourceReplacement } from './resource-replacement';
 import { StackConfiguration } from './stack-configuration';
+import { listLostByRestart } from './stack-drift';
 import { assertNoSubscriptions } from './subscriptions';
 import { command, UsageError } from './usage';
 
 const MORE = `Runs the safety checks, says what it will interrupt, and asks. It needs Terraform, and the
-state and variables of a deploy. It rejects a stack with other pending changes.
+state and variables of a deploy. It rejects a stack with other pending changes. It lists
+drift, and leaves that of other clusters. Drift that it could revert needs --with-changes.
 
   ECS           checks that a new machine can be created, drains the hosts, deletes the old
                 machine despite its deletion protection, and attaches its data disk to the new one
@@ -84,7 +87,8 @@ async function replaceInstance(
       ? interruptions
       : ['It has rollOut: false, so NO SAFETY CHECK runs, and it is not drained.']),
   ];
-  if (!(await replacement.propose(name, effects, [instance, ...diskAttachments]))) return;
+  const scope = { unprotected: [instance, ...diskAttachments], isReplaced: matchHosts(machine) };
+  if (!(await replacement.propose(name, effects, scope))) return;
   await runUnprotected(account, old, () =>
     replacement.apply().catch(async (error: unknown) => {
       // The address can be the cause only if the old machine is deleted, and no new one was created.
@@ -103,9 +107,14 @@ async function replaceContainers(machine: ChosenMachine, options: Options): Prom
     `This recreates the containers of ${name}. Its volumes are kept.`,
     ...(await checkHosts(machine, { mayServeUnseen: false, losesData: false })),
   ];
-  if (!(await replacement.propose(name, effects))) return;
+  if (!(await replacement.propose(name, effects, { isReplaced: matchHosts(machine) }))) return;
   await replacement.apply({ [REPLACED_HOST_VARIABLE]: name });
   console.log(`${name}: replaced and healthy`);
+}
+
+/** What was changed by hand on only the replaced hosts goes with them. */
+function matchHosts({ hosts }: ChosenMachine): IsReplaced {
+  return (_, difference) => hosts.some(({ host }) => difference.startsWith(`${host}: `));
 }
 
 async function explainServer(machine: ChosenMachine): Promise<never> {
@@ -140,14 +149,18 @@ async function checkHosts(
 ): Promise<readonly string[]> {
   if (hosts.length > 0) console.log(`${name}: running the safety checks`);
   const replaced = await Promise.all(
-    hosts.map(async ({ agent, host }) => ({
-      host,
-      group: agent.request,
-      statuses: ((await askAgent(agent, { command: 'status' })) as GroupStatus).hosts,
-      singleReplicas: (await askAgent(agent, { command: 'single-replicas', host })) as SingleReplicasAnswer,
-    })),
+    hosts.map(async ({ agent, host }) => {
+      const status = (await askAgent(agent, { command: 'status' })) as GroupStatus;
+      return {
+        host,
+        group: agent.request,
+        statuses: status.hosts,
+        singleReplicas: (await askAgent(agent, { command: 'single-replicas', host })) as SingleReplicasAnswer,
+        lost: await listLostByRestart(agent, status, (each) => each.host === host),
+      };
+    }),
   );
-  const objections = replaced.flatMap((each) => findObjections(each, facts));
+  const objections = replaced.flatMap((each) => [...findObjections(each, facts), ...each.lost]);
   if (objections.length === 0) return replaced.flatMap(describeInterruption);
   const isOnlyUnknown = replaced.every(({ host, statuses }) =>
     statuses.every((each) => (each.isUnknown === true) === (each.host === host)),

@@ -3,11 +3,21 @@ import { Command } from 'commander';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Block, ConfigurationFile, References } from '../core/terraform/references';
-import { groupAgents } from '../rollout/status/stack-agents';
+import { LEAVES_DRIFT_VARIABLE } from '../rollout/agent/input';
 import { assertWholeState } from '../rollout/status/stack-state';
 import { confirm } from './confirm';
-import { describeChange, findPendingChanges, isChanged, isDeployStep, ResourceChange } from './plan-changes';
+import { describeDrift, FoundDrift, IsReplaced, listUnrelatedDrift } from './drift-checks';
+import {
+  describeChange,
+  findPendingChanges,
+  isChanged,
+  isDeployStep,
+  Plan,
+  ResourceChange,
+} from './plan-changes';
 import { formatDeployCommand, Stack, temporaryFolder } from './project';
+import { disableRepeatedSteps } from './repeated-steps';
+import { findDrift } from './stack-drift';
 import { Terraform } from './terraform';
 import { TerraformState } from './terraform-state';
 
@@ -20,11 +30,19 @@ export interface ReplacementOptions {
   readonly withChanges?: boolean;
 }
 
+/** What a command replaces besides its resources. */
+export interface ReplacementScope {
+  /** Addresses whose `prevent_destroy` does not apply to its plan. @default none */
+  readonly unprotected?: readonly string[];
+  /** @default all drift is unrelated */
+  readonly isReplaced?: IsReplaced;
+}
+
 export function addReplacementOptions(command: Command): Command {
   return command
     .option('-y, --yes', 'do not ask for confirmation')
     .option('--dry-run', 'run the checks, say what would happen, and change nothing')
-    .option('--with-changes', 'also deploy the other changes that cdktf diff shows');
+    .option('--with-changes', 'also deploy what cdktf diff shows, and revert drift');
 }
 
 /** Call `begin`, `propose` and `apply`, in this order. */
@@ -44,7 +62,10 @@ export class ResourceReplacement {
     const { name, directory } = stack;
     console.log(`${name}: checking for pending changes`);
     assertWholeState(directory);
-    const terraform = await Terraform.initialised(directory);
+    const terraform = await Terraform.initialised(
+      directory,
+      options.withChanges === true ? {} : { [LEAVES_DRIFT_VARIABLE]: '1' },
+    );
     const state = await TerraformState.pullForChange(terraform, name);
     if (state.managed.length === 0)
       throw new Error(
@@ -54,7 +75,7 @@ export class ResourceReplacement {
     if (missing !== undefined)
       throw new Error(`${missing} is not deployed. Run: ${formatDeployCommand(stack)}`);
     const replacement = new ResourceReplacement(stack, terraform, addresses, options);
-    replacement.ordinary = await replacement.plan([]);
+    replacement.ordinary = (await replacement.planReplacement([])).resource_changes ?? [];
     assertPossible?.(replacement.ordinary);
     replacement.checkPending();
     return replacement;
@@ -91,18 +112,21 @@ export class ResourceReplacement {
 
   /**
    * Plans the replacement, prints `effects` and whatever else changes, and asks the user to type `name`.
-   * @param unprotected addresses whose `prevent_destroy` does not apply to this plan
    * @returns false for a dry run
-   * @throws Error unless the user confirms
+   * @throws Error unless the user confirms, or if it could revert drift that the options do not allow
    */
   public async propose(
     name: string,
     effects: readonly string[],
-    unprotected: readonly string[] = [],
+    { unprotected = [], isReplaced = () => false }: ReplacementScope = {},
   ): Promise<boolean> {
     console.log(`${this.stack.name}: planning`);
-    const plan = await this.planWithoutProtection(unprotected);
-    console.log(['', ...effects, ...this.describeSideEffects(plan), ''].join('\n'));
+    const plan = await this.planReplacement(this.addresses, unprotected);
+    const drift = await findDrift(this.stack, this.configuration, plan);
+    this.checkDrift(drift, isReplaced);
+    console.log(
+      ['', ...effects, ...this.describeSideEffects(plan), ...describeDrift(drift, isReplaced), ''].join('\n'),
+    );
     if (this.options.dryRun === true) {
       console.log('This was a dry run. Nothing was changed.');
       return false;
@@ -140,41 +164,49 @@ export class ResourceReplacement {
     );
   }
 
-  private describeSideEffects(plan: readonly ResourceChange[]): readonly string[] {
+  private checkDrift(found: readonly FoundDrift[], isReplaced: IsReplaced): void {
+    const unrelated = listUnrelatedDrift(found, isReplaced);
+    if (unrelated.length === 0 || this.options.withChanges === true) return;
+    throw new Error(
+      [
+        'Nothing was changed, because the roll-out could also revert this drift:',
+        ...unrelated,
+        'To keep it, put it into the code and deploy. To revert it, add --with-changes.',
+      ].join('\n'),
+    );
+  }
+
+  private describeSideEffects({ resource_changes: plan = [] }: Plan): readonly string[] {
     const pending = this.pending.map(({ address }) => address);
     const dependents = plan
       .filter((each) => isChanged(each) && !isDeployStep(each, this.configuration))
       .filter(({ address }) => !this.addresses.includes(address) && !pending.includes(address));
-    const repeated = this.ordinary.filter((each) => isChanged(each) && !this.pending.includes(each));
-    const groups = groupAgents(this.stack.directory)
-      .filter(({ resource }) => repeated.some(({ address }) => address === `terraform_data.${resource}`))
-      .map(({ request }) => request.name);
     return [
       ...listChanges('These resources depend on it, and change too:', dependents),
       ...listChanges('These pending changes are deployed too, and may restart hosts:', this.pending),
-      ...groups.map(
-        (name) =>
-          `Like any deploy now, this also starts the stopped hosts of ${name}, reverts its drift and finishes a failed roll-out.`,
-      ),
     ];
   }
 
   /** A saved plan has its own copy of the configuration, so the file is restored before anything changes. */
-  private async planWithoutProtection(addresses: readonly string[]): Promise<readonly ResourceChange[]> {
+  private async planReplacement(
+    replaced: readonly string[],
+    unprotected: readonly string[] = [],
+  ): Promise<Plan> {
     const copy = new References(JSON.parse(this.text) as ConfigurationFile);
-    for (const address of addresses) {
+    if (this.options.withChanges !== true) disableRepeatedSteps(copy.file);
+    for (const address of unprotected) {
       const block = (copy.findBlock(address) ?? {}) as { lifecycle?: object };
       block.lifecycle = { ...block.lifecycle, prevent_destroy: false };
     }
     try {
       writeFileSync(this.path, JSON.stringify(copy.file, null, 2));
-      return await this.plan(this.addresses.map((address) => `-replace=${address}`));
+      return await this.plan(replaced.map((address) => `-replace=${address}`));
     } finally {
       writeFileSync(this.path, this.text);
     }
   }
 
-  private async plan(options: readonly string[]): Promise<readonly ResourceChange[]> {
+  private async plan(options: readonly string[]): Promise<Plan> {
     const files = listVariableFiles().map((file) => `-var-file=${resolve(file)}`);
     // Terraform must be able to release the lock of the state before this process ends.
     const cancel = new AbortController();
@@ -188,10 +220,7 @@ export class ResourceReplacement {
       process.off('SIGINT', abort).off('SIGTERM', abort).off('SIGHUP', abort);
       cancel.signal.throwIfAborted();
     }
-    const shown = JSON.parse(await this.terraform.run(['show', '-json', this.planFile])) as {
-      readonly resource_changes?: readonly ResourceChange[];
-    };
-    return shown.resource_changes ?? [];
+    return JSON.parse(await this.terraform.run(['show', '-json', this.planFile])) as Plan;
   }
 }
 

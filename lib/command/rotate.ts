@@ -1,10 +1,13 @@
 import { Command } from 'commander';
+import { secretNameOf } from '../core/model/secret-name';
 import { isSidecar } from '../core/model/sidecar';
-import { explainUnknownHosts } from '../rollout/agent/host-status';
+import { explainUnknownHosts, HostStatus } from '../rollout/agent/host-status';
 import { declarationsAgents, GroupAgent, groupAgents } from '../rollout/status/stack-agents';
 import { statusOfEach } from '../rollout/status/stack-status';
+import { IsReplaced } from './drift-checks';
 import { formatDeployCommand, Project, Stack } from './project';
 import { addReplacementOptions, ReplacementOptions, ResourceReplacement } from './resource-replacement';
+import { listLostByRestart } from './stack-drift';
 import {
   chooseSecret,
   describeRotation,
@@ -20,7 +23,8 @@ that list, or its last part. The command never prints a value.
 
 It checks that the hosts are healthy, says what it will interrupt, and asks. It needs
 Terraform, and the state and variables of a deploy. It rejects a stack with other pending
-changes, and the key of a backup. For a secret that you supply, it prints the steps.
+changes, and the key of a backup. For a secret that you supply, it prints the steps. It lists
+drift, and leaves that of other clusters. Drift that it could revert needs --with-changes.
 
 Exit code: 0 listed, or rotated and healthy, 1 not rotated or not healthy, 2 wrong usage.`;
 
@@ -71,12 +75,32 @@ async function rotate(project: Project, secret: StackSecret, options: Replacemen
       .map(({ request }) => `${request.name} has only one host, and is DOWN while it restarts.`),
     'Any client that logs in with the old value is rejected from then on.',
   ];
-  if (!(await replacement.propose(name, effects))) return;
+  if (!(await replacement.propose(name, effects, { isReplaced: matchPasswords(secret, groups) }))) return;
   await replacement.apply();
   console.log(`${name}: rotated. npx cdktf-brokers connect prints the current password of a user.`);
   const others = [...new Set(uses.map(({ stack }) => stack))].filter((stack) => stack !== secret.stack);
   for (const other of others)
     console.log(`${other} still uses the old value. Run now: ${formatDeployCommand(project.stack(other))}`);
+}
+
+/** Rotating a password that was changed by hand is the fix for that drift. */
+function matchPasswords({ uses }: StackSecret, groups: readonly GroupAgent[]): IsReplaced {
+  return (cluster, difference) => {
+    const [, user] = /^(?:\S+: )?the password of user (.+?) was changed by hand/.exec(difference) ?? [];
+    if (user === undefined) return false;
+    const { users = [] } = groups.find(({ request }) => request.name === cluster)?.request.operator ?? {};
+    const secret = users.find(({ name }) => name === user)?.secret ?? secretNameOf('user', user);
+    return uses.some(({ group, name }) => group === cluster && name === secret);
+  };
+}
+
+/** Whether a service restarts for a new value of one of `uses`. */
+function isRestarted({ request }: GroupAgent, uses: StackSecret['uses'], { service }: HostStatus): boolean {
+  return request.hosts
+    .flatMap(({ services }) => services.filter(({ name }) => name === service))
+    .flatMap(({ secrets }) => secrets)
+    .filter(({ onChange }) => onChange === 'restart' || onChange === 'full-stop')
+    .some(({ name }) => uses.some((use) => use.group === request.name && use.name === name));
 }
 
 /** Lists the groups that have the secret. @throws Error for one that no deploy can deliver it to */
@@ -110,6 +134,11 @@ async function assertHealthy(
         return restarts && mayStop === false ? `${host} must not stop: ${neededFor}` : [];
       });
   });
+  for (const agent of agents) {
+    const status = groups.find((group) => group.name === agent.request.name);
+    if (status !== undefined)
+      problems.push(...(await listLostByRestart(agent, status, (each) => isRestarted(agent, uses, each))));
+  }
   if (problems.length + failures.length === 0) return;
   throw new Error(
     [

@@ -23,6 +23,8 @@ export interface Scene {
   readonly state?: readonly StateResource[];
   /** The `resource_changes` of each plan. @default none */
   readonly changes?: readonly object[];
+  /** The data sources that each plan has read. @default none */
+  readonly dataSources?: readonly object[];
   /** What the user types. @default there is no terminal */
   readonly typed?: string;
 }
@@ -31,12 +33,15 @@ export interface Scene {
 export interface Outcome {
   /** Its error, and all its error output. */
   error: string;
+  output: string;
   /** What the agents were told to do, without questions. */
   readonly operations: Operation[];
   /** The options of each plan that was applied. */
   readonly applied: string[][];
   /** The resources that had `prevent_destroy` during the last plan. */
   protectedInPlan: readonly string[];
+  /** The steps that a condition could repeat in the last plan. */
+  repeatableInPlan: readonly string[];
   isStateWritten: boolean;
 }
 
@@ -69,9 +74,11 @@ export class StubProject {
   public async run(command: Command, line: string, scene: Scene = {}): Promise<Outcome> {
     const outcome: Outcome = {
       error: '',
+      output: '',
       operations: [],
       applied: [],
       protectedInPlan: [],
+      repeatableInPlan: [],
       isStateWritten: false,
     };
     const project = Reflect.construct(projects.Project, [dirname(this.directory)]) as projects.Project;
@@ -111,7 +118,9 @@ function stubProcess({ typed }: Scene, outcome: Outcome): void {
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   // Commands keep their signal listeners until the process ends.
   vi.spyOn(process, 'on').mockReturnThis();
-  vi.spyOn(console, 'log').mockReturnValue();
+  vi.spyOn(console, 'log').mockImplementation((line: string) => {
+    outcome.output += `${line}\n`;
+  });
   vi.spyOn(console, 'error').mockImplementation((line: string) => {
     outcome.error += line;
   });
@@ -128,20 +137,25 @@ function stubAgents({ answers = {}, failing }: Scene, outcome: Outcome): void {
   });
 }
 
-function stubTerraform({ state, changes }: Scene, outcome: Outcome): void {
+function stubTerraform({ state, changes, dataSources }: Scene, outcome: Outcome): void {
   let plan: string[] = [];
+  const shown = {
+    resource_changes: changes,
+    prior_state: { values: { root_module: { resources: dataSources } } },
+  };
   const run = (folder: string, [action, ...args]: readonly string[]): Promise<string> => {
     if (action === 'plan') {
       plan = args.filter((each) => !each.startsWith('-out='));
+      outcome.repeatableInPlan = listBlocks(folder)
+        .filter(({ block }) => /\btimestamp\(/.test(JSON.stringify(block['triggers_replace'] ?? '')))
+        .map(({ name }) => name);
       outcome.protectedInPlan = listBlocks(folder)
         .filter(({ block }) => (block['lifecycle'] as Block | undefined)?.['prevent_destroy'] === true)
         .map(({ type, name }) => `${type}.${name}`);
     }
     if (action === 'apply') outcome.applied.push(plan);
     if (args[0] === 'push') outcome.isStateWritten = true;
-    return Promise.resolve(
-      JSON.stringify(action === 'show' ? { resource_changes: changes } : { resources: state }),
-    );
+    return Promise.resolve(JSON.stringify(action === 'show' ? shown : { resources: state }));
   };
   vi.spyOn(terraform, 'runTerraform').mockImplementation(run);
   vi.spyOn(terraform, 'runTerraformAtTerminal').mockImplementation((folder, args) =>

@@ -8,6 +8,8 @@ import { AgentError } from './engine';
 
 /** Variable with the input. */
 export const INPUT_VARIABLE = 'BROKERS_INPUT';
+/** Set for Terraform by a command that must not repair what the plan finds. */
+export const LEAVES_DRIFT_VARIABLE = 'BROKERS_LEAVES_DRIFT';
 /** The action that an `external` data source runs. It sets no variables, and sends `{"input": "JSON"}`. */
 export const PLAN_ACTION = 'plan';
 
@@ -72,7 +74,8 @@ export function readInput<Input extends AgentInput = AgentInput>(variables = pro
   const json = variables[INPUT_VARIABLE];
   if (json === undefined && process.argv[2] === PLAN_ACTION)
     query ??= JSON.parse(readFileSync(0, 'utf8')) as typeof query;
-  return JSON.parse(json ?? query?.input ?? '{}') as Partial<Input>;
+  const input = JSON.parse(json ?? query?.input ?? '{}') as Partial<Input>;
+  return LEAVES_DRIFT_VARIABLE in variables ? { ...input, repairs: {} } : input;
 }
 
 /** @throws AgentError if `input` does not have the member */

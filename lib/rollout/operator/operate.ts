@@ -8,6 +8,7 @@ import { Lock } from '../lock/lock';
 import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
 import { withProgress } from '../rules/progress';
+import { inParallel } from '../rules/targets';
 import { deleteBackups, repairBackups } from './backup-upkeep';
 import { Backups } from './backups';
 import { printCredentials } from './connect';
@@ -65,6 +66,13 @@ export async function operate(
       return answer(missingDataOf(group).then((advice) => ({ advice })));
     case 'single-replicas':
       return answer(listSingleReplicas(group, operation.host));
+    case 'lost-by-restart':
+      return answer(
+        inParallel(
+          operation.services,
+          async ({ host, service }) => (await group.control.listLostByRestart?.(host, service)) ?? [],
+        ).then((lists) => lists.flat()),
+      );
     case 'support':
       return answer(supportFiles(group));
     case 'logs':

@@ -44,6 +44,10 @@ export type Operation =
   | { readonly command: 'recover-plan'; readonly host?: string }
   | RecoverOperation
   | { readonly command: 'single-replicas'; readonly host: string }
+  | {
+      readonly command: 'lost-by-restart';
+      readonly services: readonly { readonly host: string; readonly service: string }[];
+    }
   | VersionsOperation
   | LogsOperation
   | CliOperation

@@ -2,7 +2,7 @@
 import { findAccessProblem } from '../agent/access-problem';
 import { recoveryOf } from '../agent/cluster-deploy';
 import { AgentError } from '../agent/engine';
-import { AgentInput } from '../agent/input';
+import { AgentInput, LEAVES_DRIFT_VARIABLE } from '../agent/input';
 import { DeclaredGroup, DeclaredHost } from '../agent/request';
 import { canCompare, decidePlan, describeFailure } from './differences';
 import { HOST_SECONDS, HostFacts } from './facts';
@@ -16,9 +16,10 @@ export type InspectHost<Host> = (host: Host, comparesDeclarations: boolean) => P
 
 /** Prints the result of `check`, or why there is none, and ends the process with success. */
 export async function answerPlan(check: () => Promise<PlanResult>): Promise<void> {
-  const result = await limitTime(GROUP_SECONDS, check).catch((error: unknown) =>
+  const found = await limitTime(GROUP_SECONDS, check).catch((error: unknown) =>
     describeFailure(describeError(error)),
   );
+  const result: PlanResult = LEAVES_DRIFT_VARIABLE in process.env ? { ...found, rollOut: 'false' } : found;
   // A connection to a host that does not answer would keep the process alive.
   process.stdout.write(JSON.stringify(result), () => process.exit(0));
 }
