@@ -187,7 +187,8 @@ export interface KafkaClusterProps<
    *   sets. It warns about unknown names.
    * - A dynamic property, such as `log.retention.ms`, changes without a restart. So does removing it, if
    *   Kafka has a default under that name. Listener and controller properties always need a restart.
-   * - A deploy reverts broker configs that were set by hand and override these properties.
+   * - A deploy reverts broker configs that were set by hand and override these properties, unless that
+   *   could delete messages.
    * - A deploy fails if reverting or removing a property would shorten a retention, including
    *   `offsets.retention.minutes`. Set the shorter value explicitly.
    * @default none

@@ -278,6 +278,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
       limitSeconds: { joined: MOVE_SECONDS, leave: MOVE_SECONDS },
       checkCommand: CHECK_TOPICS,
       joinedCommand: [command, 'joined'],
+      degradedCommand: [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'degraded'],
       driftCommand: [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'drift'],
       leaveCommand: [command, 'leave'],
       settleCommand: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'settle'],

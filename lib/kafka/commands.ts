@@ -22,6 +22,21 @@ export function kafkaCommands(): ProductCommands {
     drill,
     takesWrites: pythonProgram('kafka-takes-writes', 'check'),
     remedies: {
+      'disk-full': [
+        {
+          text:
+            'Enlarge the disk of {hosts}, or lower diskFreeLimitMiB to gain time. A shorter retention frees ' +
+            "closed segments within 6 minutes, but a partition's open segment stays until its newest " +
+            'message is older than retention.ms. After changing the code',
+          next: 'deploy',
+        },
+      ],
+      'writes-resuming': [
+        {
+          text: 'Producers of {cluster} resume within 15 s if a controller is active. To check that',
+          next: 'status',
+        },
+      ],
       'writes-denied': [
         {
           text: 'To remove the ACL that stops all producers of {cluster}',

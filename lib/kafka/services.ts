@@ -131,7 +131,7 @@ export function withDeclarations(
     scripts: [
       ...broker.scripts,
       ...['kafka-group', 'kafka-broker'].map(nodeScript),
-      ...['kafka-replicas', 'kafka-settings'].map(pythonScript),
+      ...['kafka-replicas', 'kafka-settings', 'kafka-lost-by-restart'].map(pythonScript),
       ...['kafka_placement', 'kafka_moves'].map(pythonModule),
       ...declaringScripts(),
       { name: END_WAIT, text: sourceOf(END_WAIT), isOptional: true },
@@ -141,6 +141,7 @@ export function withDeclarations(
       ...broker.operations,
       remember: [`${SCRIPTS_DIRECTORY}/kafka-broker`, 'remember'],
       reload: [`${SCRIPTS_DIRECTORY}/kafka-broker`, 'reload'],
+      lostByRestart: [`${SCRIPTS_DIRECTORY}/kafka-lost-by-restart`, 'list'],
       restartCause: [`${SCRIPTS_DIRECTORY}/kafka-settings`, 'restart-cause'],
     },
   };
@@ -160,7 +161,17 @@ export function withTopicCheck(controller: ServiceSpec, topicsJson: string): Ser
 }
 
 function declaringScripts(): ServiceSpec['scripts'] {
-  const modules = ['ledger', 'kafka_acls', 'kafka_users', 'kafka_topics', 'kafka_overrides'];
+  const modules = [
+    'ledger',
+    'kafka_acls',
+    'kafka_users',
+    'kafka_topics',
+    'kafka_overrides',
+    'kafka_client_listener',
+    'kafka_deployed',
+    'kafka_kept',
+    'drift_lines',
+  ];
   return [pythonScript('kafka-declare'), ...modules.map(pythonModule)];
 }
 

@@ -1,9 +1,13 @@
 import { Starter } from '../core/model/starter';
 
+const SEGMENTS_COMMENT = 'Retention deletes whole segments, so close each after 128 MiB or one day.';
+
 /** The cluster in the files that `init kafka` writes. */
 export const KAFKA_STARTER: Starter = {
   lines: [
-    "const cluster = new brokers.KafkaCluster(stack, 'kafka', { platform });",
+    `// ${SEGMENTS_COMMENT}`,
+    "const settings = { 'log.segment.bytes': 134_217_728, 'log.roll.hours': 24 };",
+    "const cluster = new brokers.KafkaCluster(stack, 'kafka', { platform, settings });",
     "const user = cluster.addUser('app');",
     "const orders = cluster.addTopic('orders');",
     'orders.grantProduce(user);',
@@ -14,7 +18,11 @@ export const KAFKA_STARTER: Starter = {
     '  orders: { partitions: 3 }',
     'users:',
     "  app: { produce: [orders], consume: [orders], groups: ['*'] }",
-    '# settings: { log.retention.hours: 72 }',
+    'settings:',
+    `  # ${SEGMENTS_COMMENT}`,
+    '  log.segment.bytes: 134217728',
+    '  log.roll.hours: 24',
+    '  # log.retention.hours: 72',
   ],
   hostMemoryMiB: [1536, 1536, 1536],
 };

@@ -137,17 +137,14 @@ for topic in "customers", "ledger":
 assert producer.flush(120) == 0`).then(() => undefined),
   );
 
-  it('keep their messages when declared by name: the deploy changes nothing, and says what to add', async () => {
+  it('keep their messages when declared by name: the deploy says what to add', async () => {
     const { code, output } = await deploy({
       topics: { ...TOPICS, fresh: {}, customers: {}, ledger: {}, history: {} },
-      users: { [LEGACY]: true, modern: false, newcomer: false },
     });
-    expect(code).toBe(1);
-    expect(output).toContain("config: { 'cleanup.policy': 'compact', 'segment.ms': 86400000 }");
-    expect(output).toContain("topic ledger: declare it with config: { 'retention.ms': -1 }");
+    expect(code).toBe(0);
+    expect(output).toContain("'cleanup.policy': 'compact' (in the config of topic customers)");
+    expect(output).toContain("'retention.ms': -1 (in the config of topic ledger)");
     expect(await contents()).toMatchObject(KEPT);
-    expect(await contents()).not.toHaveProperty('fresh');
-    expect(await configCommand('--describe --entity-type users')).not.toContain('newcomer');
   });
 
   const ADOPTED = {
@@ -167,11 +164,11 @@ assert producer.flush(120) == 0`).then(() => undefined),
 
   it('stop no server for a deploy that Kafka would reject, or in which an unset option would delete data', async () => {
     const before = await containers(SERVERS);
-    await administer('done(admin.alter_configs([ConfigResource("topic", "fresh", {"retention.ms": "-1"})]))');
     const { code, output } = await deploy({
       settings: { ...PROPERTIES, 'log.retention.hours': undefined },
       topics: {
         ...ADOPTED,
+        ledger: {},
         orders: { partitions: 2 },
         history: { config: { 'segment.ms': 'soon' } },
         dated: { config: { 'message.timestamp.difference.max.ms': 1000 } },
@@ -179,20 +176,21 @@ assert producer.flush(120) == 0`).then(() => undefined),
     });
     expect(code).toBe(1);
     expect(output).toContain("add { 'log.retention.hours': 240 } to settings");
-    expect(output).toContain("topic fresh: declare it with config: { 'retention.ms': -1 }");
+    expect(output).toContain("topic ledger: declare it with config: { 'retention.ms': -1 }");
     expect(output).toContain('topic orders has 3 partitions, which cannot be reduced, got 2');
     expect(output).toMatch(/Invalid value soon for configuration segment\.ms.*change topic history/);
     expect(output).toMatch(/message\.timestamp\.difference\.max\.ms: change topic dated/);
     expect(await containers(SERVERS)).toEqual(before);
   });
 
-  it('reject reverting a retention that was raised by hand for all brokers', async () => {
+  it('keep a retention that was raised by hand for all brokers', async () => {
     const raised = 'log.retention.ms=-1,message.max.bytes=1500';
     await configCommand(`--alter --entity-type brokers --entity-default --add-config ${raised}`);
     const topics = { ...ADOPTED, fresh: { config: { 'retention.ms': 60_000 } } };
     const { code, output } = await deploy({ settings: PROPERTIES, topics });
-    expect(code).toBe(1);
-    expect(output).toContain('reverting log.retention.ms=-1, which was set by hand, would delete data');
+    expect(code).toBe(0);
+    expect(output).toContain("'log.retention.ms': -1 (in settings)");
+    expect(output).toContain('reverted message.max.bytes of all brokers');
   });
 
   it('lose their messages when the code says so, which also beats configs that were set by hand', async () => {
@@ -202,7 +200,6 @@ assert producer.flush(120) == 0`).then(() => undefined),
     );
     const shorter = { config: { 'retention.ms': 60_000 } };
     const { code, output } = await deploy({ topics: { ...ADOPTED, fresh: shorter, ledger: shorter } });
-    expect(output).toContain('reverted message.max.bytes of all brokers');
     expect(output).toContain('reverted message.max.bytes of broker 1');
     expect(code).toBe(0);
     expect(await old.kcat(loginOf(LEGACY), '-P -m 60 -t orders', `${'x'.repeat(5000)}\n`)).toMatchObject({

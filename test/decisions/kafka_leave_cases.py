@@ -10,7 +10,7 @@ from fake_node import WAITS, Ends, Json, Outcome
 COVERS = {
     "kafka-members": "leave unregister_brokers forget",
     "kafka-replicas": "leave hand_over await_rest",
-    "kafka_moves": "assert_room has_arrived",
+    "kafka_moves": "assert_measured assert_room has_arrived",
 }
 PARTITION_BYTES = 100
 
@@ -25,13 +25,14 @@ class Moving(FakeKafka):
     stalls: bool = False
     # Adds a second partition, which stays on the brokers 1 and 3.
     has_stuck_partition: bool = False
+    reports_sizes: bool = True
 
     def answer_as_watcher(self, server: int, question: str) -> object:
         return {"disk": server, "room": [1000 + self.spare_bytes, 1000]}
 
     def list_fakes(self) -> dict[str, object]:
-        sizes = {("orders", 0): dict.fromkeys(self.replicas, PARTITION_BYTES)}
-        return super().list_fakes() | {"kafka_moves.sizes": lambda: sizes}
+        sizes = {("orders", 0): dict.fromkeys(self.replicas, PARTITION_BYTES), ("orders", 1): {}}
+        return super().list_fakes() | {"kafka_moves.sizes": lambda: sizes if self.reports_sizes else {}}
 
     def answer(self, api: str, request: Json) -> Json:
         match api:
@@ -73,6 +74,7 @@ def members(action: str, **state: Any) -> Callable[[], Outcome]:
 MOVES, FOUR = ("assign [1, 3]", "elect 1", "assign [1, 2]"), [1, 2, 3, 4]
 
 CASES: list[Case] = [
+    ("a partition of unknown size does not move", leave(reports_sizes=False), Ends(3, "size of orders-0")),
     ("a broker hands over, and then moves its replica", leave(), Ends(0, "holds no replicas", *MOVES)),
     ("it does not leave before the replica has arrived", leave(stalls=True), Ends(WAITS, "", *MOVES)),
     ("nor before all of them have", leave(has_stuck_partition=True), Ends(WAITS, "", *MOVES)),

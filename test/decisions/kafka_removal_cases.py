@@ -10,7 +10,8 @@ from fake_node import Ends, Json, Outcome, create_error
 COVERS = {
     "kafka-declare": "apply remember",
     "kafka-settings": "changed alter outdated",
-    "kafka_overrides": "read revert is_operation",
+    "kafka_overrides": "read_layers revert is_operation",
+    "kafka_retention": "broker_losses",
     "kafka_topics": "changes problems request_config retire",
     "kafka_acls": "ledger_in run_time_configs",
 }
@@ -75,6 +76,8 @@ class Configured(FakeKafka):
                 return {"Resources": self.describe_acls(request["PrincipalFilter"])}
             case "DescribeClientQuotas":
                 return {"Entries": []}
+            case "DescribeUserScramCredentials":
+                return {"Results": []}
             case "CreateAcls":
                 self.marks |= {(each["Principal"], each["ResourceName"]) for each in request["Creations"]}
             case "DeleteAcls":
@@ -93,16 +96,17 @@ class Configured(FakeKafka):
         return {}
 
     def deploy(self, declared: Json, action: str = "apply") -> Outcome:
-        self.files = {"/etc/kafka/declared.json": json.dumps(DECLARED | declared)}
+        self.files = {**self.files, "/etc/kafka/declared.json": json.dumps(DECLARED | declared)}
         return self.run(f"kafka-declare {action}")
 
 
-def deploy(*versions: Json, first: str = "apply", **state: Any) -> Callable[[], Outcome]:
-    """Deploys one version of the code after the other. `first` is the action for the first one."""
+def deploy(*versions: Json, first: str = "apply", last: str = "apply", **state: Any) -> Callable[[], Outcome]:
+    """Deploys one version of the code after the other. `first` and `last` are the actions at both ends."""
 
     def deploy_each() -> Outcome:
         cluster = Configured(**state)
-        return [cluster.deploy(versions[0], first), *map(cluster.deploy, versions[1:])][-1]
+        actions = [first, *["apply"] * (len(versions) - 2), last]
+        return [*map(cluster.deploy, versions, actions)][-1]
 
     return deploy_each
 
@@ -117,7 +121,7 @@ def keep_file(properties: dict[str, str], **state: Any) -> Callable[[], Outcome]
 
 def revert_on_stale_broker() -> object:
     cluster = Configured(in_file={MS: "5"}, on_broker={MS: "1"})
-    return cluster.deploy({"properties": {MS: "9"}}).effects, cluster.marks
+    return cluster.deploy({"properties": {MS: "9"}}).effects, cluster.marks & mark_deployed("9")
 
 
 def reload(properties: str) -> Callable[[], Outcome]:
@@ -139,10 +143,8 @@ def mark_deployed(value: str) -> frozenset[tuple[str, str]]:
 DELETED, SHORT = topic(removalPolicy="delete"), topic(config={"retention.ms": "1000"})
 FOREVER, DAY = {"retention.ms": "-1"}, {HOURS: "24"}
 KEPT, UNCHANGED = Ends(0, "was removed from the code, but is kept"), Outcome(0, "", [])
-TOPIC_LOSS, BY_HAND = (
-    Ends(1, "would delete messages of topic orders"),
-    Ends(1, "set by hand, would delete data"),
-)
+TOPIC_LOSS, LONG = Ends(1, "would delete messages of topic orders"), topic(config=FOREVER)
+COMPACT = {"cleanup.policy": "compact"}
 
 CASES: list[Case] = [
     ("a topic without removalPolicy is kept", deploy(topic(), {}), KEPT),
@@ -160,18 +162,18 @@ CASES: list[Case] = [
     ("a topic that was never declared is left alone", deploy({}, topic_config=FOREVER), UNCHANGED),
     (
         "an explicit shorter retention is applied",
-        deploy(SHORT, topic_config=FOREVER),
+        deploy(LONG, SHORT, topic_config=FOREVER),
         Ends(0, "", "orders: retention.ms=1000"),
     ),
-    ("not by the check", deploy(SHORT, topic_config=FOREVER, first="check"), UNCHANGED),
-    ("an unset option does not shorten it", deploy(topic(), topic_config=FOREVER), TOPIC_LOSS),
-    ("the check says so", deploy(topic(), topic_config=FOREVER, first="check"), TOPIC_LOSS),
+    ("not by the check", deploy(LONG, SHORT, topic_config=FOREVER, last="check"), UNCHANGED),
+    ("an unset option does not shorten it", deploy(LONG, topic(), topic_config=FOREVER), TOPIC_LOSS),
+    ("the check says so", deploy(LONG, topic(), topic_config=FOREVER, last="check"), TOPIC_LOSS),
     (
         "it may lengthen it",
         deploy(topic(), topic_config={"retention.ms": "1"}),
         Ends(0, "", "orders: unset retention.ms"),
     ),
-    ("it does not end compaction", deploy(topic(), topic_config={"cleanup.policy": "compact"}), TOPIC_LOSS),
+    ("it does not end compaction", deploy(topic(config=COMPACT), topic(), topic_config=COMPACT), TOPIC_LOSS),
     (
         "a topic may allow unclean elections",
         deploy(topic(config={UNCLEAN: "true"})),
@@ -206,8 +208,10 @@ CASES: list[Case] = [
     (
         "but a topic does not fall back to the shorter one",
         deploy(
+            LONG,
             topic() | {"properties": DAY},
-            first="check",
+            first="remember",
+            last="check",
             down=[2, 3],
             topic_config=FOREVER,
             on_broker={MS: "-1"},
@@ -218,9 +222,9 @@ CASES: list[Case] = [
     (
         "a longer retention set by hand on a broker is not reverted",
         keep_file(DAY, on_broker={MS: "-1"}),
-        BY_HAND,
+        UNCHANGED,
     ),
-    ("nor one on all brokers", keep_file(DAY, on_cluster={MS: "-1"}), BY_HAND),
+    ("nor one on all brokers", keep_file(DAY, on_cluster={MS: "-1"}), UNCHANGED),
     ("a shorter one is", keep_file(DAY, on_broker={MS: "1"}), Ends(0, "", f"1: unset {MS}")),
     (
         "to the declared value, if the broker has started with another",
@@ -228,6 +232,7 @@ CASES: list[Case] = [
         ([f"1: {MS}=9"], mark_deployed("9")),
     ),
     ("one that the code does not set stays", keep_file({}, on_broker={MS: "-1"}), UNCHANGED),
+    ("even a shorter one", keep_file({}, on_broker={MS: "1"}), UNCHANGED),
     ("on all brokers too", keep_file({}, on_cluster={MS: "-1"}), UNCHANGED),
     (
         "so does a listener's own config",

@@ -10,17 +10,16 @@ interface Case {
   /** The properties of the running broker (`running`) and in the code (`given`). */
   readonly running?: Values;
   readonly given?: Values;
-  readonly byHand?: readonly string[];
 }
 
 const PROGRAM = `
 import json, sys
-from kafka_retention import Defaults, broker_losses, topic_losses
+from kafka_retention import Defaults, broker_problems, topic_problems
 def losses(case):
     given = case.get("given", {})
     defaults = Defaults(case.get("running", given), given, given)
-    found = [*broker_losses(defaults, set(case.get("byHand", [])))]
-    return "; ".join([*found, *topic_losses("t", case.get("own", {}), case.get("config"), defaults)])
+    found = [*broker_problems(defaults)]
+    return "; ".join([*found, *topic_problems("t", case.get("own", {}), case.get("config"), defaults)])
 print(json.dumps([losses(case) for case in json.load(sys.stdin)]))`;
 
 const FOR_EVER = { 'retention.ms': '-1' };
@@ -47,10 +46,6 @@ const REJECTED: readonly (readonly [string, Case])[] = [
   ['removing log.retention.hours=-1', { running: HOURS(-1) }],
   ['removing log.cleanup.policy=compact', { running: { 'log.cleanup.policy': 'compact' } }],
   ['removing offsets.retention.minutes=20160', { running: { 'offsets.retention.minutes': '20160' } }],
-  [
-    'log.retention.ms=-1, which was set by hand',
-    { running: { ...HOURS(1), 'log.retention.ms': '-1' }, given: HOURS(1), byHand: ['log.retention.ms'] },
-  ],
   ["deploy the topic's config first", { config: FOR_EVER, running: {}, given: HOURS(1) }],
 ];
 

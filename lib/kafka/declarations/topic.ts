@@ -35,7 +35,8 @@ export interface KafkaTopicOptions extends RemovalOptions {
    * Topic configs, e.g. `{ 'cleanup.policy': 'compact' }`. A deploy sets these, and reverts all other configs
    * of the topic to their defaults.
    *
-   * If reverting a retention setting would delete messages, the deploy fails and prints the `config` to add.
+   * If removing a retention setting would delete messages, the deploy fails and prints the `config` to add.
+   * One that was raised by hand is kept until you change its value here.
    * The retention settings are `cleanup.policy`, `retention.ms`, `retention.bytes` (per partition),
    * `delete.retention.ms`, `min.compaction.lag.ms`, `max.compaction.lag.ms` and `message.timestamp.type`.
    * @default only the retention settings are reverted, and the topic keeps its other configs

@@ -2,24 +2,30 @@
 # kafka-declare ACTION
 # Applies the declared users, ACLs, quotas and topics. Prints each change, except for passwords.
 # Deletes a topic only if its removalPolicy says so, and ignores what was never declared.
+# Keeps a retention that was raised by hand, until the code's value changes.
 #   check      exits 0 if Kafka accepts the topics and no unset option deletes data, or if Kafka is down
 #   apply      checks in the same way, makes the changes, and waits until all brokers have them
+#   degraded HOST...   applies users and configs without these hosts; creates and deletes no topic
 #   drift      prints how the cluster differs from the declarations
 #   remember   starts the record of managed objects for a cluster that an earlier release deployed
 import contextlib
 import json
 from pathlib import Path
 
+import drift_lines
 import kafka_acls
 import kafka_cluster as cluster
+import kafka_kept
 import kafka_overrides
 import kafka_topics
 import kafka_users
 import ledger
+from kafka_deployed import COMPLETE, Deployed
+from kafka_last_start import properties_in
 from kafka_overrides import BrokerConfigs
 from kafka_partitions import some
 from kafka_protocol import Connection, Message, NoAnswer, Rejection
-from kafka_retention import broker_losses, file_losses
+from kafka_retention import Defaults, broker_problems, file_losses, topic_problems
 from kafka_topics import Topic
 from node_command import CommandError, main, until
 
@@ -36,13 +42,29 @@ def configs_of(member: cluster.Member) -> BrokerConfigs:
     return kafka_overrides.read(member.connect(), member.id, DECLARED["properties"])
 
 
+def read_brokers(members: list[cluster.Member]) -> list[BrokerConfigs]:
+    """Leaves out a broker that is down, which the status of its host reports."""
+    found = []
+    for member in members:
+        with contextlib.suppress(NoAnswer, Rejection):
+            found.append(configs_of(member))
+    if not found:
+        raise NoAnswer("no broker reports its configs")
+    return found
+
+
+def read_topics(broker: Connection, brokers: list[BrokerConfigs]) -> list[Topic]:
+    defaults, deployed = [each.defaults for each in brokers], Deployed(broker)
+    return [topic.with_kept(defaults, deployed) for topic in kafka_topics.read(broker, DECLARED)]
+
+
 def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[BrokerConfigs]) -> None:
     """Raises one error that lists everything Kafka would reject or an unset option would delete."""
     problems: list[str] = []
-    for defaults, overrides, written in brokers:
+    for defaults, _, _, written in brokers:
         # The broker's next start compares these too.
         problems += file_losses(written, defaults.given)
-        problems += broker_losses(defaults, {each.name for each in overrides})
+        problems += broker_problems(defaults)
         problems += [problem for topic in topics for problem in topic.problems(defaults)]
     # The previous series may not know a config of the declared one. Without a controller, nothing can be
     # checked.
@@ -57,15 +79,30 @@ def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[Broke
         raise CommandError("; ".join(found[:MOST_PROBLEMS] + more))
 
 
+def may_shorten_topics() -> bool:
+    """Whether a new default would apply to a topic that has yet to get its own, longer retention."""
+    given = DECLARED["properties"]
+    defaults = Defaults(properties_in(cluster.PROPERTIES), given, given)
+    return any(
+        any(topic_problems(each["name"], {}, each.get("config"), defaults)) for each in DECLARED["topics"]
+    )
+
+
 def check() -> None:
-    brokers = []
-    for member in cluster.BROKERS:
-        with contextlib.suppress(NoAnswer, Rejection):
-            brokers.append(configs_of(member))
-    # A deploy must be able to fix a cluster that does not answer.
-    with contextlib.suppress(NoAnswer, Rejection):
+    try:
         broker = cluster.first_answer(cluster.BROKERS, lambda connection: connection, "no broker is ready")
-        assert_harmless(broker, kafka_topics.read(broker, DECLARED), brokers)
+    except NoAnswer:
+        # A deploy must be able to fix a cluster that is down.
+        return
+    try:
+        brokers = read_brokers(cluster.BROKERS)
+        assert_harmless(broker, read_topics(broker, brokers), brokers)
+    except (NoAnswer, Rejection) as error:
+        if cluster.myself() in cluster.BROKERS and may_shorten_topics():
+            raise CommandError(
+                f"cannot check whether the shorter default would delete messages of topics ({error}): "
+                "deploy again, or keep the default"
+            ) from None
 
 
 def assert_known_to_all(offset: int) -> None:
@@ -74,21 +111,37 @@ def assert_known_to_all(offset: int) -> None:
         raise CommandError(f"the declarations have not reached {some(behind)}")
 
 
-def attempt() -> list[Topic] | CommandError:
-    """Returns the topics as they were before, or an error that a retry would not fix."""
+def apply_users(broker: Connection, acls: set[kafka_acls.Acl]) -> None:
+    unrotated = drift_lines.list_unrotated(DECLARED["users"])
+    reverted = list(kafka_users.find_changed_passwords(broker, unrotated))
+    kafka_users.read(broker, DECLARED, acls).apply(broker)
+    drift_lines.record_passwords(DECLARED["users"])
+    ledger.tell(reverted)
+
+
+def attempt(healthy: list[cluster.Member] | None = None) -> list[Topic] | CommandError:
+    """Returns the topics as they were before, or an error that a retry would not fix.
+
+    With only some `healthy` brokers, it places no replica and deletes no topic.
+    """
     try:
-        broker, brokers = cluster.myself().connect(), [configs_of(each) for each in cluster.BROKERS]
-        topics = kafka_topics.read(broker, DECLARED)
+        broker = cluster.myself().connect()
+        brokers = read_brokers(healthy) if healthy else [configs_of(each) for each in cluster.BROKERS]
+        topics = [each for each in read_topics(broker, brokers) if each.partitions or not healthy]
         assert_harmless(broker, topics, brokers)
         acls = kafka_acls.existing_acls(broker)
         entered = kafka_acls.ledger_in(acls)
         kafka_acls.create(broker, kafka_acls.marks_of(ENTRIES - entered))
-        kafka_users.read(broker, DECLARED, acls).apply(broker)
+        apply_users(broker, acls)
         for topic in topics:
             topic.apply(broker, DECLARED)
         revert(brokers)
-        ledger.tell(kafka_topics.retire(broker, ledger.left(entered, ENTRIES)))
-        kafka_acls.delete(broker, kafka_acls.marks_of(entered - ENTRIES))
+        Deployed(broker).record(broker, DECLARED)
+        if not healthy:
+            for topic in topics:
+                topic.add_partitions(broker)
+            ledger.tell(kafka_topics.retire(broker, ledger.left(entered, ENTRIES)))
+            kafka_acls.delete(broker, kafka_acls.marks_of(entered - ENTRIES))
     except CommandError as error:
         if isinstance(error, NoAnswer) or (isinstance(error, Rejection) and error.code in PASSING):
             raise
@@ -117,25 +170,43 @@ def apply() -> None:
     until(60, lambda: assert_served(before))
 
 
-def drift() -> None:
+def apply_degraded(*unhealthy: str) -> None:
     broker = cluster.myself().connect()
-    users = kafka_users.read(broker, DECLARED, kafka_acls.existing_acls(broker))
-    lines = [*users.differences(broker)]
-    lines += [line for topic in kafka_topics.read(broker, DECLARED) for line in topic.differences()]
-    for member in cluster.BROKERS:
-        # A broker that is down is reported in the status of its host.
-        with contextlib.suppress(NoAnswer):
-            lines += [f"{each} was set by hand" for each in sorted(configs_of(member).overrides)]
-    ledger.tell(lines)
+    # The first complete deploy marks the administrator.
+    if not kafka_users.read(broker, DECLARED, kafka_acls.existing_acls(broker)).marked:
+        return
+    healthy = [each for each in cluster.BROKERS if each.host not in unhealthy or each == cluster.myself()]
+    until(30, cluster.quorum)
+    if isinstance(result := until(60, lambda: attempt(healthy)), CommandError):
+        raise result
+
+
+def drift() -> None:
+    broker, brokers = cluster.myself().connect(), read_brokers(cluster.BROKERS)
+    users, topics = (
+        kafka_users.read(broker, DECLARED, kafka_acls.existing_acls(broker)),
+        read_topics(broker, brokers),
+    )
+    lines = [*users.differences(broker), *(line for topic in topics for line in topic.differences())]
+    for each in sorted({each for configs in brokers for each in configs.overrides}):
+        lines.append(f"{each} is {each.running}, but the code declares {each.declared}")
+    passwords = kafka_users.find_changed_passwords(broker, users.declared)
+    ledger.tell([*passwords, *map(drift_lines.replace_control_characters, lines)])
+    kept = [kafka_kept.describe_override(each) for configs in brokers for each in sorted(configs.kept)]
+    for topic in topics:
+        kept += [kafka_kept.describe_topic(loss, topic.config.get(key)) for key, loss in topic.kept.items()]
+    drift_lines.print_kept(kept)
 
 
 def remember() -> None:
-    """If the broker is down, only the notice about a retained topic is lost. Users always had markers."""
+    """If the broker is down, a retained topic gets no notice, and each longer retention is kept."""
     with contextlib.suppress(CommandError):
         broker = cluster.connect_to_own()
         if not kafka_acls.ledger_in(kafka_acls.existing_acls(broker)):
             kept = {entry._replace(policy=ledger.RETAIN) for entry in ENTRIES}
             kafka_acls.create(broker, kafka_acls.marks_of(kept))
+        if COMPLETE not in (deployed := Deployed(broker)).marks:
+            deployed.record(broker, DECLARED)
 
 
-main({"check": check, "apply": apply, "drift": drift, "remember": remember})
+main({"check": check, "apply": apply, "degraded": apply_degraded, "drift": drift, "remember": remember})

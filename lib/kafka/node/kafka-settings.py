@@ -10,18 +10,17 @@ import fcntl
 import re
 import shutil
 from collections.abc import Mapping
-from pathlib import Path
 
 import kafka_acls as acls
 import kafka_cluster as cluster
+import kafka_overrides
 from kafka_cluster import BROKER, PROPERTIES
-from kafka_last_start import assert_nothing_dropped, properties_in
+from kafka_last_start import STARTED, assert_nothing_dropped, properties_in
 from kafka_overrides import OF_BROKER, OF_FILE
 from kafka_partitions import some
 from kafka_protocol import Connection, Message
 from node_command import CommandError, main, until
 
-STARTED = Path("/run/kafka/started.properties")
 # Kafka applies these at run time only in part, or only with secrets that it would have to store.
 OF_LISTENERS = re.compile(r"listener|ssl\.|sasl\.|principal\.|metric\.reporters")
 KEY_STORE = "/run/kafka/tls.pem"
@@ -114,8 +113,13 @@ def follow_file() -> None:
         return
     assert_nothing_dropped()
     after = {(name, value) for name, value in values.items() if value is not None}
+    kept = {each.name for each in kafka_overrides.read(broker, me, properties_in(PROPERTIES)).kept}
     acls.create(broker, acls.run_time_marks(me, after - before))
     changes = outdated(broker, known) | values
+    for name in kept & values.keys():
+        # A value that a deploy has set is still replaced, although it hides a kept one of all brokers.
+        if (name, own_value(known.get(name))) not in before:
+            del changes[name]
     alter(broker, changes)
     until(30, lambda: assert_served(changes))
     acls.delete(broker, acls.run_time_marks(me, before - after))

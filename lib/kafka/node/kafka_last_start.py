@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import re
 from pathlib import Path
 
@@ -11,6 +12,7 @@ from kafka_retention import SETTINGS, file_losses
 from node_command import CommandError
 
 RECORD = HOME / "retention.json"
+STARTED = Path("/run/kafka/started.properties")
 
 
 def properties_in(file: Path) -> dict[str, str]:
@@ -31,5 +33,8 @@ def assert_nothing_dropped() -> None:
     with contextlib.suppress(OSError):
         if now != before:
             draft = RECORD.with_suffix(".new")
-            draft.write_text(json.dumps(now))
+            with draft.open("w") as file:
+                print(json.dumps(now), end="", file=file, flush=True)
+                # A record that a power cut has emptied would permit any retention.
+                os.fsync(file.fileno())
             draft.replace(RECORD)

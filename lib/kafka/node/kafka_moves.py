@@ -77,8 +77,17 @@ def bytes_to_copy(changes: Placement, before: Placement) -> Counter[int]:
     return missing
 
 
+def assert_measured(before: Placement, changes: Placement) -> None:
+    """A partition whose size no broker reports would count as empty."""
+    held = sizes()
+    if unknown := [key for key, ids in changes.items() if set(ids) - set(before[key]) and key not in held]:
+        names = some(f"{topic}-{number}" for topic, number in unknown)
+        raise CommandError(f"no broker reports the size of {names}, which may not fit: deploy again")
+
+
 def assert_room(before: Placement, changes: Placement) -> None:
     """Rejects moves that would stop producers. Replicas that leave a broker free their space only later."""
+    until(30, lambda: assert_measured(before, changes))
     coming = +bytes_to_copy(changes, before)
     targets = [each for each in BROKERS if each.id in coming]
     told = until(30, lambda: watchers.answers_of_all(targets, "too little room", "room"))

@@ -61,6 +61,16 @@ class Defaults(NamedTuple):
     given: Values
 
 
+class Loss(NamedTuple):
+    """A change of a setting that could delete data."""
+
+    name: str
+    before: str
+    after: str
+    # Empty for a default of the brokers.
+    topic: str = ""
+
+
 def is_number(value: str) -> bool:
     return re.fullmatch(r"-?\d+", value) is not None
 
@@ -84,25 +94,28 @@ def written(values: Values) -> str:
     return "{ " + ", ".join(f"'{name}': {literal(value)}" for name, value in sorted(values.items())) + " }"
 
 
-def broker_losses(defaults: Defaults, by_hand: set[str]) -> Iterator[str]:
-    """Rejects a shorter default that results from an unset option, or from reverting one in `by_hand`."""
+def broker_losses(defaults: Defaults, names: set[str]) -> Iterator[Loss]:
+    """Lists the properties among `names` that retain more now than after the deploy."""
     for setting in SETTINGS:
         before, after = setting.value_in(defaults.before), setting.value_in(defaults.after)
         name = setting.name_in(defaults.before) or next(iter(setting.properties))
-        if not setting.shortens(before, after) or (setting.name_in(defaults.given) and name not in by_hand):
-            continue
-        value = defaults.before.get(name, before)
-        deed, way = (
-            (f"reverting {name}={value}, which was set by hand,", "delete that config")
-            if name in by_hand
-            else (f"removing {name}={value}", "set a shorter value explicitly")
+        if name in names and setting.shortens(before, after):
+            yield Loss(name, defaults.before.get(name, before), after)
+
+
+def broker_problems(defaults: Defaults) -> Iterator[str]:
+    """Rejects a shorter default that results from an unset option."""
+    unset = {name for each in SETTINGS if not each.name_in(defaults.given) for name in each.properties}
+    for name, value, *_ in broker_losses(defaults, unset):
+        yield (
+            f"removing {name}={value} would delete data: "
+            f"add {written({name: value})} to settings, or set a shorter value explicitly"
         )
-        yield f"{deed} would delete data: add {written({name: value})} to settings, or {way}"
 
 
 def file_losses(before: Values, after: Values) -> Iterator[str]:
     """Rejects a shorter default that results from removing a line of the broker's file."""
-    return broker_losses(Defaults(before, after, after), set())
+    return broker_problems(Defaults(before, after, after))
 
 
 def reverted(own: Values, declared: Values | None) -> set[str]:
@@ -112,7 +125,20 @@ def reverted(own: Values, declared: Values | None) -> set[str]:
     return own.keys() - declared.keys()
 
 
-def topic_losses(topic: str, own: Values, declared: Values | None, defaults: Defaults) -> Iterator[str]:
+def topic_losses(topic: str, own: Values, declared: Values | None, defaults: Defaults) -> Iterator[Loss]:
+    """Lists the configs of a topic that differ from the code, and retain more."""
+    wanted = declared or {}
+    before = {each.config: each.value_in(defaults.before) for each in SETTINGS} | dict(own)
+    after = {each.config: each.value_in(defaults.after) for each in SETTINGS} | dict(wanted)
+    policies = {""} | words_of(before[POLICY.config]) | words_of(after[POLICY.config])
+    for setting in SETTINGS:
+        key = setting.config
+        differs = own.get(key) != wanted.get(key)
+        if differs and setting.policy in policies and setting.shortens(before[key], after[key]):
+            yield Loss(key, before[key], after[key], topic)
+
+
+def topic_problems(topic: str, own: Values, declared: Values | None, defaults: Defaults) -> Iterator[str]:
     """Rejects what would delete messages of a topic that has the configs `own`."""
     wanted = declared or {}
     policy = words_of(wanted.get(POLICY.config, POLICY.value_in(defaults.after)))

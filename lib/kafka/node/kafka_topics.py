@@ -2,15 +2,16 @@
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 import kafka_cluster as cluster
 from kafka_cluster import TOPIC, UNKNOWN_TOPIC_OR_PARTITION
+from kafka_deployed import Deployed
 from kafka_overrides import is_operation
 from kafka_partitions import some
 from kafka_protocol import Connection, Message, Rejection
-from kafka_retention import Defaults, reverted, topic_losses
+from kafka_retention import Defaults, Loss, reverted, topic_losses, topic_problems
 from ledger import DELETE, Entry
 from node_command import CommandError
 
@@ -30,6 +31,8 @@ class Topic(NamedTuple):
     own: dict[str, str]
     # The replica counts that occur among its partitions.
     copies: set[int]
+    # The configs that were changed by hand, and are not reverted because that could delete messages.
+    kept: Mapping[str, Loss] = {}
 
     @property
     def name(self) -> str:
@@ -39,10 +42,24 @@ class Topic(NamedTuple):
     def config(self) -> dict[str, str]:
         return dict(self.declared.get("config", {}))
 
+    def with_kept(self, brokers: list[Defaults], deployed: Deployed) -> "Topic":
+        """Also compares with the code's defaults, which a broker that is down or new may have."""
+        views = [view for each in brokers for view in (each, each._replace(after=each.given))]
+        kept = {
+            loss.name: loss
+            for defaults in views
+            for loss in topic_losses(self.name, self.own, self.config, defaults)
+            if self.partitions and not deployed.has_changed(self.name, loss.name, self.config.get(loss.name))
+        }
+        return self._replace(kept=kept)
+
     def changes(self) -> dict[str, str | None]:
         """Lists the configs that differ. None deletes one."""
         gone: dict[str, str | None] = dict.fromkeys(sorted(reverted(self.own, self.declared.get("config"))))
-        return gone | {key: value for key, value in self.config.items() if value != self.own.get(key)}
+        wanted = gone | self.config
+        return {
+            key: value for key, value in wanted.items() if value != self.own.get(key) and key not in self.kept
+        }
 
     def differences(self) -> Iterator[str]:
         if self.partitions == 0:
@@ -51,7 +68,8 @@ class Topic(NamedTuple):
         if (count := self.declared.get("partitions", self.partitions)) != self.partitions:
             yield f"topic {self.name} has {self.partitions} partitions, but the code declares {count}"
         if (copies := self.declared.get("replicationFactor")) and self.copies != {copies}:
-            yield f"topic {self.name} has partitions that do not have the declared {copies} replicas"
+            counts = " or ".join(map(str, sorted(self.copies)))
+            yield f"topic {self.name} has {counts} replicas, but the code declares {copies}"
         for key, value in self.changes().items():
             wanted = "does not set it" if value is None else f"declares {value}"
             yield f"topic {self.name} has {key}={self.own.get(key, 'its default')}, but the code {wanted}"
@@ -64,7 +82,10 @@ class Topic(NamedTuple):
                 f"topic {self.name} has {self.partitions} partitions, which cannot be reduced, got {count}: "
                 f"declare partitions: {self.partitions}"
             )
-        yield from topic_losses(self.name, self.own, self.declared.get("config"), defaults)
+        kept = {key: loss.before for key, loss in self.kept.items()}
+        yield from topic_problems(
+            self.name, self.own, self.config | kept or self.declared.get("config"), defaults
+        )
 
     def request_config(self, broker: Connection, declared: Message, dry_run: bool) -> None:
         """Creates the topic, or changes its configs. A dry run only validates the request."""
@@ -100,9 +121,11 @@ class Topic(NamedTuple):
         told = [f"{key} reverted" if value is None else f"{key}={value}" for key, value in changes.items()]
         if told:
             print(f"changed topic {self.name}: {', '.join(told)}")
-        if kept := sorted(self.own.keys() - self.config.keys() - changes.keys()):
+        if kept := sorted(self.own.keys() - self.config.keys() - changes.keys() - self.kept.keys()):
             print(f"topic {self.name} keeps {', '.join(kept)}: declare its config to revert that")
-        if (count := self.declared.get("partitions", 0)) > self.partitions:
+
+    def add_partitions(self, broker: Connection) -> None:
+        if 0 < self.partitions < (count := self.declared.get("partitions", 0)):
             growth = {"Name": self.name, "Count": count}
             broker.ask("CreatePartitions", Topics=[growth], TimeoutMs=TIMEOUT_MILLISECONDS)
             print(f"topic {self.name} has {count} partitions now")
@@ -149,10 +172,12 @@ def retire(broker: Connection, left: Iterable[Entry]) -> list[str]:
 
 def assert_served(broker: Connection, declared: Message, before: list[Topic]) -> None:
     """Checks one broker. It must know each topic as declared. Each new partition must have a leader."""
+    kept = {topic.name: topic.kept for topic in before}
     for topic in read(broker, declared):
         if topic.partitions < topic.declared.get("partitions", 1):
             raise CommandError(f"{broker.title} knows {topic.partitions} partitions of topic {topic.name}")
-        if missing := [key for key in topic.config if key not in topic.own and not is_operation(key)]:
+        unset = sorted(topic.config.keys() - topic.own.keys() - kept[topic.name].keys())
+        if missing := [key for key in unset if not is_operation(key)]:
             raise CommandError(f"{broker.title} is missing {some(missing)} of topic {topic.name}")
     had = {topic.name: topic.partitions for topic in before}
     new = [each for each in cluster.partitions(broker) if each.number >= had.get(each.topic, math.inf)]

@@ -2,17 +2,22 @@
 
 import hashlib
 import os
+import time
 from collections.abc import Iterator
 from typing import NamedTuple
 
 import kafka_acls
+import kafka_client_listener
 import kafka_cluster as cluster
+from drift_lines import format_password
 from kafka_acls import ALLOW, DENY, LITERAL, OPERATIONS, PREFIXED, RESOURCES, Acl, batches
-from kafka_protocol import Connection, Message
+from kafka_protocol import Connection, Message, NoAnswer, Rejection
 from ledger import DELETE, Entry
 
 SCRAM_SHA_512, ITERATIONS = 2, 4096
 RESOURCE_NOT_FOUND = 91
+# Keeps `status` within its time limit for thousands of users.
+PASSWORD_CHECK_SECONDS = 5
 # Has the quota of each user. None names the default.
 Quotas = dict[str | None, dict[str, float]]
 
@@ -76,6 +81,34 @@ def describe_acl(acl: Acl) -> str:
     return f"{what} {operation} of user {name_of(acl.Principal)} on {kind} {name}"
 
 
+def format_quota(quota: dict[str, float]) -> str:
+    return ", ".join(f"{key}={value:.15g}" for key, value in sorted(quota.items())) or "none"
+
+
+def list_existing(broker: Connection) -> set[str]:
+    results = broker.ask("DescribeUserScramCredentials", (RESOURCE_NOT_FOUND,))["Results"]
+    return {
+        each["User"]
+        for each in results
+        if any(info["Mechanism"] == SCRAM_SHA_512 for info in each["CredentialInfos"])
+    }
+
+
+def find_changed_passwords(broker: Connection, users: list[Message]) -> Iterator[str]:
+    """Logs in as each user, since Kafka exposes no hash."""
+    known, deadline = list_existing(broker), time.monotonic() + PASSWORD_CHECK_SECONDS
+    for user in users:
+        try:
+            if user["name"] in known and time.monotonic() < deadline:
+                kafka_client_listener.log_in(user)
+        except NoAnswer:
+            # The listener may be at its limit of connections, or require a client certificate.
+            return
+        except Rejection as rejection:
+            if rejection.code == cluster.SASL_AUTHENTICATION_FAILED:
+                yield format_password(user["name"])
+
+
 class Users(NamedTuple):
     """The declared users, and how the cluster differs from them."""
 
@@ -88,17 +121,13 @@ class Users(NamedTuple):
     quotas: dict[str | None, tuple[dict[str, float], dict[str, float]]]
 
     def differences(self, broker: Connection) -> Iterator[str]:
-        """Cannot detect a changed password, since Kafka exposes neither salt nor hash."""
-        results = broker.ask("DescribeUserScramCredentials", (RESOURCE_NOT_FOUND,))["Results"]
-        known = {
-            each["User"]
-            for each in results
-            if any(info["Mechanism"] == SCRAM_SHA_512 for info in each["CredentialInfos"])
-        }
+        known = list_existing(broker)
         yield from (f"user {each['name']} is missing" for each in self.declared if each["name"] not in known)
         yield from (f"{describe_acl(acl)} is missing" for acl in sorted(self.missing))
         yield from (f"{describe_acl(acl)} is not declared" for acl in sorted(self.surplus))
-        yield from (f"{quota_title(name)} differs" for name in self.quotas)
+        for name, (wanted, present) in self.quotas.items():
+            title = quota_title(name)
+            yield f"{title} is {format_quota(present)}, but the code declares {format_quota(wanted)}"
 
     def apply(self, broker: Connection) -> None:
         """Writes a user's mark first and removes it last, so that an interrupted run can go on."""

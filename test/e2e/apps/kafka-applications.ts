@@ -27,6 +27,6 @@ export function declare(app: App, settings: KafkaApplicationsSettings): void {
     tls: unreadPair(settings.certificate),
     administrator: { password: Secret.fromVariable(stack, 'password') },
   });
-  const [, ...declarations] = KAFKA_STARTER.lines;
+  const declarations = KAFKA_STARTER.lines.filter((line) => !line.includes('KafkaCluster'));
   compileFunction([...declarations, ...settings.recipes].join('\n'), ['cluster']).call(undefined, cluster);
 }

@@ -5,6 +5,8 @@ import { FEW_PARTITIONS } from '../kafka/frugal-servers';
 import { kafkaClient, roundTrip } from '../traffic/kafka';
 import { Login, Row } from './row';
 
+export const RETENTION_CHECK_MILLISECONDS = 5000;
+
 export function loginOf({ endpoint, ...user }: Login): KafkaLogin {
   return { servers: endpoint, ...user };
 }
@@ -18,7 +20,11 @@ export const ROW: Row = {
       // get a broker fenced.
       timeouts: 'fast',
       controllerProperties: { 'broker.session.timeout.ms': 9000 },
-      settings: { ...FEW_PARTITIONS, 'queued.max.requests': value },
+      settings: {
+        ...FEW_PARTITIONS,
+        'queued.max.requests': value,
+        'log.retention.check.interval.ms': RETENTION_CHECK_MILLISECONDS,
+      },
       ...props,
     });
     const orders = product.addTopic('orders', flushed === true ? { config: { 'flush.messages': 1 } } : {});

@@ -9,6 +9,7 @@ import { roundTrip } from '../traffic/kafka';
 import { describeCut, expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
+import { kafkaIncidentSteps } from './kafka-incidents';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 import { removalStep } from './removal';
@@ -46,6 +47,7 @@ describeLifeCycle(
 
     removalStep(life, ['topic'], () => tool('TopicCommand', '--list'));
     singleReplicasStep();
+    kafkaIncidentSteps(life);
 
     soakStep(
       'loses no transaction and no committed offset in a drill, which leaves no group behind',

@@ -1,0 +1,62 @@
+"""Prints the lines of a drift command that have fields; see `GroupSpec.driftCommand`."""
+
+import contextlib
+import hashlib
+import re
+import shlex
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any, NamedTuple
+
+User = dict[str, Any]
+
+# Cloud Assistant truncates long output.
+MAX_KEPT_LINES = 40
+SECRETS = Path("/etc/brokers/secrets")
+PASSWORDS_APPLIED = Path("/run/brokers/passwords-applied")
+
+
+class Kept(NamedTuple):
+    """A value that was changed by hand, and stays because reverting it could delete data."""
+
+    subject: str
+    running: str
+    declared: str
+    code: str
+    revert: tuple[str, ...]
+
+
+def replace_control_characters(text: str) -> str:
+    return re.sub(r"[\x00-\x1f\x7f-\x9f]", " ", text)
+
+
+def print_kept(values: Iterable[Kept]) -> None:
+    distinct = list(dict.fromkeys(values))
+    shown, others = distinct[:MAX_KEPT_LINES], len(distinct[MAX_KEPT_LINES:])
+    if others:
+        shown[-1] = shown[-1]._replace(subject=f"({others} more values are not shown) {shown[-1].subject}")
+    for each in shown:
+        fields = each.subject, each.running or "empty", each.declared, each.code, shlex.join(each.revert)
+        print("kept", *map(replace_control_characters, fields), sep="\t")
+
+
+def format_password(user: str) -> str:
+    return f"password\tuser {user}"
+
+
+def digest(secret: str) -> str:
+    return hashlib.sha256(secret.encode() + (SECRETS / secret).read_bytes()).hexdigest()
+
+
+def record_passwords(users: list[User]) -> None:
+    with contextlib.suppress(OSError):
+        PASSWORDS_APPLIED.touch(0o600)
+        PASSWORDS_APPLIED.write_text(" ".join(digest(each["secret"]) for each in users))
+
+
+def list_unrotated(users: list[User]) -> list[User]:
+    """Lists the users whose password this container has applied before. Any other may be a rotation."""
+    with contextlib.suppress(OSError):
+        applied = set(PASSWORDS_APPLIED.read_text().split())
+        return [each for each in users if digest(each["secret"]) in applied]
+    return []

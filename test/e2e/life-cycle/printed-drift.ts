@@ -1,0 +1,19 @@
+import { expect } from 'vitest';
+import { must } from '../../../scripts/command';
+import { DeployedRow } from '../contract/deployed-row';
+
+/** Expects `status` to report drift, and returns its output. */
+export async function readDrift(cluster: DeployedRow): Promise<string> {
+  const { code, output } = await cluster.brokers('status');
+  expect(code, output).toBe(3);
+  return output;
+}
+
+/** Runs each command that `status` prints for reverting a kept value, as a shell would. */
+export async function revertAsPrinted(cluster: DeployedRow): Promise<void> {
+  const output = await readDrift(cluster);
+  const commands = output.match(/(?<=To revert it:\s+npx cdktf-brokers ).*/g) ?? [];
+  expect(commands, output).not.toEqual([]);
+  for (const command of commands)
+    await cluster.succeeds(...(await must('sh', '-c', `printf '%s\\n' ${command}`)).split('\n'));
+}
