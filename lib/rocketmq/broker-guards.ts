@@ -2,12 +2,34 @@ import { readableFile } from '../core/model/server-service';
 import { FileSpec, SCRIPTS_DIRECTORY } from '../core/model/service';
 import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
+import { DELETE_WHEN } from './config/broker-conf';
 import { STORE_LAYOUT } from './config/broker-rules';
 import { ServerSettings } from './config/server-settings';
 import { numberOf } from './config/value-kinds';
 import { RocketMqService } from './services';
 
 const SETTINGS = `${SCRIPTS_DIRECTORY}/rocketmq-settings`;
+const KEPT = `${SCRIPTS_DIRECTORY}/rocketmq-kept`;
+/** The modules that compare a broker's retention with the code. */
+export const RETENTION_MODULES = ['drift_lines', 'rocketmq_retention', 'rocketmq_retention_drift'];
+/** The properties besides `fileReservedTime` that `rocketmq_retention.py` compares. */
+const RETENTION_PROPERTIES = [
+  'deleteWhen',
+  'diskMaxUsedSpaceRatio',
+  'diskSpaceCleanForciblyRatio',
+  'diskSpaceWarningLevelRatio',
+  'transactionCheckMax',
+];
+
+/** Lists the retention settings that the code sets, by property. */
+export function listRetention(settings: ServerSettings): Readonly<Record<string, string>> {
+  const given = settings.brokerProperties.filter(({ name }) => RETENTION_PROPERTIES.includes(name));
+  return {
+    deleteWhen: DELETE_WHEN,
+    ...(settings.isRetentionGiven && { fileReservedTime: String(settings.retentionHours) }),
+    ...Object.fromEntries(given.map(({ name, value }) => [name, value.trim()])),
+  };
+}
 
 /** Describes the checks that protect a broker's messages at startup, at run time and before a change. */
 export function brokerGuards(
@@ -32,9 +54,16 @@ export function brokerGuards(
       pythonModule(isElected ? 'rocketmq_election' : 'rocketmq_refill'),
       ...['rocketmq_peers', 'rocketmq_store', 'rocketmq_truncation'].map(pythonModule),
       { ...pythonModule('rocketmq_provision'), needsRollOut: true },
-      pythonScript('rocketmq-settings'),
+      ...[...RETENTION_MODULES, 'rocketmq_retention_record'].map(pythonModule),
+      ...['rocketmq-settings', 'rocketmq-kept'].map(pythonScript),
     ],
-    operations: { check, upgrade: check, reload: [SETTINGS, 'reload'] },
+    operations: {
+      check,
+      upgrade: check,
+      reload: [SETTINGS, 'reload'],
+      remember: [KEPT, 'remember'],
+      lostByRestart: [KEPT, 'lost-by-restart'],
+    },
   };
 }
 

@@ -127,9 +127,8 @@ export interface RocketMqClusterProps<
    * How many hours messages are kept, consumed or not, at least 1. A broker deletes whole 1 GiB files, never
    * the newest. It does so in the hour `deleteWhen`, and whenever its disk is over 75% full.
    *
-   * If you leave this out, a longer retention that was set earlier or by hand survives restarts, and deploys
-   * that change the brokers fail until you set one. If you set it, a manual `fileReservedTime` lasts until
-   * the broker restarts or this value changes.
+   * A `fileReservedTime` that was raised by hand survives deploys and restarts until you change this value.
+   * Removing a value above the default fails the deploy.
    * @default the property `fileReservedTime`, or 48
    */
   readonly retentionHours?: number;

@@ -321,6 +321,7 @@ export class RocketMqCluster
       commandService: 'name-server',
       limitSeconds: { joined: 1200, leave: 3600 },
       joinedCommand: [JOINED],
+      degradedCommand: [JOINED, 'degraded'],
       driftCommand: [JOINED, 'drift'],
       leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
     };

@@ -12,7 +12,7 @@ import { ChangeEffect, FileSpec, PortSpec, ServiceSpec } from '../core/model/ser
 import { TopologyLink } from '../core/model/topology';
 import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
-import { brokerGuards } from './broker-guards';
+import { brokerGuards, listRetention, RETENTION_MODULES } from './broker-guards';
 import { RocketMqMemory, RocketMqReplication, RocketMqTls } from './cluster-props';
 import { renderBrokerConf, ReplicationConfig } from './config/broker-conf';
 import { renderNameServerConf } from './config/name-server-conf';
@@ -232,12 +232,18 @@ export class ClusterHosts {
         ...metricsPorts(metrics?.port),
       ],
       memoryMiB: this.props.memoryMiB.nameServer,
-      files: [file('name-server.conf', text), cluster, file('declared.json', declared.render(), 'none')],
+      files: [
+        file('name-server.conf', text),
+        cluster,
+        file('declared.json', declared.render(listRetention(this.props.settings)), 'none'),
+      ],
       operations: { remember: [JOINED, 'remember'] },
       secrets: declared.secrets().map((secret) => ({ ...secret, onChange: 'none' })),
       scripts: [
         ...['rocketmq-joined', 'rocketmq-leave'].map(pythonScript),
-        ...['ledger', 'rocketmq_ledger', 'rocketmq_unread', 'rocketmq_users'].map(pythonModule),
+        ...['ledger', 'rocketmq_ledger', 'rocketmq_unread', 'rocketmq_users', ...RETENTION_MODULES].map(
+          pythonModule,
+        ),
         ...(host.name in peers
           ? [
               pythonScript('rocketmq-controller'),

@@ -24,6 +24,15 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
     drill: pythonProgram('rocketmq-drill'),
     takesWrites: pythonProgram('rocketmq-writes', 'check'),
     remedies: {
+      'disk-full': [
+        {
+          text:
+            'Enlarge the full disks of {cluster}, or shorten retentionHours. Brokers delete only whole files ' +
+            'whose last message has expired, never the newest, and begin a minute after a restart. ' +
+            'After changing the code',
+          next: 'deploy',
+        },
+      ],
       'read-only': [
         {
           text: 'To let the master on {hosts} take messages again',

@@ -87,7 +87,10 @@ export interface RocketMqService {
   /** Scripts in addition to the common ones. @default none */
   readonly scripts?: readonly ScriptSpec[];
   /** Operations in addition to the common ones. @default none */
-  readonly operations?: Pick<ServiceOperations, 'check' | 'upgrade' | 'reload' | 'remember'>;
+  readonly operations?: Pick<
+    ServiceOperations,
+    'check' | 'upgrade' | 'reload' | 'remember' | 'lostByRestart'
+  >;
 }
 
 /** Describes the container of one server. */

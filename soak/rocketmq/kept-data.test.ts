@@ -74,7 +74,7 @@ it('changes of an existing topic or consumer group only what the code names', as
   }
 });
 
-it('keeps a retention raised by hand, and rejects settings that would revert it or fail to start', async () => {
+it('keeps a retention raised by hand, and rejects settings that would fail to start', async () => {
   await request(MASTER, CONFIGURE, {}, 'fileReservedTime=720');
   await pause(3000);
   await must('docker', 'kill', MASTER);
@@ -85,10 +85,12 @@ it('keeps a retention raised by hand, and rejects settings that would revert it 
   const unrelated = await cluster.deploy({
     props: { settings: { ...brokerProperties, traceOn: false } },
   });
-  expect(unrelated.output).toContain('add retentionHours: 720, or retentionHours: 48 to delete them');
+  expect(unrelated.code, unrelated.output).toBe(0);
+  expect(unrelated.output).toContain('put this into the code: retentionHours: 720');
+  expect(await retentionOf(MASTER)).toBe(720);
   const dropped = await cluster.deploy({ props: { retentionHours: 720 } });
   expect(dropped.output).toContain(`add mappedFileSizeCommitLog: ${8 * MIB} to settings`);
-  expect(unrelated.output + dropped.output).not.toContain('restarting');
+  expect(dropped.output).not.toContain('restarting');
 
   const named = await cluster.deploy({ props: { retentionHours: 48, settings: brokerProperties } });
   expect(named.code, named.output).toBe(0);
@@ -125,6 +127,7 @@ it('stops writes before the disk of a slave is full, says so, and heals by a sho
   for (const broker of cluster.brokers) await cluster.onDisk(broker, "touch -d '-5 hours' store/commitlog/*");
   const { code, output } = await cluster.deploy({ props: { retentionHours: 4, settings: brokerProperties } });
   expect(code, output).toBe(0);
+  await untilAllServe(cluster.brokers, 180);
   expect(await percentOf(SLAVE)).toBeLessThan(86);
   await cluster.expectKept(confirmed);
 });

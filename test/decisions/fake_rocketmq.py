@@ -36,6 +36,9 @@ class FakeRocketMq(FakeNode):
     # How far slaves have copied the 100 bytes of a fixed master.
     copied: Mapping[int, int] = field(default_factory=lambda: {2: 100, 3: 100})
     epoch: int = 1
+    is_overloaded: bool = False
+    # The requests that brokers reject.
+    rejected: Collection[str] = ()
 
     def configure(self) -> tuple[Files, dict[str, str]]:
         def list_servers(server: str, count: int) -> dict[str, str]:
@@ -55,6 +58,7 @@ class FakeRocketMq(FakeNode):
     def list_fakes(self) -> dict[str, object]:
         return {
             "rocketmq_remoting.ask": self.ask,
+            "rocketmq_remoting.is_overloaded": lambda _: self.is_overloaded,
             "rocketmq_remoting.listens": lambda address: host_of(address) not in self.down,
             "rocketmq_remoting.take_password": lambda: "inner-1",
         }
@@ -64,6 +68,8 @@ class FakeRocketMq(FakeNode):
     ) -> tuple[Json, bytes]:
         if host_of(address) in self.down:
             raise OSError(f"{address} does not answer")
+        if REQUESTS[code] in self.rejected:
+            return {"code": 2, "remark": "busy"}, b""
         answer = self.answer(address, REQUESTS[code], fields or {}, body)
         return {"code": 0}, answer if isinstance(answer, bytes) else json.dumps(answer).encode()
 
@@ -124,6 +130,7 @@ REQUESTS = {
     215: "delete topic",
     216: "delete route",
     225: "put groups",
+    351: "topic",
     907: "replication",
     1002: "elect",
     1005: "controller",
@@ -132,6 +139,7 @@ REQUESTS = {
     1011: "forget group",
     1013: "take id",
     3001: "create user",
+    3002: "create user",
     3003: "delete user",
     3004: "user",
     3005: "users",

@@ -11,7 +11,6 @@ COVERS = {
     "kafka-declare": "apply remember",
     "kafka-settings": "changed alter outdated",
     "kafka_overrides": "read_layers revert is_operation",
-    "kafka_retention": "broker_losses",
     "kafka_topics": "changes problems request_config retire",
     "kafka_acls": "ledger_in run_time_configs",
 }

@@ -75,6 +75,7 @@ NOT_IN_SYNC = Ends(3, "is in sync: deploy again")
 
 CASES: list[Case] = [
     ("a group whose messages are all read leaves", remove_orders({"billing": READ}), LEAVES),
+    ("not if its settings are unknown", remove(rejected=["settings"]), Ends(1, "busy")),
     ("one unread message keeps it", remove_orders({"billing": {0: 5, 1: 4}}), unread(1)),
     (
         "a queue in which a consumer group has no offset is unread",

@@ -60,6 +60,11 @@ CASES: list[Case] = [
     ("nor is one without a master", run("ready", master=0), Ends(1, "no broker leads a")),
     ("nor one that is down", run("ready", down=[1]), Ends(1, "nobody listens")),
     ("nor one with a full disk", run("ready", files={"/run/rocketmq/full": "is full"}), Ends(1, "is full")),
+    (
+        "except for a roll-out",
+        run("ready", files={"/run/rocketmq/full": "is full"}, environment={"IGNORE_ALARMS": "1"}),
+        YES,
+    ),
     ("every name server must know it", run("ready", without_routes=[3]), Ends(1, "name server of mq-3")),
     ("except that of an excluded host", run("ready --without mq-3", down=[3]), YES),
     ("the controllers must know its group", run("ready", is_group_known=False), UNKNOWN),

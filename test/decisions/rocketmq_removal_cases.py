@@ -91,7 +91,7 @@ def declare(kind: str, name: str, /, **options: object) -> Json:
 
 TOPIC, DELETED = declare("topics", "orders"), declare("topics", "orders", removalPolicy="delete")
 DELETED_GROUP = declare("consumerGroups", "billing", removalPolicy="delete")
-USER = declare("users", "app", kind="Super", secret="app")
+USER = declare("users", "app", kind="Super", secret="app", rules=[])
 KEPT = Ends(0, "was removed from the code, but is kept")
 GROUP_DELETION = "delete group billing", "delete topic %RETRY%billing"
 

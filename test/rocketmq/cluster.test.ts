@@ -112,6 +112,7 @@ describe('a RocketMqCluster', () => {
     cluster.addAcl('app', { consumerGroups: ['billing'], actions: ['Sub'] });
     const declared = JSON.parse(file(spec(), 'mq-1', 'name-server', 'declared.json')) as object;
     expect(declared).toEqual({
+      retention: { deleteWhen: '04' },
       users: [
         { name: 'administrator', kind: 'Super', secret: 'user-administrator', rules: [] },
         {

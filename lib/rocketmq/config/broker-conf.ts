@@ -5,6 +5,8 @@ import { SecretForm } from '../../core/model/secret-form';
 import { GivenProperty, valueOf } from '../../core/config/given-properties';
 import { Properties, renderProperties, Alternatives } from '../../core/config/properties';
 
+/** The default hour in which a broker deletes expired files. */
+export const DELETE_WHEN = '04';
 /** Placeholder for the servers' inter-node user. The entry point derives the name from the password. */
 export const INNER_USER = '@inner@';
 /** Name of the secret with the inter-node user's password. The node scripts use the same name. */
@@ -128,7 +130,7 @@ export function renderBrokerConf(within: ErrorSubject | Problems, config: Broker
     storePathCommitLog: `${directory}/commitlog`,
     // Flushes new data every half second. By default, less than 16 KiB waits up to 10 s.
     flushCommitLogLeastPages: 0,
-    deleteWhen: valueOf(given, 'deleteWhen') ?? '04',
+    deleteWhen: valueOf(given, 'deleteWhen') ?? DELETE_WHEN,
     fileReservedTime: retentionHours,
     ...unlessSet(given, {
       // Rewrites a message that is due after half the retention time, before its first copy is deleted.

@@ -102,7 +102,7 @@ export class RocketMqDeclarations {
    * Renders all declarations as JSON for the nodes.
    * @throws ValidationError for a rule of a user who is not declared, and for two rules on one resource
    */
-  public render(): string {
+  public render(retention: Readonly<Record<string, string>>): string {
     const users = [...this.users.values()].map(({ name, kind }) => ({
       name,
       kind,
@@ -120,6 +120,7 @@ export class RocketMqDeclarations {
       users,
       topics: [...this.topics.values()],
       consumerGroups: [...this.consumerGroups.values()],
+      retention,
     };
     return `${JSON.stringify(declared, null, 2)}\n`;
   }

@@ -1,21 +1,26 @@
 #!/usr/bin/env python3
-# rocketmq-joined [drift|remember]
+# rocketmq-joined [degraded HOST...|drift|remember]
 # Completes a cluster once all its servers run. Creates users, rules, topics and consumer groups on every
 # broker, and removes what has left the code. Spreads the masters over the hosts, and sends a message through
 # each group. Runs on one host. Running it twice changes nothing.
+#   degraded   applies users, rules, the retention, and the settings of existing topics and groups to the running brokers
 #   drift      only prints how the brokers differ from the declarations
 #   remember   starts the ledger of a cluster that an earlier release has deployed
-import json, sys, time
+import json, re, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
+import drift_lines
 import ledger
 import rocketmq_ledger
 import rocketmq_remoting as remoting
+import rocketmq_retention_drift as retention
 import rocketmq_users as users
+from rocketmq_retention import HOURS
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 DECLARED = json.load(open('/etc/rocketmq/declared.json'))
+RETENTION = DECLARED.get('retention', {})
 
 TOPICS, GROUPS, PROVIDE_TOPICS, PROVIDE_GROUPS, SEND = 21, 201, 18, 225, 10
 # Each deploy writes once to this topic.
@@ -71,12 +76,11 @@ def changes(declared, wanted, own, tables):
     if its != own.get(name):
       yield as_request(its, own.get(name, {}))
 
-def provide_all(declared, wanted, read, table, write, listed):
+def provide_all(brokers, declared, wanted, read, table, write, listed):
   """
   Writes to each broker in one request, since a broker saves and announces all entries after each.
   Reads again until all have everything. Slaves count too, since they copy their master only once a minute.
   """
-  brokers = remoting.brokers()
   for attempt in range(ATTEMPTS + 1):
     tables = side_by_side(lambda address: remoting.command(address, read, {})[table], brokers)
     lacking = {address: list(changes(declared, wanted, own, tables)) for address, own in zip(brokers, tables)}
@@ -105,13 +109,19 @@ def spread_masters():
     masters[group] = first
     print('%s is led by %s now' % (group, remoting.host_of(first)))
 
+def has_full_disk(address: str) -> bool:
+  """Whether the watcher of any replica's disk has stopped the writes of this master."""
+  stop = re.search(rb'(?m)^startAcceptSendRequestTimeStamp=(\d+)', remoting.read_settings(address))
+  return bool(stop and int(stop[1]) > time.time() * 1000)
+
 def send_probe(group):
   address = remoting.master_of(group)
   now = int(time.time() * 1000)
   header, _ = remoting.ask(address, SEND, {'producerGroup': PROBE['name'], 'topic': PROBE['name'], 'defaultTopic': 'TBW102',
     'defaultTopicQueueNums': 1, 'queueId': 0, 'sysFlag': 0, 'bornTimestamp': now, 'flag': 0, 'reconsumeTimes': 0, 'unitMode': 'false',
     'batch': 'false', 'maxReconsumeTimes': 0, 'properties': ''}, b'deployed', signed=True, seconds=10)
-  if remoting.reason(header):
+  # The end of a deploy reports a full disk.
+  if remoting.reason(header) and not has_full_disk(address):
     raise Trouble('%s does not take a message: %s' % (group, remoting.reason(header)))
   return True
 
@@ -122,13 +132,27 @@ def topics():
     for group in DECLARED['consumerGroups'] for kind in ('%RETRY%', '%DLQ%')]
   return list(dict((topic['name'], topic) for topic in of_groups + [PROBE] + DECLARED['topics']).values())
 
-def provide(address, inner, entries):
-  """Returns whether a user has lost a right."""
+def provide(address, inner):
   # A broker that was about to leave, alone or with its host, takes messages again.
   remoting.configure(address, 'brokerPermission=6')
   users.forget_former_inner_users(address, inner)
-  rocketmq_ledger.enter(address, entries)
-  return any([users.provide(address, user) for user in DECLARED['users']])
+
+def provide_users(brokers: list[str], entries: set[ledger.Entry]) -> bool:
+  """Returns whether a user has lost a permission."""
+  unrotated = drift_lines.list_unrotated(DECLARED['users'])
+  reverted = [line for address in brokers for user in unrotated for line in users.find_changed_password(address, user)]
+  side_by_side(lambda address: rocketmq_ledger.enter(address, entries), brokers)
+  narrowed = side_by_side(lambda address: any([users.provide(address, user) for user in DECLARED['users']]), brokers)
+  drift_lines.record_passwords(DECLARED['users'])
+  ledger.tell(reverted)
+  return any(narrowed)
+
+def provide_retention(address: str) -> None:
+  """A restart applies a changed retention too, but has to wait while another host is unhealthy."""
+  hours, recorded = RETENTION.get(HOURS, 'unset'), rocketmq_ledger.read_hours(address)
+  deployed = {**RETENTION, HOURS: next(iter(recorded))} if recorded and hours not in recorded else None
+  ledger.tell(retention.apply(address, RETENTION, deployed))
+  rocketmq_ledger.record_hours(address, hours)
 
 def complete():
   inner = remoting.take_password()
@@ -136,10 +160,13 @@ def complete():
     spread_masters()
   brokers, entries = remoting.brokers(), rocketmq_ledger.entries_of(DECLARED)
   entered = rocketmq_ledger.read(brokers)
-  narrowed = any(side_by_side(lambda address: provide(address, inner, entered | entries), brokers))
-  provide_all(topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+  side_by_side(lambda address: provide(address, inner), brokers)
+  narrowed = provide_users(brokers, entered | entries)
+  for address in brokers:
+    provide_retention(address)
+  provide_all(brokers, topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
   groups = [PROXIES] + [{'name': name} for name in remoting.groups_of_masters()] + DECLARED['consumerGroups']
-  provide_all(groups, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
+  provide_all(brokers, groups, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
   left = list(ledger.left(entered, entries))
   for entry in left:
     if entry.policy == ledger.DELETE:
@@ -152,6 +179,44 @@ def complete():
     # A broker notices only after some seconds that a full disk has room again.
     remoting.until(30, '%s takes a message' % group, lambda: send_probe(group))
 
+def answers(address: str) -> bool:
+  try:
+    return bool(remoting.ask(address, remoting.HA_STATUS, signed=True))
+  except OSError:
+    return False
+
+def list_running() -> list[str]:
+  brokers = remoting.brokers()
+  running = [address for address, runs in zip(brokers, side_by_side(answers, brokers)) if runs]
+  if not running:
+    raise Trouble('no broker answers', 69)
+  return running
+
+def apply_degraded() -> None:
+  """Includes the running brokers of unhealthy hosts, since proxies authenticate clients at any broker."""
+  brokers, entries = list_running(), rocketmq_ledger.entries_of(DECLARED)
+  if not any(remoting.topic_on(address, PROBE['name']) for address in brokers):
+    return
+  entered = rocketmq_ledger.read(brokers)
+  before = [line for address in brokers for line in differences(address)]
+  narrowed = provide_users(brokers, entered | entries)
+  # Their entries stay, so that the next complete deploy removes them from the other brokers too.
+  removed = [entry.name for entry in ledger.left(entered, entries) if entry.kind == 'user']
+  for address in brokers:
+    provide_retention(address)
+    for name in removed:
+      users.remove(address, name)
+  for declared, wanted, read, table, write, listed in [
+      (DECLARED['topics'], wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList'),
+      (DECLARED['consumerGroups'], wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')]:
+    existing = {name for address in brokers for name in remoting.command(address, read, {})[table]}
+    provide_all(brokers, [each for each in declared if each['name'] in existing], wanted, read, table, write, listed)
+  after = {line for address in brokers for line in differences(address)}
+  ledger.tell(['removed user ' + name for name in removed]
+    + ['fixed: ' + line for line in before if line not in after and not line.startswith('password\t')])
+  if narrowed or removed:
+    time.sleep(CACHE_SECONDS)
+
 def differences(address):
   for user in DECLARED['users']:
     yield from users.differences(address, user)
@@ -161,13 +226,23 @@ def differences(address):
     own = remoting.command(address, code, {})[table]
     for each in declared:
       held = own.get(each['name'])
-      fields = held and [field for field, value in wanted(each, held).items() if held.get(field) != value]
-      if held is None or fields:
-        yield '%s %s %s' % (kind, each['name'], 'differs in ' + ', '.join(fields) if fields else 'is missing')
+      if held is None:
+        yield '%s %s is missing' % (kind, each['name'])
+        continue
+      for field, value in wanted(each, held).items():
+        if held.get(field) != value:
+          yield '%s of %s %s is %s, but the code declares %s' % (
+            field, kind, each['name'], json.dumps(held.get(field)), json.dumps(value))
 
 def drift():
   """Leaves a broker that is down to the status of its host."""
-  running = [address for address in remoting.brokers() if remoting.listens(address)]
-  ledger.tell(line for address in running for line in differences(address))
+  lines, all_kept = [], []
+  for address in list_running():
+    kept, differing = retention.compare(address, RETENTION)
+    lines += [*differences(address), *retention.describe_differing(address, differing, RETENTION)]
+    all_kept += retention.describe_kept(address, kept, RETENTION)
+  ledger.tell(lines)
+  drift_lines.print_kept(all_kept)
 
-remoting.main({'': complete, 'drift': drift, 'remember': rocketmq_ledger.remember}[''.join(sys.argv[1:])])
+ACTIONS = {'': complete, 'degraded': apply_degraded, 'drift': drift, 'remember': rocketmq_ledger.remember}
+remoting.main(ACTIONS[''.join(sys.argv[1:2])])

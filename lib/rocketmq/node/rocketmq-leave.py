@@ -11,7 +11,7 @@ import rocketmq_remoting as remoting
 from rocketmq_unread import Offsets, count_unread
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
-ALL_TOPICS, ALL_OFFSETS, HIGHEST, LOWEST, TIMED, LEVELS, SETTINGS = 21, 43, 30, 31, 61, 45, 26
+ALL_TOPICS, ALL_OFFSETS, HIGHEST, LOWEST, TIMED, LEVELS = 21, 43, 30, 31, 61, 45
 STAYS = 3
 # Holds messages that wait for a retry or a delay level: level 1 in queue 0, and so on.
 WAITING = 'SCHEDULE_TOPIC_XXXX'
@@ -59,7 +59,7 @@ def left_in(address, settings, subscriptions):
 
 def empty(group):
   master = remoting.master_of(group)
-  settings = remoting.ask(master, SETTINGS, signed=True, seconds=30)[1].splitlines()
+  settings = remoting.read_settings(master).splitlines()
   if b'popConsumerKVServiceEnable=true' in settings:
     raise Trouble(f'{group} cannot count unacknowledged messages with popConsumerKVServiceEnable: deploy the former '
       'groups without it, keep popConsumerKVServiceInit, wait out the longest invisible time, and lower groups then', STAYS)

@@ -81,7 +81,7 @@ def serve(without):
   if ROLE == 'broker':
     serve_messages(without)
     full = remoting.text_if_any(remoting.FULL)
-    if full:
+    if full and 'IGNORE_ALARMS' not in os.environ:
       raise Trouble(full, cause='disk-full')
 
 def patiently(options, work):
@@ -121,6 +121,8 @@ def ready(options):
 
 def may_stop(_):
   if not listens():
+    if remoting.is_overloaded(PORT):
+      raise Trouble('port %d is open, but accepts no connection' % PORT, 69)
     return
   if ROLE == 'name-server' and HOST in CONTROLLERS:
     alive = 0

@@ -3,12 +3,14 @@
 # Compares new settings with the running broker in this container, and with its disk.
 #   check NAME=VALUE...   exits 0 when these settings keep all messages
 #                         fileReservedTime is among them only where the code names no retention
-#   reload                gives the broker the retention that the code sets
+#   reload                gives the broker the retention that the code sets, if that has changed
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import rocketmq_remoting as remoting
+import rocketmq_retention_record as record
+from rocketmq_retention import HOURS
 from rocketmq_store import CONFIGURATION, GROUP, OWN, STORE, setting
 
 DECLARED = Path('/etc/rocketmq/retention-hours')
@@ -22,7 +24,8 @@ FILES = {
 def problems(new: dict[str, str]) -> Iterator[str]:
   held = setting('fileReservedTime', 0)
   hours = int(new.get('fileReservedTime', held))
-  if held > hours:
+  # A broker keeps a retention that was raised by hand. One that is removed from the code needs a decision.
+  if held > hours and DECLARED.exists():
     yield (f'{GROUP} keeps messages for {held} hours, and the default of {hours} would delete older ones: '
       f'add retentionHours: {held}, or retentionHours: {hours} to delete them')
   for name, pattern in FILES.items():
@@ -49,8 +52,10 @@ def check() -> None:
 
 def reload() -> None:
   hours = remoting.text_if_any(DECLARED).strip()
+  applied = record.read_applied()
   # A broker that does not run yet reads the file at its start.
-  if hours and remoting.listens(OWN):
-    remoting.configure(OWN, 'fileReservedTime=' + hours)
+  if applied is not None and hours not in ('', applied.get(HOURS)) and remoting.listens(OWN):
+    remoting.configure(OWN, f'{HOURS}={hours}')
+    record.mark_applied({**applied, HOURS: hours})
 
 remoting.main({'check': check, 'reload': reload}[sys.argv[1]])

@@ -2,34 +2,16 @@
 # Gives a starting broker its retention, and then watches its disk in the background.
 import contextlib
 import os
-import re
 import shutil
 import time
-from pathlib import Path
 
 import rocketmq_remoting as remoting
+import rocketmq_retention_record as record
 from rocketmq_remoting import FULL, Trouble
-from rocketmq_store import CONFIGURATION, GROUP, LOG, STORE, setting
+from rocketmq_store import GROUP, LOG, STORE, setting
 
-# The retention that the code sets. The file is missing where the code sets none.
-DECLARED = Path('/etc/rocketmq/retention-hours')
-# The retention that the broker last had, which may have been set by hand.
-LAST = STORE.parent / 'retention-hours'
 # Seconds for which one request stops a master's writes. They thus resume if this broker dies.
 LEASE = 15
-
-def keep_retention() -> None:
-  """Keeps a default from shortening the life of stored messages."""
-  hours = remoting.text_if_any(DECLARED).strip() or max(
-    setting('fileReservedTime', 0), int(remoting.text_if_any(LAST) or 0))
-  text = CONFIGURATION.read_text('latin-1')
-  CONFIGURATION.write_text(re.sub(r'(?m)(?<=^fileReservedTime=).*', str(hours), text), 'latin-1')
-
-def note_retention() -> None:
-  hours = str(setting('fileReservedTime', 0))
-  if hours not in ('0', remoting.text_if_any(LAST)):
-    LAST.with_suffix('.new').write_text(hours)
-    LAST.with_suffix('.new').replace(LAST)
 
 def fullness(was_full: bool) -> str:
   """Returns a message if the disk is full by RocketMQ's own limits, and otherwise an empty string."""
@@ -54,7 +36,7 @@ def watch() -> None:
   full, renewed = '', 0.0
   while True:
     with contextlib.suppress(OSError):
-      note_retention()
+      record.save()
       cut_logs()
     with contextlib.suppress(OSError):
       full = fullness(bool(full))
@@ -67,6 +49,6 @@ def watch() -> None:
         renewed = time.monotonic()
     time.sleep(1)
 
-keep_retention()
+record.restore()
 if os.fork() == 0:
   watch()

@@ -38,7 +38,7 @@ def obstacle(address: str, status: Told, running: Collection[str]) -> Obstacle |
     if not int(settings["brokerPermission"]) & WRITE_PERMISSION:
         return Obstacle("has a read-only master", f"read-only {remoting.host_of(address)} {address}")
     if int(settings["startAcceptSendRequestTimeStamp"]) > time.time() * 1000:
-        return Obstacle("has a full disk")
+        return Obstacle("has a full disk", "disk-full")
     is_elected = settings["enableControllerMode"] == "true"
     links = [
         link

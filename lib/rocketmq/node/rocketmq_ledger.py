@@ -16,6 +16,7 @@ from ledger import DELETE, RETAIN, Entry
 from rocketmq_remoting import CLUSTER, Told, Trouble, command
 
 OWNER = 'cdktf-brokers-ledger'
+RETENTION = 'retention'
 DECLARED = Path('/etc/rocketmq/declared.json')
 # The declarations of a release that kept no such record. Emptied once the brokers have stored them.
 PREVIOUS = Path('/var/lib/rocketmq/former-declared.json')
@@ -26,8 +27,20 @@ def entries_of(declared: Told) -> set[Entry]:
     | ledger.entries_of('topic', declared['topics'])
     | ledger.entries_of('consumer-group', declared['consumerGroups']))
 
-def entries_on(address: str) -> set[Entry]:
+def read_all(address: str) -> set[Entry]:
   return {Entry.of(resource.removeprefix('Topic:')) for resource in users.rules_on(address, OWNER)}
+
+def entries_on(address: str) -> set[Entry]:
+  return {entry for entry in read_all(address) if entry.kind != RETENTION}
+
+def read_hours(address: str) -> set[str]:
+  """Returns the retention of the last deploy that reached a broker. A killed deploy may leave two."""
+  return {entry.name for entry in read_all(address) if entry.kind == RETENTION}
+
+def record_hours(address: str, hours: str) -> None:
+  enter(address, {Entry(RETAIN, RETENTION, hours)})
+  outdated = [Entry(RETAIN, RETENTION, each) for each in read_hours(address) - {hours}]
+  users.drop_rules(address, OWNER, [f'Topic:{entry}' for entry in outdated])
 
 def read(addresses: Iterable[str]) -> set[Entry]:
   """Joins the entries of all brokers, since a killed deploy may have reached only some."""

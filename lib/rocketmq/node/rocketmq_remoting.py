@@ -21,9 +21,9 @@ Told = dict[str, Any]
 CLUSTER_INFO, CONTROLLER_INFO, IN_SYNC, ELECT = 106, 1005, 1006, 1002
 CONFIGURE, RUNTIME, DELAYED, HA_STATUS, EPOCHS = 25, 28, 45, 907, 1007
 CREATE_USER, UPDATE_USER, GET_USER = 3001, 3002, 3004
-TOPIC, PROVIDE_TOPIC = 351, 17
+TOPIC, PROVIDE_TOPIC, SETTINGS = 351, 17, 26
 # Codes of answers.
-NO_PERMISSION, NO_SUCH_TOPIC = 16, 17
+BUSY, NO_PERMISSION, NO_SUCH_TOPIC = 2, 16, 17
 SECRETS = '/etc/brokers/secrets/'
 # The password that this container signs with; see `take_password`.
 OWN_PASSWORD = '/var/lib/rocketmq/inner-password'
@@ -108,6 +108,14 @@ def listens(address: str) -> bool:
     return False
   return True
 
+def is_overloaded(port: int) -> bool:
+  """Whether a server in this container has the port open, but accepts no more connections."""
+  try:
+    socket.create_connection(('127.0.0.1', port), 2).close()
+  except OSError as error:
+    return isinstance(error, TimeoutError)
+  return False
+
 def reason(header: Told) -> str | None:
   """Returns why a server rejected, or None if it did not."""
   return (header.get('remark') or f'code {header["code"]}').split('\n')[0] if header['code'] else None
@@ -165,9 +173,9 @@ def take_password() -> str:
   for address in brokers() if previous else []:
     try:
       provide_user(address, user, password, 'Super')
-    except Trouble:
+    except Refusal as rejection:
       # Another server has done this, and a finished deploy has since deleted the previous user.
-      pass
+      away |= rejection.answer == BUSY
     except OSError:
       away = True
   if away:
@@ -278,6 +286,13 @@ def is_known(info: Told, address: str, epoch: int) -> bool:
   """Whether a result of `replicas` includes a broker, and is no older than that broker's last master."""
   listed = addresses(info.get('inSyncReplicas')) + addresses(info.get('notInSyncReplicas'))
   return address in listed and info['masterEpoch'] >= epoch
+
+def read_settings(address: str) -> bytes:
+  """Returns a broker's properties, including secrets."""
+  header, body = ask(address, SETTINGS, signed=True, seconds=30)
+  if reason(header):
+    raise Refusal(address, header)
+  return body
 
 def configure(address: str, setting: str) -> None:
   told(address, CONFIGURE, body=setting.encode(), signed=True)

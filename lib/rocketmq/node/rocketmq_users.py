@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 
 import rocketmq_remoting as remoting
+from drift_lines import format_password
 from rocketmq_remoting import Told, command, found
 
 DELETE_USER, USERS = 3003, 3005
@@ -56,17 +57,28 @@ def forget_former_inner_users(address: str, inner: str) -> None:
     if user['username'].startswith('inner-') and user['username'] != inner:
       remove(address, user['username'])
 
+def find_changed_password(address: str, user: Told) -> Iterator[str]:
+  known = found(address, remoting.GET_USER, {'username': user['name']})
+  if known and known.get('password') != remoting.secret(user['secret']):
+    yield format_password(user['name'])
+
+def format_rule(actions: list[str], decision: str, sources: list[str]) -> str:
+  return f'{decision} {",".join(actions)}' + (f' from {",".join(sources)}' if sources else '')
+
 def differences(address: str, user: Told) -> Iterator[str]:
   name = user['name']
   known = found(address, remoting.GET_USER, {'username': name})
   if known is None:
     yield f'user {name} is missing'
     return
-  wanted = {'password': remoting.secret(user['secret']), 'userType': user['kind'], 'userStatus': 'enable'}
-  if fields := [field for field, value in wanted.items() if known.get(field) != value]:
-    yield f'user {name} differs in {", ".join(fields)}'
+  yield from find_changed_password(address, user)
+  for field, value in ('userType', user['kind']), ('userStatus', 'enable'):
+    if known.get(field) != value:
+      yield f'{field} of user {name} is {known.get(field)}, but the code declares {value}'
   held, rules = rules_on(address, name), rules_of(user)
   for resource in [] if user['kind'] == 'Super' else sorted(held | rules):
     if held.get(resource) != rules.get(resource):
-      how = 'is missing' if resource not in held else 'differs' if resource in rules else 'is not declared'
+      how = 'is not declared' if resource in held else 'is missing'
+      if resource in held and resource in rules:
+        how = f'is {format_rule(*held[resource])}, but the code declares {format_rule(*rules[resource])}'
       yield f'permission of user {name} on {resource} {how}'

@@ -12,6 +12,7 @@ import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 import { removalStep } from './removal';
+import { rocketMqIncidentSteps } from './rocketmq-incidents';
 
 const [QUERY_OFFSET, SET_OFFSET, TOPICS, CONFIGURE, GROUPS] = [14, 15, 21, 25, 201];
 const SERVICES = ['broker-a', 'name-server', 'proxy'];
@@ -64,6 +65,7 @@ describeLifeCycle(
       const inject = change(`updateBrokerConfig -b ${address}:10911 -k brokerPermission -v 4`);
       await expectTrueAdvice(cluster, { cause: 'read-only', state, inject });
     });
+    rocketMqIncidentSteps(life);
     recoveryStep(life);
     metadataBackupSteps();
     const servers = [1, 2, 3].flatMap((host) => SERVICES.map((service) => `${host}-${service}`));
