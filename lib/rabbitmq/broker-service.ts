@@ -7,6 +7,7 @@ import { bashProgram } from '../core/node/program';
 import { BOOT_FAILURES, JSON_BOOT_FAILURES } from './boot-failures';
 import { BROKER_COMPONENTS } from './components';
 import { DEFAULT_DISK_FREE_LIMIT, DEFAULT_WATERMARK, NodeSettings } from './config/rabbitmq-conf';
+import { WAL_CONF_PATH } from './node-configuration';
 import { brokerScripts, nodeCommand } from './node-scripts';
 import { RABBITMQ } from './product';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
@@ -65,7 +66,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       stopTimeoutSeconds: 60,
       ...defined({ memoryMiB }),
       files,
-      restartCauseFiles: [],
+      restartCauseFiles: [WAL_CONF_PATH],
       scripts: SCRIPTS,
       secrets,
       ports,
@@ -87,7 +88,8 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
           formatLimit(broker.memoryWatermark ?? DEFAULT_WATERMARK),
         ),
         restartCause: [`${SCRIPTS_DIRECTORY}/rabbitmq-restart-cause`],
-        remember: nodeCommand('remember'),
+        lostByRestart: nodeCommand('lost-by-restart'),
+        remember: [`${SCRIPTS_DIRECTORY}/rabbitmq-split-conf`, ...nodeCommand('remember')],
         reload: nodeCommand('reload'),
         describe: nodeCommand('describe'),
         // Slightly above the commands' own timeouts. Importing many queues takes a long time.

@@ -33,7 +33,7 @@ const SIZES: readonly number[] = [1, 3, 5, 7];
  * A RabbitMQ cluster of one, three, five or seven nodes, with an Erlang cookie and an administrator. Add
  * vhosts, users, policies, exchanges, queues and bindings to it.
  *
- * With a roll-out, a deploy succeeds only when every node sees all others and none has an alarm.
+ * With a roll-out, a deploy succeeds only when every node sees all others. It warns of an alarm.
  */
 export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource {
   /**

@@ -1,6 +1,7 @@
 import { ProductCommands } from '../core/model/operator';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { bashProgram } from '../core/node/program';
+import { nodeScript } from '../core/node/script';
 import { ClientAccess } from '../core/operator-spec';
 import { DefinitionsBuilder } from './declarations/definitions-builder';
 import { erlangScript } from './node-scripts';
@@ -22,7 +23,11 @@ export function rabbitMqCommands(): ProductCommands {
   return {
     tools: Object.fromEntries(TOOLS.map(tool)),
     drill: bashProgram('rabbitmq-drill'),
-    takesWrites: bashProgram('rabbitmq-takes-writes', erlangScript('rabbitmq_takes_writes', 'script').text),
+    takesWrites: bashProgram(
+      'rabbitmq-takes-writes',
+      erlangScript('rabbitmq_takes_writes', 'script').text,
+      nodeScript('rabbitmq-expired').text,
+    ),
     remedies: RABBITMQ_REMEDIES,
     recover: { command: bashProgram('rabbitmq-recovery') },
     warnings: bashProgram('rabbitmq-warnings'),

@@ -44,6 +44,10 @@ export interface NodeConfiguration extends RabbitMqConf, PeerDiscovery {
  * files of an image, such as `20-management_agent.disable_metrics_collector.conf`.
  */
 const CONF_PREFIX = '/etc/rabbitmq/conf.d/zz';
+/** The size of the write-ahead log follows the watermark. `rabbitmq-restart-cause` judges a change. */
+export const WAL_CONF_PATH = `${CONF_PREFIX}-12-wal.conf`;
+const LIMIT_LINES = /^(?:vm_memory_high_watermark|disk_free_limit)\..*\n/gm;
+const WAL_LINE = /^(?:raft|quorum_queue)\.wal_max_size_bytes .*\n/gm;
 const SECRET_FILE = { mode: '0400', owner: 'rabbitmq' };
 
 /**
@@ -80,10 +84,21 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
       // Static shovels and the user's terms may have passwords in it.
       ...(staticShovels.length + advancedEntries.length > 0 ? SECRET_FILE : {}),
     },
-    readableFile(`${CONF_PREFIX}-10-cdktf-brokers.conf`, own, 'restart'),
+    ...splitByEffect(own),
     readableFile(`${CONF_PREFIX}-20-cluster.conf`, peers, 'none'),
     readableFile(`${CONF_PREFIX}-90-user.conf`, extra, 'restart'),
   ];
+}
+
+/** Gives the settings that need no restart their own files, as `rabbitmq-split-conf` does on older hosts. */
+function splitByEffect(conf: string): readonly FileSpec[] {
+  const select = (lines: RegExp): string => conf.match(lines)?.join('') ?? '';
+  const others = conf.replace(LIMIT_LINES, '').replace(WAL_LINE, '');
+  return [
+    readableFile(`${CONF_PREFIX}-10-cdktf-brokers.conf`, others, 'restart'),
+    readableFile(`${CONF_PREFIX}-11-limits.conf`, select(LIMIT_LINES), 'reload'),
+    readableFile(WAL_CONF_PATH, select(WAL_LINE), 'reload'),
+  ].filter(({ text }) => text !== '');
 }
 
 /**

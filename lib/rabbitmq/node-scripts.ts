@@ -10,6 +10,7 @@ import { nodeScript, sourceOf } from '../core/node/script';
 const ACTIONS = {
   ready: ['rabbitmq_ready'],
   'may-stop': ['rabbitmq_may_stop'],
+  'lost-by-restart': ['rabbitmq_limits'],
   drain: ['rabbitmq_leaders'],
   settle: ['rabbitmq_leaders'],
   describe: ['rabbitmq_leaders'],
@@ -46,11 +47,13 @@ const SHELL_SCRIPTS = [
   'declared',
   'entrypoint',
   'eval',
+  'fits',
   'health',
   'peers',
   'redact',
   'release',
   'restart-cause',
+  'split-conf',
 ];
 
 /** Returns the command that runs an action of `rabbitmq-node` in a container of any release. */
@@ -66,6 +69,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
     ...SHELL_SCRIPTS.map((name) => removeIndentation(nodeScript(`rabbitmq-${name}`))),
     { ...nodeScript('rabbitmq-boot-import'), needsRollOut: true },
     { ...removeIndentation(nodeScript('rabbitmq-generation')), needsRollOut: true },
+    { ...nodeScript('rabbitmq-expired'), isOptional: true },
     { ...erlangScript('rabbitmq_alone'), isOptional: true },
     ...Object.entries(ACTIONS).map(([action, needs]) => needing(alias(action), needs)),
     needing(nodeScript('rabbitmq-definitions-check'), VETTING),

@@ -1,13 +1,25 @@
 import { Remedies } from '../core/model/remedy';
 
 const ON_HOST = 'cli {cluster} --host {host} --';
+const SHOW_MEMORY = {
+  text: 'To see what uses the memory of {hosts}',
+  next: `${ON_HOST} rabbitmq-diagnostics memory_breakdown`,
+};
 
 /** What helps with the causes that RabbitMQ's checks report. */
 export const RABBITMQ_REMEDIES: Remedies = {
-  'memory-alarm': [
+  'memory-full': [
+    SHOW_MEMORY,
     {
-      text: 'To see what uses the memory of {hosts}',
-      next: `${ON_HOST} rabbitmq-diagnostics memory_breakdown`,
+      text: 'The memory alarm ends when consumers catch up. Otherwise raise memoryMiB, and deploy',
+      next: 'deploy',
+    },
+  ],
+  'memory-alarm': [
+    SHOW_MEMORY,
+    {
+      text: 'As first aid, raise the memory watermark of {hosts}. Other hosts may then reach theirs',
+      next: `${ON_HOST} rabbitmqctl set_vm_memory_high_watermark absolute {values}`,
     },
     {
       text: 'The memory alarm ends when consumers catch up. Otherwise raise memoryMiB or memoryWatermark, and deploy',
@@ -15,6 +27,10 @@ export const RABBITMQ_REMEDIES: Remedies = {
     },
   ],
   'disk-alarm': [
+    {
+      text: 'As first aid, lower the free disk space limit of {hosts}. Other hosts may then reach theirs',
+      next: `${ON_HOST} rabbitmqctl set_disk_free_limit {values}`,
+    },
     {
       text:
         'The disk alarm of {hosts} ends when consumers have freed enough space. ' +
@@ -37,6 +53,7 @@ export const RABBITMQ_REMEDIES: Remedies = {
   'import-unfinished': [
     { text: 'To apply the definitions of {cluster} again, and see any error', next: 'deploy' },
   ],
+  'certificate-expired': [{ text: 'Renew the expired certificate of {cluster}, and deploy', next: 'deploy' }],
   drained: [{ text: 'To end the maintenance mode of {hosts}', next: `${ON_HOST} rabbitmq-upgrade revive` }],
   'listeners-suspended': [
     { text: 'To resume the suspended listeners of {hosts}', next: `${ON_HOST} rabbitmqctl resume_listeners` },

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { stretched } from '../../scripts/time-limit';
 import { anotherBuild } from '../../test/e2e/support/another-build';
 import { endpointOf } from '../../test/e2e/support/broker';
 import { CommandResult, must, run } from '../../scripts/command';
@@ -14,8 +13,6 @@ import { frugalImages } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-rt';
 const MEMORY_MIB = 1050;
-/** Long enough for a broker to restart, because only then is its own error reported. */
-const FAILING_SECONDS = 45;
 const images = frugalImages();
 const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.17.0/24', images });
 const BROKERS = brokersOf(PREFIX) as [string, string, string];
@@ -37,13 +34,6 @@ async function deploy(): Promise<readonly string[]> {
   const { code, output } = await deployment.apply();
   expect(code, output).toBe(0);
   return linesOfHosts(output, PREFIX);
-}
-
-/** Runs a deploy that must fail. Returns its output on one line, because Terraform wraps its errors. */
-async function failingDeploy(): Promise<string> {
-  const { code, output } = await deployment.apply();
-  expect(code).not.toBe(0);
-  return output.replace(/[\s│]+/g, ' ');
 }
 
 /**
@@ -99,23 +89,14 @@ describe('another build of the images, and another memory limit', () => {
   });
 });
 
-describe('a setting that makes a node unready', () => {
-  it('fails at the first node with the reason; publishers wait, consumers do not, until a deploy takes it back', async () => {
-    const before = await containers(BROKERS);
+describe('a setting that raises an alarm', () => {
+  it('ends with a warning; publishers wait, consumers do not, until a deploy takes it back', async () => {
     const stock = connect(outputs);
     await publish(stock, 'stock', 3);
     await stock.close();
     // A deploy would reject this limit in the option diskFreeLimit.
-    deployment.change({
-      uncheckedLines: ['disk_free_limit.absolute = 9000000MiB'],
-      readyTimeoutSeconds: stretched(FAILING_SECONDS),
-    });
-    expect(await failingDeploy()).toMatch(
-      new RegExp(
-        `${BROKERS[0]}: .*has an alarm.* rabbit@${BROKERS[0]}: \\d+ MiB of disk are free, the limit is 9000000 MiB`,
-      ),
-    );
-    expect((await containers(BROKERS)).slice(1)).toEqual(before.slice(1));
+    const uncheckedLines = ['disk_free_limit.absolute = 9000000MiB'];
+    expect(await deployment.outputOf({ uncheckedLines })).toContain('clients cannot write: a disk alarm');
     // An alarm applies to the whole cluster.
     const { count } = traffic;
     const others = await Promise.all(BROKERS.slice(1).map(endpointOf));
@@ -127,10 +108,9 @@ describe('a setting that makes a node unready', () => {
     }
     expect(traffic.count).toBe(count);
 
-    deployment.change({ uncheckedLines: undefined, readyTimeoutSeconds: 600 });
+    deployment.change({ uncheckedLines: undefined });
     await deployment.mustApply();
     await traffic.goesOn();
-    await expectNoLoss('an alarm of one broker', traffic);
-    expect((await containers(BROKERS)).slice(1)).toEqual(before.slice(1));
+    await expectNoLoss('an alarm of all brokers', traffic);
   });
 });

@@ -245,8 +245,8 @@ describe('user data that is too large', () => {
   });
 
   it.each([
-    ['a broker', false, 230],
-    ['a broker that fetches a secret', true, 120],
+    ['a broker', false, 190],
+    ['a broker that fetches a secret', true, 80],
   ])(
     'of %s has the same files in one bundle and one line, to fit without a roll-out',
     (_, fetches, least) => {

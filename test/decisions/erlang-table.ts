@@ -38,6 +38,14 @@ export interface QueueFacts {
 export interface BrokerFacts {
   readonly cluster?: Hosts;
   readonly down?: Hosts;
+  /** Nodes that are connected, but whose calls time out. */
+  readonly hanging?: Hosts;
+  readonly drained?: Hosts;
+  readonly booting?: Hosts;
+  readonly suspended?: Hosts;
+  /** These two have a marker file of that name. */
+  readonly rejoining?: Hosts;
+  readonly minority?: Hosts;
   readonly store?: 'mnesia';
   readonly queue?: QueueFacts;
   /** These three are registered processes, with the members of their groups. */

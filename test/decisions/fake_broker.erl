@@ -37,6 +37,9 @@ answer(file, read_file, ["/etc/rabbitmq/definitions.json"]) -> {ok, iolist_to_bi
 answer(filelib, file_size, _) -> map_size(fact(previous, #{}));
 answer(file, read_file, ["/var/lib/rabbitmq/former" ++ _]) -> {ok, iolist_to_binary(json:encode(get(previous)))};
 answer(file, read_file, _) -> {ok, iolist_to_binary(json:encode(get(definitions)))};
+answer(filelib, is_file, ["/var/lib/rabbitmq/minority"]) -> is_among(minority);
+answer(file, read_file_info, ["/var/lib/rabbitmq/rejoining"]) ->
+  hd([{badrpc, timeout} || is_among(hanging)] ++ [{ok, info} || is_among(rejoining)] ++ [{error, enoent}]);
 answer(file, eval, _) -> ok;
 answer(global, trans, [_, Work]) -> put(locked, true), try Work() after erase(locked) end;
 answer(erpc, send_request, [_, Work]) -> Work();
@@ -47,7 +50,10 @@ answer(_, call, [Node, Module, Function, Arguments, _]) ->
 %% Nodes and Raft groups
 answer(rabbit, is_running, []) -> running([answer(erlang, node, [])]) =/= [];
 answer(rabbit, is_running, [Node]) -> running([Node]) =/= [];
-answer(rabbit, is_booting, []) -> false;
+answer(rabbit, is_booting, []) -> is_among(booting);
+answer(ranch, info, []) -> maps:from_list([{amqp, #{status => suspended}} || is_among(suspended)]);
+answer(rabbit_maintenance, status_local_read, [Node]) ->
+  hd([draining || lists:member(Node, hosts(fact(drained, <<>>)))] ++ [regular]);
 answer(rabbit, stop, []) -> record([stop, get(node)]);
 answer(rabbit_maintenance, Function, []) -> record([Function, get(node)]);
 answer(rabbit_nodes, all, []) -> hosts(fact(cluster, <<"abc">>));
@@ -57,7 +63,9 @@ answer(rabbit_node_monitor, _, _) -> {[], [], running(answer(rabbit_nodes, all, 
 answer(mnesia, system_info, _) -> [table];
 answer(mnesia, force_load_table, _) -> record([force_load]);
 answer(mnesia, _, []) -> ok;
-answer(ra, members, [{local, Id}]) -> answer(ra, members, [Id]);
+answer(ra, local_query, [Id, _]) -> hd([{timeout, Id} || is_among(hanging)] ++ [{ok, {0, false}, Id}]);
+answer(rabbit_queue_type_util, args_policy_lookup, _) -> undefined;
+answer(ra, members, [{local, Id}]) -> hd([{timeout, Id} || is_among(hanging)] ++ [answer(ra, members, [Id])]);
 answer(ra, members, [{Name, _} | _]) ->
   get(Name) =/= undefined andalso {ok, [{Name, Node} || Node <- hosts(get(Name))], Name};
 answer(ra, cast_aux_command, [Name, _]) -> put(Name, <<"abc">>), record([grow, Name]);
@@ -69,6 +77,7 @@ answer(rabbit_upgrade_preparation, _, []) ->
 %% The queue
 answer(rabbit_amqqueue, list, _) -> [q || field(type, none) =/= none];
 answer(rabbit_amqqueue, list_down, _) -> [];
+answer(rabbit_amqqueue, list_by_type, [rabbit_quorum_queue]) -> answer(rabbit_amqqueue, list_by_type, [quorum]);
 answer(rabbit_amqqueue, list_by_type, [Type]) -> [q || field(type, none) =:= atom_to_binary(Type)];
 answer(rabbit_amqqueue, list_local_mirrored_classic_without_synchronised_mirrors, []) ->
   [q || field(type, none) =:= <<"classic">>, field(syncedMirrors, <<>>) =:= <<>>];
@@ -79,7 +88,7 @@ answer(gen_server2, call, [_, stat, _]) -> {ok, field(lateMessages, 0), 0};
 answer(sys, get_state, _) -> {{q, 2, 3, 4, backing_queue, state}};
 answer(sys, Function, _) -> put(clock, fact(clock, 0) + field(secondsToSuspend, 0)), record([Function]);
 answer(backing_queue, depth, _) -> field(unacknowledged, 0);
-answer(Type, status, _) -> [status(Type, Node) || Node <- running(members())];
+answer(Type, status, _) -> [status(Type, Node) || Node <- running(members()) -- hosts(fact(hanging, <<>>))];
 answer(rabbit_quorum_queue, module_info, _) -> [{force_shrink_member_to_current_member, 2}];
 answer(rabbit_quorum_queue, force_shrink_member_to_current_member, _) -> record([force, q, get(node)]);
 answer(rabbit_quorum_queue, grow, [Node | _]) -> add_member(Node), [];
@@ -169,6 +178,9 @@ add_member(Node) -> update(members, iolist_to_binary([field(members, <<>>), word
 
 -spec remove_member(node()) -> ok.
 remove_member(Node) -> update(members, binary:replace(field(members, <<>>), word(Node), <<>>)), record([remove, Node]).
+
+-spec is_among(atom()) -> boolean().
+is_among(Fact) -> lists:member(answer(erlang, node, []), hosts(fact(Fact, <<>>))).
 
 -spec running([node()]) -> [node()].
 running(Nodes) -> Nodes -- hosts(fact(down, <<>>)).

@@ -5,6 +5,7 @@
 erl() { :; }
 rabbitmq-admission() { return "${admission:-0}"; }
 rabbitmq-minority() { :; }
+rabbitmq-expired() { [[ ${has_expired:-} ]]; }
 setpriv() { record start; }
 
 # Answers the query of `survey` to a port mapper.

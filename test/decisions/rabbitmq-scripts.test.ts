@@ -116,6 +116,7 @@ describeScript(nodeWith(), 'rabbitmq-generation is-outdated rabbit@b', [
 
 describeScript(nodeWith(), 'rabbitmq-generation adopt rabbit@b', [
   ['newer data never joins an older cluster', { ...DISK, ...RECOVERED, ...generation(8) }, 1, ''],
+  ['an unreadable generation is not adopted', { b: 'data', generation_b: '{error,emfile}' }, 1, ''],
   ['an empty node does', { b: 'data', ...generation(8) }, 0, '-generation, +rejoining'],
 ]);
 
@@ -178,6 +179,43 @@ describeScript(nodeWith('node'), 'rabbitmq-node may-stop', [
   ['the broker objects', { may_stop: 'behind\n75' }, 75, 'may_stop', 'behind'],
   ['a broker that hangs may not stop', { may_stop: 'Error: no answer' }, 69, 'may_stop'],
   ['one that is not running may', { may_stop: 'Error: not running at all' }, 0, 'may_stop'],
+  [
+    'one that could not rejoin may not',
+    { may_stop: 'Error', has_expired: 1 },
+    1,
+    'may_stop',
+    'renew it first',
+  ],
+]);
+
+const DRAINED = { why_closed: 'drained\n0' };
+const UNAPPLIED = '/run/brokers/unapplied';
+
+describeScript(nodeWith('node'), 'rabbitmq-node ready --wait 600', [
+  ['checks for alarms', { ...PEERS, a: 'data' }, 0, 'ready'],
+  ['unless they are ignored', { ...PEERS, a: 'data', IGNORE_ALARMS: 1 }, 0, 'ready_despite_alarms'],
+  ['waits for a boot', PEERS, WAITS, 'why_closed a'],
+  ['not for a drain by hand', DRAINED, 77, 'why_closed a', 'cause: drained\n'],
+  ['even if a file awaits a restart', { ...DRAINED, [UNAPPLIED]: 'restart /etc/a\n' }, 77, 'why_closed a'],
+  ['an interrupted roll-out resumes', { ...DRAINED, [UNAPPLIED]: 'restart rabbitmq\n' }, 1, 'why_closed a'],
+  ['passes beside a drained node', { ...DRAINED, a: 'data', b: 'data' }, 0, 'why_closed c, ready'],
+  ['waits for one that boots', { a: 'data', b: 'data' }, WAITS, 'why_closed c'],
+  ['or does not answer', { a: 'data', b: 'data', why_closed: 'Error' }, WAITS, 'why_closed c'],
+  ['names an expiry', { has_expired: 1, args: '--explain' }, 1, '', 'cause: certificate-expired\n'],
+]);
+
+describeScript(nodeWith('node'), 'rabbitmq-node reload', [
+  [
+    'leaves the files to a broker that has yet to start',
+    { reload: 'Error: not running at all' },
+    0,
+    'reload',
+  ],
+]);
+
+describeScript(nodeWith('node'), 'rabbitmq-node lost-by-restart', [
+  ['a stopped broker loses nothing', { lost_by_restart: 'Error: not running at all' }, 0, 'lost_by_restart '],
+  ['one that hangs may', { lost_by_restart: 'Error: no answer' }, 69, 'lost_by_restart '],
 ]);
 
 describeScript(nodeWith('node'), 'rabbitmq-node leave c', [

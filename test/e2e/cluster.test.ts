@@ -243,10 +243,8 @@ describe('a node that is about to be stopped', () => {
     expect(await script(other, 'may-stop')).toMatchObject({ code: 0, output: '' });
 
     expect(await script(late, 'drain')).toMatchObject({ code: 0, output: '' });
-    const maintenance = `has rabbit@${late} in maintenance: a restart ends that, or rabbitmq-upgrade revive\n`;
-    for (const host of [late, other]) {
-      expect(await script(host, 'ready', '--explain')).toMatchObject({ code: 1, output: maintenance });
-    }
+    expect(await script(late, 'ready', '--explain')).toMatchObject({ code: 77 });
+    expect(await script(other, 'ready', '--explain')).toMatchObject({ code: 0, output: '' });
     expect(await script(late, 'may-stop')).toMatchObject({ code: 0 });
     await must('docker', 'stop', '--time', '60', late);
     const { code, output } = await script(other, 'may-stop');

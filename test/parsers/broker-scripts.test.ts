@@ -131,8 +131,8 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     expect(await script('drain')).toMatchObject({ code: 0, stdout: '', stderr: '' });
     expect(await script('drain')).toMatchObject({ code: 0, stdout: '', stderr: '' });
     expect(await broker.exec('/opt/brokers/bin/rabbitmq-ready', '--explain')).toMatchObject({
-      code: 1,
-      stderr: 'has rabbit@broker-1 in maintenance: a restart ends that, or rabbitmq-upgrade revive\n',
+      code: 77,
+      stderr: 'cause: drained\nis in maintenance mode: rabbitmq-upgrade revive ends that\n',
     });
     expect(await script('may-stop')).toMatchObject({ code: 0 });
     expect((await broker.exec('rabbitmq-upgrade', 'revive')).code).toBe(0);

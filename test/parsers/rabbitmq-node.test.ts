@@ -190,7 +190,6 @@ describe('ready', () => {
     ['sees 1 of 3 nodes, not rabbit@n-2, rabbit@n-3', status(nodes(1)), 'n-2 --without n-3'],
     ['sees nodes that are not declared: rabbit@n-4', status(nodes(1, 2, 3, 4)), 'n-4'],
     ['n-3 is a ram node, declared is disc', status(ALL, `{nodes, [{ram, ${nodes(3)}}]}`), 'n-3'],
-    ['has rabbit@n-3 in maintenance', '(status_local_read, _) -> draining', 'n-3'],
     ['reports a network partition', status(ALL, CUT), 'n-3'],
     ['has an alarm, so that publishers are blocked: rabbit@n-3: unknown MiB of disk', alarms(3), 'n-3'],
   ])('reports that it %s, unless the host is ignored', async (why, answer, host) => {
@@ -241,6 +240,10 @@ describe('ready', () => {
     expect(output).toBe('has lost its memory monitor, as after running out of open files: restart it');
   });
 
+  it('reports the maintenance mode of a node whose listeners are open', async () => {
+    expect(await act('ready', ['(status_local_read, _) -> draining'])).toMatchObject({ code: 77 });
+  });
+
   it('reports only alarms that count', async () => {
     expect((await act('ready --without n-1', [alarms(1, 3)])).output).toMatch(/blocked: rabbit@n-3: [^;]+$/);
   });
@@ -271,7 +274,7 @@ describe('may-stop', () => {
 
   it.each([
     ['the others have everything', [QUEUE, queues(STREAM), offsets(5, 5, 0)], /^0 $/],
-    ['a queue can spare no member', [QUEUE, queues(quorum(1, 3))], /^0 $/],
+    ['a queue can spare no member', [QUEUE, queues(quorum(3))], /^0 $/],
     ['the metadata can spare no member', [suspect('store'), '(members, _) -> {ok, [a, b], a}'], /^0 $/],
     ['the metadata needs this member', [suspect('store')], /^75 q would lose its majority/],
     [

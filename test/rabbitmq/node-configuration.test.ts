@@ -30,18 +30,26 @@ describe('nodeConfigurationFiles', () => {
     ]);
   });
 
-  it('reloads the list of plugins, and restarts a node for everything else', () => {
+  it('reloads the list of plugins and the limits, and restarts a node for everything else', () => {
     const rest = nodeConfigurationFiles('cluster', NODE).filter(
       ({ path }) => !path.endsWith('20-cluster.conf'),
     );
-    expect(rest.map(({ onChange }) => onChange)).toEqual(['reload', 'restart', 'restart', 'restart']);
+    expect(rest.map(({ onChange }) => onChange)).toEqual([
+      'reload',
+      'restart',
+      'restart',
+      'reload',
+      'restart',
+    ]);
   });
 
   it("puts the user's lines last, checked against ours", () => {
     const all = Object.keys(files({ extraLines: ['frame_max = 80'] }));
     const paths = all.filter((path) => path.includes('conf.d'));
     expect(paths).toEqual(
-      ['10-cdktf-brokers', '20-cluster', '90-user'].map((name) => `/etc/rabbitmq/conf.d/zz-${name}.conf`),
+      ['10-cdktf-brokers', '11-limits', '20-cluster', '90-user'].map(
+        (name) => `/etc/rabbitmq/conf.d/zz-${name}.conf`,
+      ),
     );
     // The files of the official image, and other files that might be added to it.
     for (const name of ['10-defaults', '20-management_agent.disable_metrics_collector', '99-last', 'last']) {
@@ -105,14 +113,15 @@ describe('nodeConfigurationFiles', () => {
   });
 
   it('passes on limits and the log level', () => {
-    const text = files({
+    const all = files({
       memoryMiB: 1024,
       memoryWatermark: { relative: 0.5 },
       diskFreeLimit: { absoluteMiB: 512 },
       netTickTimeSeconds: 15,
       heartbeatSeconds: 30,
       logLevel: 'error',
-    })[own];
+    });
+    const text = Object.values(all).join('');
     expect(text).toContain('total_memory_available_override_value = 1024MiB\n');
     expect(text).toContain('vm_memory_high_watermark.relative = 0.5\n');
     expect(text).toContain('disk_free_limit.absolute = 512MiB\n');

@@ -4,8 +4,8 @@ import { platformIn, stack } from '../docker/fixture';
 import { errorOf } from '../error-of';
 import { certificateFor } from './certificates';
 import { documentOf, filesOf, oneNode } from './handles/declared';
+import { WAL_CONF_PATH } from '../../lib/rabbitmq/node-configuration';
 
-const OURS = '/etc/rabbitmq/conf.d/zz-10-cdktf-brokers.conf';
 const THEIRS = '/etc/rabbitmq/conf.d/zz-90-user.conf';
 
 function warningsOf(cluster: RabbitMqCluster): string {
@@ -96,5 +96,5 @@ it.each<[Partial<RabbitMqClusterOptions>, string]>([
   [{ memoryMiB: 1024, memoryWatermark: { relative: 0.3 } }, 'quorum_queue.wal_max_size_bytes = 33554432'],
   [{ memoryWatermark: { absoluteMiB: 308 } }, 'quorum_queue.wal_max_size_bytes = 33554432'],
 ])('fits the log of quorum queues below the watermark of %j, by the key of the series', (options, line) => {
-  expect(filesOf(oneNode(options))[OURS]?.match(/^.*wal_max.*$/gm)).toEqual([line]);
+  expect(filesOf(oneNode(options))[WAL_CONF_PATH]?.match(/^.*wal_max.*$/gm)).toEqual([line]);
 });

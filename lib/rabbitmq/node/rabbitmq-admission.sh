@@ -17,8 +17,10 @@ command=rabbitmq-node
 # Seconds to wait before giving advice, after a node with data has come or gone. It may just be booting.
 grace=20
 
+# Ends the script if the disk cannot be read, since that does not prove it empty.
 has() {
-  [[ $(find . -maxdepth 5 -path ./set-aside -prune -o "$@" -print -quit) ]]
+  found=$(find . -maxdepth 5 -path ./set-aside -prune -o "$@" -print -quit) || [[ $found ]] || exit
+  [[ $found ]]
 }
 
 # Raft lists its members in names.dets from the first boot on: once for the metadata, once for quorum queues.

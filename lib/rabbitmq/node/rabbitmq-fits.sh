@@ -1,5 +1,5 @@
 #!/bin/bash
-# Exits 1 when this node would raise an alarm after a restart with the declared limits. An alarm on one node
+# Exits 1 when this node would raise an alarm with the declared limits. An alarm on one node
 # blocks the publishers of all nodes.
 # $1: memoryMiB, or 0 for the machine's memory. MACHINE_MEMORY_MIB has the machine's next size, if that changes.
 # $2, $3: diskFreeLimit and memoryWatermark, each as {relative,SHARE} or {absolute,MIB}

@@ -15,13 +15,14 @@ set -euo pipefail
 
 cd /var/lib/rabbitmq
 file=$PWD/mnesia/generation
-own=$(cat "$file" 2>/dev/null) || own=0
+own=0
+[[ ! -e $file ]] || own=$(cat "$file")
 
 # Sets `theirs` to the generation of node $1. Only a node with this cluster's cookie answers.
 ask() {
   answer=$(LIMIT=20 /opt/brokers/bin/rabbitmq-eval "file:read_file(\"$file\")." "$1" 2>/dev/null) || return
   theirs=0
-  [[ ! $answer =~ \<\"([0-9]+) ]] || theirs=${BASH_REMATCH[1]}
+  [[ $answer == *enoent* ]] || { [[ $answer =~ \<\"([0-9]+) ]] && theirs=${BASH_REMATCH[1]}; }
 }
 
 is_outdated() {

@@ -1,20 +1,23 @@
 #!/bin/bash
 # Queries or changes the broker of this container: `rabbitmq-node ACTION [ARGUMENT...]`.
 #
-#   ready [OPTION...]         exits 0 when this node is healthy and sees the whole cluster
+#   ready [OPTION...]         exits 0 when this node is healthy and sees the whole cluster, and 77 when an
+#                             operator has drained it or suspended its listeners
 #     --wait SECONDS          gives the nodes time to accept AMQP connections and to see each other
 #     --explain               asks each missing node why it is missing, which takes a second per node
 #     --without HOST          ignores that host and its errors; may be repeated
 #   may-stop                  exits 0 for yes, 75 for not yet, 69 when the broker does not answer
+#   lost-by-restart           prints the limits that were relaxed by hand, and that a restart would revert
 #   drain                     sends clients and leaders of queues to other nodes
 #   settle                    spreads the leaders of queues over all nodes
 #   describe                  prints the release and how many queues this node leads
-#   reload                    applies a changed list of plugins, and imports the definitions again
+#   reload                    applies changed limits and plugins, and imports the definitions again
 #   declare                   creates declared objects and deletes removed ones, or prints the error
-#   drift                     prints how the broker differs from its definitions
+#   drift                     prints how the broker differs from its definitions and limits
 #   repair                    declares, and revokes permissions that declared users were given by hand
 #   vet FILE                  exits 3 when these definitions are impossible, or would implicitly lose messages
 #   ledger                    starts the record of managed objects; see `rabbitmq-remember`
+#   deployed                  records the policies that an earlier release has deployed
 #   stack ACTION FILE         applies the definitions of another stack; see `rabbitmq-stack`
 #   joined                    declares, then completes a change of members or an upgrade
 #   rejoin                    restores the queue replicas of a node that had lost its data
@@ -35,6 +38,12 @@ bin=/opt/brokers/bin action=${1:-}
 module=rabbitmq_${action//-/_}
 # Exists while this node has closed its listeners; see `rabbitmq_minority`.
 minority=/var/lib/rabbitmq/minority
+expired='the inter-node certificate has expired'
+
+# Connected nodes keep working after the expiry, but neither a tool nor a restarted node can connect to them.
+has_expired() {
+  $bin/rabbitmq-expired node 2>/dev/null
+}
 
 # Calls function $2 of `module` in the broker with the other arguments, for at most $1 seconds.
 # Sets `answer` and `code`. The code is 69 when the broker does not answer or the function crashes.
@@ -49,8 +58,15 @@ ask() {
     # `vet` accepts a broker that does not answer, but not a tool that was killed.
     [[ $? -le 128 || $action != vet ]] || code=137
     answer=$(grep -m 1 '^Error' <<<"$output" || tail -n 1 <<<"$output")
+    ! has_expired || answer=$expired
   fi
   ((code == 0))
+}
+
+# Succeeds if the last `ask` has found no Erlang node, as opposed to one that hangs.
+is_down() {
+  [[ $code == 69 && ($output == *'not running at all'* ||
+    $output == *'unable to connect to epmd'*'cannot connect to host/port'*) ]]
 }
 
 # Asks, prints the answer, and ends this script on a failure.
@@ -98,7 +114,9 @@ import() {
     [[ -z $answer ]] || echo "$answer"
     return
   fi
-  ((code == 2 || code == 3)) || answer="the definitions were rejected: $answer"
+  # A broker reads its files when it starts.
+  if [[ $1 == reload ]] && is_down; then return 0; fi
+  [[ $code == [23] || $answer == "$expired" ]] || answer="the definitions were rejected: $answer"
   fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
 }
 
@@ -114,8 +132,23 @@ fail_if_waiting() {
     fail_as "$(cat /run/brokers/cause 2>/dev/null || echo waiting)" "$answer"
 }
 
+# Succeeds if host $1 has closed its listeners on request. Sets `answer` to the cause.
+is_out_of_service() {
+  [[ ! -e /run/brokers/waiting ]] && $bin/rabbitmq-health 127.0.0.1 4369 && ask 15 why_closed "$1" && [[ $answer ]]
+}
+
+# Fails for the cause $1 of `why_closed`. A roll-out records its restart before it drains, and resumes it later.
+fail_out_of_service() {
+  local reason='has suspended its listeners: rabbitmqctl resume_listeners ends that'
+  [[ $1 != drained ]] || reason='is in maintenance mode: rabbitmq-upgrade revive ends that'
+  ! grep -qsx 'restart [a-z-]*' /run/brokers/unapplied || fail_as "$1" 'was drained for a restart that has not happened yet'
+  printf 'cause: %s\n%s\n' "$1" "$reason" >&2
+  exit 77
+}
+
 ready() {
-  local wait=0 explain='' without=()
+  local wait=0 explain='' without=() own=${RABBITMQ_NODENAME#*@} check=ready
+  [[ -z ${IGNORE_ALARMS:-} ]] || check=ready_despite_alarms
   # By the exit codes of `rabbitmq_ready`.
   local causes=([4]=network [5]=needs-restart [6]=configuration [75]=network)
   while shift; do
@@ -125,17 +158,26 @@ ready() {
       --without) without+=("$2") ;;
     esac
   done
-  # The AMQP listener opens last in a boot. Asking Erlang earlier only slows the boot of all nodes down.
+  ! has_expired || fail_as certificate-expired "$expired: renew it before any broker restarts"
+  $bin/rabbitmq-health "$own" || ! is_out_of_service "$own" || fail_out_of_service "$answer"
+  # The AMQP listener opens last in a boot. Polling Erlang earlier only slows the boot of all nodes down.
   for host in "${nodes[@]#*@}"; do
-    [[ $host != "${RABBITMQ_NODENAME#*@}" || ! -e $minority ]] || continue
+    [[ $host != "$own" || ! -e $minority ]] || continue
+    local asked=''
     until [[ $explain || " ${without[*]} " == *" $host "* ]] || $bin/rabbitmq-health "$host"; do
+      # A host that is out of service reports that itself.
+      if [[ ! $asked ]] && $bin/rabbitmq-health "$own"; then
+        asked=yes
+        ! is_out_of_service "$host" || break
+      fi
       ((SECONDS < wait)) || { fail_if_waiting && fail "$host does not accept AMQP connections yet"; }
       sleep 0.25
     done
   done
   fail_if_waiting
   # Nodes see each other some moments after they accept connections.
-  until ask 30 ready "${without[@]}" || ((code != 75 || SECONDS >= wait)); do sleep 0.25; done
+  until ask 30 "$check" "${without[@]}" || ((code != 75 || SECONDS >= wait)); do sleep 0.25; done
+  ((code != 77)) || fail_out_of_service "$answer"
   # The kernel accepts connections for a broker that hangs, but not for one that boots.
   ((code != 69)) ||
     fail_as "$($bin/rabbitmq-health && echo unresponsive || echo starting)" "the broker does not answer: $answer"
@@ -156,12 +198,22 @@ case $action in
   ready) ready "$@" ;;
   may-stop)
     ask "${LIMIT:-60}" may_stop && exit
-    case $code:$output in
-      # Stopping a broker that is not running is always safe. A broker that hangs may be part of a majority.
-      69:*'not running at all'* | 69:*'unable to connect to epmd'*'cannot connect to host/port'*) exit 0 ;;
-      69:*) answer="the broker does not answer: $answer" ;;
-    esac
+    # Stopping a broker that is not running is always safe. A broker that hangs may be part of a majority.
+    ! is_down || exit 0
+    [[ $answer != "$expired" ]] || fail "$expired, so the broker could not rejoin: renew it first"
+    ((code != 69)) || answer="the broker does not answer: $answer"
     echo "$answer" >&2 && exit "$code"
+    ;;
+  lost-by-restart)
+    if module=rabbitmq_limits ask 60 lost_by_restart "${STAGED_FILES:-}"; then
+      [[ -z $answer ]] || echo "$answer"
+    elif ! is_down; then
+      echo "the broker does not answer: $answer" >&2 && exit 69
+    fi
+    ;;
+  drift)
+    tell "${LIMIT:-900}" "$@"
+    module=rabbitmq_limits tell 60 kept
     ;;
   # A broker that is not up has nothing to drain.
   drain)

@@ -1,7 +1,15 @@
 #!/bin/bash
-# Prints a cause when the broker has fewer open files than a restart would give it.
-# Erlang reads that limit only at its start.
+# Prints a cause when the broker has fewer open files than a restart would give it, or when its write-ahead log
+# is too large for a lowered watermark. Both are read only at a start.
 set -euo pipefail
+
+# Up to twice the declared size still fits below the watermark, so such a change waits for the next restart.
+wal=/etc/rabbitmq/conf.d/zz-12-wal.conf
+if [[ -e $wal ]] && grep -qsF $wal /run/brokers/unapplied; then
+  read -r _ _ bytes <$wal
+  question="maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues)) =< 2 * $bytes."
+  [[ $(LIMIT=60 /opt/brokers/bin/rabbitmq-eval "$question" 2>&1) == true ]] || exec echo 'the size of the write-ahead log'
+fi
 
 for process in /proc/[0-9]*; do
   grep -qsazx boot "$process/cmdline" || continue

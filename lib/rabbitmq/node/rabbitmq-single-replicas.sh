@@ -1,6 +1,6 @@
 #!/bin/bash
 # Prints the durable queues that only one node of a cluster has, as `SingleReplicas.command` describes.
-# From RabbitMQ 3.12, it also lists the queues of a node that is down.
+# It also lists the queues of a node that is down.
 set -euo pipefail
 
 # Only RabbitMQ 3 has mirrors. Newer series keep the members of a quorum queue as a map.
@@ -13,7 +13,7 @@ question='NodesOf = fun(Queue) ->
         [node(Pid) || Pid <- [Leader | Mirrors], is_pid(Pid)]
     end
   end,
-  Durable = try rabbit_db_queue:get_all_durable() catch error:undef -> [] end,
+  Durable = try rabbit_db_queue:get_all_durable() catch error:undef -> ets:tab2list(rabbit_durable_queue) end,
   Queues = maps:from_list([{amqqueue:get_name(Each), Each} || Each <- Durable ++ rabbit_amqqueue:list()]),
   Found = [{lists:last(string:split(atom_to_binary(Node), "@")), <<Name/binary, " in vhost ", Vhost/binary>>}
     || length(rabbit_nodes:all()) > 1, Queue <- maps:values(Queues),

@@ -1,10 +1,25 @@
 #!/bin/bash
 # Exits 0 if clients can publish at this broker. Otherwise prints the causes, and says why not.
 # $1: the function of `rabbitmq_takes_writes.script`
+# $2: the script `rabbitmq-expired`, which hosts of earlier releases do not have
 set -euo pipefail
 bin=/opt/brokers/bin accepts=true
 
 $bin/rabbitmq-health || accepts=false
+if $accepts && bash -c "$2" rabbitmq-expired server; then
+  reason='the certificate has expired, so clients cannot open TLS connections'
+  if grep -qsx 'listeners.tcp = none' /etc/rabbitmq/conf.d/*.conf; then
+    printf '%s\n' 'cause: certificate-expired' "$reason" >&2
+    exit 1
+  fi
+  echo 'cause: certificate-expired' >&2
+  echo "$reason"
+fi
+# No tool can connect then. The open port shows that the nodes still are connected: a minority closes it.
+if $accepts && bash -c "$2" rabbitmq-expired node; then
+  echo 'cause: certificate-expired' >&2
+  exec echo "${reason:-clients can connect}; alarms and queues cannot be checked until the inter-node certificate is renewed"
+fi
 # Without a running Erlang node, the question would start the slow rabbitmqctl.
 if [[ ! -e /run/brokers/waiting ]] && { $accepts || $bin/rabbitmq-health 127.0.0.1 4369; } &&
   output=$(LIMIT=25 $bin/rabbitmq-eval "$1($accepts, ${ONLY_EXIT_CODE:-false})." 2>/dev/null); then

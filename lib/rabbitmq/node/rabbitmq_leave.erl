@@ -21,12 +21,21 @@ leave(Hosts, #{nodes := Nodes, load := Load}) ->
     false -> say("~s is not a member any more", [host_of(Node)]);
     true ->
       [check_empty(Queue) || Queue <- classic_queues(Leaving)],
-      rabbit:is_running(Node) andalso begin
-        Load(Node, ?MODULE_STRING),
-        %% The leaving nodes may still be declared here.
-        take_out(Node, Nodes -- Leaving)
+      case rabbit:is_running(Node) of
+        true ->
+          Load(Node, ?MODULE_STRING),
+          %% The leaving nodes may still be declared here.
+          take_out(Node, Nodes -- Leaving);
+        false -> check_replicated(Node)
       end
   end.
+
+%% A node that does not answer cannot hand over a replica.
+-spec check_replicated(node()) -> [].
+check_replicated(Node) ->
+  [fail(3, "~s does not answer, and has the only replica of queue ~ts: start it, or delete the queue",
+      [host_of(Node), name_of(Queue)])
+    || Type <- [quorum, stream], Queue <- rabbit_amqqueue:list_by_type(Type), info(Queue, members) =:= [Node]].
 
 %% Only the second list has the queues of nodes that are down.
 -spec classic_queues([node()]) -> [rabbitmq_node:queue()].

@@ -3,11 +3,13 @@
 %% 1. Every mirrored queue that this node leads has a mirror with all of its messages.
 %% 2. Quorum queues, streams and the metadata keep a majority of running members.
 %% 3. That majority has all that was committed when the check began, within two seconds.
+%% 4. No other node is still getting its replicas back after the loss of its data.
 %%
 %% A queue that can never spare a member does not count: it has one or two members, or no mirrors.
+%% Two members do count while a declared node is missing, since an empty node gives up its own before it starts.
 -module(rabbitmq_may_stop).
 -export([may_stop/2]).
--import(rabbitmq_node, [fail/3, name_of/1, info/2]).
+-import(rabbitmq_node, [fail/3, name_of/1, info/2, host_of/1]).
 
 -type replicated() :: {rabbitmq_node:queue(), Members :: [node()]}.
 -type by_name() :: #{{Vhost :: binary(), Name :: binary()} => replicated()}.
@@ -15,12 +17,24 @@
 -type progress() :: {node(), Written :: term(), Committed :: term()}.
 
 -spec may_stop([], rabbitmq_node:context()) -> term().
-may_stop([], _) ->
+may_stop([], #{nodes := Nodes}) ->
   rabbit:is_running() andalso begin
-    Replicated = replicated(),
+    Peers = [Node || Node <- Nodes, lists:member(Node, nodes())],
+    %% Comes first, so that a node that finishes meanwhile is among the members below.
+    lists:foreach(fun check_rejoined/1, Peers),
+    Replicated = replicated(case Nodes -- [node() | Peers] of [] -> 3; _ -> 2 end),
     not_yet("no mirror of queue ~ts has all of its messages", unsynchronised()),
     not_yet("~ts would lose its majority: a member on another node is not up", critical(Replicated)),
     not_yet("queue ~ts would wait for a member on another node that still catches up", behind(Replicated))
+  end.
+
+%% `rabbitmq-admission` creates the marker file, and the action `rejoin` removes it.
+-spec check_rejoined(node()) -> ok.
+check_rejoined(Node) ->
+  case rpc:call(Node, file, read_file_info, ["/var/lib/rabbitmq/rejoining"], 5000) of
+    {error, enoent} -> ok;
+    {ok, _} -> fail(75, "~s had lost its data, and is still getting its replicas back", [host_of(Node)]);
+    _ -> fail(75, "~s does not report whether it has all its replicas", [host_of(Node)])
   end.
 
 -spec not_yet(string(), [unicode:chardata()]) -> ok.
@@ -28,13 +42,13 @@ not_yet(_, []) -> ok;
 not_yet(Format, [Name]) -> fail(75, Format, [Name]);
 not_yet(Format, [Name | Others]) -> fail(75, Format ++ ", and ~b more", [Name, length(Others)]).
 
-%% Finds the quorum queues and streams that have a member here and can spare one.
--spec replicated() -> by_name().
-replicated() ->
+%% Finds the quorum queues and streams that have a member here, and at least `MinMembers` in all.
+-spec replicated(pos_integer()) -> by_name().
+replicated(MinMembers) ->
   maps:from_list([{{Vhost, Name}, {Queue, Members}}
     || Queue <- rabbit_amqqueue:list(),
        lists:member(amqqueue:get_type(Queue), [rabbit_quorum_queue, rabbit_stream_queue]),
-       Members <- [info(Queue, members)], length(Members) > 2, lists:member(node(), Members),
+       Members <- [info(Queue, members)], length(Members) >= MinMembers, lists:member(node(), Members),
        {_, Vhost, _, Name} <- [amqqueue:get_name(Queue)]]).
 
 -spec unsynchronised() -> [unicode:chardata()].

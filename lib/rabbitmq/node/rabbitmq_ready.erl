@@ -1,18 +1,26 @@
 %% Decides whether this node is healthy and sees the whole cluster. Reports the first rule that is broken:
 %%
-%% 1. The node sees every declared node, and no other.
+%% 1. The node is not in maintenance. It sees every declared node, and no other.
 %% 2. Every node has its declared type, disc or RAM.
-%% 3. No node is in maintenance, cut off, or under an alarm.
+%% 3. No node is cut off.
 %% 4. The node watches its memory, and runs the declared version.
 %% 5. Its members of streams run.
+%% 6. No node has an alarm.
 -module(rabbitmq_ready).
--export([ready/2, declared/2]).
--import(rabbitmq_node, [fail/3, name_of/1, info/2, node_of/1, host_of/1]).
+-export([ready/2, ready_despite_alarms/2, why_closed/2, declared/2]).
+-import(rabbitmq_node, [say/2, fail/3, name_of/1, info/2, node_of/1, host_of/1]).
 
 %% Ignores `Hosts` and their errors. Fails with 75 for missing nodes, which are worth waiting for.
 %% Fails with 4 for a fault of the network, with 5 if a restart helps, and with 6 if the code must change.
+%% Fails with 77 and the cause for a node in maintenance.
 -spec ready([string()], rabbitmq_node:context()) -> term().
-ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
+ready(Hosts, Context) ->
+  ready_despite_alarms(Hosts, Context),
+  check_alarms([node_of(Host) || Host <- Hosts]).
+
+-spec ready_despite_alarms([string()], rabbitmq_node:context()) -> term().
+ready_despite_alarms(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
+  rabbit:is_running() andalso is_drained(node()) andalso fail(77, "drained", []),
   Ignored = [node_of(Host) || Host <- Hosts],
   Status = try rabbit_db_cluster:cli_cluster_status() catch error:undef -> rabbit_mnesia:status() end,
   Running = lists:sort(proplists:get_value(running_nodes, Status, [])) -- Ignored,
@@ -21,18 +29,36 @@ ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
   [fail(1, "~s is a ~s node, declared is ~s: change_cluster_node_type changes it", [host_of(Node) | Types])
     || {Wrong, Types} <- [{InRam -- RamNodes, [ram, disc]}, {RamNodes -- InRam, [disc, ram]}],
        Node <- Wrong -- Ignored],
-  Drained = [Node || Node <- Running, State <- [rpc:call(Node, rabbit_maintenance, status_local_read, [Node], 5000)],
-    lists:member(State, [draining, drained])],
-  Drained =:= [] orelse
-    fail(1, "has ~s in maintenance: a restart ends that, or rabbitmq-upgrade revive", [listed(Drained)]),
   [fail(4, "reports a network partition", [])
     || {partitions, Partitions} <- Status, {Node, Others} <- Partitions,
        not lists:member(Node, Ignored), Others -- Ignored =/= []],
-  check_alarms(Ignored),
   check_memory_monitor(),
   check_version(Version),
   %% Streams come last: their members know of each other only in a whole cluster.
   check_streams(Ignored).
+
+%% Prints the cause if `Host` has closed its listeners on request, and not for a boot or in a minority.
+-spec why_closed([string()], rabbitmq_node:context()) -> term().
+why_closed([Host], _) ->
+  Node = node_of(Host),
+  lists:member(Node, [node() | nodes()]) andalso rabbit:is_running(Node) andalso
+    case is_drained(Node) of
+      true -> say("drained", []);
+      false -> is_suspended(Node) andalso say("listeners-suspended", [])
+    end.
+
+%% The status from before a restart lasts until the end of the boot.
+-spec is_drained(node()) -> boolean().
+is_drained(Node) ->
+  call(Node, rabbit, is_booting, []) =/= true andalso call(Node, rabbit_maintenance, status_local_read, [Node]) =:= draining.
+
+-spec is_suspended(node()) -> boolean().
+is_suspended(Node) ->
+  lists:member(suspended, [Status || #{status := Status} <- maps:values(call(Node, ranch, info, []))]) andalso
+    not call(Node, filelib, is_file, ["/var/lib/rabbitmq/minority"]).
+
+-spec call(node(), module(), atom(), [term()]) -> term().
+call(Node, Module, Function, Arguments) -> erpc:call(Node, Module, Function, Arguments, 5000).
 
 %% Fails while the last import has not ended well; see `rabbitmq_declare`.
 -spec declared([], rabbitmq_node:context()) -> true.

@@ -1,8 +1,9 @@
-%% Starts and stops plugins as `enabled_plugins` says, then imports the definitions.
+%% Applies changed limits, starts and stops plugins as `enabled_plugins` says, then imports the definitions.
 -module(rabbitmq_reload).
 -export([reload/2]).
 -import(rabbitmq_node, [fail/3]).
 -import(rabbitmq_declare, [apply_file/2]).
+-import(rabbitmq_limits, [apply_changed/0]).
 
 -define(PLUGINS, "/etc/rabbitmq/enabled_plugins").
 -define(STREAM_ADDRESS, "/etc/rabbitmq/conf.d/zz-30-stream.conf").
@@ -14,8 +15,20 @@ reload([], #{nodes := Nodes} = Context) ->
   %% Erlang caches a CA certificate for as long as a connection uses it, whatever the file says by then.
   whereis(ssl_manager) =:= undefined orelse ssl:clear_pem_cache(),
   set_stream_address(),
+  is_unapplied("limits.conf") andalso apply_changed(),
   is_unapplied(?PLUGINS) andalso set_plugins(),
-  lists:any(fun awaits_plugins/1, Nodes -- [node()]) orelse apply_file(all, Context).
+  can_import() andalso not lists:any(fun awaits_plugins/1, Nodes -- [node()]) andalso apply_file(all, Context).
+
+%% A node that boots or is in a minority may need this very reload, for a renewed certificate.
+%% A drained node must not get new queues. Another node imports the file then, or the end of the deploy does.
+-spec can_import() -> boolean().
+can_import() ->
+  rabbit:is_running() andalso begin
+    Members = rabbit_nodes:all(),
+    Running = [Node || Node <- [node() | nodes()], lists:member(Node, Members), rabbit:is_running(Node)],
+    Serving = [Node || Node <- Running, rabbit_maintenance:status_local_read(Node) =/= draining],
+    2 * length(Running) > length(Members) andalso (Serving =:= [] orelse lists:member(node(), Serving))
+  end.
 
 %% The stream plugin reads these settings whenever a client asks for a node.
 -spec set_stream_address() -> [ok].

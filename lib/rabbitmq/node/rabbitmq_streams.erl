@@ -20,7 +20,7 @@ replicate(Nodes) ->
     [{Queue, add_replica(Queue, Node)}
       || Queue <- rabbit_amqqueue:list_by_type(stream), Node <- missing(Queue, Nodes)]
   end),
-  Moving = [{Queue, lists:max([-1 | offsets(Queue, committed_offset, Members)])}
+  Moving = [{Queue, read_committed(Queue, Members)}
     || Queue <- rabbit_amqqueue:list_by_type(stream),
        Members <- [info(Queue, members)], Members -- Nodes =/= []],
   await(Deadline, fun() ->
@@ -75,11 +75,20 @@ missing(Queue, Nodes) ->
   Sorted = lists:sort([{erlang:phash2({name_of(Queue), Node}), Node} || Node <- Others]),
   [Node || {_, Node} <- lists:sublist(Sorted, max(0, Wanted - length(Nodes -- Others)))].
 
+-spec read_committed(rabbitmq_node:queue(), [node()]) -> integer().
+read_committed(Queue, Members) ->
+  Read = fun() -> offsets(Queue, committed_offset, Members) end,
+  %% A new replica causes an election.
+  [fail(1, "stream ~ts does not report its offset", [name_of(Queue)])
+    || _ <- retry(erlang:monotonic_time(second) + 30, fun() -> [unknown || Read() =:= []] end)],
+  lists:max(Read()).
+
 %% Returns whether a majority of the replicas on `Nodes` has reached the offset `Committed`.
 -spec is_copied(rabbitmq_node:queue(), integer(), [node()]) -> boolean().
 is_copied(Queue, Committed, Nodes) ->
   Offsets = offsets(Queue, offset, Nodes),
-  length([Offset || Offset <- Offsets, Offset >= Committed]) > length(Offsets) div 2.
+  Replicas = [Node || Node <- info(Queue, members), lists:member(Node, Nodes)],
+  length([Offset || Offset <- Offsets, Offset >= Committed]) > max(length(Offsets), length(Replicas)) div 2.
 
 -spec offsets(rabbitmq_node:queue(), offset | committed_offset, [node()]) -> [integer()].
 offsets(Queue, Key, Nodes) ->

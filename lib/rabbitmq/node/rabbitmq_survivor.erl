@@ -30,7 +30,8 @@ step("queues", Empty) ->
 local_members(Name) ->
   case is_pid(whereis(Name)) andalso ra:members({local, {Name, node()}}) of
     {ok, Members, _} -> [Node || {_, Node} <- Members];
-    _ -> []
+    false -> [];
+    _ -> fail(1, "~s does not report its members: try again", [Name])
   end.
 
 %% Lists the one node to shrink a group to. Lists none for a group with a majority, or without a replica.

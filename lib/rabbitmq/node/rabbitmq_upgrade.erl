@@ -1,7 +1,7 @@
 %% Finds what blocks an upgrade. `UpgradeCondition` in upgrades.ts explains the conditions.
 -module(rabbitmq_upgrade).
 -export([upgrade/2]).
--import(rabbitmq_node, [say/2, fail/3, name_of/1]).
+-import(rabbitmq_node, [say/2, fail/3, name_of/1, info/2]).
 
 %% A message and the objects that it concerns. Nothing is printed if there are none.
 -type finding() :: {string(), [atom() | unicode:chardata()]}.
@@ -73,10 +73,14 @@ is_set(Key, Queue) ->
 -spec has_worn_message(rabbitmq_node:queue()) -> boolean().
 has_worn_message(Queue) ->
   {Name, _} = amqqueue:get_pid(Queue),
-  case ra:local_query({Name, node()}, fun(State) -> lists:any(fun is_worn/1, messages(State)) end) of
-    {ok, {_, true}, _} -> true;
-    _ -> false
-  end.
+  lists:member(node(), info(Queue, members)) andalso
+    case ra:local_query({Name, node()}, fun(State) -> lists:any(fun is_worn/1, messages(State)) end) of
+      {ok, {_, IsWorn}, _} when is_boolean(IsWorn) -> IsWorn;
+      %% A drained node has stopped its member. The other nodes are checked too.
+      _ ->
+        rabbit_maintenance:status_local_read(node()) =/= draining andalso
+          fail(69, "queue ~ts does not report its redeliveries", [name_of(Queue)])
+    end.
 
 %% Reads the record `rabbit_fifo` of 3.10 to 3.13.
 -spec messages(tuple()) -> [term()].

@@ -3,10 +3,9 @@ import { LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
 import { evaluate } from '../support/broker';
 import { describeCut, describeLostDisks, expectTrueAdvice, Situation } from './advice';
+import { declareHealthIncidentSteps, FILL_MEMORY } from './rabbitmq-health-incidents';
 
 const state = 'out of service';
-/** Keeps 650 MiB in use, as a backlog would. The watermark is at 614 MiB. */
-const FILL_MEMORY = 'persistent_term:put(ballast, binary:copy(binary:copy(<<1>>, 1048576), 650)).';
 const BALLAST = '/var/lib/rabbitmq/ballast';
 
 /** Declares the steps that check the verdict and the advice of `status` for RabbitMQ's own faults. */
@@ -52,6 +51,8 @@ export function adviceSteps(life: LifeCycle): void {
     await check({ cause: 'disk-alarm', state, inject: fillDisk, byHand: deployWith({}) });
     await must('docker', 'exec', host(1), 'rm', BALLAST);
   });
+
+  declareHealthIncidentSteps(life);
 
   step('advises on a cut link', () => check(describeCut(host(1), [host(2)])));
 

@@ -1,0 +1,70 @@
+import { expect } from 'vitest';
+import { eventually, must } from '../../../scripts/command';
+import { LifeCycle } from '../contract/contract';
+import { step } from '../contract/step';
+import { evaluate } from '../support/broker';
+import { expectTrueAdvice } from './advice';
+
+const DATA = '/var/lib/rabbitmq';
+/** Keeps 550 MiB in use, as a backlog would. With the broker's own, that exceeds the watermark of 614 MiB. */
+export const FILL_MEMORY = 'persistent_term:put(ballast, binary:copy(binary:copy(<<1>>, 1048576), 550)).';
+
+/** Declares the steps that deploy to a cluster with an alarm, or with a drained host. */
+export function declareHealthIncidentSteps(life: LifeCycle): void {
+  const host = (number: number): string => `${life.cluster.group}-${number}`;
+  const listRestarts = () => life.site.restartsOf(life.cluster.servers);
+  const awaitStatus = (text: string): Promise<void> =>
+    eventually(text, 90, async () => {
+      expect(await life.cluster.fails('status')).toContain(text);
+    });
+
+  step('ends a health incident, a disk alarm, by a lower limit without a restart', async () => {
+    const { cluster } = life;
+    const before = await listRestarts();
+    const free = await must('docker', 'exec', host(1), 'df', '--output=avail', '-m', DATA);
+    await cluster.outputOf({ props: { diskFreeLimit: { absoluteMiB: Number(/\d+/.exec(free)) - 2048 } } });
+    await cluster.underTraffic('a disk alarm', async (traffic) => {
+      // The hosts share one file system.
+      await must('docker', 'exec', host(1), 'fallocate', '--length=4G', `${DATA}/ballast`);
+      await awaitStatus('lower diskFreeLimit, and deploy');
+      expect(await cluster.outputOf({ users: ['app', 'night'] })).toContain('clients cannot write');
+      await cluster.outputOf({ users: ['app'], props: {} });
+      await traffic.goesOn(2);
+    });
+    await cluster.succeeds('status');
+    await must('docker', 'exec', host(1), 'rm', `${DATA}/ballast`);
+    expect(await listRestarts()).toEqual(before);
+  });
+
+  step('fails a deploy at once in a health incident, a host drained by hand, but declares', async () => {
+    const { cluster } = life;
+    const before = await listRestarts();
+    await expectTrueAdvice(cluster, {
+      cause: 'drained',
+      state: 'degraded',
+      inject: () => evaluate(host(1), 'rabbit_maintenance:drain().'),
+      byHand: async () => {
+        await awaitStatus('2 of 3 healthy');
+        cluster.change({ users: ['app', 'day'] });
+        const { code, output } = await cluster.apply();
+        expect(code).toBe(1);
+        expect(output).toContain(`--host ${host(1)} -- rabbitmq-upgrade revive`);
+        expect(output).not.toContain('raise readyTimeoutSeconds');
+        expect(await evaluate(host(2), 'rabbit_auth_backend_internal:exists(<<"day">>).')).toBe('true');
+      },
+    });
+    await cluster.outputOf({ users: ['app'] });
+    expect(await listRestarts()).toEqual(before);
+  });
+
+  step('ends a health incident, a memory alarm on the last host to restart, by more memory', async () => {
+    const { cluster } = life;
+    await cluster.underTraffic('a memory alarm', async (traffic) => {
+      await evaluate(host(3), FILL_MEMORY);
+      await awaitStatus('raise memoryMiB');
+      await cluster.outputOf({ props: { memoryMiB: 2048 } });
+      await traffic.goesOn(2);
+    });
+    await cluster.succeeds('status');
+  });
+}
