@@ -59,7 +59,7 @@ export function caFiles(listeners: readonly HaproxyListenerConfig[]): readonly F
   });
 }
 
-/** Lists a warning for each certificate of `listeners` that is not valid today. */
+/** Lists a warning for each certificate of `listeners` that is not valid today, or expires soon. */
 export function dateWarnings(listeners: readonly HaproxyListenerConfig[]): readonly string[] {
   return listeners.flatMap(({ name, tls }) =>
     tls === undefined ? [] : (dateWarningOf(`tls.certificate of listener ${name}`, tls.certificate) ?? []),

@@ -40,6 +40,7 @@ export class Authority {
       this.certificate = this.openssl(
         'req',
         '-x509',
+        ...['-days', '730'],
         ...NEW_KEY,
         '-subj',
         `/CN=${source}`,

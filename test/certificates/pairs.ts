@@ -38,6 +38,7 @@ export class Pairs {
     openssl(
       'req',
       '-x509',
+      ...['-days', '730'],
       '-newkey',
       ...curve('P-256'),
       '-nodes',
@@ -78,7 +79,37 @@ export class Pairs {
     );
     openssl(
       ...['x509', '-req', '-in', request, '-CA', issuer.certificate, '-CAkey', issuer.key, `-${digest}`],
-      ...['-extfile', settings, '-out', files.certificate],
+      ...['-days', '365', '-extfile', settings, '-out', files.certificate],
+    );
+    return files;
+  }
+
+  /** Issues a certificate that expires at `end`. */
+  public issueUntil(name: string, end: Date, flaws: Flaws = {}): CertificateFiles {
+    const files = this.issue(name, flaws);
+    const [database, settings] = [`${files.key}.database`, `${files.key}.ca`];
+    writeFileSync(database, '');
+    writeFileSync(
+      settings,
+      `[own]\ndatabase=${database}\nrand_serial=yes\npolicy=names\n[names]\nCN=supplied\n`,
+    );
+    openssl(
+      ...[
+        'ca',
+        '-batch',
+        '-notext',
+        '-config',
+        settings,
+        '-name',
+        'own',
+        '-md',
+        'sha256',
+        '-outdir',
+        this.folder,
+      ],
+      ...['-in', `${files.key}.request`, '-cert', this.root.certificate, '-keyfile', this.root.key],
+      ...['-startdate', '20200101000000Z', '-enddate', end.toISOString().replace(/[-:T]|\.\d+/g, '')],
+      ...['-extfile', `${files.key}.extensions`, '-out', files.certificate],
     );
     return files;
   }

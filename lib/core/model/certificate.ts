@@ -1,6 +1,7 @@
 import { createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { describeExpiry, findFirstToExpire } from './certificate-expiry';
 import { ErrorSubject, ValidationError } from './errors';
 import { assertNoPlaceholder, assertSecret, ISecret } from './secret';
 import { PRIVATE_KEY_FORM, SecretForm } from './secret-form';
@@ -129,17 +130,18 @@ export function assertKeyFits(
 }
 
 /**
- * Returns a warning if the certificate is not valid today. An error would also block `destroy` and every
- * other stack of the app.
+ * Returns a warning if the certificate is not valid today, or it or its CA expires soon. An error would also
+ * block `destroy` and every other stack of the app.
  */
-export function dateWarningOf(option: string, pem: string | ISecret): string | undefined {
-  const certificate = knownCertificateOf(pem);
+export function dateWarningOf(option: string, pem: string | ISecret, authority = ''): string | undefined {
+  const [certificate, ...issuers] = knownChainOf(pem);
   if (certificate === undefined) return undefined;
-  const { validFrom, validTo } = certificate;
-  if (Date.parse(validTo) < Date.now()) return `${option} expired on ${validTo}: renew it`;
+  const { validFrom } = certificate;
   if (Date.parse(validFrom) > Date.now())
     return `${option} is not valid before ${validFrom}: deploy it after that date`;
-  return undefined;
+  const first = findFirstToExpire(certificate, [...issuers, ...knownChainOf(authority)]);
+  const expiry = describeExpiry(first === certificate ? option : `the CA of ${option}`, first.validTo);
+  return expiry === undefined ? undefined : `${expiry}: renew it`;
 }
 
 function keyIn(subject: ErrorSubject, option: string, file: string): KeyObject {

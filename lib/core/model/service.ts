@@ -316,3 +316,5 @@ export const SECRETS_DIRECTORY = '/etc/brokers/secrets';
 export const SCRIPTS_DIRECTORY = '/opt/brokers/bin';
 /** Path of the inter-node certificate and key. Adding or removing this file stops all hosts at once. */
 export const NODE_CERTIFICATE_PATH = '/etc/ssl/brokers/node.pem';
+/** Lists the certificates of a service for the script `certificates`, one a line. */
+export const CERTIFICATE_LIST_PATH = '/etc/brokers/certificates';

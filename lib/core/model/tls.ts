@@ -35,7 +35,8 @@ export interface NodeTls extends TlsOptions {
  * checked after it starts. The check needs `openssl` in the image. Valkey and proxies also run without it,
  * and the deploy then reports that it cannot check.
  *
- * An installed certificate that expires stops neither a server nor a deploy.
+ * Synth and `status` warn 30 days before a certificate expires. After that, open connections keep working.
+ * If hosts verify each other with it, none is restarted until it is renewed, which may stop all at once.
  */
 export interface ServerTlsOptions extends TlsOptions {
   /**

@@ -100,8 +100,9 @@ assert_names() {
 }
 
 # Hosts change one after the other, so changed and unchanged hosts must trust each other.
+# A deploy that stops them all at once sets FULL_STOP.
 assert_trust_meanwhile() {
-  has mutual && [ "$staged" ] && [ -e "$file" ] && [ -e "$authority" ] || return 0
+  has mutual && [ "$staged" ] && [ -z "${FULL_STOP:-}" ] && [ -e "$file" ] && [ -e "$authority" ] || return 0
   { verify "$pair" -partial_chain -trusted "$authority" -no_check_time &&
     verify "$file" -partial_chain -trusted "$staged$authority" -no_check_time; } ||
     reject 'hosts would not trust each other during the roll-out: deploy both CAs first, then the certificate'
@@ -139,6 +140,8 @@ check() {
 
 keep() {
   [ ! -e "$PREVIOUS$file" ] && is_in_service "$file" || return 0
+  # Going back to an expired certificate would help nobody.
+  openssl x509 -in "$file" -noout -checkend 0 >/dev/null || return 0
   for path in $authority $file; do
     mkdir -p "$PREVIOUS${path%/*}"
     (umask 077 && cp "$path" "$PREVIOUS$path.new" && mv "$PREVIOUS$path.new" "$PREVIOUS$path")

@@ -4,6 +4,7 @@ import { ISecret, secretPlaceholder } from '../model/secret';
 import { PRIVATE_KEY_FORM } from '../model/secret-form';
 import { renewableName } from '../model/secret-name';
 import {
+  CERTIFICATE_LIST_PATH,
   ChangeEffect,
   FileSpec,
   NODE_CERTIFICATE_PATH,
@@ -15,7 +16,6 @@ import { nodeScript } from '../node/script';
 
 /** Path of the CA certificate for inter-node traffic. */
 export const NODE_CA_PATH = '/etc/ssl/brokers/node-authority.pem';
-const LIST_PATH = '/etc/brokers/certificates';
 
 /**
  * What the check requires besides a valid server certificate:
@@ -91,7 +91,7 @@ export function withPairs(service: ServiceSpec, address: string, pairs: readonly
       ...service.files,
       ...pairs.flatMap(filesOf),
       // This mode keeps a deploy from delivering the list before the check.
-      { path: LIST_PATH, text: list, mode: '0444', owner: 'root', onChange: 'none' },
+      { path: CERTIFICATE_LIST_PATH, text: list, mode: '0444', owner: 'root', onChange: 'none' },
     ],
     secrets: [...service.secrets, ...pairs.flatMap(secretsOf)],
     scripts: [...service.scripts, nodeScript('certificates')],

@@ -49,8 +49,9 @@ export function checkTls(
   }
   if (betweenNodes !== undefined) assertNodeTls(subject, betweenNodes);
   return [
-    dateWarningOf('tls.certificate', tls.certificate),
-    betweenNodes && dateWarningOf('tls.betweenNodes.certificate', betweenNodes.certificate),
+    dateWarningOf('tls.certificate', tls.certificate, tls.authority),
+    betweenNodes &&
+      dateWarningOf('tls.betweenNodes.certificate', betweenNodes.certificate, betweenNodes.authority),
   ].filter((warning) => warning !== undefined);
 }
 

@@ -2,6 +2,7 @@ import { defined } from '../../core/model/options';
 import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { Fault, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { disrupt } from '../rules/safe-point';
+import { findExpiredForPeers, restartsForPeerCertificate } from './certificate-dates';
 import { changeIn, comparison, Difference, differenceIn, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto, renderFlush } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
@@ -73,7 +74,8 @@ export abstract class ContainerService implements IServiceControl {
     if (command === undefined) return '';
     return this.unlessEnded(async () => {
       await this.stage();
-      return this.requireWithOtherStacks(command, this.limit(name));
+      const variables = this.beforeFullStop === undefined ? [] : ['env', 'FULL_STOP=1'];
+      return this.requireWithOtherStacks([...variables, ...command], this.limit(name));
     });
   }
 
@@ -172,6 +174,21 @@ export abstract class ContainerService implements IServiceControl {
     // `ready` reports why a container does not start.
     if (what === 'files' && (await this.startup.onceStarted()) === undefined) return;
     await this.orPreviousCertificates(() => this.certificates(what));
+  }
+
+  public findExpiredCertificate(): Promise<string | undefined> {
+    return findExpiredForPeers(this.declared, async (command) => (await this.exec(command)).stdout);
+  }
+
+  /** Names an expired certificate between the hosts, if the declared files have none. */
+  private async findRenewal(): Promise<string | undefined> {
+    const expired = await this.findExpiredCertificate();
+    if (expired === undefined) return undefined;
+    await this.stage();
+    const remaining = await findExpiredForPeers(this.declared, (command) =>
+      this.requireAnswer(withStagedFiles(command), ASK_SECONDS),
+    );
+    return remaining === undefined ? expired : undefined;
   }
 
   private async certificates(action: string): Promise<string> {
@@ -308,14 +325,19 @@ export abstract class ContainerService implements IServiceControl {
         ({ onChange, deliveredTo }) => onChange === 'restart' && differing.paths.has(deliveredTo),
       );
     this.hasNewFiles = differing.paths.size > 0;
-    this.beforeFullStop = fullStop.length > 0 ? await this.engine.startedAt(this.container) : undefined;
+    const renewsExpired = this.hasNewFiles || differing.unapplied ? await this.findRenewal() : undefined;
+    const restartsToRenew =
+      renewsExpired !== undefined && (this.needsRestart || due || restartsForPeerCertificate(this.declared));
+    this.beforeFullStop =
+      fullStop.length > 0 || restartsToRenew ? await this.engine.startedAt(this.container) : undefined;
     return {
       presence: 'running',
       settings,
       current: differing.paths.size === 0 && !differing.unapplied && !due,
       fullStop,
-      ...(this.needsRestart && { needsRestart: true }),
-      ...(differing.unapplied && !this.hasNewFiles && { isUnconfirmed: true }),
+      ...defined({ renewsExpired }),
+      ...((this.needsRestart || restartsToRenew) && { needsRestart: true }),
+      ...(differing.unapplied && !this.hasNewFiles && renewsExpired === undefined && { isUnconfirmed: true }),
     };
   }
 

@@ -43,6 +43,8 @@ export interface GroupStatus {
   readonly partialOutage?: string;
   /** Why writes through some or all hosts fail, as data. @default none */
   readonly writeCauses?: readonly Cause[];
+  /** One sentence for each certificate that has expired. @default none */
+  readonly expiredCertificates?: readonly string[];
   /** What to do about its faults, the most urgent last. @default nothing */
   readonly nextSteps?: readonly NextStep[];
   readonly hosts: readonly HostStatus[];

@@ -2,6 +2,7 @@
 import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { Command } from '../../core/model/service';
+import { createDatesCommand } from '../agent/certificate-dates';
 import { DRIFT_SECONDS } from '../agent/drift';
 import { areBatched, Questionnaire } from '../agent/host-status';
 import { Question } from '../agent/status-query';
@@ -33,6 +34,7 @@ export function createQuestionnaire({ declared, hosts, services }: ReachedGroup)
       when: 'current',
     };
     return {
+      certificates: ask(createDatesCommand(service.declared), 'running'),
       ...(isServer && {
         writes: ask(operator?.takesWrites, 'running'),
         warnings: ask(operator?.warnings, 'healthy'),

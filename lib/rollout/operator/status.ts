@@ -1,11 +1,13 @@
 import { addMarkerFile, nameDataMarker } from '../../compatibility/marker-files';
 import { defined } from '../../core/model/options';
+import { parseExpiries } from '../agent/certificate-dates';
 import { recoveryOf } from '../agent/cluster-deploy';
 import { IO } from '../agent/console';
 import { GroupStatus, groupStatus } from '../agent/drift';
 import { areBatched } from '../agent/host-status';
 import { dataAdvice } from '../rules/identity-check';
 import { backupStatusOf, parseSidecarState } from './backup-status';
+import { addCertificateStatus } from './certificate-status';
 import { decideState, judgeWrites } from './cluster-state';
 import { findImageDifferences, listRunningImages } from './image-differences';
 import { ReachedGroup } from './reached-group';
@@ -38,7 +40,10 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   );
   const writes = judgeWrites(hosts, declared.operator?.takesWrites && writeAnswers);
   const { isUndecided: _, ...failures } = writes;
-  return {
+  const expiries = reports.flatMap(({ service: { declared: own }, status: { host, service }, answers }) =>
+    parseExpiries(own, answers['certificates']?.stdout ?? '').map((each) => ({ ...each, host, service })),
+  );
+  const whole = {
     ...status,
     state: decideState(hosts, writes),
     hosts,
@@ -47,6 +52,7 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
     ...(warnings.length > 0 && { warnings }),
     ...(imageDifferences.length > 0 && { imageDifferences }),
   };
+  return addCertificateStatus(whole, expiries);
 }
 
 /** Says what to do about missing data, and puts the roll-out into the next plan. */

@@ -37,6 +37,8 @@ export interface ServiceState {
   readonly needsRestart?: boolean;
   /** Whether it has all files from an earlier run, which did not see it healthy with them. @default false */
   readonly isUnconfirmed?: boolean;
+  /** Names an expired certificate between the hosts that the declared files renew. @default none */
+  readonly renewsExpired?: string;
 }
 
 /** Effect of a changed file, script or secret on its service, from weakest to strongest. */
@@ -197,6 +199,9 @@ export interface IServiceControl {
    * Checks the `files` of a service that may still be starting, or the `listeners` of a healthy one.
    */
   verify?(what: 'files' | 'listeners'): Promise<void>;
+
+  /** Names an expired certificate with which it and the other hosts verify each other. */
+  findExpiredCertificate?(): Promise<string | undefined>;
 
   /** Whether this service leads its group, so that it is better stopped last. */
   leads?(): Promise<boolean>;

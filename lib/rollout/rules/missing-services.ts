@@ -31,7 +31,7 @@ function mustStop(state: ServiceState): boolean {
 
 /**
  * Creates all services that are not running, in parallel, since this stops nothing.
- * First stops all services with a changed `full-stop` secret together. Nothing else takes a group down.
+ * First stops all services that need a full stop together. Nothing else takes a group down.
  * @returns the created services, and the failures with their reasons
  */
 export async function createMissing(run: Run, all: readonly Found[]): Promise<Made> {
@@ -56,10 +56,12 @@ function mayStopOthers({ host, state: { settings } }: Found, all: readonly Found
 async function stopAndCreate(run: Run, all: readonly Found[], stops: readonly Found[]): Promise<Made> {
   if (stops.length > 0) {
     const secrets = [...new Set(stops.flatMap(({ state }) => state.fullStop))].join(', ');
-    run.io.print(
-      `${run.group.name}: ${secrets} changes, and hosts with the old and the new value cannot work together: ` +
-        `${hostsOf(stops).join(', ')} stop now, all at the same time`,
-    );
+    const expired = stops.find(({ state }) => state.renewsExpired !== undefined)?.state.renewsExpired;
+    const reason =
+      expired === undefined
+        ? `${secrets} changes, and hosts with the old and the new value cannot work together`
+        : `${expired} has expired, so a host that restarts alone could not rejoin`;
+    run.io.print(`${run.group.name}: ${reason}: ${hostsOf(stops).join(', ')} stop now, all at the same time`);
     await inParallel(stops, (target) => ask(target, (service) => service.stop()));
   }
   const missing = all.filter((found) => stops.includes(found) || found.state.presence !== 'running');

@@ -1,4 +1,5 @@
 import { IGroupControl, RollOutError, RollOutIo } from './control';
+import { addFullStopForRenewal } from './expired-certificates';
 import { assertNoValueIsLost } from './kept-values';
 import { Found, Made, hasWork, createMissing, needsStop } from './missing-services';
 import { brokenOf, findOwnProblem } from './order';
@@ -21,12 +22,13 @@ async function applyChanges(run: Run): Promise<void> {
   const { group } = run;
   const unreachable = unreachableOf(group);
   const reached = targetsOf(group).filter(({ host }) => !unreachable.has(host));
-  const all = await inParallel(reached, async (target): Promise<Found> => {
+  const inspected = await inParallel(reached, async (target): Promise<Found> => {
     return { ...target, state: await ask(target, (service) => service.inspect()) };
   });
   // An unreachable host may still be running with the previous secret.
-  if (unreachable.size > 0 && all.some(({ state }) => state.fullStop.length > 0))
+  if (unreachable.size > 0 && inspected.some(({ state }) => state.fullStop.length > 0))
     throw new RollOutError([...unreachable.values()].join('\n'));
+  const all = addFullStopForRenewal(inspected);
   const changed = all.filter(hasWork);
   await assertNoValueIsLost(run, changed.filter(needsStop));
   // Checks first, so that a bad file costs nothing.

@@ -1,4 +1,5 @@
 import { MayStop, RollOutError } from './control';
+import { assertCanRejoin } from './expired-certificates';
 import { assertNoValueIsLost } from './kept-values';
 import { withProgress } from './progress';
 import { adviseLongerTimeout, describeTimeout, stillOpen } from './readiness';
@@ -34,6 +35,7 @@ export async function awaitSafetyChecks(
   stops: readonly Target[],
   isHealthy: (target: Target) => boolean,
 ): Promise<void> {
+  await assertCanRejoin(run, stops);
   await assertNoValueIsLost(run, stops, isHealthy);
   const waits = announcer(run, host);
   if (stops.filter(isServer).some(isHealthy)) {

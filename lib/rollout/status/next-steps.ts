@@ -16,6 +16,7 @@ export interface ProductAdvice extends Pick<ProductCommands, 'remedies'> {
 }
 
 const RESTARTS: readonly string[] = ['unresponsive', 'needs-restart'];
+const BESIDE_EXPIRY: readonly string[] = ['disk-full', 'host-unreachable', 'unreachable'];
 
 /** Lists the steps for the faults of `group`. The most urgent comes last. */
 export function chooseNextSteps(
@@ -35,7 +36,7 @@ export function chooseNextSteps(
   );
   // A host that cannot be asked may have the data that a recovery would give up.
   const safe = causes.filter(({ name }) => ofAccess.length === 0 || name !== 'needs-recovery');
-  const shown = [...ofAccess, ...removeExplained(safe)];
+  const shown = [...ofAccess, ...removeExplained(addExpiry(group, safe, product))];
   return [...Object.entries(ACCESS_REMEDIES), ...remedies].flatMap(([name, steps]) => {
     const own = shown.filter((cause) => cause.name === name);
     return steps.flatMap((step) =>
@@ -101,6 +102,19 @@ function findSurvivor(
   if (continuesAlone !== true || outage === undefined || host === undefined || others.length > 0) return [];
   const isEmpty = running.some(({ causes = [] }) => causes.some(({ name }) => name === 'waiting'));
   return isEmpty || hosts.every((each) => each.host === host) ? [] : [{ host, name: 'survivor' }];
+}
+
+/** An expired certificate can look like most common faults, and restarts or a recovery then do harm. */
+function addExpiry(
+  { expiredCertificates, hosts }: GroupStatus,
+  causes: readonly PlacedCause[],
+  { remedies = {} }: ProductAdvice,
+): readonly PlacedCause[] {
+  if (expiredCertificates === undefined) return causes;
+  const unrelated = causes.filter(
+    ({ name }) => (name in remedies && !(name in COMMON_REMEDIES)) || BESIDE_EXPIRY.includes(name),
+  );
+  return [...unrelated, { name: 'certificate-expired', host: hosts[0]?.host ?? '' }];
 }
 
 function removeExplained(causes: readonly PlacedCause[]): readonly PlacedCause[] {

@@ -49,6 +49,10 @@ export const COMMON_REMEDIES: Remedies = {
     { text: 'Once {hosts} can be reached again, start whatever has not started by itself', next: 'deploy' },
   ],
   unreachable: step('Bring back or replace {hosts}, which cannot be reached. Then deploy', 'deploy'),
+  'certificate-expired': step(
+    'Renew the expired certificate of {cluster}, and restart nothing before that. Then deploy',
+    'deploy',
+  ),
 };
 
 const checkAgain = (fix: string): readonly RemedyStep[] => step(`${fix}. Then check again`, 'status');

@@ -28,6 +28,7 @@ export function statusText(
       name,
       hosts,
       partialOutage,
+      expiredCertificates = [],
       drift = [],
       imageDifferences = [],
       uncompared,
@@ -38,6 +39,7 @@ export function statusText(
       ...(isVerbose ? serviceLines(hosts) : hostLines(hosts)),
       ...fitted(
         [
+          ...expiredCertificates,
           ...(partialOutage === undefined ? [] : [`some writes fail: ${partialOutage}`]),
           ...drift.map((line) => `differs: ${line}`),
           ...imageDifferences.map(describeImageDifference),

@@ -46,6 +46,7 @@ export function verdictOf(
     );
   const fails =
     groups.some(({ state, partialOutage }) => state === 'out of service' || partialOutage !== undefined) ||
+    groups.some(({ expiredCertificates }) => expiredCertificates !== undefined) ||
     hosts.some(({ problem }) => problem !== undefined) ||
     [...groups, ...required].some(({ uncompared }) => uncompared !== undefined);
   return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };

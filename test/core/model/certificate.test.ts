@@ -66,3 +66,21 @@ it.each([
 ])('compares the years %i to %i with today', (from, to, warning) => {
   expect(dateWarningOf('tls.certificate', authority.issue('mq', '', [from, to]).cert)).toBe(warning);
 });
+
+it.each([
+  ['2029-12-01', undefined],
+  ['2029-12-03', 'tls.certificate expires on Jan  1 00:00:00 2030 GMT, in less than 30 days: renew it'],
+])('warns 30 days before an expiry: on %s', (today, warning) => {
+  const { cert: expiring } = authority.issue('mq', '', [2020, 2030]);
+  vi.setSystemTime(today);
+  onTestFinished(() => void vi.useRealTimers());
+  expect(dateWarningOf('tls.certificate', expiring)).toBe(warning);
+});
+
+it('warns about a CA that expires before its certificate', () => {
+  vi.setSystemTime(Date.now() + 720 * 86_400_000);
+  onTestFinished(() => void vi.useRealTimers());
+  expect(dateWarningOf('tls.certificate', cert, authority.certificate)).toMatch(
+    /^the CA of tls.certificate expires on/,
+  );
+});

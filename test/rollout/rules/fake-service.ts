@@ -83,6 +83,8 @@ export class FakeService implements IServiceControl {
         settings,
         current,
         fullStop,
+        ...(this.has('expired') &&
+          !Object.values(declared.files).includes('expired') && { renewsExpired: 'the certificate' }),
         needsRestart: differing.some((path) => effectOf(path) === 'restart'),
         isUnconfirmed: differing.length === 0 && container.due.size > 0,
       };
@@ -206,6 +208,10 @@ export class FakeService implements IServiceControl {
       container.drained = true;
       await this.group.point();
     });
+  }
+
+  public findExpiredCertificate(): Promise<string | undefined> {
+    return Promise.resolve(this.has('expired') ? 'the certificate' : undefined);
   }
 
   public leads(): Promise<boolean> {

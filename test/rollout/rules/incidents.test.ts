@@ -149,6 +149,31 @@ describe('a kept value that a restart would lose', () => {
   });
 });
 
+describe('an expired certificate between the hosts', () => {
+  const FULL_STOP = ['a stop', 'b stop', 'c stop'];
+
+  it.each<[string, string, Record<string, string>, string[], string[]]>([
+    ['reloads, where the servers can', '/tls.json', {}, [], []],
+    ['a full stop, where they load it only at a start', '/tls.conf', {}, [], FULL_STOP],
+    ['a full stop, if one host restarts anyway', '/tls.json', { '/b/x.conf': '2' }, [], FULL_STOP],
+    ['a stop of the hosts that can be reached', '/tls.conf', {}, ['c'], ['a stop', 'b stop']],
+  ])('is renewed with %s', async (_, path, files, unreachable, stops) => {
+    const group = await deploy({ [path]: 'expired' });
+    group.unreachable = unreachable;
+    await group.declare({ files: { ...files, [path]: 'renewed' } }).failure();
+    expect(group.actions.filter((action) => /stop|restart/.test(action))).toEqual(stops);
+    expect(HOSTS.filter((host) => group.service(host).has('expired'))).toEqual(unreachable);
+  });
+
+  it('prevents restarts until it is renewed, but no reload', async () => {
+    const group = await deploy({ '/tls.conf': 'expired' });
+    await group.declare(RELOAD).run();
+    await expect(group.restart()).rejects.toThrow('a: not stopped, because the certificate has expired');
+    expect(await group.declare(RESTART).failure()).toContain('could not rejoin');
+    expect([group.stopped, listReloaded(group)]).toEqual([[], HOSTS]);
+  });
+});
+
 it.each<[readonly (readonly string[])[], boolean]>([
   [[[]], true],
   [[['starting'], ['waiting']], true],

@@ -25,8 +25,10 @@ mount_point() {
 }
 
 is_unmounted() {
-  [ ! -s "$id" ] && [ -s "$home/data-mount" ] && now=$(mount_point) || return 1
+  [ ! -s "$id" ] && [ -s "$home/data-mount" ] || return 1
   expected=$(cat "$home/data-mount")
+  # Without an answer, the service might start empty on the system disk.
+  now=$(mount_point) || return 0
   # A new disk may also be mounted closer to the data folder than the previous one was.
   case $now in "$expected" | "${expected%/}"/*) return 1 ;; esac
 }

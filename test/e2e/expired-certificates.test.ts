@@ -1,0 +1,65 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { must } from '../../scripts/command';
+import { stretched } from '../../scripts/time-limit';
+import { DeployedRow } from './contract/deployed-row';
+import { Product } from './contract/rows';
+import { LIMIT_MILLISECONDS } from './contract/step';
+import { slowDownTraffic } from './traffic/pace';
+
+const ADVICE = /Renew the expired certificate[^]*npx cdktf deploy local\s*$/;
+
+// The life cycles have no inter-node TLS, and adding it would cost as much as a new cluster.
+// The lifetime of the certificate must cover the first deploy. RocketMQ has no inter-node certificate.
+it.for<{ product: Product; seconds: number; stopsAll: boolean }>([
+  { product: 'zookeeper', seconds: 60, stopsAll: true },
+  { product: 'valkey', seconds: 75, stopsAll: true },
+  { product: 'rabbitmq', seconds: 150, stopsAll: false },
+  { product: 'kafka', seconds: 150, stopsAll: true },
+  { product: 'rocketmq', seconds: 150, stopsAll: false },
+])(
+  'ends the expiry of the certificates of $product with one deploy, and loses nothing',
+  { timeout: LIMIT_MILLISECONDS },
+  async ({ product, seconds, stopsAll }, { onTestFinished }) => {
+    slowDownTraffic(5);
+    const cluster = await DeployedRow.of(product, {
+      prefix: `e2e-expiry-${product}`,
+      subnet: '172.31.115.0/24',
+    });
+    onTestFinished(() => cluster.remove());
+    const { pairs, tls, servers } = cluster;
+    const hasInterNodeTls = product !== 'rocketmq';
+    const deployWith = (shown: typeof tls.shown): Promise<string> =>
+      cluster.outputOf({ tls: { ...tls, shown, ...(hasInterNodeTls && { betweenNodes: shown }) } });
+    const end = new Date(Date.now() + stretched(seconds * 1000));
+    await deployWith(pairs.issueUntil('expiring', end));
+
+    await cluster.underTraffic('an expiry', async (traffic) => {
+      expect(await cluster.succeeds('status', '--verbose')).toMatch(
+        /warning: the certificate of tls expires on/,
+      );
+      await sleep(Number(end) - Date.now() + 2000);
+      const status = await cluster.fails('status', '--verbose');
+      console.log(status);
+      expect(status).toMatch(/the certificate of tls expired on/);
+      expect(status).toContain(`${cluster.group} is degraded`);
+      expect(status).toContain('clients that verify TLS certificates cannot connect');
+      expect(status).toMatch(ADVICE);
+      await traffic.goesOn(2);
+      if (hasInterNodeTls) await expectNoRestart(cluster);
+
+      await must('docker', 'restart', servers.at(-1) ?? '');
+      expect(await cluster.fails('status')).toMatch(ADVICE);
+      const output = await deployWith(pairs.issue('renewed'));
+      console.log(output);
+      expect(output.includes('all at the same time')).toBe(stopsAll);
+      await traffic.goesOn(2);
+    });
+    expect(await cluster.shown()).toEqual(['renewed']);
+    expect(await cluster.succeeds('status')).not.toContain('expire');
+  },
+);
+
+async function expectNoRestart(cluster: DeployedRow): Promise<void> {
+  expect(await cluster.fails('restart', cluster.group)).toContain('has expired, so it could not rejoin');
+}
