@@ -53,7 +53,6 @@ export const RABBITMQ_REMEDIES: Remedies = {
   'import-unfinished': [
     { text: 'To apply the definitions of {cluster} again, and see any error', next: 'deploy' },
   ],
-  'certificate-expired': [{ text: 'Renew the expired certificate of {cluster}, and deploy', next: 'deploy' }],
   drained: [{ text: 'To end the maintenance mode of {hosts}', next: `${ON_HOST} rabbitmq-upgrade revive` }],
   'listeners-suspended': [
     { text: 'To resume the suspended listeners of {hosts}', next: `${ON_HOST} rabbitmqctl resume_listeners` },

@@ -33,9 +33,9 @@ export const CI = [
  * @type {readonly (readonly [RegExp, 'alone' | 'heavy' | 'cluster' | 'light'])[]}
  */
 export const LOADS = [
-  [/^soak\/(architectures|timed)\/|rejected-plan|company-network/, 'alone'],
+  [/^soak\/(architectures|timed)\/|rejected-plan|expired-certificates|company-network/, 'alone'],
   [/^(test\/(parsers|node|package)|simulator)\/|^test\/e2e\/(alicloud-|cdktn|scan|checker)/, 'light'],
-  [/kafka|rocketmq|expired-certificates|first-boots|power-cut|without-roll-out/, 'heavy'],
+  [/kafka|rocketmq|first-boots|power-cut|without-roll-out/, 'heavy'],
 ];
 
 /** Matches documentation. If only documentation changes, tests that do not read it still count as passed. */

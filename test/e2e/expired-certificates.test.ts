@@ -32,6 +32,7 @@ it.for<{ product: Product; seconds: number; stopsAll: boolean }>([
     const deployWith = (shown: typeof tls.shown): Promise<string> =>
       cluster.outputOf({ tls: { ...tls, shown, ...(hasInterNodeTls && { betweenNodes: shown }) } });
     const end = new Date(Date.now() + stretched(seconds * 1000));
+    cluster.change({ props: { readyTimeoutSeconds: stretched(seconds) } });
     await deployWith(pairs.issueUntil('expiring', end));
 
     await cluster.underTraffic('an expiry', async (traffic) => {
@@ -43,7 +44,7 @@ it.for<{ product: Product; seconds: number; stopsAll: boolean }>([
       console.log(status);
       expect(status).toMatch(/the certificate of tls expired on/);
       expect(status).toContain(`${cluster.group} is degraded`);
-      expect(status).toContain('clients that verify TLS certificates cannot connect');
+      expect(status).toMatch(/some writes fail: .*certificate/);
       expect(status).toMatch(ADVICE);
       await traffic.goesOn(2);
       if (hasInterNodeTls) await expectNoRestart(cluster);

@@ -7,7 +7,10 @@ import {
 } from '../../core/model/certificate-expiry';
 import { CERTIFICATE_LIST_PATH, Command } from '../../core/model/service';
 import { shProgram } from '../../core/node/program';
+import { Copy } from './copies';
 import { DeclaredService } from './request';
+import { Container, requireOutput } from './service-command';
+import { stageFiles, withStagedFiles } from './staged-check';
 
 type Service = Pick<DeclaredService, 'files'>;
 
@@ -69,18 +72,30 @@ export function parseExpiries(service: Service, output: string): readonly Certif
   });
 }
 
-/**
- * Names an expired certificate with which hosts verify each other.
- * @param run runs a command on the host, and returns its output. Is not called without such a certificate
- */
-export async function findExpiredForPeers(
-  service: Service,
-  run: (command: Command) => Promise<string>,
-): Promise<string | undefined> {
-  const command = createDatesCommand(service);
-  const hasAny = listCertificates(service).some(({ traits }) => traits.includes('mutual'));
+/** Names an expired certificate with which hosts verify each other. A container that is down has none. */
+export async function findExpiredForPeers({
+  engine,
+  container,
+  declared,
+}: Container): Promise<string | undefined> {
+  const command = createDatesCommand(declared);
+  const hasAny = listCertificates(declared).some(({ traits }) => traits.includes('mutual'));
   if (command === undefined || !hasAny) return undefined;
-  return parseExpiries(service, await run(command)).find((each) => each.isForPeers && hasExpired(each))?.name;
+  return nameExpired(declared, (await engine.exec(container, command)).stdout);
+}
+
+/** Names such a certificate if the declared `copies` have none that has expired. */
+export async function findRenewal(service: Container, copies: readonly Copy[]): Promise<string | undefined> {
+  const { engine, container, declared } = service;
+  const [command, expired] = [createDatesCommand(declared), await findExpiredForPeers(service)];
+  if (command === undefined || expired === undefined) return undefined;
+  await stageFiles(service, copies);
+  const output = requireOutput(await engine.exec(container, withStagedFiles(command)));
+  return nameExpired(declared, output) === undefined ? expired : undefined;
+}
+
+function nameExpired(service: Service, output: string): string | undefined {
+  return parseExpiries(service, output).find((each) => each.isForPeers && hasExpired(each))?.name;
 }
 
 /** Whether a service loads any certificate with which hosts verify each other only when it starts. */

@@ -49,8 +49,10 @@ export async function warnOfFailingWrites(
   for (let attempt = 1; ; attempt++) {
     const failure = await findWriteFailure(command, servers);
     if (failure === undefined) return [];
-    if (attempt === WRITE_ATTEMPTS)
-      return [[failure.text, ...adviseOnCauses(group, failure.causes)].join('\n  ')];
+    if (attempt === WRITE_ATTEMPTS) {
+      const advice = adviseOnCauses(group, failure.causes).join('\n  ');
+      return [`${failure.text}\n  ${advice || `To see what helps: npx cdktf-brokers status ${group.stack}`}`];
+    }
     await pause(RETRY_MILLISECONDS);
   }
 }

@@ -2,7 +2,7 @@ import { defined } from '../../core/model/options';
 import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { Fault, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { disrupt } from '../rules/safe-point';
-import { findExpiredForPeers, restartsForPeerCertificate } from './certificate-dates';
+import { findExpiredForPeers, findRenewal, restartsForPeerCertificate } from './certificate-dates';
 import { changeIn, comparison, Difference, differenceIn, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto, renderFlush } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
@@ -11,7 +11,7 @@ import { ReadyTimeout } from './ready-timeout';
 import { DeclaredSecret, DeclaredService } from './request';
 import { ASK_SECONDS, describeFailure, requireOutput } from './service-command';
 import { ServiceStartup, START_TIMEOUT_SECONDS } from './service-startup';
-import { STAGED, stagedCheck, withStagedFiles } from './staged-check';
+import { stagedCheck, stageFiles, withStagedFiles } from './staged-check';
 import { queryStatus, StatusQuery, StatusReply } from './status-query';
 
 /** Default timeout of a command that moves or imports data. */
@@ -73,22 +73,17 @@ export abstract class ContainerService implements IServiceControl {
     const command = stagedCheck(this.declared.operations, name);
     if (command === undefined) return '';
     return this.unlessEnded(async () => {
-      await this.stage();
+      await stageFiles(this, this.copies);
       const variables = this.beforeFullStop === undefined ? [] : ['env', 'FULL_STOP=1'];
       return this.requireWithOtherStacks([...variables, ...command], this.limit(name));
     });
-  }
-
-  private async stage(): Promise<void> {
-    const staged = this.copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
-    await copyInto(this.engine, this.container, staged);
   }
 
   /** Returns the lines of `ServiceOperations.lostByRestart`. @throws AgentError if it fails */
   public async listLostByRestart(): Promise<readonly string[]> {
     const { lostByRestart } = this.declared.operations;
     if (lostByRestart === undefined) return [];
-    if (this.hasNewFiles) await this.stage();
+    if (this.hasNewFiles) await stageFiles(this, this.copies);
     const command = this.hasNewFiles ? withStagedFiles(lostByRestart) : lostByRestart;
     const answer = await this.execWithOtherStacks(command, this.limit('lostByRestart'));
     return UNSUPPORTED.includes(answer.code) ? [] : requireOutput(answer).split('\n');
@@ -177,18 +172,7 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   public findExpiredCertificate(): Promise<string | undefined> {
-    return findExpiredForPeers(this.declared, async (command) => (await this.exec(command)).stdout);
-  }
-
-  /** Names an expired certificate between the hosts, if the declared files have none. */
-  private async findRenewal(): Promise<string | undefined> {
-    const expired = await this.findExpiredCertificate();
-    if (expired === undefined) return undefined;
-    await this.stage();
-    const remaining = await findExpiredForPeers(this.declared, (command) =>
-      this.requireAnswer(withStagedFiles(command), ASK_SECONDS),
-    );
-    return remaining === undefined ? expired : undefined;
+    return findExpiredForPeers(this);
   }
 
   private async certificates(action: string): Promise<string> {
@@ -325,7 +309,8 @@ export abstract class ContainerService implements IServiceControl {
         ({ onChange, deliveredTo }) => onChange === 'restart' && differing.paths.has(deliveredTo),
       );
     this.hasNewFiles = differing.paths.size > 0;
-    const renewsExpired = this.hasNewFiles || differing.unapplied ? await this.findRenewal() : undefined;
+    const renewsExpired =
+      this.hasNewFiles || differing.unapplied ? await findRenewal(this, this.copies) : undefined;
     const restartsToRenew =
       renewsExpired !== undefined && (this.needsRestart || due || restartsForPeerCertificate(this.declared));
     this.beforeFullStop =

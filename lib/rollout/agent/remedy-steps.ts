@@ -4,7 +4,7 @@ import { PlacedCause } from '../rules/control';
 import { NextStep } from './drift';
 import { DeclaredGroup } from './request';
 
-/** Lists the product's own advice for `causes`. Refers to `status` if it has none. */
+/** Lists the product's own advice for `causes`. */
 export function adviseOnCauses(
   { name: cluster, stack, operator }: DeclaredGroup,
   causes: readonly PlacedCause[],
@@ -13,7 +13,6 @@ export function adviseOnCauses(
     const own = causes.filter((cause) => cause.name === name);
     return remedy.flatMap((step) => fillInStep(step, own, stack, cluster));
   });
-  if (steps.length === 0) return [`To see what helps: npx cdktf-brokers status ${stack}`];
   return steps.map(({ text, command }) => `${text}: ${command}`);
 }
 

@@ -2,6 +2,7 @@ import { defined } from '../../core/model/options';
 import { shProgram } from '../../core/node/program';
 import { Fault, ReadyQuery } from '../rules/control';
 import { parseCauses } from './causes';
+import { findExpiredForPeers } from './certificate-dates';
 import { AgentError, CommandResult, lastLine, LIMIT_SECONDS, pause, problemOf, TIMED_OUT } from './engine';
 import { readyCommand } from './ready-command';
 import { hasTimedOut, ReadyTimeout } from './ready-timeout';
@@ -61,7 +62,7 @@ export class ServiceStartup {
         this.timeouts++;
         return `its health check did not answer within ${limitSeconds} s; last known state: ${this.lastState}`;
       }
-      const reason = answer.code === 0 ? undefined : await this.whyNotReady(answer);
+      const reason = answer.code === 0 ? undefined : await this.whyNotReady(answer, query);
       if (reason === undefined) this.fault = undefined;
       this.lastState = reason ?? 'healthy';
       return reason;
@@ -107,7 +108,7 @@ export class ServiceStartup {
     return engine.whyDown(container, declared.operations.failures);
   }
 
-  private async whyNotReady({ code, stderr }: CommandResult): Promise<string> {
+  private async whyNotReady({ code, stderr }: CommandResult, { waitSeconds }: ReadyQuery): Promise<string> {
     const down = await this.whyDown();
     if (down !== undefined) {
       this.fault = { ...UNEXPLAINED, causes: [{ name: 'crashing' }] };
@@ -117,6 +118,12 @@ export class ServiceStartup {
     if (stderr.includes(`No such container: ${this.service.container}`)) return 'is starting';
     // The scripts may be in place before the files that they read.
     if (!(await this.isStarted())) return 'is starting';
+    // Checks that wait are repeated often, and a last one follows them.
+    const expired = waitSeconds === undefined ? await findExpiredForPeers(this.service) : undefined;
+    if (expired !== undefined) {
+      this.fault = { ...UNEXPLAINED, causes: [{ name: 'certificate-expired' }] };
+      return `${expired} has expired, and must be renewed`;
+    }
     this.fault = { causes: parseCauses(stderr), isOutOfService: code === OUT_OF_SERVICE };
     return lastLine(stderr);
   }

@@ -2,10 +2,18 @@
 import { Command, ServiceOperations } from '../../core/model/service';
 import { shellQuote } from '../../core/node/container-options';
 import { shProgram } from '../../core/node/program';
+import { Copy, copyInto } from './copies';
+import { Container } from './service-command';
 
 /** Container folders for files that await their check: as delivered, and rendered with secrets. */
 export const STAGED = '/etc/brokers/staged';
 export const RENDERED = '/run/brokers/staged';
+
+/** Copies files below `STAGED`. The command that reads them also removes them. */
+export async function stageFiles({ engine, container }: Container, copies: readonly Copy[]): Promise<void> {
+  const staged = copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
+  await copyInto(engine, container, staged);
+}
 
 /** Returns a command that runs `command` with the rendered files in the folder `STAGED_FILES`. */
 export function withStagedFiles(command: Command): Command {

@@ -31,7 +31,7 @@ export function addCertificateStatus(status: GroupStatus, expiries: readonly Pla
     expiredCertificates: describeEach(expired),
     ...(status.state === 'healthy' && { state: 'degraded' }),
     ...(rejectsClients && {
-      partialOutage: [NO_NEW_CONNECTIONS, status.partialOutage ?? []].flat().join('; '),
+      partialOutage: status.partialOutage ?? NO_NEW_CONNECTIONS,
     }),
   };
 }

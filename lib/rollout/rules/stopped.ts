@@ -62,9 +62,7 @@ export async function assertHealthy(run: Run, stack: string): Promise<void> {
     ...[...stopped].map(sentenceOf),
   ];
   const fail = (text: string): never => {
-    const advice = adviceOf(run, stack, down);
-    // The advice for a cause may be the same command.
-    throw new RollOutError(text.endsWith(`status ${stack}`) ? text : `${text}\n${advice}`);
+    throw new RollOutError(`${text}\n${adviceOf(run, stack, down)}`);
   };
   if (down.length > 0)
     fail(
