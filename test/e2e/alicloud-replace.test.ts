@@ -52,6 +52,23 @@ it('protects a machine again that it has failed to replace, and succeeds the nex
   expect((await account.terraform('plan')).output).toContain('No changes.');
 });
 
+it('replaces a stopped machine, unless that would revert the instance type of another', async () => {
+  const { provider } = account.cloud;
+  const other = provider
+    .resources(INSTANCE)
+    .find(({ values }) => values['instance_name'] === 'prod-rabbitmq-1');
+  const declared = String(other?.values['instance_type']);
+  provider.change(INSTANCE, machine()?.id ?? '', { status: 'Stopped' });
+  provider.change(INSTANCE, other?.id ?? '', { instance_type: 'ecs.g8i.xlarge' });
+  expect((await account.brokers('replace', HOST, '--yes')).output).toMatch(
+    /Nothing was changed.*\n.*prod-rabbitmq-1: its instance type is ecs.g8i.xlarge/,
+  );
+  provider.change(INSTANCE, other?.id ?? '', { instance_type: declared });
+  const { code, output } = await account.brokers('replace', HOST, '--yes');
+  expect(code, output).toBe(0);
+  expect((await account.terraform('plan')).output).toContain('No changes.');
+});
+
 it('replaces one data disk without a roll-out, but rotates nothing there', async () => {
   const project = account.addProject();
   project.useNeighbours({ platform: 'dedicated', rollOut: false, deletionProtection: false });
