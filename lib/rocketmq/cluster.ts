@@ -18,7 +18,6 @@ import { ClientPort } from '../core/model/product';
 import { Problems } from '../core/model/problem-collector';
 import { renamedOption } from '../core/model/renamed-option';
 import { assertSecret, ISecret } from '../core/model/secret';
-import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
@@ -47,7 +46,7 @@ import { placeGroups } from './placement';
 import { assertRemotingPort, directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ } from './product';
 import { withoutKeyAsText } from './proxy-certificate';
-import { directMiB, JOINED } from './services';
+import { directMiB, GROUP_COMMANDS } from './services';
 import { RocketMqVersion } from './version';
 
 /** An odd number, of which two are a majority. */
@@ -318,12 +317,7 @@ export class RocketMqCluster
       name: this.hostGroupName,
       hosts: (this.hasWatcher ? this.hosts.watched() : this.hosts).specs(this.declared),
       readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
-      commandService: 'name-server',
-      limitSeconds: { joined: 1200, leave: 3600 },
-      joinedCommand: [JOINED],
-      degradedCommand: [JOINED, 'degraded'],
-      driftCommand: [JOINED, 'drift'],
-      leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
+      ...GROUP_COMMANDS,
     };
   }
 

@@ -25,6 +25,15 @@ import { RocketMqVersion } from './version';
 export const DATA_DIRECTORY = '/var/lib/rocketmq';
 /** The program that applies the declarations to the brokers. */
 export const JOINED = `${SCRIPTS_DIRECTORY}/rocketmq-joined`;
+/** The commands that act on a whole cluster. */
+export const GROUP_COMMANDS = {
+  commandService: 'name-server',
+  limitSeconds: { joined: 1200, leave: 3600 },
+  joinedCommand: [JOINED],
+  degradedCommand: [JOINED, 'degraded'],
+  driftCommand: [JOINED, 'drift'],
+  leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
+} as const;
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
 const CONFIGURATION = '/run/rocketmq';
