@@ -41,6 +41,7 @@ export const LAYER_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   // Applies a stack's declarations, through the management API or the platform's agent
   'lib/rabbitmq/agent': [
     'lib/core/model',
+    'lib/core',
     'lib/rabbitmq',
     'lib/rollout/rules',
     'lib/rollout/agent',
@@ -130,6 +131,7 @@ export const LAYER_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     'lib/core/model',
     'lib/core',
     'lib/compatibility',
+    'lib/rollout/rules',
     'lib/rollout/agent',
     'lib/rollout/operator',
   ],

@@ -12,11 +12,11 @@ const ADVICE = /Renew the expired certificate[^]*npx cdktf deploy local\s*$/;
 // The life cycles have no inter-node TLS, and adding it would cost as much as a new cluster.
 // The lifetime of the certificate must cover the first deploy. RocketMQ has no inter-node certificate.
 it.for<{ product: Product; seconds: number; stopsAll: boolean }>([
-  { product: 'zookeeper', seconds: 60, stopsAll: true },
-  { product: 'valkey', seconds: 75, stopsAll: true },
-  { product: 'rabbitmq', seconds: 150, stopsAll: false },
-  { product: 'kafka', seconds: 150, stopsAll: true },
-  { product: 'rocketmq', seconds: 150, stopsAll: false },
+  { product: 'zookeeper', seconds: 105, stopsAll: true },
+  { product: 'valkey', seconds: 135, stopsAll: true },
+  { product: 'rabbitmq', seconds: 210, stopsAll: false },
+  { product: 'kafka', seconds: 210, stopsAll: true },
+  { product: 'rocketmq', seconds: 210, stopsAll: false },
 ])(
   'ends the expiry of the certificates of $product with one deploy, and loses nothing',
   { timeout: LIMIT_MILLISECONDS },

@@ -19,8 +19,9 @@ time_in() {
 
 is_older() {
   [ "$(time_in "$on_data")" -lt "$(time_in "$on_system")" ] || return 1
-  # An empty disk is a new one, which the software fills from the other hosts.
-  [ -n "$(find "$data" -type f -print -quit)" ]
+  # An empty disk is a new one, which the software fills from the other hosts. An unreadable one may not be.
+  found=$(find "$data" -type f -print -quit) || return 0
+  [ -n "$found" ]
 }
 
 # Writes in place, which a full disk allows. The data disk comes first, so a power cut never leaves it behind.
