@@ -2,17 +2,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { must } from '../../scripts/command';
 import { stretched } from '../../scripts/time-limit';
+import { Pairs } from '../certificates/pairs';
 import { DeployedRow } from './contract/deployed-row';
 import { Product } from './contract/rows';
 import { LIMIT_MILLISECONDS } from './contract/step';
 import { slowDownTraffic } from './traffic/pace';
 
+const SUBNET = '172.31.115.0/24';
 const ADVICE = /Renew the expired certificate[^]*npx cdktf deploy local\s*$/;
 
 // The life cycles have no inter-node TLS, and adding it would cost as much as a new cluster.
 // The lifetime of the certificate must cover the first deploy. RocketMQ has no inter-node certificate.
-it.for<{ product: Product; seconds: number; stopsAll: boolean }>([
-  { product: 'zookeeper', seconds: 105, stopsAll: true },
+it.for<{ product: Product; seconds: number; stopsAll: boolean; hasNewCa?: true }>([
+  { product: 'zookeeper', seconds: 105, stopsAll: true, hasNewCa: true },
   { product: 'valkey', seconds: 135, stopsAll: true },
   { product: 'rabbitmq', seconds: 210, stopsAll: false },
   { product: 'kafka', seconds: 210, stopsAll: true },
@@ -20,20 +22,22 @@ it.for<{ product: Product; seconds: number; stopsAll: boolean }>([
 ])(
   'ends the expiry of the certificates of $product with one deploy, and loses nothing',
   { timeout: LIMIT_MILLISECONDS },
-  async ({ product, seconds, stopsAll }, { onTestFinished }) => {
+  async ({ product, seconds, stopsAll, hasNewCa }, { onTestFinished }) => {
     slowDownTraffic(5);
     const cluster = await DeployedRow.of(product, {
       prefix: `e2e-expiry-${product}`,
-      subnet: '172.31.115.0/24',
+      subnet: SUBNET,
     });
     onTestFinished(() => cluster.remove());
     const { pairs, tls, servers } = cluster;
+    const issuer = hasNewCa ? Pairs.within(SUBNET) : pairs;
+    if (hasNewCa) onTestFinished(issuer.remove.bind(issuer));
     const hasInterNodeTls = product !== 'rocketmq';
-    const deployWith = (shown: typeof tls.shown): Promise<string> =>
-      cluster.outputOf({ tls: { ...tls, shown, ...(hasInterNodeTls && { betweenNodes: shown }) } });
+    const deployWith = ({ authority }: Pairs, shown: typeof tls.shown): Promise<string> =>
+      cluster.outputOf({ tls: { authority, shown, ...(hasInterNodeTls && { betweenNodes: shown }) } });
     const end = new Date(Date.now() + stretched(seconds * 1000));
     cluster.change({ props: { readyTimeoutSeconds: stretched(seconds) } });
-    await deployWith(pairs.issueUntil('expiring', end));
+    await deployWith(pairs, pairs.issueUntil('expiring', end));
 
     await cluster.underTraffic('an expiry', async (traffic) => {
       expect(await cluster.succeeds('status', '--verbose')).toMatch(
@@ -51,12 +55,12 @@ it.for<{ product: Product; seconds: number; stopsAll: boolean }>([
 
       await must('docker', 'restart', servers.at(-1) ?? '');
       expect(await cluster.fails('status')).toMatch(ADVICE);
-      const output = await deployWith(pairs.issue('renewed'));
+      const output = await deployWith(issuer, issuer.issue('renewed'));
       console.log(output);
       expect(output.includes('all at the same time')).toBe(stopsAll);
       await traffic.goesOn(2);
     });
-    expect(await cluster.shown()).toEqual(['renewed']);
+    expect(await issuer.shownAt(await cluster.addresses(), cluster.row.tlsPorts)).toEqual(['renewed']);
     expect(await cluster.succeeds('status')).not.toContain('expire');
   },
 );
