@@ -76,17 +76,12 @@ describe('a single broker', () => {
   });
 });
 
-describe('a setting that makes the one broker unready', () => {
-  it('fails the deploy with the reason, and is taken back by another one; clients lose nothing', async () => {
+describe('a setting that raises an alarm on the one broker', () => {
+  it('ends the deploy with a warning, and is taken back by another one; clients lose nothing', async () => {
     const traffic = new SteadyTraffic(outputs, QUEUE);
     await traffic.goesOn();
     const lines = ['disk_free_limit.absolute = 9000000MiB'];
-    deployment.change({ userLines: lines, readyTimeoutSeconds: 40 });
-    const failed = await deployment.apply();
-    expect(failed.code).not.toBe(0);
-    expect(failed.output.replace(/[\s│]+/g, ' ')).toMatch(
-      new RegExp(`${BROKER}: .*MiB of disk are free, the limit is 9000000 MiB`),
-    );
+    expect(await deployment.outputOf({ userLines: lines })).toContain('clients cannot write: a disk alarm');
     deployment.change({ userLines: [], readyTimeoutSeconds: 120 });
     await deployment.mustApply();
     expect(await accepts(BROKER)).toBe(true);

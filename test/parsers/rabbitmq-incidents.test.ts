@@ -188,7 +188,7 @@ describe('a broker whose certificate has expired', () => {
   });
 
   it('names the inter-node certificate, must not stop, and takes the renewed one by a reload', async () => {
-    expect(await run(takesWrites)).toMatch(/^0 clients can connect; /);
+    expect(await run(takesWrites)).toBe('0 cause: certificate-expired\n');
     expect(await run([...operations.ready, '--explain'])).toMatch(/^1 cause: certificate-expired\n/);
     expect(await run(operations.mayStop)).toMatch(/^1 .* could not rejoin/);
     broker.copy({ [TLS_PATHS.node]: issue(2120) });

@@ -158,7 +158,8 @@ ready() {
       --without) without+=("$2") ;;
     esac
   done
-  ! has_expired || fail_as certificate-expired "$expired: renew it before any broker restarts"
+  ! has_expired ||
+    fail_as certificate-expired "$expired, so alarms and queues cannot be checked: renew it before any broker restarts"
   $bin/rabbitmq-health "$own" || ! is_out_of_service "$own" || fail_out_of_service "$answer"
   # The AMQP listener opens last in a boot. Polling Erlang earlier only slows the boot of all nodes down.
   for host in "${nodes[@]#*@}"; do

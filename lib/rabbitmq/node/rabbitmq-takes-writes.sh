@@ -18,7 +18,7 @@ fi
 # No tool can connect then. The open port shows that the nodes still are connected: a minority closes it.
 if $accepts && bash -c "$2" rabbitmq-expired node; then
   echo 'cause: certificate-expired' >&2
-  exec echo "${reason:-clients can connect}; alarms and queues cannot be checked until the inter-node certificate is renewed"
+  exit 0
 fi
 # Without a running Erlang node, the question would start the slow rabbitmqctl.
 if [[ ! -e /run/brokers/waiting ]] && { $accepts || $bin/rabbitmq-health 127.0.0.1 4369; } &&

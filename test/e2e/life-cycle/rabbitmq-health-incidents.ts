@@ -13,9 +13,11 @@ export const FILL_MEMORY = 'persistent_term:put(ballast, binary:copy(binary:copy
 export function declareHealthIncidentSteps(life: LifeCycle): void {
   const host = (number: number): string => `${life.cluster.group}-${number}`;
   const listRestarts = () => life.site.restartsOf(life.cluster.servers);
-  const awaitStatus = (text: string): Promise<void> =>
+  const awaitStatus = (text: string): Promise<string> =>
     eventually(text, 90, async () => {
-      expect(await life.cluster.fails('status')).toContain(text);
+      const status = await life.cluster.fails('status');
+      expect(status.replace(/\s+/g, ' ')).toContain(text);
+      return status;
     });
 
   step('ends a health incident, a disk alarm, by a lower limit without a restart', async () => {
@@ -45,9 +47,7 @@ export function declareHealthIncidentSteps(life: LifeCycle): void {
       inject: () => evaluate(host(1), 'rabbit_maintenance:drain().'),
       byHand: async () => {
         await awaitStatus('2 of 3 healthy');
-        cluster.change({ users: ['app', 'day'] });
-        const { code, output } = await cluster.apply();
-        expect(code).toBe(1);
+        const output = await cluster.errorOf({ users: ['app', 'day'] });
         expect(output).toContain(`--host ${host(1)} -- rabbitmq-upgrade revive`);
         expect(output).not.toContain('raise readyTimeoutSeconds');
         expect(await evaluate(host(2), 'rabbit_auth_backend_internal:exists(<<"day">>).')).toBe('true');
@@ -55,6 +55,22 @@ export function declareHealthIncidentSteps(life: LifeCycle): void {
     });
     await cluster.outputOf({ users: ['app'] });
     expect(await listRestarts()).toEqual(before);
+  });
+
+  step('resumes after a health incident, its own interrupted drain', async () => {
+    const { cluster } = life;
+    await cluster.underTraffic('an interrupted roll-out', async () => {
+      // A roll-out does this right before it stops a host.
+      const drain = 'echo restart rabbitmq >>/run/brokers/unapplied && /opt/brokers/bin/rabbitmq-drain';
+      await must('docker', 'exec', host(2), 'sh', '-c', drain);
+      await must('docker', 'exec', host(3), 'touch', `${DATA}/rejoining`);
+      await expect(must('docker', 'exec', host(2), '/opt/brokers/bin/rabbitmq-may-stop')).rejects.toThrow(
+        `${host(3)} had lost its data`,
+      );
+      await must('docker', 'exec', host(3), 'rm', `${DATA}/rejoining`);
+      expect(await cluster.outputOf({ users: ['app', 'late'] })).toContain(`${host(2)}: restarting`);
+    });
+    await cluster.succeeds('status');
   });
 
   step('ends a health incident, a memory alarm on the last host to restart, by more memory', async () => {

@@ -157,10 +157,16 @@ describe.each(Object.entries(PLATFORMS))('a diff on %s', (_, platform) => {
       synthesised(platform, 'rabbitmq', { props: { memoryMiB } }),
     );
     expect(newLines(before, after)).toEqual([
+      expect.stringContaining('quorum_queue.wal_max_size_bytes = 134217728'),
       '"memoryMiB": 2048',
       'total_memory_available_override_value = 2048MiB',
-      'quorum_queue.wal_max_size_bytes = 134217728',
     ]);
+  });
+
+  it("promises no restart for RabbitMQ's disk limit and watermark", () => {
+    const props = { diskFreeLimit: { absoluteMiB: 100 }, memoryWatermark: { relative: 0.8 } };
+    const changed = synthesised(platform, 'rabbitmq', { props });
+    expect(effectsOf(diff(synthesised(platform, 'rabbitmq'), changed))).toEqual([EFFECTS.noRestart]);
   });
 
   it('does not show the manifest', () => {
