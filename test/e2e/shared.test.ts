@@ -78,6 +78,17 @@ describe('stacks that share a RabbitMQ cluster', () => {
     await control('authenticate_user', 'clerk', PASSWORD);
   });
 
+  it('keeps a length that was raised by hand, until the printed command reverts it', async () => {
+    await control('set_policy', 'bounded', '^invoices$', '{"max-length":500}');
+    for (const stack of ['remote', 'billing'])
+      expect(await deployment.succeeds('repair', stack)).toContain('is 500, but the code declares 100.');
+    const { code, output } = await deployment.brokers('status', 'billing');
+    expect([code, output]).toEqual([3, expect.not.stringContaining('cdktf-brokers repair')]);
+    const command = /To revert it:\s+npx cdktf-brokers (.*)/.exec(output)?.[1];
+    await deployment.succeeds(...(await must('sh', '-c', `printf '%s\\n' ${command}`)).split('\n'));
+    expect(await control('list_policies')).toContain('{"max-length":100}');
+  });
+
   it('repairs nothing with a password that is missing, or is not deployed', async () => {
     onTestFinished(() => void (deployment.environment = { TF_VAR_password: PASSWORD }));
     deployment.environment = {};

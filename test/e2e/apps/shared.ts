@@ -24,7 +24,10 @@ export function declare(app: App, settings: SharedSettings): void {
     shipping: new TerraformStack(app, 'shipping'),
     remote: new TerraformStack(app, 'remote'),
   };
-  const declarers: Record<StackName, Pick<DeclaringConstruct, 'addQueue' | 'addExchange' | 'addUser'>> = {
+  const declarers: Record<
+    StackName,
+    Pick<DeclaringConstruct, 'addQueue' | 'addExchange' | 'addUser' | 'addPolicy'>
+  > = {
     local: cluster,
     billing: cluster.declareIn(stacks.billing),
     shipping: cluster.declareIn(stacks.shipping),
@@ -39,6 +42,7 @@ export function declare(app: App, settings: SharedSettings): void {
   for (const name of settings.owners) {
     const owner = declarers[name];
     const invoices = owner.addQueue('invoices').bindTo(owner.addExchange('shop', { type: 'topic' }), '#');
+    owner.addPolicy('bounded', { pattern: '^invoices$', definition: { 'max-length': 100 } });
     invoices.grantConsume(
       owner.addUser('clerk', { password: Secret.fromVariable(stacks[name], 'password') }),
     );

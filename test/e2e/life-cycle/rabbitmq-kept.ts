@@ -39,7 +39,7 @@ export function keptLimitStep(life: LifeCycle): void {
       await cluster.outputOf({ policies: { mail: { ...MAIL, ...(parse(line) as Partial<PolicyOptions>) } } });
 
       await raise(200_000);
-      const command = await readAdvice(cluster, /To revert it: npx cdktf-brokers (.*)/);
+      const command = await readAdvice(cluster, /To revert it:\s+npx cdktf-brokers (.*)/);
       await cluster.succeeds(...(await must('sh', '-c', `printf '%s\\n' ${command}`)).split('\n'));
       await cluster.succeeds('status');
     });
