@@ -212,7 +212,7 @@ describeScript(nodeWith([], HEALTHY), 'valkey-node lost-by-restart', [
     { maxmemory_a: 2 ** 33, '/etc/valkey/valkey.conf': confWith('4GB') },
     0,
     '',
-    "kept\tmaxmemory\t8192mb\t4096mb\t'maxmemory': '8192mb' (in settings)\tvalkey-cli -h a config set maxmemory 4096mb\n",
+    "kept\tmaxmemory\t8192mb\t4096mb\t'maxmemory': '8192mb' (in settings)\tvalkey-cli -h a config set maxmemory 4096mb\tdelete data\n",
   ],
   [
     'reads decimal units',
@@ -220,6 +220,13 @@ describeScript(nodeWith([], HEALTHY), 'valkey-node lost-by-restart', [
     0,
     '',
     '\t0\t5000000\t',
+  ],
+  [
+    'names the risk without eviction',
+    { maxmemory_a: 0, policy_a: 'noeviction', '/etc/valkey/valkey.conf': confWith(100, 'noeviction') },
+    0,
+    '',
+    '\tstop writes\n',
   ],
   ['does not guess for a silent server', { a: '' }, 69, ''],
   ['needs no answer before the start', { a: '', '/run/valkey/waiting': '' }, 0, ''],

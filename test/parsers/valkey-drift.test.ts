@@ -31,7 +31,8 @@ describe.each([
   ['maxmemory-policy', 'noeviction', 'allkeys-lru'],
 ])('a Valkey server whose %s was set to %s by hand', (name, running, declared) => {
   const revert = `valkey-cli -h 127.0.0.1 config set ${name} ${declared}`;
-  const kept = ['kept', name, running, declared, `'${name}': '${running}' (in settings)`, revert].join('\t');
+  const code = `'${name}': '${running}' (in settings)`;
+  const kept = ['kept', name, running, declared, code, revert, 'delete data'].join('\t');
   beforeEach(() =>
     output(`valkey-cli config set ${name} ${running}; valkey-cli debug populate 300 k 100000`),
   );

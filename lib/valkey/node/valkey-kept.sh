@@ -40,15 +40,17 @@ format_code() {
 
 # Prints a `kept` line for each value of this server that the file $1 would revert. Fails without an answer.
 list_kept() {
-  local name running deployed declared
+  local name running deployed declared risk='delete data'
+  [[ $(read_setting maxmemory-policy "$1") != noeviction ||
+    $(get_setting 127.0.0.1 maxmemory-policy) != noeviction ]] || risk='stop writes'
   for name in "${KEPT_SETTINGS[@]}"; do
     running=$(get_setting 127.0.0.1 "$name") && deployed=$(read_deployed "$name") &&
       declared=$(read_setting "$name" "$1") || return
     [[ $(decide_setting name="$name" running="$running" deployed="$deployed" declared="$declared") == keep ]] || continue
     declared=$(format_value "$declared")
     # Without -h, `cli` would go to the primary.
-    printf 'kept\t%s\t%s\t%s\t%s\t%s\n' "$name" "$(format_value "$running")" "$declared" \
-      "$(format_code "$name" "$running")" "valkey-cli -h $ADDRESS config set $name $declared"
+    printf 'kept\t%s\t%s\t%s\t%s\t%s\t%s\n' "$name" "$(format_value "$running")" "$declared" \
+      "$(format_code "$name" "$running")" "valkey-cli -h $ADDRESS config set $name $declared" "$risk"
   done
 }
 
@@ -62,7 +64,7 @@ assert_successor_keeps() {
     deployed=$(read_deployed "$name")
     [[ $(decide_setting name="$name" running="$running" deployed="$deployed" declared="$theirs") == apply ]] ||
       fail "$name was set to $(format_value "$running") by hand on the primary $(name_of "$1"), but is \
-$(format_value "$theirs") on $(name_of "$2"), so a hand-over could delete data. \
+$(format_value "$theirs") on $(name_of "$2"), so a hand-over could delete data or stop writes. \
 First deploy only this change: $(format_code "$name" "$running")" "$3"
   done
 }
