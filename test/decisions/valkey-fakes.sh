@@ -7,7 +7,6 @@
 id() { :; }
 kill() { false; }
 valkey-server() { :; }
-valkey-declared() { :; }
 valkey-hand-over() { record "hand over $1"; }
 valkey-trial() { TRIAL=/trial "${@:2}"; }
 

@@ -236,13 +236,15 @@ const COUNTERS = '/run/valkey/sync-counters';
 const SYNCING = {
   named_primary: 'b',
   a: `${replicaOf('b', 'down')} aof_last_write_status:ok`,
-  b: 'run_id:x sync_full:5 client_output_buffer_limit_disconnections:3',
+  b: 'role:master run_id:x sync_full:5 client_output_buffer_limit_disconnections:3',
 };
 
 describeScript(nodeWith([], SYNCING), 'valkey-node ready --explain', [
   ['names a loop of full syncs', { [COUNTERS]: 'x 3 2\n' }, 1, '', 'cause: sync-loop host-a 512mb\n'],
   ['also while it loads one', { a: `loading:1 master_sync_in_progress:1 ${SYNCING.a}` }, 1, '', 'sync-loop'],
   ['not while it loads its own file', { a: `loading:1 ${SYNCING.a}` }, 1, '', 'cause: starting'],
+  ['also if the primary is ignored', { args: '--without host-b' }, 1, '', 'sync-loop'],
+  ['passes if that primary is down', { args: '--without host-b', b: '' }, 0, ''],
   ['ignores earlier disconnections', { [COUNTERS]: 'x 3 3\n' }, 1, '', 'cause: waiting'],
   ['and the counters of another primary', { [COUNTERS]: 'y 9 9\n' }, 1, '', 'sync-loop'],
 ]);

@@ -4,7 +4,6 @@
 #   remember        records the settings and users that it has started with, unless its start has done so
 #   restart-cause   prints the changed settings that need a restart
 #   reload          gives it the changed settings, its users and its certificate
-#   keep-users      saves the users that were created by hand, for the next start
 #   drift           prints the users and settings of a server that differ from its files
 #   repair          reverts these, except for kept values, and prints them
 set -euo pipefail
@@ -104,21 +103,6 @@ apply_settings() {
       >/dev/null || fail 'the sentinel rejects its settings'
   fi
   install -m 600 "$CONF" "$COPIES/applied.conf"
-}
-
-remember() {
-  [[ -e $COPIES/applied.conf ]] || install -m 600 "$CONF" "$COPIES/applied.conf"
-  [[ -e $COPIES/declared-users ]] || declared_users >"$COPIES/declared-users"
-}
-
-# Sets `hand_made` to the users that were created by hand, and saves them unless the disk is full.
-# Counts a user as declared until a load has removed it, so that an interrupted reload keeps none.
-keep_users() {
-  remember
-  declared_users >>"$COPIES/declared-users"
-  hand_made=$(own acl list | without_users "$COPIES/declared-users") || fail "the $ROLE does not list its users"
-  [[ $hand_made == "$(cat "$HAND_MADE" 2>/dev/null)" ]] ||
-    { (umask 077 && echo "$hand_made" >"$HAND_MADE.new") && mv "$HAND_MADE.new" "$HAND_MADE"; } || true
 }
 
 load_users() {
@@ -225,8 +209,8 @@ revert() {
 }
 
 case ${1:-} in
-  remember | restart-cause | reload | keep-users | rejected | set-declared | differences | revert) "${1/-/_}" "${@:2}" ;;
+  remember | restart-cause | reload | rejected | set-declared | differences | revert) "${1/-/_}" "${@:2}" ;;
   drift) with_test_server differences ;;
   repair) with_test_server revert ;;
-  *) fail 'usage: valkey-declared remember|restart-cause|reload|keep-users|drift|repair' 64 ;;
+  *) fail 'usage: valkey-declared remember|restart-cause|reload|drift|repair' 64 ;;
 esac

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Functions that find the memory settings that were changed by hand, and that nothing may revert.
-# They start no test server, so they can also read the files for another image.
+# Functions for the changes by hand that are kept: memory settings, and undeclared users.
+# They start no test server, so they can also read the files for another image. The caller defines `own`.
 # shellcheck disable=SC2153
 
 readonly KEPT_SETTINGS=(maxmemory maxmemory-policy)
@@ -67,4 +67,20 @@ assert_successor_keeps() {
 $(format_value "$theirs") on $(name_of "$2"), so a hand-over could delete data or stop writes. \
 First deploy only this change: $(format_code "$name" "$running")" "$3"
   done
+}
+
+remember() {
+  [[ -e $COPIES/applied.conf ]] || install -m 600 "$CONF" "$COPIES/applied.conf"
+  [[ -e $COPIES/declared-users ]] || declared_users >"$COPIES/declared-users"
+}
+
+# Sets `hand_made` to the users that were created by hand, and saves them unless the disk is full.
+# Counts a user as declared until a load has removed it, so that an interrupted reload keeps none.
+keep_users() {
+  remember
+  declared_users >>"$COPIES/declared-users"
+  hand_made=$(ASK_SECONDS=60 own acl list | without_users "$COPIES/declared-users") ||
+    fail "the $ROLE does not list its users"
+  [[ $hand_made == "$(cat "$HAND_MADE" 2>/dev/null)" ]] ||
+    { (umask 077 && echo "$hand_made" >"$HAND_MADE.new") && mv "$HAND_MADE.new" "$HAND_MADE"; } || true
 }

@@ -73,7 +73,10 @@ server_ready() {
   fi
   [[ $(field aof_last_write_status "$info") == ok ]] || fail 'cannot write its append-only file'
   primary=$(elected) || primary=${follows:-$ADDRESS}
-  counts "$primary" || return 0
+  # A failing sync from a primary that answers is this replica's own problem. A roll-out must know of it,
+  # or it would wait for this replica before the primary gets the fix.
+  counts "$primary" || [[ $(field master_link_status "$info") == down &&
+    $(field role "$(ask "$primary" "$SERVER" info replication)") == master ]] || return 0
   [[ ${follows:-$ADDRESS} == "$primary" ]] ||
     fail_as waiting "takes $(name_of "${follows:-$ADDRESS}") for the primary, but the sentinels name $(name_of "$primary")"
   if [[ -n $follows ]]; then
@@ -171,7 +174,7 @@ before_stop() {
   local info address
   [[ ! -e $COPIES/waiting ]] || return 0
   info=$(ASK_SECONDS=60 own info replication) || fail 'the server does not answer'
-  /opt/brokers/bin/valkey-declared keep-users
+  keep_users
   [[ $(field role "$info") == master ]] || return 0
   for address in $(followers "$info" | cut -d ' ' -f 1); do assert_successor_keeps "$ADDRESS" "$address" 1; done
   /opt/brokers/bin/valkey-hand-over "$ADDRESS"
