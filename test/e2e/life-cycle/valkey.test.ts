@@ -13,6 +13,8 @@ import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
+import { unrelatedDriftSteps } from './unrelated-drift';
+import { incidentSteps } from './valkey-incidents';
 
 const [SERVER, SENTINEL] = [6380, 26_380];
 const NETWORK = IS_SOAK ? '172.31.94' : '172.26.75';
@@ -57,9 +59,11 @@ describeLifeCycle(
   (given) => {
     life = given;
     containerReplacementStep(life);
+    unrelatedDriftSteps(life);
     clientSteps();
     settingsStep();
     adviceSteps();
+    incidentSteps(life, { tellPrimary, roles });
     growthStep(life, {
       props: { hosts: 5 },
       added: /-it-[45]/,
