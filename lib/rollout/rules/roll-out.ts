@@ -39,6 +39,9 @@ async function applyChanges(run: Run): Promise<void> {
   if (changed.length > 0) await checkGroup(run, all, broken);
   const { made, failures } = await createMissing(run, all);
   if (failures.size + unreachable.size > 0) await changeOthers(run, all, { rolled, broken, made, failures });
+  // The unhealthy hosts may prevent the restarts, and so everything after them.
+  const isDegraded = broken.length > 0 || made.some(({ state }) => state.presence === 'down');
+  if (isDegraded && rolled.some(needsStop)) await declareWithoutUnhealthy(run, all);
   const rollOver = new RollOver(run, all, rolled, broken);
   const stopped = rolled.length > 0 && (await rollOver.roll(made));
   if (rolled.length === 0 || broken.length + made.length > 0) await declareWithoutUnhealthy(run, all);
@@ -73,6 +76,7 @@ async function changeOthers(
   try {
     if (changed.length > 0) {
       for (const reason of reasons) run.io.print(reason);
+      if (changed.some(needsStop)) await declareWithoutUnhealthy(without, others);
       await rollOver.roll(made);
     }
     await declareWithoutUnhealthy(without, others);

@@ -93,6 +93,15 @@ describe('the declarations of a group', () => {
     await group.failure();
     expect(group.printed.filter((line) => line.includes('declares'))).toEqual(lines);
   });
+
+  it.each(['hang', 'crash'])(
+    'are applied even if a %s prevents the restarts of the same deploy',
+    async (word) => {
+      const group = await deploy({ '/a/y.conf': word });
+      expect(await group.declare(RESTART).failure()).toContain('is not healthy');
+      expect(group.printed).toContain('group: b declares without a');
+    },
+  );
 });
 
 describe('a host that was drained by hand', () => {
