@@ -7,7 +7,7 @@ import { defined } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { Problems } from '../core/model/problem-collector';
 import { ISecret } from '../core/model/secret';
-import { privateFile } from '../core/model/server-service';
+import { privateFile, readableFile } from '../core/model/server-service';
 import { ChangeEffect, FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
 import { TopologyLink } from '../core/model/topology';
 import { pythonModule } from '../core/node/python-module';
@@ -235,7 +235,12 @@ export class ClusterHosts {
       files: [
         file('name-server.conf', text),
         cluster,
-        file('declared.json', declared.render(listRetention(this.props.settings)), 'none'),
+        // A readable file is delivered before any restart, which an unhealthy host may delay.
+        readableFile(
+          '/etc/rocketmq/declared.json',
+          declared.render(listRetention(this.props.settings)),
+          'none',
+        ),
       ],
       operations: { remember: [JOINED, 'remember'] },
       secrets: declared.secrets().map((secret) => ({ ...secret, onChange: 'none' })),

@@ -133,6 +133,7 @@ CASES: list[Case] = [
         Ends(0, "fixed: perm of topic t is 6, but the code declares 4"),
     ),
     ("it removes users, but no topic", after(DEGRADED, USER | DELETED, {}), Ends(0, "", "delete user app")),
+    ("a user waits for its password", after(DEGRADED, {}, declare("users", "new", secret="new")), UNCHANGED),
     ("it creates no topic", after(DEGRADED, {}, DELETED), UNCHANGED),
     ("it leaves a new cluster alone", lambda: Edited().deploy(USER, DEGRADED), UNCHANGED),
     (

@@ -111,10 +111,15 @@ def assert_known_to_all(offset: int) -> None:
         raise CommandError(f"the declarations have not reached {some(behind)}")
 
 
-def apply_users(broker: Connection, acls: set[kafka_acls.Acl]) -> None:
+def apply_users(broker: Connection, acls: set[kafka_acls.Acl], is_degraded: bool) -> None:
     unrotated = drift_lines.list_unrotated(DECLARED["users"])
     reverted = list(kafka_users.find_changed_passwords(broker, unrotated))
-    kafka_users.read(broker, DECLARED, acls).apply(broker)
+    users = kafka_users.read(broker, DECLARED, acls)
+    if is_degraded:
+        # The password of a new user arrives at this host's turn in the roll-out.
+        delivered = [each for each in users.declared if (cluster.SECRETS / each["secret"]).exists()]
+        users = users._replace(declared=delivered)
+    users.apply(broker)
     drift_lines.record_passwords(DECLARED["users"])
     ledger.tell(reverted)
 
@@ -132,11 +137,15 @@ def attempt(healthy: list[cluster.Member] | None = None) -> list[Topic] | Comman
         acls = kafka_acls.existing_acls(broker)
         entered = kafka_acls.ledger_in(acls)
         kafka_acls.create(broker, kafka_acls.marks_of(ENTRIES - entered))
-        apply_users(broker, acls)
+        apply_users(broker, acls, bool(healthy))
+        # Falling back to a default that the deploy has yet to raise would delete messages.
+        is_early = bool(healthy) and any(each.awaits_retention() for each in brokers)
         for topic in topics:
-            topic.apply(broker, DECLARED)
-        revert(brokers)
-        Deployed(broker).record(broker, DECLARED)
+            if not (is_early and topic.exposes_defaults()):
+                topic.apply(broker, DECLARED)
+        if not is_early:
+            revert(brokers)
+            Deployed(broker).record(broker, DECLARED)
         if not healthy:
             for topic in topics:
                 topic.add_partitions(broker)

@@ -45,6 +45,11 @@ class BrokerConfigs(NamedTuple):
     # Holds the properties that the broker has started with, or that a deploy has given it since.
     written: Mapping[str, str]
 
+    def awaits_retention(self) -> bool:
+        """Whether the broker has yet to get a default retention of the code, by a reload or a restart."""
+        given = self.defaults.given
+        return any(each.value_in(self.written) != each.value_in(given) for each in RETENTION.values())
+
 
 def is_operation(name: str) -> bool:
     """Checks whether a config belongs to a reassignment, which an operator may be running."""

@@ -61,6 +61,11 @@ class Topic(NamedTuple):
             key: value for key, value in wanted.items() if value != self.own.get(key) and key not in self.kept
         }
 
+    def exposes_defaults(self) -> bool:
+        """Whether its changes may put a default of the brokers into effect."""
+        changes = self.changes()
+        return None in changes.values() or "cleanup.policy" in changes
+
     def differences(self) -> Iterator[str]:
         if self.partitions == 0:
             yield f"topic {self.name} is missing"

@@ -6,7 +6,7 @@
 #   degraded   applies users, rules, the retention, and the settings of existing topics and groups to the running brokers
 #   drift      only prints how the brokers differ from the declarations
 #   remember   starts the ledger of a cluster that an earlier release has deployed
-import json, re, sys, time
+import json, os, re, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
@@ -198,6 +198,8 @@ def apply_degraded() -> None:
   if not any(remoting.topic_on(address, PROBE['name']) for address in brokers):
     return
   entered = rocketmq_ledger.read(brokers)
+  # The password of a new user arrives at this host's turn in the roll-out.
+  DECLARED['users'] = [user for user in DECLARED['users'] if os.path.exists(remoting.SECRETS + user['secret'])]
   before = [line for address in brokers for line in differences(address)]
   narrowed = provide_users(brokers, entered | entries)
   # Their entries stay, so that the next complete deploy removes them from the other brokers too.
