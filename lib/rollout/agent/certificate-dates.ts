@@ -9,7 +9,7 @@ import { CERTIFICATE_LIST_PATH, Command } from '../../core/model/service';
 import { shProgram } from '../../core/node/program';
 import { Copy } from './copies';
 import { DeclaredService } from './request';
-import { Container, requireOutput } from './service-command';
+import { Container } from './service-command';
 import { stageFiles, withStagedFiles } from './staged-check';
 
 type Service = Pick<DeclaredService, 'files'>;
@@ -90,8 +90,9 @@ export async function findRenewal(service: Container, copies: readonly Copy[]): 
   const [command, expired] = [createDatesCommand(declared), await findExpiredForPeers(service)];
   if (command === undefined || expired === undefined) return undefined;
   await stageFiles(service, copies);
-  const output = requireOutput(await engine.exec(container, withStagedFiles(command)));
-  return nameExpired(declared, output) === undefined ? expired : undefined;
+  const { code, stdout } = await engine.exec(container, withStagedFiles(command));
+  // The check of the files reports a failure that lasts.
+  return code === 0 && nameExpired(declared, stdout) === undefined ? expired : undefined;
 }
 
 function nameExpired(service: Service, output: string): string | undefined {

@@ -3,17 +3,21 @@
  * So a host that restarts cannot rejoin until all have the renewed certificate.
  */
 import { RollOutError } from './control';
-import { Found, needsStop } from './missing-services';
+import { Found, hasWork, needsStop } from './missing-services';
 import { Run, Target, ask, inParallel } from './targets';
 
-/** Adds a full stop to the services that renew an expired certificate, unless reloads can do it. */
+/**
+ * Adds a full stop to the services that renew an expired certificate, unless reloads can do it. One that was
+ * restarted after the expiry may keep exiting before it answers, so it follows the others of its name.
+ */
 export function addFullStopForRenewal(all: readonly Found[]): readonly Found[] {
   const renewing = all.filter(({ state }) => state.renewsExpired !== undefined);
   if (!renewing.some(needsStop)) return all;
   return all.map((found) => {
-    const { state } = found;
-    if (state.renewsExpired === undefined) return found;
-    return { ...found, state: { ...state, fullStop: [...state.fullStop, state.renewsExpired] } };
+    const { state, service } = found;
+    const name = renewing.find((each) => each.service.name === service.name)?.state.renewsExpired;
+    if (name === undefined || !hasWork(found)) return found;
+    return { ...found, state: { ...state, fullStop: [...state.fullStop, name] } };
   });
 }
 

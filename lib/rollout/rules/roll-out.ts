@@ -31,8 +31,12 @@ async function applyChanges(run: Run): Promise<void> {
   const all = addFullStopForRenewal(inspected);
   const changed = all.filter(hasWork);
   await assertNoValueIsLost(run, changed.filter(needsStop));
+  // A service that only follows the renewal of the others cannot answer.
+  const checked = changed.filter(
+    (found) => inspected.includes(found) || found.state.renewsExpired !== undefined,
+  );
   // Checks first, so that a bad file costs nothing.
-  const output = await inParallel(changed, (target) => ask(target, (service) => service.check()));
+  const output = await inParallel(checked, (target) => ask(target, (service) => service.check()));
   for (const text of new Set(output)) printLines(run, text);
   const rolled = changed.filter(({ state }) => state.fullStop.length === 0);
   const broken = rolled.length > 0 ? await brokenOf(run, all.filter(isKept)) : [];

@@ -174,6 +174,15 @@ describe('an expired certificate between the hosts', () => {
     expect(HOSTS.filter((host) => group.service(host).has('expired'))).toEqual(unreachable);
   });
 
+  it('is renewed in the same full stop on a host that exits before it answers', async () => {
+    const group = await deploy({ '/tls.conf': 'expired' });
+    const { instead } = group.service('c');
+    instead['inspect'] = () => ({ presence: 'running', settings: [], current: false, fullStop: [] });
+    instead['check'] = () => Promise.reject(new RollOutError('it was killed'));
+    await group.declare({ files: { '/tls.conf': 'renewed' } }).run();
+    expect([group.actions.slice(0, 3), group.remains]).toEqual([FULL_STOP, []]);
+  });
+
   it('prevents restarts until it is renewed, but no reload', async () => {
     const group = await deploy({ '/tls.conf': 'expired' });
     await group.declare(RELOAD).run();
