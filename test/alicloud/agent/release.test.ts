@@ -119,8 +119,8 @@ describe('a machine that Terraform is about to delete', () => {
   it('is drained and stopped while the others are healthy, when it is replaced', async () => {
     await end(1);
     // A host whose only problem is a missing peer is healthy, and has to wait for the others.
-    expect(machines.asked[0]).toBe('i-1: ready --without app-2');
-    expect(machines.asked).toContainEqual(expect.stringMatching(/^i-2: ready/));
+    expect(machines.asked[0]).toBe('i-1: env IGNORE_ALARMS=1 ready --without app-2');
+    expect(machines.asked).toContainEqual(expect.stringMatching(/^i-2: env IGNORE_ALARMS=1 ready/));
     expect(done()).toEqual(['i-1: may-stop', 'i-1: drain', `i-1: ${STOP}`]);
   });
 
