@@ -57,7 +57,7 @@ it('replaces a stopped machine, unless that would revert the instance type of an
   const other = provider
     .resources(INSTANCE)
     .find(({ values }) => values['instance_name'] === 'prod-rabbitmq-1');
-  const declared = String(other?.values['instance_type']);
+  const declared = other?.values['instance_type'] as string;
   provider.change(INSTANCE, machine()?.id ?? '', { status: 'Stopped' });
   provider.change(INSTANCE, other?.id ?? '', { instance_type: 'ecs.g8i.xlarge' });
   expect((await account.brokers('replace', HOST, '--yes')).output).toMatch(
