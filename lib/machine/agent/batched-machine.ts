@@ -40,9 +40,10 @@ export class BatchedMachine implements IMachine {
     if (options.input !== undefined) return this.machine.exec(command, options);
     const seconds = options.limitSeconds ?? LIMIT_SECONDS;
     const { jobs, results } = (this.next ??= this.createBatch());
-    const equal = jobs.findIndex((job) => job.command === command);
-    const index = equal === -1 ? jobs.push({ command, seconds }) - 1 : equal;
-    const result = (await results)[index];
+    const isOwn = (job: Job): boolean => job.command === command;
+    if (!jobs.some(isOwn)) jobs.push({ command, seconds });
+    const all = await results;
+    const result = all[jobs.findIndex(isOwn)];
     if (result === undefined) throw new AgentError(`the answer of ${this.name} is incomplete`);
     if (result.code !== TIMED_OUT) return result;
     return { ...result, stderr: `${result.stderr}\na command timed out after ${seconds} s` };
@@ -52,6 +53,8 @@ export class BatchedMachine implements IMachine {
     const jobs: Job[] = [];
     const results = setImmediate().then(async () => {
       this.next = undefined;
+      // Many commands contain the same script, and gzip finds a repetition only within 32 KiB.
+      jobs.sort((one, other) => (one.command < other.command ? -1 : 1));
       return (await Promise.all(this.split(jobs).map((part) => this.send(part)))).flat();
     });
     return { jobs, results };

@@ -78,7 +78,7 @@ describe('the status of groups that share machines', () => {
 
   beforeAll(() => {
     groups = (declareGroups('shared ECS') as GroupRequest[])
-      .filter(({ name }) => ['locks', 'cache'].includes(name))
+      .filter(({ name }) => ['orders', 'cache'].includes(name))
       .map((group) => ({ ...group, hosts: group.hosts.slice(0, 1) }));
   });
 
