@@ -9,9 +9,18 @@ import subprocess
 import kafka_cluster as cluster
 from kafka_cluster import BROKERS, CONTROLLERS, DECLARED
 from kafka_partitions import some
+from kafka_protocol import NODE_AUTHORITY, NODE_PAIR
 from node_command import UNCHANGED, CommandError, main, until
 
 STOP_SECONDS = 120
+TLS_PROPERTIES = [
+    "security.protocol=SASL_SSL",
+    "ssl.endpoint.identification.algorithm=",
+    "ssl.keystore.type=PEM",
+    f"ssl.keystore.location={NODE_PAIR}",
+    "ssl.truststore.type=PEM",
+    f"ssl.truststore.location={NODE_AUTHORITY}",
+]
 
 
 def leave(*hosts: str) -> None:
@@ -64,7 +73,7 @@ def features() -> None:
         return
     login = f'username="{DECLARED["innerUser"]}" password="{cluster.inner_password()}"'
     properties = [
-        "security.protocol=SASL_PLAINTEXT",
+        *(TLS_PROPERTIES if NODE_PAIR.exists() else ["security.protocol=SASL_PLAINTEXT"]),
         "sasl.mechanism=PLAIN",
         f"sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required {login};",
     ]
