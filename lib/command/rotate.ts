@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { secretNameOf } from '../core/model/secret-name';
 import { isSidecar } from '../core/model/sidecar';
+import { findPasswordUser } from '../rollout/agent/drift-lines';
 import { explainUnknownHosts, HostStatus } from '../rollout/agent/host-status';
 import { declarationsAgents, GroupAgent, groupAgents } from '../rollout/status/stack-agents';
 import { statusOfEach } from '../rollout/status/stack-status';
@@ -86,7 +87,7 @@ async function rotate(project: Project, secret: StackSecret, options: Replacemen
 /** Rotating a password that was changed by hand is the fix for that drift. */
 function matchPasswords({ uses }: StackSecret, groups: readonly GroupAgent[]): IsReplaced {
   return (cluster, difference) => {
-    const [, user] = /^(?:\S+: )?the password of user (.+?) was changed by hand/.exec(difference) ?? [];
+    const user = findPasswordUser(difference);
     if (user === undefined) return false;
     const { users = [] } = groups.find(({ request }) => request.name === cluster)?.request.operator ?? {};
     const secret = users.find(({ name }) => name === user)?.secret ?? secretNameOf('user', user);

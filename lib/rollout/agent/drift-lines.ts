@@ -40,6 +40,11 @@ export function parseDrift(lines: readonly string[], source: DriftSource): Drift
   };
 }
 
+/** Returns the user of an entry of `Drift.revertible`, if it reports a changed password. */
+export function findPasswordUser(difference: string): string | undefined {
+  return /^(?:\S+: )?the password of user (.+?) was changed by hand/.exec(difference)?.[1];
+}
+
 export function mergeDrift(parts: readonly Drift[]): Drift {
   return { revertible: parts.flatMap((part) => part.revertible), kept: parts.flatMap((part) => part.kept) };
 }

@@ -1,5 +1,6 @@
 import { ContainerService } from '../../../lib/rollout/agent/container-service';
 import { groupStatus, repair, SeenHosts } from '../../../lib/rollout/agent/drift';
+import { findPasswordUser } from '../../../lib/rollout/agent/drift-lines';
 import { HostStatus } from '../../../lib/rollout/agent/host-status';
 import { DeclaredGroup } from '../../../lib/rollout/agent/request';
 import { RollOutError, RollOutIo } from '../../../lib/rollout/rules/control';
@@ -93,6 +94,7 @@ describe('the drift of a group', () => {
     expect(drift[0]).toMatch(
       /^the password of user app .* will work again.*: npx cdktf-brokers rotate prod$/,
     );
+    expect([...drift, 'user app is missing'].map(findPasswordUser)).toEqual(['app', undefined]);
     expect((await repaired(hosts([{}], line, line, '').seen))[0]).toMatch(/works again.*rotate prod$/);
   });
 
