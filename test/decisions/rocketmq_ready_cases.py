@@ -7,7 +7,7 @@ from fake_node import Ends, Files, Json, Outcome, ignore
 from fake_rocketmq import FakeRocketMq, address_of, host_of
 
 COVERS = {
-    "rocketmq-node": "is_awaited standing serve_names serve_messages readmit",
+    "rocketmq-node": "is_awaited standing serve_names lags_behind serve_messages readmit",
     "rocketmq_remoting": "is_known",
 }
 YES, BEHIND, UNKNOWN = Ends(0), Ends(1, "still lacks messages"), Ends(1, "rocketmq-node readmit")
@@ -74,6 +74,9 @@ CASES: list[Case] = [
     ("its slave is ready with the whole log", run("ready", **SLAVE), YES),
     ("not if it is a byte behind", run("ready", **SLAVE, copied={2: 99}), BEHIND),
     ("unless the master is excluded", run("ready --without mq-1", **SLAVE, down=[1]), YES),
+    ("but not if that master answers", run("ready --without mq-1", **SLAVE, copied={2: 99}), BEHIND),
+    ("a master that is not excluded must answer", run("ready", **SLAVE, rejected=["replication"]), Ends(1)),
+    ("a host without a controller asks others", run("ready --without mq-1", host=2, controllers=1), YES),
     ("a name server is ready without controllers", run("ready", role="name-server", controllers=0), YES),
     (
         "a controller needs a leader",

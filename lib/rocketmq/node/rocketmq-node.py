@@ -52,6 +52,15 @@ def standing(without=()):
   if remoting.is_known(info, own, epoch) and not is_awaited(without):
     return info
 
+def lags_behind(master, without):
+  """A slave that cannot copy from a master that answers has a problem of its own, even if that host is excluded."""
+  try:
+    return not remoting.copied_to(GROUP, own_address())
+  except (OSError, Trouble):
+    if remoting.host_of(master) not in without:
+      raise
+    return False
+
 def serve_messages(without):
   own = own_address()
   for host, name_server in CLUSTER['nameServers'].items():
@@ -67,7 +76,7 @@ def serve_messages(without):
       raise Trouble('this copy of %s still lacks messages' % GROUP, cause='waiting')
     return
   master = remoting.master_of(GROUP)
-  if own != master and remoting.host_of(master) not in without and not remoting.copied_to(GROUP, own):
+  if own != master and lags_behind(master, without):
     raise Trouble('this slave of %s still lacks messages' % GROUP, cause='waiting')
 
 def serve(without):

@@ -218,10 +218,9 @@ def registered(name_server: str, group: str) -> Told:
   return dict(table.get(group, {}).get('brokerAddrs', {}))
 
 def controller(without: Collection[str] = ()) -> str:
-  """Returns the address of the leading controller."""
-  for host, address in CLUSTER['controllers'].items():
-    if host in without:
-      continue
+  """Returns the address of the leading controller. Asks excluded hosts only if no other has a controller."""
+  known = CLUSTER['controllers']
+  for address in [known[host] for host in known if host not in without] or known.values():
     try:
       leader = told(address, CONTROLLER_INFO).get('controllerLeaderAddress')
       if leader:
