@@ -42,6 +42,7 @@ export interface BrokerFacts {
   readonly hanging?: Hosts;
   readonly drained?: Hosts;
   readonly booting?: Hosts;
+  readonly exiting?: Hosts;
   readonly suspended?: Hosts;
   /** These two have a marker file of that name. */
   readonly rejoining?: Hosts;

@@ -27,6 +27,8 @@ call(Module, Function, Arguments) ->
 answer(erlang, apply, [Module, Function, Arguments]) -> call(Module, Function, Arguments);
 answer(erlang, node, []) -> fact(node, rabbit@a);
 answer(erlang, nodes, []) -> running(hosts(<<"bc">>));
+answer(erlang, whereis, [rabbit_outside_app_process]) -> hd([self() || is_among(minority)] ++ [undefined]);
+answer(init, get_status, []) -> {hd([stopping || is_among(exiting)] ++ [started]), started};
 answer(erlang, whereis, [Name]) -> get(Name) =/= undefined andalso self();
 answer(erlang, is_process_alive, _) -> field(isLeaderAlive, true);
 answer(erlang, spawn, _) -> erase(down), record([start]);
@@ -51,6 +53,7 @@ answer(_, call, [Node, Module, Function, Arguments, _]) ->
 answer(rabbit, is_running, []) -> running([answer(erlang, node, [])]) =/= [];
 answer(rabbit, is_running, [Node]) -> running([Node]) =/= [];
 answer(rabbit, is_booting, []) -> is_among(booting);
+answer(rabbit_boot_state, get, []) -> hd([booting || is_among(booting)] ++ [stopped]);
 answer(ranch, info, []) -> maps:from_list([{amqp, #{status => suspended}} || is_among(suspended)]);
 answer(rabbit_maintenance, status_local_read, [Node]) ->
   hd([draining || lists:member(Node, hosts(fact(drained, <<>>)))] ++ [regular]);

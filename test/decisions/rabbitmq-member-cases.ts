@@ -51,6 +51,12 @@ export const MEMBER_CASES: ErlangTables = {
     ['a node that stopped after a drain', { drained: 'b', down: 'b', failing: 'format' }, 0, ''],
     ['a node in a minority', { suspended: 'b', minority: 'b', failing: 'format' }, 0, ''],
   ],
+  'rabbitmq_ready:why_closed a': [
+    ['a stopped application', { down: 'a' }, 0, '', 'app-stopped'],
+    ['one that starts again', { down: 'a', booting: 'a', failing: 'format' }, 0, ''],
+    ['a shutdown', { down: 'a', exiting: 'a', failing: 'format' }, 0, ''],
+    ['a pause in a minority', { down: 'a', minority: 'a', failing: 'format' }, 0, ''],
+  ],
   'rabbitmq_upgrade:upgrade 4.0 no_drops': [
     ['no message would be dropped', quorum('abc'), 0, ''],
     ['a queue does not answer', { ...quorum('abc'), hanging: 'a' }, 69, '', 'does not report'],

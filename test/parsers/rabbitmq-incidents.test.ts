@@ -154,6 +154,7 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
   it.each([
     ['rabbitmqctl suspend_listeners', 'listeners-suspended'],
     ['rabbitmq-upgrade drain', 'drained'],
+    ['rabbitmqctl stop_app', 'app-stopped'],
   ])('does not wait after %s, and still reloads', async (command, cause) => {
     await runTool(command);
     expect(await run([...operations.ready, '--wait', '600'])).toContain(`77 cause: ${cause}\n`);

@@ -2,7 +2,7 @@
 # Queries or changes the broker of this container: `rabbitmq-node ACTION [ARGUMENT...]`.
 #
 #   ready [OPTION...]         exits 0 when this node is healthy and sees the whole cluster, and 77 when an
-#                             operator has drained it or suspended its listeners
+#                             operator has drained it, suspended its listeners or stopped its application
 #     --wait SECONDS          gives the nodes time to accept AMQP connections and to see each other
 #     --explain               asks each missing node why it is missing, which takes a second per node
 #     --without HOST          ignores that host and its errors; may be repeated
@@ -141,6 +141,7 @@ is_out_of_service() {
 fail_out_of_service() {
   local reason='has suspended its listeners: rabbitmqctl resume_listeners ends that'
   [[ $1 != drained ]] || reason='is in maintenance mode: rabbitmq-upgrade revive ends that'
+  [[ $1 != app-stopped ]] || reason='has stopped its application: rabbitmqctl start_app ends that'
   ! grep -qsx 'restart [a-z-]*' /run/brokers/unapplied || fail_as "$1" 'was drained for a restart that has not happened yet'
   printf 'cause: %s\n%s\n' "$1" "$reason" >&2
   exit 77
@@ -169,7 +170,10 @@ ready() {
       # A host that is out of service reports that itself.
       if [[ ! $asked ]] && $bin/rabbitmq-health "$own"; then
         asked=yes
-        ! is_out_of_service "$host" || break
+        if is_out_of_service "$host"; then
+          [[ $answer != app-stopped ]] || without+=("$host")
+          break
+        fi
       fi
       ((SECONDS < wait)) || { fail_if_waiting && fail "$host does not accept AMQP connections yet"; }
       sleep 0.25

@@ -41,11 +41,19 @@ ready_despite_alarms(Hosts, #{version := Version, ram_nodes := RamNodes, nodes :
 -spec why_closed([string()], rabbitmq_node:context()) -> term().
 why_closed([Host], _) ->
   Node = node_of(Host),
-  lists:member(Node, [node() | nodes()]) andalso rabbit:is_running(Node) andalso
-    case is_drained(Node) of
-      true -> say("drained", []);
-      false -> is_suspended(Node) andalso say("listeners-suspended", [])
+  lists:member(Node, [node() | nodes()]) andalso
+    case rabbit:is_running(Node) andalso {drained, is_drained(Node)} of
+      {drained, true} -> say("drained", []);
+      {drained, false} -> is_suspended(Node) andalso say("listeners-suspended", []);
+      false -> is_stopped(Node) andalso say("app-stopped", [])
     end.
+
+%% Rules out a boot, a shutdown, and Mnesia's handling of a partition, which has this process meanwhile.
+-spec is_stopped(node()) -> boolean().
+is_stopped(Node) ->
+  element(1, call(Node, init, get_status, [])) =:= started andalso
+    call(Node, erlang, whereis, [rabbit_outside_app_process]) =:= undefined andalso
+    call(Node, rabbit_boot_state, get, []) =:= stopped.
 
 %% The status from before a restart lasts until the end of the boot.
 -spec is_drained(node()) -> boolean().
