@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { AccessCause, findAccessProblem } from '../../rollout/agent/access-problem';
 import { AgentError, pause } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
 import { LargeInputs } from './large-inputs';
@@ -7,12 +8,17 @@ import { LargeInputs } from './large-inputs';
 const IN_PROGRESS: readonly string[] = ['Pending', 'Running', 'Scheduled', 'Stopping'];
 /** Extra time after a command's limit, in which the cloud must report the end. */
 const MARGIN_SECONDS = 60;
+/** The longest timeout of a command. */
+const MAX_TIMEOUT_SECONDS = 86_400;
 const POLL_MILLISECONDS = { first: 200, longest: 2000 };
 /** Temporary reasons for not running a command: Cloud Assistant is booting, upgrading or too busy. */
 const TEMPORARY =
   /^(ClientNotRunning|ClientNotResponse|ClientIsUpgrading|DeliveryTimeout|TaskConcurrencyLimit)/;
 /** How long to retry temporary failures on a machine that has booted. */
 const RETRY_SECONDS = 120;
+/** A command that has run for `after` seconds is still awaited if the API fails for up to `longest`. */
+const OUTAGE_SECONDS = { after: 300, longest: 900 };
+const OUTAGES: readonly (AccessCause | undefined)[] = ['cloud-unavailable', 'cloud-throttled'];
 /** Longest command in Base64 characters. The cloud takes 24 KB of a command that it does not save. */
 export const MAX_CONTENT = 24_000;
 
@@ -116,7 +122,7 @@ export class CloudAssistant {
       CommandContent: content,
       ContentEncoding: 'Base64',
       InstanceId: [instanceId],
-      Timeout: seconds,
+      Timeout: Math.min(seconds, MAX_TIMEOUT_SECONDS),
       TerminationMode: 'ProcessTree',
       KeepCommand: false,
       // Makes it safe to repeat the request after a lost answer.
@@ -125,13 +131,25 @@ export class CloudAssistant {
     return this.end(started.InvokeId ?? '', seconds);
   }
 
+  private async fetchResults(invocation: string, retrySeconds: number): Promise<Results> {
+    const deadline = Date.now() + retrySeconds * 1000;
+    for (;;) {
+      try {
+        return (await this.api.request('DescribeInvocationResults', { InvokeId: invocation })) as Results;
+      } catch (error) {
+        if (Date.now() >= deadline || !OUTAGES.includes(findAccessProblem(error)?.cause)) throw error;
+        await pause(POLL_MILLISECONDS.longest);
+      }
+    }
+  }
+
   private async end(invocation: string, seconds: number): Promise<Execution> {
-    const deadline = Date.now() + (seconds + MARGIN_SECONDS) * 1000;
+    const began = Date.now();
+    const deadline = began + (seconds + MARGIN_SECONDS) * 1000;
     for (let wait = POLL_MILLISECONDS.first; ; wait = Math.min(1.5 * wait, POLL_MILLISECONDS.longest)) {
       await pause(wait);
-      const answer = (await this.api.request('DescribeInvocationResults', {
-        InvokeId: invocation,
-      })) as Results;
+      const isLong = Date.now() - began > OUTAGE_SECONDS.after * 1000;
+      const answer = await this.fetchResults(invocation, isLong ? OUTAGE_SECONDS.longest : 0);
       const [result] = answer.Invocation?.InvocationResults?.InvocationResult ?? [];
       const status = result?.InvocationStatus ?? 'Pending';
       if (!IN_PROGRESS.includes(status)) {

@@ -51,13 +51,19 @@ export function ownHolder(claim: Claim): Holder {
 /** Whether `own` must not run beside `other`. */
 export function excludes(own: Holder, other: Holder): boolean {
   if (own.id === other.id) return false;
-  const isSameDeploy =
+  if (isSameDeploy(own, other))
+    return own.scope === other.scope && own.isSerial === true && other.isSerial === true;
+  return own.scope === other.scope || own.isMachineWide === true || other.isMachineWide === true;
+}
+
+/** Whether both are steps of one running deploy. */
+export function isSameDeploy(own: Holder, other: Holder): boolean {
+  return (
     [own, other].every(({ command }) => command === undefined) &&
     other.isCancelled !== true &&
     own.computer === other.computer &&
-    own.folder === other.folder;
-  if (isSameDeploy) return own.scope === other.scope && own.isSerial === true && other.isSerial === true;
-  return own.scope === other.scope || own.isMachineWide === true || other.isMachineWide === true;
+    own.folder === other.folder
+  );
 }
 
 /** Whether `other` was a process on this computer that has exited. Its lock need not expire first. */

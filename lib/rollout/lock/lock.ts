@@ -9,17 +9,19 @@ import { AgentError } from '../agent/engine';
 import { onShutdown, shutDown } from '../agent/shutdown';
 import { RollOutIo } from '../rules/control';
 import { CANCELLED, haltIfCancelled, isAtSafePoint, withLockCheck } from '../rules/safe-point';
-import { Claim, describeHolder, Holder, ownHolder } from './holder';
+import { Claim, describeHolder, Holder, isSameDeploy, ownHolder } from './holder';
 import { Exchange, ILockStore, LockStores } from './lock-stores';
 
 /** An entry that is not renewed for this long is ignored. The clock is that of its host. */
 export const EXPIRY_SECONDS = 90;
 const RENEW_SECONDS = 30;
-/** How long to wait for another holder. */
+/** How long to wait for another deploy or command. The steps of one deploy wait without a limit. */
 const TIMEOUT_SECONDS = 3600;
 /** For a write that fails, and for a command: two that start together both back off, with a random pause. */
 const MAX_ATTEMPTS = 3;
-const PAUSE_MILLISECONDS = { first: 500, longest: 15_000 };
+const PAUSE_MILLISECONDS = { first: 500, longest: 300_000 };
+/** Pauses grow with the wait, since each attempt costs two commands per machine of a cloud's daily quota. */
+const PAUSE_SHARE_OF_WAIT = 0.2;
 /** These commands begin while most hosts are unreachable, since they report or start what is down. */
 const RECOVERY_COMMANDS = ['check', 'recover', 'repair', 'restart'];
 
@@ -92,7 +94,7 @@ class Lease {
   /** Resolves to whether it had to wait for another holder. */
   public async acquire(): Promise<boolean> {
     const { claim, io } = this;
-    const deadline = io.now() + TIMEOUT_SECONDS * 1000;
+    const began = io.now();
     const named = new Set<string>();
     for (let attempt = 1; ; attempt++) {
       // The id stays, so that the release also removes an entry that an earlier attempt has left.
@@ -109,7 +111,9 @@ class Lease {
         return attempt > 1;
       }
       const waits = claim.command === undefined || rival.scope !== claim.scope;
-      if (waits ? io.now() > deadline : attempt >= MAX_ATTEMPTS) {
+      const waited = io.now() - began;
+      const isLate = waited > TIMEOUT_SECONDS * 1000 && !isSameDeploy(this.own, rival);
+      if (waits ? isLate : attempt >= MAX_ATTEMPTS) {
         throw new AgentError(
           `The cluster is locked by ${describeHolder(rival)}. Try again when that has finished. ` +
             `If its process is dead, the lock expires within ${EXPIRY_SECONDS} s.`,
@@ -120,7 +124,7 @@ class Lease {
       if (waits && !named.has(process))
         io.print(`waiting for the lock, which is held by ${describeHolder(rival)}`);
       named.add(process);
-      await this.backOff(attempt);
+      await this.backOff(attempt, waited);
     }
   }
 
@@ -166,9 +170,10 @@ class Lease {
     }
   }
 
-  private backOff(attempt: number): Promise<void> {
-    const pause = Math.min(PAUSE_MILLISECONDS.first * attempt, PAUSE_MILLISECONDS.longest);
-    return this.io.pause(randomInt(pause / 2, pause));
+  private backOff(attempt: number, waitedMilliseconds = 0): Promise<void> {
+    const { first, longest } = PAUSE_MILLISECONDS;
+    const pause = Math.min(Math.max(first * attempt, waitedMilliseconds * PAUSE_SHARE_OF_WAIT), longest);
+    return this.io.pause(randomInt(Math.floor(pause / 2), Math.floor(pause)));
   }
 }
 

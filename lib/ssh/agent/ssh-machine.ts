@@ -17,6 +17,8 @@ import { Session } from './session';
 const RECONNECT_SECONDS = 60;
 const RETRY_MILLISECONDS = 1000;
 const MOST_TRIES = 5;
+/** A connection that lasts this long works. A gateway may end many of them during a long command. */
+const STABLE_SECONDS = 60;
 /**
  * A session holds its input in the machine's memory. Larger input, such as a dump, is streamed separately.
  */
@@ -43,7 +45,7 @@ export class SshMachine implements IMachine {
     const { input = '', limitSeconds = LIMIT_SECONDS } = options;
     if (input.length > MOST_SEALED_BYTES) return this.feed(command, () => Readable.from(input), limitSeconds);
     const job = { ...options, id: randomUUID(), command };
-    return this.resuming((session) => session.run(job));
+    return this.resuming((session) => session.run(job), limitSeconds);
   }
 
   /** Runs an idempotent command on a stream, without extra encryption. Restarts if the connection is lost. */
@@ -103,13 +105,22 @@ export class SshMachine implements IMachine {
     return { path, marker };
   }
 
-  /** @param attempt resolves to undefined if the connection is lost */
+  /**
+   * @param attempt resolves to undefined if the connection is lost
+   * @param continuesSeconds how long the command keeps running without a connection
+   */
   private async resuming(
     attempt: (session: Session) => Promise<CommandResult | undefined>,
+    continuesSeconds = 0,
   ): Promise<CommandResult> {
+    const { io } = this;
+    const deadline = io.now() + continuesSeconds * 1000;
     for (let tries = 0; tries < MOST_TRIES; tries++) {
-      const result = await attempt(await this.connected());
+      const session = await this.connected();
+      const began = io.now();
+      const result = await attempt(session);
       if (result !== undefined) return result;
+      if (io.now() - began >= STABLE_SECONDS * 1000 && io.now() < deadline) tries = 0;
     }
     throw new AgentError(`the connection to ${this.name} was lost ${MOST_TRIES} times during one command`);
   }
