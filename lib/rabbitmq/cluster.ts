@@ -194,8 +194,8 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
         return input === undefined ? undefined : { wrapper: bashProgram('rabbitmq-other-stacks'), input };
       },
       commandService: RABBITMQ.kind,
-      // Slightly above the commands' own timeouts.
-      limitSeconds: { joined: 2400, settle: 1200, leave: 3600 },
+      // The commands have their own timeouts, which grow with the queues and their data.
+      limitSeconds: { joined: 86_400, settle: 86_400, leave: 86_400 },
     };
   }
 }

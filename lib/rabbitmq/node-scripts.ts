@@ -69,6 +69,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
     ...SHELL_SCRIPTS.map((name) => removeIndentation(nodeScript(`rabbitmq-${name}`))),
     { ...nodeScript('rabbitmq-boot-import'), needsRollOut: true },
     { ...removeIndentation(nodeScript('rabbitmq-generation')), needsRollOut: true },
+    { ...nodeScript('rabbitmq-deploy-actions'), isOptional: true },
     { ...nodeScript('rabbitmq-expired'), isOptional: true },
     { ...erlangScript('rabbitmq_alone'), isOptional: true },
     ...Object.entries(ACTIONS).map(([action, needs]) => needing(alias(action), needs)),

@@ -19,6 +19,8 @@ export interface QueueFacts {
   readonly offsets?: Readonly<Record<string, number>>;
   /** Replaces `offsets` once the action has waited. */
   readonly laterOffsets?: Readonly<Record<string, number>>;
+  /** How fast the offsets grow. */
+  readonly copiesPerSecond?: number;
   readonly isLeaderAlive?: boolean;
   readonly snapshot?: number;
   /** A stream's x-initial-cluster-size. */

@@ -171,7 +171,7 @@ status(rabbit_quorum_queue, Node) ->
     {<<"Last Written">>, offset(Node)}, {<<"Snapshot Index">>, field(snapshot, undefined)}].
 
 -spec offset(node()) -> integer().
-offset(Node) -> maps:get(word(Node), field(offsets, #{}), 5).
+offset(Node) -> min(5, maps:get(word(Node), field(offsets, #{}), 5) + field(copiesPerSecond, 0) * fact(clock, 0)).
 
 -spec members() -> [node()].
 members() -> hosts(field(members, <<>>)).

@@ -40,6 +40,7 @@ rabbitmq-eval() {
     dismiss*) record "dismiss at ${2#*@}" && reply dismissal member ;;
     load*)
       mapfile -t request < <(base64 -d <<<"${1:6:-3}")
+      if [[ ${advances_once:-} ]] && ! was_called leave; then record 'leave later' && echo $'copying\n76' && return; fi
       record "${request[@]:5}" && reply "${request[5]}" 0
       ;;
   esac

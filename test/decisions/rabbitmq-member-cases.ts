@@ -7,6 +7,7 @@ const ofType =
 const [classic, quorum, stream] = [ofType('classic'), ofType('quorum'), ofType('stream')];
 
 const B_BEHIND = { offsets: { b: 4 } };
+const B_COPIES = { offsets: { b: -9000 }, copiesPerSecond: 1 };
 const LIST_CRASHES = { failing: 'list_with_minimum_quorum_for_cli' };
 const CRITICAL = { isMetadataCritical: true };
 const KHEPRI = { rabbitmq_metadata: 'abc' };
@@ -93,6 +94,9 @@ export const MEMBER_CASES: ErlangTables = {
       0,
       `add a, add b, remove c, ${STOPS}`,
     ],
+    ['its new member has stalled', quorum('ac', { joining: 'b' }), 3, 'add b', 'incomplete'],
+    ['its new member is catching up', quorum('ac', { joining: 'b', ...B_COPIES }), 76, 'add b'],
+    ['a stream replica is catching up', stream('ac', B_COPIES), 76, 'add b'],
     ['it cannot grow', { ...quorum('ac'), down: 'b' }, 1, '', 'not_running'],
     ['a stream is copied first', stream('ac'), 0, `add b, remove c, ${STOPS}`],
     ['its copy is incomplete', stream('ac', B_BEHIND), 3, 'add b', 'incomplete'],
@@ -119,6 +123,7 @@ export const MEMBER_CASES: ErlangTables = {
     ['a missing replica is added', { ...stream('ab'), ...COORDINATOR }, 0, 'add c'],
     ['not beyond the declared number', stream('a', { size: 1 }), 0, ''],
     ['not beside an empty replica', stream('ab', { offsets: { b: -1 } }), 1, '', 'out_of_sync_replica'],
+    ['one that catches up is awaited', stream('ab', B_COPIES), 76, ''],
     ['not while another node adds one', stream('a', { joining: 'b' }), 1, '', 'out_of_sync_replica'],
     [
       'the coordinator grows first',

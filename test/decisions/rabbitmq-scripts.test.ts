@@ -9,7 +9,9 @@ const declare = (hosts: string, store = 'khepri'): ShellFacts => ({
 
 function nodeWith(...scripts: string[]): FakeNode {
   return {
-    scripts: ['declared', 'peers', 'generation', ...scripts].map((name) => `rabbitmq-${name}`),
+    scripts: ['declared', 'peers', 'generation', 'deploy-actions', ...scripts].map(
+      (name) => `rabbitmq-${name}`,
+    ),
     fakes: 'rabbitmq-fakes.sh',
     facts: {
       ...declare('abc'),
@@ -220,6 +222,12 @@ describeScript(nodeWith('node'), 'rabbitmq-node lost-by-restart', [
 
 describeScript(nodeWith('node'), 'rabbitmq-node leave c', [
   ['a prepared node is forgotten', {}, 0, 'leave c, forget_cluster_node rabbit@c, mark_forgotten c'],
+  [
+    'also after a long copy',
+    { advances_once: 1 },
+    0,
+    'leave later, leave c, forget_cluster_node rabbit@c, mark_forgotten c',
+  ],
   ['a node with messages is not', { leave: 'holds messages\n3' }, 3, 'leave c', 'holds messages'],
   ['nor one whose check fails', { leave: 'Error: timeout' }, 69, 'leave c'],
   ['nor one that has left', { leave: 'no member\n0' }, 0, 'leave c', 'no member'],

@@ -20,7 +20,7 @@ const quorum = (...members: number[]): string => queue('quorum', `members => ${n
 const STREAM = queue('stream', `members => ${ALL}, online => ${nodes(1, 2)}`);
 /** The status of a stream whose committed offset is 5, and whose members are at the given offsets. */
 const offsets = (...all: number[]): string =>
-  `(status, _) -> [[{node, N}, {role, replica}, {offset, O}, {committed_offset, 5}] || {N, O} <- lists:zip(${ALL}, [${all.join()}])]`;
+  `(status, _) -> [[{node, N}, {<<"Node Name">>, N}, {role, replica}, {offset, O}, {committed_offset, 5}] || {N, O} <- lists:zip(${ALL}, [${all.join()}])]`;
 /** Makes `erl_call` present a wrong cookie to the other nodes. */
 const ANOTHER_COOKIE = '[[ $* == *@n-3* ]] || set -- "$@" -c another';
 const TWO_REPLICAS = `(members, _) -> {ok, maps:from_keys(${nodes(1, 2)}, {self(), replica})}`;

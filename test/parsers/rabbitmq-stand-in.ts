@@ -65,7 +65,7 @@ export class StandIn {
     const streams = `${BIN}/rabbitmq_streams`;
     await this.put({
       ...Object.fromEntries(hurried),
-      [streams]: SCRIPT_FILES[streams]?.replace('120', '0') ?? '',
+      [streams]: SCRIPT_FILES[streams]?.replaceAll('120', '0') ?? '',
       // The import is tested on real brokers; see soak/rabbitmq/declared.test.ts.
       [`${BIN}/rabbitmq_declare`]:
         '-module(rabbitmq_declare).\n-export([declare/2]).\ndeclare(_, _) -> ok.\n',

@@ -47,12 +47,14 @@ has_expired() {
 
 # Calls function $2 of `module` in the broker with the other arguments, for at most $1 seconds.
 # Sets `answer` and `code`. The code is 69 when the broker does not answer or the function crashes.
+# Calls with five minutes or more visit every queue, and get two more seconds for each replica on this node.
 ask() {
-  local request
+  local request limit=$1 replicas=(/var/lib/rabbitmq/mnesia/*/{quorum/*,stream}/*/)
+  ((limit < 300)) || limit=$((limit + 2 * ${#replicas[@]}))
   request=$(printf '%s\n' "$module" "${DECLARED_VERSION:-}" "$store $ram_nodes" "${nodes[*]}" \
     "${OTHER_STACKS:-}" "${@:2}" | base64 -w0)
   code=69
-  if output=$(LIMIT=$1 $bin/rabbitmq-eval "$(<$bin/rabbitmq_loader)(\"$request\")." 2>&1); then
+  if output=$(LIMIT=$limit $bin/rabbitmq-eval "$(<$bin/rabbitmq_loader)(\"$request\")." 2>&1); then
     code=${output##*$'\n'} answer=$(sed '$d' <<<"$output")
   else
     # `vet` accepts a broker that does not answer, but not a tool that was killed.
@@ -70,8 +72,12 @@ is_down() {
 }
 
 # Asks, prints the answer, and ends this script on a failure.
+# Asks again after code 76, which means that replicas are still catching up; see `rabbitmq_streams`.
 tell() {
-  ask "$@" || { echo "$answer" >&2 && exit "$code"; }
+  until ask "$@"; do
+    ((code == 76)) || { echo "$answer" >&2 && exit "$code"; }
+    sed '$d' <<<"$answer"
+  done
   [[ -z $answer ]] || echo "$answer"
 }
 
@@ -199,48 +205,10 @@ ready() {
   ask 30 declared || ((code != 1)) || fail_as import-unfinished "$answer"
 }
 
+# shellcheck source=lib/rabbitmq/node/rabbitmq-deploy-actions.sh
+[[ ! -f $bin/rabbitmq-deploy-actions ]] || . $bin/rabbitmq-deploy-actions
 case $action in
   ready) ready "$@" ;;
-  may-stop)
-    ask "${LIMIT:-60}" may_stop && exit
-    # Stopping a broker that is not running is always safe. A broker that hangs may be part of a majority.
-    ! is_down || exit 0
-    [[ $answer != "$expired" ]] || fail "$expired, so the broker could not rejoin: renew it first"
-    ((code != 69)) || answer="the broker does not answer: $answer"
-    echo "$answer" >&2 && exit "$code"
-    ;;
-  lost-by-restart)
-    if module=rabbitmq_limits ask 60 lost_by_restart "${STAGED_FILES:-}"; then
-      [[ -z $answer ]] || echo "$answer"
-    elif ! is_down; then
-      echo "the broker does not answer: $answer" >&2 && exit 69
-    fi
-    ;;
-  drift)
-    tell "${LIMIT:-900}" "$@"
-    module=rabbitmq_limits tell 60 kept
-    ;;
-  # A broker that is not up has nothing to drain.
-  drain)
-    module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer"
-    ;;
-  settle)
-    module=rabbitmq_leaders ask 300 "$@" || fail "leaders of queues cannot be spread over the nodes: $answer"
-    ;;
-  describe) module=rabbitmq_leaders tell 90 "$@" ;;
-  reload | declare) import "$action" ;;
-  repair) module=rabbitmq_declare import repair ;;
-  joined)
-    module=rabbitmq_declare import declare
-    hosts=$(tell 300 release_undeclared)
-    for host in $hosts; do
-      forget "$host"
-      echo "$host was still a member without being declared: removed"
-    done
-    tell 1100 "$@"
-    # A broker that an earlier release has started has no such processes, or older ones.
-    for node in "${nodes[@]}"; do $bin/rabbitmq-eval "$(<$bin/rabbitmq_minority)." "$node" &>/dev/null || true; done
-    ;;
   rejoin)
     module=rabbitmq_members tell 1100 members grow "$RABBITMQ_NODENAME"
     serving=()
@@ -268,7 +236,6 @@ case $action in
     ask 20 mark_forgotten "$host" || true
     echo "$host has left the cluster"
     ;;
-  check | upgrade-check | recover) exec "$bin/rabbitmq-$action" "${@:2}" ;;
   # The module is the whole action. Other scripts use this way for `upgrade`, `federation` and `hand-back`.
   *)
     [[ -f $bin/$module ]] || fail "there is no action '$action'"

@@ -18,9 +18,10 @@ joined([], #{store := Store, nodes := Nodes}) ->
   Store =:= khepri andalso is_on_mnesia() andalso move_to_khepri(),
   %% RabbitMQ gives no members to a node that joins later.
   change(grow, Nodes),
-  %% A stream takes no further replica while it copies itself, maybe for hours. The next deploy adds it.
+  %% A stream takes no further replica while another has stalled. The next deploy adds it.
   try replicate(Nodes)
   catch
+    {failed, 76, _} = Advancing -> throw(Advancing);
     {failed, _, Why} -> say("~ts", [Why]);
     _:Why -> say("Error: ~0tp", [Why])
   end.

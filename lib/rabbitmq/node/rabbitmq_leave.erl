@@ -11,7 +11,7 @@
 -export([leave/2, mark_forgotten/2, stop_if_empty/0]).
 -import(rabbitmq_node, [say/2, fail/3, name_of/1, info/2, node_of/1, host_of/1]).
 -import(rabbitmq_members, [change/2]).
--import(rabbitmq_streams, [replicate/1, on_stream/3]).
+-import(rabbitmq_streams, [replicate/1, await/2, on_stream/3]).
 
 %% Prepares the first of `Hosts`. The others leave later. Prints nothing when the node is to be forgotten.
 -spec leave([string(), ...], rabbitmq_node:context()) -> term().
@@ -61,6 +61,7 @@ check_empty(Queue) ->
 take_out(Node, Staying) ->
   try replicate(Staying) catch _:Reason -> stays(Node, Reason) end,
   change(grow, Staying),
+  try await_voters(Node, Staying) catch _:Lag -> stays(Node, Lag) end,
   change(shrink, [Node]),
   Streams =
     [Queue || Queue <- rabbit_amqqueue:list_by_type(stream), lists:member(Node, info(Queue, members))],
@@ -75,7 +76,25 @@ take_out(Node, Staying) ->
     stays(Node, Why)
   end.
 
+%% A new member votes once it has caught up. Until a majority has, the messages depend on the leaving node.
+-spec await_voters(node(), [node()]) -> [].
+await_voters(Node, Staying) ->
+  await(erlang:monotonic_time(second), fun() ->
+    [{Queue, incomplete}
+      || Queue <- rabbit_amqqueue:list_by_type(quorum), lists:member(Node, info(Queue, members)),
+         2 * count_voters(Queue, Staying) =< length(Staying)]
+  end).
+
+%% Before 3.13, all members vote.
+-spec count_voters(rabbitmq_node:queue(), [node()]) -> non_neg_integer().
+count_voters(Queue, Nodes) ->
+  {_, Vhost, _, Name} = amqqueue:get_name(Queue),
+  length([Row || Row <- rabbit_quorum_queue:status(Vhost, Name),
+    lists:member(proplists:get_value(<<"Node Name">>, Row), Nodes),
+    proplists:get_value(<<"Membership">>, Row, voter) =:= voter]).
+
 -spec stays(node(), term()) -> no_return().
+stays(_, {failed, 76, _} = Advancing) -> throw(Advancing);
 stays(Node, {failed, _, Why}) -> fail(3, "~s stays a member: ~ts", [host_of(Node), Why]);
 stays(Node, Why) ->
   fail(3, "~s stays a member: its queue lengths are unknown: ~0tp", [host_of(Node), Why]).

@@ -3,7 +3,7 @@
 %% The coordinator of all streams gets its member there only after half a minute.
 %% If another disk is lost in that time, no stream works any more.
 -module(rabbitmq_streams).
--export([streams/2, replicate/1, on_stream/3]).
+-export([streams/2, replicate/1, await/2, on_stream/3]).
 -import(rabbitmq_node, [fail/3, retry/2, name_of/1, info/2]).
 
 -spec streams([string()], rabbitmq_node:context()) -> [].
@@ -44,10 +44,24 @@ add_replica(Queue, Node) ->
     end
   end).
 
+%% Repeats `Work` until it lists no stream or quorum queue. After the deadline, it watches them for two minutes.
+%% If one has advanced by then, it fails with 76, and `rabbitmq-node` repeats the action with a new time limit.
 -spec await(integer(), fun(() -> [{rabbitmq_node:queue(), Why :: term()}])) -> [].
 await(Deadline, Work) ->
-  [fail(1, "stream ~ts is still missing a replica: ~0tp", [name_of(Queue), Why])
-    || {Queue, Why} <- retry(Deadline, Work)].
+  Before = [{Queue, measure_lag(Queue)} || {Queue, _} <- retry(Deadline, Work)],
+  [begin
+    Code = hd([76 || {Each, Lag} <- Before, measure_lag(Each) < Lag] ++ [1]),
+    Kind = case amqqueue:get_type(Queue) of rabbit_quorum_queue -> queue; _ -> stream end,
+    fail(Code, "~s ~ts is still missing a replica: ~0tp", [Kind, name_of(Queue), Why])
+  end || Before =/= [], {Queue, Why} <- retry(erlang:monotonic_time(second) + 120, Work)].
+
+%% The result falls when a queue gets another replica, or its replicas catch up.
+-spec measure_lag(rabbitmq_node:queue()) -> {integer(), non_neg_integer()}.
+measure_lag(Queue) ->
+  {_, Vhost, _, Name} = amqqueue:get_name(Queue),
+  Ends = [End || Row <- (amqqueue:get_type(Queue)):status(Vhost, Name), {Key, End} <- Row,
+    lists:member(Key, [offset, <<"Last Written">>]), is_integer(End)],
+  {-length(Ends), lists:sum([lists:max(Ends) - End || End <- Ends])}.
 
 %% Returns the nodes without a member. There is no coordinator before the first stream.
 -spec grow_coordinator([node()]) -> [node()].

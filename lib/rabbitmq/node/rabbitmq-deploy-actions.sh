@@ -1,0 +1,49 @@
+#!/bin/bash
+# The actions of `rabbitmq-node` that only a roll-out needs, which user data leaves out.
+# That script sources this one, which exits after its own actions and returns for any other.
+# shellcheck disable=SC2034,SC2086,SC2154 # That script has the variables.
+case $action in
+  may-stop)
+    ask "${LIMIT:-60}" may_stop && exit
+    # Stopping a broker that is not running is always safe. A broker that hangs may be part of a majority.
+    ! is_down || exit 0
+    [[ $answer != "$expired" ]] || fail "$expired, so the broker could not rejoin: renew it first"
+    ((code != 69)) || answer="the broker does not answer: $answer"
+    echo "$answer" >&2 && exit "$code"
+    ;;
+  lost-by-restart)
+    if module=rabbitmq_limits ask 60 lost_by_restart "${STAGED_FILES:-}"; then
+      [[ -z $answer ]] || echo "$answer"
+    elif ! is_down; then
+      echo "the broker does not answer: $answer" >&2 && exit 69
+    fi
+    ;;
+  drift)
+    tell "${LIMIT:-900}" "$@"
+    module=rabbitmq_limits tell 60 kept
+    ;;
+  # A broker that is not up has nothing to drain.
+  drain)
+    module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer"
+    ;;
+  settle)
+    module=rabbitmq_leaders ask 300 "$@" || fail "leaders of queues cannot be spread over the nodes: $answer"
+    ;;
+  describe) module=rabbitmq_leaders tell 90 "$@" ;;
+  reload | declare) import "$action" ;;
+  repair) module=rabbitmq_declare import repair ;;
+  joined)
+    module=rabbitmq_declare import declare
+    hosts=$(tell 300 release_undeclared)
+    for host in $hosts; do
+      forget "$host"
+      echo "$host was still a member without being declared: removed"
+    done
+    tell 1100 "$@"
+    # A broker that an earlier release has started has no such processes, or older ones.
+    for node in "${nodes[@]}"; do $bin/rabbitmq-eval "$(<$bin/rabbitmq_minority)." "$node" &>/dev/null || true; done
+    ;;
+  check | upgrade-check | recover) exec "$bin/rabbitmq-$action" "${@:2}" ;;
+  *) return 0 ;;
+esac
+exit
