@@ -53,7 +53,10 @@ export interface ServerGroupProps<Version extends SoftwareVersion = SoftwareVers
   readonly tls?: ServerTlsOptions;
   /** Limit of open files for each server, at least 1024. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
-  /** How long a deploy waits for all servers to be healthy, 1 to 86,400. @default the product's */
+  /**
+   * How long a deploy waits for all servers to be healthy, 1 to 86,400, even if they make progress.
+   * @default the product's, counted from the last progress in loading or copying data
+   */
   readonly readyTimeoutSeconds?: number;
   /** How the servers write their logs. @default 'text' */
   readonly logFormat?: LogFormat;
@@ -66,6 +69,8 @@ export interface CommonSettings<Version extends SoftwareVersion = SoftwareVersio
   readonly innerPassword: ISecret;
   readonly openFiles: number | undefined;
   readonly readyTimeoutSeconds: number;
+  /** True unless the user has set `readyTimeoutSeconds`. */
+  readonly waitsForProgress?: boolean;
   /** @default 'text' */
   readonly logFormat?: LogFormat;
 }
@@ -145,6 +150,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
       innerPassword,
       openFiles,
       readyTimeoutSeconds,
+      waitsForProgress: props.readyTimeoutSeconds === undefined,
       ...defined({ logFormat }),
     };
   }
@@ -256,7 +262,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
       const user = users.find(({ name }) => name !== this.administratorName) ?? users[0];
       return { clients: { group: spec.name, endpoints: endpoints.join(separator), user: user?.name } };
     });
-    return { ...spec, operator };
+    return { waitsForProgress: this.commonSettings.waitsForProgress === true, ...spec, operator };
   }
 
   /** Describes one host for a listener that leads to it alone, and that it advertises. */

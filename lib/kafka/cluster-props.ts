@@ -206,7 +206,7 @@ export interface KafkaClusterProps<
   readonly extraLines?: readonly string[];
   /** The log format. `json` writes one object per line. A change restarts the servers. @default 'text' */
   readonly logFormat?: LogFormat;
-  /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
+  /** How long a deploy waits for all servers, 1 to 86,400. @default 300, counted from the last progress */
   readonly readyTimeoutSeconds?: number;
 }
 

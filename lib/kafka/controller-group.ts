@@ -65,6 +65,7 @@ export class ControllerGroup extends HostGroup {
         services: [withTopicCheck(controllerService(this, servers, member), topicsJson)],
       })),
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
+      waitsForProgress: settings.waitsForProgress === true,
       checkCommand: CHECK_TOPICS,
       joinedCommand: [MEMBERS, 'forget'],
       leaveCommand: [MEMBERS, 'leave'],

@@ -6,6 +6,7 @@ import { SecretForm } from '../core/model/secret-form';
 import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { javaFailures } from '../core/node/java-failure';
+import { pythonProgram } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript, sourceOf } from '../core/node/script';
 import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
@@ -96,6 +97,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
       ...['install-files', 'kafka-entrypoint'].map(nodeScript),
       ...['kafka-format', 'kafka-node', 'kafka-members', 'kafka-watcher'].map(pythonScript),
       ...MODULES.map(pythonModule),
+      { ...pythonModule('server_progress'), isOptional: true },
     ],
     secrets: [
       {
@@ -108,6 +110,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     ports: [...ports, tcpPort(`${role}-watcher`, WATCHER_PORTS[role], 'group')],
     operations: {
       ready: [NODE, 'ready'],
+      progress: pythonProgram('kafka-loading'),
       mayStop: [NODE, 'may-stop'],
       ...(role === 'controller' ? { leads: [NODE, 'leads'] } : {}),
       check: [NODE, 'check'],

@@ -8,7 +8,7 @@ import { BOOT_FAILURES, JSON_BOOT_FAILURES } from './boot-failures';
 import { BROKER_COMPONENTS } from './components';
 import { DEFAULT_DISK_FREE_LIMIT, DEFAULT_WATERMARK, NodeSettings } from './config/rabbitmq-conf';
 import { WAL_CONF_PATH } from './node-configuration';
-import { brokerScripts, nodeCommand } from './node-scripts';
+import { brokerScripts, erlangScript, nodeCommand } from './node-scripts';
 import { RABBITMQ } from './product';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
 import { RabbitMqVersion } from './version';
@@ -73,6 +73,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       operations: {
         ready: nodeCommand('ready'),
         mayStop: nodeCommand('may-stop'),
+        progress: bashProgram('rabbitmq-progress', erlangScript('rabbitmq_progress', 'script').text),
         beforeStop: nodeCommand('drain'),
         check: [...nodeCommand('check'), version.toString()],
         upgrade: [
@@ -92,8 +93,8 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
         remember: [`${SCRIPTS_DIRECTORY}/rabbitmq-split-conf`, ...nodeCommand('remember')],
         reload: nodeCommand('reload'),
         describe: nodeCommand('describe'),
-        // Slightly above the commands' own timeouts. Importing many queues takes a long time.
-        limitSeconds: { reload: 960, beforeStop: 600 },
+        // The commands have their own timeouts, which grow with the number of queues.
+        limitSeconds: { reload: 86_400, beforeStop: 86_400 },
         failures: broker.logFormat === 'json' ? JSON_BOOT_FAILURES : BOOT_FAILURES,
       },
     },

@@ -108,7 +108,7 @@ export interface RabbitMqBrokersOptions extends ServerGroupProps<RabbitMqVersion
    * @default the hard limit, up to 1,048,576
    */
   readonly openFiles?: number;
-  /** How long a deploy waits for all brokers, 1 to 86,400. @default 180 */
+  /** How long a deploy waits for all brokers, 1 to 86,400. @default 180, counted from the last progress */
   readonly readyTimeoutSeconds?: number;
   /** Log format. `json` writes one object per line, after the startup banner. @default 'text' */
   readonly logFormat?: LogFormat;

@@ -31,7 +31,6 @@ export function rabbitMqCommands(): ProductCommands {
     remedies: RABBITMQ_REMEDIES,
     recover: { command: bashProgram('rabbitmq-recovery') },
     warnings: bashProgram('rabbitmq-warnings'),
-    progress: bashProgram('rabbitmq-progress'),
     leads: bashProgram('rabbitmq-drill', 'leads-most'),
     singleReplicas: {
       command: bashProgram('rabbitmq-single-replicas'),

@@ -219,7 +219,7 @@ export interface RocketMqClusterProps<
    * @default 'text'
    */
   readonly logFormat?: LogFormat;
-  /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
+  /** How long a deploy waits for all servers, 1 to 86,400. @default 300, counted from the last progress */
   readonly readyTimeoutSeconds?: number;
 }
 

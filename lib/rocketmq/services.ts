@@ -14,6 +14,7 @@ import {
   ServiceSpec,
 } from '../core/model/service';
 import { javaFailures } from '../core/node/java-failure';
+import { pythonProgram } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { INNER_PASSWORD, INNER_PASSWORD_FORM } from './config/broker-conf';
@@ -28,7 +29,8 @@ export const JOINED = `${SCRIPTS_DIRECTORY}/rocketmq-joined`;
 /** The commands that act on a whole cluster. */
 export const GROUP_COMMANDS = {
   commandService: 'name-server',
-  limitSeconds: { joined: 1200, leave: 3600 },
+  // A leaving group waits for its consumers, and fails by itself once they stall.
+  limitSeconds: { joined: 1200, leave: 86_400 },
   joinedCommand: [JOINED],
   degradedCommand: [JOINED, 'degraded'],
   driftCommand: [JOINED, 'drift'],
@@ -132,6 +134,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       ...['install-files', 'rocketmq-entrypoint', 'rocketmq-health'].map(nodeScript),
       ...['rocketmq-node', 'rocketmq-prepare'].map(pythonScript),
       pythonModule('rocketmq_remoting'),
+      { ...pythonModule('server_progress'), isOptional: true },
       ...(server.scripts ?? []),
     ],
     secrets: [
@@ -142,7 +145,9 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     operations: {
       ready: [NODE, 'ready'],
       describe: [NODE, 'describe'],
-      ...(role === 'proxy' ? {} : { mayStop: [NODE, 'may-stop'] }),
+      ...(role === 'proxy'
+        ? {}
+        : { mayStop: [NODE, 'may-stop'], progress: pythonProgram('rocketmq-progress') }),
       ...(role === 'broker' ? { beforeStop: [NODE, 'hand-over'], leads: [NODE, 'leads'] } : {}),
       ...server.operations,
       limitSeconds: { beforeStop: 600 },

@@ -105,7 +105,7 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    * @default none
    */
   readonly extraLines?: readonly string[];
-  /** How long a deploy waits for all hosts, 1 to 86,400. @default 300 */
+  /** How long a deploy waits for all hosts, 1 to 86,400. @default 300, counted from the last progress */
   readonly readyTimeoutSeconds?: number;
   /** The log format. `json` writes one object per line, and needs Valkey 9.0 or later. @default 'text' */
   readonly logFormat?: LogFormat;

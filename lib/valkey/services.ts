@@ -5,6 +5,7 @@ import { tcpPort } from '../core/model/ports';
 import { SecretForm } from '../core/model/secret-form';
 import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { bashProgram } from '../core/node/program';
 import { nodeScript } from '../core/node/script';
 import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
 import { INNER_PASSWORD } from './config/common-lines';
@@ -148,6 +149,7 @@ function withHandOver(server: ServiceSpec, settings: ReplicationSettings): Servi
       ...server.operations,
       check: [`${SCRIPTS_DIRECTORY}/valkey-trial`],
       lostByRestart: [NODE, 'lost-by-restart'],
+      progress: bashProgram('valkey-progress'),
       leads: [NODE, 'leads'],
       beforeStop: [NODE, 'before-stop'],
     },

@@ -87,6 +87,6 @@ export interface ZooKeeperEnsembleProps extends ServerGroupProps<ZooKeeperVersio
   readonly extraLines?: readonly string[];
   /** The log format. `json` writes one object per line. A change restarts the members. @default 'text' */
   readonly logFormat?: LogFormat;
-  /** How long a deploy waits for all members, 1 to 86,400. @default 180 */
+  /** How long a deploy waits for all members, 1 to 86,400. @default 180, counted from the last progress */
   readonly readyTimeoutSeconds?: number;
 }

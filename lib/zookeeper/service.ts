@@ -6,6 +6,7 @@ import { SecretForm } from '../core/model/secret-form';
 import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { javaFailures } from '../core/node/java-failure';
+import { pythonProgram } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
@@ -72,6 +73,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
       ...['install-files', 'zookeeper-entrypoint'].map(nodeScript),
       ...['zookeeper-prepare', 'zookeeper-node', 'zookeeper-check'].map(pythonScript),
       ...['node_command', 'zookeeper_ensemble', 'zookeeper_disk', 'zookeeper_start_rules'].map(pythonModule),
+      { ...pythonModule('server_progress'), isOptional: true },
     ],
     secrets: [
       { name: INNER_PASSWORD, secret: innerPassword, form: PASSWORD_FORM, onChange: 'full-stop' },
@@ -90,6 +92,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     ...(port === ZOOKEEPER_PORTS.clients ? {} : { localPorts: [port] }),
     operations: {
       ready: [NODE, 'ready'],
+      progress: pythonProgram('zookeeper-progress'),
       mayStop: [NODE, 'may-stop'],
       leads: [NODE, 'leads'],
       check: [CHECK, 'files'],

@@ -39,6 +39,9 @@ class RunningServer(FakeRocketMq):
             case "routes":
                 hosts = () if host_of(address) in self.without_routes else (1, 2, 3)
                 return {"brokerAddrTable": {"a": {"brokerAddrs": {n - 1: address_of(n) for n in hosts}}}}
+            case "runtime":
+                end = self.copied.get(host_of(address), 100)
+                return {"table": {"commitLogMinOffset": 10, "commitLogMaxOffset": end}}
             case "epochs":
                 return {"epochList": [{"epoch": n, "startOffset": 0} for n in (1, self.own_epoch)]}
             case "delay offsets":
@@ -52,6 +55,10 @@ class RunningServer(FakeRocketMq):
 
 def run(action: str, **state: Any) -> Callable[[], Outcome]:
     return lambda: RunningServer(**state).run(f"rocketmq-node {action}")
+
+
+def measure(**state: Any) -> Callable[[], Outcome]:
+    return lambda: RunningServer(**state).run("rocketmq-progress")
 
 
 CASES: list[Case] = [
@@ -82,6 +89,12 @@ CASES: list[Case] = [
         "a controller needs a leader",
         run("ready", role="name-server", has_controller_leader=False),
         Ends(1, "no controller leads"),
+    ),
+    ("a slave reports its lag", measure(host=2, copied={2: 40}), Ends(0, "progress: 30 60 bytes is copying")),
+    (
+        "a name server reports a leaving group",
+        measure(role="name-server", files={"/run/rocketmq/leaving": "b 2 7"}),
+        Ends(0, "progress: 2 5 messages waits for the consumers of b"),
     ),
     ("readmit restarts no known broker", run("readmit"), Ends(1, "the controllers know this broker")),
     ("it restarts an unknown one", run("readmit", is_group_known=False), RESTARTS),

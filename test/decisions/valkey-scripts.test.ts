@@ -120,6 +120,16 @@ describeScript(nodeWith(['hand-over'], { ...HEALTHY, rounds: 1 }), 'valkey-hand-
   ['stays the primary without a successor', {}, 1, `${PAUSE}, failover, failover, failover, ${RESUME}`],
 ]);
 
+const RECEIVING =
+  'master_host:b loading:0 master_sync_in_progress:1 master_sync_read_bytes:5 master_sync_total_bytes:8';
+
+const SYNCS = 'run_id:1 sync_full:3 client_output_buffer_limit_disconnections';
+
+describeScript(nodeWith(['progress'], { a: RECEIVING }), 'valkey-progress | grep .', [
+  ['reports a full sync', { b: `${SYNCS}:0` }, 0, '', '5 3 bytes'],
+  ['but not one that loops', { b: `${SYNCS}:2` }, 1, ''],
+]);
+
 const LOSS = { '/run/valkey/loss': 'loses writes' };
 
 describeScript(nodeWith([]), 'valkey-node accept-loss', [

@@ -39,6 +39,8 @@ export interface GroupSpec {
   readonly readyCommand?: Command;
   /** How long a deploy waits for all services on all hosts to be healthy, in seconds. */
   readonly readyTimeoutSeconds: number;
+  /** Whether that time counts from the last advance of any `ServiceOperations.progress`. @default false */
+  readonly waitsForProgress?: boolean;
   /**
    * Name of the service that runs the commands of the group, on the first host that has this service.
    * @default the first service of the first host

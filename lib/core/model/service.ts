@@ -125,6 +125,13 @@ export interface ServiceOperations {
    * @default it may stop at any time
    */
   readonly mayStop?: Command;
+  /**
+   * Prints a line `progress: DONE LEFT UNIT TASK` for each task whose duration grows with the data, e.g.
+   * `progress: 1024 4096 bytes is loading its data`. `LEFT` is `-` if it is unknown. `TASK` follows the
+   * host's name, and must be constant and unique on that host. Changes nothing, and may run at any time.
+   * @default a wait shows only its duration, and has a fixed timeout
+   */
+  readonly progress?: Command;
   /** Runs before a graceful stop, to drain or transfer leadership. Idempotent. @default nothing to do */
   readonly beforeStop?: Command;
   /** Exits 0 while this service is a leader. Leaders are stopped last. @default there is no leader */
@@ -185,7 +192,7 @@ export interface ServiceOperations {
   readonly atWork?: Command;
   /**
    * Time limit of each command, in seconds.
-   * @default 3600 for `beforeStop` and `reload`, 180 for the others
+   * @default 3600 for `beforeStop` and `reload`, 45 for `progress`, 180 for the others
    */
   readonly limitSeconds?: Readonly<Partial<Record<ServiceCommand, number>>>;
   /**

@@ -4,7 +4,7 @@
 # taking messages and must become empty. Its consumers get time for as long as they make progress. In any
 # other group, a complete copy stays and leads.
 # Running it twice changes nothing. Exits 3 if something would be lost.
-import sys, time
+import contextlib, sys, time
 
 sys.dont_write_bytecode = True
 import rocketmq_remoting as remoting
@@ -57,6 +57,13 @@ def left_in(address, settings, subscriptions):
   left.update(timed_in(address, settings))
   return dict((what, count) for what, count in left.items() if count > 0)
 
+def record_progress(group: str, left: int, most: int) -> int:
+  """Stores the amounts for rocketmq-progress, and returns the highest count so far. The disk may be full."""
+  most = max(most, left)
+  with contextlib.suppress(OSError):
+    remoting.REASON.with_name('leaving').write_text(f'{group} {most - left} {most}')
+  return most
+
 def empty(group):
   master = remoting.master_of(group)
   settings = remoting.read_settings(master).splitlines()
@@ -66,9 +73,10 @@ def empty(group):
   # A consumer group that has read a topic only from other brokers has no offsets on this one.
   subscriptions = {key: {} for other in CLUSTER['groups'] if other != group for key in read_offsets(remoting.master_of(other))}
   remoting.configure(master, 'brokerPermission=4')
-  left, since = None, time.monotonic()
+  left, since, most = None, time.monotonic(), 0
   while True:
     now = left_in(master, settings, subscriptions)
+    most = record_progress(group, sum(now.values()), most)
     if now != left:
       left, since = now, time.monotonic()
     if not left and time.monotonic() - since > SETTLED:

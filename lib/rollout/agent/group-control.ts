@@ -1,5 +1,6 @@
 import { BACKUP_SIDECAR } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
+import { Amount, describeAmounts } from '../rules/amounts';
 import { IGroupControl, IHostControl } from '../rules/control';
 import { warnOfFailingWrites, warnOfKeptValues } from './closing-warnings';
 import { ContainerService, WORK_SECONDS } from './container-service';
@@ -9,12 +10,26 @@ import { PlannedStops } from './planned-stops';
 import { adviseOnCauses } from './remedy-steps';
 import { describeProgress } from './replica-progress';
 import { DeclaredGroup } from './request';
+import { measureProgress } from './server-progress';
 import { ASK_SECONDS } from './service-command';
 import { findSingleReplicas } from './single-replicas';
 
 /** A host and the containers of its services. */
 export interface ContainerHost extends IHostControl {
   readonly services: readonly ContainerService[];
+}
+
+/** Leaves out a service that keeps crashing, which may load a little more each time. */
+function measureHosts(hosts: readonly ContainerHost[]): Promise<readonly Amount[]> {
+  return measureProgress(
+    hosts
+      .filter(({ unreachable }) => unreachable === undefined)
+      .flatMap(({ name: host, services }) =>
+        services
+          .filter(({ fault }) => fault?.causes.some(({ name }) => name === 'crashing') !== true)
+          .map((service) => ({ label: host, service })),
+      ),
+  );
 }
 
 /** Presents `group` to the rules of the roll-out. */
@@ -104,7 +119,10 @@ export function groupControlOf(
     hosts,
     readyTimeoutSeconds: group.readyTimeoutSeconds,
     declaredTimeoutSeconds: group.readyTimeoutSeconds,
-    describeProgress: () => describeProgress(group, coordinators[0]),
+    waitsForProgress: group.waitsForProgress === true,
+    measureProgress: () => measureHosts(hosts),
+    describeProgress: async () =>
+      (await describeProgress(group, coordinators[0])) || describeAmounts(await measureHosts(hosts)),
     ...defined({ waves: group.rollOut?.waves, joined: ask('joined'), settle: ask('settle'), declareWithout }),
   };
 }

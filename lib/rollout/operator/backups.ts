@@ -5,8 +5,8 @@ import { AgentError, CommandResult, lastLine } from '../agent/engine';
 import { explainUnknownHosts } from '../agent/host-status';
 import { PlacedService, ReachedGroup } from './reached-group';
 
-/** Hundreds of GB may go over a slow link. */
-const TRANSFER_SECONDS = 6 * 3600;
+/** Hundreds of GB may go over a slow link. The sidecar itself gives up on a silent server. */
+const TRANSFER_SECONDS = 86_400;
 /** Exit code of a backup sidecar whose server leaves the backup to another host. */
 const ANOTHER = 75;
 

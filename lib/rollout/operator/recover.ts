@@ -8,6 +8,7 @@ import { listConfirmed } from '../agent/confirmed';
 import { AgentError, problemOf } from '../agent/engine';
 import { requireOutput } from '../agent/service-command';
 import { RollOutIo } from '../rules/control';
+import { Deadline } from '../rules/deadline';
 import { lines, notHealthyError } from '../rules/readiness';
 import {
   ALONE,
@@ -110,9 +111,9 @@ export class GroupRecovery {
   /** Waits until the running servers are healthy, or propose a further step. */
   private async awaitOutcome(taken: readonly RecoveryStep[]): Promise<number> {
     const { io, group } = this;
-    const deadline = io.now() + group.declared.readyTimeoutSeconds * 1000;
+    const deadline = Deadline.forHealth({ group: group.control, io });
     for (;;) {
-      await io.pause(POLL_SECONDS * 1000);
+      await deadline.pause(POLL_SECONDS * 1000);
       const reports = await this.askServers();
       if (listSteps(reports).some((step) => !taken.some((each) => isSameAction(each, step))))
         return MORE_TO_CONFIRM;
@@ -122,7 +123,8 @@ export class GroupRecovery {
       );
       const complaints = await this.listComplaints([...new Set(down.map(({ host }) => host))]);
       if (complaints.length === 0) break;
-      if (io.now() > deadline) throw notHealthyError({ group: group.control, io }, complaints);
+      if ((await deadline.findSecondsLeft()) <= 0)
+        throw notHealthyError({ group: group.control, io }, complaints);
     }
     io.print(`${group.declared.name}: recovered`);
     return 0;

@@ -7,6 +7,7 @@
  */
 import { Cause } from '../../core/model/remedy';
 import { StopReason } from '../../core/model/service';
+import { Amount } from './amounts';
 
 /** A failure that is printed as a sentence or a few lines, without a stack trace. Contains no secret. */
 export class RollOutError extends Error {}
@@ -254,6 +255,8 @@ export interface IGroupControl {
   readonly readyTimeoutSeconds: number;
   /** The user's option of that name. Some steps replace it with a fixed time. @default there is none */
   readonly declaredTimeoutSeconds?: number;
+  /** Whether the timeouts count from the last progress. @default false */
+  readonly waitsForProgress?: boolean;
   /**
    * How long `mayStop` may say `not-yet`.
    * @default 300, or `readyTimeoutSeconds` if that is more
@@ -294,7 +297,10 @@ export interface IGroupControl {
   /** Notifies the group that all hosts are healthy. Returns a line for each resulting change. */
   joined?(): Promise<string>;
 
-  /** Says how far `joined` is, or returns an empty string. */
+  /** Asks all servers how far they are with loading and copying data. Never throws. */
+  measureProgress?(): Promise<readonly Amount[]>;
+
+  /** Says how far `joined`, `settle` or a drain is, or returns an empty string. */
   describeProgress?(): Promise<string>;
 
   /** Rebalances work, e.g. leaders, after hosts have stopped or joined. Returns lines to print. */

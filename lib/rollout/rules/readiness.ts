@@ -1,4 +1,5 @@
 import { RollOutError } from './control';
+import { Deadline } from './deadline';
 import { withProgress } from './progress';
 import { Run, Target, ask, hostsOf, inParallel, targetsOf } from './targets';
 import { canWaitingHelp } from './timeout-advice';
@@ -76,9 +77,10 @@ export async function complaintsOf(
     if (!shown.has(kind)) io.print(`${seconds()} s ${sentence}`);
     shown.add(kind);
   };
+  const deadline = Deadline.forHealth(run);
   const answers = await inParallel(hostsOf(targets), async (host) => {
     const own = targets.filter((target) => target.host === host);
-    const open = await stillOpen(run, own, without, report);
+    const open = await stillOpen(run, own, without, report, deadline);
     if (open.length === 0 && !announced) io.print(`${host}: healthy after ${seconds()} s`);
     return open;
   });
@@ -96,13 +98,13 @@ export async function stillOpen(
   targets: readonly Target[],
   without: readonly string[],
   report: (complaint: Complaint) => void,
+  deadline = Deadline.forHealth(run),
 ): Promise<readonly string[]> {
-  const deadline = run.io.now() + run.group.readyTimeoutSeconds * 1000;
   const states = new Map<Target, string>();
   const poll = async (target: Target): Promise<string | undefined> => {
     const others = [...without, ...(run.absent ?? [])].filter((host) => host !== target.host);
     for (let asked = 1; ; asked++) {
-      const left = Math.ceil((deadline - run.io.now()) / 1000);
+      const left = await deadline.findSecondsLeft();
       const last = left <= 0;
       const wait = asked === 1 ? WAIT_SECONDS.first : WAIT_SECONDS.later;
       const option = last ? { explain: true } : { waitSeconds: Math.min(wait, left) };
@@ -110,10 +112,11 @@ export async function stillOpen(
       const reason = await ask(target, (service) => service.ready(query));
       if (reason === undefined) return undefined;
       const complaint = await complaintOf(target, reason);
-      if (last || target.service.fault?.isOutOfService === true) return complaint.sentence;
+      if (last) return deadline.explain(complaint.sentence);
+      if (target.service.fault?.isOutOfService === true) return complaint.sentence;
       states.set(target, complaint.reason);
       report(complaint);
-      await run.io.pause(Math.min(asked * POLL_MILLISECONDS.first, POLL_MILLISECONDS.longest));
+      await deadline.pause(Math.min(asked * POLL_MILLISECONDS.first, POLL_MILLISECONDS.longest));
     }
   };
   const answers = await inParallel(targets, (target) =>
@@ -121,7 +124,7 @@ export async function stillOpen(
       run.io,
       `${target.label}: still not healthy`,
       () => poll(target),
-      () => Promise.resolve(states.get(target) ?? ''),
+      () => Promise.resolve(deadline.describe() || (states.get(target) ?? '')),
     ),
   );
   return answers.filter((answer) => answer !== undefined);

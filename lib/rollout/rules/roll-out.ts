@@ -159,8 +159,11 @@ async function joinUp(run: Run, all: readonly Found[], announced: boolean): Prom
 /** Rebalances the work over the hosts. */
 export async function settle(run: Run): Promise<void> {
   const { group } = run;
-  const output = await withProgress(run.io, `${group.name}: still rebalancing`, () =>
-    labelled(group.name, async () => (await group.settle?.()) ?? ''),
+  const output = await withProgress(
+    run.io,
+    `${group.name}: still rebalancing`,
+    () => labelled(group.name, async () => (await group.settle?.()) ?? ''),
+    group.describeProgress?.bind(group),
   );
   printLines(run, output);
 }

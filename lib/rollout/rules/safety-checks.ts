@@ -1,4 +1,5 @@
 import { MayStop, RollOutError } from './control';
+import { Deadline } from './deadline';
 import { assertCanRejoin } from './expired-certificates';
 import { assertNoValueIsLost } from './kept-values';
 import { withProgress } from './progress';
@@ -56,8 +57,13 @@ export async function awaitSafetyChecks(
         describeTimeout(run, `${host}: not stopped, because other hosts are not healthy`, open),
       );
   }
-  await withProgress(run.io, `${host}: still waiting until it may stop`, () =>
-    awaitMayStop(run, stops, isHealthy),
+  const limit = run.group.mayStopTimeoutSeconds ?? Math.max(MAY_STOP_SECONDS, run.group.readyTimeoutSeconds);
+  const deadline = new Deadline(run, limit, run.group.mayStopTimeoutSeconds !== undefined);
+  await withProgress(
+    run.io,
+    `${host}: still waiting until it may stop`,
+    () => awaitMayStop(run, stops, isHealthy, deadline),
+    () => Promise.resolve(deadline.describe()),
   );
 }
 
@@ -66,12 +72,12 @@ async function awaitMayStop(
   run: Run,
   stops: readonly Target[],
   isHealthy: (target: Target) => boolean,
+  deadline: Deadline,
 ): Promise<void> {
-  const limit = run.group.mayStopTimeoutSeconds ?? Math.max(MAY_STOP_SECONDS, run.group.readyTimeoutSeconds);
-  const deadline = run.io.now() + limit * 1000;
+  const limit = deadline.seconds;
   const waits = new Map(stops.map((target) => [target, announcer(run, target.label)]));
   for (;;) {
-    const last = run.io.now() >= deadline;
+    const last = (await deadline.findSecondsLeft()) <= 0;
     let open = false;
     for (const target of stops) {
       const said = await askMayStop(target, isHealthy(target));
@@ -83,13 +89,15 @@ async function awaitMayStop(
       } else if (said.answer === 'not-yet' || isHealthy(target)) {
         const isByOption = run.group.readyTimeoutSeconds === run.group.declaredTimeoutSeconds;
         const advice = isByOption && said.answer === 'not-yet' ? `\n${adviseLongerTimeout(limit)}` : '';
-        throw new RollOutError(`${target.label}: must not stop after ${limit} s: ${said.reason}${advice}`);
+        throw new RollOutError(
+          `${target.label}: must not stop after ${limit} s: ${deadline.explain(said.reason)}${advice}`,
+        );
       } else {
         run.io.print(`${target.label}: ${said.reason} (it is unhealthy, so it is stopped anyway)`);
       }
     }
     if (!open) return;
-    await run.io.pause(POLL_MILLISECONDS);
+    await deadline.pause(POLL_MILLISECONDS);
   }
 }
 
@@ -110,8 +118,11 @@ async function askMayStop(target: Target, isHealthy: boolean): Promise<MayStop> 
 /** Has `target` hand over its work. @throws RollOutError when it fails to, unless it is broken */
 export async function handOver(run: Run, target: Target, isHealthy: boolean): Promise<void> {
   try {
-    await withProgress(run.io, `${target.label}: still draining`, () =>
-      ask(target, async (service) => service.beforeStop?.()),
+    await withProgress(
+      run.io,
+      `${target.label}: still draining`,
+      () => ask(target, async (service) => service.beforeStop?.()),
+      run.group.describeProgress?.bind(run.group),
     );
   } catch (error) {
     if (isHealthy || !(error instanceof RollOutError)) throw error;
@@ -123,7 +134,9 @@ export async function handOver(run: Run, target: Target, isHealthy: boolean): Pr
 function announcer(run: Run, label: string): (reason: string) => void {
   const shown = new Set<string>();
   return (reason) => {
-    if (!shown.has(reason)) run.io.print(`${label}: waiting: ${reason}`);
-    shown.add(reason);
+    // A falling count of partitions would print a line at each check, and so suppress the amounts.
+    const kind = reason.replace(/(?<= )\d+(?= )/g, '#');
+    if (!shown.has(kind)) run.io.print(`${label}: waiting: ${reason}`);
+    shown.add(kind);
   };
 }

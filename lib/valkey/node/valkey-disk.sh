@@ -145,7 +145,7 @@ damage() {
   [[ -z $file ]] || save_time "$file" || return
   # That program also fails for a torn end, which the server repairs. A replica expires no key, so this writes
   # nothing else.
-  timeout -s KILL 3600 "${as_user[@]}" "$brand-server" "$COPIES/valkey.conf" --port 0 --tls-port 0 \
+  timeout -s KILL 86400 "${as_user[@]}" "$brand-server" "$COPIES/valkey.conf" --port 0 --tls-port 0 \
     --unixsocket "$COPIES/trial" --replicaof 127.0.0.1 "$SERVER" --pidfile '' --save '' \
     --loglevel notice &>"$log" &
   while kill -0 $! 2>/dev/null; do

@@ -10,6 +10,8 @@ source /opt/brokers/bin/valkey-common
 readonly previous=$1
 # The pause outlasts both waits within it, and ends by itself if this script is killed.
 readonly STEP_SECONDS=15 PAUSE_MILLISECONDS=45000
+readonly FOLLOW_SECONDS=600
+declare -A furthest=()
 
 # await WHAT SECONDS COMMAND...
 await() {
@@ -57,6 +59,21 @@ agreed() {
     followers "$(ask "$successor" "$SERVER" info replication)" | grep -v "^$previous " >/dev/null
 }
 
+# Extends the `deadline` of `await` while a replica gets further with a full sync than before.
+agreed_or_extend() {
+  local address info name bytes
+  ! agreed || return 0
+  for address in $replicas; do
+    info=$(ask "$address" "$SERVER" info replication persistence) || continue
+    for name in master_sync_read_bytes loading_loaded_bytes; do
+      bytes=$(field "$name" "$info")
+      ((${bytes:-0} > ${furthest[$address $name]:-0})) || continue
+      furthest[$address $name]=$bytes deadline=$((SECONDS + FOLLOW_SECONDS))
+    done
+  done
+  return 1
+}
+
 # Sets how long all sentinels tolerate an unresponsive primary.
 set_down_after() {
   local address
@@ -90,5 +107,5 @@ ask "$previous" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || fail "$
 for type in normal pubsub; do ask "$previous" "$SERVER" client kill type "$type" >/dev/null || true; done
 trap - EXIT
 resume
-await 'the sentinels and replicas do not all follow its successor' 600 agreed
+await 'the sentinels and replicas do not all follow its successor' "$FOLLOW_SECONDS" agreed_or_extend
 echo "$(name_of "$previous") has handed over to $(name_of "$successor")"

@@ -50,6 +50,24 @@ describe('a command of a group', () => {
     );
   });
 
+  it('reads the amounts of all servers, also from a command that fails later', async () => {
+    const hosts = AGENT_GROUP.hosts.map((host) => ({
+      ...host,
+      services: host.services.map((each) => ({
+        ...each,
+        operations: { ...each.operations, progress: ['how-far'] },
+      })),
+    }));
+    const engine = new FakeEngine((line) =>
+      line.includes('app-1')
+        ? { stdout: 'progress: 1 2 keys is loading\nok\n' }
+        : { code: 69, stdout: 'progress: 2048 - bytes is copying\n' },
+    );
+    expect(await groupControl(engine, { ...AGENT_GROUP, hosts }).describeProgress?.()).toBe(
+      'app-1 is loading: 1 keys done, 2 keys left; app-2 is copying: 2 KiB done',
+    );
+  });
+
   it('checks on the host that the rules name', async () => {
     expect(await askedBy({ checkCommand: ['check'] }, 'check')).toEqual(['exec app-2 check']);
     expect(await askedBy({}, 'check')).toEqual([]);

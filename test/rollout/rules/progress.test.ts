@@ -35,7 +35,7 @@ describe('progress', () => {
     expect(await finish(rollOut(group, io))).toEqual([
       'mq: still applying declarations and placing replicas (15 s): 7 queues',
       'mq: still applying declarations and placing replicas (30 s): 7 queues',
-      'mq: still rebalancing (13 s)',
+      'mq: still rebalancing (13 s): 7 queues',
     ]);
   });
 
