@@ -6,7 +6,12 @@ import { BenchError, run } from './command';
 import { ROOT } from './names';
 import { SynthesisedLocalStack } from './synthesised-stack';
 
-const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
+export const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
+
+/** Returns the option for providers from a local folder, which offers no lock hashes. */
+export function skipProviderLock(): string[] {
+  return process.env['BROKERS_SKIP_PROVIDER_LOCK'] === '1' ? ['--skip-provider-lock'] : [];
+}
 
 /** Outputs of the local stack. */
 export interface Outputs {
@@ -45,8 +50,7 @@ export class Deployment {
 
   /** Runs `cdktf deploy local`, which ends once the stack is healthy. @throws BenchError when it fails */
   public deploy(): Promise<readonly TimedLine[]> {
-    const lock = process.env['BROKERS_SKIP_PROVIDER_LOCK'] === '1' ? ['--skip-provider-lock'] : [];
-    return this.cdktf('deploy', 'local', '--auto-approve', ...lock);
+    return this.cdktf('deploy', 'local', '--auto-approve', ...skipProviderLock());
   }
 
   /** Returns the outputs, including sensitive ones. */

@@ -165,7 +165,7 @@ export function writeMeasurements(change: (page: string) => string): void {
   execFileSync(join(ROOT, 'node_modules/.bin/oxfmt'), [MEASUREMENTS, FIGURES]);
 }
 
-/** Returns the figures page with its speed and fault tables generated from `measurements`. */
+/** Returns the figures page with its tables of speed, faults and full clusters generated from `measurements`. */
 export function withSummaries(figures: string, measurements: string): string {
   const sections = measurements.split(/^(?=## )/m);
   const speed = QUESTIONS.flatMap((question) => answerRows(question, sections));
@@ -174,7 +174,25 @@ export function withSummaries(figures: string, measurements: string): string {
     row['confirmed'],
     row['lost'],
   ]);
-  return withRows(withRows(figures, 'Speed', speed), 'Faults', faults);
+  const full = sections.flatMap(listFullClusterRows);
+  return withRows(withRows(withRows(figures, 'Speed', speed), 'Faults', faults), 'Full clusters', full);
+}
+
+/** Returns a row for each step of a full cluster, or none if `section` is about something else. */
+function listFullClusterRows(section: string): string[][] {
+  const [, product] = /^## Full (\w+)\n/.exec(section) ?? [];
+  if (product === undefined) return [];
+  const steps = rowsOf(section, 'measured').flatMap(
+    (row) => /^.*(?=, full: memory$)/.exec(row['measured'] ?? '') ?? [],
+  );
+  return steps.map((step) => [
+    `${product}: ${step}`,
+    ...['a tenth', 'full', 'full: longest wait', 'a tenth: memory', 'full: memory'].map((column) =>
+      section.includes(`- ${step}, ${column}: FAILED`)
+        ? 'Failed'
+        : (findMeasurement(section, `${step}, ${column}`)?.['median'] ?? ''),
+    ),
+  ]);
 }
 
 /** Returns the row for `question`, or no row if its part has not been measured yet. */

@@ -7,6 +7,11 @@ import { measureBoot } from './boot';
 import { measureDayTwo } from './day-two';
 import { measureDeploy } from './deploy';
 import { withPart, writeMeasurements } from './figures-page';
+import { KAFKA } from './full/kafka';
+import { RABBITMQ } from './full/rabbitmq';
+import { ROCKETMQ } from './full/rocketmq';
+import { VALKEY } from './full/valkey';
+import { measureFull } from './full/scenario';
 import { measureHostChecks } from './host-checks';
 import { measureIdle } from './idle';
 import { measureKafka } from './kafka';
@@ -24,7 +29,7 @@ import { measureSynth } from './synth';
 import { measureThroughput } from './throughput';
 import { measureUsers } from './users';
 
-const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Part>>> = {
+const PARTS: Readonly<Record<string, (say: (line: string) => void, size: number) => Promise<Part>>> = {
   synth: measureSynth,
   prod: measureProd,
   plans: measurePlans,
@@ -44,23 +49,28 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   backup: measureBackup,
   rocketmq: measureRocketMq,
   kafka: measureKafka,
+  'full-valkey': (say, size) => measureFull(VALKEY, say, size),
+  'full-rabbitmq': (say, size) => measureFull(RABBITMQ, say, size),
+  'full-kafka': (say, size) => measureFull(KAFKA, say, size),
+  'full-rocketmq': (say, size) => measureFull(ROCKETMQ, say, size),
 };
 
 async function main(args: readonly string[]): Promise<number> {
   const missed: Figure[] = [];
+  const size = Number(args.find((each) => each.startsWith('--size='))?.split('=')[1] ?? 1);
   // Read the load average once, before the benchmark adds its own load.
   const before = load();
   for (const [name, measure] of Object.entries(PARTS).filter(([each]) => args.includes(each))) {
     console.log(`\nmeasuring ${name} on ${machine()}, load before ${before.toFixed(1)}`);
     if (before > quietLoad())
       console.log('  the machine is busy with something else: these figures will be unreliable');
-    const part = await measure(console.log);
+    const part = await measure(console.log, size);
     console.log(`\n${partAsText(part)}\n  with ${part.programs.join(', ')}`);
     missed.push(...part.figures.filter((figure) => !isKept(figure)));
     if (args.includes('--write')) {
       const circumstances = {
         date: new Date().toISOString().slice(0, 10),
-        command: `npm run bench -- --only ${name}`,
+        command: `npm run bench -- --only ${name}${size === 1 ? '' : ` --size ${size}`}`,
         machine: machine(),
         load: before,
       };

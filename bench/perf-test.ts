@@ -34,7 +34,7 @@ export async function fetchPerfTest(): Promise<string> {
     if (program === 'mvn' && existsSync(directory)) continue;
     if ((await run(program, ['-version'])).code !== 0) {
       throw new BenchError(
-        'The throughput is measured with RabbitMQ PerfTest, which needs Java 11 or newer and Maven on PATH: install them, e.g. with `apt-get install default-jdk-headless maven`.',
+        'This benchmark uses RabbitMQ PerfTest, which needs Java 11 or newer and Maven on PATH: install them, e.g. with `apt-get install default-jdk-headless maven`.',
       );
     }
   }
@@ -61,10 +61,24 @@ export async function fetchPerfTest(): Promise<string> {
  */
 export async function runPerfTest(archives: string, target: Target, directory: string): Promise<number> {
   const file = join(directory, 'perf-test.csv');
+  const args = [...load(target.queue), '--output-file', file];
+  await executePerfTest(archives, target, args, WARM_UP_SECONDS + MEASURED_SECONDS + 60);
+  const rate = meanRate(readFileSync(file, 'utf8'), WARM_UP_SECONDS);
+  rmSync(file);
+  return rate;
+}
+
+/** Runs PerfTest with `args` until it ends. @throws BenchError if it fails */
+export async function executePerfTest(
+  archives: string,
+  target: Omit<Target, 'queue'>,
+  args: readonly string[],
+  timeoutSeconds: number,
+): Promise<void> {
   const login = [target.user, target.password].map(encodeURIComponent).join(':');
   const { code, output } = await run(
     'java',
-    ['-cp', join(archives, '*'), 'com.rabbitmq.perf.PerfTest', ...load(target.queue), '--output-file', file],
+    ['-cp', join(archives, '*'), 'com.rabbitmq.perf.PerfTest', ...args],
     {
       // PerfTest also reads options from environment variables with this prefix. As an argument, the password
       // would be visible in the process list.
@@ -72,16 +86,13 @@ export async function runPerfTest(archives: string, target: Target, directory: s
         RABBITMQ_PERF_TEST_ENV_PREFIX: 'BENCH_',
         BENCH_URI: `amqp://${login}@${target.host}:${target.port}/%2F`,
       },
-      timeoutSeconds: WARM_UP_SECONDS + MEASURED_SECONDS + 60,
+      timeoutSeconds,
     },
   );
   if (code !== 0) {
     const words = output.replaceAll(target.password, '…').trim().split('\n').slice(-10).join('\n');
     throw new BenchError(`PerfTest failed against ${target.host}:\n${words}`);
   }
-  const rate = meanRate(readFileSync(file, 'utf8'), WARM_UP_SECONDS);
-  rmSync(file);
-  return rate;
 }
 
 /**

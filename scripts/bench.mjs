@@ -28,6 +28,8 @@ const PARTS = [
   'rocketmq',
   'kafka',
 ];
+/** Parts that run only on request. `full` stands for all of them. */
+const FULL = ['full-valkey', 'full-rabbitmq', 'full-kafka', 'full-rocketmq'];
 /** Parts that need no Docker engine. */
 const PROCESSES = ['synth', 'prod'];
 const HELP = `Usage: npm run bench [-- OPTION]
@@ -56,12 +58,17 @@ that does nothing else.
                   idle         the CPU of RabbitMQ without clients, with and without monitoring and backups (7 min)
                   backup       a backup of 100 MB and of 1 GB of Valkey, under a writer (5 min)
                   kafka        Kafka's deploy, and its throughput against a cluster set up by hand (5 min)
+                  full         routine operations on clusters of production size; runs only on request, and needs
+                               16 GiB of memory, 40 GB of disk, Java and Maven. For one product:
+                               ${FULL.join(', ')}
+  --size FACTOR multiply the sizes of full, e.g. by 0.5 on a small machine
   --write       put the result into docs/figures.md as well
   --help        print this
 
 Exit code: 0 all targets met, 1 a target missed or a failure, 2 wrong usage, 130 interrupted.`;
 
-async function bench({ only = PARTS, write }) {
+async function bench({ only: named = PARTS, size = '1', write }) {
+  const only = named.flatMap((part) => (part === 'full' ? FULL : part));
   const environment = await setUp({
     engine: only.some((part) => !PROCESSES.includes(part)),
     terraform: only.some((part) => part !== 'synth'),
@@ -69,11 +76,11 @@ async function bench({ only = PARTS, write }) {
       only.includes(part),
     ),
     // The test images include the RocketMQ and Kafka clients.
-    tests: only.includes('rocketmq') || only.includes('kafka'),
+    tests: only.some((part) => /rocketmq|kafka/.test(part)),
   });
   const { code } = await run(
     process.execPath,
-    [join(ROOT, 'dist/bench/main.js'), ...only, ...(write ? ['--write'] : [])],
+    [join(ROOT, 'dist/bench/main.js'), ...only, `--size=${size}`, ...(write ? ['--write'] : [])],
     { env: environment, output: 'inherit' },
   );
   return code;
@@ -81,10 +88,16 @@ async function bench({ only = PARTS, write }) {
 
 const chosen = readArguments(
   HELP,
-  { only: { type: 'string', multiple: true }, write: { type: 'boolean' } },
-  ({ only = [] }) => {
-    const unknown = only.find((part) => !PARTS.includes(part));
-    if (unknown !== undefined) throw new Error(`There is no part ${unknown}: use ${PARTS.join(', ')}.`);
+  { only: { type: 'string', multiple: true }, size: { type: 'string' }, write: { type: 'boolean' } },
+  ({ only = [], size }) => {
+    const known = [...PARTS, 'full', ...FULL];
+    const unknown = only.find((part) => !known.includes(part));
+    if (unknown !== undefined) throw new Error(`There is no part ${unknown}: use ${known.join(', ')}.`);
+    if (size === undefined) return;
+    if (!(Number(size) > 0 && Number.isFinite(Number(size))))
+      throw new Error(`--size must be a number above 0, got ${size}.`);
+    if (only.length === 0 || only.some((part) => PARTS.includes(part)))
+      throw new Error('--size applies only to full clusters: use it with --only full.');
   },
 );
 await runMain(() => exclusively('bench', () => bench(chosen)));

@@ -41,6 +41,8 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
  * consume NUMBER RUN TOPIC GROUP             tells "delivered NUMBER PUBLISHER SEQUENCE TIMES"
  * finish                                     nothing new is sent
  * load TOPIC THREADS WARM_UP SECONDS         tells "stored N", what was confirmed in those seconds after the others
+ * fill TOPIC COUNT BYTES                     stores so many numbered messages
+ * drain TOPIC COUNT                          consumes them, and tells "read N" without duplicates
  * send TOPIC                                 tells the status of one message, or "refused: REASON"
  * commit TOPIC COUNT                         tells "committed N" for each of so many transactions
  * order TOPIC GROUP                          sends "bad" and "good" to one queue; tells "took BODY" for each try of an ordered consumer
@@ -84,6 +86,8 @@ public final class Clients {
             case "consume" -> start(() -> consume(words[1], words[2], words[3], words[4]));
             case "finish" -> finishing.set(true);
             case "load" -> load(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]), Integer.parseInt(words[4]));
+            case "fill" -> new Backlog(endpoints, credentials, words[1], Integer.parseInt(words[2])).fill(Integer.parseInt(words[3]));
+            case "drain" -> tell("read " + new Backlog(endpoints, credentials, words[1], Integer.parseInt(words[2])).drain());
             case "send" -> send(words[1]);
             case "commit" -> commit(words[1], Integer.parseInt(words[2]));
             case "order" -> order(words[1], words[2]);
