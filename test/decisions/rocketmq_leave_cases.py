@@ -3,7 +3,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from decision_table import Case
-from fake_node import Ends, Json, Outcome
+from fake_node import Ends, Json, Outcome, locate
 from fake_rocketmq import FakeRocketMq, address_of
 
 COVERS = {"rocketmq-leave": "*", "rocketmq_unread": "*"}
@@ -73,7 +73,14 @@ LEAVES, READ = Ends(0, "", STOP), {0: 5, 1: 5}
 PROGRESS = {40 * step: {"offsets": {"orders@billing": {0: 5, 1: 2 + step}}} for step in (1, 2, 3)}
 NOT_IN_SYNC = Ends(3, "is in sync: deploy again")
 
+
+def read_progress() -> str:
+    remove_orders({"billing": {}}, later={40: PROGRESS[40]}, files={"/run/rocketmq/": ""})()
+    return locate("/run/rocketmq/leaving").read_text()
+
+
 CASES: list[Case] = [
+    ("it records how many of the messages were read", read_progress, "a 8 10"),
     ("a group whose messages are all read leaves", remove_orders({"billing": READ}), LEAVES),
     ("not if its settings are unknown", remove(rejected=["settings"]), Ends(1, "busy")),
     ("one unread message keeps it", remove_orders({"billing": {0: 5, 1: 4}}), unread(1)),

@@ -8,7 +8,7 @@ from fake_rocketmq import FakeRocketMq, address_of, host_of
 
 COVERS = {
     "rocketmq-node": "is_awaited standing serve_names lags_behind serve_messages readmit",
-    "rocketmq_remoting": "is_known",
+    "rocketmq_remoting": "is_known controller",
 }
 YES, BEHIND, UNKNOWN = Ends(0), Ends(1, "still lacks messages"), Ends(1, "rocketmq-node readmit")
 RESTARTS = Ends(0, "", "restart")
@@ -21,6 +21,8 @@ class RunningServer(FakeRocketMq):
     own_epoch: int = 1
     is_group_known: bool = True
     has_controller_leader: bool = True
+    # Controllers that know no leader, although there is one.
+    isolated: Collection[int] = ()
     # Name servers at which no broker is registered.
     without_routes: Collection[int] = ()
     # Brokers that start only after all others have stopped.
@@ -48,7 +50,7 @@ class RunningServer(FakeRocketMq):
                 return {"needsAll": host_of(address) in self.waiting}
             case "replicas" if not self.is_group_known:
                 return {}
-            case "controller" if not self.has_controller_leader:
+            case "controller" if not self.has_controller_leader or host_of(address) in self.isolated:
                 return {}
         return super().answer(address, request, fields, body)
 
@@ -83,6 +85,11 @@ CASES: list[Case] = [
     ("unless the master is excluded", run("ready --without mq-1", **SLAVE, down=[1]), YES),
     ("but not if that master answers", run("ready --without mq-1", **SLAVE, copied={2: 99}), BEHIND),
     ("a master that is not excluded must answer", run("ready", **SLAVE, rejected=["replication"]), Ends(1)),
+    (
+        "one with a controller asks no excluded host",
+        run("ready --without mq-1 --without mq-3", host=2, isolated=[2]),
+        Ends(1, "no controller leads"),
+    ),
     ("a host without a controller asks others", run("ready --without mq-1", host=2, controllers=1), YES),
     ("a name server is ready without controllers", run("ready", role="name-server", controllers=0), YES),
     (

@@ -7,7 +7,7 @@ from fake_rocketmq import FakeRocketMq
 
 COVERS = {
     "rocketmq-node": "may_stop hand_over leads",
-    "rocketmq_remoting": "copied_to master_of leader copies controller elect",
+    "rocketmq_remoting": "copied_to master_of leader copies elect",
 }
 YES, ALONE, NO_MAJORITY = Ends(0), Ends(75, "of a is in sync"), Ends(75, "lose their majority")
 STOP = "stop writes on 1"
