@@ -18,6 +18,7 @@ import { readableFile } from '../core/model/server-service';
 import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { shProgram } from '../core/node/program';
 import { NO_CLIENTS, usersOn } from '../core/operator-spec';
 import { addPageUrl } from '../core/page-url';
 import { FloatingAddress } from '../core/platform';
@@ -282,6 +283,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const { port, uri: path, user: name } = this.statistics;
     const operator: GroupSpec['operator'] = () => ({
       ...NO_CLIENTS,
+      warnings: shProgram('proxy-warnings'),
       users: usersOn(spec, [{ name, password: this.statisticsPassword }]),
       page: addPageUrl(this, this.advertisedAddresses, this.#hosts, {
         ports: [{ scheme: 'http', port }],

@@ -7,6 +7,7 @@ import { assertAdvancedEntries, renderAdvancedConfig } from './config/advanced-c
 import { AdvancedEntry } from './config/advanced-terms';
 import { ParameterDefinition } from './config/definitions';
 import { renderExtraConf, settingsOf } from './config/extra-conf';
+import { renderListenOptions } from './config/listen-options';
 import { PeerDiscovery, RabbitMqConf, renderPeerDiscovery, renderRabbitMqConf } from './config/rabbitmq-conf';
 import { StaticShovelConfig } from './config/static-shovels';
 import { renderEnabledPlugins } from './plugins';
@@ -46,6 +47,8 @@ export interface NodeConfiguration extends RabbitMqConf, PeerDiscovery {
 const CONF_PREFIX = '/etc/rabbitmq/conf.d/zz';
 /** The size of the write-ahead log follows the watermark. `rabbitmq-restart-cause` judges a change. */
 export const WAL_CONF_PATH = `${CONF_PREFIX}-12-wal.conf`;
+/** Has defaults that can wait for the next restart, and that an image's own files override. */
+const LISTEN_CONF_PATH = '/etc/rabbitmq/conf.d/00-listen.conf';
 const LIMIT_LINES = /^(?:vm_memory_high_watermark|disk_free_limit)\..*\n/gm;
 const WAL_LINE = /^(?:raft|quorum_queue)\.wal_max_size_bytes .*\n/gm;
 const SECRET_FILE = { mode: '0400', owner: 'rabbitmq' };
@@ -76,7 +79,9 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
     node.check?.(problems, [own, peers, text]);
     return text;
   });
-  const advanced = renderAdvancedConfig(staticShovels, advancedEntries, [...settingsOf(lines).keys()]);
+  const keys = [...settingsOf(lines).keys()];
+  const advanced = renderAdvancedConfig(staticShovels, advancedEntries, keys);
+  const listenOptions = renderListenOptions(node.plugins, keys);
   return [
     readableFile('/etc/rabbitmq/enabled_plugins', renderEnabledPlugins(plugins), 'reload'),
     {
@@ -84,6 +89,7 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
       // Static shovels and the user's terms may have passwords in it.
       ...(staticShovels.length + advancedEntries.length > 0 ? SECRET_FILE : {}),
     },
+    ...(listenOptions === '' ? [] : [readableFile(LISTEN_CONF_PATH, listenOptions, 'none')]),
     ...splitByEffect(own),
     readableFile(`${CONF_PREFIX}-20-cluster.conf`, peers, 'none'),
     readableFile(`${CONF_PREFIX}-90-user.conf`, extra, 'restart'),

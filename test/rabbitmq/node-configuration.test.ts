@@ -30,9 +30,18 @@ describe('nodeConfigurationFiles', () => {
     ]);
   });
 
+  it('raises the listen backlog at the next start, unless the user has options for that listener', () => {
+    const path = '/etc/rabbitmq/conf.d/00-listen.conf';
+    expect(nodeConfigurationFiles('cluster', NODE).find((each) => each.path === path)?.onChange).toBe('none');
+    expect(files()[path]).toMatch(/^tcp_listen_options.backlog = 4096$/m);
+    const extraLines = ['tcp_listen_options.nodelay = false'];
+    expect(files({ extraLines })[path]).toBeUndefined();
+    expect(files({ extraLines, plugins: ['rabbitmq_mqtt'] })[path]).toMatch(/^(mqtt\..*\n)+$/);
+  });
+
   it('reloads the list of plugins and the limits, and restarts a node for everything else', () => {
     const rest = nodeConfigurationFiles('cluster', NODE).filter(
-      ({ path }) => !path.endsWith('20-cluster.conf'),
+      ({ path }) => !/20-cluster|00-listen/.test(path),
     );
     expect(rest.map(({ onChange }) => onChange)).toEqual([
       'reload',
@@ -47,8 +56,8 @@ describe('nodeConfigurationFiles', () => {
     const all = Object.keys(files({ extraLines: ['frame_max = 80'] }));
     const paths = all.filter((path) => path.includes('conf.d'));
     expect(paths).toEqual(
-      ['10-cdktf-brokers', '11-limits', '20-cluster', '90-user'].map(
-        (name) => `/etc/rabbitmq/conf.d/zz-${name}.conf`,
+      ['00-listen', 'zz-10-cdktf-brokers', 'zz-11-limits', 'zz-20-cluster', 'zz-90-user'].map(
+        (name) => `/etc/rabbitmq/conf.d/${name}.conf`,
       ),
     );
     // The files of the official image, and other files that might be added to it.

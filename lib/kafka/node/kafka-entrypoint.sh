@@ -66,6 +66,9 @@ server=("${as_kafka[@]}" java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
   -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
   -XX:+ExitOnOutOfMemoryError -XX:+EnableDynamicAgentLoading -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties
   -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
+# Kafka's backlog of 50 overflows when the clients of another broker reconnect, and health checks fail.
+backlog=socket.listen.backlog.size
+grep -q "^ *$backlog" /etc/kafka/server.properties || server+=(--override "$backlog=4096")
 "${server[@]}" &
 pid=$!
 trap 'trap "" TERM; if [[ -v REPLICATION_PORT ]]; then stop_broker; else stop_controller; fi &' TERM

@@ -104,4 +104,7 @@ if [[ $ROLE == sentinel ]]; then
   exec "${as_user[@]}" "$brand-server" "$HOME_FOLDER/sentinel.conf" --sentinel
 fi
 if [[ -e $COPIES/copying ]]; then await_sync & fi
-exec "${as_user[@]}" "$brand-server" "$COPIES/valkey.conf"
+options=("$COPIES/valkey.conf")
+# Valkey's backlog of 511 overflows when all clients reconnect after a failover, and health checks fail.
+grep -qi '^ *tcp-backlog' "$CONF" || options+=(--tcp-backlog 4096)
+exec "${as_user[@]}" "$brand-server" "${options[@]}"
