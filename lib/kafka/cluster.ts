@@ -280,7 +280,13 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
       joinedCommand: [command, 'joined'],
       degradedCommand: [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'degraded'],
       driftCommand: [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'drift'],
-      leaveCommand: [command, 'leave'],
+      leaveCommand: [
+        'env',
+        `MOVE_MIB_PER_SECOND=${this.#servers.settings.moveMiBPerSecond}`,
+        command,
+        'leave',
+      ],
+      leaveOnCancel: 'continue',
       settleCommand: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'settle'],
     };
   }

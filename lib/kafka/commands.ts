@@ -1,4 +1,5 @@
 import { ProductCommands, Recovery } from '../core/model/operator';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { pythonProgram } from '../core/node/program';
 
 /** Classes below `org.apache.kafka.tools`, by the name of Kafka's own script. */
@@ -21,6 +22,8 @@ export function kafkaCommands(): ProductCommands {
     tools: Object.fromEntries(tools),
     drill,
     takesWrites: pythonProgram('kafka-takes-writes', 'check'),
+    progress: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'progress'],
+    warnings: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'warnings'],
     remedies: {
       'disk-full': [
         {

@@ -135,7 +135,7 @@ export function withDeclarations(
       ...broker.scripts,
       ...['kafka-group', 'kafka-broker'].map(nodeScript),
       ...['kafka-replicas', 'kafka-settings', 'kafka-lost-by-restart'].map(pythonScript),
-      ...['kafka_placement', 'kafka_moves'].map(pythonModule),
+      ...['kafka_placement', 'kafka_move_record', 'kafka_moves'].map(pythonModule),
       ...declaringScripts(),
       { name: END_WAIT, text: sourceOf(END_WAIT), isOptional: true },
     ],

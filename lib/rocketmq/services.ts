@@ -35,6 +35,7 @@ export const GROUP_COMMANDS = {
   degradedCommand: [JOINED, 'degraded'],
   driftCommand: [JOINED, 'drift'],
   leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
+  leaveOnCancel: 'terminate',
 } as const;
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */

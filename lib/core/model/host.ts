@@ -89,6 +89,14 @@ export interface GroupSpec {
    * Exit code 3 means that the leaving host is unchanged. After any other failure it may be partly removed.
    */
   readonly leaveCommand?: Command;
+  /**
+   * Lets a cancelled deploy end at once, for a `leaveCommand` that stops no server.
+   * - `continue`: the command keeps running. The next `leaveCommand` or `joinedCommand` must take over from it.
+   *   A host that is declared again is not restarted.
+   * - `terminate`: the command gets SIGTERM.
+   * @default the deploy keeps the lock until the command has ended
+   */
+  readonly leaveOnCancel?: 'continue' | 'terminate';
   /** Runs after hosts were restarted, replaced or added. Must be idempotent. */
   readonly settleCommand?: Command;
   /** Time limit of each command of the group, in seconds. @default 180 for `check`, else 3600 */

@@ -2,13 +2,18 @@
 # kafka-replicas ACTION
 # Moves replicas between brokers, and prints what it has moved.
 #   place           gives topics their replication factor on the declared brokers, and rebalances if asked to;
-#                   then raises the minimum of replicas in sync
+#                   reverts an unfinished shrink; then raises the minimum of replicas in sync
 #   leave HOST...   empties the brokers of these hosts; exits 3 if it has moved nothing and cannot
 #   settle          waits for replicas to catch up, and elects the preferred leaders
+#   progress        prints the bytes that the recorded moves have copied, and have left
+#   warnings        prints a line for `status` if a deploy has not finished its moves
+import contextlib
 import json
+from collections.abc import Iterator
 from pathlib import Path
 
 import kafka_cluster as cluster
+import kafka_move_record as record
 import kafka_moves as moves
 from kafka_cluster import BROKER, BROKERS, TOPIC, Member
 from kafka_moves import broker
@@ -51,17 +56,19 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
     ]
     before = {each.key: each.replicas for each in partitions}
     racks = {each.id: registered[each.id]["Rack"] or "" for each in staying}
+    origins = record.find_origins(before, set(racks))
     try:
-        changes = planned(before, racks, factors_of(partitions), rebalance)
+        after = origins | planned(before | origins, racks, factors_of(partitions), rebalance)
     except ValueError as error:
         raise CommandError(f"{error}: deploy a lower replicationFactor first, or keep the hosts") from None
+    changes = {key: ids for key, ids in after.items() if ids != before[key]}
     if offline := [each for each in partitions if each.leader < 0 and each.key in changes]:
         raise CommandError(f"{some(offline)} cannot move without a leader: start the brokers that have it")
     return before, changes
 
 
 def await_rest() -> None:
-    """Waits briefly for reassignments by an operator or a killed deploy, and fails if they continue."""
+    """Waits briefly for reassignments by an operator, and fails if they continue."""
 
     def assert_at_rest() -> None:
         if moving := moves.under_way():
@@ -72,8 +79,6 @@ def await_rest() -> None:
             )
 
     until(REST_SECONDS, assert_at_rest)
-    until(REST_SECONDS, moves.take_turn)
-    moves.unthrottle()
 
 
 def move(before: Placement, changes: Placement) -> None:
@@ -116,15 +121,22 @@ def place() -> None:
     def planning() -> tuple[Placement, Placement]:
         return until(30, lambda: plan(BROKERS, DECLARED["rebalance"]))
 
-    # A running move that blocks nothing is left to finish.
-    if planning()[1] or default_minimum() < DECLARED["minInSyncReplicas"] or moves.UNTHROTTLING.exists():
-        await_rest()
-        before, changes = planning()
-        if changes:
-            moves.assert_room(before, changes)
-            cluster.await_admission()
-            move(before, changes)
+    # An operator's move that blocks nothing is left to finish.
+    is_unfinished = moves.UNTHROTTLING.exists() or record.read_valid(until(30, moves.under_way))
+    if planning()[1] or default_minimum() < DECLARED["minInSyncReplicas"] or is_unfinished:
+        with moves.take_over():
+            moves.resume({each.id for each in BROKERS})
+            await_rest()
+            before, changes = planning()
+            if changes:
+                moves.assert_room(before, changes)
+                record.add(before, changes, {each.id for each in BROKERS})
+                cluster.await_admission()
+                move(before, changes)
             elect_preferred()
+    # Also ends a cancelled shrink that has yet to move its first replica.
+    moves.OWNER.unlink(missing_ok=True)
+    record.RECORD.unlink(missing_ok=True)
     until(60, apply_minimum)
 
 
@@ -137,19 +149,32 @@ def hand_over(before: Placement, staying: set[int]) -> None:
     elect_preferred()
 
 
-def leave(*hosts: str) -> None:
-    staying = [each for each in BROKERS if each.host not in hosts]
+@contextlib.contextmanager
+def report_as_unchanged() -> Iterator[None]:
     try:
-        await_rest()
-        before, changes = plan(staying, rebalance=False)
-        moves.assert_room(before, changes)
+        yield
     except CommandError as failure:
         raise CommandError(str(failure), UNCHANGED) from None
-    hand_over(before, {each.id for each in staying})
-    # A topic that is created in the meantime may be placed on a leaving broker.
-    while changes:
-        move(before, changes)
-        before, changes = until(60, lambda: plan(staying, rebalance=False))
+
+
+def leave(*hosts: str) -> None:
+    staying = [each for each in BROKERS if each.host not in hosts]
+    # A deploy that cannot succeed leaves the moves of an earlier one alone.
+    with report_as_unchanged():
+        until(30, lambda: plan(staying, rebalance=False))
+    with moves.take_over():
+        moves.resume({each.id for each in staying})
+        with report_as_unchanged():
+            await_rest()
+            before, changes = plan(staying, rebalance=False)
+            moves.assert_room(before, changes)
+        # A topic that is created in the meantime may be placed on a leaving broker.
+        while changes:
+            moves.assert_owner()
+            record.add(before, changes, {each.id for each in staying})
+            hand_over(before, {each.id for each in staying})
+            move(before, changes)
+            before, changes = until(60, lambda: plan(staying, rebalance=False))
     print(f"{hosts[0]} holds no replicas")
 
 
@@ -177,4 +202,14 @@ def settle() -> None:
     elect_preferred()
 
 
-main({"place": place, "leave": leave, "settle": settle})
+def print_progress() -> None:
+    print(moves.describe_progress())
+
+
+def warn() -> None:
+    if progress := moves.describe_progress():
+        state = "is moving replicas" if moves.under_way() else "has not finished, and no replica is moving"
+        print(f"a deploy {state}: {progress}. If it was cancelled, deploy to finish or revert the move.")
+
+
+main({"place": place, "leave": leave, "settle": settle, "progress": print_progress, "warnings": warn})

@@ -201,8 +201,8 @@ def elect(broker: Connection, chosen: Iterable[Partition], unclean: bool = False
         broker.ask("ElectLeaders", passing, ElectionType=unclean, TopicPartitions=request, TimeoutMs=60_000)
 
 
-def reassign(broker: Connection, replicas: Mapping[tuple[str, int], list[int]]) -> None:
-    """Names the new replicas of partitions. Does not wait until they are copied."""
+def reassign(broker: Connection, replicas: Mapping[tuple[str, int], list[int] | None]) -> None:
+    """Names the new replicas of partitions, or cancels their moves with None. Does not wait."""
     for topics in by_topic(
         {key: {"PartitionIndex": key[1], "Replicas": ids} for key, ids in replicas.items()}
     ):

@@ -4,6 +4,7 @@ import { listMarkerConditions, nameStepMarker } from '../../compatibility/marker
 import { Connections, ISecurityGroup } from '../../core/connections/connections';
 import { Port } from '../../core/connections/port';
 import { GroupSpec, portsOf, secretsOf } from '../../core/model/host';
+import { NO_CLIENTS } from '../../core/operator-spec';
 import { defined } from '../../core/model/options';
 import { distinctPorts } from '../../core/model/ports';
 import { PortSpec } from '../../core/model/service';
@@ -140,9 +141,11 @@ export class PoolGroup extends Construct implements IPlacedGroup {
 
   /** Describes the group without the files, scripts, secrets and units that a roll-out delivers. */
   public outline(): PooledGroup {
-    const { operator: _, backup: __, hosts, ...group } = this.declared();
+    const { operator, backup: _, hosts, ...group } = this.declared();
     return {
       ...group,
+      // Hosts leave in a step of the pool.
+      ...(operator?.progress && { operator: { ...NO_CLIENTS, progress: operator.progress } }),
       hosts: hosts.map((host) => ({
         ...host,
         files: [],

@@ -1,14 +1,17 @@
+import { randomUUID } from 'node:crypto';
 import { mainServiceOf } from '../../core/model/host';
 import { isAdded } from '../../core/model/sidecar';
+import { shProgram } from '../../core/node/program';
 import { IPlannedStops } from '../rules/control';
 import { withProgress } from '../rules/progress';
-import { disrupt } from '../rules/safe-point';
+import { disrupt, runCancellable } from '../rules/safe-point';
 import { UNAPPLIED } from './checksums';
 import { IO } from './console';
 import { WORK_SECONDS } from './container-service';
-import { AgentError, CommandResult, Engine, lastLine } from './engine';
+import { AgentError, CommandResult, Engine, lastLine, TIMED_OUT } from './engine';
 import { describeProgress } from './replica-progress';
 import { DeclaredGroup } from './request';
+import { onShutdown } from './shutdown';
 
 /** Exit code of `leaveCommand` for a host that stays as it was. */
 const STAYS = 3;
@@ -26,7 +29,7 @@ export interface Member {
 /**
  * Removes the `leaving` hosts from a group while they still run, the last one first. Also prepares the group
  * for losing services of remaining hosts. An interrupted run leaves a marker file on each host that it
- * touched. If such a host is declared again, the next roll-out restarts it.
+ * touched. If such a host is declared again, the next roll-out restarts it, but see `leaveOnCancel`.
  * @param services the services to remove from remaining hosts, each as `HOST/SERVICE`
  * @param stops is notified of each host that is about to lose services
  * @throws AgentError when something cannot be removed without loss
@@ -58,10 +61,7 @@ export async function takeOut(
     withProgress(
       IO,
       `${name}: still moving replicas off ${words[0] ?? ending.join(', ')}`,
-      () =>
-        coordinator.engine.exec(coordinator.container, [...leaveCommand, ...words, ...ending], {
-          limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS,
-        }),
+      () => runLeave(group, coordinator, [...leaveCommand, ...words, ...ending]),
       () => describeProgress(group, coordinator),
     );
   const remove = async (member: Member): Promise<void> => {
@@ -76,11 +76,29 @@ export async function takeOut(
     if (answer.code !== 0) throw new AgentError(`${host} cannot leave ${name}: ${lastLine(answer.stderr)}`);
     console.log(answer.stdout.trim());
   };
-  for (const member of [...leaving].reverse()) await disrupt(() => remove(member));
+  const guard = group.leaveOnCancel === undefined ? disrupt : runCancellable;
+  for (const member of [...leaving].reverse()) await guard(() => remove(member));
   if (leaving.length > 0) return;
-  const { code, stdout, stderr } = await disrupt(() => ask());
+  const { code, stdout, stderr } = await guard(() => ask());
   if (code !== 0) throw new AgentError(`${name} cannot remove ${ending.join(', ')}: ${lastLine(stderr)}`);
   if (stdout.trim() !== '') console.log(stdout.trim());
+}
+
+async function runLeave(
+  group: DeclaredGroup,
+  { engine, container }: Member,
+  command: readonly string[],
+): Promise<CommandResult> {
+  const options = { limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS };
+  if (group.leaveOnCancel !== 'terminate') return engine.exec(container, command, options);
+  const id = randomUUID();
+  const terminate = (): Promise<CommandResult> =>
+    engine.exec(container, shProgram('rollout-terminable', 'terminate', id));
+  const result = await engine
+    .exec(container, shProgram('rollout-terminable', 'run', id, ...command), options)
+    .finally(onShutdown(terminate));
+  if (result.code === TIMED_OUT) await terminate();
+  return result;
 }
 
 /**
@@ -88,7 +106,8 @@ export async function takeOut(
  * @returns a function that removes that record
  */
 async function recordRestart(group: DeclaredGroup, member: Member): Promise<() => Promise<void>> {
-  if (!(await takesCommands(group, member))) return () => Promise.resolve();
+  if (group.leaveOnCancel === 'continue' || !(await takesCommands(group, member)))
+    return () => Promise.resolve();
   const { host, container, engine } = member;
   const edit = async (script: string): Promise<void> => {
     const { code, stderr } = await engine.exec(container, ['sh', '-c', script]);

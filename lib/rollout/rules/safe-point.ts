@@ -31,6 +31,16 @@ export async function disrupt<Result>(work: () => Promise<Result>): Promise<Resu
   return runUninterrupted(() => insideSection.run(true, work));
 }
 
+/**
+ * Runs `work`, which moves data but stops no service, after checking the lock. A cancel does not wait for it.
+ * @throws RollOutError as `disrupt` does
+ */
+export async function runCancellable<Result>(work: () => Promise<Result>): Promise<Result> {
+  await lockCheck.getStore()?.();
+  await haltIfCancelled();
+  return work().finally(haltIfCancelled);
+}
+
 /** Runs `work` unless the process is cancelled. A cancel waits for its end. Do not nest it. */
 export async function runUninterrupted<Result>(work: () => Promise<Result>): Promise<Result> {
   if (CANCELLED.aborted) await haltIfCancelled();

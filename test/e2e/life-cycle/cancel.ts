@@ -19,9 +19,6 @@ export function cancelSteps(life: LifeCycle, listLocks = listEngineLocks): void 
     declare(`ends a cancelled deploy at a safe point, after ${signal} to ${program} ${reach}`, async () => {
       const { site, cluster } = life;
       const { row, servers } = cluster;
-      const folder = shortDigest(`${cluster.directory}/cdktf.out/stacks/local`);
-      const isLocked = async (): Promise<boolean> =>
-        (await listLocks()).split('\n').some((line) => decodeHolder(line)?.folder === folder);
       const [previous] = await row.valuesOf(await described(life));
       const [other, value] = previous === row.values[0] ? row.values : [row.values[1], row.values[0]];
       const began = Date.now();
@@ -36,11 +33,17 @@ export function cancelSteps(life: LifeCycle, listLocks = listEngineLocks): void 
       const restarts = await site.restartsOf(servers);
       expect(restarts.filter(({ startedAt }) => startedAt > began)).toHaveLength(1);
       expect(restarts.filter(({ startedAt, stoppedAt }) => stoppedAt > startedAt)).toEqual([]);
-      expect(await isLocked()).toBe(false);
+      expect(await isLocked(cluster, listLocks)).toBe(false);
       expect(await cluster.outputOf({ value: other })).not.toContain('waiting for the lock');
       expect(await row.valuesOf(await described(life))).toEqual(servers.map(() => other));
     });
   }
+}
+
+/** Whether a deploy of `cluster` holds the lock. */
+export async function isLocked(cluster: LifeCycle['cluster'], listLocks = listEngineLocks): Promise<boolean> {
+  const folder = shortDigest(`${cluster.directory}/cdktf.out/stacks/local`);
+  return (await listLocks()).split('\n').some((line) => decodeHolder(line)?.folder === folder);
 }
 
 function listEngineLocks(): Promise<string> {

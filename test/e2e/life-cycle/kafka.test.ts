@@ -10,6 +10,7 @@ import { describeCut, expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kafkaIncidentSteps } from './kafka-incidents';
+import { cancelledShrinkStep } from './kafka-moves';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 import { removalStep } from './removal';
@@ -45,6 +46,10 @@ describeLifeCycle(
       expect([sent, error]).toEqual([0, expect.stringContaining('TopicAuthorizationException')]);
     });
 
+    step('has a listen backlog for all clients of a proxy', async () => {
+      expect(await tool('ConfigCommand', '--describe --all --broker 1')).toContain('backlog.size=4096 ');
+    });
+
     removalStep(life, ['topic'], () => tool('TopicCommand', '--list'));
     singleReplicasStep();
     kafkaIncidentSteps(life);
@@ -71,6 +76,7 @@ describeLifeCycle(
         expect(await replicasOn(4)).toBe(0);
       },
     });
+    cancelledShrinkStep(life);
     step('advises on a broker that is paused, since it is cut off', async () => {
       const { cluster } = life;
       const cut = describeCut(`${cluster.group}-3`, cluster.names(1, 2));
