@@ -18,8 +18,7 @@ import { readableFile } from '../core/model/server-service';
 import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { ITopologySource, Topology } from '../core/model/topology';
-import { shProgram } from '../core/node/program';
-import { NO_CLIENTS, usersOn } from '../core/operator-spec';
+import { usersOn } from '../core/operator-spec';
 import { addPageUrl } from '../core/page-url';
 import { FloatingAddress } from '../core/platform';
 import { addressGuard } from './address-guard';
@@ -33,7 +32,7 @@ import { checkHaproxyVersion, DEFAULT_HAPROXY_VERSION } from './haproxy-version'
 import { dateWarnings } from './listener-certificates';
 import { pairMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
-import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
+import { describeProxyCommands, PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 import { claimRouterId, routerId } from './router-id';
 import { openServers } from './server-rules';
 import { besideServers } from './shared-ports';
@@ -282,8 +281,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   protected override forPlatform(spec: GroupSpec): GroupSpec {
     const { port, uri: path, user: name } = this.statistics;
     const operator: GroupSpec['operator'] = () => ({
-      ...NO_CLIENTS,
-      warnings: shProgram('proxy-warnings'),
+      ...describeProxyCommands(),
       users: usersOn(spec, [{ name, password: this.statisticsPassword }]),
       page: addPageUrl(this, this.advertisedAddresses, this.#hosts, {
         ports: [{ scheme: 'http', port }],

@@ -1,5 +1,6 @@
 import { describeProgram, HAPROXY_COMPONENT } from '../core/model/components';
 import { HaproxyConfig, probeCredentials, totalConnections } from './config/haproxy-config';
+import { OperatorSpec } from '../core/model/operator';
 import { ISecret } from '../core/model/secret';
 import {
   FailurePattern,
@@ -9,6 +10,8 @@ import {
   ServiceSecret,
   ServiceSpec,
 } from '../core/model/service';
+import { shProgram } from '../core/node/program';
+import { NO_CLIENTS } from '../core/operator-spec';
 import { programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { DEFAULT_HAPROXY_VERSION, PREVIOUS_HAPROXY_VERSION } from './haproxy-version';
@@ -124,6 +127,11 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
     },
   };
   return withPairs(service, address, listenerCertificates(haproxy.listeners, floatingAddress ?? address));
+}
+
+/** Describes what `status` runs on a proxy. */
+export function describeProxyCommands(): OperatorSpec {
+  return { ...NO_CLIENTS, warnings: shProgram('proxy-warnings') };
 }
 
 /** Lists the passwords. HAProxy applies a changed password with a reload. */

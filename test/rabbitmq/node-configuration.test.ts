@@ -62,7 +62,7 @@ describe('nodeConfigurationFiles', () => {
     );
     // The files of the official image, and other files that might be added to it.
     for (const name of ['10-defaults', '20-management_agent.disable_metrics_collector', '99-last', 'last']) {
-      expect(Buffer.from(paths[0] ?? '').compare(Buffer.from(`/etc/rabbitmq/conf.d/${name}.conf`))).toBe(1);
+      expect(Buffer.from(paths[1] ?? '').compare(Buffer.from(`/etc/rabbitmq/conf.d/${name}.conf`))).toBe(1);
     }
     expect(files({ extraLines: ['frame_max = 80'] })['/etc/rabbitmq/conf.d/zz-90-user.conf']).toBe(
       'frame_max = 80\n',

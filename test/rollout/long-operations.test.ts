@@ -6,7 +6,6 @@ import { pause } from '../../lib/rollout/agent/engine';
 import { Holder } from '../../lib/rollout/lock/holder';
 import { EXPIRY_SECONDS, Lock } from '../../lib/rollout/lock/lock';
 import { disrupt } from '../../lib/rollout/rules/safe-point';
-import { SshClient } from '../../lib/ssh/agent/client';
 import { Session } from '../../lib/ssh/agent/session';
 import { SshMachine } from '../../lib/ssh/agent/ssh-machine';
 
@@ -108,7 +107,7 @@ describe('a two-hour command over SSH', () => {
     const session = { isOpen: false, run: () => pause(connectionMinutes * MINUTE).then(answer) };
     vi.spyOn(Session, 'open').mockResolvedValue(session as unknown as Session);
     const client = { login: 'ops@server', withLock: (open: () => unknown) => open() };
-    return finish(new SshMachine(client as SshClient, IO).exec('move', options));
+    return finish(new SshMachine(client as never, IO).exec('move', options));
   }
 
   it('survives a gateway that ends each connection after ten minutes', async () => {

@@ -91,8 +91,8 @@ export interface GroupSpec {
   readonly leaveCommand?: Command;
   /**
    * Lets a cancelled deploy end at once, for a `leaveCommand` that stops no server.
-   * - `continue`: the command keeps running. The next `leaveCommand` or `joinedCommand` must take over from it.
-   *   A host that is declared again is not restarted.
+   * - `continue`: the command keeps running. The next `leaveCommand` or `joinedCommand` must take over
+   *   from it. A host that is declared again is not restarted.
    * - `terminate`: the command gets SIGTERM.
    * @default the deploy keeps the lock until the command has ended
    */
