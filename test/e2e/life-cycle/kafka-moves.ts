@@ -37,7 +37,7 @@ async function cancelSlowShrink(cluster: DeployedRow): Promise<void> {
 export function cancelledShrinkStep(life: LifeCycle): void {
   step('shows a cancelled shrink, reverts it, and resumes another at a new rate', async () => {
     const { site, cluster } = life;
-    const servers = [...cluster.servers, ...cluster.names('4-broker')];
+    const servers = [...cluster.servers, ...cluster.names(4)];
     await cluster.outputOf({ props: { hosts: 4 } });
     // The empty partition has moved by the time of the cancel.
     await tool(cluster, 'TopicCommand', '--create --topic empty --replica-assignment 4:2:3');
