@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mainServiceOf } from '../../core/model/host';
 import { isAdded } from '../../core/model/sidecar';
 import { shProgram } from '../../core/node/program';
+import { describeAmounts } from '../rules/amounts';
 import { IPlannedStops } from '../rules/control';
 import { withProgress } from '../rules/progress';
 import { disrupt, runCancellable } from '../rules/safe-point';
@@ -11,6 +12,7 @@ import { WORK_SECONDS } from './container-service';
 import { AgentError, CommandResult, Engine, lastLine, TIMED_OUT } from './engine';
 import { describeProgress } from './replica-progress';
 import { DeclaredGroup } from './request';
+import { measureProgress } from './server-progress';
 import { onShutdown } from './shutdown';
 
 /** Exit code of `leaveCommand` for a host that stays as it was. */
@@ -62,7 +64,7 @@ export async function takeOut(
       IO,
       `${name}: still moving replicas off ${words[0] ?? ending.join(', ')}`,
       () => runLeave(group, coordinator, [...leaveCommand, ...words, ...ending]),
-      () => describeProgress(group, coordinator),
+      async () => (await describeProgress(group, coordinator)) || describeStaying(group, members),
     );
   const remove = async (member: Member): Promise<void> => {
     const { host } = member;
@@ -115,6 +117,17 @@ async function recordRestart(group: DeclaredGroup, member: Member): Promise<() =
   };
   await edit(`mkdir -p /run/brokers && echo 'restart ${group.commandService}' >>${UNAPPLIED}`);
   return () => edit(`sed -i '$d' ${UNAPPLIED} && { test -s ${UNAPPLIED} || rm ${UNAPPLIED}; }`);
+}
+
+/** Says how far the remaining members are with taking over the data. */
+async function describeStaying(group: DeclaredGroup, members: readonly Member[]): Promise<string> {
+  const servers = members.flatMap(({ host, engine, container, isUnreachable = false }) => {
+    const { services = [] } = group.hosts.find(({ name }) => name === host) ?? {};
+    const declared = services.find(({ name }) => name === group.commandService);
+    if (declared === undefined || isUnreachable) return [];
+    return { label: host, service: { engine, container, declared } };
+  });
+  return describeAmounts(await measureProgress(servers));
 }
 
 /** Picks the first remaining member that runs. If none runs, picks the first, whose error says why. */
