@@ -63,7 +63,7 @@ class ValkeyWorkload implements IWorkload {
     const [host = '', port] = endpoint.split(':');
     this.login = { host, port: Number(port), username: user, password };
     this.operations = [
-      createRollingChange(cluster, (revision) => ({ settings: { 'tcp-backlog': 511 + revision } })),
+      createRollingChange(cluster, (revision) => ({ settings: { 'tcp-backlog': 4096 - revision } })),
       { name: 'failover', run: (traffic) => this.failOver(traffic) },
       { name: 'backup', run: () => cluster.runCommand('backup', 'now') },
     ];

@@ -23,6 +23,7 @@ record Backlog(String endpoints, RPCHook credentials, String topic, int count) {
     void fill(int bytes) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("backlog", credentials);
         producer.setNamesrvAddr(endpoints);
+        producer.setMqClientApiTimeout(TIMEOUT_MILLISECONDS);
         producer.setSendMsgTimeout(TIMEOUT_MILLISECONDS);
         producer.start();
         for (int first = 0; first < count; first += BATCH)
@@ -35,6 +36,7 @@ record Backlog(String endpoints, RPCHook credentials, String topic, int count) {
     int drain() throws Exception {
         DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(topic, credentials);
         consumer.setNamesrvAddr(endpoints);
+        consumer.setMqClientApiTimeout(TIMEOUT_MILLISECONDS);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setPullBatchSize(BATCH);
         consumer.setAutoCommitIntervalMillis(COMMIT_MILLISECONDS);
