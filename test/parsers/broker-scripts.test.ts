@@ -150,6 +150,10 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
         code: 69,
         stderr: 'the broker does not answer: Error: erl_call has no answer after 5 s\n',
       });
+      // The other hosts wait for this reload.
+      expect((await broker.exec('/opt/brokers/bin/rabbitmq-reload')).stderr).toMatch(
+        /^the broker does not answer: .* after 20 s/,
+      );
     } finally {
       await broker.exec('pkill', '-CONT', 'beam.smp');
     }

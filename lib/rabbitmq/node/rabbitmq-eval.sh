@@ -10,6 +10,8 @@ node=${2:-$RABBITMQ_NODENAME} status=0
 by_tool=(/opt/brokers/bin/rabbitmq-cli rabbitmqctl --quiet --node "$node" eval "$1")
 # erl_call does not support TLS.
 [[ ! -e /etc/rabbitmq/tls/node.pem ]] || exec "${by_tool[@]}"
+# Unlike rabbitmqctl, erl_call would wait for the whole of a long limit to connect to a broker that hangs.
+((${LIMIT:-1} <= 60 && ${LIMIT:-1} > 0)) || LIMIT=20 /opt/brokers/bin/rabbitmq-eval ok. "$node" >/dev/null
 erl=$(readlink -f "$(command -v erl)" || true)
 # The broker's own path begins with the folder of the runtime system.
 erl=${erl%/erts-*}

@@ -122,6 +122,7 @@ import() {
   fi
   # A broker reads its files when it starts.
   if [[ $1 == reload ]] && is_down; then return 0; fi
+  [[ $code:$answer != 69:*'no answer after'* ]] || fail "the broker does not answer: $answer"
   [[ $code == [23] || $answer == "$expired" ]] || answer="the definitions were rejected: $answer"
   fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
 }

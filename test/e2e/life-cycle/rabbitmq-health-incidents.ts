@@ -1,11 +1,15 @@
 import { expect } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
 import { LifeCycle } from '../contract/contract';
+import { accessOf } from '../contract/rabbitmq';
 import { step } from '../contract/step';
 import { evaluate } from '../support/broker';
+import { connect, publish } from '../support/traffic';
 import { expectTrueAdvice } from './advice';
 
 const DATA = '/var/lib/rabbitmq';
+const SIGNAL_ERLANG = 'kill -$0 $(grep -lsx beam.smp /proc/[0-9]*/comm | cut -d/ -f3)';
+const SHORT_LOG = { pattern: '^log$', definition: { 'max-length': 10 } };
 /** Keeps 550 MiB in use, as a backlog would. With the broker's own, that exceeds the watermark of 614 MiB. */
 export const FILL_MEMORY = 'persistent_term:put(ballast, binary:copy(binary:copy(<<1>>, 1048576), 550)).';
 
@@ -13,6 +17,8 @@ export const FILL_MEMORY = 'persistent_term:put(ballast, binary:copy(binary:copy
 export function declareHealthIncidentSteps(life: LifeCycle): void {
   const host = (number: number): string => `${life.cluster.group}-${number}`;
   const listRestarts = () => life.site.restartsOf(life.cluster.servers);
+  const control = (...args: string[]) =>
+    life.cluster.succeeds('cli', life.cluster.group, '--', 'rabbitmqctl', ...args);
   const awaitStatus = (text: string): Promise<string> =>
     eventually(text, 90, async () => {
       const status = await life.cluster.fails('status');
@@ -25,16 +31,25 @@ export function declareHealthIncidentSteps(life: LifeCycle): void {
     const before = await listRestarts();
     const free = await must('docker', 'exec', host(1), 'df', '--output=avail', '-m', DATA);
     await cluster.outputOf({ props: { diskFreeLimit: { absoluteMiB: Number(/\d+/.exec(free)) - 2048 } } });
+    const publishing = connect(accessOf(await cluster.loginOf()));
+    await publishing.queueDeclare({ queue: 'log', durable: true, arguments: { 'x-queue-type': 'quorum' } });
+    await publish(publishing, 'log', 500);
+    await publishing.close();
     await cluster.underTraffic('a disk alarm', async (traffic) => {
       // The hosts share one file system.
       await must('docker', 'exec', host(1), 'fallocate', '--length=4G', `${DATA}/ballast`);
       await awaitStatus('lower diskFreeLimit, and deploy');
-      expect(await cluster.outputOf({ users: ['app', 'night'] })).toContain('clients cannot write');
-      await cluster.outputOf({ users: ['app'], props: {} });
+      expect(await cluster.outputOf({ policies: { log: SHORT_LOG } })).toContain('clients cannot write');
+      await eventually('the length policy trims the queue', 60, async () => {
+        expect(await control('list_queues', 'name', 'messages')).toMatch(/^log\s+10$/m);
+        return true;
+      });
+      await cluster.outputOf({ policies: {}, props: {} });
       await traffic.goesOn(2);
     });
     await cluster.succeeds('status');
     await must('docker', 'exec', host(1), 'rm', `${DATA}/ballast`);
+    await control('delete_queue', 'log');
     expect(await listRestarts()).toEqual(before);
   });
 
@@ -54,6 +69,31 @@ export function declareHealthIncidentSteps(life: LifeCycle): void {
       },
     });
     await cluster.outputOf({ users: ['app'] });
+    expect(await listRestarts()).toEqual(before);
+  });
+
+  step('changes a limit and a policy in a health incident, a host that hangs', async () => {
+    const { cluster } = life;
+    const signal = (name: string) => must('docker', 'exec', host(1), 'bash', '-c', SIGNAL_ERLANG, name);
+    const before = await listRestarts();
+    await cluster.underTraffic('a host that hangs', async () => {
+      await signal('STOP');
+      try {
+        const props = { diskFreeLimit: { absoluteMiB: 700 }, readyTimeoutSeconds: 30 };
+        expect(await cluster.errorOf({ props, policies: { log: SHORT_LOG } })).toContain(
+          `${host(1)}: unhealthy`,
+        );
+        for (const number of [2, 3])
+          expect(await evaluate(host(number), 'rabbit_disk_monitor:get_disk_free_limit() bsr 20.')).toBe(
+            '700',
+          );
+        expect(await evaluate(host(2), 'is_list(rabbit_policy:lookup(<<"/">>, <<"log">>)).')).toBe('true');
+      } finally {
+        await signal('CONT');
+      }
+      await cluster.outputOf({ props: {}, policies: {} });
+    });
+    await cluster.succeeds('status');
     expect(await listRestarts()).toEqual(before);
   });
 
