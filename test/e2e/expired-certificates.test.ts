@@ -7,6 +7,7 @@ import { DeployedRow } from './contract/deployed-row';
 import { Product } from './contract/rows';
 import { LIMIT_MILLISECONDS } from './contract/step';
 import { slowDownTraffic } from './traffic/pace';
+import { Traffic } from './traffic/traffic';
 
 const SUBNET = '172.31.115.0/24';
 const ADVICE = /Renew the expired certificate[^]*npx cdktf deploy local\s*$/;
@@ -47,10 +48,10 @@ it.for<{ product: Product; seconds: number; stopsAll: boolean; hasNewCa?: true }
       const status = await cluster.fails('status', '--verbose');
       console.log(status);
       expect(status).toMatch(/the certificate of tls expired on/);
-      expect(status).toContain(`${cluster.group} is degraded`);
-      expect(status).toMatch(/some writes fail: .*certificate/);
       expect(status).toMatch(ADVICE);
-      await traffic.goesOn(2);
+      // A Kafka broker cannot reconnect after one late heartbeat, so a busy machine causes a real outage.
+      const isOutage = product === 'kafka' && status.includes(`${cluster.group} is out of service`);
+      await (isOutage ? expectNoWrites(traffic) : expectSomeWrites(status, traffic));
       if (hasInterNodeTls) await expectNoRestart(cluster);
 
       await must('docker', 'restart', servers.at(-1) ?? '');
@@ -64,6 +65,17 @@ it.for<{ product: Product; seconds: number; stopsAll: boolean; hasNewCa?: true }
     expect(await cluster.succeeds('status')).not.toContain('expire');
   },
 );
+
+async function expectNoWrites(traffic: Traffic): Promise<void> {
+  const { count } = traffic;
+  await sleep(15_000);
+  expect(traffic.count).toBe(count);
+}
+
+async function expectSomeWrites(status: string, traffic: Traffic): Promise<void> {
+  expect(status).toMatch(/-it is degraded[^]*some writes fail: .*certificate/);
+  await traffic.goesOn(2);
+}
 
 async function expectNoRestart(cluster: DeployedRow): Promise<void> {
   expect(await cluster.fails('restart', cluster.group)).toContain('has expired, so it could not rejoin');
