@@ -30,7 +30,7 @@ export interface RabbitMqBrokersOptions extends ServerGroupProps<RabbitMqVersion
   /**
    * Release series or exact release of RabbitMQ. If unset, a deploy never upgrades brokers that run another
    * series: it stops and prints the line to add.
-   * @default the newest series that this library knows
+   * @default RabbitMqVersion.V4_3
    */
   readonly version?: RabbitMqVersion;
   /**

@@ -11,7 +11,7 @@ import { RabbitMqVersion } from './versions/version';
 export const RABBITMQ = {
   kind: 'rabbitmq',
   title: 'RabbitMQ',
-  defaultVersion: RabbitMqVersion.NEWEST,
+  defaultVersion: RabbitMqVersion.V4_3,
   readyTimeoutSeconds: 180,
   endpoint: { port: AMQP.port },
   clients: [

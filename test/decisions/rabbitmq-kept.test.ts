@@ -12,7 +12,7 @@ it.each(Object.entries(KEPT_CASES))(
       running: flatten('/', byHand),
       inCode: flatten('/', inCode),
       queues: [{ vhost: '/', name: 'jobs', type, arguments: queue, policy: 'a' }],
-      version: RabbitMqVersion.NEWEST,
+      version: RabbitMqVersion.V4_3,
     };
     const after = new Map([...facts.running, ...facts.inCode, ...decideKept(facts)]);
     expect(new Map([...after].filter(([, fields]) => hasDefinition(fields)))).toEqual(flatten('/', expected));

@@ -327,9 +327,10 @@ describe('RabbitMqCluster', () => {
 
   it.each([
     [
-      '4.4.1',
-      [expect.stringContaining('version 4.4.1 is newer than the newest that this library supports, 4.3,')],
+      '4.5.1',
+      [expect.stringContaining('version 4.5.1 is newer than the newest that this library supports, 4.4,')],
     ],
+    ['4.4.1', []],
     ['4.3.99', []],
     ['4.2.1', []],
   ])('of version %s warns of a series that is not known', (version, warnings) => {

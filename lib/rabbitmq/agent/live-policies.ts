@@ -24,7 +24,7 @@ export interface LiveQueue {
 export async function readVersion(ask: ApiCaller): Promise<RabbitMqVersion> {
   const overview = await ask({ what: 'ask for the release', method: 'GET', path: ['overview'] });
   const { rabbitmq_version: release = '' } = overview as { readonly rabbitmq_version?: string };
-  return release.startsWith('3.') ? RabbitMqVersion.V3_13 : RabbitMqVersion.NEWEST;
+  return release.startsWith('3.') ? RabbitMqVersion.V3_13 : RabbitMqVersion.V4_3;
 }
 
 /** Does not read the policies of a vhost without queues. */

@@ -39,7 +39,7 @@ export class PreviousPolicies extends PolicyLevels {
 /** Finds the known series that treats policies as `release` does. */
 function seriesOf(release = ''): RabbitMqVersion | undefined {
   const [major = 0, minor = 0] = release.split('.').map(Number);
-  if (major >= 4) return RabbitMqVersion.NEWEST;
+  if (major >= 4) return RabbitMqVersion.V4_3;
   if (major !== 3) return undefined;
   return minor >= 12 ? RabbitMqVersion.V3_13 : RabbitMqVersion.V3_10;
 }

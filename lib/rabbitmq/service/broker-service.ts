@@ -23,7 +23,7 @@ const SCRIPTS = brokerScripts();
 
 /** Inputs for building a broker's service. */
 export interface BrokerService extends Pick<NodeSettings, 'diskFreeLimit' | 'memoryWatermark'> {
-  /** @default the newest known series */
+  /** @default RabbitMqVersion.V4_3 */
   readonly version?: RabbitMqVersion;
   /** Name of the setting for the version, if the user has not set it. */
   readonly versionSetting?: string;
@@ -40,7 +40,7 @@ export interface BrokerService extends Pick<NodeSettings, 'diskFreeLimit' | 'mem
 
 /** Describes a broker as the service of a host. `hostName` becomes a part of its Erlang name. */
 export function brokerService(hostName: string, broker: BrokerService): ServiceSpec {
-  const { version = RabbitMqVersion.NEWEST, files, secrets, ports, memoryMiB, openFiles } = broker;
+  const { version = RABBITMQ.defaultVersion, files, secrets, ports, memoryMiB, openFiles } = broker;
   return serverService(
     RABBITMQ,
     { version, openFiles },

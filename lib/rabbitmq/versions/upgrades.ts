@@ -36,7 +36,8 @@ const OUT_OF_3: readonly UpgradeCondition[] = [
  * The conditions of each upgrade step that RabbitMQ supports: by target series, then by source series, oldest
  * first.
  * Sources: "RabbitMQ Version Upgradability" (rabbitmq.com/docs/upgrade, August 2026), and the release notes
- * of 4.0.1, 4.2.0 and 4.3.0.
+ * of 4.0.1, 4.2.0 and 4.3.0. The step to 4.4 is from RabbitMQ's main branch of 2026-08-21, which neither
+ * requires another feature flag nor denies another deprecated feature.
  */
 const UPGRADES: Readonly<Record<string, Readonly<Record<string, readonly UpgradeCondition[]>>>> = {
   '3.10': {},
@@ -51,17 +52,21 @@ const UPGRADES: Readonly<Record<string, Readonly<Record<string, readonly Upgrade
     '4.1': ALWAYS,
   },
   '4.3': { '4.2': ['no_transients', ...ALWAYS, 'khepri'] },
+  '4.4': { '4.3': ALWAYS },
 };
 const SERIES = Object.keys(UPGRADES);
-/** A stable feature flag that each series brought. Source: `rabbit_core_ff` of 4.3. */
+/** A stable feature flag that each series brought. Source: `rabbit_core_ff` of that main branch. */
 const FLAGS: Readonly<Record<string, string>> = {
   '3.13': 'message_containers',
   '4.0': 'rabbitmq_4.0.0',
   '4.1': 'rabbitmq_4.1.0',
   '4.2': 'rabbitmq_4.2.0',
   '4.3': 'rabbitmq_4.3.0',
+  '4.4': 'rabbitmq_4.4.0',
 };
-const NEWEST = '4.3';
+const NEWEST = '4.4';
+/** Answers for a target up to this series name no later one, so that existing plans do not change. */
+const LAST_ALWAYS_NAMED = '4.3';
 
 /**
  * Minimum patch release for upgrading from a series, where there is one. Source: rabbitmq.com/docs/upgrade.
@@ -88,7 +93,7 @@ export function upgradeAnswers(to: string): readonly UpgradeAnswer[] {
   const { series, patch } = release(to);
   const isLater = compareSeries(series, NEWEST) > 0;
   return [
-    ...SERIES.filter((from) => from !== series).flatMap((from) => answersFrom(from, series)),
+    ...listOtherSeries(series).flatMap((from) => answersFrom(from, series)),
     ...(patch === undefined ? [] : [{ from: `${series}<${patch + 1}`, answer: [] }]),
     { from: series, answer: patch === undefined ? [] : NO_DOWNGRADE_MESSAGE },
     { from: 'else', answer: isLater ? ALWAYS : `there is no in-place upgrade path: ${NEW_CLUSTER}` },
@@ -104,7 +109,7 @@ export function answersUnlessChosen(
   lineFor: (series: string) => string,
 ): readonly UpgradeAnswer[] {
   const { series } = release(to);
-  return SERIES.filter((from) => from !== series).map((from) => ({
+  return listOtherSeries(series).map((from) => ({
     from,
     answer: `no version is set: add the line ${lineFor(from)} to keep the running version`,
   }));
@@ -132,6 +137,12 @@ interface Release {
 function release(version: string): Release {
   const [, series = version, patch] = /^(\d+\.\d+)(?:\.(\d+)\S*)?$/.exec(version) ?? [];
   return patch === undefined ? { series } : { series, patch: Number(patch) };
+}
+
+/** Lists the running series that get an answer of their own when the target is `to`. */
+function listOtherSeries(to: string): readonly string[] {
+  const last = compareSeries(to, LAST_ALWAYS_NAMED) > 0 ? to : LAST_ALWAYS_NAMED;
+  return SERIES.filter((from) => from !== to && compareSeries(from, last) <= 0);
 }
 
 function answersFrom(from: string, to: string): readonly UpgradeAnswer[] {

@@ -1,4 +1,5 @@
 import { ValidationError } from '../../core/model/errors';
+import { compareSeries } from '../../core/model/product/series';
 import { KnownSeries, SoftwareVersion } from '../../core/model/product/software-version';
 
 /** Where a broker keeps vhosts, users, queues and so on. */
@@ -7,8 +8,8 @@ export type MetadataStore = 'mnesia' | 'khepri';
 /** Number of priorities that a quorum queue distinguishes. */
 export type QuorumPriorityLevels = 0 | 2 | 32;
 
-const SERIES = ['3.10', '3.11', '3.12', '3.13', '4.0', '4.1', '4.2', '4.3'] as const;
-const KNOWN: KnownSeries<'rabbitmq'> = { kind: 'rabbitmq', oldest: '3.10', newest: '4.3' };
+const SERIES = ['3.10', '3.11', '3.12', '3.13', '4.0', '4.1', '4.2', '4.3', '4.4'] as const;
+const KNOWN: KnownSeries<'rabbitmq'> = { kind: 'rabbitmq', oldest: '3.10', newest: '4.4' };
 
 /**
  * A release series of RabbitMQ, optionally with a patch release, and its features.
@@ -26,7 +27,12 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
   public static readonly V4_1 = new RabbitMqVersion(4, 1);
   public static readonly V4_2 = new RabbitMqVersion(4, 2);
   public static readonly V4_3 = new RabbitMqVersion(4, 3);
-  /** The newest series that this library knows. A later release of the library may know a later series. */
+  /** Has only the official image, and was not tested with real brokers; see docs/versions.md. */
+  public static readonly V4_4 = new RabbitMqVersion(4, 4);
+  /**
+   * Stays 4.3, so that an update of this library does not upgrade a cluster.
+   * @deprecated name the series, e.g. `RabbitMqVersion.V4_3`
+   */
   public static readonly NEWEST = RabbitMqVersion.V4_3;
 
   /**
@@ -42,8 +48,7 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
       Number(minor),
       patch === undefined ? undefined : Number(patch),
     );
-    const newest = RabbitMqVersion.NEWEST;
-    if (match !== null && (asked.isKnown || asked.isAtLeast(newest.major, newest.minor))) return asked;
+    if (match !== null && (asked.isKnown || compareSeries(asked.line, KNOWN.newest) > 0)) return asked;
     throw new ValidationError(
       'RabbitMqVersion.of',
       `version must be one of ${SERIES.join(', ')}, a later series, or a release of one, e.g. 4.3.6, got "${version}"`,

@@ -121,10 +121,18 @@ describe('an upgrade', () => {
     ['4.3', '4.4', ['feature_flags']],
     ['4.4', '4.5', ['feature_flags']],
     ['4.3', '4.3', []],
+    ['4.4', '4.4', []],
   ])('from %s to %s checks the cluster for %j', (from, to, wanted) => {
     expect(rejection(`${from}.18`, to)).toBeUndefined();
     expect(conditions()).toEqual(wanted);
   });
+
+  it.each(['4.0', '4.3'])(
+    'to %s has no rule for 4.4, which would change the plans of existing clusters',
+    (to) => {
+      expect(argumentsOf(to, 'version').filter((rule) => rule.includes('4.4'))).toEqual([]);
+    },
+  );
 
   it('describes the upgrade path in one sentence', () => {
     expect(rejection('4.0.5', '4.3')).toBe(
@@ -159,6 +167,11 @@ describe('an upgrade', () => {
   it.each([
     ['4.3.6', '4.3.5', NO_WAY_BACK],
     ['4.3.10', '4.3.9', NO_WAY_BACK],
+    ['4.4.1', '4.4.0', NO_WAY_BACK],
+    ['4.2.9', '4.4', 'go to 4.3 first, enable all stable feature flags there, then to 4.4'],
+    ['3.13.7', '4.4', 'go to 4.2 and 4.3 first, enable all stable feature flags after each, then to 4.4'],
+    ['4.4.1', '4.3', 'there is no in-place upgrade path: move the messages to a new cluster instead'],
+    ['4.5.0', '4.4', 'there is no in-place upgrade path: move the messages to a new cluster instead'],
     ['5.0.1', '4.3', 'there is no in-place upgrade path: move the messages to a new cluster instead'],
     ['3.11.17', '3.12', 'go to 3.11.18 or a later release of 3.11 first'],
     ['3.9.29', '4.3', 'there is no in-place upgrade path: move the messages to a new cluster instead'],
@@ -167,11 +180,11 @@ describe('an upgrade', () => {
   });
 
   it.each([
-    ['4.3.6', '4.4', undefined],
-    ['4.3.6', '5.0.1', undefined],
-    ['4.4.0', '4.5', undefined],
-    ['4.2.9', '4.4', 'go to 4.3 first, enable all stable feature flags there, then to 4.4'],
-    ['4.0.5', '5.0', 'go to 4.2 and 4.3 first, enable all stable feature flags after each, then to 5.0'],
+    ['4.4.1', '4.5', undefined],
+    ['4.4.1', '5.0.1', undefined],
+    ['4.5.0', '4.6', undefined],
+    ['4.3.6', '4.5', 'go to 4.4 first, enable all stable feature flags there, then to 4.5'],
+    ['4.0.5', '5.0', 'go to 4.2, 4.3 and 4.4 first, enable all stable feature flags after each, then to 5.0'],
   ])('from %s to %s, which is not known here, follows the newest series: %s', (from, to, reason) => {
     expect(rejection(from, to)).toBe(
       reason === undefined ? undefined : `RabbitMQ ${from} cannot be upgraded to ${to}: ${reason}`,
@@ -185,6 +198,7 @@ it.each([
   ['4.2', 'message_containers'],
   ['4.3', 'rabbitmq_4.2.0'],
   ['4.4', 'rabbitmq_4.3.0'],
+  ['4.5', 'rabbitmq_4.4.0'],
 ])('data have a feature flag of the earliest series that may become %s: %s', (series, flag) => {
   expect(requiredFlag(series)).toBe(flag);
 });

@@ -14,7 +14,7 @@ function capabilities(version: RabbitMqVersion): Record<string, unknown> {
 }
 
 describe('RabbitMqVersion', () => {
-  const { V3_11, V3_12, V3_13, V4_0, V4_1, V4_2, V4_3 } = RabbitMqVersion;
+  const { V3_11, V3_12, V3_13, V4_0, V4_1, V4_2, V4_3, V4_4 } = RabbitMqVersion;
 
   it('reads series and releases', () => {
     expect(RabbitMqVersion.of('4.0').toString()).toBe('4.0');
@@ -28,22 +28,30 @@ describe('RabbitMqVersion', () => {
     (version) => {
       expect(() => RabbitMqVersion.of(version)).toThrow(ValidationError);
       expect(() => RabbitMqVersion.of(version)).toThrow(
-        `RabbitMqVersion.of: version must be one of 3.10, 3.11, 3.12, 3.13, 4.0, 4.1, 4.2, 4.3, a later series, or a release of one, e.g. 4.3.6, got "${version}"`,
+        `RabbitMqVersion.of: version must be one of 3.10, 3.11, 3.12, 3.13, 4.0, 4.1, 4.2, 4.3, 4.4, a later series, or a release of one, e.g. 4.3.6, got "${version}"`,
       );
     },
   );
 
-  it.each(['4.4', '4.4.1', '4.10', '5.0'])(
+  it.each(['4.5', '4.5.1', '4.10', '5.0'])(
     'takes %j, which it does not know, for the newest series',
     (version) => {
       const later = RabbitMqVersion.of(version);
-      expect([later.isKnown, V4_3.isKnown]).toEqual([false, true]);
+      expect([later.isKnown, V4_4.isKnown]).toEqual([false, true]);
       expect(later.newerSeriesWarning).toContain(
-        `version ${version} is newer than the newest that this library supports, 4.3`,
+        `version ${version} is newer than the newest that this library supports, 4.4`,
       );
-      expect(capabilities(later)).toEqual(capabilities(V4_3));
+      expect(capabilities(later)).toEqual(capabilities(V4_4));
     },
   );
+
+  it('configures 4.4 like 4.3, as it did before the series was known', () => {
+    expect(capabilities(V4_4)).toEqual(capabilities(V4_3));
+  });
+
+  it('keeps NEWEST at 4.3, so that an update of the package upgrades no cluster', () => {
+    expect(Reflect.get(RabbitMqVersion, 'NEWEST')).toBe(V4_3);
+  });
 
   it('compares by numbers', () => {
     expect(V3_11.isAtLeast(3, 9)).toBe(true);
