@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSpecFor, RECIPES_FOLDER } from '../../lib/images/recipes';
 import { must, run } from '../../scripts/command';
+import { ROOT } from '../../scripts/load';
 import { provideBase, provideSeries } from '../e2e/support/test-images';
 
 const SERIES = { backup: '0.19', exporter: '1.11', monitoring: '1.151' };
@@ -58,6 +59,20 @@ describe('data from the images of 6828eb98', () => {
     const received = await readData('monitoring', 'read_alerts');
     expect(new Set(received.match(/(?<="alertname":")\w+/g))).toEqual(new Set(['New']));
   });
+});
+
+it('creates one usable repository when four hosts begin in the same folder at once', async () => {
+  const settings = { group: 'mq', product: '', file: '', hosts: 4, format: 1, everySeconds: 60, keep: 1 };
+  const target = { repositories: '/target', folder: '/target', options: [], variables: {}, byRole: false };
+  const script = `mkdir -p /target /etc/backup /etc/brokers/secrets; cat >/etc/backup/settings.json
+    cd /etc/brokers/secrets; echo test-key >backup-key
+    for _ in 1 2 3 4; do python3 -Bc 'from backup_schedule import *; provide_repository(Repository())' & done; wait
+    ls -A /target; ls /target/mq/keys | wc -l; restic --repo /target/mq --password-file backup-key --quiet check`;
+  const options = ['--rm', '--interactive', '--network=none', `--volume=${ROOT}/lib:/source:ro`];
+  const path = '--env=PYTHONPATH=/source/backup/node:/source/core/node';
+  const image = await provideSeries(SERIES.backup, 'backup');
+  const input = JSON.stringify({ ...settings, ...target, rank: 1 });
+  expect(await runDocker(['run', ...options, path, image, 'bash', '-ec', script], input)).toBe('mq\n1');
 });
 
 it.each([

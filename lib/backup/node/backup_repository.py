@@ -6,6 +6,7 @@ import os
 import subprocess
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
+from tempfile import TemporaryDirectory
 from typing import IO
 
 from backup_access import access
@@ -53,9 +54,24 @@ class Repository:
         self.run("unlock", seconds=ASK_SECONDS)
         return not self.run(*listing, seconds=ASK_SECONDS).stdout.strip()
 
+    def exists(self) -> bool:
+        return (
+            self.run("cat", "config", "--no-lock", seconds=ASK_SECONDS, allowed=NO_REPOSITORY).returncode == 0
+        )
+
     def create(self) -> None:
-        if self.run("cat", "config", "--no-lock", seconds=ASK_SECONDS, allowed=NO_REPOSITORY).returncode != 0:
+        """Only one host may call this at a time. Two `restic init` at once leave keys that do not fit."""
+        if not self.exists():
             self.run("init", seconds=ASK_SECONDS)
+
+    def create_by_renaming(self) -> None:
+        """Renames a complete repository into place, which does nothing if that folder has files."""
+        with (
+            contextlib.suppress(OSError),
+            TemporaryDirectory(prefix=".", dir=self.access.repositories) as draft,
+        ):
+            Repository(f"{os.path.basename(draft)}/new").create()
+            os.rename(f"{draft}/new", self.place)
 
     def save(self, file: str, tags: Mapping[str, str], source: Sequence[str] | bytes) -> str:
         """Stores bytes, or the output of a command unless it fails. Returns the id of the snapshot."""

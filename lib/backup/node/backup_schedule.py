@@ -13,7 +13,7 @@ from backup_state import State, alone, note, noting_failure, state
 from backup_take import GRACE_SECONDS, look, take
 from node_command import NOT_YET, CommandError
 
-# The hosts take turns by the clock, so that no two make a repository at once.
+# The hosts take turns by the clock, so that they rarely take the same backup twice.
 TURN_SECONDS = 20
 RETRY_SECONDS = 300
 # A host looks at the repository at least this often, since other hosts and people change it.
@@ -36,6 +36,19 @@ def awaits_id(own: Identity) -> bool:
     return abs(time.time() - WITHOUT_ID.stat().st_mtime) < min(settings().every_seconds / 2, ID_SECONDS)
 
 
+def provide_repository(repository: Repository) -> None:
+    """Any host may create a repository in a folder. A bucket has no atomic rename, so only the first may."""
+    if settings().folder and not repository.exists():
+        repository.create_by_renaming()
+    if settings().rank == 0:
+        repository.create()
+    elif not repository.exists():
+        raise CommandError(
+            f"the first host has not created {repository.shown}: start it, or run cdktf-brokers backup now",
+            NOT_YET if time.time() < state().overdue else 1,
+        )
+
+
 def take_if_due() -> float:
     """Returns the seconds for which this host has nothing to do."""
     every = settings().every_seconds
@@ -49,6 +62,8 @@ def take_if_due() -> float:
             if 0 < state().damaged < time.time() - every and repository.unlock():
                 repair.is_damaged(repository)
             return min(left, LOOK_SECONDS)
+        # The first host does this even if its server leaves the backup to another host.
+        provide_repository(repository)
         if awaits_id(own) or not repository.unlock():
             return 0
         take("schedule")
