@@ -38,10 +38,14 @@ export interface ImageBucketOptions {
   readonly endpoint?: string;
 }
 
-/** A bucket for the package's images that exists already. */
+/**
+ * A bucket for the package's images that exists already.
+ * @deprecated use `ImageBucketOptions`
+ */
 export interface ExistingImageBucket extends ImageBucketOptions {
-  /** Its archives stay after a destroy. */
-  readonly name: string;
+  /** A string. Its type lets released programs both omit it, and read it without a check. */
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- no other type allows both
+  readonly name?: any;
 }
 
 /** Settings of an `EcsPlatform`. */

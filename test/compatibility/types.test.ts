@@ -22,9 +22,13 @@ it.each(['Kafka', 'RocketMq'])(
   },
 );
 
-it('an existing image bucket has a name, and a platform takes options without one', () => {
-  const program = `declare const bucket: alicloud.ExistingImageBucket;
+it('ExistingImageBucket has a name to read, and needs none', () => {
+  const program = `declare const bucket: alicloud.ExistingImageBucket, props: alicloud.EcsPlatformProps;
     const name: string = bucket.name;
+    const nameless: alicloud.ExistingImageBucket = { endpoint: 'oss.example.com' };
+    const given: alicloud.ExistingImageBucket | undefined = props.imageBucket;
+    // @ts-expect-error
+    const wrong: alicloud.ImageBucketOptions = { name: 1 };
     const all: alicloud.EcsPlatformProps['imageBucket'][] = [bucket, { endpoint: 'oss.example.com' }];`;
   expect(problemsOf(IMPORTS + program)).toEqual([]);
 });
