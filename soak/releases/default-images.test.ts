@@ -6,13 +6,15 @@ import { backupsOf } from '../../test/e2e/backup/saved';
 import { SmallFolder } from '../../test/e2e/backup/small-folder';
 import { DeployedRow } from '../../test/e2e/contract/deployed-row';
 import { ServersSite } from '../../test/e2e/contract/servers-site';
-import { expectUpgrade, PREVIOUS_RELEASE } from '../../test/e2e/contract/upgrade';
+import { expectUpgrade } from '../../test/e2e/contract/upgrade';
 import { EcsProd } from '../../test/e2e/ecs/prod';
 import { findPushedName, publishRelease } from '../../test/e2e/ecs/release';
 import { MonitoringHost } from '../../test/e2e/monitoring/monitoring-host';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
 
+/** The last release with other images. */
+const COMMIT = '6828eb98';
 const APP = join(ROOT, 'dist/test/e2e/app.js');
 const SUBNET = '172.26.84.0/24';
 /** The account check of that release rejects an instance type that takes only ESSDs. */
@@ -23,7 +25,7 @@ const UNIT_STARTED = '39f53479d3a045ac8e11786248231fbf';
 let earlier: EarlierVersion;
 
 beforeAll(async () => {
-  earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { onEngine: false, apps: ['contract'] });
+  earlier = await EarlierVersion.at(COMMIT, { onEngine: false, apps: ['contract'] });
 });
 
 afterAll(() => {
@@ -54,7 +56,7 @@ function listPurchases({ journal }: AlicloudProvider): readonly string[] {
     .map(({ operation, type }) => `${operation} ${type}`);
 }
 
-describe(`an upgrade from ${PREVIOUS_RELEASE} with the package's images`, { timeout: 2_400_000 }, () => {
+describe(`an upgrade from ${COMMIT} with the package's images`, { timeout: 2_400_000 }, () => {
   it('restarts each sidecar once, and keeps the metrics and the backups', async () => {
     const folder = await SmallFolder.create('e2e-backups-default-images');
     onTestFinished(() => folder.remove());
@@ -71,7 +73,7 @@ describe(`an upgrade from ${PREVIOUS_RELEASE} with the package's images`, { time
     const command = earlier.compiled('lib/command/main');
     expect((await deployment.run(process.execPath, command, 'backup', 'now')).code).toBe(0);
 
-    await expectUpgrade(deployment);
+    expect(await expectUpgrade(deployment)).toEqual(expect.arrayContaining([...deployment.servers]));
     await monitoring.calm();
     expect(await findOldest()).toEqual(oldest);
     const { id = '' } = (await backupsOf(deployment)).find(({ reason }) => reason === 'command') ?? {};
@@ -89,7 +91,7 @@ describe(`an upgrade from ${PREVIOUS_RELEASE} with the package's images`, { time
     await deployment.mustApply();
     deployment.use(APP, 'contract');
     await expectOneStartEach(site.servers.machines, () =>
-      deployment.underTraffic(`an upgrade from ${PREVIOUS_RELEASE}`, () => deployment.mustApply()),
+      deployment.underTraffic(`an upgrade from ${COMMIT}`, () => deployment.mustApply()),
     );
     await deployment.succeeds('backup', 'now');
     await deployment.succeeds('status');
@@ -115,7 +117,7 @@ describe(`an upgrade from ${PREVIOUS_RELEASE} with the package's images`, { time
     const traffic = prod.traffic();
     const machines = prod.hosts.map((host) => prod.machine(host));
     await expectOneStartEach(machines, () => prod.deploy());
-    await expectNoLoss(`an upgrade from ${PREVIOUS_RELEASE}`, traffic);
+    await expectNoLoss(`an upgrade from ${COMMIT}`, traffic);
     expect(listPurchases(prod.provider)).toEqual(purchases);
     await prod.expectNoChanges();
   });

@@ -73,8 +73,10 @@ export function describeLifeCycle<Site extends ISite>(
 
     if (IS_SOAK)
       it(
-        `is upgraded from ${PREVIOUS_RELEASE} with one restart of each server, and nothing lost`,
-        () => expectUpgrade(life.cluster),
+        `is upgraded from ${PREVIOUS_RELEASE} without a restart, and with nothing lost`,
+        async () => {
+          expect(await expectUpgrade(life.cluster)).toEqual([]);
+        },
         LIMIT_MILLISECONDS,
       );
     servingSteps(life);

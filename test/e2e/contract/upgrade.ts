@@ -5,21 +5,24 @@ import { ROOT } from '../../../scripts/load';
 import { startsDuring } from '../support/containers';
 import { DeployedRow } from './deployed-row';
 
-export const PREVIOUS_RELEASE = '6828eb98';
+export const PREVIOUS_RELEASE = 'e0c854b0';
 
-/** Deploys this release over the previous one on Docker, under traffic. */
-export async function expectUpgrade(cluster: DeployedRow): Promise<void> {
+/**
+ * Deploys this release over an earlier one on Docker, under traffic.
+ * @returns the containers that were restarted
+ */
+export async function expectUpgrade(cluster: DeployedRow): Promise<readonly string[]> {
   const printed = cluster.transcript.length;
   cluster.use(join(ROOT, 'dist/test/e2e/app.js'), 'contract');
   const containers = await cluster.leftovers();
-  const started = await cluster.underTraffic(`an upgrade from ${PREVIOUS_RELEASE}`, () =>
+  const started = await cluster.underTraffic('an upgrade', () =>
     startsDuring(containers, () => cluster.mustApply()),
   );
-  expect(started).toEqual(expect.arrayContaining([...cluster.servers]));
   expect(started).toEqual([...new Set(started)]);
   expect(cluster.transcript.slice(printed)).not.toMatch(
     /docker_(network|volume)\.\S+: (Creating|Destroying)/,
   );
   await cluster.succeeds('status');
   await cluster.expectEmptyPlan();
+  return started;
 }
