@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Server } from 'node:http';
 import { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFailed } from 'vitest';
 import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { eventually } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
@@ -15,8 +15,13 @@ import {
   startMachineCloud,
 } from '../../simulator/lib';
 import type { RoutineSettings } from '../../test/e2e/apps/routine';
+import { accessOf } from '../../test/e2e/contract/rabbitmq';
 import { startBackend } from '../../test/e2e/pipelines/backend';
 import { Deployment } from '../../test/e2e/support/deployment';
+import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
+import { frugalImages } from '../../test/e2e/support/test-images';
+import { rabbitMqClient } from '../../test/e2e/traffic/rabbitmq';
+import { Traffic } from '../../test/e2e/traffic/traffic';
 import { ask, Login } from '../../test/e2e/valkey/replication';
 
 const SUBNET = '172.25.160.0/22';
@@ -48,13 +53,27 @@ describe('routine work on shared machines, with the printed policy', () => {
     password: /[0-9a-f]{64}/.exec(await project.succeeds('connect', 'cache', '--user', 'app'))?.[0] ?? '',
   });
 
+  const addRabbitMq = async (): Promise<void> => {
+    if (project.settings.brokers === undefined)
+      await project.outputOf({ brokers: 3, deletionProtection: false });
+  };
+  /** Publishes to RabbitMQ on the first machine. */
+  const startTraffic = async (): Promise<Traffic> => {
+    const [password = ''] =
+      /[0-9a-f]{64}/.exec(await project.succeeds('connect', 'orders', '--user', 'app')) ?? [];
+    const endpoint = `${instance('shared-1')?.values['private_ip'] as string}:5672`;
+    const client = rabbitMqClient(accessOf({ endpoint, user: 'app', password }), 'orders');
+    onTestFailed(() => client.close());
+    return Traffic.start(client);
+  };
+
   beforeAll(async () => {
     backend = startBackend();
     await once(backend, 'listening');
     network = await MachineNetwork.create('e2e-routine', SUBNET);
     cloud = await startMachineCloud(network);
-    const { valkey } = engineImages();
-    const registry = await Registry.start(network, { address: '172.25.163.5', images: [valkey] });
+    const [{ valkey }, { rabbitmq }] = [engineImages(), frugalImages()];
+    const registry = await Registry.start(network, { address: '172.25.163.5', images: [valkey, rabbitmq] });
     project = new Deployment(
       {
         prefix: 'e2e-rtn',
@@ -62,6 +81,7 @@ describe('routine work on shared machines, with the printed policy', () => {
         backend: `http://127.0.0.1:${(backend.address() as AddressInfo).port}/state`,
         registry: registry.endpoint,
         image: registry.nameOf(valkey),
+        rabbitmqImage: registry.nameOf(rabbitmq),
       },
       'routine',
     );
@@ -170,5 +190,39 @@ describe('routine work on shared machines, with the printed policy', () => {
     await project.succeeds('replace', 'cache-2', '--delete-data', '--yes');
     expect(disks().filter((id) => before.includes(id))).toHaveLength(2);
     expect(await ask(await logIn(machine), 'GET', 'kept')).toBe('yes');
+  });
+
+  it('adds a second product to the machines, grows to five and shrinks again', async () => {
+    const [before, machines] = [disks(), instances().map(({ id }) => id)];
+    await addRabbitMq();
+    const traffic = await startTraffic();
+    await project.outputOf({ brokers: 5 });
+    expect(await project.succeeds('status')).toMatch(/cache: 3 of 3 healthy[^]*orders: 5 of 5 healthy/);
+    const folders = (name: string): Promise<string> =>
+      cloud.instances.machine(name).execOrThrow('cd /var/lib/brokers/data && mountpoint -q . && ls shared');
+    expect(await folders(other)).toMatch(/cache-3[^]*orders-3/);
+    expect(await folders('shared-5')).toMatch(/^orders-5\S*$/);
+    const shrunk = await project.outputOf({ brokers: 3 });
+    expect(shrunk.match(/\S+ leaves$/gm)).toEqual(['orders-5 leaves', 'orders-4 leaves']);
+    await expectNoLoss('growing and shrinking', traffic);
+    expect(instances().map(({ id }) => id)).toEqual(machines);
+    expect(disks()).toEqual([...before, expect.any(String), expect.any(String)]);
+    expect(await ask(await logIn(machine), 'GET', 'kept')).toBe('yes');
+    await expectNoChanges();
+  });
+
+  it('recovers RabbitMQ on the last machine while the cloud reports the others as stopped', async () => {
+    await addRabbitMq();
+    const traffic = await startTraffic();
+    // One after the other, so that the survivor has every confirmed message.
+    await cloud.instances.stop(idOf(machine));
+    await traffic.goesOn(2);
+    await cloud.instances.stop(idOf(other));
+    await eventually('a recovery', 120, () => project.succeeds('recover', 'orders', '--yes'), 5000);
+    await traffic.goesOn(2);
+    for (const name of [machine, other]) await cloud.instances.boot(idOf(name));
+    const status = await eventually('healthy', 240, () => project.succeeds('status'), 10_000);
+    expect(status.match(/keeps its data from before a recovery/g)).toHaveLength(2);
+    await expectNoLoss('the loss of two machines', traffic);
   });
 });

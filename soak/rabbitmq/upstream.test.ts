@@ -7,9 +7,9 @@ import { Deployment, Outputs } from '../../test/e2e/support/deployment';
 import { brokersOf } from '../../test/e2e/support/local-cluster';
 import { ask, tell } from '../../test/e2e/support/management';
 import { expectNoLoss, SteadyTraffic } from '../../test/e2e/support/steady-traffic';
-import { provideBase } from '../../test/e2e/support/test-images';
+import { provideBase, removeImages } from '../../test/e2e/support/test-images';
 import { connect, drain, publish } from '../../test/e2e/support/traffic';
-import { removeImages, UpstreamRegistry } from '../support/upstream-registry';
+import { UpstreamRegistry } from '../support/upstream-registry';
 
 const PREFIX = 'e2e-upstream';
 /** The latest releases of their series on conda-forge, which has no 4.3. */

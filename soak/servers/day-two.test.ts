@@ -1,10 +1,13 @@
 import { rmSync } from 'node:fs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFailed } from 'vitest';
+import { eventually } from '../../scripts/command';
 import { Servers } from '../../simulator/lib';
-import { open } from '../../test/e2e/traffic/rabbitmq';
+import { ThreeServers } from '../../test/e2e/servers/three-servers';
+import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
+import { open, rabbitMqClient } from '../../test/e2e/traffic/rabbitmq';
+import { Traffic } from '../../test/e2e/traffic/traffic';
 import { ask } from '../../test/e2e/valkey/replication';
 import { loginsOf, underTraffic } from './both-products';
-import { ThreeServers } from '../../test/e2e/servers/three-servers';
 
 const CONTAINERS = 'docker ps --quiet';
 let servers: Servers;
@@ -90,6 +93,30 @@ it('replaces a dead machine by a new address, and loses nothing', () =>
     await deployment.machine(2).boot();
     await servers.waitFor(deployment.machine(2));
   }));
+
+it('recovers RabbitMQ on the last server once the others are confirmed to be off, and loses nothing', async () => {
+  const client = rabbitMqClient((await loginsOf(deployment)).orders, 'orders');
+  onTestFailed(() => client.close());
+  const traffic = await Traffic.start(client);
+  const lost = [deployment.machine(2), deployment.machine(3)] as const;
+  // One after the other, so that the survivor has every confirmed message.
+  await lost[0].powerOff();
+  await traffic.goesOn(2);
+  await lost[1].powerOff();
+  const addresses = lost.map(({ address }) => address).join();
+  await eventually('the request for a confirmation', 120, async () => {
+    expect(await deployment.fails('recover', 'orders', '--yes')).toContain(`BROKERS_WITHOUT=${addresses}`);
+    return true;
+  });
+  deployment.environment['BROKERS_WITHOUT'] = addresses;
+  await deployment.succeeds('recover', 'orders', '--yes');
+  delete deployment.environment['BROKERS_WITHOUT'];
+  await traffic.goesOn(2);
+  await Promise.all(lost.map((machine) => machine.boot()));
+  const status = await eventually('healthy clusters', 240, () => deployment.succeeds('status'), 10_000);
+  expect(status.match(/keeps its data from before a recovery/g)).toHaveLength(2);
+  await expectNoLoss('the loss of two servers', traffic);
+});
 
 it('rejects another state, and adopts its clusters without a restart', async () => {
   rmSync(deployment.stateFile);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { eventually, must, run } from '../../scripts/command';
 import { load, ROOT } from '../../scripts/load';
 import { uploadImage } from '../../simulator/lib';
-import { provideBase } from '../../test/e2e/support/test-images';
+import { provideBase, removeImages } from '../../test/e2e/support/test-images';
 
 interface CondaForge {
   hasCondaForge(): boolean;
@@ -40,13 +40,6 @@ export class UpstreamRegistry {
     await run('docker', ['rm', '--force', '--volumes', this.name]);
     if (this.address !== undefined) await removeImages(`${this.address}/library/*`);
   }
-}
-
-/** Removes the images whose names match `pattern`, in the syntax of `docker images`. */
-export async function removeImages(pattern: string): Promise<void> {
-  const names = await must('docker', 'images', '--format={{.Repository}}:{{.Tag}}', pattern);
-  for (const name of names.split('\n').filter((each) => /:\w[\w.-]*$/.test(each)))
-    await must('docker', 'rmi', name);
 }
 
 /** Builds an image from conda-forge's package. Without that package, pulls the official image. */

@@ -12,6 +12,7 @@ import {
 } from '../../../lib';
 import { CertificateFiles } from '../../../lib/command/certificates/certificate-folder';
 import { GroupSpec } from '../../../lib/core/model/hosts/host';
+import { omitUndefined } from '../../../lib/core/model/options/options';
 import { Declared, Wanted } from '../contract/row';
 import { Product, ROWS } from '../contract/rows';
 import { addOutputs, dockerStack, Place, ServersPlace, serversStack, unreadPair } from './stack';
@@ -26,6 +27,8 @@ export interface ContractSettings
   readonly servers?: ServersPlace;
   /** @default the package's images */
   readonly images?: ImageNames;
+  /** Applies only with `servers`. @default none */
+  readonly imageUpdates?: string | undefined;
   readonly users: readonly string[];
   /** Value for the setting that the product's contract row changes. */
   readonly value: number;
@@ -46,7 +49,7 @@ export interface ContractSettings
   readonly queues?: Readonly<Record<string, QueueOptions>>;
   /** Target folder of a `Backup`. @default no backups */
   readonly backupTo?: string;
-  /** Whether a `Monitoring` watches the product. If so, the product logs in JSON. @default false */
+  /** Whether a `Monitoring` watches the product. On Docker, it then logs in JSON. @default false */
   readonly isWatched?: boolean;
   /** Whether alerts are sent to the URL in the variable `webhook_url`. @default false */
   readonly notifies?: boolean;
@@ -86,10 +89,10 @@ export async function declare(app: App, settings: ContractSettings): Promise<voi
   const { prefix, servers, isWatched = false, props = {}, tls, ...others } = settings;
   const images = settings.images && Images.onEngine(settings.images);
   const { stack, platform } = servers
-    ? serversStack(app, servers, images)
+    ? serversStack(app, { ...servers, ...omitUndefined({ imageUpdates: settings.imageUpdates }) }, images)
     : dockerStack(app, settings, images);
   const users = settings.users.map((name) => [name, Secret.generate(stack, `${name}-password`)] as const);
-  const logs = isWatched && { logFormat: 'json' as const };
+  const logs = isWatched && !servers && { logFormat: 'json' as const };
   const common = { platform, name: `${prefix}-it`, readyTimeoutSeconds: 600, ...logs };
   const declared = ROW.declare(stack, { ...others, common, users, props: { ...tlsOf(tls), ...props } });
   const { product, endpoint } = declared;

@@ -8,30 +8,19 @@ import { addOutputs, Place } from './stack';
 export interface SavedMachinesSettings extends Place {
   /** URL of the service that stands in for OSS. */
   readonly endpoint: string;
-  /** Instance type of a `SharedEcsPlatform`, which has no snapshots. @default an `EcsPlatform` */
-  readonly sharedType?: string;
 }
 
 /** Declares Valkey on ECS machines, with disk snapshots and with backups that use the machines' RAM role. */
-export function declare(app: App, { subnet, endpoint, sharedType }: SavedMachinesSettings): void {
+export function declare(app: App, { subnet, endpoint }: SavedMachinesSettings): void {
   const stack = new TerraformStack(app, 'local');
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
-  const common = {
+  const platform = new alicloud.EcsPlatform(stack, 'ecs', {
     network: new alicloud.Network(stack, 'network', { cidr: subnet, zones: ['cn-hangzhou-h'] }),
     machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
     docker: alicloud.DockerInstallation.fromDistribution(),
     deletionProtection: false,
-  };
-  const platform =
-    sharedType === undefined
-      ? new alicloud.EcsPlatform(stack, 'ecs', {
-          ...common,
-          machines: { valkey: { instanceType: 'ecs.g8i.large', zoneSpread: 1, snapshots: { keepDays: 3 } } },
-        })
-      : new alicloud.SharedEcsPlatform(stack, 'ecs', {
-          ...common,
-          machines: { instanceType: sharedType, zoneSpread: 1 },
-        });
+    machines: { valkey: { instanceType: 'ecs.g8i.large', zoneSpread: 1, snapshots: { keepDays: 3 } } },
+  });
   // The machines share the CPU, so a primary may stall without having failed.
   const valkey = new ValkeyReplication(stack, 'cache', { platform, downAfterMilliseconds: 10_000 });
   valkey.connections.allowFrom(Peer.ipv4(subnet), Port.tcp(valkey.port));

@@ -36,13 +36,13 @@ export interface ServersPlace {
 /** Creates the stack `local` with an SSH platform. */
 export function serversStack(
   app: App,
-  { machines, sshConfig }: ServersPlace,
+  servers: ServersPlace & { readonly imageUpdates?: string },
   images?: IImageSource,
 ): { readonly stack: TerraformStack; readonly platform: SshPlatform } {
   const stack = new TerraformStack(app, 'local');
   return {
     stack,
-    platform: new SshPlatform(stack, 'servers', { machines, sshConfig, ...(images && { images }) }),
+    platform: new SshPlatform(stack, 'servers', { ...servers, ...(images && { images }) }),
   };
 }
 

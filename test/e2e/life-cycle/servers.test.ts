@@ -8,7 +8,9 @@ import { unconsumedTraffic } from '../recovery/scenario';
 import { ask } from '../valkey/replication';
 import { cancelSteps } from './cancel';
 import { differingImagesStep } from './differing-images';
+import { imageUpdatesStep } from './image-updates';
 import { rejectedChangeStep } from './rejected-change';
+import { serversMonitoringStep } from './servers-monitoring';
 import { statusCommandsStep } from './status-commands';
 
 // Valkey is the lightest product. Using one proxy without a virtual IP saves three containers.
@@ -68,6 +70,10 @@ describeLifeCycle(
     });
 
     differingImagesStep(life);
+
+    imageUpdatesStep(life);
+
+    serversMonitoringStep(life);
 
     cancelSteps(life, async () => {
       const entries = life.site.servers.machines.map((each) =>

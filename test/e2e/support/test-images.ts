@@ -1,5 +1,6 @@
-import { load } from '../../../scripts/load';
+import { must } from '../../../scripts/command';
 import { EngineImages, engineImages } from '../../../scripts/engine-images';
+import { load } from '../../../scripts/load';
 
 /**
  * Returns the images for tests that boot many brokers. When the test setup has built a lighter broker image
@@ -28,4 +29,11 @@ export async function provideSeries(series: string, kind = 'rabbitmq'): Promise<
 /** Resolves to the name of an image of Debian's release `suite`. */
 export async function provideBase(suite: string): Promise<string> {
   return (await load<{ provideBase(suite: string): Promise<string> }>('image-builder')).provideBase(suite);
+}
+
+/** Removes the images whose names match `pattern`, in the syntax of `docker images`. */
+export async function removeImages(pattern: string): Promise<void> {
+  const names = await must('docker', 'images', '--format={{.Repository}}:{{.Tag}}', pattern);
+  for (const name of names.split('\n').filter((each) => /:\w[\w.-]*$/.test(each)))
+    await must('docker', 'rmi', name);
 }
