@@ -79,5 +79,5 @@ function pathSegmentsIn(text: string): readonly string[] {
 
 /** Lists the file name that each word in `text` would have as a Python module. */
 function modulesIn(text: string): readonly string[] {
-  return (text.match(/\w+/g) ?? []).map((word) => `${word}.py`);
+  return [...new Set(text.match(/\w+/g))].map((word) => `${word}.py`);
 }
