@@ -21,7 +21,7 @@ import { DOCUMENTATION, LIFE_CYCLES, READS_DOCUMENTATION } from './table.mjs';
  * @property {string} [step]
  * @property {boolean} [fresh]
  */
-/** @typedef {'script types' | 'lint' | 'unit' | 'slow unit'} Check */
+/** @typedef {'script types' | 'lint' | 'unit' | 'slow unit' | 'nightly unit'} Check */
 /**
  * @typedef {object} Selection
  * @property {readonly Check[]} checks
@@ -33,7 +33,7 @@ import { DOCUMENTATION, LIFE_CYCLES, READS_DOCUMENTATION } from './table.mjs';
 /** @type {readonly Check[]} */
 const QUICK_CHECKS = ['script types', 'lint', 'unit'];
 /** @type {readonly Check[]} */
-const CHECKS = [...QUICK_CHECKS, 'slow unit'];
+const CHECKS = [...QUICK_CHECKS, 'slow unit', 'nightly unit'];
 /** The smoke steps take about this share of a life cycle's time. */
 const SMOKE_SHARE = 0.1;
 

@@ -11,7 +11,7 @@ import { setUp } from '../setup/setup.mjs';
 import { onCleanEngine, removeAll } from './engine-leftovers.mjs';
 import { namesIn } from './plan.mjs';
 import { roughly, runAll, secondsFor } from './schedule.mjs';
-import { SLOW_UNIT } from './slow-unit-tests.mjs';
+import { NIGHTLY_UNIT, SLOW_UNIT } from './slow-unit-tests.mjs';
 import { setUpFor } from './test-setup.mjs';
 import { runFile, runUnitTests } from './vitest.mjs';
 
@@ -29,9 +29,10 @@ const CHECKS = {
   unit: () =>
     runUnitTests(
       'unit',
-      SLOW_UNIT.map((path) => `--exclude=${path}`),
+      [...SLOW_UNIT, ...NIGHTLY_UNIT].map((path) => `--exclude=${path}`),
     ),
   'slow unit': () => runUnitTests('slow unit', SLOW_UNIT),
+  'nightly unit': () => runUnitTests('nightly unit', NIGHTLY_UNIT),
 };
 
 /**

@@ -40,3 +40,41 @@ it('props take the listeners of any product, and a secret certificate, with a ty
     const props: brokers.RocketMqClusterProps<brokers.ISecret> = { platform, tls: { certificate: key, key } };`;
   expect(problemsOf(IMPORTS + program)).toEqual([]);
 });
+
+it("subclasses may override RabbitMQ's add methods as returning nothing", () => {
+  const text = `
+      import * as b from 'cdktf-brokers';
+
+      export class Own extends b.RabbitMqCluster {
+        public override addVhost(name: string, options?: b.VhostOptions): void { super.addVhost(name, options); }
+        public override addUser(name: string, options: b.UserOptions): void { super.addUser(options.password.value + name, options); }
+        public override addPolicy(name: string, options: b.PolicyOptions): void { super.addPolicy(name, options); }
+        public override addExchange(name: string, options: b.ExchangeOptions = {}) { super.addExchange(name, options); }
+        public override addQueue(name: string, options: b.QueueOptions = {}): void { return super.addQueue(name, options); }
+        public override addBinding(options: b.BindingOptions): void { super.addBinding(options); }
+        public override addShovel(name: string, options: b.ShovelOptions): void { super.addShovel(name, options); }
+        public override addStaticShovel(name: string, options: b.StaticShovelOptions): void { super.addStaticShovel(name, options); }
+        public override addUpstream(name: string, options: b.UpstreamOptions): void { super.addUpstream(name, options); }
+        public override addUpstreamSet(name: string, upstreams: readonly string[]): void { super.addUpstreamSet(name, upstreams); }
+      }
+      export const asBase = (own: Own): b.RabbitMqCluster => own;
+      export const names = (c: b.RabbitMqCluster) => ['a'].map((name) => c.addQueue(name)).map(({ name }) => name);
+      export const named = (c: b.RabbitMqCluster): { name: string } => c.addQueue('a');
+      // @ts-expect-error a queue is no user
+      export const wrong = (c: b.RabbitMqCluster) => c.addQueue('a').grantConsume(c.addQueue('b'));`;
+  expect(problemsOf(text)).toEqual([]);
+});
+
+it("RocketMQ's types have the certificate as a string, while a cluster takes a secret too", () => {
+  const text = `
+      import * as b from 'cdktf-brokers';
+      import { Construct } from 'constructs';
+
+      export const textOf = (tls: b.RocketMqTls): string => tls.certificate;
+      export const tlsOf = (props: b.RocketMqClusterProps): b.RocketMqTls | undefined => props.tls;
+      export const make = (scope: Construct, props: b.RocketMqClusterProps, key: b.ISecret) => [
+        new b.RocketMqCluster(scope, 'text', props),
+        new b.RocketMqCluster(scope, 'secret', { ...props, tls: { certificate: key, key } }),
+      ];`;
+  expect(problemsOf(text)).toEqual([]);
+});

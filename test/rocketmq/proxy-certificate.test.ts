@@ -6,7 +6,6 @@ import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
 import { withCertificate } from '../../lib/rocketmq/proxy-certificate';
 import { Authority } from '../command/certificates/authority';
-import { problemsOf } from '../docs/compiler';
 import { errorOf } from '../error-of';
 import { certificateFor } from '../rabbitmq/certificates';
 import { clusterOf, deliveredTo, fileOf, warningsOf } from './cluster-fixture';
@@ -53,21 +52,5 @@ describe('a certificate and key that synth can read', () => {
     const cluster = made({ certificate: old.cert + old.key, key: Secret.of(Fn.file('key.pem')) });
     expect(warningsOf(cluster)).toEqual([expect.stringContaining('tls.certificate expired on')]);
     expect(fileOf(cluster, 'proxy', 'tls.pem')).toBe(`${old.cert.trim()}\n@@secret-key:proxy-tls-key@@\n`);
-  });
-});
-
-describe('the types of a released program', () => {
-  it('have the certificate as a string, while a cluster takes a secret too', () => {
-    const text = `
-      import * as b from 'cdktf-brokers';
-      import { Construct } from 'constructs';
-
-      export const textOf = (tls: b.RocketMqTls): string => tls.certificate;
-      export const tlsOf = (props: b.RocketMqClusterProps): b.RocketMqTls | undefined => props.tls;
-      export const make = (scope: Construct, props: b.RocketMqClusterProps, key: b.ISecret) => [
-        new b.RocketMqCluster(scope, 'text', props),
-        new b.RocketMqCluster(scope, 'secret', { ...props, tls: { certificate: key, key } }),
-      ];`;
-    expect(problemsOf(text)).toEqual([]);
   });
 });

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 
 /** `npm test` sets these for `--step` and for CI. */
 const { BROKERS_TEST_STEP: WANTED, BROKERS_TEST_SMOKE: SMOKE } = process.env;
+export const IS_SMOKE = SMOKE !== undefined;
 export const IS_SOAK = /\/soak\/upgrades\/[^/]+$/.test(expect.getState().testPath ?? '');
 /**
  * A timeout for a step that hangs. It is long because restarting ten RocketMQ servers takes many minutes
@@ -11,7 +12,7 @@ export const LIMIT_MILLISECONDS = 1_800_000;
 
 /** Declares a step of a life cycle. It must also pass when it is the only step after the first deploy. */
 export function step(title: string, body: () => Promise<unknown>): void {
-  if (SMOKE === undefined && !IS_SOAK) smokeStep(title, body);
+  if (!IS_SMOKE && !IS_SOAK) smokeStep(title, body);
 }
 
 /** Declares a step that CI and the soak tests run too. */

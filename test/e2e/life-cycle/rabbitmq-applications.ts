@@ -8,7 +8,7 @@ import { expectSurvival } from '../applications/running-application';
 import { LifeCycle } from '../contract/contract';
 import { DeployedRow } from '../contract/deployed-row';
 import { accessOf } from '../contract/rabbitmq';
-import { smokeStep, step } from '../contract/step';
+import { IS_SMOKE, smokeStep, step } from '../contract/step';
 import { drain, open, publish } from '../support/traffic';
 
 const APPLICATION = 'tasks';
@@ -26,7 +26,7 @@ export function applicationSteps(life: LifeCycle): void {
       expect(output.match(/: restarting/g)).toHaveLength(3);
       expect(output).not.toContain('Warning');
     });
-    await removeApplication(cluster);
+    if (!IS_SMOKE) await removeApplication(cluster);
   });
 
   step(

@@ -3,7 +3,6 @@ import { LinkEndpoint, RabbitMqCluster, Secret } from '../../../lib';
 import { DefinitionsBuilder } from '../../../lib/rabbitmq/declarations/definitions-builder';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { resourcesOf } from '../../docker/fixture';
-import { problemsOf } from '../../docs/compiler';
 import { ADMINISTRATOR, builder } from '../declarations/topologies';
 import { documentOf, oneNode } from './declared';
 
@@ -153,30 +152,6 @@ describe('handles', () => {
       { name: 'others', vhost },
       { name: 'owner', value: { team: 'shop' } },
     ]);
-  });
-
-  it('leave subclasses alone that override the add methods as returning nothing', () => {
-    const text = `
-      import * as b from 'cdktf-brokers';
-
-      export class Own extends b.RabbitMqCluster {
-        public override addVhost(name: string, options?: b.VhostOptions): void { super.addVhost(name, options); }
-        public override addUser(name: string, options: b.UserOptions): void { super.addUser(options.password.value + name, options); }
-        public override addPolicy(name: string, options: b.PolicyOptions): void { super.addPolicy(name, options); }
-        public override addExchange(name: string, options: b.ExchangeOptions = {}) { super.addExchange(name, options); }
-        public override addQueue(name: string, options: b.QueueOptions = {}): void { return super.addQueue(name, options); }
-        public override addBinding(options: b.BindingOptions): void { super.addBinding(options); }
-        public override addShovel(name: string, options: b.ShovelOptions): void { super.addShovel(name, options); }
-        public override addStaticShovel(name: string, options: b.StaticShovelOptions): void { super.addStaticShovel(name, options); }
-        public override addUpstream(name: string, options: b.UpstreamOptions): void { super.addUpstream(name, options); }
-        public override addUpstreamSet(name: string, upstreams: readonly string[]): void { super.addUpstreamSet(name, upstreams); }
-      }
-      export const asBase = (own: Own): b.RabbitMqCluster => own;
-      export const names = (c: b.RabbitMqCluster) => ['a'].map((name) => c.addQueue(name)).map(({ name }) => name);
-      export const named = (c: b.RabbitMqCluster): { name: string } => c.addQueue('a');
-      // @ts-expect-error a queue is no user
-      export const wrong = (c: b.RabbitMqCluster) => c.addQueue('a').grantConsume(c.addQueue('b'));`;
-    expect(problemsOf(text)).toEqual([]);
   });
 });
 

@@ -12,7 +12,8 @@ import { ScratchRepository } from './scratch-repository';
 const VITEST = `
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-const unit = process.argv.some((word) => word.startsWith('--exclude=')) ? 'unit' : 'slow-unit';
+const listed = process.argv.includes('test/scripts/suites/runner.test.ts') ? 'nightly-unit' : 'slow-unit';
+const unit = process.argv.some((word) => word.startsWith('--exclude=')) ? 'unit' : listed;
 const name = process.argv.at(-1).endsWith('.test.ts') ? process.argv.at(-1) : unit;
 const steps = process.env.BROKERS_TEST_SMOKE ? 'smoke' : (process.env.BROKERS_TEST_STEP ?? 'whole');
 const does = (verb) => existsSync('.setup/' + verb) && readFileSync('.setup/' + verb, 'utf8') === name;

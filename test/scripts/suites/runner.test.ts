@@ -60,7 +60,7 @@ describe('npm test -- --all', () => {
   it('runs no end-to-end file and keeps no pass if the code does not compile', () => {
     checkout.write({ 'scripts/build.mjs': 'process.exit(1);' });
     expect(checkout.test('--all').status).toBe(1);
-    expect(checkout.takeStarted()).toEqual(['unit', 'slow-unit']);
+    expect(checkout.takeStarted()).toEqual(['unit', 'slow-unit', 'nightly-unit']);
     expect(checkout.test('--all', '--list').stdout).toMatch(/^Checks: script types, lint, unit/);
   });
 
@@ -122,7 +122,7 @@ describe('npm test', () => {
       [`${CLUSTER} frugal whole`, `${SECOND} usual whole`],
     ],
     [['--only', 'life-cycle/kafka', '--step', 'backup'], [`${KAFKA} frugal backup`]],
-    [['--unit'], ['unit usual whole', 'slow-unit usual whole']],
+    [['--unit'], ['unit usual whole', 'slow-unit usual whole', 'nightly-unit usual whole']],
   ])('with %j runs its files each time', (options, calls) => {
     expect([checkout.test(...options).status, checkout.test(...options).status]).toEqual([0, 0]);
     expect(checkout.calls()).toEqual([...calls, ...calls]);

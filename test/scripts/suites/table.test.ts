@@ -33,8 +33,11 @@ describe('the table of suites', () => {
   });
 
   it('lists only slow unit tests that exist', async () => {
-    const { SLOW_UNIT } = await loadSuites<{ SLOW_UNIT: readonly string[] }>('slow-unit-tests');
-    expect(SLOW_UNIT.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+    const lists =
+      await loadSuites<Record<'SLOW_UNIT' | 'NIGHTLY_UNIT', readonly string[]>>('slow-unit-tests');
+    expect(
+      [...lists.SLOW_UNIT, ...lists.NIGHTLY_UNIT].filter((path) => !existsSync(join(ROOT, path))),
+    ).toEqual([]);
   });
 
   it('knows the files that read a page', async () => {
