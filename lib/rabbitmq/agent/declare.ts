@@ -130,5 +130,8 @@ async function sendAll(
   for (const call of listDeclarationCalls(applied)) await ask(call);
   await managed?.policies.write(listPolicies(document));
   if (managed !== undefined) return [...warnings, ...(await managed.close())];
-  return ['objects that are removed from the code are not deleted: give management.user the tag policymaker'];
+  return [
+    'objects that are removed from the code are not deleted: give management.user the tag policymaker, ' +
+      'or administrator from RabbitMQ 4.3.8',
+  ];
 }
