@@ -34,6 +34,9 @@ export interface QueueFacts {
   readonly secondsToSuspend?: number;
   /** The connection of an exclusive queue. */
   readonly owner?: string;
+  readonly isDurable?: boolean;
+  /** How often its one message was delivered again. */
+  readonly redeliveries?: number;
   readonly mirrors?: Hosts;
   readonly syncedMirrors?: Hosts;
 }
@@ -58,10 +61,18 @@ export interface BrokerFacts {
   readonly rabbit_stream_coordinator?: Hosts;
   readonly mnesia_sup?: Hosts;
   readonly isMetadataCritical?: boolean;
+  readonly disabledFlags?: readonly string[];
+  /** The content of the file `generation`. The clock shows 1000. */
+  readonly generation?: string;
+  /** The users that have a connection, to the vhost `shop`. */
+  readonly connected?: readonly string[];
+  readonly shovels?: readonly string[];
   /** The name of a function of RabbitMQ that crashes. */
   readonly failing?: string;
   /** Global parameters that other stacks have written. */
   readonly records?: Readonly<Record<string, string>>;
+  /** Definitions that an operator has imported by hand. */
+  readonly byHand?: object;
   /** What a release without a record of managed objects has deployed. */
   readonly previous?: object;
   /** The definitions of earlier deploys, and then those of the action. */

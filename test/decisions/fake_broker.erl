@@ -8,6 +8,7 @@ set_facts(Facts) ->
   [put({global, Name}, Value) || {Name, Value} <- maps:to_list(atom_keys(maps:get(<<"records">>, Facts, #{})))],
   maps:foreach(fun put/2, atom_keys(Facts)),
   answer(rabbit_definitions, import_parsed, [fact(previous, #{})]),
+  answer(rabbit_definitions, import_parsed, [fact(byHand, #{})]),
   put(queue, atom_keys(fact(queue, #{}))).
 
 -spec observe(map(), fun(() -> byte())) -> map().
@@ -42,6 +43,14 @@ answer(filelib, wildcard, ["q/**"]) -> [snapshot];
 answer(filelib, file_size, [snapshot]) -> field(snapshotBytesPerSecond, 0) * fact(clock, 0);
 answer(filelib, file_size, _) -> map_size(fact(previous, #{}));
 answer(file, read_file, ["/var/lib/rabbitmq/former" ++ _]) -> {ok, iolist_to_binary(json:encode(get(previous)))};
+answer(file, read_file, ["/var/lib/rabbitmq/mnesia/generation"]) ->
+  case get(generation) of undefined -> {error, enoent}; Text -> {ok, Text} end;
+answer(file, write_file, [Path, Text | _]) ->
+  Name = list_to_binary(filename:basename(Path)),
+  record([write, Name, answer(erlang, node, []) | [list_to_binary(Text) || Text =/= ""]]);
+answer(file, rename, _) -> ok;
+answer(os, system_time, [second]) -> 1000;
+answer(net_kernel, stop, []) -> record([hide, answer(erlang, node, [])]);
 answer(file, read_file, _) -> {ok, iolist_to_binary(json:encode(get(definitions)))};
 answer(filelib, is_file, ["/var/lib/rabbitmq/minority"]) -> is_among(minority);
 answer(file, read_file_info, ["/var/lib/rabbitmq/rejoining"]) ->
@@ -70,7 +79,11 @@ answer(rabbit_node_monitor, _, _) -> {[], [], running(answer(rabbit_nodes, all, 
 answer(mnesia, system_info, _) -> [table];
 answer(mnesia, force_load_table, _) -> record([force_load]);
 answer(mnesia, _, []) -> ok;
-answer(ra, local_query, [Id, _]) -> hd([{timeout, Id} || is_among(hanging)] ++ [{ok, {0, false}, Id}]);
+answer(ra, local_query, [Id, Query]) ->
+  Returned = [[1 | #{delivery_count => field(redeliveries, 0)}]],
+  State = {rabbit_fifo, config, [], 0, Returned, 0, #{}, 0, 0, #{}},
+  hd([{timeout, Id} || is_among(hanging)] ++ [{ok, {0, Query(State)}, Id}]);
+answer(lqueue, to_list, [List]) -> List;
 answer(rabbit_queue_type_util, args_policy_lookup, _) -> undefined;
 answer(ra, members, [{local, Id}]) -> hd([{timeout, Id} || is_among(hanging)] ++ [answer(ra, members, [Id])]);
 answer(ra, members, [{Name, _} | _]) ->
@@ -81,6 +94,11 @@ answer(ra_leaderboard, _, [Name]) -> {Name, hd(members())};
 answer(rabbit_upgrade_preparation, _, []) ->
   [#{<<"name">> => Name, <<"virtual_host">> => <<"/">>, <<"readable_name">> => "it"}
     || Name <- [<<"q">> | [rabbitmq_metadata || fact(isMetadataCritical, false)]]];
+%% Feature flags
+answer(rabbit_feature_flags, list, [disabled | _]) -> maps:from_keys(disabled_flags(), #{});
+answer(rabbit_feature_flags, is_enabled, [Flag]) -> not lists:member(Flag, disabled_flags());
+answer(rabbit_feature_flags, get_state, [Flag]) -> hd([disabled || lists:member(Flag, disabled_flags())] ++ [enabled]);
+answer(rabbit_feature_flags, enable, [Flag]) -> record([enable, Flag]);
 %% The queue
 answer(rabbit_amqqueue, list, _) -> [q || field(type, none) =/= none];
 answer(rabbit_amqqueue, list_down, _) -> [];
@@ -112,6 +130,9 @@ answer(persistent_term, get, [hand_back]) -> "password";
 answer(rabbit_runtime_parameters, parse_set, [_, <<"shovel">>, _, Json, _]) ->
   Shovel = json:decode(iolist_to_binary(Json)),
   record([shovel | [maps:get(Key, Shovel) || Key <- [<<"src-queue">>, <<"dest-queue">>, <<"ack-mode">>]]]);
+answer(rabbit_runtime_parameters, list, []) ->
+  [[{component, <<"shovel">>}, {vhost, <<"/">>}, {name, Name}] || Name <- fact(shovels, [])];
+answer(rabbit_runtime_parameters, clear, [_, _, Name, _]) -> record([delete, Name]);
 %% Definitions
 answer(rabbit_json, Function, [Value]) -> json:Function(Value);
 answer(rabbit_misc, version, []) -> "4.3.0";
@@ -144,7 +165,10 @@ answer(rabbit_amqqueue, check_max_age, [Age]) -> string:to_integer(Age);
 answer(rabbit_amqqueue, lookup, [Name]) -> {ok, Name};
 answer(rabbit_auth_backend_internal, user_login_authentication, _) -> {ok, user};
 answer(rabbit_auth_backend_internal, Function, [User | _]) -> record([Function, User]);
-answer(rabbit_connection_tracking, _, _) -> [];
+answer(rabbit_connection_tracking, list_of_user, [User]) -> [{User} || lists:member(User, fact(connected, []))];
+answer(rabbit_connection_tracking, list, [Vhost]) -> [{User} || Vhost =:= <<"shop">>, User <- fact(connected, [])];
+answer(rabbit_connection_tracking, close_connections, [Connections | _]) ->
+  [record([close, User]) || {User} <- Connections];
 answer(Module, delete, [Name | _]) when Module =:= rabbit_amqqueue; Module =:= rabbit_exchange; Module =:= rabbit_vhost ->
   record([delete, Name]);
 answer(Module, Function, Arguments) -> apply(Module, Function, Arguments).
@@ -154,7 +178,7 @@ read_queue(get_name, _) -> {resource, <<"/">>, queue, <<"q">>};
 read_queue(get_type, Type) -> binary_to_atom(<<"rabbit_", Type/binary, "_queue">>);
 read_queue(get_type_state, <<"classic">>) -> #{};
 read_queue(get_type_state, _) -> #{name => q, nodes => members()};
-read_queue(is_durable, _) -> true;
+read_queue(is_durable, _) -> field(isDurable, true);
 read_queue(is_auto_delete, _) -> false;
 read_queue(get_arguments, _) -> [];
 read_queue(get_exclusive_owner, _) -> field(owner, none);
@@ -177,6 +201,9 @@ status(rabbit_quorum_queue, Node) ->
 
 -spec offset(node()) -> integer().
 offset(Node) -> min(5, maps:get(word(Node), field(offsets, #{}), 5) + field(copiesPerSecond, 0) * fact(clock, 0)).
+
+-spec disabled_flags() -> [atom()].
+disabled_flags() -> lists:map(fun binary_to_atom/1, fact(disabledFlags, [])).
 
 -spec members() -> [node()].
 members() -> hosts(field(members, <<>>)).

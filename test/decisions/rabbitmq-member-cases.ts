@@ -12,6 +12,8 @@ const LIST_CRASHES = { failing: 'list_with_minimum_quorum_for_cli' };
 const CRITICAL = { isMetadataCritical: true };
 const KHEPRI = { rabbitmq_metadata: 'abc' };
 const MNESIA = { store: 'mnesia', mnesia_sup: 'abc' } as const;
+const ON_MNESIA = { disabledFlags: ['khepri_db'] };
+const MIRRORING = { vhost: '/', name: 'mirror', definition: { 'ha-mode': 'all' } };
 const COORDINATOR = { rabbit_stream_coordinator: 'abc' };
 const STOPS = 'drain c, stop c';
 const RESUMES = 'drain c, suspend, resume, revive c';
@@ -63,6 +65,28 @@ export const MEMBER_CASES: ErlangTables = {
     ['a queue does not answer', { ...quorum('abc'), hanging: 'a' }, 69, '', 'does not report'],
     ['it has no member here', { ...quorum('bc'), hanging: 'a' }, 0, ''],
     ['its member was stopped by a drain', { ...quorum('abc'), hanging: 'a', drained: 'a' }, 0, ''],
+    ['a message is at the new limit', quorum('abc', { redeliveries: 20 }), 1, '', 'would be dropped'],
+    ['one below it is only announced', quorum('abc', { redeliveries: 19 }), 0, '', 'at its 21st return'],
+  ],
+  'rabbitmq_upgrade:upgrade 4.0 feature_flags,no_khepri,no_mirrors': [
+    ['Khepri is the only disabled flag', ON_MNESIA, 0, ''],
+    ['another one is disabled', { disabledFlags: ['khepri_db', 'needed'] }, 1, '', 'flag: needed'],
+    ['the experimental Khepri is enabled', {}, 1, '', 'move the messages to a new cluster'],
+    ['a policy mirrors queues', { ...ON_MNESIA, byHand: { policies: [MIRRORING] } }, 1, '', 'first: mirror'],
+  ],
+  'rabbitmq_upgrade:upgrade 4.3 khepri,no_transients': [
+    ['Khepri has the metadata, and the queue is durable', classic('a'), 0, ''],
+    ['Mnesia has it', ON_MNESIA, 1, '', 'migrates the metadata'],
+    ['a queue is transient', classic('a', { isDurable: false }), 1, '', 'neither durable nor exclusive'],
+    ['it is exclusive too', classic('a', { isDurable: false, owner: 'client' }), 0, ''],
+  ],
+  'rabbitmq_joined:joined': [
+    ['a cluster on Mnesia stays there', { ...MNESIA, disabledFlags: ['khepri_db', 'new'] }, 0, 'enable new'],
+    ['unless Khepri is declared', ON_MNESIA, 0, 'enable khepri_db', 'no way back'],
+  ],
+  'rabbitmq_prepare_leave:prepare_leave c b': [
+    ['a node that leaves later gets no member', quorum('c'), 0, 'add a'],
+    ['it has a message', classic('b', { messages: 1 }), 3, '', 'b still holds'],
   ],
   'rabbitmq_prepare_leave:prepare_leave c': [
     [
@@ -129,6 +153,9 @@ export const MEMBER_CASES: ErlangTables = {
     ['a node that leaves later has a message', classic('b', { messages: 1 }), 3, '', 'b still holds'],
     ['that node gets no member', quorum('c'), 0, `add a, remove c, ${STOPS}`],
   ],
+  'rabbitmq_leave:mark_forgotten c': [
+    ['only the node that has left will delete its data', {}, 0, 'write forgotten c, hide c'],
+  ],
   'rabbitmq_joined:release_undeclared': [
     ['declared nodes stay', quorum('abc'), 0, ''],
     ['others lose their members', { ...quorum('abcd'), cluster: 'abcd', down: 'd' }, 0, 'remove d', 'd\n'],
@@ -189,6 +216,10 @@ export const MEMBER_CASES: ErlangTables = {
     ['names a queue and does not delete it', classic('b'), 0, '', '(1): q in vhost /'],
     ['warns if it cannot list them', { down: 'a' }, 0, '', 'such as classic queues'],
   ],
+  'rabbitmq_alone:alone new-generation': [
+    ['the first is the time', {}, 0, 'write generation.new a 1001'],
+    ['it grows although the clock is behind', { generation: '2000\n' }, 0, 'write generation.new a 2001'],
+  ],
   'rabbitmq_alone:alone metadata': [
     ['Khepri shrinks', KHEPRI, 0, 'force rabbitmq_metadata a'],
     ['not while older nodes could connect', { ...KHEPRI, failing: 'eval' }, 69, ''],
@@ -208,6 +239,9 @@ export const MEMBER_CASES: ErlangTables = {
       0,
       'force rabbit_stream_coordinator a, remove b, remove c',
     ],
+  ],
+  'rabbitmq_hand_back:hand_back stop': [
+    ["the user's shovels stay", { shovels: ['orders', 'hand-back q'] }, 0, 'delete hand-back q'],
   ],
   'rabbitmq_hand_back:hand_back start b': [
     ['a message is deleted only after a confirm', quorum('a', { messages: 1 }), 0, 'shovel q q on-confirm'],

@@ -31,6 +31,15 @@ const BEYOND_BACKUP = deploy(
   withUsers(NOTHING, 'admin'),
 );
 const MOVED = { ...NOTHING, otherStacks: { team: [{ path: ['queues', 'shop', 'jobs'] }] } };
+const SHOP = withUsers(UNSET, 'admin', 'shop');
+const CONNECTED = { connected: ['admin', 'shop'] };
+/** The user `shop` is declared without permissions, and was given some by hand. */
+const GRANTED = { ...deploy({ ...SHOP, permissions: [] }), byHand: withUsers(UNSET, 'shop') };
+const withUri = (password: string): object => ({
+  parameters: [
+    { component: 'federation-upstream', vhost: '/', name: 'far', value: { uri: `amqp://u:${password}@h` } },
+  ],
+});
 const ALL = 'delete events, delete jobs, delete shop';
 const ACCESS = 'clear_permissions shop, delete_user shop';
 
@@ -72,6 +81,20 @@ export const REMOVAL_CASES: ErlangTables = {
       deploy(withUsers(UNSET, 'admin', 'shop'), withUsers(NOTHING, 'admin')),
       0,
       ACCESS,
+    ],
+    [
+      'a removed user is disconnected',
+      { ...deploy(withUsers(NOTHING, 'admin', 'shop'), withUsers(NOTHING, 'admin')), ...CONNECTED },
+      0,
+      'delete_user shop, close shop',
+    ],
+    ['a permission that was given by hand is kept', GRANTED, 0, '', 'is not declared, but is kept'],
+    [
+      'a crash prints no stack trace',
+      { ...deploy(SHOP), failing: 'all_definitions' },
+      69,
+      '',
+      'Error: badarg\n',
     ],
     [
       'with delete, its vhost goes last',
@@ -156,6 +179,19 @@ export const REMOVAL_CASES: ErlangTables = {
       change({ a: { ...LIMIT, ...AGE }, b: { ...LIMIT, ...AGE } }, { b: { ...LIMIT, ...AGE } }),
       0,
       'delete a',
+    ],
+  ],
+  'rabbitmq_declare:repair': [
+    ['it revokes a permission that was given by hand', GRANTED, 0, 'clear_permissions shop'],
+    ['and closes its connections', { ...GRANTED, ...CONNECTED }, 0, 'clear_permissions shop, close shop'],
+  ],
+  'rabbitmq_drift:drift': [
+    [
+      'it shows no URI',
+      { ...deploy(withUri('new')), byHand: withUri('old') },
+      0,
+      '',
+      'uri may be secret, and is not shown',
     ],
   ],
   'rabbitmq_stack:stack declare file': [
