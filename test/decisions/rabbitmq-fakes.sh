@@ -55,6 +55,7 @@ rabbitmq-node() {
     company) reply "company_${RABBITMQ_NODENAME#*@}" 3 ;;
     has-majority) reply has_majority false ;;
     list-losses) reply losses ;;
+    4.*) echo "${finding:-}" && return "${upgrade_status:-0}" ;;
     *) record "${RABBITMQ_NODENAME#*@}:" "${@//rabbit@/}" ;;
   esac
 }

@@ -227,6 +227,22 @@ describeScript(nodeWith('node'), 'rabbitmq-node reload', [
   ],
 ]);
 
+describeScript(nodeWith('node', 'redact'), 'rabbitmq-node declare', [
+  ['hides the password in an error', { declare: 'bad amqp://app:secret@b\n1' }, 1, 'declare', 'app:***@b'],
+]);
+
+const upgrading = nodeWith('upgrade-check');
+
+describeScript(
+  { ...upgrading, facts: { ...upgrading.facts, '/opt/brokers/bin/rabbitmq-release': 'release=4.2.0' } },
+  'rabbitmq-upgrade-check 4.3 else:khepri',
+  [
+    ['passes with what the broker reports', { finding: 'a difference' }, 0, '', 'a difference'],
+    ['fails for an obstacle', { finding: 'an obstacle', upgrade_status: 1 }, 1, '', 'to 4.3: an obstacle'],
+    ['fails without an answer', { upgrade_status: 69 }, 1, '', 'cannot be checked'],
+  ],
+);
+
 describeScript(nodeWith('node'), 'rabbitmq-node lost-by-restart', [
   ['a stopped broker loses nothing', { lost_by_restart: 'Error: not running at all' }, 0, 'lost_by_restart '],
   ['one that hangs may', { lost_by_restart: 'Error: no answer' }, 69, 'lost_by_restart '],
