@@ -8,6 +8,7 @@ import { CloudAssistant, Execution } from '../../../lib/alicloud/agent/api/cloud
 import { release, ReleasedMachine } from '../../../lib/alicloud/agent/release';
 import { MachineAgentGroup } from '../../../lib/alicloud/agent/request';
 import { clearMarkers, markDissolved } from '../../../lib/alicloud/agent/run-markers';
+import { Deadline } from '../../../lib/rollout/rules/deadline';
 import { AGENT_GROUP } from '../../docker/fake-engine';
 import { FakeApi } from './fake-api';
 
@@ -143,6 +144,25 @@ describe('a machine that Terraform is about to delete', () => {
       'app-1 is protected against deletion: deploy with deletionProtection: false, then replace or remove its machine',
     );
     expect(machines.asked.join()).not.toContain('systemctl stop');
+  });
+
+  it('stays while another host is unhealthy', async () => {
+    vi.spyOn(Deadline.prototype, 'findSecondsLeft').mockResolvedValue(0);
+    machines.refuses = { 'i-2 env IGNORE_ALARMS=1 ready': 'it is still starting' };
+    await expect(end(1)).rejects.toThrow(/other hosts are not healthy.*app-2: it is still starting/s);
+    expect(done().join()).not.toMatch(/drain|systemctl/);
+  });
+
+  it('stays when its broker cannot be drained', async () => {
+    machines.refuses = { 'i-1 drain': 'a queue has no other leader' };
+    await expect(end(1)).rejects.toThrow('app-1 keeps its machine');
+    expect(done().join()).not.toContain('systemctl');
+  });
+
+  it('stays when its host cannot leave the group', async () => {
+    machines.refuses = { 'i-1 leave': 'it holds messages' };
+    await expect(end(3)).rejects.toThrow('app-3 cannot leave app: it holds messages');
+    expect(done().join()).not.toContain('systemctl');
   });
 
   it.each([1, 3])('stays when most machines do not store the lock: host %i', async (host) => {

@@ -67,8 +67,12 @@ describe('the command', () => {
     applied: [['-destroy']],
   };
 
-  /** Runs it on a first deploy that has created all machines. */
-  function discard(line: string, { answers, ...scene }: Scene = {}, hasServed = false): Promise<Outcome> {
+  /** Runs it on a first deploy that has created all machines. The scene's `state` has further resources. */
+  function discard(
+    line: string,
+    { answers, state: others = [], ...scene }: Scene = {},
+    hasServed = false,
+  ): Promise<Outcome> {
     const has = (each: StateResource, key: string): boolean =>
       key in Object(each.instances[0]?.attributes.input?.value);
     const state = project
@@ -76,7 +80,7 @@ describe('the command', () => {
       .filter((each) => hasServed || !has(each, 'hasServed'))
       .map((each) => (has(each, 'foundMachines') ? { ...found(0), name: each.name } : each));
     const all = { instances: [], unreachable: [], ...report('out of service'), ...answers };
-    return project.run(discardCommand(), line, { state, answers: all, ...scene });
+    return project.run(discardCommand(), line, { state: [...state, ...others], answers: all, ...scene });
   }
 
   it.each([
@@ -105,6 +109,16 @@ describe('the command', () => {
     const { applied, protectedInPlan } = await discard('--yes');
     expect(applied).toHaveLength(1);
     expect(protectedInPlan.join()).not.toContain('alicloud_');
+  });
+
+  it("destroys nothing while one of the user's resources depends on a machine", async () => {
+    const machine = project.createState().find(({ type }) => type === 'alicloud_instance');
+    const instances = [{ attributes: { instance_id: machine?.name } as never }];
+    const outcome = await discard('--yes', {
+      state: [{ ...resource('alicloud_eip_association'), instances }],
+    });
+    expect(outcome.error).toContain('alicloud_eip_association.x depends on the machines');
+    expect(outcome).toMatchObject(UNTOUCHED);
   });
 
   it('keeps a cluster that a deploy has completed, even with --delete-data', async () => {

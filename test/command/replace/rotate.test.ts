@@ -22,3 +22,20 @@ it.each([
   expect(error).toContain(reason);
   expect(applied).toEqual([]);
 });
+
+const LOADING = { host: 'cache-1', service: 'server', differing: [], problem: 'is loading' };
+
+it.each([
+  ['cache-1 is not healthy: is loading', { name: 'cache', hosts: [LOADING] }],
+  ['cache: timed out', new Error('timed out')],
+])('rotate replaces nothing after the status %j', async (reason, status) => {
+  const scene = { answers: { status } };
+  const { error, applied } = await project.run(rotateCommand(), 'administrator-password --yes', scene);
+  expect(error).toContain(reason);
+  expect(applied).toEqual([]);
+});
+
+it('rotate --dry-run replaces nothing', async () => {
+  const outcome = await project.run(rotateCommand(), 'administrator-password --yes --dry-run', { answers });
+  expect(outcome).toMatchObject({ error: '', applied: [] });
+});

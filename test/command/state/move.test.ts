@@ -34,7 +34,7 @@ afterEach(() => {
 });
 
 /** Runs the command with a backend that fails after `writes` writes. */
-async function move(writes = Infinity): Promise<void> {
+async function move(writes = Infinity, flags = ['--yes']): Promise<void> {
   let written = 0;
   vi.spyOn(terraform, 'runTerraform').mockImplementation((directory, [, action], { input = '' }) => {
     const stack = basename(directory);
@@ -44,7 +44,9 @@ async function move(writes = Infinity): Promise<void> {
     }
     return Promise.resolve(JSON.stringify({ resources: states[stack] }));
   });
-  await moveCommand().exitOverride().parseAsync(['base', 'brokers', '--yes'], { from: 'user' });
+  await moveCommand()
+    .exitOverride()
+    .parseAsync(['base', 'brokers', ...flags], { from: 'user' });
 }
 
 function listOwners(): readonly string[] {
@@ -59,4 +61,10 @@ it.each([
   expect(listOwners()).toEqual(owners);
   await move();
   expect(listOwners()).toEqual(['brokers']);
+});
+
+it('a move without a confirmation changes no state', async () => {
+  vi.spyOn(process, 'stdin', 'get').mockReturnValue({ isTTY: false } as never);
+  await expect(move(Infinity, [])).rejects.toThrow('Add --yes');
+  expect(listOwners()).toEqual(['base']);
 });

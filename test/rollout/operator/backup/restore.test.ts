@@ -75,3 +75,19 @@ it.each([
   ]);
   expect(print).toHaveBeenCalledWith(`mq: still ${step} (15 s): mq-1 is copying: 1 KiB done, 2 KiB left`);
 });
+
+it('a restore of stopped servers overwrites their data only while they are held', async () => {
+  const isHeld = { code: 1 };
+  const { group, commands } = stubGroup({ ...STAGED, 'agent is-held': isHeld });
+  const steps = (): readonly string[] =>
+    commands.flatMap((each) => /^\w+ (hold|restore|release)/.exec(each)?.[1] ?? []);
+  let beforeRestart: readonly string[] = [];
+  const restart = (): void => {
+    beforeRestart = steps();
+    isHeld.code = 0;
+  };
+  for (const { service } of group.services) Object.assign(service, { restart });
+  Object.assign(group.declared.backup ?? {}, { restoresOn: 'all' });
+  await new Restore(group, IO).run(OPERATION);
+  expect([beforeRestart, steps()]).toEqual([['hold'], ['hold', 'restore', 'release']]);
+});
