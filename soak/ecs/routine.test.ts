@@ -206,21 +206,31 @@ describe('routine work on shared machines, with the printed policy', () => {
     expect(shrunk.match(/\S+ leaves$/gm)).toEqual(['orders-5 leaves', 'orders-4 leaves']);
     await expectNoLoss('growing and shrinking', traffic);
     expect(instances().map(({ id }) => id)).toEqual(machines);
-    expect(disks()).toEqual([...before, expect.any(String), expect.any(String)]);
+    expect(disks()).toEqual(expect.arrayContaining(before));
+    expect(disks(), 'the disks of the removed machines stay').toHaveLength(5);
     expect(await ask(await logIn(machine), 'GET', 'kept')).toBe('yes');
     await expectNoChanges();
   });
 
-  it('recovers RabbitMQ on the last machine while the cloud reports the others as stopped', async () => {
+  it('recovers RabbitMQ on the last machine once the cloud reports the others as stopped', async () => {
     await addRabbitMq();
     const traffic = await startTraffic();
     // One after the other, so that the survivor has every confirmed message.
     await cloud.instances.stop(idOf(machine));
     await traffic.goesOn(2);
     await cloud.instances.stop(idOf(other));
+    await eventually('a rejection', 120, async () => {
+      expect(await project.fails('recover', 'orders', '--yes')).toContain('may still serve clients');
+      return true;
+    });
+    const ids = [idOf(machine), idOf(other)];
+    for (const id of ids) cloud.provider.change(INSTANCE, id, { status: 'Stopped' });
     await eventually('a recovery', 120, () => project.succeeds('recover', 'orders', '--yes'), 5000);
     await traffic.goesOn(2);
-    for (const name of [machine, other]) await cloud.instances.boot(idOf(name));
+    for (const id of ids) {
+      cloud.provider.change(INSTANCE, id, { status: 'Running' });
+      await cloud.instances.boot(id);
+    }
     const status = await eventually('healthy', 240, () => project.succeeds('status'), 10_000);
     expect(status.match(/keeps its data from before a recovery/g)).toHaveLength(2);
     await expectNoLoss('the loss of two machines', traffic);
