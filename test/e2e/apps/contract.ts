@@ -21,7 +21,10 @@ import { addOutputs, dockerStack, Place, ServersPlace, serversStack, unreadPair 
 export interface ContractSettings
   extends
     Place,
-    Pick<Wanted, 'front' | 'series' | 'hasExtras' | 'application' | 'topics' | 'flushed' | 'confirmsAlone'> {
+    Pick<
+      Wanted,
+      'front' | 'series' | 'hasExtras' | 'isUpgraded' | 'application' | 'topics' | 'flushed' | 'confirmsAlone'
+    > {
   readonly product: Product;
   /** @default the product runs on Docker */
   readonly servers?: ServersPlace;

@@ -48,6 +48,7 @@ export function describeLifeCycle<Site extends ISite>(
         ...life.site.place,
         users: ['app', 'leaver'],
         hasExtras: true,
+        isUpgraded: IS_SOAK,
       });
       if (IS_SOAK) {
         life.earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { apps: ['contract'] });

@@ -12,7 +12,7 @@ export function loginOf({ endpoint, ...user }: Login): KafkaLogin {
 }
 
 export const ROW: Row = {
-  declare: (stack, { common, users, value, props, hasExtras, flushed, topics = {} }) => {
+  declare: (stack, { common, users, value, isUpgraded, props, hasExtras, flushed, topics = {} }) => {
     const product = new FrugalKafka(stack, 'kafka', {
       ...common,
       memoryMiB: { broker: 512, controller: 256 },
@@ -23,7 +23,7 @@ export const ROW: Row = {
       settings: {
         ...FEW_PARTITIONS,
         'queued.max.requests': value,
-        'log.retention.check.interval.ms': RETENTION_CHECK_MILLISECONDS,
+        ...(!isUpgraded && { 'log.retention.check.interval.ms': RETENTION_CHECK_MILLISECONDS }),
       },
       ...props,
     });

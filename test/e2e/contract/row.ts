@@ -24,6 +24,12 @@ export interface Wanted {
   readonly series?: string;
   /** Whether to declare objects named `kept` and `doomed`. Only `doomed` may be deleted. @default false */
   readonly hasExtras?: boolean;
+  /**
+   * Whether the previous release makes the first deploy. The row then leaves out the settings that it has
+   * gained since, because they would cause a restart.
+   * @default false
+   */
+  readonly isUpgraded?: boolean;
   /** Additional Kafka topics by name. @default none */
   readonly topics?: Readonly<Record<string, KafkaTopicOptions>>;
   /** Name of a RabbitMQ application. Its vhost is deleted with it. @default none */
