@@ -59,6 +59,7 @@ export type {
   SnapshotOptions,
 } from './instance/machine';
 export { type IMachineImage, MachineImage, type MachineImageOptions } from './instance/machine-image';
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import ExistingImageBucket
 export type { ExistingImageBucket, ImageBucketOptions, RegistryLogin } from './ecs-platform-props';
 export type { MachineOs } from '../machine/boot/docker-install';
 export type { EngineSettings } from '../machine/boot/engine-settings';
