@@ -49,7 +49,7 @@ describe('a nearly full Valkey server', () => {
 
   it('takes writes again after the soft limit has ended a stalled client', async () => {
     await start(470);
-    const shorten = `valkey-cli config set client-output-buffer-limit "$(sed -n 's/^client-[^ ]* \\(.*\\) 60$/\\1 1/p' /etc/server.conf)"`;
+    const shorten = `valkey-cli config set client-output-buffer-limit "$(sed -n 's/^client-[^ ]* \\(normal .*\\) 60$/\\1 1/p' /etc/server.conf)"`;
     expect(await runStalled(1, pipeline(70), `${WRITES}; ${shorten}; sleep 4; ${WRITES}`)).toBe('0\nOK\n20');
   });
 });
