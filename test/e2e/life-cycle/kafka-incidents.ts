@@ -97,7 +97,6 @@ async function raiseRetention(cluster: DeployedRow): Promise<void> {
   expect(await cluster.fails('restart', ...cluster.names(3))).toContain('log.retention.ms of broker 3');
   await cluster.succeeds('restart', ...cluster.names(2));
   const status = await readDrift(cluster);
-  console.log(status);
   expect(status).toContain(`log.retention.ms of broker 2 is -1, but the code declares ${DAY}`);
   expect(status).toContain("'cleanup.policy': 'compact'");
   await expectDeleted(cluster, 0);

@@ -21,9 +21,7 @@ export function rocketMqIncidentSteps(life: LifeCycle): void {
       const slave = await whichever(cluster.servers, 'slave of')(0);
       for (const broker of cluster.servers) await request(broker, CONFIGURE, {}, 'fileReservedTime=168');
       await request(slave, CONFIGURE, {}, 'diskMaxUsedSpaceRatio=88\ntransactionCheckMax=3');
-      const status = await readDrift(cluster);
-      console.log(status);
-      expect(status).toContain('is 168, but the code declares 48');
+      expect(await readDrift(cluster)).toContain('is 168, but the code declares 48');
       expect(await cluster.succeeds('repair')).toMatch(/changed transactionCheckMax .* from 3 to 15/);
       await kill(slave);
       expect(await cluster.outputOf({})).toContain('put this into the code: retentionHours: 168');
