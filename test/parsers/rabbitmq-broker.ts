@@ -157,7 +157,10 @@ export class Broker {
     }
     // Probe the AMQP listener, which opens after the management API. A test may have moved the API elsewhere.
     const connects = ['bash', '-c', 'exec 3<>/dev/tcp/127.0.0.1/5672'];
-    return (await this.exec(...connects)).code === 0;
+    if ((await this.exec(...connects)).code !== 0) return false;
+    // On a busy machine, the boot ends seconds after the listener has opened.
+    const isBooting = ['/opt/brokers/bin/rabbitmq-eval', 'rabbit:is_booting().', `rabbit@${this.hostName}`];
+    return (await this.exec(...isBooting)).stdout.trim() !== 'true';
   }
 }
 
