@@ -79,9 +79,10 @@ async function raiseRetention(cluster: DeployedRow): Promise<void> {
   const alter = (line: string): Promise<string> => cli(cluster, `kafka-configs --alter ${line}`);
   const config = { 'retention.ms': 1000, 'cleanup.policy': 'delete' };
   const extraLines = [`log.retention.ms=${DAY}`];
-  await cluster.outputOf({ topics: declareBacklog(config), props: { extraLines } });
+  const topics = { ...declareBacklog(config), events: { removalPolicy: 'delete' } } as const;
+  await cluster.outputOf({ topics, props: { extraLines } });
   await alter(`--topic backlog --add-config retention.ms=${WEEK},max.message.bytes=5000`);
-  await alter('--topic kept --add-config cleanup.policy=compact');
+  await alter('--topic events --add-config cleanup.policy=compact');
   await alter('--broker 2 --add-config log.retention.ms=-1');
   await alter('--broker 3 --delete-config log.retention.ms');
   await alter(`--broker-defaults --add-config log.cleaner.delete.retention.ms=${WEEK}`);
@@ -101,7 +102,7 @@ async function raiseRetention(cluster: DeployedRow): Promise<void> {
   expect(status).toContain("'cleanup.policy': 'compact'");
   await expectDeleted(cluster, 0);
 
-  await cluster.outputOf({ topics: declareBacklog({ ...config, 'retention.ms': 2000 }) });
+  await cluster.outputOf({ topics: { ...topics, ...declareBacklog({ ...config, 'retention.ms': 2000 }) } });
   await eventually('the shorter retention', 60, () => expectDeleted(cluster, 6));
   await revertAsPrinted(cluster);
   await cluster.succeeds('status');
