@@ -16,7 +16,8 @@ export async function revertAsPrinted(cluster: DeployedRow): Promise<void> {
     await cluster.succeeds(...(await must('sh', '-c', `printf '%s\\n' ${command}`)).split('\n'));
 }
 
-async function printDrift(cluster: DeployedRow): Promise<string> {
+/** Expects `status` to report drift, and returns its output as it was printed. */
+export async function printDrift(cluster: DeployedRow): Promise<string> {
   const { code, output } = await cluster.brokers('status');
   console.log(output);
   expect(code, output).toBe(3);

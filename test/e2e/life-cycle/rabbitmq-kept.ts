@@ -1,17 +1,17 @@
 import { expect } from 'vitest';
 import { parse } from 'yaml';
 import { PolicyOptions } from '../../../lib';
-import { must } from '../../../scripts/command';
 import { LifeCycle } from '../contract/contract';
-import { DeployedRow } from '../contract/deployed-row';
 import { accessOf } from '../contract/rabbitmq';
 import { step } from '../contract/step';
 import { connect, drain, publish } from '../support/traffic';
+import { printDrift, revertAsPrinted } from './printed-drift';
 
 const BACKLOG = 500;
 const MAIL = { pattern: '^mail$', applyTo: 'queues', definition: { 'max-length': 100 } } as const;
 const UNRELATED = { pattern: '^other$', definition: { 'max-length': 1 } };
 const KEPT = 'max-length of policy mail in vhost / is 100000, but the code declares 100.';
+const ADVICE = /put this into the code: (.*) \(in policy mail\)/;
 
 /** Declares the step in which an operator raises a limit for a backlog. */
 export function keptLimitStep(life: LifeCycle): void {
@@ -35,12 +35,13 @@ export function keptLimitStep(life: LifeCycle): void {
       expect(output).toContain(KEPT);
       expect(output).toContain('the password of user app had been changed by hand');
       await cluster.succeeds('restart', cluster.servers[0] ?? '');
-      const line = await readAdvice(cluster, /put this into the code: (.*) \(in policy mail\)/);
+      const drift = await printDrift(cluster);
+      expect(drift).toMatch(ADVICE);
+      const line = ADVICE.exec(drift)?.[1] ?? '';
       await cluster.outputOf({ policies: { mail: { ...MAIL, ...(parse(line) as Partial<PolicyOptions>) } } });
 
       await raise(200_000);
-      const command = await readAdvice(cluster, /To revert it:\s+npx cdktf-brokers (.*)/);
-      await cluster.succeeds(...(await must('sh', '-c', `printf '%s\\n' ${command}`)).split('\n'));
+      await revertAsPrinted(cluster);
       await cluster.succeeds('status');
     });
     const consuming = connect(access);
@@ -48,11 +49,4 @@ export function keptLimitStep(life: LifeCycle): void {
     await consuming.queueDelete('mail');
     await consuming.close();
   });
-}
-
-async function readAdvice(cluster: DeployedRow, pattern: RegExp): Promise<string> {
-  const { code, output } = await cluster.brokers('status');
-  console.log(output);
-  expect([code, output]).toEqual([3, expect.stringMatching(pattern)]);
-  return pattern.exec(output)?.[1] ?? '';
 }
