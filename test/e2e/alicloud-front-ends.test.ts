@@ -1,5 +1,5 @@
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
-import { App, TerraformStack, Testing } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import {
   AlibabaCloudProvider,
@@ -16,6 +16,7 @@ import { Peer } from '../../lib/core/connections/peer';
 import { Port } from '../../lib/core/connections/port';
 import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
+import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
 
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j', 'cn-hangzhou-k'];
@@ -95,7 +96,7 @@ function synthesised({ zones, nodes: count, clients = '10.2.0.0/16' }: Size): ob
   dns.addRecord('classic', classic.address);
   dns.addAlias('layer4', layer4.dnsName);
   dns.addRecord('floating', havip.address);
-  return JSON.parse(Testing.synth(stack, true)) as object;
+  return resourcesAlone(stack);
 }
 
 async function apply(size: Size): Promise<void> {
