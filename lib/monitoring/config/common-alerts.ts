@@ -81,7 +81,9 @@ function availabilityAlerts(series: Series): readonly AlertRule[] {
     },
     {
       name: 'NoSpareCopy',
-      expression: `count(${series('brokers_may_stop')} == 0)`,
+      // The safety check runs only every two minutes, so an alert that began during an outage would outlast
+      // its inhibition, and be sent after the recovery.
+      expression: `count(${series('brokers_may_stop')} == 0) unless on () ${downServices(series)}`,
       forSeconds: 300,
       severity: 'warning',
       role: 'consequence',

@@ -61,6 +61,9 @@ export const CASES: RuleCases = {
       { healthy: { [of('may_stop')]: 1 }, faulty: { [of('may_stop')]: 0 } },
       { healthy: { [of('may_stop')]: '1x100 0x19' }, faulty: { [of('may_stop')]: 0 } },
       { healthy: { [of('may_stop')]: 0, ...PLANNED }, faulty: { [STOP_ENDS]: 800 } },
+      // The five minutes begin when a host or a service that was down is back.
+      { healthy: { [of('may_stop')]: 0, [HOST]: '1 0x99 1x19' }, faulty: { [HOST]: '1 0x79 1x39' } },
+      { healthy: { [of('may_stop')]: 0, [RUNS]: '0x100 1x19' }, faulty: { [RUNS]: '0x80 1x39' } },
     ],
     MemoryLow: [
       {
