@@ -123,6 +123,7 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
       readyTimeoutSeconds: this.#settings.readyTimeoutSeconds,
       checkCommand: [CHECK, 'omissions'],
       joinedCommand: [command, 'joined'],
+      degradedCommand: [command, 'degraded'],
       driftCommand: [command, 'drift'],
       leaveCommand: [command, 'leave'],
     };

@@ -5,7 +5,7 @@ from decision_table import Case
 from fake_node import Ends, Outcome
 from fake_zookeeper import FakeZooKeeper
 
-COVERS = {"zookeeper-node": "may_stop leave joined", "zookeeper_ensemble": "serving ask_myself"}
+COVERS = {"zookeeper-node": "may_stop leave joined degraded", "zookeeper_ensemble": "serving ask_myself"}
 YES, ONE_DOWN = Ends(0), {3: "down"}
 FIVE = {"declared": 5, "voters": [1, 2, 3, 4, 5]}
 
@@ -48,4 +48,17 @@ CASES: list[Case] = [
         run("joined", voters=[1]),
         Ends(0, "", "voters [1, 2, 3]"),
     ),
+    (
+        "a member with a lower id than a voter gets its vote before it is healthy",
+        run("degraded zk-2", voters=[1, 3], states={2: "electing"}),
+        Ends(0, "", "voters [1, 2, 3]"),
+    ),
+    (
+        "but not while it is down",
+        run("degraded zk-2", voters=[1, 3], states={2: "down"}),
+        Ends(1, "zk-2 gets no vote"),
+    ),
+    ("a healthy one gets it later", run("degraded zk-3", voters=[1, 3], states={3: "electing"}), YES),
+    ("so do new members", run("degraded zk-4", declared=5, states={4: "electing"}), YES),
+    ("a voter that is down needs none", run("degraded zk-2", states={2: "down"}), YES),
 ]

@@ -6,6 +6,7 @@
 #   leads           exits 0 on the leader
 #   describe        prints its release and role
 #   joined          makes the declared members the voters
+#   degraded HOST...   gives a vote to those of these unhealthy hosts that cannot join without one
 #   drift           prints how the voters differ from the declared members
 #   leave HOST...   takes the votes of these hosts away; exits 3 when they have to stay
 #   accept-loss [HOST]...   lets it vote although its disk is empty, and gives up these silent hosts
@@ -25,6 +26,8 @@ from zookeeper_start_rules import Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
 CHANGE_SECONDS = 90
+# How long a server that a deploy has just started may take to answer.
+START_SECONDS = 60
 # Java creates this file when it runs out of heap. Each heap size has its own file.
 OUT_OF_HEAP = ensemble.HOME / f"out-of-heap-{os.environ['HEAP_MIB']}"
 
@@ -118,6 +121,30 @@ def joined() -> None:
         print(f"the voters are {declared.names(declared.members)}")
 
 
+def degraded(*unhealthy: str) -> None:
+    """Adds the members that would never become healthy without a vote.
+
+    An election uses the connection that the server with the higher id opens. A voter authenticates it only
+    towards other voters, so a server without a vote never hears from a voter with a higher id.
+    """
+    declared, voters = ensemble.declared(), membership().voters
+    excluded = {
+        each: address
+        for each, address in declared.members.items()
+        if declared.hosts[each] in unhealthy and each not in voters and each < max(voters)
+    }
+    if not excluded:
+        return
+
+    def assert_running() -> None:
+        if stopped := excluded.keys() - ensemble.call_roll().running.keys():
+            raise CommandError(f"{declared.names(stopped)} gets no vote while its server does not run")
+
+    until(START_SECONDS, assert_running)
+    change(lambda current: current | excluded)
+    print(f"gave a vote to {declared.names(excluded)}")
+
+
 def drift() -> None:
     declared, voters = ensemble.declared(), membership().voters
     for each in sorted(declared.members | voters):
@@ -190,6 +217,7 @@ main(
         "leads": leads,
         "describe": describe,
         "joined": joined,
+        "degraded": degraded,
         "drift": drift,
         "leave": leave,
         "accept-loss": accept_loss,

@@ -9,9 +9,10 @@ const NODE = '/opt/brokers/bin/zookeeper-node';
 const answerOf = (server: RunningServer, word: string): Promise<string> =>
   server.exec('bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/2181; echo ${word} >&3; cat <&3`);
 
-async function findFollower({ servers: [, second] }: Deployed): Promise<number> {
-  assert(second);
-  return (await answerOf(second, 'srvr')).includes('Mode: leader') ? 2 : 1;
+/** Never finds the server with the highest id, which is the only one that can rejoin without a vote. */
+async function findFollower({ servers: [first] }: Deployed): Promise<number> {
+  assert(first);
+  return (await answerOf(first, 'srvr')).includes('Mode: leader') ? 1 : 0;
 }
 
 export const ROW: Row = {
@@ -37,7 +38,7 @@ export const ROW: Row = {
     ),
   // Remove a follower, because a leader that is removed closes all connections before it has replied.
   drift: async (deployed) =>
-    deployed.servers[0]?.exec(
+    deployed.servers[2]?.exec(
       NODE,
       'client',
       'reconfig',
@@ -45,7 +46,7 @@ export const ROW: Row = {
       String((await findFollower(deployed)) + 1),
     ),
   findSpare: findFollower,
-  drifted: [/-[23] has no vote/],
+  drifted: [/-[12] has no vote/],
   tlsPorts: [2181],
   client: ({ endpoint: servers, user, password }) => zooKeeperClient({ servers, user, password }),
   errorOf: async ({ endpoint: servers, user, password }) =>
