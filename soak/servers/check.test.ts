@@ -83,6 +83,10 @@ it('has a full disk, a taken port, closed ways and too little memory in one tabl
   );
   await breaks(2, 'iptables -A INPUT -p 112 -j DROP', 'iptables -F INPUT');
   await breaks(3, 'iptables -A INPUT -p tcp --dport 26379 -j REJECT', 'iptables -F INPUT');
+  // An outgoing connection from a port keeps the check from listening on it.
+  const client =
+    'import socket, time; s = socket.create_connection(("127.0.0.1", 22), 5, ("", 26379)); time.sleep(600)';
+  await breaks(1, `systemd-run --unit=client python3 -c '${client}'`, 'systemctl stop client');
   deployment.place({ dataDirectory: '/srv/data' });
   deployment.change({ pair: { floatingAddress: servers.network.addressAt(100), memoryMiB: 1_000_000 } });
   const { code, output } = await deployment.brokers('check');
@@ -91,6 +95,7 @@ it('has a full disk, a taken port, closed ways and too little memory in one tabl
     expect(table).toContain('.12 FAILED cache-2 needs 6379, which the program systemd-socket-');
     expect(table).toContain('.11 FAILED cannot reach VRRP on 172.25.3.12');
     expect(table).toContain('.12 FAILED cannot reach 26379 on 172.25.3.13');
+    expect(table).not.toMatch(/cannot reach \S+ on 172\.25\.3\.11/);
     expect(table).toMatch(/\.11 FAILED its hosts get 100\d{4} of/);
   }
   expect(code).toBe(1);

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Tries the network between machines. Runs on Python 3.6. The port 0 stands for VRRP.
 
-listen PORT...                   answers in the background for a minute, and prints its process id
+listen PORT...                   answers in the background for a minute, and prints its process id,
+                                 then `busy PORT` for each port on which it cannot listen
 ask SECONDS ADDRESS:PORT...      prints each target with `open`, `refused` or `silent`
 """
 
@@ -20,16 +21,18 @@ LISTEN_SECONDS = 60
 
 def listen(*ports: int) -> None:
     servers = {port: socket.socket() for port in ports if port != 0}
+    busy = []
     for port, server in servers.items():
         server.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        # Whoever has the port answers instead.
-        with contextlib.suppress(OSError):
+        try:
             server.bind(("", port))
             server.listen(64)
+        except OSError:
+            busy.append(f"busy {port}")
     raw = socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP)
     child = os.fork()
     if child != 0:
-        print(child)
+        print(child, *busy, sep="\n")
         return
     signal.alarm(LISTEN_SECONDS)
     while True:

@@ -16,6 +16,16 @@ const NEIGHBOUR_SECONDS = 1;
 const BORROWED_SECONDS = 20;
 const WITHOUT = 'leave out floatingAddress, and give clients the addresses of both proxies';
 
+interface Listener {
+  readonly server: Server;
+  readonly pid: number;
+  /**
+   * The ports on which it cannot listen. One may be the source port of an outgoing connection, and then
+   * refuses connections although no firewall blocks it.
+   */
+  readonly busy: readonly OpenPort[];
+}
+
 /** Tests the connections between machines with short-lived listeners. */
 export class NetworkCheck {
   private readonly able: readonly Server[];
@@ -37,12 +47,10 @@ export class NetworkCheck {
   }
 
   public async findings(): Promise<readonly Finding[]> {
-    const listening = await inParallel(this.able, async (server) => {
-      const ports = this.rules.filter((rule) => rule.address === server.address && !this.isInUse(rule));
-      return { server, pid: Number(await this.probe(server, 'listen', ...ports.map(({ from }) => from))) };
-    });
+    const listening = await inParallel(this.able, (server) => this.listenOn(server));
+    const busy = listening.flatMap((listener) => listener.busy);
     try {
-      const routes = (await inParallel(this.servers, (server) => this.connectionsFrom(server))).flat();
+      const routes = (await inParallel(this.servers, (server) => this.connectionsFrom(server, busy))).flat();
       if (routes.some(hasFailed)) return routes;
       return [
         ...routes,
@@ -55,7 +63,15 @@ export class NetworkCheck {
     }
   }
 
-  private async connectionsFrom(server: Server): Promise<readonly Finding[]> {
+  private async listenOn(server: Server): Promise<Listener> {
+    const rules = this.rules.filter((rule) => rule.address === server.address && !this.isInUse(rule));
+    const output = await this.probe(server, 'listen', ...rules.map(({ from }) => from));
+    const ports = linesBy(output)('busy').flat().map(Number);
+    const busy = rules.filter(({ from }) => ports.includes(from));
+    return { server, pid: Number.parseInt(output, 10), busy };
+  }
+
+  private async connectionsFrom(server: Server, busy: readonly OpenPort[]): Promise<readonly Finding[]> {
     const toFinding = (verdict: Verdict): Finding => ({
       ...verdict,
       topic: 'network',
@@ -68,7 +84,7 @@ export class NetworkCheck {
     const answers = linesBy(await this.probe(server, 'ask', ANSWER_SECONDS, ...own.map(targetOf)));
     const closed = own.filter((rule) => {
       const answer = answers(targetOf(rule)).flat()[0];
-      return answer !== 'open' && !(answer === 'refused' && this.isInUse(rule));
+      return answer !== 'open' && !(answer === 'refused' && (this.isInUse(rule) || busy.includes(rule)));
     });
     if (closed.length === 0) return [toFinding(ok('reaches the others on all ports that it needs'))];
     return this.able.flatMap((other) => {
