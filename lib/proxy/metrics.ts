@@ -2,6 +2,7 @@ import { HostAlias } from '../core/model/hosts/host';
 import { AlertRule, Panel, ProductMetrics, Series } from '../core/model/product/metrics';
 import { literalPattern, addLabelMatcher, defineMeasurement } from '../core/model/product/promql';
 import { byListener, connectionAlerts } from '../core/watching/connection-alerts';
+import { selectCurrent } from '../core/watching/current-series';
 import { OUTAGE, tooFewServers } from '../core/watching/outages';
 import { CONDITION } from '../core/watching/recorded-series';
 import { HaproxyListenerConfig, METRICS_SECTION, RESERVED_SECTION_NAMES } from './config/haproxy-config';
@@ -111,7 +112,8 @@ function shareOfLimit(series: Series): string {
 
 /** Has one series for each holder of the VIP. The address may be a token, so it is not escaped. */
 function holders(series: Series, address: string): string {
-  return `count by (host) (${series('node_network_address_info').slice(0, -1)},address="${address}"})`;
+  const held = `${series('node_network_address_info').slice(0, -1)},address="${address}"}`;
+  return `count by (host) ${selectCurrent(series, held)}`;
 }
 
 function addressAlerts(series: Series, address: string): readonly AlertRule[] {

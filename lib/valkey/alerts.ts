@@ -1,6 +1,7 @@
 import { AlertRule, Series } from '../core/model/product/metrics';
 import { addLabelMatcher, defineMeasurement } from '../core/model/product/promql';
 import { byListener, connectionAlerts } from '../core/watching/connection-alerts';
+import { selectCurrent } from '../core/watching/current-series';
 import { excludeWhileWritable, OUTAGE, wasDown } from '../core/watching/outages';
 
 /** Selects the share of `maxmemory` that each server uses. The buffers of replicas do not count. */
@@ -12,7 +13,7 @@ export function memoryShare(series: Series): string {
 
 /** Has one series for each server that calls itself the primary. */
 export function primaries(series: Series): string {
-  return `count by (host) (${series('redis_instance_info', { role: 'master' })})`;
+  return `count by (host) ${selectCurrent(series, series('redis_instance_info', { role: 'master' }))}`;
 }
 
 /** @param leastReplicas the value of `min-replicas-to-write` */
@@ -118,7 +119,7 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
   const common = { forSeconds: 45, severity: 'critical', role: 'impact', next: 'status' } as const;
   // The answer's text is a label. VictoriaMetrics shows a previous one for minutes if only a digit differs.
   const quorum = `max(last_over_time(${series('redis_sentinel_master_ckquorum_status')}[30s]))`;
-  const link = series('redis_master_link_up');
+  const link = selectCurrent(series, series('redis_master_link_up'));
   return [
     {
       ...common,

@@ -1,5 +1,6 @@
 import { AlertRule, Series } from '../../core/model/product/metrics';
 import { defineMeasurement } from '../../core/model/product/promql';
+import { selectCurrent } from '../../core/watching/current-series';
 import { heapAlert, HeapMetrics } from '../../core/watching/java-heap-metrics';
 import { OUTAGE } from '../../core/watching/outages';
 
@@ -11,7 +12,7 @@ export const HEAP: HeapMetrics = {
 /** Lists the alerts of an ensemble of so many `members`. */
 export function zooKeeperAlerts(series: Series, members: number): readonly AlertRule[] {
   // Only a leader has this metric.
-  const followers = series('synced_followers');
+  const followers = selectCurrent(series, series('synced_followers'));
   const commits = series('commit_count');
   const isStuck = `${series('proposal_count')} > ${commits} and changes(${commits}[30s]) == 0 and ${followers}`;
   const measuredBy = defineMeasurement(followers);

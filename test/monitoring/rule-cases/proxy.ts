@@ -63,6 +63,10 @@ export const CASES: RuleCases = {
       // Hosts that do not respond are in an unknown state, and do not fire this alert.
       { healthy: { [up(1)]: 0, [up(2)]: 0 }, faulty: { [up(2)]: 1 } },
     ],
-    FloatingAddressHeldTwice: { healthy: HELD, faulty: { [holds(2)]: 1 } },
+    FloatingAddressHeldTwice: [
+      { healthy: HELD, faulty: { [holds(2)]: 1 } },
+      // The address moved while the scraper restarted, so the series ends without a staleness marker.
+      { healthy: { ...HELD, [holds(2)]: '1x100' }, faulty: { [holds(2)]: 1 } },
+    ],
   },
 };

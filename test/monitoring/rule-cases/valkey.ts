@@ -19,6 +19,7 @@ const ROLES = {
   [info(1, 'master')]: 1,
   [info(2, 'slave')]: 1,
 };
+const SCRAPED = { ...ROLES, 'up{host="kv-2",service="server"}': 1 };
 const EXPIRING = on(1, 'db_keys_expiring', ',db="db0"');
 const VOLATILE = {
   healthy: { [info(1, 'master', 'volatile-lru')]: 1, [USED]: 100, [MOST]: 100, [EXPIRING]: 5 },
@@ -59,11 +60,16 @@ export const CASES: RuleCases = {
       healthy: { ...LIMIT, [clients('connected')]: 99 },
       faulty: { [clients('connected')]: 100 },
     },
-    TwoPrimaries: { healthy: ROLES, faulty: { [info(2, 'master')]: 1 } },
+    TwoPrimaries: [
+      { healthy: ROLES, faulty: { [info(2, 'master')]: 1 } },
+      // The role moved while the scraper restarted, so the series ends without a staleness marker.
+      { healthy: { ...SCRAPED, [info(2, 'master')]: '1x100' }, faulty: { [info(2, 'master')]: 1 } },
+    ],
     SentinelsWithoutQuorum: { healthy: { [quorum(1)]: 0, [quorum(2)]: 1 }, faulty: { [quorum(2)]: 0 } },
     ReplicaWithoutLink: [
       { healthy: { ...ROLES, [LINK]: 1 }, faulty: { [LINK]: 0 } },
       { healthy: { [LINK]: 0 }, faulty: ROLES },
+      { healthy: { ...SCRAPED, [LINK]: '0x100' }, faulty: { [LINK]: 0 } },
     ],
     MaxmemoryNear: [
       VOLATILE,

@@ -6,15 +6,17 @@ const of = (metric: string, host = 1, more = ''): string =>
 const [FOLLOWERS, PROPOSALS, COMMITS] = [of('synced_followers'), of('proposal_count'), of('commit_count')];
 const WAITING = of('outstanding_requests', 2);
 const OLD = of('jvm_memory_pool_bytes_used', 1, ',pool="G1 Old Gen"');
+const LED = { [of('up', 1)]: 1, [of('up', 2)]: 1, [FOLLOWERS]: 2 };
 const STUCK = { [FOLLOWERS]: 4, [WAITING]: 7, [PROPOSALS]: 105, [COMMITS]: 100 };
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => new ZooKeeperEnsemble(stack, 'zookeeper', { platform, hosts: 5 }),
   cases: {
-    EnsembleWithoutLeader: {
-      healthy: { [of('up', 1)]: 1, [of('up', 2)]: 1, [FOLLOWERS]: 2 },
-      faulty: { [FOLLOWERS]: undefined },
-    },
+    EnsembleWithoutLeader: [
+      { healthy: LED, faulty: { [FOLLOWERS]: undefined } },
+      // The leader stepped down while the scraper restarted, so the series ends without a staleness marker.
+      { healthy: LED, faulty: { [FOLLOWERS]: '2x100' } },
+    ],
     FollowersMissing: { healthy: { [FOLLOWERS]: 4 }, faulty: { [FOLLOWERS]: 3 } },
     RequestsStalled: [
       // Idle, busy with writes, busy with reads, and no longer the leader.
