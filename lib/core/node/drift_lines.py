@@ -2,6 +2,7 @@
 
 import contextlib
 import hashlib
+import os
 import re
 import shlex
 from collections.abc import Iterable
@@ -37,7 +38,28 @@ def print_kept(values: Iterable[Kept]) -> None:
         shown[-1] = shown[-1]._replace(subject=f"({others} more values are not shown) {shown[-1].subject}")
     for each in shown:
         fields = each.subject, each.running or "empty", each.declared, each.code, shlex.join(each.revert)
-        print("kept", *map(replace_control_characters, fields), sep="\t")
+        print(join_fields("kept", *fields))
+
+
+def format_locked(user: str, change: str) -> str:
+    return join_fields("locked", user, change)
+
+
+def format_members(subject: str, sentence: str) -> str:
+    return join_fields("members", subject, sentence)
+
+
+def format_durability(setting: str, sentence: str) -> str:
+    return join_fields("durability", setting, sentence)
+
+
+def join_fields(*fields: str) -> str:
+    return "\t".join(map(replace_control_characters, fields))
+
+
+def read_only_users() -> list[str] | None:
+    """Returns the users to which a command is limited, if it is; see `GroupSpec.repairCommand`."""
+    return os.environ["ONLY_USERS"].split("\n") if os.environ.get("ONLY_USERS") else None
 
 
 def format_password(user: str) -> str:

@@ -70,11 +70,26 @@ export interface GroupSpec {
    * - `kept SUBJECT RUNNING DECLARED CODE REVERT [RISK]`: a value that was changed by hand, and that no
    *   command reverts, because that could `RISK`, by default "delete data". `CODE` is the line that adopts
    *   it. `REVERT` follows `cdktf-brokers cli STACK CLUSTER --`, and is quoted for a shell.
-   * - `password SUBJECT`: a password that was changed by hand. A command that reverts it prints this too.
+   * - `locked USER CHANGE`: a deployed user that a manual change has left with less access, or with another
+   *   password. No command and no restart reverts that while the code has the same password and declaration
+   *   for it. `CHANGE` follows the user's name, e.g. "was deleted".
+   * - `password SUBJECT`: a password that was changed by hand, and that is reverted because the servers need
+   *   it themselves. A command that reverts it prints this too.
+   * - `members OBJECT SENTENCE`: the members, voters or replicas that the servers know for `OBJECT` are not
+   *   the declared ones. `OBJECT` is e.g. "the cluster" or "queue orders". The group counts as degraded.
+   * - `durability OBJECT SENTENCE`: the setting `OBJECT` keeps confirmed writes from reaching the disks or the
+   *   replicas that the code declares. The group counts as degraded.
    * @default `status` compares only the files
    */
   readonly driftCommand?: Command;
-  /** Fixes the drift that `driftCommand` reports, and prints each change. @default `joinedCommand` */
+  /**
+   * Fixes the drift that `driftCommand` reports, and prints each change.
+   *
+   * The variable `ONLY_USERS` has a user's name on each line. While it is set, this command, `joinedCommand`
+   * and a service's `reload` give these users their declared passwords and permissions, even if they are
+   * `locked`, and leave all other drift.
+   * @default `joinedCommand`
+   */
   readonly repairCommand?: Command;
   /**
    * Whether `joinedCommand`, `driftCommand` and `repairCommand` run on every host in turn, for servers that
