@@ -53,6 +53,15 @@ export async function provideFrugalBroker() {
   return name;
 }
 
+/** Builds the image of `provideFrugalBroker` with the Rust coreutils. Resolves to its name. */
+export async function provideRustCoreutilsBroker() {
+  const image = await provideFrugalBroker();
+  const name = `cdktf-brokers-test/rust-coreutils/${image.split('/').at(-1)}`;
+  const directory = join(ROOT, 'test/e2e/support/rust-coreutils-image');
+  await provideOwnImage('test images', { name, directory, on: image, expected: '10 s' });
+  return name;
+}
+
 /** Builds the image of Prometheus's `promtool`. */
 export function providePromtool() {
   const [name, directory] = ['cdktf-brokers-test/promtool:forky', join(ROOT, 'test/parsers/promtool-image')];

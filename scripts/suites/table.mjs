@@ -21,7 +21,7 @@ export const CI = [
   ...LIFE_CYCLES.filter((path) => !path.includes('/servers.')),
   ...inFolder('test/e2e', 'prod'),
   ...inFolder('test/package', 'api', 'package'),
-  ...inFolder('test/parsers', 'python-scripts', 'shell-scripts', 'workflows'),
+  ...inFolder('test/parsers', 'python-scripts', 'rust-coreutils', 'shell-scripts', 'workflows'),
 ];
 
 /**

@@ -4,12 +4,13 @@ import { apart, hold } from '../../test/e2e/monitoring/faults';
 import { awaitAdvice } from '../../test/e2e/recovery/advised';
 import { Hosts } from '../../test/e2e/recovery/hosts';
 import { accepts, evaluate } from '../../test/e2e/support/broker';
-import { provideSeries } from '../../test/e2e/support/test-images';
+import { provideRustCoreutilsBroker, provideSeries } from '../../test/e2e/support/test-images';
 import { Case } from './case';
 
 const PREFIX = 'e2e-rabbit-alone';
 const GROUP = `${PREFIX}-it`;
 const QUEUES = { orders: {}, log: { type: 'stream' }, plain: { type: 'classic' } } as const;
+const CHANGED = { extraLines: ['channel_max = 1000'] };
 const REPLICAS =
   '[length(Members) || Type <- [quorum, stream], Queue <- rabbit_amqqueue:list_by_type(Type), ' +
   '{_, Members} <- rabbit_amqqueue:info(Queue, [members])].';
@@ -24,7 +25,9 @@ describe.each([
   let confirmed = 0;
 
   beforeAll(async () => {
-    if (series !== undefined) cluster.change({ series, image: await provideSeries(series) });
+    // The official image of 4.4 has the Rust coreutils, and the older ones have GNU's.
+    if (series === undefined) cluster.change({ image: await provideRustCoreutilsBroker() });
+    else cluster.change({ series, image: await provideSeries(series) });
     await cluster.mustApply();
     hosts = await cluster.hosts();
     for (const number of [1, 2])
@@ -122,6 +125,17 @@ describe.each([
     expect(await must('docker', 'top', survivor, '-ww', '-eo', 'pid,args')).not.toContain(cookie?.[0]);
   });
 
+  if (store === 'Khepri')
+    it('keeps its messages through a rolling change, and a restart of all containers', async () => {
+      const output = await cluster.outputOf({ options: CHANGED });
+      for (const host of hosts.names) {
+        expect(await evaluate(host, 'application:get_env(rabbit, channel_max).'), output).toBe('{ok,1000}');
+        expect(await must('docker', 'exec', host, 'df', '--version')).toContain('uutils');
+      }
+      await must('docker', 'restart', ...hosts.names);
+      await expectThreeMembers();
+    });
+
   it('is recovered again during its own boot, and admits an old disk and a new one', async () => {
     await hosts.kill(...hosts.names);
     await hosts.start([survivor]);
@@ -135,7 +149,7 @@ describe.each([
 
   if (store === 'Khepri')
     it('serves readers with closeListenersInMinority: false', async () => {
-      const output = await cluster.outputOf({ options: { closeListenersInMinority: false } });
+      const output = await cluster.outputOf({ options: { ...CHANGED, closeListenersInMinority: false } });
       expect(output).not.toContain('restart');
       await hosts.kill(...others);
       await pauseFor(10_000);

@@ -85,3 +85,9 @@ it('gives each script a name of its own, since it is read by that', () => {
   );
   expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
 });
+
+it('installs no pipe, which the Rust coreutils cannot do over an existing file', () => {
+  const installers = library.filter(({ text }) => /\binstall .*(?:\/dev\/stdin|\/dev\/fd\/|<\()/.test(text));
+  // This one removes the file first, as test/parsers/rust-coreutils.test.ts shows.
+  expect(installers.map(({ path }) => path)).toEqual(['lib/rabbitmq/node/rabbitmq-generation.sh']);
+});

@@ -67,6 +67,8 @@ certificates() {
   local option path end
   while IFS='|' read -r option path _; do
     end=$(openssl x509 -noout -enddate -in "$path") || continue
+    # The Rust coreutils reject the last day of 9999, which certificates use for "never".
+    end=${end/% 9999 GMT/ 9998 GMT}
     echo "brokers_certificate_expiry_timestamp_seconds{option=\"${option//[\"\\]/}\",file=\"${path##*/}\"} $(date -d "${end#*=}" +%s)"
   done </etc/brokers/certificates
 }

@@ -23,7 +23,7 @@ question="MiB = 1048576,
 answer=$(LIMIT=30 /opt/brokers/bin/rabbitmq-eval "$question" 2>/dev/null) || exit $(($? > 128 ? $? : 0))
 read -r memory limit limit_now watermark watermark_now used _ <<<"$answer"
 # The broker's own figure may be from before the disk was enlarged.
-free=$(df -Pm /var/lib/rabbitmq | awk 'NR == 2 { print $4 }')
+free=$(df -Pk /var/lib/rabbitmq | awk 'NR == 2 { printf "%.0f", int($4 / 1024) }')
 
 blocks='alarm would block all publishers'
 if ((limit > limit_now && limit >= free)); then

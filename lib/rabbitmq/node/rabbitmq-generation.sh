@@ -52,6 +52,8 @@ case $1 in
     ;;
   write-cookies)
     answer=$(cat .erlang.cookie - <<<"$own" | sha256sum)
+    # The Rust coreutils cannot install a pipe over an existing file.
+    rm -f /etc/rabbitmq/cookies
     # Includes the nodes that a later deploy may add.
     for node in "${RABBITMQ_NODENAME%-*}"-{1..7}; do
       [[ $node == "$RABBITMQ_NODENAME" ]] ||

@@ -20,6 +20,12 @@ export async function provideImages(): Promise<void> {
   await (await load<{ provideTestImages(): Promise<void> }>('test-images')).provideTestImages();
 }
 
+/** Builds a RabbitMQ image that has the Rust coreutils in place of GNU's, and resolves to its name. */
+export async function provideRustCoreutilsBroker(): Promise<string> {
+  const images = await load<{ provideRustCoreutilsBroker(): Promise<string> }>('test-images');
+  return images.provideRustCoreutilsBroker();
+}
+
 /** Makes the image of another release series available on the Docker engine, and resolves to its name. */
 export async function provideSeries(series: string, kind = 'rabbitmq'): Promise<string> {
   const images = await load<{ provideSeries(kind: string, series: string): Promise<string> }>('images');

@@ -21,7 +21,9 @@ describe('the table of suites', () => {
       expect.arrayContaining([
         ...Object.keys(PRODUCTS).map((name) => `test/e2e/life-cycle/${name}.test.ts`),
         'test/e2e/prod.test.ts',
-        ...['shell-scripts', 'python-scripts', 'workflows'].map((name) => `test/parsers/${name}.test.ts`),
+        ...['shell-scripts', 'python-scripts', 'rust-coreutils', 'workflows'].map(
+          (name) => `test/parsers/${name}.test.ts`,
+        ),
         'test/package/package.test.ts',
       ]),
     );
