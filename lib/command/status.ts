@@ -15,7 +15,8 @@ const WATCH_SECONDS = 5;
 const ON_ECS = { seconds: 60, rounds: 20 };
 const MORE = `Shows whether each cluster is healthy, degraded or out of service. For each host, it shows its
 health, memory, disk and role, and whether it must not be stopped now. It lists the users,
-permissions, queues, topics and settings that differ from the code. It changes no data or setting.
+permissions, queues, topics, settings and cluster members that differ from the code. It changes
+no data or setting.
 
 Healthy and degraded both mean that clients can write. The last lines name a command for each
 cause, the most urgent last.
@@ -39,7 +40,8 @@ deploy from this folder instead. It then exits with 3, or with 1 if a host is un
 
 Exit code:
   0  all hosts are healthy and match the code
-  1  a host is unhealthy or unreachable, some or all writes fail, or the state is unknown
+  1  a host is unhealthy or unreachable, some or all writes fail, the state is unknown, or
+     the members or the durability settings of a cluster differ from the code
   2  wrong usage
   3  all hosts are healthy, but something differs from the code, the hosts of a cluster run
      different images, a backup is missing, or Alibaba Cloud has scheduled maintenance`;

@@ -36,6 +36,8 @@ export interface Outcome {
   output: string;
   /** What the agents were told to do, without questions. */
   readonly operations: Operation[];
+  /** The variables that Terraform or an agent has got for a change. */
+  variables: Readonly<Record<string, string | undefined>>;
   /** The options of each plan that was applied. */
   readonly applied: string[][];
   /** The resources that had `prevent_destroy` during the last plan. */
@@ -76,6 +78,7 @@ export class StubProject {
       error: '',
       output: '',
       operations: [],
+      variables: {},
       applied: [],
       protectedInPlan: [],
       repeatableInPlan: [],
@@ -132,7 +135,8 @@ function stubAgents({ answers = {}, failing }: Scene, outcome: Outcome): void {
     const answer = answers[command] ?? new Error(`the test has no answer to ${command}`);
     return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer as never);
   });
-  vi.spyOn(agents, 'runAgent').mockImplementation((_, operation) => {
+  vi.spyOn(agents, 'runAgent').mockImplementation(({ values = {} }, operation) => {
+    outcome.variables = values;
     outcome.operations.push(operation);
     return Promise.resolve(Number(operation.command === failing));
   });
@@ -159,7 +163,8 @@ function stubTerraform({ state, changes, dataSources }: Scene, outcome: Outcome)
     return Promise.resolve(JSON.stringify(action === 'show' ? shown : { resources: state }));
   };
   vi.spyOn(terraform, 'runTerraform').mockImplementation(run);
-  vi.spyOn(terraform, 'streamTerraform').mockImplementation((folder, args) =>
-    run(folder, args).then(() => 0),
-  );
+  vi.spyOn(terraform, 'streamTerraform').mockImplementation((folder, args, variables = {}) => {
+    outcome.variables = variables;
+    return run(folder, args).then(() => 0);
+  });
 }

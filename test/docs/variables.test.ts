@@ -5,7 +5,7 @@ import { ROOT } from './repository';
 
 /** Variables of agents, containers and the bundle's launcher, examples of overrides, and a constant. */
 const INTERNAL =
-  /^BROKERS_(INPUT|KEPT_MACHINE|NEW_SYSTEM_DISK|LEAVES_DRIFT|REPLACED_HOST|VALUE_|BUNDLE|\w+_PORT|PROD_\w+|PROPS)$/;
+  /^BROKERS_(INPUT|KEPT_MACHINE|NEW_SYSTEM_DISK|LEAVES_DRIFT|ONLY_USERS|REPLACED_HOST|VALUE_|BUNDLE|\w+_PORT|PROD_\w+|PROPS)$/;
 
 it('the table of variables has all that the library reads from users', () => {
   const args = ['grep', '-ohE', 'BROKERS_[A-Z_]+', 'lib', ':!lib/compatibility'];

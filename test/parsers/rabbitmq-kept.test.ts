@@ -5,12 +5,12 @@ import { Item } from '../../lib/rabbitmq/agent/entries';
 import { flattenPolicies, isOperatorPolicy, toPolicy } from '../../lib/rabbitmq/agent/policy-fields';
 import { ManagementRequest } from '../../lib/rabbitmq/agent/request';
 import { policiesIn } from '../../lib/rabbitmq/declarations/policy-entries';
+import { Drift, parseDrift } from '../../lib/rollout/agent/health/drift-lines';
 import {
   describeChanges,
   describeKeptValue,
-  Drift,
-  parseDrift,
-} from '../../lib/rollout/agent/health/drift-lines';
+  listDifferences,
+} from '../../lib/rollout/agent/health/drift-text';
 import { IO } from '../../lib/rollout/agent/process/console';
 import { UNKNOWN } from '../../lib/rollout/agent/request';
 import { flatten, HIGH, KEPT_CASES, LOW, Policies } from '../decisions/rabbitmq-kept-cases';
@@ -227,7 +227,8 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
         );
       await deploy(stack, defineAll('hush-code', 2));
       await call('POST', 'definitions', defineAll('hush-hand', 1));
-      const report = (await findDrift(stack, defineAll('hush-code', 2))).revertible.join('\n');
+      const { revertible } = await findDrift(stack, defineAll('hush-code', 2));
+      const report = listDifferences({ revertible }).join('\n');
       for (const text of [
         'max-length is 1, but the code declares 2',
         'max-hops is 1, but the code declares 2; uri may be secret',

@@ -92,7 +92,7 @@ async function deploy(stack: string, document = NOTHING, action = 'declare'): Pr
   const otherStacks = listOtherStacks(stack);
   if (stack.startsWith('api')) {
     const request = { ...createRequest(stack, document), otherStacks: JSON.stringify(otherStacks) };
-    if (action === 'drift') return (await compare(request, IO)).revertible.join('\n');
+    if (action === 'drift') return (await compare(request, IO)).revertible.map(({ text }) => text).join('\n');
     const lines: string[] = [];
     await declare(request, { ...IO, print: (line) => void lines.push(line) });
     return lines.join('\n');
@@ -114,7 +114,7 @@ async function plan(definitions: string, isChanged = false): Promise<readonly st
 }
 
 const findDrift = async (document: DefinitionsDocument) =>
-  (await compare(createRequest('reader', document), IO)).revertible;
+  (await compare(createRequest('reader', document), IO)).revertible.map(({ text }) => text);
 
 async function expectGone(document: DefinitionsDocument): Promise<void> {
   const missing = (await findDrift(document)).filter((line) => line.endsWith('is missing'));

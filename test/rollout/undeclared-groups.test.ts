@@ -8,7 +8,7 @@ import { verdictOf } from '../../lib/rollout/status/verdict';
 const root = mkdtempSync(join(tmpdir(), 'undeclared-'));
 const RUNS = { configuration: 'abc' };
 const IS_STOPPED = { problem: 'container orders-1 has exited (exit code 137)', isStopped: true };
-const IS_GONE = { problem: 'there is no container orders-1', isStopped: true };
+const IS_GONE = { problem: 'there is no container orders-1', causes: [{ name: 'missing' }], isStopped: true };
 
 /** Writes the manifest of one group, whose agent reports `host`. */
 function stackWith(name: string, host: object): string {

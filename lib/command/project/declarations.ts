@@ -3,7 +3,8 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { findDeployFolder, renderBackend } from '../../core/terraform/cli/stack-state';
 import { Terraform } from '../../core/terraform/cli/terraform';
-import { describeKeptValue, listDifferences } from '../../rollout/agent/health/drift-lines';
+import { toDriftStatus } from '../../rollout/agent/health/drift-status';
+import { describeDifference } from '../../rollout/agent/health/drift-text';
 import { readInput } from '../../rollout/agent/input';
 import { askAgent, DeclarationsAgent, declarationsAgents, runAgent } from '../../rollout/stack/stack-agents';
 import { agentVariablesOf, resourcesIn } from '../../rollout/stack/stack-resources';
@@ -39,12 +40,7 @@ export async function compareDeclarations({
 }: PreparedDeclarations): Promise<DeclarationsStatus> {
   if (agent === undefined) return status;
   try {
-    const found = await askAgent(agent, { command: 'status' });
-    return {
-      ...status,
-      drift: listDifferences(found),
-      ...(found.kept.length > 0 && { keptValues: found.kept }),
-    };
+    return { ...status, drift: [], ...toDriftStatus(await askAgent(agent, { command: 'status' })) };
   } catch (error) {
     return { ...status, uncompared: (error as Error).message };
   }
@@ -57,16 +53,15 @@ export async function compareDeclarations({
 export async function repairDeclarations(stack: Stack, hasHosts: boolean): Promise<boolean> {
   let succeeds = true;
   for (const prepared of await prepareDeclarations(stack)) {
-    const { name, drift, keptValues = [], uncompared } = await compareDeclarations(prepared);
+    const { name, drift, differences = [], uncompared } = await compareDeclarations(prepared);
     if (prepared.agent === undefined || drift === undefined) {
       const reason = uncompared ?? `the code is not deployed. Run: npx cdktf deploy ${stack.name}`;
       console.error(`Cannot repair the declarations on ${name}: ${reason}`);
       succeeds &&= hasHosts;
     } else if (drift.length === 0) console.log(`${name}: matches the code`);
     else {
-      // The agent prints the kept values.
-      const kept = new Set(keptValues.map((value) => describeKeptValue(value)));
-      for (const line of drift) if (!kept.has(line)) console.log(`${name}: ${line}`);
+      // The agent prints the kept values and the locked users.
+      for (const each of differences) console.log(`${name}: ${describeDifference(each)}`);
       if ((await runAgent(prepared.agent, { command: 'repair' })) !== 0) succeeds = false;
     }
   }

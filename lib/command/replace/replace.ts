@@ -10,7 +10,7 @@ import { AccountAgent } from '../project/cloud-accounts';
 import { formatDeployCommand, Project } from '../project/project';
 import { StackConfiguration } from '../project/stack-configuration';
 import { command, UsageError } from '../usage';
-import { IsReplaced } from './drift-checks';
+import { DriftScope } from './drift-checks';
 import { describeInterruption, findObjections, MachineFacts } from './replace-checks';
 import {
   addReplacementOptions,
@@ -96,7 +96,7 @@ async function replaceInstance(
   const scope = isKept
     ? buildRenewalScope(machine, replacement, instance, deletedDisks)
     : { unprotected: [instance, ...diskAttachments] };
-  if (!(await replacement.propose(name, effects, { ...scope, isReplaced: matchHosts(machine) }))) return;
+  if (!(await replacement.propose(name, effects, { ...scope, drift: () => matchHosts(machine) }))) return;
   if (isKept) {
     await replacement.apply({ [KEPT_MACHINE_VARIABLE]: name }).catch((error: unknown) => {
       const retry = `npx cdktf-brokers replace ${stack.name} ${name} --with-changes`;
@@ -149,14 +149,14 @@ async function replaceContainers(machine: ChosenMachine, options: Options): Prom
     `This recreates the containers of ${name}. Its volumes are kept.`,
     ...(await checkHosts(machine, { mayServeUnseen: false, losesData: false })),
   ];
-  if (!(await replacement.propose(name, effects, { isReplaced: matchHosts(machine) }))) return;
+  if (!(await replacement.propose(name, effects, { drift: () => matchHosts(machine) }))) return;
   await replacement.apply({ [REPLACED_HOST_VARIABLE]: name });
   console.log(`${name}: replaced and healthy`);
 }
 
 /** What was changed by hand on only the replaced hosts goes with them. */
-function matchHosts({ hosts }: ChosenMachine): IsReplaced {
-  return (_, difference) => hosts.some(({ host }) => difference.startsWith(`${host}: `));
+function matchHosts({ hosts }: ChosenMachine): DriftScope {
+  return { isReplaced: (_, difference) => hosts.some(({ host }) => host === difference.host) };
 }
 
 async function explainServer(machine: ChosenMachine): Promise<never> {

@@ -7,11 +7,12 @@ import { Terraform } from '../../core/terraform/cli/terraform';
 import { TerraformState } from '../../core/terraform/cli/terraform-state';
 import { Block, ConfigurationFile, References } from '../../core/terraform/expressions/references';
 import { LEAVES_DRIFT_VARIABLE } from '../../rollout/agent/input';
+import { ONLY_USERS_VARIABLE } from '../../rollout/agent/only-users';
 import { applyWithProgress } from '../apply/apply';
 import { findConstructPath, spellType } from '../apply/resource-names';
 import { confirm } from '../confirm';
 import { formatDeployCommand, Stack, temporaryFolder } from '../project/project';
-import { describeDrift, FoundDrift, IsReplaced, listUnrelatedDrift } from './drift-checks';
+import { describeDrift, DriftScope, FoundDrift, listUnrelatedDrift } from './drift-checks';
 import {
   describeChange,
   findPendingChanges,
@@ -41,7 +42,7 @@ export interface ReplacementScope {
   /** Addresses whose `prevent_destroy` does not apply to its plan. @default none */
   readonly unprotected?: readonly string[];
   /** @default all drift is unrelated */
-  readonly isReplaced?: IsReplaced;
+  readonly drift?: (found: readonly FoundDrift[]) => DriftScope;
 }
 
 export function addReplacementOptions(command: Command): Command {
@@ -94,6 +95,7 @@ export class ResourceReplacement {
   private readonly configuration: References;
   private ordinary: readonly ResourceChange[] = [];
   private pending: readonly ResourceChange[] = [];
+  private onlyUsers: DriftScope['onlyUsers'];
 
   private constructor(
     private readonly stack: Stack,
@@ -132,13 +134,15 @@ export class ResourceReplacement {
     effects: readonly string[],
     scope: ReplacementScope = {},
   ): Promise<boolean> {
-    const { isReplaced = () => false } = scope;
     console.log(`${this.stack.name}: planning`);
     const plan = await this.planReplacement(scope);
     const drift = await findDrift(this.stack, this.configuration, plan);
-    this.checkDrift(drift, isReplaced);
+    const chosen = scope.drift?.(drift) ?? {};
+    this.onlyUsers = this.options.withChanges === true ? undefined : chosen.onlyUsers;
+    const driftScope = { ...chosen, onlyUsers: this.onlyUsers };
+    this.checkDrift(drift, driftScope);
     console.log(
-      ['', ...effects, ...this.describeSideEffects(plan), ...describeDrift(drift, isReplaced), ''].join('\n'),
+      ['', ...effects, ...this.describeSideEffects(plan), ...describeDrift(drift, driftScope), ''].join('\n'),
     );
     if (this.options.dryRun === true) {
       console.log('This was a dry run. Nothing was changed.');
@@ -151,7 +155,8 @@ export class ResourceReplacement {
   /** Applies exactly the proposed plan. @param variables for the agents */
   public apply(variables: Readonly<Record<string, string>> = {}): Promise<void> {
     const advice = `Fix the error above, then finish what it has begun: ${formatDeployCommand(this.stack)}`;
-    return applyWithProgress(this.terraform, [this.planFile], advice, variables);
+    const limit = this.onlyUsers && { [ONLY_USERS_VARIABLE]: this.onlyUsers.join('\n') };
+    return applyWithProgress(this.terraform, [this.planFile], advice, { ...variables, ...limit });
   }
 
   /** Whether the state is now known to have no resource at `address`. */
@@ -175,8 +180,8 @@ export class ResourceReplacement {
     );
   }
 
-  private checkDrift(found: readonly FoundDrift[], isReplaced: IsReplaced): void {
-    const unrelated = listUnrelatedDrift(found, isReplaced);
+  private checkDrift(found: readonly FoundDrift[], scope: DriftScope): void {
+    const unrelated = listUnrelatedDrift(found, scope);
     if (unrelated.length === 0 || this.options.withChanges === true) return;
     throw new Error(
       [

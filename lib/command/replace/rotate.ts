@@ -1,14 +1,13 @@
 import { Command } from 'commander';
 import { isSidecar } from '../../core/model/hosts/sidecar';
-import { secretNameOf } from '../../core/model/secrets/secret-name';
-import { findPasswordUser } from '../../rollout/agent/health/drift-lines';
 import { explainUnknownHosts, HostStatus } from '../../rollout/agent/health/host-status';
 import { declarationsAgents, GroupAgent, groupAgents } from '../../rollout/stack/stack-agents';
 import { statusOfEach } from '../../rollout/status/stack-status';
 import { formatDeployCommand, Project, Stack } from '../project/project';
 import { command, UsageError } from '../usage';
-import { IsReplaced } from './drift-checks';
+import { DriftScope, FoundDrift } from './drift-checks';
 import { addReplacementOptions, ReplacementOptions, ResourceReplacement } from './resource-replacement';
+import { chooseRotationScope } from './rotated-users';
 import { listLostByRestart } from './stack-drift';
 import {
   chooseSecret,
@@ -20,12 +19,16 @@ import {
 } from './stack-secrets';
 
 const MORE = `Without SECRET, lists the secrets and what rotating each one interrupts. SECRET is a name from
-that list, or its last part. The command never prints a value.
+that list, or its last part. CLUSTER/user-NAME selects the secret that gives a user its
+password. The command never prints a value.
 
 It checks that the hosts are healthy, says what it will interrupt, and asks. It needs
 Terraform, and the state and variables of a deploy. It rejects a stack with other pending
 changes, and the key of a backup. For a secret that you supply, it prints the steps. It lists
 drift, and leaves that of other clusters. Drift that it could revert needs --with-changes.
+
+It also restores a user that was locked out by hand, with the new password. It then leaves the
+other drift of the declarations.
 
 Exit code: 0 listed, or rotated and healthy, 1 not rotated or not healthy, 2 wrong usage.`;
 
@@ -83,23 +86,13 @@ async function rotate(project: Project, secret: StackSecret, options: Replacemen
     'Any client that logs in with the old value is rejected from then on.',
     ...(uses.some((use) => use.name.startsWith('user-')) ? OPEN_CONNECTIONS : []),
   ];
-  if (!(await replacement.propose(name, effects, { isReplaced: matchPasswords(secret, groups) }))) return;
+  const drift = (found: readonly FoundDrift[]): DriftScope => chooseRotationScope(secret, groups, found);
+  if (!(await replacement.propose(name, effects, { drift }))) return;
   await replacement.apply();
   console.log(`${name}: rotated. npx cdktf-brokers connect prints the current password of a user.`);
   const others = [...new Set(uses.map(({ stack }) => stack))].filter((stack) => stack !== secret.stack);
   for (const other of others)
     console.log(`${other} still uses the old value. Run now: ${formatDeployCommand(project.stack(other))}`);
-}
-
-/** Rotating a password that was changed by hand is the fix for that drift. */
-function matchPasswords({ uses }: StackSecret, groups: readonly GroupAgent[]): IsReplaced {
-  return (cluster, difference) => {
-    const user = findPasswordUser(difference);
-    if (user === undefined) return false;
-    const { users = [] } = groups.find(({ request }) => request.name === cluster)?.request.operator ?? {};
-    const secret = users.find(({ name }) => name === user)?.secret ?? secretNameOf('user', user);
-    return uses.some(({ group, name }) => group === cluster && name === secret);
-  };
 }
 
 /** Whether a service restarts for a new value of one of `uses`. */

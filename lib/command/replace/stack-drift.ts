@@ -1,7 +1,8 @@
 /** Collects the drift of a stack from its hosts and from a plan. */
 import { SCRIPTS_DIRECTORY } from '../../core/model/hosts/service';
 import { References } from '../../core/terraform/expressions/references';
-import { describeKeptValue } from '../../rollout/agent/health/drift-lines';
+import { Difference } from '../../rollout/agent/health/drift-lines';
+import { DriftStatus, readDrift } from '../../rollout/agent/health/drift-status';
 import { GroupStatus } from '../../rollout/agent/health/group-status';
 import { HostStatus } from '../../rollout/agent/health/host-status';
 import { Repairs } from '../../rollout/agent/input';
@@ -18,7 +19,7 @@ import { Stack } from '../project/project';
 import { FoundDrift } from './drift-checks';
 import { isChanged, Plan } from './plan-changes';
 
-type Comparison = Pick<GroupStatus, 'name' | 'drift' | 'keptValues' | 'uncompared'>;
+type Comparison = DriftStatus & Pick<GroupStatus, 'name' | 'uncompared'>;
 
 /** Does not fail for a cluster that cannot be asked, since it may have nothing to do with the command. */
 export async function findDrift(
@@ -33,16 +34,19 @@ export async function findDrift(
     const files = hosts.flatMap(({ host, differing }) =>
       differing
         .filter((path) => !path.startsWith(`${SCRIPTS_DIRECTORY}/`))
-        .map((path) => `${host}: ${path} differs from the code`),
+        .map((object): Difference => ({
+          kind: 'host',
+          host,
+          object,
+          text: `${object} differs from the code`,
+        })),
     );
-    const own = ofHosts.filter((line) =>
-      agent.request.hosts.some(({ name }) => line.startsWith(`${name}: `)),
-    );
+    const own = ofHosts.filter(({ host }) => agent.request.hosts.some(({ name }) => name === host));
     const isOutdated = hosts.length > 0 && hosts.every(({ differing }) => differing.length > 0);
     return {
       ...found,
       ...(isOutdated && { uncompared: 'its hosts have other files than the code' }),
-      revertible: [...new Set([...found.revertible, ...files, ...own])],
+      revertible: [...found.revertible, ...files, ...own],
       isUnfinished: found.isUnfinished || hosts.some(({ configuration: digest }) => digest === undefined),
     };
   });
@@ -79,29 +83,30 @@ function askStatus(agent: GroupAgent): Promise<GroupStatus> {
 }
 
 function combine(
-  { name, drift = [], keptValues: kept = [], uncompared }: Comparison,
+  { name, uncompared, ...status }: Comparison,
   agent: AgentCall | undefined,
   { resource_changes: changes = [] }: Plan,
 ): FoundDrift {
   const step = changes.find(({ address }) => address === `terraform_data.${agent?.resource}`);
-  const keptTexts = new Set(kept.map((value) => describeKeptValue(value)));
   return {
+    ...readDrift(status),
     name,
-    kept,
     uncompared,
-    revertible: drift.filter((text) => !keptTexts.has(text)),
     isRolledOut: step !== undefined && isChanged(step),
     isUnfinished: step?.action_reason === 'replace_because_tainted',
   };
 }
 
 /** Only a plan compares the installed files with the delivered ones. */
-function listEditedFiles({ prior_state: state }: Plan): readonly string[] {
+function listEditedFiles({ prior_state: state }: Plan): readonly Difference[] {
   return (state?.values?.root_module.resources ?? []).flatMap(({ type, values }) => {
     const { rollOut, repairs } = (values['result'] ?? {}) as Readonly<Partial<Record<string, string>>>;
     if (type !== 'external' || rollOut === undefined || repairs === undefined) return [];
     const { files = [] } = JSON.parse(repairs) as Repairs;
-    return files.map((service) => `${service.replace('/', ': a file of service ')} was edited`);
+    return files.map((place): Difference => {
+      const [host = '', service] = place.split('/');
+      return { kind: 'host', host, text: `a file of service ${service} was edited` };
+    });
   });
 }
 
@@ -110,7 +115,7 @@ function listResizedHosts(
   stack: Stack,
   configuration: References,
   { resource_changes: changes = [] }: Plan,
-): readonly string[] {
+): readonly Difference[] {
   const machines = listMachines(stack);
   return changes.flatMap(({ type, address, change: { before } }) => {
     const [running, declared] = [before, configuration.findBlock(address)].map(
@@ -120,8 +125,7 @@ function listResizedHosts(
       return [];
     if (running === declared || declared.includes('${')) return [];
     const { hosts = [] } = machines.find(({ name }) => name === before?.['instance_name']) ?? {};
-    return hosts.map(
-      ({ host }) => `${host}: its instance type is ${running}, but the code declares ${declared}`,
-    );
+    const text = `its instance type is ${running}, but the code declares ${declared}`;
+    return hosts.map(({ host }): Difference => ({ kind: 'host', host, text }));
   });
 }

@@ -47,9 +47,16 @@ export function readSecrets(stacks: readonly Stack[]): readonly StackSecret[] {
   return [...secrets.values()].sort((one, other) => one.name.localeCompare(other.name, 'en'));
 }
 
-/** Finds a secret by its name, or by the last parts of it. @throws UsageError unless exactly one matches */
+/**
+ * Finds a secret by its name or the last parts of it, or else by a group and its name on those hosts.
+ * @throws UsageError unless exactly one matches
+ */
 export function chooseSecret(secrets: readonly StackSecret[], name: string): StackSecret {
-  const matching = secrets.filter((each) => `/${each.name}`.endsWith(`/${name}`));
+  const named = secrets.filter((each) => `/${each.name}`.endsWith(`/${name}`));
+  const matching =
+    named.length > 0
+      ? named
+      : secrets.filter(({ uses }) => uses.some((use) => `${use.group}/${use.name}` === name));
   const exact = matching.filter((each) => each.name === name);
   const isInOneStack = new Set(matching.map(({ stack }) => stack)).size === 1;
   const [first, second] = isInOneStack && exact.length > 0 ? exact : matching;

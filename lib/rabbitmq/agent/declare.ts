@@ -1,5 +1,6 @@
 import { AgentError } from '../../rollout/agent/agent-error';
-import { describeKeptValue, Drift, parseDrift } from '../../rollout/agent/health/drift-lines';
+import { Drift, parseDrift } from '../../rollout/agent/health/drift-lines';
+import { describeKeptValue } from '../../rollout/agent/health/drift-text';
 import { RollOutIo } from '../../rollout/rules/control';
 import { DefinitionsDocument } from '../config/definitions';
 import { listDeclarationCalls, loginCall } from './calls';

@@ -1,6 +1,7 @@
 /** The program that applies the declarations of a stack to brokers that the stack does not run. */
 import { AgentError } from '../../rollout/agent/agent-error';
-import { describeChanges, describeKeptValue, Drift } from '../../rollout/agent/health/drift-lines';
+import { Drift } from '../../rollout/agent/health/drift-lines';
+import { describeChanges, describeKeptValue, listDifferences } from '../../rollout/agent/health/drift-text';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { runAgentProcess } from '../../rollout/agent/process/agent-process';
 import { IO } from '../../rollout/agent/process/console';
@@ -30,7 +31,8 @@ async function main(action: string | undefined): Promise<void> {
 
 async function repair(request: Request): Promise<void> {
   await apply(request, 'repair');
-  const { revertible: left, kept } = await listDrift(request);
+  const { revertible, kept } = await listDrift(request);
+  const left = listDifferences({ revertible });
   if (left.length > 0) throw new AgentError([`${request.name}: still differs:`, ...left].join('\n  '));
   IO.print(`${request.name}: matches the code again${kept.length > 0 ? ', except for the kept values' : ''}`);
 }

@@ -14,7 +14,7 @@ const REJECTION_PREFIX = 'rejected\t';
 /** @throws AgentError if no broker can be asked */
 export async function checkDeclarations(request: PlatformRequest): Promise<PlanResult> {
   const { owner, access = '{}' } = readInput<DeclarationsInput>();
-  if (owner === '') return describeDrift([]);
+  if (owner === '') return describeDrift({});
   if (!isFromState(JSON.parse(access) as object)) {
     const { stack } = JSON.parse(request.group) as DeclaredGroup;
     throw new AgentError(`the cluster is not deployed. Run: npx cdktf deploy ${stack}`);
@@ -25,6 +25,5 @@ export async function checkDeclarations(request: PlatformRequest): Promise<PlanR
     if (line.startsWith(REJECTION_PREFIX)) rejections.push(line.slice(REJECTION_PREFIX.length));
     else lines.push(line);
   });
-  const { revertible, kept } = parseBrokerDrift(request, lines);
-  return describeDrift(revertible, kept, rejections);
+  return describeDrift(parseBrokerDrift(request, lines), rejections);
 }

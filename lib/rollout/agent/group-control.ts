@@ -4,9 +4,11 @@ import { Amount, describeAmounts } from '../rules/amounts';
 import { hasCommandQuota, QUOTA_INTERVAL_SECONDS } from '../rules/command-quota';
 import { IGroupControl, IHostControl } from '../rules/control';
 import { findImageWarnings } from './engine/image-warnings';
-import { warnOfFailingWrites, warnOfKeptValues } from './health/closing-warnings';
-import { describeChanges, describeKeptValue, parseDrift } from './health/drift-lines';
+import { warnOfDrift, warnOfFailingWrites } from './health/closing-warnings';
+import { locateDrift, parseDrift } from './health/drift-lines';
+import { describeChanges, describeKeptValue, listRevertedPasswords } from './health/drift-text';
 import { adviseOnCauses } from './health/remedy-steps';
+import { limitToUsers } from './only-users';
 import { DeclaredGroup } from './request';
 import { ContainerService, WORK_SECONDS } from './service/container-service';
 import { PlannedStops } from './service/planned-stops';
@@ -38,7 +40,7 @@ export function groupControlOf(
   group: DeclaredGroup,
   hosts: readonly ContainerHost[],
 ): Omit<IGroupControl, 'hosts'> & { readonly hosts: readonly ContainerHost[] } {
-  const source = { stack: group.stack, cluster: group.name };
+  const source = locateDrift(group);
   const findService = (host: string, service = group.commandService): ContainerService | undefined =>
     hosts.find(({ name }) => name === host)?.services.find(({ name }) => name === service);
   const servers = hosts.flatMap(({ name: host, services }) =>
@@ -53,7 +55,10 @@ export function groupControlOf(
       const answers: string[] = [];
       for (const coordinator of asked)
         answers.push(
-          await coordinator.requireWithOtherStacks(command, group.limitSeconds?.[name] ?? WORK_SECONDS),
+          await coordinator.requireWithOtherStacks(
+            limitToUsers(command),
+            group.limitSeconds?.[name] ?? WORK_SECONDS,
+          ),
         );
       return describeChanges(answers.join('\n'), source).join('\n');
     };
@@ -69,7 +74,7 @@ export function groupControlOf(
     degradedCommand &&
     (async (host: string, unhealthy: readonly string[]): Promise<string> => {
       const output = await findService(host)?.requireWithOtherStacks(
-        [...degradedCommand, ...unhealthy],
+        limitToUsers([...degradedCommand, ...unhealthy]),
         ASK_SECONDS,
       );
       return describeChanges(output ?? '', source).join('\n');
@@ -90,7 +95,7 @@ export function groupControlOf(
     );
     const others = await Promise.all([
       findImageWarnings(group, hosts),
-      warnOfKeptValues(group, servers),
+      warnOfDrift(group, servers),
       warnOfFailingWrites(group, servers),
     ]);
     const texts = [...new Set(output), ...others.flat()];
@@ -116,8 +121,7 @@ export function groupControlOf(
     warnings,
     unavailableWithout,
     listLostByRestart,
-    listReloadWarnings: (output) =>
-      describeChanges((output.match(/^password\t.*/gm) ?? []).join('\n'), source),
+    listReloadWarnings: (output) => listRevertedPasswords(output, source),
     advise: (causes) => adviseOnCauses(group, causes),
     plannedStops: new PlannedStops(hosts),
     commandService: group.commandService,

@@ -1,4 +1,5 @@
 import { repair } from '../agent/health/drift';
+import { readOnlyUsers } from '../agent/only-users';
 import { RollOutIo } from '../rules/control';
 import { assertHealthy, startStopped } from '../rules/stopped';
 import { targetsOf } from '../rules/targets';
@@ -13,6 +14,8 @@ const HEALTHY_SECONDS = 15;
  */
 export async function repairGroup(group: ReachedGroup, io: RollOutIo): Promise<void> {
   const { declared, hosts, wholeControl: control } = group;
+  if (readOnlyUsers() !== undefined)
+    return repair(declared, { ...hosts, statuses: await group.statuses() }, io);
   const { started } = await startStopped({ group: control, io }, targetsOf(control), () => true);
   await repair(declared, { ...hosts, statuses: await group.statuses() }, io);
   const readyTimeoutSeconds = started.length > 0 ? control.readyTimeoutSeconds : HEALTHY_SECONDS;

@@ -2,13 +2,8 @@
 import { SCRIPTS_DIRECTORY } from '../../core/model/hosts/service';
 import { abbreviate } from '../../core/model/text/abbreviated-list';
 import { HOSTS_PATH } from '../../core/node/bundle';
-import {
-  describeKeptValue,
-  Drift,
-  listDifferences,
-  mergeDrift,
-  parseDrift,
-} from '../agent/health/drift-lines';
+import { Drift, locateDrift, mergeDrift, parseDrift } from '../agent/health/drift-lines';
+import { describeKeptValue, listDifferences } from '../agent/health/drift-text';
 import { Repairs } from '../agent/input';
 import { DeclaredGroup } from '../agent/request';
 import { mergeByHost } from '../rules/host-texts';
@@ -32,7 +27,7 @@ const EFFECTS = {
 export interface PlanContext {
   readonly group: Pick<
     DeclaredGroup,
-    'name' | 'stack' | 'hosts' | 'driftCommand' | 'commandService' | 'joinsEachHost'
+    'name' | 'stack' | 'hosts' | 'driftCommand' | 'commandService' | 'joinsEachHost' | 'operator'
   >;
   /** Whether the code of the hosts has changed since the last deploy. The diff itself shows that change. */
   readonly isChanged: boolean;
@@ -50,11 +45,8 @@ export function decidePlan(
   changes: readonly CheckedChange[] = [],
 ): PlanResult {
   const services = hosts.flatMap(({ name: host, services: own }) => own.map((each) => ({ ...each, host })));
-  const { stack, name: cluster, joinsEachHost = false } = context.group;
   const drift = mergeDrift(
-    services.map(({ host, drift: lines = [] }) =>
-      parseDrift(lines, { stack, cluster, host: joinsEachHost ? host : undefined }),
-    ),
+    services.map(({ host, drift: lines = [] }) => parseDrift(lines, locateDrift(context.group, host))),
   );
   const poolSteps = hosts.some(({ isPoolUnfinished }) => isPoolUnfinished);
   const isUnfinished = hosts.some((host) => host.isUnfinished) || services.some((each) => each.isUnapplied);
@@ -86,7 +78,7 @@ export function decidePlan(
   };
   // The machine of such a service may have lost Docker or the image.
   const isDown = services.some(({ state }) => state === 'missing' || state === 'stopped');
-  const others = [...differences, ...kept, ...drift.revertible];
+  const others = [...differences, ...kept, ...listDifferences({ ...drift, kept: [] })];
   return {
     rollOut: `${data.length + differences.length + drift.revertible.length > 0}`,
     prepare: `${poolSteps || isDown}`,
@@ -108,20 +100,18 @@ export function decidePlan(
 
 /** Returns the result for a group of which nothing is known. */
 export function describeFailure(reason: string): PlanResult {
-  return { ...describeDrift([]), unchecked: formatLines([reason]) };
+  return { ...describeDrift({}), unchecked: formatLines([reason]) };
 }
 
 /** Returns the result of a check that has compared only declarations. */
-export function describeDrift(
-  lines: readonly string[],
-  kept: Drift['kept'] = [],
-  rejections: readonly string[] = [],
-): PlanResult {
-  const repairs: Repairs = lines.length > 0 ? { declarations: true } : {};
-  const revertible = lines.filter((line) => !rejections.some((reason) => reason.includes(line)));
-  const differences = formatLines(listDifferences({ revertible, kept }));
+export function describeDrift(drift: Partial<Drift>, rejections: readonly string[] = []): PlanResult {
+  const { revertible = [] } = drift;
+  const repairs: Repairs = revertible.length > 0 ? { declarations: true } : {};
+  // A rejection quotes the differences that it is about.
+  const shown = revertible.filter(({ text }) => !rejections.some((reason) => reason.includes(text)));
+  const differences = formatLines(listDifferences({ ...drift, revertible: shown }));
   return {
-    rollOut: `${lines.length > 0}`,
+    rollOut: `${revertible.length > 0}`,
     prepare: 'false',
     poolSteps: 'false',
     differences,

@@ -100,7 +100,8 @@ async function prepare(run: Run, target: TargetWithState): Promise<Step> {
   const { settings } = target.state;
   if (settings.length > 0) return { target, effect: 'replace', due: settings };
   const changes = await ask(target, (service) => service.put());
-  if (changes.length > 0) run.io.print(`${target.label}: changed ${pathsOf(changes).join(', ')}`);
+  const files = pathsOf(changes.filter(({ isRequested }) => !isRequested));
+  if (files.length > 0) run.io.print(`${target.label}: changed ${files.join(', ')}`);
   const rank = Math.max(0, ...changes.map(({ effect }) => EFFECTS.indexOf(effect)));
   const effect = EFFECTS[rank] ?? 'none';
   return { target, effect, due: pathsOf(changes.filter((change) => change.effect === effect)) };

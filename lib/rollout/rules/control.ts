@@ -49,6 +49,8 @@ export type Effect = 'none' | 'reload' | 'restart';
 export interface PutChange {
   readonly path: string;
   readonly effect: Effect;
+  /** Set if a command asks for the effect, and nothing has changed. `path` is then its reason. */
+  readonly isRequested?: true;
 }
 
 /** Options of a readiness check. */

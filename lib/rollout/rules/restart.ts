@@ -35,13 +35,9 @@ export async function restartHosts(run: Run, stack: string, only?: string): Prom
  * @throws RollOutError at the first host that must not stop, or is not healthy again in time
  */
 export async function restart(given: Run, { shouldRestart, reason, stack }: RestartRequest): Promise<void> {
-  const print = (line: string): void => {
-    // Drops the lines that report a change, since a restart changes no file.
-    if (!line.endsWith(`: changed ${reason}`)) given.io.print(line);
-  };
   const targets = targetsOf(given.group);
   const { started, run, down } = await startStopped(
-    { ...given, restartsDrained: true, io: { ...given.io, print } },
+    { ...given, restartsDrained: true },
     targets,
     shouldRestart,
   );
@@ -75,7 +71,8 @@ function labelsOf(targets: readonly Target[]): ReadonlySet<string> {
 
 /** Presents `service` as one whose only change is a restart. */
 function markDueForRestart(service: IServiceControl, reason: string): IServiceControl {
-  const put: IServiceControl['put'] = () => Promise.resolve([{ effect: 'restart', path: reason }]);
+  const put: IServiceControl['put'] = () =>
+    Promise.resolve([{ effect: 'restart', path: reason, isRequested: true }]);
   return new Proxy(service, {
     get: (own, name) => {
       const member: unknown = name === 'put' ? put : Reflect.get(own, name);

@@ -1,13 +1,9 @@
-import { KeptValue } from '../agent/health/drift-lines';
+import { DriftStatus } from '../agent/health/drift-status';
 
 /** The status of what a stack declares on a cluster that it does not run. */
-export interface DeclarationsStatus {
+export interface DeclarationsStatus extends DriftStatus {
   /** Name of the cluster. */
   readonly name: string;
-  /** Each way in which the servers differ from the declarations. @default they were not compared */
-  readonly drift?: readonly string[];
-  /** Those of `drift` that nothing reverts, because that could delete data. @default none */
-  readonly keptValues?: readonly KeptValue[];
   /** Set if the state has other declarations than the code, or none. */
   readonly isUndeployed?: true;
   /** Why the servers or the state could not be read. @default they could */

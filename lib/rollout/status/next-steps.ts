@@ -1,7 +1,6 @@
 /** Chooses the commands that help a group, by the names of its causes. Reads no sentence. */
 import { isSidecar } from '../../core/model/hosts/sidecar';
 import { ProductCommands } from '../../core/model/product/operator';
-import { hasRevertibleDrift } from '../agent/health/drift';
 import { GroupStatus, NextStep, PUBLISHED_PORTS } from '../agent/health/group-status';
 import { HostStatus } from '../agent/health/host-status';
 import { fillInStep } from '../agent/health/remedy-steps';
@@ -88,7 +87,7 @@ function listWriteCauses(group: GroupStatus): readonly PlacedCause[] {
     .map((cause) => ({ host, ...cause }));
   if ((outage ?? partialOutage) === undefined || specific.length > 0) return specific;
   if (hosts.some(({ problem, service }) => problem !== undefined && !isSidecar(service))) return [];
-  return [{ host, ...writeCauses[0], name: hasRevertibleDrift(group) ? 'drift' : 'writes-rejected' }];
+  return [{ host, ...writeCauses[0], name: group.differences === undefined ? 'writes-rejected' : 'drift' }];
 }
 
 /** Finds the one running host of a cluster that is out of service. */

@@ -17,6 +17,8 @@ export async function undeclaredGroups(declared: string, deployed: string): Prom
 }
 
 /** A service that is stopped reports no configuration, but its container is still there. */
-function exists({ configuration, isStopped, problem = '' }: HostStatus): boolean {
-  return configuration !== undefined || (isStopped === true && !problem.startsWith('there is no container'));
+function exists({ configuration, isStopped, causes = [] }: HostStatus): boolean {
+  return (
+    configuration !== undefined || (isStopped === true && causes.every(({ name }) => name !== 'missing'))
+  );
 }

@@ -1,4 +1,5 @@
-import { hasRevertibleDrift } from '../agent/health/drift';
+import { weakensCluster } from '../agent/health/drift-lines';
+import { DriftStatus } from '../agent/health/drift-status';
 import { GroupStatus } from '../agent/health/group-status';
 import { MaintenanceEvent } from '../operator/account-results';
 import { DeclarationsStatus } from './declarations-status';
@@ -49,21 +50,26 @@ export function verdictOf(
   const fails =
     groups.some(({ state, partialOutage }) => state === 'out of service' || partialOutage !== undefined) ||
     groups.some(({ expiredCertificates }) => expiredCertificates !== undefined) ||
+    groups.some(({ differences = [] }) => differences.some(weakensCluster)) ||
     hosts.some(({ problem }) => problem !== undefined) ||
     [...groups, ...required].some(({ uncompared }) => uncompared !== undefined);
   return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };
 }
 
-function adviseOnDrift(
-  compared: readonly Pick<GroupStatus, 'drift' | 'keptValues'>[],
-  stack: string,
-): string[] {
+function adviseOnDrift(compared: readonly DriftStatus[], stack: string): string[] {
   const hasKept = compared.some(({ keptValues = [] }) => keptValues.length > 0);
-  const repair = `The servers have drifted from the code. To revert ${hasKept ? 'what deletes no data' : 'that'}`;
+  const hasLocked = compared.some(({ lockedUsers = [] }) => lockedUsers.length > 0);
+  const harmless = [...(hasKept ? ['deletes no data'] : []), ...(hasLocked ? ['lets no user in'] : [])];
+  const reverted = harmless.length > 0 ? `what ${harmless.join(' and ')}` : 'that';
+  const repair = `The servers have drifted from the code. To revert ${reverted}`;
+  const restore = `Restore each locked-out user with a command above. Or remove it from the code, and run: npx cdktf deploy ${stack}`;
   const adopt = 'To adopt the values that were changed by hand, put the lines above into the code. Then';
   return [
-    ...(compared.some(hasRevertibleDrift) ? [`${repair}: npx cdktf-brokers repair ${stack}`] : []),
+    ...(compared.some(({ differences }) => differences !== undefined)
+      ? [`${repair}: npx cdktf-brokers repair ${stack}`]
+      : []),
     ...(hasKept ? [`${adopt}: npx cdktf deploy ${stack}`] : []),
+    ...(hasLocked ? [restore] : []),
   ];
 }
 

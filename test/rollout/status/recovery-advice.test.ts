@@ -93,7 +93,11 @@ describe('the advice of status', () => {
   it('restarts nothing for writes that fail on healthy hosts', () => {
     const outage = { ...OUTAGE, writeCauses: [{ name: 'writes-rejected', host: 'mq-2' }] };
     expect(listCommands(describeGroup([FINE, FINE], outage))).toEqual(['logs prod mq-2']);
-    expect(listCommands(describeGroup([FINE, FINE], { ...outage, drift: ['a'] })).at(-1)).toBe('repair prod');
+    expect(
+      listCommands(
+        describeGroup([FINE, FINE], { ...outage, differences: [{ kind: 'declaration', text: 'a' }] }),
+      ).at(-1),
+    ).toBe('repair prod');
   });
 
   it('offers to continue alone only with data, without a running peer, and before the safe way', () => {

@@ -1,11 +1,13 @@
 /** Finds what a roll-out reports at its end, although all hosts have their changes. Nothing here throws. */
 import { PlacedCause } from '../../rules/control';
 import { lastLine, pause } from '../engine/engine';
+import { readInput } from '../input';
 import { DeclaredGroup } from '../request';
 import { ContainerService } from '../service/container-service';
 import { ASK_SECONDS } from '../service/service-command';
 import { NOT_SERVING, parseCauses } from './causes';
-import { describeKeptValue, mergeDrift, parseDrift } from './drift-lines';
+import { locateDrift, mergeDrift, parseDrift, weakensCluster } from './drift-lines';
+import { describeDifference, listDifferences } from './drift-text';
 import { adviseOnCauses } from './remedy-steps';
 
 /** A server needs some seconds to notice that a limit is no longer exceeded. */
@@ -24,19 +26,28 @@ interface WriteFailure {
   readonly causes: readonly PlacedCause[];
 }
 
-/** Describes the values that were changed by hand, and that the roll-out has left as they are. */
-export async function warnOfKeptValues(
-  { driftCommand, joinsEachHost = false, stack, name: cluster }: DeclaredGroup,
+/** Describes the kept values, the locked users, and the drift that still weakens the cluster. */
+export async function warnOfDrift(
+  group: DeclaredGroup,
   servers: readonly Server[],
 ): Promise<readonly string[]> {
+  const { driftCommand, joinsEachHost = false, stack } = group;
   if (driftCommand === undefined) return [];
   const parts = await Promise.all(
     (joinsEachHost ? servers : servers.slice(0, 1)).map(async ({ host, service }) => {
       const output = await service.requireWithOtherStacks(driftCommand, ASK_SECONDS).catch(() => '');
-      return parseDrift(output.split('\n'), { stack, cluster, host: joinsEachHost ? host : undefined });
+      return parseDrift(output.split('\n'), locateDrift(group, host));
     }),
   );
-  return mergeDrift(parts).kept.map((value) => describeKeptValue(value));
+  const { revertible, ...left } = mergeDrift(parts);
+  const isRepairedNext = readInput().repairs?.declarations === true;
+  const weakening = isRepairedNext ? [] : revertible.filter(weakensCluster);
+  return [
+    ...listDifferences(left),
+    ...weakening.map(
+      (each) => `${describeDifference(each)}\n  To revert that: npx cdktf-brokers repair ${stack}`,
+    ),
+  ];
 }
 
 /** Says that clients cannot write, and what helps. */

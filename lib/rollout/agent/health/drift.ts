@@ -5,18 +5,13 @@ import { isSidecar } from '../../../core/model/hosts/sidecar';
 import { RollOutError, RollOutIo } from '../../rules/control';
 import { runWithErrorLabel } from '../../rules/targets';
 import { ContainerHost } from '../group-control';
+import { limitToUsers, readOnlyUsers } from '../only-users';
 import { DeclaredGroup } from '../request';
 import { ContainerService, WORK_SECONDS } from '../service/container-service';
 import { requireOutput } from '../service/service-command';
-import {
-  describeChanges,
-  describeKeptValue,
-  Drift,
-  DriftSource,
-  listDifferences,
-  mergeDrift,
-  parseDrift,
-} from './drift-lines';
+import { Drift, DriftSource, locateDrift, mergeDrift, parseDrift } from './drift-lines';
+import { toDriftStatus } from './drift-status';
+import { describeChanges, listDifferences } from './drift-text';
 import { GroupStatus } from './group-status';
 import { explainUnknownHosts, HostStatus, ServiceReport } from './host-status';
 
@@ -40,25 +35,11 @@ interface Coordinator {
   readonly service: Pick<ContainerService, 'requireWithOtherStacks'>;
 }
 
-/** Whether `repair` has anything to do. */
-export function hasRevertibleDrift({
-  drift = [],
-  keptValues = [],
-}: Pick<GroupStatus, 'drift' | 'keptValues'>): boolean {
-  return drift.length > keptValues.length;
-}
-
 /** Adds the drift to the status of the hosts. If no host can be queried, their own status says why. */
 export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promise<GroupStatus> {
   const status = { name: group.name, hosts: seen.statuses };
   try {
-    const found = await compare(group, seen);
-    const drift = listDifferences(found);
-    return {
-      ...status,
-      ...(drift.length > 0 && { drift }),
-      ...(found.kept.length > 0 && { keptValues: found.kept }),
-    };
+    return { ...status, ...toDriftStatus(await compare(group, seen)) };
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
     return { ...status, uncompared: error.message };
@@ -66,8 +47,9 @@ export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promis
 }
 
 /**
- * Reverts the servers to their declarations, and prints each change. Leaves the kept values.
- * @param printsKept false if the kept values have just been printed
+ * Reverts the servers to their declarations, and prints each change. Leaves the kept values and the
+ * locked users. If `readOnlyUsers` names users, restores only those.
+ * @param printsKept false if the kept values and the locked users have just been printed
  * @throws RollOutError if a host is unreachable or needs a deploy, or if other differences remain afterwards
  */
 export function repair(
@@ -85,18 +67,24 @@ export function repair(
     };
     const before = await compare(group, seen);
     if (before.coordinators.length === 0) return;
-    const differs = before.revertible.length > 0;
+    const users = readOnlyUsers();
+    const selectDue = ({ revertible, locked }: Drift): Partial<Drift> =>
+      users === undefined ? { revertible } : { locked: locked.filter(({ user }) => users.includes(user)) };
+    const differs = listDifferences(selectDue(before)).length > 0;
     for (const { service, source } of differs ? before.coordinators : []) {
       const output = await service.requireWithOtherStacks(
-        command,
+        limitToUsers(command),
         group.limitSeconds?.joined ?? WORK_SECONDS,
       );
       describeChanges(output, source).forEach(print);
     }
-    const { revertible, kept } = differs ? await compare(group, seen) : before;
-    if (printsKept) for (const value of kept) print(`Warning: ${describeKeptValue(value)}`);
-    if (revertible.length > 0) throw new RollOutError(['still differs:', ...revertible].join('\n  '));
-    print(`${kept.length > 0 ? 'everything else ' : ''}matches the code${differs ? ' again' : ''}`);
+    const after = differs ? await compare(group, seen) : before;
+    const left = listDifferences({ kept: after.kept, locked: after.locked });
+    if (printsKept && users === undefined) for (const text of left) print(`Warning: ${text}`);
+    const due = listDifferences(selectDue(after));
+    if (due.length > 0) throw new RollOutError(['still differs:', ...due].join('\n  '));
+    if (users !== undefined) print(`user ${users.join(', ')} matches the code again`);
+    else print(`${left.length > 0 ? 'everything else ' : ''}matches the code${differs ? ' again' : ''}`);
   });
 }
 
@@ -146,7 +134,7 @@ async function compare(
  * reports a cause of its own product, such as an alarm, is running and may answer too.
  */
 function coordinatorsOf(group: DeclaredGroup, { reached, statuses }: SeenHosts): readonly Coordinator[] {
-  const { stack, name: cluster, joinsEachHost = false, operator } = group;
+  const { joinsEachHost = false, operator } = group;
   const ownCauses = ['disk-full', ...Object.keys(operator?.remedies ?? {})];
   const able = statuses
     .filter(({ service }) => service === group.commandService)
@@ -160,7 +148,7 @@ function coordinatorsOf(group: DeclaredGroup, { reached, statuses }: SeenHosts):
         .filter(({ name }) => name === group.commandService)
         .map((service) => ({
           service,
-          source: { stack, cluster, host: joinsEachHost ? host : undefined },
+          source: locateDrift(group, host),
           isHealthy: problem === undefined,
         })),
     );

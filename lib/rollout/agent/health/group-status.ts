@@ -1,7 +1,7 @@
 /** What `status` reports about a group. */
 import { Backlogs } from '../../../core/model/product/backlog';
 import { Cause } from '../../../core/model/product/remedy';
-import { KeptValue } from './drift-lines';
+import { DriftStatus } from './drift-status';
 import { HostStatus } from './host-status';
 
 /** Names the published ports of an engine, which `status` lists like a group. */
@@ -11,7 +11,7 @@ export const PUBLISHED_PORTS = 'published ports';
 export type ClusterState = 'healthy' | 'degraded' | 'out of service' | 'unknown';
 
 /** A group and the status of its hosts. */
-export interface GroupStatus {
+export interface GroupStatus extends DriftStatus {
   readonly name: string;
   /** @default it was not asked */
   readonly state?: ClusterState;
@@ -26,10 +26,6 @@ export interface GroupStatus {
   /** What to do about its faults, the most urgent last. @default nothing */
   readonly nextSteps?: readonly NextStep[];
   readonly hosts: readonly HostStatus[];
-  /** Each way in which the servers differ from the declarations. @default none */
-  readonly drift?: readonly string[];
-  /** Those of `drift` that nothing reverts, because that could delete data. @default none */
-  readonly keptValues?: readonly KeptValue[];
   /** Why the servers could not be compared. @default they were */
   readonly uncompared?: string;
   /** @default its hosts run the same images */

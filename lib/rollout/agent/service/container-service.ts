@@ -1,26 +1,21 @@
-import { NODE_CERTIFICATE_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../../core/model/hosts/service';
+import { NODE_CERTIFICATE_PATH, ServiceCommand } from '../../../core/model/hosts/service';
 import { omitUndefined } from '../../../core/model/options/options';
 import { Fault, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../../rules/control';
 import { disrupt } from '../../rules/safe-point';
 import { AgentError } from '../agent-error';
 import { CommandResult, ContainerState, Engine, lastLine } from '../engine/engine';
-import {
-  changeIn,
-  comparison,
-  Difference,
-  differenceIn,
-  sumOf,
-  UNAPPLIED_LIST_PATH,
-} from '../files/checksums';
-import { FileCopy, copyInto, renderFlush } from '../files/copies';
+import { Difference, UNAPPLIED_LIST_PATH } from '../files/checksums';
+import { FileCopy } from '../files/copies';
 import { fileCopies, listScriptOnlyCopies, scriptCopies, secretCopies } from '../files/declared-copies';
 import { stagedCheck, stageFiles, withStagedFiles } from '../files/staged-check';
 import { findExpiredForPeers, findRenewal, restartsForPeerCertificate } from '../health/certificate-dates';
 import { queryStatus, StatusQuery, StatusReply } from '../health/status-query';
+import { limitToUsers } from '../only-users';
 import { DeclaredSecret, DeclaredService } from '../request';
 import { chooseChecks, requiresRestart, UNSUPPORTED_CODES } from './change-checks';
 import { ReadyTimeout } from './ready-timeout';
 import { ASK_SECONDS, describeFailure, requireOutput } from './service-command';
+import { ServiceFiles } from './service-files';
 import { ServiceStartup, START_TIMEOUT_SECONDS } from './service-startup';
 
 /** Default timeout of a command that moves or imports data. */
@@ -45,6 +40,7 @@ export abstract class ContainerService implements IServiceControl {
   protected readonly secrets: readonly (FileCopy & DeclaredSecret)[];
   /** Scripts, files and secrets together. */
   protected readonly copies: readonly FileCopy[];
+  private readonly files: ServiceFiles;
   /** Whether the image changes. The running software cannot check files for another image. */
   protected imageDiffers = false;
   /** Whether `inspect` found a change that restarts the software. */
@@ -69,6 +65,7 @@ export abstract class ContainerService implements IServiceControl {
     this.scripts = [...scriptCopies(declared), ...ofPlatform];
     this.secrets = secretCopies(declared);
     this.copies = [...this.scripts, ...this.delivered, ...this.secrets];
+    this.files = new ServiceFiles(this, this.startup, this.copies);
   }
 
   public abstract inspect(): Promise<ServiceState>;
@@ -127,39 +124,20 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   public async put(): Promise<readonly PutChange[]> {
-    const { paths } = await this.compareFiles();
+    const { paths } = await this.files.compare();
     const notes = this.secrets
       .filter(({ to }) => paths.has(to))
       .map(({ onChange, to }) => `${onChange === 'full-stop' ? 'restart' : onChange} ${to}\n`);
     await this.certificates('keep');
     // Record the change first, so that an interrupted delivery is repeated.
-    await this.recordUnappliedFiles([...notes, ...(await this.replacements(paths))].join(''));
+    await this.files.recordUnapplied([...notes, ...(await this.replacements(paths))].join(''));
     const changed = this.copies.filter(({ to }) => paths.has(to));
-    await this.deliver(changed);
-    const changes = await this.install();
+    await this.files.deliver(changed);
+    const changes = await this.files.install();
     this.hasNewFiles = false;
     const cause = await this.recordRestartCause();
     const isNew = cause !== '' && !changes.some(({ path }) => path === cause);
     return isNew ? [...changes, { effect: 'restart', path: cause }] : changes;
-  }
-
-  /** Copies files into the running container, and flushes them, so that a power cut does not empty them. */
-  private async deliver(copies: readonly FileCopy[]): Promise<void> {
-    if (copies.length === 0) return;
-    await copyInto(this.engine, this.container, copies);
-    const flushed = await this.exec(renderFlush(copies));
-    if (flushed.code !== 0)
-      throw new AgentError(`cannot flush the files to disk: ${describeFailure(flushed)}`);
-  }
-
-  /** Installs the delivered files, and returns all changes that the software has not applied. */
-  private async install(): Promise<readonly PutChange[]> {
-    const installed = await this.exec([`${SCRIPTS_DIRECTORY}/install-files`]);
-    if (installed.code !== 0) throw new AgentError(`cannot install the files: ${lastLine(installed.stderr)}`);
-    return installed.stdout
-      .split('\n')
-      .filter((line) => line !== '')
-      .map(changeIn);
   }
 
   public reload(): Promise<string> {
@@ -169,7 +147,7 @@ export abstract class ContainerService implements IServiceControl {
   private async reloadFiles(): Promise<string> {
     const { reload } = this.declared.operations;
     if (reload === undefined) return '';
-    const answer = await this.execWithOtherStacks(reload, this.limit('reload', WORK_SECONDS));
+    const answer = await this.execWithOtherStacks(limitToUsers(reload), this.limit('reload', WORK_SECONDS));
     if (answer.code !== 0) throw new AgentError(`reload failed: ${lastLine(answer.stderr)}`);
     return answer.stdout;
   }
@@ -200,7 +178,7 @@ export abstract class ContainerService implements IServiceControl {
       const restored = (await this.certificates('restore').catch(() => '')).split('\n').filter(Boolean);
       if (restored.length === 0) throw error;
       try {
-        const changes = (await this.install()).filter(({ path }) => restored.includes(path));
+        const changes = (await this.files.install()).filter(({ path }) => restored.includes(path));
         if (changes.some(({ effect }) => effect === 'restart')) {
           await disrupt(() => this.restart());
           await this.ready({ without: [], waitSeconds: START_TIMEOUT_SECONDS });
@@ -242,7 +220,7 @@ export abstract class ContainerService implements IServiceControl {
   public async beforeStop(): Promise<void> {
     const { beforeStop } = this.declared.operations;
     if (beforeStop === undefined) return;
-    await this.recordUnappliedFiles(`restart ${this.name}\n`);
+    await this.files.recordUnapplied(`restart ${this.name}\n`);
     await this.requireAnswer(beforeStop, this.limit('beforeStop', WORK_SECONDS));
   }
 
@@ -302,7 +280,7 @@ export abstract class ContainerService implements IServiceControl {
    * @param settings names of the differing settings
    */
   protected async inspectRunning(settings: readonly string[]): Promise<ServiceState> {
-    const found = await this.compareFilesOnceStarted();
+    const found = await this.files.compareOnceStarted();
     if (found === undefined) return { presence: 'down', settings, current: false, fullStop: [] };
     const differing = await this.putQuietly(found);
     const due = (await this.recordRestartCause()) !== '';
@@ -338,7 +316,7 @@ export abstract class ContainerService implements IServiceControl {
     if (restartCause === undefined) return '';
     const { code, stdout } = await this.exec(restartCause, { limitSeconds: this.limit('describe') });
     const cause = code === 0 ? stdout.trim() : '';
-    if (cause !== '') await this.recordUnappliedFiles(`restart ${cause}\n`);
+    if (cause !== '') await this.files.recordUnapplied(`restart ${cause}\n`);
     return cause;
   }
 
@@ -352,13 +330,13 @@ export abstract class ContainerService implements IServiceControl {
     const scripts = this.scripts.filter(({ to }) => paths.has(to));
     const copies = [...scripts, ...quiet];
     const { remember } = this.declared.operations;
-    if (remember === undefined || paths.size === 0) await this.deliver(copies);
+    if (remember === undefined || paths.size === 0) await this.files.deliver(copies);
     else {
-      await this.deliver(scripts);
+      await this.files.deliver(scripts);
       await this.requireAnswer(remember, this.limit('remember'));
-      await this.deliver(quiet);
+      await this.files.deliver(quiet);
       // That command may have converted the files of an earlier release.
-      if (paths.size > copies.length) return this.compareFiles();
+      if (paths.size > copies.length) return this.files.compare();
     }
     return { ...found, paths: new Set([...paths].filter((path) => !copies.some(({ to }) => to === path))) };
   }
@@ -372,29 +350,5 @@ export abstract class ContainerService implements IServiceControl {
       if (found !== '') notes.push(`${onReplace} ${path}\n`);
     }
     return notes;
-  }
-
-  private async recordUnappliedFiles(lines: string): Promise<void> {
-    const noted = await this.exec(['sh', '-c', `mkdir -p /run/brokers && cat >>${UNAPPLIED_LIST_PATH}`], {
-      input: lines,
-    });
-    if (noted.code !== 0)
-      throw new AgentError(`cannot record the pending changes: ${lastLine(noted.stderr)}`);
-  }
-
-  private async compareFiles(): Promise<Difference> {
-    const answer = await this.exec(comparison(), { input: this.sums() });
-    if (answer.code !== 0) throw new AgentError(`cannot compare its files: ${lastLine(answer.stderr)}`);
-    return differenceIn(answer.stdout, this.copies);
-  }
-
-  private async compareFilesOnceStarted(): Promise<Difference | undefined> {
-    const printed = await this.startup.onceStarted(comparison(), this.sums());
-    return printed === undefined ? undefined : differenceIn(printed, this.copies);
-  }
-
-  /** Returns the `sha256sum` lines of everything declared. */
-  private sums(): string {
-    return this.copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join('');
   }
 }

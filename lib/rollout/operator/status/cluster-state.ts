@@ -3,6 +3,7 @@ import { omitUndefined } from '../../../core/model/options/options';
 import { Cause } from '../../../core/model/product/remedy';
 import { CommandResult, lastLine } from '../../agent/engine/engine';
 import { NOT_SERVING, parseCauses } from '../../agent/health/causes';
+import { Difference, weakensCluster } from '../../agent/health/drift-lines';
 import { ClusterState, GroupStatus } from '../../agent/health/group-status';
 import { HostStatus } from '../../agent/health/host-status';
 
@@ -20,12 +21,16 @@ export interface WriteFailures extends Pick<GroupStatus, 'outage' | 'partialOuta
 const NO_HOST = { outage: 'no host is healthy' };
 
 /** Decides the state of a cluster, as the alerts of monitoring do. */
-export function decideState(statuses: readonly HostStatus[], writes: WriteFailures): ClusterState {
+export function decideState(
+  statuses: readonly HostStatus[],
+  writes: WriteFailures,
+  differences: readonly Difference[] = [],
+): ClusterState {
   if (writes.outage !== undefined) return 'out of service';
   if (writes.isUndecided) return 'unknown';
   const known = statuses.filter(({ isUnknown }) => !isUnknown);
   const isWeakened = known.some(({ problem, mayStop }) => problem !== undefined || mayStop === false);
-  if (isWeakened || writes.partialOutage !== undefined) return 'degraded';
+  if (isWeakened || differences.some(weakensCluster) || writes.partialOutage !== undefined) return 'degraded';
   return known.length < statuses.length ? 'unknown' : 'healthy';
 }
 

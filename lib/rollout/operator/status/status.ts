@@ -54,7 +54,7 @@ export async function wholeStatus(
   );
   const whole = {
     ...status,
-    state: decideState(hosts, writes),
+    state: decideState(hosts, writes, status.differences),
     hosts,
     ...failures,
     ...omitUndefined({ backup, missingData, backlogs }),

@@ -1,6 +1,6 @@
 import { groupStatus, repair, SeenHosts } from '../../../../lib/rollout/agent/health/drift';
-import { findPasswordUser } from '../../../../lib/rollout/agent/health/drift-lines';
 import { HostStatus } from '../../../../lib/rollout/agent/health/host-status';
+import { ONLY_USERS_VARIABLE } from '../../../../lib/rollout/agent/only-users';
 import { DeclaredGroup } from '../../../../lib/rollout/agent/request';
 import { ContainerService } from '../../../../lib/rollout/agent/service/container-service';
 import { RollOutError, RollOutIo } from '../../../../lib/rollout/rules/control';
@@ -21,6 +21,7 @@ const KEPT_LINES = [
   '  To keep it, put this into the code: maxLength: 900',
   '  To revert it: npx cdktf-brokers cli prod mq -- set_policy mail 100',
 ];
+const LOCKED = 'locked\tapp\twas deleted';
 const ALARMED = { problem: 'has an alarm', causes: [{ name: 'alarm' }] };
 const SERVES: HostStatus = { host: 'mq-1', service: 'broker', configuration: '3f2a91bc', differing: [] };
 
@@ -84,8 +85,39 @@ describe('the drift of a group', () => {
     ['nobody if that host fails', [ALARMED], new RollOutError('no answer'), ['mq-1 timeout 20 drift'], {}],
   ])('comes from %s', async (_, changes, answer, commands, found) => {
     const { seen, asked } = hosts(changes, answer);
-    expect(await groupStatus(GROUP, seen)).toEqual({ name: 'mq', hosts: seen.statuses, ...found });
+    const { differences: _typed, ...status } = await groupStatus(GROUP, seen);
+    expect(status).toEqual({ name: 'mq', hosts: seen.statuses, ...found });
     expect(asked).toEqual(commands);
+  });
+
+  it.each([
+    ['members\tqueue a\thas 2 members', { kind: 'members', object: 'queue a', text: 'has 2 members' }],
+    ['durability\tappendonly\tis off', { kind: 'durability', object: 'appendonly', text: 'is off' }],
+    ['password\tuser app', { kind: 'password', object: 'app' }],
+    ['members are missing', { kind: 'declaration', text: 'members are missing' }],
+  ])('has the kind and the object of %j as data', async (line, expected) => {
+    const { differences } = await groupStatus({ ...GROUP, joinsEachHost: true }, hosts([{}], line).seen);
+    expect(differences).toMatchObject([{ host: 'mq-1', ...expected }]);
+  });
+
+  it('names a locked-out user once, with a command for each password', async () => {
+    const line = 'locked\tthe app\twas deleted';
+    const { drift } = await groupStatus({ ...GROUP, joinsEachHost: true }, hosts([{}, {}], line, line).seen);
+    expect(drift?.map((text) => text.split('\n'))).toEqual([
+      [
+        expect.stringMatching(/^mq-1, mq-2: user the app was deleted by hand\. It is left as it is/),
+        expect.stringMatching(/new password: npx cdktf-brokers rotate prod mq\/user--the-app-\w{12}$/),
+        expect.stringMatching(/old password: npx cdktf-brokers repair prod --user 'the app' --cluster mq$/),
+      ],
+    ]);
+  });
+
+  it('says if that rotation changes other passwords too', async () => {
+    const users = [{ name: 'app', service: 'broker', secret: 'user-app', sharesSecret: true }];
+    const group = { ...GROUP, operator: { users } } as unknown as DeclaredGroup;
+    expect((await groupStatus(group, hosts([{}], LOCKED).seen)).drift?.[0]).toContain(
+      'also changes the other',
+    );
   });
 
   it('says that reverting a password makes the old one work again', async () => {
@@ -94,7 +126,6 @@ describe('the drift of a group', () => {
     expect(drift[0]).toMatch(
       /^the password of user app .* will work again.*: npx cdktf-brokers rotate prod$/,
     );
-    expect([...drift, 'user app is missing'].map(findPasswordUser)).toEqual(['app', undefined]);
     expect((await repaired(hosts([{}], line, line, '').seen))[0]).toMatch(/works again.*rotate prod$/);
   });
 
@@ -103,6 +134,9 @@ describe('the drift of a group', () => {
     ['a queue is missing', {}, 'queue a is missing', 3, 'npx cdktf-brokers repair prod'],
     ['only a kept value differs', {}, KEPT, 3, 'npx cdktf deploy prod'],
     ['more than a kept value differs', {}, `${KEPT}\nqueue a is missing`, 3, 'npx cdktf-brokers repair prod'],
+    ['only a user is locked out', {}, LOCKED, 3, 'npx cdktf deploy prod'],
+    ['a member is missing', {}, 'members\tqueue a\thas 2 members', 1, 'npx cdktf-brokers repair prod'],
+    ['durability is off', {}, 'durability\tappendonly\tis off', 1, 'npx cdktf-brokers repair prod'],
     ['a deploy is due', { differing: ['/a'] }, '', 3, 'npx cdktf deploy prod'],
     ['a host is down', { problem: 'is stopped', isStopped: true }, '', 1, 'npx cdktf-brokers repair prod'],
     ['the comparison fails', {}, new RollOutError('no answer'), 1, undefined],
@@ -137,6 +171,29 @@ describe('a repair', () => {
     const printed = (await repaired(seen)).join('\n');
     for (const line of [...KEPT_LINES, 'everything else matches the code']) expect(printed).toContain(line);
     expect(asked).toEqual(commands.map((command) => `mq-1 ${command}`));
+  });
+
+  it('leaves a locked-out user, and says how to restore it', async () => {
+    const { seen, asked } = hosts([{}], LOCKED);
+    expect((await repaired(seen)).join('\n')).toMatch(/rotate prod mq\/user-app.*everything else matches/s);
+    expect(asked).toEqual(['mq-1 drift']);
+  });
+
+  describe('of one user', () => {
+    beforeEach(() => {
+      vi.stubEnv(ONLY_USERS_VARIABLE, 'app');
+      return () => void vi.unstubAllEnvs();
+    });
+
+    it('limits the command to it, and accepts the other drift', async () => {
+      const { seen, asked } = hosts([{}], `${LOCKED}\nqueue a is missing`, '', 'queue a is missing');
+      expect(await repaired(seen)).toEqual(['mq: user app matches the code again']);
+      expect(asked[1]).toBe('mq-1 env ONLY_USERS=app declare');
+    });
+
+    it('fails if it is still locked out', async () => {
+      await expect(repaired(hosts([{}], LOCKED, '', LOCKED).seen)).rejects.toThrow('user app was deleted');
+    });
   });
 
   it('fails with what it could not fix', async () => {
