@@ -131,7 +131,8 @@ function watch(
   });
 }
 
-function tlsOf(tls: ContractSettings['tls']): Wanted['props'] {
+/** Converts the TLS settings of a test into the props of a product. */
+export function tlsOf(tls: ContractSettings['tls']): Wanted['props'] {
   if (tls === undefined) return {};
   const { authority, shown, betweenNodes, ...others } = tls;
   const inner = betweenNodes && { betweenNodes: { ...unreadPair(betweenNodes), authority } };

@@ -43,7 +43,8 @@ export function pick<T>(choices: readonly T[], draw: number): T {
   return choice;
 }
 
-function shuffled<T>(items: readonly T[], random: () => number): T[] {
+/** Returns `items` in a random order. */
+export function shuffled<T>(items: readonly T[], random: () => number): T[] {
   return items
     .map((item) => ({ item, key: random() }))
     .sort((one, other) => one.key - other.key)
@@ -51,7 +52,7 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
 }
 
 /** A seeded generator of numbers in [0, 1). It uses splitmix32, because `Math.random` takes no seed. */
-function generator(seed: number): () => number {
+export function generator(seed: number): () => number {
   let state = seed | 0;
   return () => {
     state = (state + 0x9e3779b9) | 0;

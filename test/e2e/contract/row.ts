@@ -9,7 +9,7 @@ export interface Wanted {
   readonly common: {
     readonly platform: IPlatform;
     readonly name: string;
-    readonly readyTimeoutSeconds: number;
+    readonly readyTimeoutSeconds?: number;
     readonly logFormat?: 'json';
   };
   /** Props for the HAProxy pair. @default none */
@@ -45,6 +45,8 @@ export interface Wanted {
    * @default false
    */
   readonly confirmsAlone?: boolean;
+  /** Whether the endpoint stays that of clients without TLS, for a product whose pair would switch. @default false */
+  readonly keepsPlainEndpoint?: boolean;
 }
 
 /** The endpoint and credentials of a client. */

@@ -3,7 +3,7 @@ import { valkeyClient } from '../traffic/valkey';
 import { ask, Login as ValkeyLogin } from '../valkey/replication';
 import { Login, reasonOf, Row } from './row';
 
-const TLS_PORT = 6380;
+const [PLAIN_PORT, TLS_PORT] = [6379, 6380];
 
 export function loginOf({ endpoint, user, password, authority }: Login): ValkeyLogin {
   const [host = '', port] = endpoint.split(':');
@@ -11,7 +11,7 @@ export function loginOf({ endpoint, user, password, authority }: Login): ValkeyL
 }
 
 export const ROW: Row = {
-  declare: (stack, { common, front, users, value, series, props }) => {
+  declare: (stack, { common, front, users, value, series, props, keepsPlainEndpoint }) => {
     const product = new ValkeyReplication(stack, 'valkey', {
       ...common,
       ...(series !== undefined && { version: ValkeyVersion.of(series) }),
@@ -22,25 +22,23 @@ export const ROW: Row = {
       ...props,
     });
     for (const [name, password] of users) product.addUser(name, { password, keys: ['orders:*'] });
+    const hasPlain = keepsPlainEndpoint === true && props.tls !== undefined;
+    const plain = hasPlain ? [product.primaryListener({ name: 'plain', targetPort: PLAIN_PORT })] : [];
     const pair = new HaproxyPair(stack, 'proxy', {
       ...common,
       ...front,
       name: `${common.name}-proxy`,
-      listeners: product.listeners(),
+      listeners: [...product.listeners(), ...plain],
     });
-    return { product, pair, endpoint: pair.endpoint('primary') };
+    return { product, pair, endpoint: pair.endpoint(hasPlain ? 'plain' : 'primary') };
   },
   servers: ['1-server', '2-server', '3-server'],
   values: [400, 500],
   valuesOf: ({ administrator, servers }) =>
     Promise.all(
       servers.map(async ({ address: host }) => {
-        const answer = await ask(
-          { ...loginOf(administrator), host, port: TLS_PORT },
-          'CONFIG',
-          'GET',
-          'tcp-backlog',
-        );
+        const port = administrator.authority === undefined ? PLAIN_PORT : TLS_PORT;
+        const answer = await ask({ ...loginOf(administrator), host, port }, 'CONFIG', 'GET', 'tcp-backlog');
         return Number((answer as readonly string[])[1]);
       }),
     ),

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -10,6 +10,7 @@ import { rollOutsAmong, Triggers } from '../../rollout/announced';
 import { haltChildren, killTree } from './process-tree';
 
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
+const BROKERS = join(ROOT, 'dist/lib/command/main.js');
 
 /** The kinds of Docker object that a deployment creates, in the order in which they can be removed. */
 const KINDS = [
@@ -168,15 +169,22 @@ export class Deployment<S extends CommonSettings = Settings> {
     return state.ended;
   }
 
-  /** Starts a deploy in a new process group. Resolves to its process id once its output matches `when`. */
-  public async startDeploy(program: 'cdktf' | 'terraform', when: RegExp): Promise<number> {
+  /** Starts a deploy, or `cdktf-brokers` with these arguments, in a new process group. */
+  public async launch(
+    what: 'cdktf' | 'terraform' | readonly string[],
+  ): Promise<ChildProcessWithoutNullStreams> {
+    const options = { ...this.options(), detached: true };
+    if (typeof what !== 'string') return spawn(process.execPath, [BROKERS, ...what], options);
+    if (what === 'cdktf')
+      return spawn(process.execPath, [CDKTF, 'deploy', 'local', '--auto-approve', ...skipLock()], options);
     const failed = await this.prepare();
     if (failed !== undefined) throw new Error(failed.output);
-    const options = { ...this.options(), detached: true };
-    const child =
-      program === 'cdktf'
-        ? spawn(process.execPath, [CDKTF, 'deploy', 'local', '--auto-approve', ...skipLock()], options)
-        : spawn('terraform', [`-chdir=${this.stack}`, 'apply', '-auto-approve', ...PLAIN], options);
+    return spawn('terraform', [`-chdir=${this.stack}`, 'apply', '-auto-approve', ...PLAIN], options);
+  }
+
+  /** Starts a deploy in a new process group. Resolves to its process id once its output matches `when`. */
+  public async startDeploy(program: 'cdktf' | 'terraform', when: RegExp): Promise<number> {
+    const child = await this.launch(program);
     let output = '';
     return new Promise((resolve, reject) => {
       for (const stream of [child.stdout, child.stderr])
@@ -245,7 +253,7 @@ export class Deployment<S extends CommonSettings = Settings> {
 
   /** Runs `cdktf-brokers` with these arguments in the folder of the stack. */
   public brokers(...words: readonly string[]): Promise<CommandResult> {
-    return this.run(process.execPath, join(ROOT, 'dist/lib/command/main.js'), ...words);
+    return this.run(process.execPath, BROKERS, ...words);
   }
 
   /**

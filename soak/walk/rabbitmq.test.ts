@@ -1,0 +1,3 @@
+import { declareWalk } from '../../test/e2e/walk/walk';
+
+declareWalk('rabbitmq');
