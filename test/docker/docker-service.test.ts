@@ -135,6 +135,29 @@ describe('a host', () => {
       return line.endsWith(` ${container}`) ? { stdout: answer } : { code: 1 };
     });
 
+  it.each([
+    ['restarting', { presence: 'down' }],
+    ['running', { message: expect.stringContaining('no exec') as string }],
+  ])('that fails a command of its inspection, and is %s then, gives %j', async (state, outcome) => {
+    const [host] = AGENT_GROUP.hosts;
+    assert(host);
+    const operations = { ready: ['ready'], restartCause: ['cause'] };
+    const services = host.services.map((each) => ({ ...each, operations }));
+    let hasCrashed = false;
+    const engine = running((line) => {
+      if (line.includes('ExitCode')) return hasCrashed ? { stdout: `${state} 1 0 now` } : undefined;
+      if (line.startsWith('inspect'))
+        return { stdout: `running\nnet 2026-12-18T10:00:00Z ${host.address} \napp\n${settings}` };
+      if (hasCrashed) return { code: 1, stderr: 'no exec' };
+      hasCrashed = line.endsWith(' cause');
+      return hasCrashed ? { stdout: 'a setting' } : undefined;
+    });
+    const found: unknown = await serviceOn(engine, { ...host, services })
+      .inspect()
+      .catch((error: unknown) => error);
+    expect(found).toMatchObject(outcome);
+  });
+
   it('does not move to another address, which other hosts would not know', async () => {
     const at = (address: string): FakeEngine =>
       inspecting('app-1', `running\nnet 2026-12-18T10:00:00Z ${address} \napp\n${settings}`);

@@ -5,7 +5,7 @@ import { describeTimeout } from './readiness';
 import { disrupt, haltIfCancelled } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { TargetWithState } from './missing-services';
-import { Run, Target, ask, isServer, describeReplacement } from './targets';
+import { Run, Target, ask, askUnlessDown, isServer, describeReplacement } from './targets';
 
 /** From the weakest to the strongest. */
 const EFFECTS: readonly Effect[] = ['none', 'reload', 'restart'];
@@ -95,11 +95,18 @@ async function assertInService(run: Run, targets: readonly Target[]): Promise<vo
   }
 }
 
-/** Installs the files, which reveals the action that they need. Skips a container that will be replaced. */
+/**
+ * Installs the files, which reveals the action that they need. Skips a container that will be replaced.
+ * Replaces one that has ended at once, since that stops nothing.
+ */
 async function prepare(run: Run, target: TargetWithState): Promise<Step> {
   const { settings } = target.state;
   if (settings.length > 0) return { target, effect: 'replace', due: settings };
-  const changes = await ask(target, (service) => service.put());
+  const changes = await askUnlessDown(target, (service) => service.put());
+  if (changes === undefined) {
+    await act(run, { target, effect: 'replace', due: ['it was down'] });
+    return { target, effect: 'none', due: [] };
+  }
   const files = pathsOf(changes.filter(({ isRequested }) => !isRequested));
   if (files.length > 0) run.io.print(`${target.label}: changed ${files.join(', ')}`);
   const rank = Math.max(0, ...changes.map(({ effect }) => EFFECTS.indexOf(effect)));

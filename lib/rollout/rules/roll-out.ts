@@ -11,6 +11,7 @@ import {
   Run,
   Target,
   ask,
+  askUnlessDown,
   hostsOf,
   runWithErrorLabel,
   inParallel,
@@ -47,8 +48,8 @@ async function applyChanges(run: Run): Promise<void> {
     (found) => inspected.includes(found) || found.state.renewsExpired !== undefined,
   );
   // Checks first, so that a bad file costs nothing.
-  const output = await inParallel(checked, (target) => ask(target, (service) => service.check()));
-  for (const text of new Set(output)) printLines(run, text);
+  const output = await inParallel(checked, (target) => askUnlessDown(target, (service) => service.check()));
+  for (const text of new Set(output)) printLines(run, text ?? '');
   const rolled = changed.filter(({ state }) => state.fullStop.length === 0);
   const broken = rolled.length > 0 ? await findBrokenTargets(run, all.filter(isKept)) : [];
   if (changed.length > 0) await checkGroup(run, all, broken);

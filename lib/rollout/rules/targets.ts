@@ -52,6 +52,22 @@ export async function ask<T>(target: Target, call: (service: IServiceControl) =>
 }
 
 /**
+ * Like `ask`, but returns undefined if the call fails and the service is down. A container that crashes at
+ * each start may have been running when it was inspected.
+ */
+export async function askUnlessDown<T>(
+  target: Target,
+  call: (service: IServiceControl) => Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await ask(target, call);
+  } catch (error) {
+    if (error instanceof RollOutError && (await target.service.whyDown()) !== undefined) return undefined;
+    throw error;
+  }
+}
+
+/**
  * Runs `call`.
  * @throws RollOutError with `label` before the reason
  */

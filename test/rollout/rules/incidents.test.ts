@@ -125,6 +125,30 @@ describe('a host that was drained by hand', () => {
   });
 });
 
+describe('a container that runs when it is inspected', () => {
+  it.each(['check', 'put'])('is replaced if it has ended before its %s', async (call) => {
+    const group = await deploy();
+    const service = group.service('c');
+    service.instead[call] = () => {
+      service.instead[call] = undefined;
+      assert(service.container);
+      service.container.running = false;
+      throw new RollOutError('container c is restarting');
+    };
+    await group.declare(RESTART).run();
+    expect([group.calls.filter((each) => each.endsWith(' replace')), group.remains]).toEqual([
+      ['c replace'],
+      [],
+    ]);
+  });
+
+  it('is not replaced for a failure while it still runs', async () => {
+    const group = await deploy();
+    group.service('a').instead['put'] = () => Promise.reject(new RollOutError('no space left'));
+    expect([await group.declare(RESTART).failure(), group.actions]).toEqual(['a: no space left', ['a put']]);
+  });
+});
+
 describe('a kept value that a restart would lose', () => {
   const LOST = 'c: not stopped, because it would lose a value that was changed by hand:\n  the limit is 9';
 

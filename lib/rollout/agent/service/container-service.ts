@@ -280,8 +280,19 @@ export abstract class ContainerService implements IServiceControl {
    * @param settings names of the differing settings
    */
   protected async inspectRunning(settings: readonly string[]): Promise<ServiceState> {
+    const down: ServiceState = { presence: 'down', settings, current: false, fullStop: [] };
     const found = await this.files.compareOnceStarted();
-    if (found === undefined) return { presence: 'down', settings, current: false, fullStop: [] };
+    if (found === undefined) return down;
+    try {
+      return await this.inspectStarted(settings, found);
+    } catch (error) {
+      // A container that crashes at each start runs for a moment in between.
+      if (error instanceof AgentError && (await this.whyDown()) !== undefined) return down;
+      throw error;
+    }
+  }
+
+  private async inspectStarted(settings: readonly string[], found: Difference): Promise<ServiceState> {
     const differing = await this.putQuietly(found);
     const due = (await this.recordRestartCause()) !== '';
     const fullStop = this.secrets
