@@ -59,3 +59,13 @@ it('reads no cause whose words a shell or a tool would interpret', () => {
   const lines = ['cause: a mq-1 10.0.0.1:80', 'cause: b mq-1 $(id)', 'cause: c mq-1 --force', 'the cause: d'];
   expect(parseCauses(lines.join('\n'))).toEqual([{ name: 'a', host: 'mq-1', values: ['10.0.0.1:80'] }]);
 });
+
+it.each([
+  ['members', 'degraded'],
+  ['durability', 'degraded'],
+  ['declaration', 'healthy'],
+] as const)('judges healthy hosts with drift of the kind %s as %s', (kind, state) => {
+  expect(decideState([{ host: 'mq-1', service: 'broker', differing: [] }], {}, [{ kind, text: '' }])).toBe(
+    state,
+  );
+});
