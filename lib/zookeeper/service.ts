@@ -73,6 +73,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
       ...['install-files', 'zookeeper-entrypoint'].map(nodeScript),
       ...['zookeeper-prepare', 'zookeeper-node', 'zookeeper-check'].map(pythonScript),
       ...['node_command', 'zookeeper_ensemble', 'zookeeper_disk', 'zookeeper_start_rules'].map(pythonModule),
+      pythonModule('drift_lines'),
       { ...pythonModule('server_progress'), isOptional: true },
     ],
     secrets: [

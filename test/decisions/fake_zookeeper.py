@@ -16,6 +16,10 @@ PORTS = {"clients": 2181, "quorum": 2888, "election": 3888, "founding": 3889}
 class FakeZooKeeper(FakeNode):
     declared: int = 3
     voters: Collection[int] = (1, 2, 3)
+    observers: Collection[int] = ()
+    weights: str = ""
+    # Until then, the command of a killed deploy has the lock.
+    locked_seconds: int = 0
     # Those that do not follow a leader: `down`, `electing`, or with an empty disk `empty` or `founder`.
     states: Mapping[int, str] = field(default_factory=dict)
     free_mib: int = 100
@@ -36,10 +40,15 @@ class FakeZooKeeper(FakeNode):
 
     def list_fakes(self) -> dict[str, object]:
         return {
+            "fcntl.flock": self.lock,
             "shutil.disk_usage": lambda _: SimpleNamespace(free=self.free_mib << 20),
             "subprocess.run": self.run_java,
             "zookeeper_ensemble.exchange": self.exchange,
         }
+
+    def lock(self, *_: int) -> None:
+        if self.now < self.locked_seconds:
+            raise BlockingIOError
 
     def exchange(self, address: str, port: int, word: str, tls: bool = False) -> str:
         state = self.states.get(int(address[-1]))
@@ -48,12 +57,15 @@ class FakeZooKeeper(FakeNode):
         if state or tls:
             return "not serving requests" if state == "electing" else ""
         servers = "".join(f"server.{n}=192.0.2.{n}:2888:3888\n" for n in self.voters)
-        return {"srvr": "Mode: follower\n", "conf": f"{servers}version=a\n"}[word]
+        servers += "".join(f"server.{n}=192.0.2.{n}:2888:3888:observer\n" for n in self.observers)
+        mode = "observer" if int(address[-1]) in self.observers else "follower"
+        return {"srvr": f"Mode: {mode}\n", "conf": f"{servers}{self.weights}version=a\n"}[word]
 
     def run_java(self, command: list[str], **_: object) -> object:
         if "reconfig" not in command:
             self.effects.append(f"purge all but {command[-1]}")
         elif self.accepts_changes:
             self.voters = [int(each) for each in re.findall(r"server\.(\d)", command[-1])]
+            self.observers, self.weights = (), ""
             self.effects.append(f"voters {self.voters}")
         return SimpleNamespace(stderr="" if self.accepts_changes else "Reconfig is in progress")

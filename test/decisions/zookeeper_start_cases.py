@@ -75,11 +75,18 @@ def find_members_file(files: Files) -> str:
     return locate(f"{HOME}/zoo.cfg").read_text().strip().rpartition("/")[2]
 
 
+def restart_with(members: str) -> str:
+    start(WITH_MEMBERS | {MEMBERS: members})()
+    return locate(MEMBERS).read_text()
+
+
+BY_HAND = "server.1=192.0.2.1:2888:3888\nserver.2=192.0.2.2:2888:3888:observer\ngroup.1=1\nweight.1=2"
 STARTS, VOTES, NO_PLAN = Ends(0), Ends(0, "", "vote"), Outcome(0, "", [])
 
 CASES: list[Case] = [
     ("a member with data starts alone", start(DATA, "down", "down"), STARTS),
     ("with the voters that it knew last", lambda: find_members_file(WITH_MEMBERS), "zoo.cfg.dynamic.a"),
+    ("and with their roles and weights", lambda: restart_with(BY_HAND), BY_HAND),
     ("an empty member says so", ask_state({}), b"empty"),
     ("and when it has agreed to bootstrap", ask_state({f"{HOME}/data/initialize": ""}), b"founder"),
     ("empty members bootstrap", start({}, "founder", "founder"), VOTES),

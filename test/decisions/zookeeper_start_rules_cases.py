@@ -1,6 +1,6 @@
 import zookeeper_start_rules as rules
 from decision_table import Case
-from zookeeper_start_rules import Declared, Roll
+from zookeeper_start_rules import Declared, Membership, Roll
 
 DECLARED = Declared({}, {number: f"zk-{number}" for number in range(1, 6)}, {})
 CONF = {
@@ -9,6 +9,7 @@ CONF = {
     "serves-first": "server.3=c:1:2",
     "serves-later": "server.3=c:1:2\nversion=10",
 }
+OBSERVED = "server.1=a:1:2:participant\nserver.2=b:1:2:observer;0.0.0.0:2181"
 WAITS = "its disk is empty, so it waits for"
 
 
@@ -51,8 +52,14 @@ CASES: list[Case] = [
     ("a founder awaits the others", lambda: start("founder empty", True), "CommandError: the members are"),
     ("a founder awaits a silent one", lambda: start("founder silent", True), f"CommandError: {WAITS} zk-3"),
     ("a founder follows one that has started", lambda: start("votes empty", True), "vote"),
-    ("an ensemble is joined without a vote", lambda: start("serves silent", True), ({2: "b"}, "f")),
-    ("its newest membership counts", lambda: start("serves serves-later serves-first"), ({3: "c"}, "10")),
+    ("an ensemble is joined without a vote", lambda: start("serves silent", True), Membership({2: "b"}, "f")),
+    (
+        "its newest membership counts",
+        lambda: start("serves serves-later serves-first"),
+        Membership({3: "c"}, "10"),
+    ),
+    ("an observer is no voter", lambda: rules.parse_membership(OBSERVED).voters, {1: "a"}),
+    ("so a reconfig must remove it", lambda: rules.parse_membership(OBSERVED).has_only({1: "a"}), False),
     ("an empty disk elects no stale one", lambda: start("votes silent"), f"CommandError: {WAITS} zk-2, zk-3"),
     ("the only disk left gets advice", lambda: advises_loss("votes empty"), True),
     ("on the first empty member only", lambda: advises_loss("votes empty", me=3), False),

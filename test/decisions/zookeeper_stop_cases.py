@@ -5,13 +5,23 @@ from decision_table import Case
 from fake_node import Ends, Outcome
 from fake_zookeeper import FakeZooKeeper
 
-COVERS = {"zookeeper-node": "may_stop leave joined degraded", "zookeeper_ensemble": "serving ask_myself"}
+COVERS = {
+    "zookeeper-node": "may_stop choose_voters_for_stop leave joined degraded list_differences change",
+    "zookeeper_ensemble": "serving ask_myself",
+}
+STATUS, THREE = {"ONLY_ASKING": "1"}, Ends(0, "", "voters [1, 2, 3]")
+OBSERVED: dict[str, Any] = {"voters": [1, 2], "observers": [3]}
+WEIGHTS = "group.1=1:2:3\nweight.3=0\n"
 YES, ONE_DOWN = Ends(0), {3: "down"}
 FIVE = {"declared": 5, "voters": [1, 2, 3, 4, 5]}
 
 
 def run(action: str, **state: Any) -> Callable[[], Outcome]:
     return lambda: FakeZooKeeper(**state).run(f"zookeeper-node {action}")
+
+
+def differs(sentence: str) -> Outcome:
+    return Outcome(0, f"members\tthe ensemble\t{sentence}\n", [])
 
 
 CASES: list[Case] = [
@@ -61,4 +71,29 @@ CASES: list[Case] = [
     ("a healthy one gets it later", run("degraded zk-3", voters=[1, 3], states={3: "electing"}), YES),
     ("so do new members", run("degraded zk-4", declared=5, states={4: "electing"}), YES),
     ("a voter that is down needs none", run("degraded zk-2", states={2: "down"}), YES),
+    ("a member that is down is no drift", run("drift", states=ONE_DOWN), Outcome(0, "", [])),
+    ("a removed one is", run("drift", voters=[1, 2]), differs("zk-3 has no vote at its address")),
+    ("so is an added one", run("drift", voters=[1, 2, 3, 4]), differs("server 4 votes, but is not declared")),
+    ("and an observer", run("drift", **OBSERVED), differs("zk-3 has no vote, because it is an observer")),
+    ("declared or not", run("drift", observers=[4]), differs("server 4 is an observer, but is not declared")),
+    ("and a weight", run("drift", weights=WEIGHTS), Ends(0, "have groups and weights")),
+    ("a deploy makes an observer a voter", run("joined", **OBSERVED), THREE),
+    (
+        "it first removes observers that the new majority needs",
+        run("joined", voters=[1], observers=[2, 3]),
+        Ends(0, "", "voters [1]", "voters [1, 2, 3]"),
+    ),
+    ("it removes an undeclared observer", run("joined", observers=[4]), THREE),
+    ("and weights", run("joined", weights=WEIGHTS), THREE),
+    ("a rotation leaves them", run("joined", weights=WEIGHTS, environment={"ONLY_USERS": "app"}), YES),
+    ("an observer gets its vote before a member stops", run("may-stop", **OBSERVED), THREE),
+    ("status names it", run("may-stop", environment=STATUS, **OBSERVED), Ends(75, "while zk-3 has no vote")),
+    (
+        "a dead voter that is not declared is dropped",
+        run("may-stop", voters=[1, 2, 3, 4], states={4: "down"}),
+        THREE,
+    ),
+    ("a deploy waits for a killed one", run("joined", voters=[1, 2], locked_seconds=60), THREE),
+    ("but not forever", run("joined", locked_seconds=999), Ends(1, "an earlier deploy")),
+    ("no member stops meanwhile", run("may-stop", locked_seconds=999), Ends(75, "an earlier deploy")),
 ]

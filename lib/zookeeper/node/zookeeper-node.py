@@ -7,25 +7,30 @@
 #   describe        prints its release and role
 #   joined          makes the declared members the voters
 #   degraded HOST...   gives a vote to those of these unhealthy hosts that cannot join without one
-#   drift           prints how the voters differ from the declared members
+#   drift           prints how the dynamic configuration differs from the declared members
 #   leave HOST...   takes the votes of these hosts away; exits 3 when they have to stay
 #   accept-loss [HOST]...   lets it vote although its disk is empty, and gives up these silent hosts
 #   client ARG...    runs a command of ZooKeeper's shell, with all permissions
 import argparse
+import contextlib
+import fcntl
 import os
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
+from drift_lines import format_members, read_only_users
 from node_command import NOT_YET, UNCHANGED, CommandError, assert_not_waiting, is_only_asked, main, until
 from zookeeper_ensemble import MOVED, MY_ID, WAITING
-from zookeeper_start_rules import Members, Membership
+from zookeeper_start_rules import Declared, Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
 CHANGE_SECONDS = 90
+# Is shorter than the time limit of may-stop.
+LOCK_SECONDS = 120
 # How long a server that a deploy has just started may take to answer.
 START_SECONDS = 60
 # Java creates this file when it runs out of heap. Each heap size has its own file.
@@ -64,9 +69,11 @@ def heap_problem() -> str:
 
 def membership() -> Membership:
     """Returns the ensemble's list. That of a member that has moved differs in its own address."""
-    voters, version = rules.membership_in(ensemble.ask_myself("conf"))
+    known = rules.membership_in(ensemble.ask_myself("conf"))
     moved_in, _, previous = (MOVED.read_text() if MOVED.exists() else "").partition(" ")
-    return Membership(voters | {MY_ID: previous} if previous and moved_in == version else voters, version)
+    if previous and moved_in == known.version:
+        return known._replace(members=known.members | {MY_ID: previous})
+    return known
 
 
 def assert_serving() -> None:
@@ -102,23 +109,56 @@ def may_stop() -> None:
     if disk.is_full() or not rules.members_in(ensemble.ask_myself("conf")):
         return
     try:
-        # Members that came earlier in this deploy must count before the next one stops.
         if not is_only_asked():
-            change(lambda voters: voters | ensemble.serving(ensemble.declared().members))
+            with lock_membership():
+                change(choose_voters_for_stop)
         voters = membership().voters
     except CommandError as error:
         raise CommandError(str(error), NOT_YET) from None
     others = ensemble.serving(voters).keys() - {MY_ID}
     if 2 * len(others) <= len(voters):
-        missing = ensemble.declared().names(voters.keys() - others - {MY_ID})
-        raise CommandError(f"no majority would be left while {missing} is not ready", NOT_YET)
+        declared = ensemble.declared()
+        if missing := voters.keys() - others - {MY_ID}:
+            reason = f"{declared.names(missing)} is not ready"
+        else:
+            reason = f"{declared.names(declared.members.keys() - voters.keys())} has no vote"
+        raise CommandError(f"no majority would be left while {reason}", NOT_YET)
+
+
+def choose_voters_for_stop(voters: Members) -> Members:
+    """Adds the declared members that serve, and drops the undeclared voters that do not."""
+    declared = ensemble.declared().members
+    staying = {each: address for each, address in voters.items() if each in declared}
+    return staying | ensemble.serving(voters | declared)
+
+
+@contextlib.contextmanager
+def lock_membership() -> Iterator[None]:
+    """Waits for the command of a killed deploy, which keeps running, and would undo this one's change."""
+    folder = os.open(ensemble.HOME, os.O_RDONLY)
+
+    def acquire() -> None:
+        try:
+            fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise CommandError("an earlier deploy is still changing the voters: deploy again") from None
+
+    try:
+        until(LOCK_SECONDS, acquire)
+        yield
+    finally:
+        os.close(folder)
 
 
 def joined() -> None:
+    # The users are in the members' files.
+    if read_only_users():
+        return
     declared = ensemble.declared()
-    if until(CHANGE_SECONDS, membership).voters != declared.members:
-        until(CHANGE_SECONDS, lambda: change(lambda _: declared.members))
-        print(f"the voters are {declared.names(declared.members)}")
+    with lock_membership():
+        if not until(CHANGE_SECONDS, membership).has_only(declared.members):
+            until(CHANGE_SECONDS, lambda: change(lambda _: declared.members))
+            print(f"the voters are {declared.names(declared.members)}")
 
 
 def degraded(*unhealthy: str) -> None:
@@ -146,11 +186,21 @@ def degraded(*unhealthy: str) -> None:
 
 
 def drift() -> None:
-    declared, voters = ensemble.declared(), membership().voters
-    for each in sorted(declared.members | voters):
-        if voters.get(each) != declared.members.get(each):
-            how = "has no vote at its address" if each in declared.members else "votes, and is not declared"
-            print(declared.names([each]), how)
+    for sentence in list_differences(ensemble.declared(), membership()):
+        print(format_members("the ensemble", sentence))
+
+
+def list_differences(declared: Declared, known: Membership) -> Iterator[str]:
+    for each in sorted(declared.members | known.members):
+        name, is_observer = declared.names([each]), each in known.observers
+        if each not in declared.members:
+            yield f"{name} {'is an observer' if is_observer else 'votes'}, but is not declared"
+        elif is_observer:
+            yield f"{name} has no vote, because it is an observer"
+        elif known.members.get(each) != declared.members[each]:
+            yield f"{name} has no vote at its address"
+    if known.weights:
+        yield "the voters have groups and weights, but the code declares one vote for each"
 
 
 def leave(*hosts: str) -> None:
@@ -166,26 +216,37 @@ def leave(*hosts: str) -> None:
             names = ensemble.declared().names(missing)
             raise CommandError(f"no majority would be left while {names} is not ready")
 
-    try:
-        until(15, assert_majority)
-    except CommandError as error:
-        raise CommandError(f"{error}: start the members that stay, and deploy again", UNCHANGED) from None
-    until(CHANGE_SECONDS, lambda: change(staying))
+    with lock_membership():
+        try:
+            until(15, assert_majority)
+        except CommandError as error:
+            raise CommandError(f"{error}: start the members that stay, and deploy again", UNCHANGED) from None
+        until(CHANGE_SECONDS, lambda: change(staying))
     print(f"{hosts[0]} has no vote any more")
 
 
 def change(wanted_of: Callable[[Members], Members]) -> None:
-    """Changes the voters in one step. The answer may get lost, so the server's own list decides."""
-    voters, version = membership()
-    wanted = wanted_of(voters)
-    if wanted == voters:
+    """Changes the voters, and removes observers and weights."""
+    known = membership()
+    wanted = wanted_of(known.voters)
+    # A majority of the new voters must acknowledge the change. An observer cannot, but a removed one can.
+    if 2 * len(wanted.keys() - known.observers) <= len(wanted):
+        reconfigure(known.voters)
+    reconfigure(wanted)
+
+
+def reconfigure(wanted: Members) -> None:
+    """Takes one step. The answer may get lost, so the server's own list decides."""
+    known = membership()
+    if known.has_only(wanted):
         return
-    args = ["reconfig", "-v", version, "-members", ",".join(ensemble.server_lines(wanted))]
+    lines = ensemble.format_membership(Membership(wanted))
+    args = ["reconfig", "-v", known.version, "-members", ",".join(lines)]
     try:
         told = subprocess.run(shell(*args), capture_output=True, text=True, timeout=60, check=False).stderr
     except subprocess.TimeoutExpired:
         told = ""
-    if until(15, membership).voters != wanted:
+    if not until(15, membership).has_only(wanted):
         reasons = [line for line in told.splitlines() if line[:1].isalpha()] or ["no answer"]
         raise CommandError(f"the voters cannot be changed: {reasons[-1]}")
 

@@ -14,7 +14,7 @@ import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
 from node_command import Answer, CommandError, assert_may_bootstrap, main, record_cause
 from zookeeper_ensemble import MAY_VOTE, MOVED, MY_ID, RUNNING, WAITING
-from zookeeper_start_rules import Members
+from zookeeper_start_rules import Members, Membership
 
 # The server reads the version of a membership from the end of its file name. This one yields to any other.
 UNVERSIONED = RUNNING.with_name("zoo.cfg.dynamic")
@@ -30,7 +30,7 @@ def has_moved(members: Members) -> bool:
     return MY_ID in members and members[MY_ID] != ensemble.declared().members[MY_ID]
 
 
-def first_members() -> tuple[Path, Members]:
+def first_members() -> tuple[Path, Membership]:
     """Returns the members with which an empty server may start now, and their file."""
     declared, roll = ensemble.declared(), ensemble.call_roll()
     if rules.joins_bootstrap(roll, MAY_VOTE.exists()):
@@ -38,11 +38,11 @@ def first_members() -> tuple[Path, Members]:
         MAY_VOTE.touch()
     known = rules.start_of_empty(MY_ID, MAY_VOTE.exists(), roll, declared)
     if known == "vote":
-        return UNVERSIONED, declared.members
+        return UNVERSIONED, Membership(declared.members)
     MAY_VOTE.unlink(missing_ok=True)
     # Without the version it would take over the others' list, and try to listen at its previous address.
-    path = Path(f"{UNVERSIONED}.{known.version}") if has_moved(known.voters) else UNVERSIONED
-    return path, known.voters
+    path = Path(f"{UNVERSIONED}.{known.version}") if has_moved(known.members) else UNVERSIONED
+    return path, known
 
 
 def awaited(attempt: Callable[[], Answer]) -> Answer:
@@ -60,18 +60,18 @@ def awaited(attempt: Callable[[], Answer]) -> Answer:
         time.sleep(0.5)
 
 
-def await_members() -> tuple[Path, Members]:
+def await_members() -> tuple[Path, Membership]:
     listener = socket.create_server(("", ensemble.declared().ports["founding"]))
     threading.Thread(target=tell_state, args=[listener], daemon=True).start()
     return awaited(first_members)
 
 
-def last_membership() -> tuple[Path, Members]:
+def last_membership() -> tuple[Path, Membership]:
     """Returns the file of the members that the server knew last. Restored data comes without one."""
     name = rules.value_in(RUNNING.read_text(), "dynamicConfigFile") if RUNNING.exists() else ""
     if not Path(name).is_file():
-        return UNVERSIONED, ensemble.declared().members
-    return Path(name), rules.members_in(Path(name).read_text())
+        return UNVERSIONED, Membership(ensemble.declared().members)
+    return Path(name), rules.parse_membership(Path(name).read_text())
 
 
 def start() -> None:
@@ -90,18 +90,20 @@ def start() -> None:
             # The server replays its logs on the empty database, or votes with that if it has logged nothing.
             settings += "snapshot.trust.empty=true\n"
             MAY_VOTE.touch()
-        path, members = last_membership()
+        path, known = last_membership()
     else:
         disk.remove_partial_copy()
-        path, members = await_members()
-    if has_moved(members):
+        path, known = await_members()
+    if has_moved(known.members):
         # It follows from its new address until a deploy tells the others.
-        ensemble.replace(MOVED, f"{path.suffix[1:]} {members[MY_ID]}")
-        members[MY_ID] = ensemble.declared().members[MY_ID]
-    if MY_ID not in members:
+        ensemble.replace(MOVED, f"{path.suffix[1:]} {known.members[MY_ID]}")
+    if MY_ID not in known.members:
         # A server starts only if it is listed. It follows without a vote until a deploy adds it.
-        path, members = UNVERSIONED, members | {MY_ID: ensemble.declared().members[MY_ID]}
-    ensemble.replace(path, "\n".join(ensemble.server_lines(members)))
+        # It would also need a group in a hierarchical quorum.
+        path, known = UNVERSIONED, known._replace(weights=())
+    members = known.members | {MY_ID: ensemble.declared().members[MY_ID]}
+    # Members that disagree about who votes could elect two leaders, so observers and weights stay.
+    ensemble.replace(path, "\n".join(ensemble.format_membership(known._replace(members=members))))
     ensemble.replace(disk.DATA / "myid", f"{MY_ID}\n")
     ensemble.replace(RUNNING, f"{settings}dynamicConfigFile={path}\n")
     WAITING.unlink(missing_ok=True)

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from node_command import Answer
-from zookeeper_start_rules import Declared, Members, Roll, value_in
+from zookeeper_start_rules import Declared, Members, Membership, Roll, value_in
 
 HOME = Path("/var/lib/zookeeper")
 # The delivered settings, and the copy that the server runs with and rewrites.
@@ -24,6 +24,7 @@ MOVED = HOME / "moved"
 WAITING = Path("/run/zookeeper/waiting")
 MY_ID = int(os.environ["SERVER_ID"])
 ANSWER_SECONDS = 3
+SERVING_MODES = "leader", "follower", "observer"
 
 
 def declared() -> Declared:
@@ -44,10 +45,15 @@ def java(*words: str) -> list[str]:
     ]
 
 
-def server_lines(members: Members) -> list[str]:
+def format_membership(membership: Membership) -> list[str]:
     """Leaves out the client port, so that a change of TLS is no change of the membership."""
     ports = declared().ports
-    return [f"server.{n}={members[n]}:{ports['quorum']}:{ports['election']}" for n in sorted(members)]
+    servers = [
+        f"server.{each}={address}:{ports['quorum']}:{ports['election']}"
+        + ":observer" * (each in membership.observers)
+        for each, address in sorted(membership.members.items())
+    ]
+    return [*servers, *membership.weights]
 
 
 def exchange(address: str, port: int, word: str, tls: bool = False) -> str:
@@ -98,7 +104,7 @@ def from_each(members: Members, question: Callable[[str], Answer]) -> dict[int, 
 def serving(members: Members) -> Members:
     """Keeps those that lead, or that have the leader's data and follow it."""
     modes = from_each(members, lambda address: value_in(ask(address, "srvr"), "Mode"))
-    return {each: address for each, address in members.items() if modes[each] in ("leader", "follower")}
+    return {each: address for each, address in members.items() if modes[each] in SERVING_MODES}
 
 
 def call_roll() -> Roll:

@@ -26,8 +26,21 @@ class Declared(NamedTuple):
 
 
 class Membership(NamedTuple):
-    voters: Members
-    version: str
+    """The dynamic configuration. Only a manual `reconfig` adds observers or weights."""
+
+    members: Members
+    version: str = ""
+    observers: frozenset[int] = frozenset()
+    # The lines `group.N` and `weight.N` of a hierarchical quorum.
+    weights: tuple[str, ...] = ()
+
+    @property
+    def voters(self) -> Members:
+        return {each: address for each, address in self.members.items() if each not in self.observers}
+
+    def has_only(self, voters: Members) -> bool:
+        """Checks whether these are all its members, and each has one vote."""
+        return self == Membership(voters, self.version)
 
 
 class Roll(NamedTuple):
@@ -60,10 +73,16 @@ def value_in(text: str, name: str) -> str:
     return found[1] if found else ""
 
 
+def parse_membership(text: str) -> Membership:
+    observers = frozenset(map(int, re.findall(r"(?m)^server\.(\d+)=.*:observer\b", text)))
+    weights = tuple(re.findall(r"(?m)^(?:group|weight)\.\d+=.*", text))
+    return Membership(members_in(text), value_in(text, "version"), observers, weights)
+
+
 def membership_in(conf: str) -> Membership:
-    if not (voters := members_in(conf)):
+    if not members_in(conf):
         raise CommandError("this member has no leader")
-    return Membership(voters, value_in(conf, "version"))
+    return parse_membership(conf)
 
 
 def has_data(epoch: str, files: Collection[str]) -> bool:

@@ -189,7 +189,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
     await cluster.row.drift(await described(life));
     const status = await cluster.brokers('status', '--verbose');
     for (const line of cluster.row.drifted) expect(status.output).toMatch(line);
-    expect(status.code, status.output).toBe(3);
+    expect(status.code, status.output).toBe(cluster.row.driftDegrades === true ? 1 : 3);
     // The command compares the servers with the code again before it prints this.
     expect(await commandLines.during(cluster.succeeds('repair'))).toContain('matches the code again');
     await cluster.expectEmptyPlan();

@@ -96,6 +96,8 @@ export interface Row {
   readonly drift: (deployed: Deployed) => Promise<unknown>;
   /** The lines in which `status` reports that drift. */
   readonly drifted: readonly RegExp[];
+  /** Whether `drift` changes members or durability, so that the cluster is degraded. @default false */
+  readonly driftDegrades?: boolean;
   /** Finds the index of a server that can stop after `drift`, without undoing it. @default the first */
   readonly findSpare?: (deployed: Deployed) => Promise<number>;
   /** The ports on which each host presents the certificate. */

@@ -47,6 +47,7 @@ export const ROW: Row = {
     ),
   findSpare: findFollower,
   drifted: [/-[12] has no vote/],
+  driftDegrades: true,
   tlsPorts: [2181],
   client: ({ endpoint: servers, user, password }) => zooKeeperClient({ servers, user, password }),
   errorOf: async ({ endpoint: servers, user, password }) =>

@@ -14,6 +14,7 @@ import { cancelSteps } from './cancel';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
+import { declareProtectionSteps } from './zookeeper-protection';
 
 let life: LifeCycle;
 let kazoo: Kazoo;
@@ -50,6 +51,7 @@ describeLifeCycle(
       await eventually('three voters', 60, () => expectVoters(3).then(() => true));
     });
 
+    declareProtectionSteps(life);
     cancelSteps(life);
     growthStep(life, {
       props: { hosts: 5 },
