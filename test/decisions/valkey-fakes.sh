@@ -79,6 +79,8 @@ answer_as_server() {
     'config get cluster-config-file') echo "written-${!last_write:-0}" ;;
     'config get maxmemory') printf '%s\n' maxmemory "${!maxmemory:-100}" ;;
     'config get maxmemory-policy') printf '%s\n' maxmemory-policy "${!policy:-allkeys-lru}" ;;
+    'config get cluster-announce-hostname') [[ $1 == a ]] || printf '%s\n' notice deployed.100.allkeys-lru ;;
+    'config set cluster-announce-hostname'*) ;;
     'config get client-output-buffer-limit') echo 'normal 0 0 0 slave 268435456 0 0' ;;
     'config set'* | 'client '*pause* | replicaof*) record "$1: ${2#config set }" ;;
   esac

@@ -53,6 +53,8 @@ describe.each([
     expect(await output('STAGED_FILES=/new valkey-node lost-by-restart')).toBe('');
     await output(`cp /new${CONF} ${CONF}; valkey-declared reload`);
     expect(await output('valkey-declared drift; valkey-cli dbsize')).toBe('300');
+    const read = `source valkey-common; source valkey-kept; format_value "$(get_deployed 127.0.0.1 ${name})"`;
+    expect(await output(read)).toBe(running);
   });
 });
 

@@ -103,6 +103,7 @@ apply_settings() {
       >/dev/null || fail 'the sentinel rejects its settings'
   fi
   install -m 600 "$CONF" "$COPIES/applied.conf"
+  publish_deployed
 }
 
 load_users() {

@@ -4,6 +4,8 @@
 # shellcheck disable=SC2153
 
 readonly KEPT_SETTINGS=(maxmemory maxmemory-policy)
+# A server publishes the values of its last deploy in this setting, which has no effect outside cluster mode.
+readonly DEPLOYED_NOTICE=cluster-announce-hostname
 
 # read_setting NAME FILE: prints a number or a keyword of a valkey.conf as CONFIG GET would.
 read_setting() {
@@ -21,6 +23,21 @@ read_deployed() {
   local file=$COPIES/applied.conf
   [[ -e $file ]] || file=$CONF
   read_setting "$1" "$file"
+}
+
+# A server does not start unless this is a valid host name.
+format_deployed() {
+  echo "deployed.$(read_deployed maxmemory).$(read_deployed maxmemory-policy)" | tr -cd 'a-z0-9.-'
+}
+
+publish_deployed() {
+  [[ $ROLE != server ]] || own config set "$DEPLOYED_NOTICE" "$(format_deployed)" >/dev/null || true
+}
+
+# get_deployed ADDRESS NAME: prints the value of another server's last deploy. Earlier releases publish none.
+get_deployed() {
+  [[ $(get_setting "$1" "$DEPLOYED_NOTICE") =~ ^deployed\.([0-9]+)\.(.+)$ ]] || return
+  if [[ $2 == maxmemory ]]; then echo "${BASH_REMATCH[1]}"; else echo "${BASH_REMATCH[2]}"; fi
 }
 
 # get_setting ADDRESS NAME: prints the value of a running server. Fails if it gives none.
@@ -54,18 +71,23 @@ list_kept() {
   done
 }
 
-# assert_successor_keeps PRIMARY REPLICA CODE: exits with CODE if the primary has a kept value that the replica
-# does not have. A replica ignores maxmemory, and evicts as soon as it is promoted.
+# assert_successor_keeps PRIMARY REPLICA CODE: exits with CODE if the replica could delete data that the primary
+# keeps, unless a deploy has changed its setting. A replica ignores maxmemory, and evicts as soon as it is promoted.
 assert_successor_keeps() {
-  local name running deployed theirs
+  local name running deployed theirs before risk='so a hand-over could delete data or stop writes'
   for name in "${KEPT_SETTINGS[@]}"; do
     running=$(get_setting "$1" "$name") || fail "the primary $(name_of "$1") does not answer" "$3"
     theirs=$(get_setting "$2" "$name") || fail "the replica $(name_of "$2") does not answer" "$3"
-    deployed=$(read_deployed "$name")
-    [[ $(decide_setting name="$name" running="$running" deployed="$deployed" declared="$theirs") == apply ]] ||
-      fail "$name was set to $(format_value "$running") by hand on the primary $(name_of "$1"), but is \
-$(format_value "$theirs") on $(name_of "$2"), so a hand-over could delete data or stop writes. \
-First deploy only this change: $(format_code "$name" "$running")" "$3"
+    deployed=$(get_deployed "$1" "$name") || deployed=$(read_deployed "$name")
+    # A value that was set by hand is no change of the code.
+    before=$theirs
+    [[ $(get_deployed "$2" "$name") != "$theirs" ]] || before=$deployed
+    [[ $(decide_setting name="$name" running="$running" deployed="$before" declared="$theirs") == keep ]] || continue
+    [[ $running != "$deployed" ]] ||
+      fail "$name is $(format_value "$theirs") on $(name_of "$2"), but $(format_value "$running") on the primary \
+$(name_of "$1"), $risk. First run: valkey-cli -h $2 config set $name $(format_value "$running")" "$3"
+    fail "$name was set to $(format_value "$running") by hand on the primary $(name_of "$1"), but is \
+$(format_value "$theirs") on $(name_of "$2"), $risk. First deploy only this change: $(format_code "$name" "$running")" "$3"
   done
 }
 

@@ -2,6 +2,8 @@
 # Functions with which the entry point gives a server its role, so that no disk overwrites a fuller one.
 # They gather the facts for valkey-rules.sh, and carry out its decisions.
 # shellcheck disable=SC2153,SC2154
+# shellcheck source=lib/valkey/node/valkey-kept.sh
+source /opt/brokers/bin/valkey-kept
 
 # A replica has this priority while it offers its disk.
 readonly OFFERED=1000000
@@ -118,7 +120,7 @@ answers. Continuing loses the writes after the damage, or all if the damage is i
     waits "waits to start: $reason"
     sleep 0.5
   done
-  echo "$NOTICE written-$written" >>"$COPIES/valkey.conf"
+  printf '%s\n' "$NOTICE written-$written" "$DEPLOYED_NOTICE $(format_deployed)" >>"$COPIES/valkey.conf"
 }
 
 become_primary() {
