@@ -32,7 +32,7 @@ export class ServersStack extends TerraformStack {
       listeners: orders.listeners(),
       floatingAddress,
     });
-    const cache = new ValkeyReplication(this, 'cache', { platform });
+    const cache = new ValkeyReplication(this, 'cache', { platform, downAfterMilliseconds: 5000 });
     cache.addUser('app');
 
     const outputs = {

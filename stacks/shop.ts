@@ -34,7 +34,11 @@ export class ShopStack extends TerraformStack {
     events.grantConsume(reporter, { groups: ['reports'] });
 
     // Carts live in Valkey.
-    const valkey = new ValkeyReplication(this, 'valkey', { platform, name: `${id}-valkey` });
+    const valkey = new ValkeyReplication(this, 'valkey', {
+      platform,
+      name: `${id}-valkey`,
+      downAfterMilliseconds: 5000,
+    });
     const cashier = valkey.addUser('shop', { keys: ['cart:*'] });
 
     // Front end: one virtual IP leads to RabbitMQ and to Valkey's primary.

@@ -24,7 +24,7 @@ export class ValkeyStack extends ProductStack {
   public constructor(scope: Construct, id: string, props: ValkeyStackProps) {
     super(scope, id);
     const placed = this.place('valkey', props);
-    this.replication = new ValkeyReplication(this, 'valkey', placed);
+    this.replication = new ValkeyReplication(this, 'valkey', { downAfterMilliseconds: 5000, ...placed });
     const password = this.createAppPassword();
     this.replication.addUser('app', { password, channels: ['app:*'] });
     this.output('sentinels', this.replication.sentinels.join(','));

@@ -51,3 +51,10 @@ describe.each(FILES)('the environment of init $kind --yaml on $platform', ({ kin
     expect(build(text.replace(/# (?=\w+: )/g, '')).output).toHaveProperty('monitoring_url');
   });
 });
+
+it.each(FILES.filter(({ kind }) => kind === 'valkey'))(
+  'init --yaml gives Valkey on $platform a failover timeout of 5 s',
+  ({ text }) => {
+    expect(JSON.stringify(build(text))).toMatch(/down-after-milliseconds \S+ 5000/);
+  },
+);

@@ -87,3 +87,10 @@ it.each([
     expect.stringContaining(amount),
   ]);
 });
+
+it.each(PROGRAMS.filter(({ kind }) => kind === 'valkey'))(
+  'init gives Valkey on $platform a failover timeout of 5 s',
+  ({ text }) => {
+    expect(JSON.stringify(synthesise(text))).toMatch(/down-after-milliseconds \S+ 5000/);
+  },
+);
