@@ -117,7 +117,10 @@ async function declareWithoutUnhealthy(run: Run, all: readonly TargetWithState[]
   const problems = await inParallel(servers, (target) => findOwnProblem(run, target));
   const failing = servers.filter((_, index) => problems[index] !== undefined);
   const unhealthy = [...new Set([...(run.absent ?? []), ...hostsOf(failing)])];
-  const coordinator = coordinators.find(({ host }) => !unhealthy.includes(host));
+  // A manual change may have broken a server of each host, and the declarations may revert it.
+  const coordinator =
+    coordinators.find(({ host }) => !unhealthy.includes(host)) ??
+    coordinators.find((found) => !failing.includes(found));
   if (unhealthy.length === 0 || coordinator === undefined) return;
   try {
     printLines(run, await group.declareWithout(coordinator.host, unhealthy));

@@ -94,6 +94,12 @@ describe('the declarations of a group', () => {
     expect(group.printed.filter((line) => line.includes('declares'))).toEqual(lines);
   });
 
+  it('are applied through an unhealthy host if all are, and its own service is healthy', async () => {
+    const group = new FakeGroup(HOSTS, { declaresDegraded: true, exporters: true });
+    await (await group.declare({ files: { '/exporter/x.conf': 'hang' } }).deployed()).failure();
+    expect(group.printed).toContain('group: a declares without a b c');
+  });
+
   it.each(['hang', 'crash'])(
     'are applied even if a %s prevents the restarts of the same deploy',
     async (word) => {
