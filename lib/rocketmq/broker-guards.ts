@@ -12,6 +12,16 @@ const SETTINGS = `${SCRIPTS_DIRECTORY}/rocketmq-settings`;
 const KEPT = `${SCRIPTS_DIRECTORY}/rocketmq-kept`;
 /** The modules that compare a broker's retention with the code. */
 export const RETENTION_MODULES = ['drift_lines', 'rocketmq_retention', 'rocketmq_retention_drift'];
+/** The modules that read and change a broker's users, and the record of managed objects among them. */
+export const USER_MODULES = [
+  'deployed_users',
+  'ledger',
+  'rocketmq_access',
+  'rocketmq_departure',
+  'rocketmq_fingerprints',
+  'rocketmq_ledger',
+  'rocketmq_users',
+];
 /** The properties besides `fileReservedTime` that `rocketmq_retention.py` compares. */
 const RETENTION_PROPERTIES = [
   'deleteWhen',
@@ -54,7 +64,8 @@ export function brokerGuards(
       pythonModule(isElected ? 'rocketmq_election' : 'rocketmq_refill'),
       ...['rocketmq_peers', 'rocketmq_store', 'rocketmq_truncation'].map(pythonModule),
       { ...pythonModule('rocketmq_provision'), needsRollOut: true },
-      ...[...RETENTION_MODULES, 'rocketmq_retention_record'].map(pythonModule),
+      { ...pythonScript('rocketmq-lockouts'), isOptional: true },
+      ...[...USER_MODULES, ...RETENTION_MODULES, 'rocketmq_retention_record'].map(pythonModule),
       ...['rocketmq-settings', 'rocketmq-kept'].map(pythonScript),
     ],
     operations: {

@@ -46,7 +46,7 @@ import { countDefaultGroups, placeGroups } from './placement';
 import { assertRemotingPort, directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ } from './product';
 import { withoutKeyAsText } from './proxy-certificate';
-import { directMiB, GROUP_COMMANDS } from './services';
+import { directMiB, GROUP_COMMANDS, LEAVE_SCRIPT } from './services';
 import { RocketMqVersion } from './version';
 
 /** An odd number, of which two are a majority. */
@@ -319,6 +319,7 @@ export class RocketMqCluster
       hosts: (this.hasWatcher ? this.hosts.withMonitoring() : this.hosts).specs(this.declared),
       readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
       ...GROUP_COMMANDS,
+      leaveCommand: [LEAVE_SCRIPT, `--declared=${JSON.stringify(this.hosts.listBrokers())}`],
     };
   }
 

@@ -12,9 +12,10 @@ import { Problems } from '../core/model/options/problem-collector';
 import { ISecret } from '../core/model/secrets/secret';
 import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
-import { brokerGuards, listRetention, RETENTION_MODULES } from './broker-guards';
+import { brokerGuards, listRetention, RETENTION_MODULES, USER_MODULES } from './broker-guards';
 import { RocketMqMemory, RocketMqReplication, RocketMqTls } from './cluster-props';
 import { renderBrokerConf, ReplicationConfig } from './config/broker-conf';
+import { listDurability } from './config/durability';
 import { renderNameServerConf } from './config/name-server-conf';
 import { renderProxyJson } from './config/proxy-json';
 import { ServerSettings } from './config/server-settings';
@@ -31,6 +32,16 @@ import {
   RocketMqService,
 } from './services';
 import { RocketMqVersion } from './version';
+
+/** The modules that only the commands for the whole cluster need. */
+const DECLARATION_MODULES = [
+  'rocketmq_declared_users',
+  'rocketmq_durability',
+  'rocketmq_fixes',
+  'rocketmq_inner_user',
+  'rocketmq_members',
+  'rocketmq_unread',
+];
 
 /** A host of a cluster. */
 export interface RocketMqHost {
@@ -100,6 +111,19 @@ export class ClusterHosts {
       ],
       aliases: hosts,
     }));
+  }
+
+  /** Lists the `address:port` of each broker, by group and host. */
+  public listBrokers(): Readonly<Record<string, Readonly<Record<string, string>>>> {
+    return Object.fromEntries(
+      this.props.groups.map(({ name, hosts }, place) => [
+        name,
+        serversOn(
+          hosts.map((index) => this.host(index)),
+          brokerPort(place),
+        ),
+      ]),
+    );
   }
 
   /** Collects an error for each given property that contradicts a server's own settings. */
@@ -190,20 +214,13 @@ export class ClusterHosts {
 
   /** Renders the list of members that the scripts of all servers read. */
   private membership(): string {
-    const { name, hosts, groups } = this.props;
-    const members = groups.map((group, place): [string, object] => [
-      group.name,
-      serversOn(
-        group.hosts.map((index) => this.host(index)),
-        brokerPort(place),
-      ),
-    ]);
+    const { name, hosts } = this.props;
     const cluster = {
       name,
       hosts: Object.fromEntries(hosts.map((host) => [host.name, host.address])),
       nameServers: serversOn(hosts, ROCKETMQ_PORTS.nameServer),
       controllers: this.controllers(),
-      groups: Object.fromEntries(members),
+      groups: this.listBrokers(),
     };
     return `${JSON.stringify(cluster, null, 2)}\n`;
   }
@@ -246,19 +263,13 @@ export class ClusterHosts {
         file('name-server.conf', text),
         cluster,
         // A readable file is delivered before any restart, which an unhealthy host may delay.
-        readableFile(
-          '/etc/rocketmq/declared.json',
-          declared.render(listRetention(this.props.settings)),
-          'none',
-        ),
+        readableFile('/etc/rocketmq/declared.json', this.renderDeclarations(declared), 'none'),
       ],
       operations: { remember: [APPLY_DECLARATIONS_SCRIPT, 'remember'] },
       secrets: declared.secrets().map((secret) => ({ ...secret, onChange: 'none' })),
       scripts: [
         ...['rocketmq-joined', 'rocketmq-leave'].map(pythonScript),
-        ...['ledger', 'rocketmq_ledger', 'rocketmq_unread', 'rocketmq_users', ...RETENTION_MODULES].map(
-          pythonModule,
-        ),
+        ...[...DECLARATION_MODULES, ...USER_MODULES, ...RETENTION_MODULES].map(pythonModule),
         ...(host.name in peers
           ? [
               pythonScript('rocketmq-controller'),
@@ -266,6 +277,15 @@ export class ClusterHosts {
             ]
           : []),
       ],
+    });
+  }
+
+  private renderDeclarations(declared: RocketMqDeclarations): string {
+    const [group] = this.props.groups;
+    const master = group ? this.brokerConf(this.subject, this.host(group.hosts[0]), group, 0) : '';
+    return declared.render({
+      retention: listRetention(this.props.settings),
+      durability: listDurability(master),
     });
   }
 

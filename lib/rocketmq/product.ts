@@ -38,6 +38,7 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
           next: 'deploy',
         },
       ],
+      'cut-off': [{ text: 'To let the brokers on {hosts} rejoin the other servers', next: 'repair' }],
       'read-only': [
         {
           text: 'To let the master on {hosts} take messages again',

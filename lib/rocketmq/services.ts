@@ -34,9 +34,10 @@ export const GROUP_COMMANDS = {
   joinedCommand: [APPLY_DECLARATIONS_SCRIPT],
   degradedCommand: [APPLY_DECLARATIONS_SCRIPT, 'degraded'],
   driftCommand: [APPLY_DECLARATIONS_SCRIPT, 'drift'],
-  leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
   leaveOnCancel: 'terminate',
 } as const;
+/** The program that prepares the cluster for losing hosts or brokers. */
+export const LEAVE_SCRIPT = `${SCRIPTS_DIRECTORY}/rocketmq-leave`;
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
 const CONFIGURATION = '/run/rocketmq';

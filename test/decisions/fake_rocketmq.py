@@ -1,13 +1,17 @@
 """A RocketMQ cluster of three hosts, as seen from a container on one of them."""
 
+import hashlib
 import json
+from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 
 from fake_node import FakeNode, Files, Json
 
 HOSTS = {f"mq-{number}": f"192.0.2.{number}" for number in (1, 2, 3)}
-PORTS = {"a": 10911, "b": 10921, "name-server": 9876, "controller": 9878}
+PORTS = {"a": 10911, "b": 10921, "c": 10931, "name-server": 9876, "controller": 9878}
+
+INNER = "inner-" + hashlib.sha256(b"inner").hexdigest()[:8]
 
 
 def address_of(host: int, server: str = "a") -> str:
@@ -16,6 +20,13 @@ def address_of(host: int, server: str = "a") -> str:
 
 def host_of(address: str) -> int:
     return int(address.split(":")[0][-1])
+
+
+def describe_routes(groups: Mapping[str, Collection[str]], cluster: str = "mq") -> Json:
+    table = {
+        group: {"cluster": cluster, "brokerAddrs": dict(enumerate(its))} for group, its in groups.items()
+    }
+    return {"brokerAddrTable": table}
 
 
 @dataclass
@@ -39,6 +50,11 @@ class FakeRocketMq(FakeNode):
     is_overloaded: bool = False
     # The requests that brokers reject.
     rejected: Collection[str] = ()
+    # Hosts that refuse connections.
+    starting: Collection[int] = ()
+    # Each broker's users by name, and the rules of each subject by resource.
+    users: dict[str, Json] = field(default_factory=lambda: defaultdict(dict))
+    acls: dict[str, Json] = field(default_factory=lambda: defaultdict(dict))
 
     def configure(self) -> tuple[Files, dict[str, str]]:
         def list_servers(server: str, count: int) -> dict[str, str]:
@@ -59,8 +75,9 @@ class FakeRocketMq(FakeNode):
         return {
             "rocketmq_remoting.ask": self.ask,
             "rocketmq_remoting.is_overloaded": lambda _: self.is_overloaded,
-            "rocketmq_remoting.listens": lambda address: host_of(address) not in self.down,
-            "rocketmq_remoting.take_password": lambda: "inner-1",
+            "rocketmq_remoting.listens": lambda address: host_of(address) not in (*self.down, *self.starting),
+            "rocketmq_remoting.take_password": lambda: INNER,
+            "subprocess.call": lambda _: 0,
         }
 
     def ask(
@@ -68,6 +85,8 @@ class FakeRocketMq(FakeNode):
     ) -> tuple[Json, bytes]:
         if host_of(address) in self.down:
             raise OSError(f"{address} does not answer")
+        if host_of(address) in self.starting:
+            raise OSError(f"{address} does not answer") from ConnectionRefusedError()
         if REQUESTS[code] in self.rejected:
             return {"code": 2, "remark": "busy"}, b""
         answer = self.answer(address, REQUESTS[code], fields or {}, body)
@@ -85,17 +104,49 @@ class FakeRocketMq(FakeNode):
             "notInSyncReplicas": [describe(host) for host in (1, 2, 3) if host not in self.in_sync],
         }
 
-    def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+    def answer_for_users(self, address: str, request: str, fields: Json, sent: Json) -> object:
+        users, acls = self.users[address], self.acls[address]
+        name, subject = fields.get("username", ""), fields.get("subject", "")
         match request:
+            case "create user":
+                users[name] = sent
+            case "delete user":
+                del users[name]
+                acls.pop(f"User:{name}", None)
+            case "put acl":
+                entries = {each["resource"]: each for each in sent["policies"][0]["entries"]}
+                acls[subject] = acls.get(subject, {}) | entries
+            case "delete acl":
+                del acls[subject][fields["resource"]]
+        listed = {
+            each: {"subject": each, "policies": [{"policyType": "Custom", "entries": list(rules.values())}]}
+            for each, rules in acls.items()
+        }
+        answers = {
+            "user": users.get(name),
+            "users": list(users.values()),
+            "acl": listed.get(subject),
+            "acls": list(listed.values()),
+        }
+        return answers.get(request)
+
+    def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        if request.endswith(("user", "users", "acl", "acls")):
+            return self.answer_for_users(address, request, fields, json.loads(body or "{}"))
+        match request:
+            case "settings" | "controller settings":
+                return b""
             case "controller":
                 return {"controllerLeaderAddress": address}
             case "replicas":
                 return {"replicasInfoTable": {group: self.describe_group(group) for group in self.groups}}
             case "routes":
-                return {"brokerAddrTable": {"a": {"brokerAddrs": {"0": address_of(self.master)}}}}
+                hosts = dict.fromkeys([self.master, *range(1, self.replicas + 1)])
+                return describe_routes({"a": [address_of(host) for host in hosts]})
             case "replication":
                 links = [
-                    {"addr": f"/{address_of(n)}", "slaveAckOffset": end} for n, end in self.copied.items()
+                    {"addr": f"/{address_of(n)}", "slaveAckOffset": end, "inSync": n in self.in_sync}
+                    for n, end in self.copied.items()
                 ]
                 is_master = host_of(address) == self.master
                 return {"master": is_master, "masterCommitLogMaxOffset": 100, "haConnectionInfo": links}
@@ -124,6 +175,7 @@ REQUESTS = {
     43: "offsets",
     45: "delay offsets",
     61: "timer",
+    104: "unregister",
     106: "routes",
     201: "groups",
     202: "bounds",
@@ -137,6 +189,8 @@ REQUESTS = {
     1005: "controller",
     1006: "replicas",
     1007: "epochs",
+    1009: "configure controller",
+    1010: "controller settings",
     1011: "forget group",
     1013: "take id",
     3001: "create user",
@@ -148,4 +202,5 @@ REQUESTS = {
     3007: "put acl",
     3008: "delete acl",
     3009: "acl",
+    3010: "acls",
 }

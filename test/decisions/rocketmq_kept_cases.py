@@ -63,22 +63,18 @@ class Edited(Broker):
     def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
         if request == "configure" and b"Permission" not in body:
             self.effects.append(body.decode())
-        if request == "topic":
-            return self.stored["topics"].get(fields["topic"])
         if request == "settings":
             return f"{self.properties}\nsecretKey=secret".encode()
         return super().answer(address, request, fields, body)
 
 
-def after(action: str, *versions: Json, password: str = "", **state: Any) -> Callable[[], Outcome]:
+def after(action: str, *versions: Json, **state: Any) -> Callable[[], Outcome]:
     """Deploys the first version of the code, changes the broker, and runs `action` with the last version."""
 
     def run() -> Outcome:
         broker = Edited()
         broker.deploy(versions[0])
         vars(broker).update(state)
-        if password:
-            broker.stored["users"]["app"]["password"] = password
         return broker.deploy(versions[-1], action)
 
     return run
@@ -120,7 +116,6 @@ CASES: list[Case] = [
         Outcome(0, f"kept\t{HOURS} of a on mq-1\t168\t24\tretentionHours: 168\t{REVERT}\n", []),
     ),
     ("an hour stays a string", after("drift", {}, properties="deleteWhen=08"), Ends(0, json.dumps("08"))),
-    ("no password is shown", after("drift", USER, password="other"), Outcome(0, "password\tuser app\n", [])),
     ("drift is unknown without a broker", after("drift", CODE, down=[1]), Ends(69, "no broker answers")),
     ("a degraded deploy leaves a raised retention", after(DEGRADED, CODE, properties=RAISED), UNCHANGED),
     (

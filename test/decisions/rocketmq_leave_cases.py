@@ -1,13 +1,14 @@
-from collections.abc import Callable
+import json
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from typing import Any
 
 from decision_table import Case
 from fake_node import Ends, Json, Outcome, locate
-from fake_rocketmq import FakeRocketMq, address_of
+from fake_rocketmq import FakeRocketMq, address_of, describe_routes
 
-COVERS = {"rocketmq-leave": "*", "rocketmq_unread": "*"}
-STOP = "stop writes on 1"
+COVERS = {"rocketmq-leave": "*", "rocketmq_unread": "*", "rocketmq_departure": "*"}
+STOP, STOP_ALL = "stop writes on 1", [f"stop writes on {host}" for host in (1, 2, 3)]
 HALF, REVIVE, DELAYS = "RMQ_SYS_TRANS_HALF_TOPIC", "rmq_sys_REVIVE_LOG_mq", "SCHEDULE_TOPIC_XXXX"
 PROBE = "cdktf-brokers-probe"
 
@@ -26,8 +27,18 @@ class Brokers(FakeRocketMq):
     settings: bytes = b"timerRocksDBEnable=false"
     # Changes of these fields, by the second at which they happen.
     later: dict[int, Json] = field(default_factory=dict)
+    # The brokers in the routes, by group.
+    registered: dict[str, list[str]] = field(default_factory=dict)
+    # The groups whose brokers do not run.
+    stopped: Collection[str] = ()
+
+    def list_fakes(self) -> dict[str, object]:
+        cluster = json.loads(self.configure()[0]["/etc/rocketmq/cluster.json"])
+        return super().list_fakes() | {"rocketmq_remoting.CLUSTER": cluster}
 
     def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        if any(address == address_of(host, group) for host in (1, 2, 3) for group in self.stopped):
+            raise OSError(f"{address} does not answer")
         vars(self).update(self.later.get(self.now, {}))
         if request == "max offset":
             return {"offset": self.ends[fields["topic"]][int(fields["queueId"])]}
@@ -42,6 +53,7 @@ class Brokers(FakeRocketMq):
         }
         answers = {
             "settings": self.settings,
+            "routes": self.registered and describe_routes(self.registered),
             "topics": {"topicConfigTable": topics},
             "min offset": {"offset": self.first_offset},
             "offsets": {"offsetTable": self.offsets_on_b if address == address_of(1, "b") else self.offsets},
@@ -67,16 +79,59 @@ def remove_orders(offsets: dict[str, dict[int, int]], **state: Any) -> Callable[
 
 
 def stays(messages: str) -> Ends:
-    return Ends(3, f"a takes no more messages, and has {messages}: consume them", STOP)
+    return Ends(3, f"a takes no more messages, and has {messages}: consume them", *STOP_ALL)
 
 
 def unread(count: int) -> Ends:
     return stays(f"{count} of topic orders for consumer group billing")
 
 
-LEAVES, READ = Ends(0, "", STOP), {0: 5, 1: 5}
+LEAVES, READ = Ends(0, "", *STOP_ALL), {0: 5, 1: 5}
 PROGRESS = {40 * step: {"offsets": {"orders@billing": {0: 5, 1: 2 + step}}} for step in (1, 2, 3)}
 NOT_IN_SYNC = Ends(3, "is in sync: deploy again")
+
+
+def declare(**groups: Collection[int]) -> str:
+    brokers = {group: {f"mq-{n}": address_of(n, group) for n in hosts} for group, hosts in groups.items()}
+    return "--declared=" + json.dumps(brokers, separators=(",", ":"))
+
+
+def revert_growth(arguments: str, hosts: Collection[int], **state: Any) -> Callable[[], Outcome]:
+    """The group b has an unread message, and is not in the files of the host."""
+    registered = {"b": [address_of(host, "b") for host in hosts]}
+    return leave(arguments, **{"controllers": 0, "registered": registered, "ends": {"orders": [1]}, **state})
+
+
+def retry(*changes: Json) -> Callable[[], Outcome]:
+    """Empties the group a, and tries again after each change."""
+
+    def run() -> Outcome:
+        brokers = Brokers(groups="ab")
+        for change in ({}, *changes):
+            vars(brokers).update({"now": 0, "effects": [], **change})
+            outcome = brokers.run("rocketmq-leave mq-1/a mq-2/a mq-3/a")
+        return outcome
+
+    return run
+
+
+def retry_without_entry(host: int) -> Outcome:
+    brokers = Brokers(groups="ab")
+    brokers.run("rocketmq-leave mq-1/a mq-2/a mq-3/a")
+    vars(brokers).update(effects=[], stopped="a")
+    brokers.acls[address_of(host, "b")].clear()
+    return brokers.run("rocketmq-leave mq-1/a mq-2/a mq-3/a")
+
+
+def empty_two_groups() -> Outcome:
+    brokers = Brokers(groups="abc", controllers=0)
+    brokers.run(f"rocketmq-leave {declare(c=[1, 2, 3])} mq-1/a mq-1/b")
+    vars(brokers).update(effects=[], stopped="ab")
+    return brokers.run(f"rocketmq-leave {declare(c=[1, 2, 3])} mq-1/a mq-1/b")
+
+
+A, STOPPED, SILENT = declare(a=[1, 2, 3]), {"stopped": "a"}, Ends(69, "does not answer")
+KEEPS_B = "b takes no more messages, and has 1 of topic orders"
 
 
 def read_progress() -> str:
@@ -179,6 +234,36 @@ CASES: list[Case] = [
         Ends(3, "count"),
     ),
     ("so does one whose master is down", remove(down=[1]), Ends(69, "does not answer")),
+    ("the retry of a killed shrink needs no broker of an emptied group", retry(STOPPED), Ends(0)),
+    ("nor does it wait for them again", retry({"settings": b"brokerPermission=4"}), Ends(0)),
+    ("unless they have taken messages since", retry({"ends": {"orders": [1]}}, STOPPED), SILENT),
+    ("or one remaining broker does not confirm it", lambda: retry_without_entry(2), SILENT),
+    ("emptying another group keeps that record", empty_two_groups, Ends(0)),
+    ("a stopped group that was never emptied stays", remove(**STOPPED), SILENT),
+    ("a remaining group must tell its consumers", remove(stopped="b"), SILENT),
+    (
+        "one that is already removed need not",
+        leave(f"{declare()} mq-3", groups="ab", stopped="b"),
+        Ends(69, "", *STOP_ALL),
+    ),
+    (
+        "a broker that is already removed does not count as staying",
+        leave(f"{declare(b=[1, 2, 3])} mq-1/a", groups="ab", in_sync=[1]),
+        LEAVES,
+    ),
+    (
+        "a reverted growth keeps the messages of its group",
+        revert_growth(f"{A} mq-2/b", [2]),
+        Ends(3, KEEPS_B, "stop writes on 2"),
+    ),
+    ("also on a host that is unknown", revert_growth(f"{A} mq-4", [4]), Ends(3, KEEPS_B, "stop writes on 4")),
+    (
+        "whichever other hosts leave",
+        revert_growth(f"{A} mq-4 mq-5/c", [4]),
+        Ends(3, KEEPS_B, "stop writes on 4"),
+    ),
+    ("but not if that group stays", revert_growth(f"{declare(a=[1, 2, 3], b=[4])} mq-5", [4]), Ends(0)),
+    ("or this call removes other brokers", revert_growth(f"{A} mq-4/c", [4]), Ends(0)),
     ("a slave leaves", leave("mq-3"), Ends(0)),
     ("a master hands over to a replica that stays", leave("mq-1 mq-2"), Ends(0, "", STOP, "elect 3")),
     ("the only replicas in sync stay", leave("mq-1 mq-2", in_sync=[1, 2]), NOT_IN_SYNC),

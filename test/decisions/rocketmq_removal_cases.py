@@ -5,15 +5,22 @@ from dataclasses import dataclass, field
 
 from decision_table import Case
 from fake_node import Ends, Json, Outcome, locate
-from fake_rocketmq import FakeRocketMq
+from fake_rocketmq import FakeRocketMq, address_of
 
 COVERS = {"rocketmq_ledger": "read remove remember", "ledger": "farewell left"}
 DECLARED, PREVIOUS = "/etc/rocketmq/declared.json", "/var/lib/rocketmq/former-declared.json"
+OWN_PASSWORD = "/var/lib/rocketmq/inner-password"
+SECRETS = {
+    "/etc/brokers/secrets/app": "secret",
+    "/etc/brokers/secrets/inner-password": "inner",
+    OWN_PASSWORD: "inner",
+}
+LEDGER = "User:cdktf-brokers-ledger"
 
 
 @dataclass
 class Broker(FakeRocketMq):
-    """A single broker that keeps its objects from one deploy to the next."""
+    """Brokers, by default one, that keep their objects from one deploy to the next."""
 
     replicas: int = 1
     controllers: int = 0
@@ -21,30 +28,27 @@ class Broker(FakeRocketMq):
 
     def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
         sent = json.loads(body) if body.startswith(b"{") else {}
-        topics, groups, users, rules = (self.stored[kind] for kind in ("topics", "groups", "users", "rules"))
+        topics, groups = self.stored["topics"], self.stored["groups"]
         match request:
             case "put topics":
                 topics.update({each["topicName"]: each for each in sent["topicConfigList"]})
             case "put groups":
                 groups.update({each["groupName"]: each for each in sent["groupConfigList"]})
-            case "create user":
-                users[sent["username"]] = sent
-            case "put acl":
-                rules.update({each["resource"]: each for each in sent["policies"][0]["entries"]})
-            case "delete acl":
-                del rules[fields["resource"]]
             case "delete topic" | "delete group" | "delete user":
                 self.effects.append(f"{request} {next(iter(fields.values()))}")
+        if request in ("routes", "controller", "replicas") or request.endswith(
+            ("user", "users", "acl", "acls")
+        ):
+            return super().answer(address, request, fields, body)
         return {
             "topics": {"topicConfigTable": topics},
             "groups": {"subscriptionGroupTable": groups},
-            "users": list(users.values()),
-            "user": users.get(fields.get("username", "")),
-            "acl": {"policies": [{"policyType": "Custom", "entries": list(rules.values())}]},
+            "topic": topics.get(fields.get("topic", "")),
         }.get(request)
 
     def deploy(self, declared: Json, action: str = "") -> Outcome:
-        self.files = {**self.files, DECLARED: render(declared), "/etc/brokers/secrets/app": "secret"}
+        self.files = {**SECRETS, **self.files, DECLARED: render(declared)}
+        self.now = 0
         return self.run(f"rocketmq-joined {action}")
 
 
@@ -63,7 +67,7 @@ def deploy(*versions: Json) -> Callable[[], Outcome]:
 def remove_after_upgrade() -> Outcome:
     broker = Broker({"/var/lib/rocketmq/": ""})
     broker.deploy(DELETED | USER, "remember")
-    broker.stored["users"]["app"] = {"username": "app"}
+    broker.users[address_of(1)]["app"] = {"username": "app", "password": "", "userType": "", "userStatus": ""}
     assert locate(PREVIOUS).read_text() == ""
     return broker.deploy({})
 
@@ -71,9 +75,9 @@ def remove_after_upgrade() -> Outcome:
 def remove_with_both_policies() -> Outcome:
     broker = Broker()
     broker.deploy(TOPIC)
-    retained = dict(broker.stored["rules"])
+    retained = dict(broker.acls[address_of(1)][LEDGER])
     broker.deploy(DELETED)
-    broker.stored["rules"] |= retained
+    broker.acls[address_of(1)][LEDGER] |= retained
     return broker.deploy({})
 
 

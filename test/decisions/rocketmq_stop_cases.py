@@ -6,11 +6,24 @@ from fake_node import Ends, Outcome
 from fake_rocketmq import FakeRocketMq
 
 COVERS = {
-    "rocketmq-node": "may_stop hand_over leads",
+    "rocketmq-node": "may_stop list_synced assert_writes_go_on hand_over leads",
     "rocketmq_remoting": "copied_to master_of leader copies elect",
 }
 YES, ALONE, NO_MAJORITY = Ends(0), Ends(75, "of a is in sync"), Ends(75, "lose their majority")
 STOP = "stop writes on 1"
+
+
+class Sharing(FakeRocketMq):
+    def list_fakes(self) -> dict[str, object]:
+        return super().list_fakes() | {"subprocess.call": lambda words: self.effects.append(words[-1])}
+
+
+def require(name: str, count: int) -> dict[str, str]:
+    return {"/run/rocketmq/broker.conf": f"{name}={count}\n"}
+
+
+TWO, NEEDS_TWO = require("minInSyncReplicas", 2), Ends(75, "needs 2 replicas in sync")
+SYNC = {"controllers": 0, "files": require("inSyncReplicas", 2)}
 
 
 def run(action: str, **state: Any) -> Callable[[], Outcome]:
@@ -33,6 +46,22 @@ CASES: list[Case] = [
     ("nor if none is connected", may_stop(controllers=0, copied={}), ALONE),
     ("another host is not its slave", may_stop(controllers=0, replicas=2, copied={3: 100}), ALONE),
     ("the slave of a fixed master stops", may_stop(host=2, controllers=0, copied={}), YES),
+    ("one of three stops if two are required", may_stop(files=TWO), YES),
+    ("one of the last two does not", may_stop(files=TWO, in_sync=[1, 2]), NEEDS_TWO),
+    ("the replica that is behind does", may_stop(host=3, files=TWO, in_sync=[1, 2]), YES),
+    (
+        "so does one of two replicas, since none would ever",
+        may_stop(files=TWO, replicas=2, in_sync=[1, 2]),
+        YES,
+    ),
+    (
+        "the last slave in sync with a fixed master stays",
+        may_stop(host=2, **SYNC, copied={2: 100}),
+        NEEDS_TWO,
+    ),
+    ("unless that master is down", may_stop(host=2, **SYNC, down=[1]), YES),
+    ("one of two such slaves stops", may_stop(host=2, **SYNC), YES),
+    ("and so does their master", may_stop(**SYNC, copied={2: 100}), YES),
     ("a controller stops beside two others", may_stop(role="name-server", in_sync=[1]), YES),
     ("not beside one", may_stop(role="name-server", down=[3]), NO_MAJORITY),
     ("a single controller stops", may_stop(role="name-server", controllers=1), YES),
@@ -49,8 +78,18 @@ CASES: list[Case] = [
         run("hand-over", in_sync=[1, 3], catching_up=[2]),
         Ends(1, "timed out", STOP, "allow writes on 1"),
     ),
+    (
+        "or if the replica only counts as in sync",
+        run("hand-over", copied={2: 99}),
+        Ends(1, "mq-2 has all messages", STOP, "allow writes on 1"),
+    ),
     ("a slave has nothing to hand over", run("hand-over", host=2), YES),
     ("nor has a fixed master", run("hand-over", controllers=0), YES),
+    (
+        "but each passes on its lockouts",
+        lambda: Sharing(host=2).run("rocketmq-node hand-over"),
+        Ends(0, "", "share"),
+    ),
     ("the master leads", run("leads"), YES),
     ("a slave does not", run("leads", host=2), Ends(1)),
 ]

@@ -113,6 +113,7 @@ describe('a RocketMqCluster', () => {
     const declared = JSON.parse(file(spec(), 'mq-1', 'name-server', 'declared.json')) as object;
     expect(declared).toEqual({
       retention: { deleteWhen: '04' },
+      durability: expect.objectContaining({ allAckInSyncStateSet: 'true' }) as unknown,
       users: [
         { name: 'administrator', kind: 'Super', secret: 'user-administrator', rules: [] },
         {

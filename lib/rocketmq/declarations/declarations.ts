@@ -24,6 +24,12 @@ interface User extends Login {
   readonly kind: 'Super' | 'Normal';
 }
 
+/** The broker properties that the nodes compare with the running brokers. */
+interface ComparedSettings {
+  readonly retention: Readonly<Record<string, string>>;
+  readonly durability: Readonly<Record<string, string | null>>;
+}
+
 interface Permissions {
   readonly user: string;
   readonly rules: readonly AclRule[];
@@ -136,7 +142,7 @@ export class RocketMqDeclarations {
    * Renders all declarations as JSON for the nodes.
    * @throws ValidationError for a rule of a user who is not declared, and for two rules on one resource
    */
-  public render(retention: Readonly<Record<string, string>>): string {
+  public render(settings: ComparedSettings): string {
     const users = [...this.users.values()].map(({ name, kind }) => ({
       name,
       kind,
@@ -154,7 +160,7 @@ export class RocketMqDeclarations {
       users,
       topics: [...this.topics.values()],
       consumerGroups: [...this.consumerGroups.values()],
-      retention,
+      ...settings,
     };
     return `${JSON.stringify(declared, null, 2)}\n`;
   }

@@ -21,6 +21,11 @@ for file in /etc/rocketmq/*.conf /etc/rocketmq/proxy.json; do
   install -o rocketmq -g rocketmq -m 0600 /dev/null "$copy"
   sed "s/@inner@/$inner/" "$file" >"$copy"
 done
+# A broker shows this line among its settings. It can return only to the flush type that it started with.
+if [[ $ROLE == broker ]]; then
+  flush=$(sed -n 's/^flushDiskType=\(A\?SYNC_FLUSH\).*/\1/p' /run/rocketmq/broker.conf)
+  echo "startedFlushDiskType=${flush:-ASYNC_FLUSH}" >>/run/rocketmq/broker.conf
+fi
 
 # A broker keeps 4 MiB for each of its hundred threads that has ever written a message.
 # It rejects messages once these buffers reach Java's limit.
@@ -69,6 +74,9 @@ done
 
 echo $$ >/run/rocketmq/pid
 [[ $ROLE != proxy ]] || (until [[ -x $writes ]] && $writes watch; do sleep 5; done &)
+# A new machine gets this script from its first deploy.
+lockouts=/opt/brokers/bin/rocketmq-lockouts
+[[ $ROLE != broker ]] || (until [[ -x $lockouts ]] && $lockouts fetch; do sleep 5; done &)
 export HOME=$data
 cd "$data"
 # A server that rejoined after losing its disk gets the cluster id back.

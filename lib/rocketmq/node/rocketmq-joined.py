@@ -2,8 +2,10 @@
 # rocketmq-joined [degraded HOST...|drift|remember]
 # Completes a cluster once all its servers run. Creates users, rules, topics and consumer groups on every
 # broker, and removes what has left the code. Spreads the masters over the hosts, and sends a message through
-# each group. Runs on one host. Running it twice changes nothing.
-#   degraded   applies users, rules, the retention, and the settings of existing topics and groups to the running brokers
+# each group. Reverts the servers' members and durability settings.
+# Runs on one host. Running it twice changes nothing. With ONLY_USERS, it applies only users.
+#   degraded   applies users, rules, the retention, and the settings of existing topics and groups to the running brokers,
+#              and reverts the manual changes that cut a broker off from the other servers
 #   drift      only prints how the brokers differ from the declarations
 #   remember   starts the ledger of a cluster that an earlier release has deployed
 import json, os, re, sys, time
@@ -12,15 +14,23 @@ from concurrent.futures import ThreadPoolExecutor
 sys.dont_write_bytecode = True
 import drift_lines
 import ledger
+import rocketmq_declared_users as declared_users
+import rocketmq_departure as departure
+import rocketmq_durability as durability
+import rocketmq_inner_user as inner_user
 import rocketmq_ledger
+import rocketmq_members as members
 import rocketmq_remoting as remoting
 import rocketmq_retention_drift as retention
 import rocketmq_users as users
+from rocketmq_fixes import fix_all
 from rocketmq_retention import HOURS
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 DECLARED = json.load(open('/etc/rocketmq/declared.json'))
-RETENTION = DECLARED.get('retention', {})
+RETENTION, DURABILITY = DECLARED.get('retention', {}), DECLARED.get('durability', {})
+# The password of a new user arrives at this host's turn in the roll-out.
+USERS = [user for user in DECLARED['users'] if os.path.exists(remoting.SECRETS + user['secret'])]
 
 TOPICS, GROUPS, PROVIDE_TOPICS, PROVIDE_GROUPS, SEND = 21, 201, 18, 225, 10
 # Each deploy writes once to this topic.
@@ -138,14 +148,22 @@ def provide(address, inner):
   users.forget_former_inner_users(address, inner)
 
 def provide_users(brokers: list[str], entries: set[ledger.Entry]) -> bool:
-  """Returns whether a user has lost a permission."""
-  unrotated = drift_lines.list_unrotated(DECLARED['users'])
-  reverted = [line for address in brokers for user in unrotated for line in users.find_changed_password(address, user)]
+  """Returns whether a user has changed that the proxies may have in their caches."""
   side_by_side(lambda address: rocketmq_ledger.enter(address, entries), brokers)
-  narrowed = side_by_side(lambda address: any([users.provide(address, user) for user in DECLARED['users']]), brokers)
-  drift_lines.record_passwords(DECLARED['users'])
-  ledger.tell(reverted)
-  return any(narrowed)
+  return declared_users.provide(brokers, USERS, [user['name'] for user in DECLARED['users']])
+
+def provide_only_users(brokers: list[str]) -> None:
+  if provide_users(brokers, {entry for entry in rocketmq_ledger.entries_of(DECLARED) if entry.kind == 'user'}):
+    time.sleep(CACHE_SECONDS)
+
+def provide_members(brokers: list[str]) -> None:
+  """The members come first, since a broker's role depends on what the controllers know."""
+  ledger.tell(fix_all(members.compare(brokers)))
+  members.forget_former_ids()
+  settings = list(durability.compare(brokers, DURABILITY))
+  ledger.tell(fix_all(settings))
+  if settings:
+    members.await_routes()
 
 def provide_retention(address: str) -> None:
   """A restart applies a changed retention too, but has to wait while another host is unhealthy."""
@@ -155,13 +173,19 @@ def provide_retention(address: str) -> None:
   rocketmq_ledger.record_hours(address, hours)
 
 def complete():
+  departure.end_previous_command()
   inner = remoting.take_password()
+  brokers, entries = remoting.brokers(), rocketmq_ledger.entries_of(DECLARED)
+  if drift_lines.read_only_users():
+    return provide_only_users(brokers)
+  ledger.tell(inner_user.restore(brokers, USERS))
+  departure.forget_emptied(brokers)
+  provide_members(brokers)
   if CLUSTER['controllers']:
     spread_masters()
-  brokers, entries = remoting.brokers(), rocketmq_ledger.entries_of(DECLARED)
   entered = rocketmq_ledger.read(brokers)
   side_by_side(lambda address: provide(address, inner), brokers)
-  narrowed = provide_users(brokers, entered | entries)
+  is_cached = provide_users(brokers, entered | entries)
   for address in brokers:
     provide_retention(address)
   provide_all(brokers, topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
@@ -172,7 +196,7 @@ def complete():
     if entry.policy == ledger.DELETE:
       rocketmq_ledger.remove(entry, entries)
   ledger.tell('removed user ' + entry.name if entry.kind == 'user' else entry.farewell() for entry in left)
-  if narrowed or any(entry.kind == 'user' for entry in left):
+  if is_cached or any(entry.kind == 'user' for entry in left):
     time.sleep(CACHE_SECONDS)
   side_by_side(lambda address: rocketmq_ledger.strike_others(address, entries), brokers)
   for group in CLUSTER['groups']:
@@ -195,13 +219,17 @@ def list_running() -> list[str]:
 def apply_degraded() -> None:
   """Includes the running brokers of unhealthy hosts, since proxies authenticate clients at any broker."""
   brokers, entries = list_running(), rocketmq_ledger.entries_of(DECLARED)
+  if drift_lines.read_only_users():
+    return provide_only_users(brokers)
+  ledger.tell(inner_user.restore(brokers, USERS))
   if not any(remoting.topic_on(address, PROBE['name']) for address in brokers):
     return
+  # Durability settings stay, since a lower one may be what lets a group work without its missing replica.
+  ledger.tell(fix_all(durability.find_missing_servers(brokers)))
+  ledger.tell(fix_all(members.find_forgotten(brokers, members.read_records())))
   entered = rocketmq_ledger.read(brokers)
-  # The password of a new user arrives at this host's turn in the roll-out.
-  DECLARED['users'] = [user for user in DECLARED['users'] if os.path.exists(remoting.SECRETS + user['secret'])]
-  before = [line for address in brokers for line in differences(address)]
-  narrowed = provide_users(brokers, entered | entries)
+  before = list_differences(brokers)
+  is_cached = provide_users(brokers, entered | entries)
   # Their entries stay, so that the next complete deploy removes them from the other brokers too.
   removed = [entry.name for entry in ledger.left(entered, entries) if entry.kind == 'user']
   for address in brokers:
@@ -213,15 +241,16 @@ def apply_degraded() -> None:
       (DECLARED['consumerGroups'], wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')]:
     existing = {name for address in brokers for name in remoting.command(address, read, {})[table]}
     provide_all(brokers, [each for each in declared if each['name'] in existing], wanted, read, table, write, listed)
-  after = {line for address in brokers for line in differences(address)}
+  after = set(list_differences(brokers))
   ledger.tell(['removed user ' + name for name in removed]
     + ['fixed: ' + line for line in before if line not in after and not line.startswith('password\t')])
-  if narrowed or removed:
+  if is_cached or removed:
     time.sleep(CACHE_SECONDS)
 
+def list_differences(brokers: list[str]) -> list[str]:
+  return declared_users.compare(brokers, USERS)[1] + [line for address in brokers for line in differences(address)]
+
 def differences(address):
-  for user in DECLARED['users']:
-    yield from users.differences(address, user)
   for kind, declared, wanted, code, table in [
       ('topic', DECLARED['topics'], wanted_topic, TOPICS, 'topicConfigTable'),
       ('consumer group', DECLARED['consumerGroups'], wanted_group, GROUPS, 'subscriptionGroupTable')]:
@@ -238,13 +267,28 @@ def differences(address):
 
 def drift():
   """Leaves a broker that is down to the status of its host."""
-  lines, all_kept = [], []
-  for address in list_running():
+  running, all_kept = list_running(), []
+  rejecting = inner_user.compare(running, USERS)
+  brokers = [address for address in running if address not in rejecting]
+  locked, lines = declared_users.compare(brokers, USERS)
+  name_servers = CLUSTER['nameServers']
+  down = [host for host, runs in zip(name_servers, side_by_side(remoting.listens, name_servers.values())) if not runs]
+  of_servers = [*members.compare(brokers, down), *durability.compare(brokers, DURABILITY, down)]
+  lines = [*rejecting.values(), *(each.line for each in of_servers), *lines]
+  for address in brokers:
     kept, differing = retention.compare(address, RETENTION)
     lines += [*differences(address), *retention.describe_differing(address, differing, RETENTION)]
     all_kept += retention.describe_kept(address, kept, RETENTION)
   ledger.tell(lines)
   drift_lines.print_kept(all_kept)
+  for line in locked:
+    print(line)
 
-ACTIONS = {'': complete, 'degraded': apply_degraded, 'drift': drift, 'remember': rocketmq_ledger.remember}
+def remember() -> None:
+  rocketmq_ledger.remember()
+  # Only the declarations of earlier releases lack this key.
+  if 'durability' not in DECLARED:
+    declared_users.remember(USERS)
+
+ACTIONS = {'': complete, 'degraded': apply_degraded, 'drift': drift, 'remember': remember}
 remoting.main(ACTIONS[''.join(sys.argv[1:2])])

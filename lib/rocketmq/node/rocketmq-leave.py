@@ -1,18 +1,23 @@
 #!/usr/bin/env python3
-# rocketmq-leave HOST... or HOST/BROKER...
+# rocketmq-leave [--declared=JSON] HOST... or HOST/BROKER...
 # Prepares the cluster for losing hosts, or brokers of remaining hosts. A group that leaves entirely stops
 # taking messages and must become empty. Its consumers get time for as long as they make progress. In any
 # other group, a complete copy stays and leads.
 # Running it twice changes nothing. Exits 3 if something would be lost.
-import contextlib, functools, sys, time
+# JSON has the brokers that the code declares, like `groups` in cluster.json. That file is not up to date: it
+# may lack the brokers of an interrupted growth, and have those that an interrupted shrink has removed.
+import contextlib, functools, json, sys, time
 
 sys.dont_write_bytecode = True
+import rocketmq_departure as departure
 import rocketmq_remoting as remoting
 from rocketmq_unread import Offsets, count_unread
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 ALL_TOPICS, ALL_OFFSETS, HIGHEST, LOWEST, TIMED, LEVELS = 21, 43, 30, 31, 61, 45
 STAYS = 3
+LEAVING = [word for word in sys.argv[1:] if not word.startswith('--declared=')]
+DECLARED = next((json.loads(word.partition('=')[2]) for word in sys.argv[1:] if word not in LEAVING), CLUSTER['groups'])
 # Holds messages that wait for a retry or a delay level: level 1 in queue 0, and so on.
 WAITING = 'SCHEDULE_TOPIC_XXXX'
 # The servers' own topics, apart from the topics that begin with rmq_sys_.
@@ -67,15 +72,42 @@ def record_progress(group: str, left: int, most: int) -> int:
     remoting.REASON.with_name('leaving').write_text(f'{group} {most - left} {most}')
   return most
 
-def empty(group):
-  master = remoting.master_of(group)
-  settings = remoting.read_settings(master).splitlines()
+def read_subscriptions(group: str, staying: dict[str, list[str]]) -> Offsets:
+  """A consumer group that has read a topic only from other brokers has no offsets on this one."""
+  keys = []
+  for other in staying.keys() - {group}:
+    try:
+      keys += read_offsets(remoting.master_of(other))
+    except (OSError, Trouble):
+      # An interrupted shrink may have stopped a group that leaves too.
+      if staying[other]:
+        raise
+  return {key: {} for key in keys}
+
+def empty(group, staying):
+  remaining = [address for addresses in staying.values() for address in addresses]
+  try:
+    master = remoting.master_of(group)
+    settings = remoting.read_settings(master).splitlines()
+  except (OSError, Trouble):
+    if departure.is_emptied(remaining, group):
+      return
+    raise
+  if b'brokerPermission=4' not in settings:
+    for address in remaining:
+      with contextlib.suppress(OSError):
+        departure.forget_emptied([address], [group])
+  elif departure.is_emptied(remaining, group):
+    return
   if b'popConsumerKVServiceEnable=true' in settings:
     raise Trouble(f'{group} cannot count unacknowledged messages with popConsumerKVServiceEnable: deploy the former '
       'groups without it, keep popConsumerKVServiceInit, wait out the longest invisible time, and lower groups then', STAYS)
-  # A consumer group that has read a topic only from other brokers has no offsets on this one.
-  subscriptions = {key: {} for other in CLUSTER['groups'] if other != group for key in read_offsets(remoting.master_of(other))}
+  subscriptions = read_subscriptions(group, staying)
   remoting.configure(master, 'brokerPermission=4')
+  # The controllers elect a slave if the master stops first.
+  for slave in sorted(set(remoting.members(group).values()) - {master}) if CLUSTER['controllers'] else []:
+    with contextlib.suppress(OSError):
+      remoting.configure(slave, 'brokerPermission=4')
   left, since, most = None, time.monotonic(), 0
   while True:
     now = left_in(master, settings, subscriptions)
@@ -83,7 +115,7 @@ def empty(group):
     if now != left:
       left, since = now, time.monotonic()
     if not left and time.monotonic() - since > SETTLED:
-      return
+      return departure.record_emptied(remaining, group)
     if left and time.monotonic() - since > (TAKEN_PATIENCE if list(left) == [TAKEN] else PATIENCE):
       # Taken messages get no count, since the broker has more records than messages.
       counts = ', '.join(what if what == TAKEN else '%d %s' % (count, what) for what, count in sorted(left.items()))
@@ -102,14 +134,34 @@ def keep(group, staying):
   if CLUSTER['controllers'] and master not in staying:
     remoting.hand_over(group, able[0])
 
+def add_registered() -> None:
+  """Adds the brokers of an interrupted growth, which already take messages. An unknown host is named by its broker."""
+  for name_server in CLUSTER['nameServers'].values():
+    for group, brokers in remoting.list_registered(name_server).items():
+      hosts = {address: host for host, address in DECLARED.get(group, {}).items()}
+      members = CLUSTER['groups'].setdefault(group, {})
+      for _, address in sorted(brokers.items()):
+        if address not in members.values():
+          members.setdefault(hosts.get(address, remoting.host_of(address)), address)
+
+def is_named(host: str, group: str) -> bool:
+  """Whether this call removes a broker. One on an unknown host may be on any unknown host that leaves."""
+  if host in CLUSTER['hosts'] or host in DECLARED.get(group, {}):
+    return host in LEAVING or f'{host}/{group}' in LEAVING
+  unknown = [word.partition('/') for word in LEAVING if word.partition('/')[0] not in CLUSTER['hosts']]
+  return any(service in ('', group) for _, _, service in unknown)
+
 def leave():
+  departure.end_previous_command()
   remoting.take_password()
-  for group in CLUSTER['groups']:
-    members = remoting.members(group)
-    staying = [address for host, address in members.items() if host not in sys.argv and '%s/%s' % (host, group) not in sys.argv]
-    if not staying:
-      empty(group)
-    elif len(staying) < len(members):
-      keep(group, staying)
+  add_registered()
+  staying = {group: [address for host, address in members.items() if host in DECLARED.get(group, {}) and not is_named(host, group)]
+    for group, members in CLUSTER['groups'].items()}
+  for group, members in CLUSTER['groups'].items():
+    if any(is_named(host, group) for host in members):
+      if staying[group]:
+        keep(group, staying[group])
+      else:
+        empty(group, staying)
 
 remoting.main(leave)

@@ -3,13 +3,14 @@
 # Answers a roll-out for the server in this container. The server's role is in the environment.
 #   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when the server serves
 #   may-stop    exits 0 when a stop loses nothing; 75 means ask again
-#   hand-over   makes another broker the master before this broker stops
+#   hand-over   passes on locked-out users, and makes another broker the master before this broker stops
 #   leads       exits 0 for the master of a group
 #   readmit     restarts a broker whose group must be made known to the controllers again
 #   lead        lets a waiting broker lead with all that is left, after its group's last master lost its disk
 #   discard --lose-messages   lets a waiting broker erase messages that its master has lost
 #   describe    prints the software, its release and its role
 import argparse, glob, os, signal, subprocess, sys, time
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 import rocketmq_remoting as remoting
@@ -20,6 +21,9 @@ ROLE = os.environ['ROLE']
 GROUP = os.environ.get('BROKER_GROUP', '')
 PORT = int(os.environ['PORT'])
 CONTROLLERS = CLUSTER['controllers']
+INSTALLED, RUNNING = Path('/etc/rocketmq/broker.conf'), Path('/run/rocketmq/broker.conf')
+# Exists while a server has yet to restart for its installed files.
+UNAPPLIED = Path('/run/brokers/unapplied')
 
 def own_address():
   return remoting.members(GROUP)[HOST]
@@ -27,8 +31,31 @@ def own_address():
 def listens():
   return remoting.listens('%s:%d' % (CLUSTER['hosts'][HOST], PORT))
 
+def read_setting(path: Path, name: str) -> str:
+  """A running broker writes its changes to RUNNING."""
+  return remoting.parse_settings(path.read_bytes() if path.exists() else b'').get(name, '')
+
+def registers_at(address: str, name_server: str) -> bool:
+  """A broker learns of a new host's name server only at its turn in the deploy."""
+  try:
+    _, body = remoting.ask(address, remoting.SETTINGS, signed=True)
+  except OSError:
+    return False
+  return name_server in remoting.parse_settings(body).get('namesrvAddr', '').split(';')
+
+def assert_knows_brokers(without: list[str]) -> None:
+  """A name server starts without routes. Brokers that no other name server knows have a problem of their own."""
+  own = CLUSTER['nameServers'][HOST]
+  missing = set(remoting.brokers()) - remoting.find_registered(own)
+  missing = {address for address in missing if remoting.host_of(address) not in without}
+  for host, other in CLUSTER['nameServers'].items():
+    for address in sorted(missing & remoting.find_registered(other)) if missing and host not in without else []:
+      if registers_at(address, own):
+        raise Trouble('this name server has no route to %s yet' % remoting.group_of(address), cause='waiting')
+
 def serve_names(without):
   remoting.told('%s:%d' % (CLUSTER['hosts'][HOST], PORT), remoting.CLUSTER_INFO)
+  assert_knows_brokers(without)
   if HOST in CONTROLLERS:
     remoting.told(CONTROLLERS[HOST], remoting.CONTROLLER_INFO)
     remoting.controller(without)
@@ -52,22 +79,46 @@ def standing(without=()):
   if remoting.is_known(info, own, epoch) and not is_awaited(without):
     return info
 
-def lags_behind(master, without):
+def is_starting(failure: Exception) -> bool:
+  """The host of a server that is starting refuses connections, and its own status says why."""
+  return isinstance(failure.__cause__, ConnectionRefusedError)
+
+def lags_behind(master, without, is_waiting):
   """A slave that cannot copy from a master that answers has a problem of its own, even if that host is excluded."""
   try:
     return not remoting.copied_to(GROUP, own_address())
-  except (OSError, Trouble):
-    if remoting.host_of(master) not in without:
+  except (OSError, Trouble) as failure:
+    if remoting.host_of(master) not in without and (is_waiting or not is_starting(failure)):
       raise
     return False
 
-def serve_messages(without):
+def explain_missing_route(host: str) -> Exception | None:
+  try:
+    if own_address() not in remoting.registered(CLUSTER['nameServers'][host], GROUP).values():
+      return Trouble('%s is not registered at the name server of %s yet' % (GROUP, host), cause='waiting')
+  except OSError as failure:
+    if not is_starting(failure):
+      raise
+    return failure
+  return None
+
+def assert_registered(without: list[str], is_waiting: bool) -> None:
+  """A roll-out waits for all name servers. Otherwise one is enough, and one that lacks this broker says so."""
+  installed, running = (set(read_setting(path, 'namesrvAddr').split(';')) for path in (INSTALLED, RUNNING))
+  if installed - running and not UNAPPLIED.exists():
+    raise Trouble('namesrvAddr of %s was changed by hand, and lacks a name server' % GROUP, cause='cut-off')
+  answers = [explain_missing_route(host) for host in CLUSTER['nameServers'] if host not in without]
+  failures = [each for each in answers if each]
+  if failures and (is_waiting or failures == answers):
+    raise failures[0]
+
+def serve_messages(without, is_waiting):
   own = own_address()
-  for host, name_server in CLUSTER['nameServers'].items():
-    if host not in without and own not in remoting.registered(name_server, GROUP).values():
-      raise Trouble('%s is not registered at the name server of %s yet' % (GROUP, host), cause='waiting')
+  assert_registered(without, is_waiting)
   if CONTROLLERS:
     info = standing(without)
+    if not info and remoting.is_forgotten(remoting.replicas(GROUP, without), own):
+      raise Trouble('the controllers do not know this replica of %s' % GROUP, cause='cut-off')
     if not info:
       raise Trouble('the controllers know too little of %s to elect a master: '
         'to restart this copy without loss, run %s readmit' % (GROUP, remoting.NODE), cause='needs-recovery')
@@ -76,10 +127,10 @@ def serve_messages(without):
       raise Trouble('this copy of %s still lacks messages' % GROUP, cause='waiting')
     return
   master = remoting.master_of(GROUP)
-  if own != master and lags_behind(master, without):
+  if own != master and lags_behind(master, without, is_waiting):
     raise Trouble('this slave of %s still lacks messages' % GROUP, cause='waiting')
 
-def serve(without):
+def serve(without, is_waiting):
   if not listens():
     reason = remoting.text_if_any(remoting.REASON)
     cause = (remoting.text_if_any(remoting.CAUSE) or 'waiting') if reason else 'starting'
@@ -88,7 +139,7 @@ def serve(without):
   if ROLE == 'name-server':
     serve_names(without)
   if ROLE == 'broker':
-    serve_messages(without)
+    serve_messages(without, is_waiting)
     full = remoting.text_if_any(remoting.FULL)
     if full and 'IGNORE_ALARMS' not in os.environ:
       raise Trouble(full, cause='disk-full')
@@ -122,11 +173,30 @@ def find_cause(failure: Exception) -> str:
 
 def ready(options):
   try:
-    patiently(options, lambda: serve(options.without + moved()))
+    patiently(options, lambda: serve(options.without + moved(), options.wait > 0))
   except (OSError, Trouble) as failure:
     if options.explain:
       print('cause:', find_cause(failure), file=sys.stderr)
     raise
+
+def list_synced(addresses: list[str]) -> list[str]:
+  """Picks the brokers that have all messages. A fixed master that is down counts, since it has them too."""
+  if CONTROLLERS:
+    alive = remoting.addresses([each for each in remoting.copies(GROUP)['inSyncReplicas'] if each.get('alive')])
+    return [address for address in addresses if address in alive]
+  master = remoting.master_of(GROUP)
+  return [address for address in addresses if address == master or remoting.copied_to(GROUP, address)]
+
+def assert_writes_go_on(own: str, others: list[str]) -> None:
+  """Fails if the group confirms messages now, and would without this broker if all its replicas were in sync."""
+  needed = read_setting(RUNNING, 'minInSyncReplicas' if CONTROLLERS else 'inSyncReplicas')
+  if not needed.isdecimal() or not 1 < int(needed) <= len(others):
+    return
+  if not CONTROLLERS and (own == remoting.master_of(GROUP) or not remoting.listens(remoting.master_of(GROUP))):
+    return
+  synced = list_synced([own, *others])
+  if own in synced and len(synced) == int(needed):
+    raise Trouble('%s needs %s replicas in sync to take messages, and has no more than that' % (GROUP, needed), 75)
 
 def may_stop(_):
   if not listens():
@@ -149,8 +219,11 @@ def may_stop(_):
       address for address in others if own != remoting.master_of(GROUP) or remoting.copied_to(GROUP, address)]
     if not any(address in synced for address in others):
       raise Trouble('no other copy of %s is in sync' % GROUP, 75)
+    assert_writes_go_on(own, others)
 
 def hand_over(_):
+  if ROLE == 'broker':
+    subprocess.call(['/opt/brokers/bin/rocketmq-lockouts', 'share'])
   if ROLE == 'broker' and CONTROLLERS and len(remoting.members(GROUP)) > 1 and remoting.master_of(GROUP) == own_address():
     remoting.hand_over(GROUP)
 

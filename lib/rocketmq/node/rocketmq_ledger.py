@@ -13,10 +13,12 @@ import ledger
 import rocketmq_remoting as remoting
 import rocketmq_users as users
 from ledger import DELETE, RETAIN, Entry
+from rocketmq_access import Rules
 from rocketmq_remoting import CLUSTER, Told, Trouble, command
 
 OWNER = 'cdktf-brokers-ledger'
-RETENTION = 'retention'
+# The kinds of entries that describe no managed object.
+RETENTION, FINGERPRINT, EMPTIED = 'retention', 'fingerprint', 'emptied'
 DECLARED = Path('/etc/rocketmq/declared.json')
 # The declarations of a release that kept no such record. Emptied once the brokers have stored them.
 PREVIOUS = Path('/var/lib/rocketmq/former-declared.json')
@@ -27,11 +29,14 @@ def entries_of(declared: Told) -> set[Entry]:
     | ledger.entries_of('topic', declared['topics'])
     | ledger.entries_of('consumer-group', declared['consumerGroups']))
 
+def parse(rules: Rules) -> set[Entry]:
+  return {Entry.of(resource.removeprefix('Topic:')) for resource in rules}
+
 def read_all(address: str) -> set[Entry]:
-  return {Entry.of(resource.removeprefix('Topic:')) for resource in users.rules_on(address, OWNER)}
+  return parse(users.rules_on(address, OWNER))
 
 def entries_on(address: str) -> set[Entry]:
-  return {entry for entry in read_all(address) if entry.kind != RETENTION}
+  return {entry for entry in read_all(address) if entry.kind not in (RETENTION, FINGERPRINT, EMPTIED)}
 
 def read_hours(address: str) -> set[str]:
   """Returns the retention of the last deploy that reached a broker. A killed deploy may leave two."""
@@ -39,8 +44,7 @@ def read_hours(address: str) -> set[str]:
 
 def record_hours(address: str, hours: str) -> None:
   enter(address, {Entry(RETAIN, RETENTION, hours)})
-  outdated = [Entry(RETAIN, RETENTION, each) for each in read_hours(address) - {hours}]
-  users.drop_rules(address, OWNER, [f'Topic:{entry}' for entry in outdated])
+  strike(address, {Entry(RETAIN, RETENTION, each) for each in read_hours(address) - {hours}})
 
 def read(addresses: Iterable[str]) -> set[Entry]:
   """Joins the entries of all brokers, since a killed deploy may have reached only some."""
@@ -53,12 +57,15 @@ def read(addresses: Iterable[str]) -> set[Entry]:
 def enter(address: str, entries: set[Entry]) -> None:
   if not remoting.found(address, remoting.GET_USER, {'username': OWNER}):
     remoting.provide_user(address, OWNER, secrets.token_hex(24), 'Normal')
-  rules: users.Rules = {f'Topic:{entry}': (['Get'], 'Deny', []) for entry in entries}
+  rules: Rules = {f'Topic:{entry}': (['Get'], 'Deny', []) for entry in entries}
   users.add_rules(address, OWNER, rules, users.rules_on(address, OWNER))
 
-def strike_others(address: str, entries: set[Entry]) -> None:
+def strike(address: str, entries: set[Entry]) -> None:
   """Removes `delete` entries first, so that one never outlives a `retain` entry that overrules it."""
-  users.drop_rules(address, OWNER, [f'Topic:{entry}' for entry in sorted(entries_on(address) - entries)])
+  users.drop_rules(address, OWNER, [f'Topic:{entry}' for entry in sorted(entries)])
+
+def strike_others(address: str, entries: set[Entry]) -> None:
+  strike(address, entries_on(address) - entries)
 
 def remove(entry: Entry, declared: set[Entry]) -> None:
   """Begins with the masters, since a slave copies its master's topics and groups."""

@@ -50,7 +50,7 @@ def write_users(users: list[Told], rules: list[Told]) -> None:
   try:
     remoting.until(120, 'RocketMQ starts for its users', lambda: remoting.ask(address, USERS))
     for user in users:
-      remoting.provide_user(address, user['username'], user['password'], user['userType'])
+      remoting.provide_user(address, user['username'], user['password'], user['userType'], user['userStatus'])
     for acl in rules:
       command(address, CREATE_RULES, {'subject': acl['subject']}, acl)
   finally:
@@ -71,9 +71,11 @@ def source(peers: Peers) -> tuple[list[Told], list[Told], dict[str, Told]] | Non
       if 'address' in heard[address] or heard[address].get('refuses') == remoting.NO_PERMISSION:
         continue
       try:
+        # The rules come first. They have a user's fingerprint only once a deploy has created that user.
+        rules = remoting.found(address, RULES, {}) or []
         users = command(address, USERS, {})
         if any(not user['username'].startswith('inner-') for user in users):
-          return users, remoting.found(address, RULES, {}) or [], files_of(address)
+          return users, rules, files_of(address)
       except (OSError, Trouble):
         awaited.append(address)
     if not awaited or (peers.facts['end'] and time.monotonic() - since > WAIT_SECONDS):

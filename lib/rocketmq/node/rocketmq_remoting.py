@@ -17,6 +17,8 @@ from typing import Any
 
 # An object in a request or an answer.
 Told = dict[str, Any]
+# Whether a request is signed as the inter-node user, or else another user's name and password.
+Signed = bool | tuple[str, str]
 
 CLUSTER_INFO, CONTROLLER_INFO, IN_SYNC, ELECT = 106, 1005, 1006, 1002
 CONFIGURE, RUNTIME, DELAYED, HA_STATUS, EPOCHS = 25, 28, 45, 907, 1007
@@ -67,11 +69,11 @@ def inner_user(password: str) -> str:
   """Names the inter-node user after its password, so that old and new both work while servers restart."""
   return 'inner-' + hashlib.sha256(password.encode()).hexdigest()[:8]
 
-def frame(code: int, fields: Told, body: bytes = b'', signed: bool = False) -> bytes:
+def frame(code: int, fields: Told, body: bytes = b'', signed: Signed = False) -> bytes:
   fields = {name: str(value) for name, value in fields.items()}
   if signed:
-    password = text_of(OWN_PASSWORD)
-    fields['AccessKey'] = inner_user(password)
+    password = text_of(OWN_PASSWORD) if signed is True else signed[1]
+    fields['AccessKey'] = inner_user(password) if signed is True else signed[0]
     content = ''.join(value for _, value in sorted(fields.items())).encode() + body
     digest = hmac.new(password.encode(), content, hashlib.sha1).digest()
     fields['Signature'] = base64.b64encode(digest).decode()
@@ -89,7 +91,7 @@ def receive(connection: socket.socket) -> tuple[Told, bytes]:
   size = 4 + int.from_bytes(data[1:4], 'big')
   return json.loads(data[4:size]), data[size:]
 
-def ask(address: str, code: int, fields: Told | None = None, body: bytes = b'', signed: bool = False,
+def ask(address: str, code: int, fields: Told | None = None, body: bytes = b'', signed: Signed = False,
     seconds: int = 3) -> tuple[Told, bytes]:
   """Returns the header and body of the answer. Raises OSError if nobody answers."""
   host, port = address.rsplit(':', 1)
@@ -156,8 +158,8 @@ def read_bounds(address: str, topic: str, seconds: int = 3) -> dict[str, tuple[i
   pairs = [map(json.loads, each) for each in re.findall(rb'(\{[^{}]*\}):(\{[^{}]*\})', body)]
   return {str(queue['queueId']): (ends['minOffset'], ends['maxOffset']) for queue, ends in pairs}
 
-def provide_user(address: str, name: str, password: str, kind: str) -> None:
-  info = {'username': name, 'password': password, 'userType': kind, 'userStatus': 'enable'}
+def provide_user(address: str, name: str, password: str, kind: str, status: str = 'enable') -> None:
+  info = {'username': name, 'password': password, 'userType': kind, 'userStatus': status}
   known = found(address, GET_USER, {'username': name})
   if known is None:
     command(address, CREATE_USER, {'username': name}, info)
@@ -219,6 +221,23 @@ def explain(sentence: str, cause: str = '') -> None:
 def host_of(address: str) -> str:
   return next((host for host, its in CLUSTER['hosts'].items() if address.startswith(its + ':')), address)
 
+def group_of(address: str) -> str:
+  return str(next(group for group in CLUSTER['groups'] if address in members(group).values()))
+
+def name_broker(address: str) -> str:
+  return f'{group_of(address)} on {host_of(address)}'
+
+def list_registered(name_server: str) -> dict[str, Told]:
+  """Like `registered`, for all groups of this cluster. Returns nothing if the name server is down."""
+  try:
+    table = told(name_server, CLUSTER_INFO).get('brokerAddrTable') or {}
+  except (OSError, Trouble):
+    return {}
+  return {group: its['brokerAddrs'] for group, its in table.items() if its['cluster'] == CLUSTER['name']}
+
+def find_registered(name_server: str) -> set[str]:
+  return {address for group in list_registered(name_server).values() for address in group.values()}
+
 def registered(name_server: str, group: str) -> Told:
   """Returns the addresses of a group's brokers at a name server, by id. The master has id 0."""
   table = told(name_server, CLUSTER_INFO).get('brokerAddrTable') or {}
@@ -270,7 +289,7 @@ def epochs(address: str) -> list[tuple[int, int]]:
 
 def copied_to(group: str, address: str) -> bool:
   """
-  Whether the broker at `address` has everything that a fixed master had a moment ago.
+  Whether the broker at `address` has everything that its master had a moment ago.
   RocketMQ itself calls a broker in sync although it is up to 256 MiB behind.
   """
   master, host = master_of(group), address.rsplit(':', 1)[0]
@@ -293,12 +312,24 @@ def is_known(info: Told, address: str, epoch: int) -> bool:
   listed = addresses(info.get('inSyncReplicas')) + addresses(info.get('notInSyncReplicas'))
   return address in listed and info['masterEpoch'] >= epoch
 
+def is_forgotten(info: Told, address: str) -> bool:
+  """Whether a result of `replicas` lacks a running slave, but otherwise agrees with that slave's master."""
+  if not info.get('masterAddress') or is_known(info, address, 0):
+    return False
+  links = told(info['masterAddress'], HA_STATUS, signed=True).get('haConnectionInfo', [])
+  in_sync = [link['addr'].strip('/').partition(':')[0] for link in links if link['inSync']]
+  epoch = max(epochs(address), default=[0])[0]
+  return address.partition(':')[0] not in in_sync and info['masterEpoch'] >= epoch
+
 def read_settings(address: str) -> bytes:
   """Returns a broker's properties, including secrets."""
   header, body = ask(address, SETTINGS, signed=True, seconds=30)
   if reason(header):
     raise Refusal(address, header)
   return body
+
+def parse_settings(properties: bytes) -> dict[str, str]:
+  return dict(re.findall(r'(?m)^(\w+)=(.*)$', properties.decode('latin-1')))
 
 def configure(address: str, setting: str) -> None:
   told(address, CONFIGURE, body=setting.encode(), signed=True)
@@ -332,7 +363,7 @@ def hand_over(group: str, to: str | None = None) -> str:
   """
   master: str = until(30, f'the controllers know the master of {group}', lambda: master_of(group))
   able = [its for its in copies(group)['inSyncReplicas'] if its['brokerAddress'] != master
-    and to in (None, its['brokerAddress'])]
+    and its['brokerAddress'] in ([to] if to else members(group).values())]
   if not able:
     raise Trouble(f'no other replica of {group} is in sync', 75)
   chosen, previous = able[0]['brokerAddress'], host_of(master)
@@ -340,9 +371,11 @@ def hand_over(group: str, to: str | None = None) -> str:
   until(30, f'{previous} takes no messages', lambda: told(master, CONFIGURE, body=fence, signed=True) or True)
   try:
     time.sleep(1)
-    # Waits for live brokers only. The controllers never forget a broker that left or lost its disk.
+    # Waits for live brokers only. The controllers know one that left or lost its disk until a deploy ends.
     until(60, f'the replicas of {group} are in sync',
       lambda: not any(copy['alive'] for copy in copies(group)['notInSyncReplicas'] or []))
+    # With a setting such as allAckInSyncStateSet=false, a replica counts as in sync although it lags.
+    until(60, f'{host_of(chosen)} has all messages of {group}', lambda: copied_to(group, chosen))
     def elected() -> bool:
       if copies(group).get('masterAddress') == chosen:
         return True

@@ -9,8 +9,7 @@ from rocketmq_retention import DEFAULTS, HOURS, Values, find_kept, parse
 
 
 def name_setting(address: str, name: str) -> str:
-    group = next(each for each in remoting.CLUSTER["groups"] if address in remoting.members(each).values())
-    return f"{name} of {group} on {remoting.host_of(address)}"
+    return f"{name} of {remoting.name_broker(address)}"
 
 
 def format_declared(name: str, declared: Values) -> str:

@@ -1,15 +1,11 @@
 import { expect } from 'vitest';
 import { LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
-import { request, whichever } from '../rocketmq/servers';
+import { readSetting, request, whichever } from '../rocketmq/servers';
 import { kill } from './monitoring';
 import { readDrift, revertAsPrinted } from './printed-drift';
 
-const [CONFIGURE, SETTINGS] = [25, 26];
-
-async function readSetting(broker: string, name: string): Promise<string | undefined> {
-  return new RegExp(`^${name}=(.*)`, 'm').exec((await request(broker, SETTINGS, {}))[1])?.[1];
-}
+const CONFIGURE = 25;
 
 /** Declares the steps in which an operator changes RocketMQ during an incident. */
 export function rocketMqIncidentSteps(life: LifeCycle): void {

@@ -14,6 +14,8 @@ import { recoveryStep } from './recovery';
 import { removalStep } from './removal';
 import { declareEverydayStep } from './rocketmq-everyday';
 import { rocketMqIncidentSteps } from './rocketmq-incidents';
+import { declareLockoutStep } from './rocketmq-lockouts';
+import { declareMemberSteps } from './rocketmq-members';
 
 const [QUERY_OFFSET, SET_OFFSET, TOPICS, CONFIGURE, GROUPS] = [14, 15, 21, 25, 201];
 const SERVICES = ['broker-a', 'name-server', 'proxy'];
@@ -68,6 +70,8 @@ describeLifeCycle(
       await expectTrueAdvice(cluster, { cause: 'read-only', state, inject });
     });
     rocketMqIncidentSteps(life);
+    declareLockoutStep(life);
+    declareMemberSteps(life);
     recoveryStep(life);
     metadataBackupSteps();
     const servers = [1, 2, 3].flatMap((host) => SERVICES.map((service) => `${host}-${service}`));

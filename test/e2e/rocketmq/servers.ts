@@ -59,6 +59,30 @@ export async function request(
   return JSON.parse(answer) as [Answer, string];
 }
 
+/** Sends a request to the name server or controller at `address`, or to the leading `controller`. */
+export async function requestAt(
+  container: string,
+  address: string,
+  code: number,
+  fields: object,
+  body = '',
+): Promise<unknown> {
+  const script = [
+    'import json, sys',
+    'sys.path.insert(0, "/opt/brokers/bin")',
+    'import rocketmq_remoting as remoting',
+    'address = remoting.controller() if sys.argv[1] == "controller" else sys.argv[1]',
+    'print(json.dumps(remoting.told(address, int(sys.argv[2]), json.loads(sys.argv[3]), sys.argv[4].encode())))',
+  ].join('\n');
+  const words = [address, String(code), JSON.stringify(fields), body];
+  return JSON.parse(await must('docker', 'exec', container, 'python3', '-Bc', script, ...words));
+}
+
+/** Returns a setting of the running broker in a container. */
+export async function readSetting(container: string, name: string): Promise<string | undefined> {
+  return new RegExp(`^${name}=(.*)`, 'm').exec((await request(container, 26, {}))[1])?.[1];
+}
+
 /** Counts the messages that the broker in a container has stored in the first `queues` queues of a topic. */
 export async function storedIn(container: string, topic: string, queues: number): Promise<number> {
   const answers = await Promise.all(
