@@ -15,7 +15,7 @@ const [OF_SERVICE, OF_HOLDER] = [{ stdout: 'app\n{}\n' }, { stdout: 'app\n\n' }]
  */
 function engineWith(host = '', answer: Partial<CommandResult> = {}, down = ''): FakeEngine {
   return new FakeEngine((line) => {
-    if (line.startsWith(`exec app-1 leave ${host} `)) return answer;
+    if (line.startsWith(`exec app-1 env LEAVING=1 leave ${host} `)) return answer;
     if (!line.startsWith('inspect')) return undefined;
     if (line.includes('.Labels')) return OF_SERVICE;
     return { stdout: line.endsWith(` ${down}`) ? 'exited 1 0 now\n' : 'running 0 0 now\n' };
@@ -29,6 +29,9 @@ const hostsIn = (engine: FakeEngine, line: RegExp): readonly (string | undefined
     return found === null ? [] : [found[1]];
   });
 
+const listLeaves = (engine: FakeEngine): readonly string[] =>
+  engine.with('exec').filter((line) => !line.includes('rollout-await-removal'));
+
 beforeEach(() => {
   vi.spyOn(console, 'log').mockImplementation(() => undefined);
 });
@@ -40,12 +43,14 @@ describe('hosts that leave a group', () => {
   it("are given each other's names, and each gets a marker file before it is changed", async () => {
     const engine = engineWith();
     await leave(engine, GROUP, MEMBERS);
-    const steps = engine.asked.filter((line) => NOTE.test(line) || line.startsWith('exec app-1 leave'));
+    const steps = engine.asked.filter(
+      (line) => NOTE.test(line) || line.startsWith('exec app-1 env LEAVING=1 leave'),
+    );
     expect(steps).toEqual([
       expect.stringMatching(/^exec app-4 sh/) as string,
-      'exec app-1 leave app-4 app-3',
+      'exec app-1 env LEAVING=1 leave app-4 app-3',
       expect.stringMatching(/^exec app-3 sh/) as string,
-      'exec app-1 leave app-3 app-4',
+      'exec app-1 env LEAVING=1 leave app-3 app-4',
     ]);
     expect(hostsIn(engine, TAKEN_BACK)).toEqual([]);
   });
@@ -91,7 +96,7 @@ describe('services that are removed from a host', () => {
   it("are removed once the group can do without them, while the host's other services stay", async () => {
     const engine = engineAnswering({});
     await leave(engine, group, ['app-1', 'app-2']);
-    expect(engine.with('exec')).toEqual(['exec app-1-a leave app-1/c app-1/d']);
+    expect(listLeaves(engine)).toEqual(['exec app-1-a env LEAVING=1 leave app-1/c app-1/d']);
     expect(engine.with('rm')).toEqual(['rm --force --volumes app-1-c', 'rm --force --volumes app-1-d']);
   });
 
@@ -109,7 +114,7 @@ describe('services that are removed from a host', () => {
   ])('are checked in service %s, on the first host that has it', async (commandService, container) => {
     const engine = engineAnswering({});
     await leave(engine, { ...group, commandService }, ['app-1', 'app-2']);
-    expect(engine.with('exec')).toEqual([`exec ${container} leave app-1/c app-1/d`]);
+    expect(listLeaves(engine)).toEqual([`exec ${container} env LEAVING=1 leave app-1/c app-1/d`]);
   });
 
   it('are only reported if the group has no leave command', async () => {

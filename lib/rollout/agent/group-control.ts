@@ -13,6 +13,7 @@ import { DeclaredGroup } from './request';
 import { ContainerService, WORK_SECONDS } from './service/container-service';
 import { PlannedStops } from './service/planned-stops';
 import { describeProgress } from './service/replica-progress';
+import { awaitRunningLeave } from './service/running-leave';
 import { measureProgress } from './service/server-progress';
 import { ASK_SECONDS } from './service/service-command';
 import { findSingleReplicas } from './service/single-replicas';
@@ -126,6 +127,12 @@ export function groupControlOf(
     plannedStops: new PlannedStops(hosts),
     commandService: group.commandService,
     check,
+    awaitLeave: (names, io) =>
+      awaitRunningLeave(
+        group,
+        names.flatMap((name) => findService(name) ?? []),
+        io,
+      ),
     name: group.name,
     hosts,
     readyTimeoutSeconds: group.readyTimeoutSeconds,

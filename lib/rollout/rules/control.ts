@@ -282,6 +282,12 @@ export interface IGroupControl {
   /** Name of the service in which the group's commands run. @default any service */
   readonly commandService?: string;
 
+  /**
+   * Waits for the removal of a host that a killed deploy has begun, and that goes on in one of `hosts`.
+   * @returns whether there was one
+   */
+  awaitLeave?(hosts: readonly string[], io: RollOutIo): Promise<boolean>;
+
   /** Throws when the group cannot accept its changes. Runs in `host`, and returns lines to print. */
   check?(host: string): Promise<string>;
 

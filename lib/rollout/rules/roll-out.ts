@@ -34,9 +34,7 @@ async function applyChanges(run: Run): Promise<void> {
   const { group } = run;
   const unreachable = unreachableOf(group);
   const reached = targetsOf(group).filter(({ host }) => !unreachable.has(host));
-  const inspected = await inParallel(reached, async (target): Promise<TargetWithState> => {
-    return { ...target, state: await ask(target, (service) => service.inspect()) };
-  });
+  const inspected = await inspectAfterLeave(run, reached);
   // An unreachable host may still be running with the previous secret.
   if (unreachable.size > 0 && inspected.some(({ state }) => state.fullStop.length > 0))
     throw new RollOutError(mergeEqualErrors([...unreachable.values()]).join('\n'));
@@ -66,6 +64,22 @@ async function applyChanges(run: Run): Promise<void> {
   const existed = all.some(({ state }) => state.presence !== 'absent');
   if (stopped || group.resumed === true || (made.length > 0 && existed)) await settle(run);
   printLines(run, (await group.warnings?.()) ?? '');
+}
+
+/** Inspects `targets` once no host is leaving. A leaving host has a restart recorded, or is down. */
+async function inspectAfterLeave(
+  { group, io }: Run,
+  targets: readonly Target[],
+): Promise<readonly TargetWithState[]> {
+  const inspect = (): Promise<readonly TargetWithState[]> =>
+    inParallel(targets, async (target): Promise<TargetWithState> => {
+      return { ...target, state: await ask(target, (service) => service.inspect()) };
+    });
+  const found = await inspect();
+  if (found.every(({ state }) => state.current)) return found;
+  const running = hostsOf(found.filter((each) => isServer(each) && each.state.presence === 'running'));
+  const hasWaited = await runWithErrorLabel(group.name, async () => group.awaitLeave?.(running, io));
+  return hasWaited === true ? inspect() : found;
 }
 
 /**

@@ -160,7 +160,7 @@ describe('a machine that Terraform is about to delete', () => {
   });
 
   it('stays when its host cannot leave the group', async () => {
-    machines.refuses = { 'i-1 leave': 'it holds messages' };
+    machines.refuses = { 'i-1 env LEAVING=1 leave': 'it holds messages' };
     await expect(end(3)).rejects.toThrow('app-3 cannot leave app: it holds messages');
     expect(done().join()).not.toContain('systemctl');
   });
@@ -174,7 +174,7 @@ describe('a machine that Terraform is about to delete', () => {
   it('leaves the group first when its host is no longer declared', async () => {
     await end(3);
     const [left = '', stopped = ''] = done().filter((command) => /leave|systemctl/.test(command));
-    expect(left).toBe('i-1: leave app-3');
+    expect(left).toBe('i-1: env LEAVING=1 leave app-3');
     expect(stopped).toBe(`i-3: ${LEAVE}`);
   });
 

@@ -42,6 +42,8 @@ export class FakeGroup {
   public news = '';
   /** Replacement implementations for the group's calls, by call name. */
   public readonly instead: Record<string, (() => string) | undefined> = {};
+  /** What the removal of a host, which a killed deploy has begun, does before it ends. */
+  public runningLeave: (() => Promise<void>) | undefined;
   private readonly readyTimeoutSeconds = 60;
   private services: FakeService[] = [];
   private declared: Declared = { settings: {}, files: {}, cookie: '' };
@@ -266,6 +268,10 @@ export class FakeGroup {
       check: (host) => {
         this.calls.push(`group check ${host}`);
         return Promise.resolve().then(() => this.instead['check']?.() ?? '');
+      },
+      awaitLeave: async () => {
+        await this.runningLeave?.();
+        return this.runningLeave !== undefined;
       },
       unavailableWithout: (host, services) =>
         Promise.resolve(services.includes('member') ? (this.unreplicated[host] ?? []) : []),

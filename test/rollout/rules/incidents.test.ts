@@ -22,6 +22,15 @@ function drain(group: FakeGroup, host: string): FakeGroup {
   return group;
 }
 
+it('inspects the hosts again after the leave of a killed deploy, which has stopped one', async () => {
+  const group = await deploy();
+  await group.service('c').beforeStop();
+  group.runningLeave = () => group.service('c').stop();
+  await group.run();
+  expect(group.printed).toContain('c: replaced (it was down)');
+  expect(group.remains).toEqual([]);
+});
+
 describe('a roll-out under an alarm', () => {
   it.each([
     ['a reload', RELOAD, []],

@@ -15,6 +15,7 @@ import { onShutdown } from '../process/shutdown';
 import { DeclaredGroup } from '../request';
 import { WORK_SECONDS } from './container-service';
 import { describeProgress } from './replica-progress';
+import { awaitRunningLeave, markAsLeave } from './running-leave';
 import { measureProgress } from './server-progress';
 
 /** Exit code of `leaveCommand` for a host that stays as it was. */
@@ -63,6 +64,8 @@ export async function takeOut(
   if (leaveCommand === undefined || leaving.length + ending.length === 0) return silence(leaving);
   const coordinator = await coordinatorOf(group, members);
   if (coordinator === undefined) return silence(leaving);
+  const reached = members.filter(({ isUnreachable = false }) => !isUnreachable);
+  await awaitRunningLeave(group, reached, IO);
   const move = (from: string, command: Command, onCancel: OnCancel): Promise<CommandResult> =>
     withProgress(
       IO,
@@ -107,7 +110,8 @@ async function runLeave(
   onCancel: OnCancel,
 ): Promise<CommandResult> {
   const options = { limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS };
-  if (onCancel !== 'terminate') return engine.exec(container, command, options);
+  if (onCancel === undefined) return engine.exec(container, markAsLeave(command), options);
+  if (onCancel === 'continue') return engine.exec(container, command, options);
   const id = randomUUID();
   const terminate = (): Promise<CommandResult> =>
     engine.exec(container, shProgram('rollout-terminable', 'terminate', id));

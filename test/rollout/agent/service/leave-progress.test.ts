@@ -11,9 +11,9 @@ it('shows the amounts of the remaining hosts while one leaves', async () => {
   vi.useFakeTimers();
   const log = vi.spyOn(console, 'log').mockReturnValue();
   const engine = new FakeEngine(() => undefined);
-  vi.spyOn(engine, 'exec').mockImplementation(async (container, [program]) => {
-    if (program === 'leave') await pause(20_000);
-    const isBehind = program === 'how-far' && container === 'app-2';
+  vi.spyOn(engine, 'exec').mockImplementation(async (container, command) => {
+    if (command.includes('leave')) await pause(20_000);
+    const isBehind = command[0] === 'how-far' && container === 'app-2';
     return { code: 0, stdout: isBehind ? 'progress: 2 5 entries is catching up' : '', stderr: '' };
   });
   const hosts = AGENT_GROUP.hosts.map((host) => ({
@@ -42,7 +42,7 @@ it.each([
   const group = { ...AGENT_GROUP, prepareLeaveCommand: ['prepare'], leaveCommand: ['leave'] };
   const error = await takeOut(group, members, members.slice(2)).then(() => '', String);
   const commands = exec.mock.calls.map(([, command]) => command.slice(-2).join(' '));
-  expect(commands[0]).toBe('prepare app-3');
+  expect(commands.find((command) => command.endsWith('app-3'))).toBe('prepare app-3');
   expect(commands.includes('leave app-3')).toBe(leaves);
   expect(error).toMatch(leaves ? /^$/ : /app-3 cannot leave app: has messages/);
 });
