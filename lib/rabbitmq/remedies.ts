@@ -53,6 +53,9 @@ export const RABBITMQ_REMEDIES: Remedies = {
   'import-unfinished': [
     { text: 'To apply the definitions of {cluster} again, and see any error', next: 'deploy' },
   ],
+  forgotten: [
+    { text: 'To set the data of {hosts} aside, and let it join {cluster} as a new member', next: 'deploy' },
+  ],
   drained: [{ text: 'To end the maintenance mode of {hosts}', next: `${ON_HOST} rabbitmq-upgrade revive` }],
   'listeners-suspended': [
     { text: 'To resume the suspended listeners of {hosts}', next: `${ON_HOST} rabbitmqctl resume_listeners` },

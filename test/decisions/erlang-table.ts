@@ -27,6 +27,11 @@ export interface QueueFacts {
   readonly snapshot?: number;
   /** A stream's x-initial-cluster-size. */
   readonly size?: number;
+  /** A quorum queue's x-quorum-initial-group-size. */
+  readonly groupSize?: number;
+  /** The number of members that its policy asks for. */
+  readonly policySize?: number;
+  readonly nonVoters?: Hosts;
   readonly messages?: number | 'unknown';
   /** Messages that arrive after the first check. */
   readonly lateMessages?: number;
@@ -56,6 +61,8 @@ export interface BrokerFacts {
   readonly minority?: Hosts;
   readonly store?: 'mnesia';
   readonly queue?: QueueFacts;
+  /** The setting quorum_queue.initial_cluster_size. */
+  readonly defaultSize?: number;
   /** These three are registered processes, with the members of their groups. */
   readonly rabbitmq_metadata?: Hosts;
   readonly rabbit_stream_coordinator?: Hosts;

@@ -19,6 +19,7 @@ timeout() {
 
 rabbitmq-health() {
   local host=${1:-a}
+  [[ ${2:-} != 4369 || $host == 127.0.0.1 ]] || { [[ ${!host:-} ]] && return; } || return "${port_status:-124}"
   [[ $host == 127.0.0.1 || ${!host:-} == data ]]
 }
 
@@ -37,6 +38,13 @@ rabbitmq-eval() {
   local request
   case $1 in
     file:read_file*) reply "generation_${2#*@}" '{error,enoent}' ;;
+    *HasSay*) reply "verdict_${2#*@}" member ;;
+    *init:stop*) record stop ;;
+    *os:cmd*) record "restart ${2#*@}" && reply restarts true ;;
+    element*init:get_status*) reply boot started ;;
+    *is_booting*) reply own_state true ;;
+    *rabbit_nodes:all*) reply members '[rabbit@a,rabbit@b,rabbit@c]' ;;
+    rabbit:is_running*) reply "running_${2#*@}" true ;;
     lists:sum*)
       [[ ${copied:-} ]] || return 0
       if was_called count; then echo "${copied#* }"; else record count && echo "${copied% *}"; fi
@@ -45,6 +53,7 @@ rabbitmq-eval() {
     load*)
       mapfile -t request < <(base64 -d <<<"${1:6:-3}")
       if [[ ${advances_once:-} ]] && ! was_called leave; then record 'leave later' && echo $'copying\n76' && return; fi
+      [[ ${request[5]}:${request[6]:-} != ready: || -z ${sees:-} ]] || { record ready && echo "$sees"$'\n75' && return; }
       record "${request[@]:5}" && reply "${request[5]}" 0
       ;;
   esac

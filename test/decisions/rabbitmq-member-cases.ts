@@ -1,7 +1,7 @@
 /** When a RabbitMQ node may stop, leave, rejoin, continue without the others, or hand messages back. */
 import { BrokerFacts, ErlangTables, QueueFacts } from './erlang-table';
 
-const ofType =
+export const ofType =
   (type: QueueFacts['type']) =>
   (members: string, rest: Partial<QueueFacts> = {}): BrokerFacts => ({ queue: { type, members, ...rest } });
 const [classic, quorum, stream] = [ofType('classic'), ofType('quorum'), ofType('stream')];

@@ -100,6 +100,21 @@ describe('RabbitMQ 3.10', () => {
   describeLimits();
   describeSingleReplicas();
 
+  it('compares the members of its queues and streams', async () => {
+    await put('queues/%2F/replicated', { durable: true, arguments: QUORUM });
+    await put('queues/%2F/log', { durable: true, arguments: { 'x-queue-type': 'stream' } });
+    const run = (...words: string[]) => broker.exec('/opt/brokers/bin/rabbitmq-node', ...words);
+    expect(await run('may-stop')).toMatchObject({ code: 0 });
+    broker.copy({
+      '/etc/rabbitmq/definitions.json': '{}',
+      '/etc/brokers/cluster': 'mnesia\nrabbit@solo\nrabbit@localhost\n',
+    });
+    expect(await run('drift')).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^members\t.* does not have localhost as a member, .*$/m) as string,
+    });
+  });
+
   it('accepts the default that it has', async () => {
     await put('queues/%2F/jobs', { durable: true });
     expect(await vet({ vhosts: [vhostDefinition('test', '/', { defaultQueueType: 'classic' })] })).toBe('');
@@ -176,5 +191,20 @@ describe.each(['4.0', '4.3'])('RabbitMQ %s', (series) => {
     );
     await assertRedeclarable(next, ask);
     expect(await vet(next)).toBe('');
+  });
+
+  it('reports a default that was set to classic by hand, and repairs it unless a queue needs it', async () => {
+    const run = (action: string) => broker.exec('/opt/brokers/bin/rabbitmq-node', action);
+    const vhosts = [vhostDefinition('test', 'lowered', { defaultQueueType: 'quorum' })];
+    broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ vhosts }) });
+    expect(await run('declare')).toMatchObject({ code: 0 });
+    await put('vhosts/lowered', { default_queue_type: 'classic' });
+    await put(`permissions/lowered/${ADMINISTRATOR.name}`, { configure: '.*', write: '.*', read: '.*' });
+    await put('queues/lowered/jobs', { durable: true });
+    expect((await run('drift')).stdout).toContain('durability\tthe default queue type of vhost lowered\t');
+    expect((await run('repair')).stderr).toContain('jobs in vhost lowered (classic)');
+    await broker.api('DELETE', 'queues/lowered/jobs');
+    expect((await run('repair')).stdout).toContain('is quorum again');
+    expect(await run('drift')).toMatchObject({ code: 0, stdout: '' });
   });
 });

@@ -1,11 +1,12 @@
 /** Runs the Erlang tables of test/decisions, which need the broker image for its compiler. */
 import { runErlang } from '../decisions/erlang-table';
 import { MEMBER_CASES } from '../decisions/rabbitmq-member-cases';
+import { PLACEMENT_CASES } from '../decisions/rabbitmq-placement-cases';
 import { REMOVAL_CASES } from '../decisions/rabbitmq-removal-cases';
 import { expectOutcome, Outcome } from '../decisions/row';
 
-const CASES = Object.entries({ ...MEMBER_CASES, ...REMOVAL_CASES }).flatMap(([command, rows]) =>
-  rows.map((row) => ({ command, row })),
+const CASES = Object.entries({ ...MEMBER_CASES, ...PLACEMENT_CASES, ...REMOVAL_CASES }).flatMap(
+  ([command, rows]) => rows.map((row) => ({ command, row })),
 );
 let outcomes: readonly Outcome[];
 

@@ -156,6 +156,7 @@ it('joined forgets a member that is not declared, and only warns about a stream 
   const all = queues(quorum(1, 2, 3, 4), queue('stream', `members => ${nodes(1, 2)}`));
   const told = await act('joined', [
     `(all, []) -> ${nodes(1, 2, 3, 4)}`,
+    `(is_running, [${node(4)}]) -> false`,
     all,
     TWO_REPLICAS,
     offsets(5, 5, 5),
@@ -188,7 +189,6 @@ describe('ready', () => {
   it.each([
     ['sees 2 of 3 nodes, not rabbit@n-3', status(nodes(1, 2)), 'n-3'],
     ['sees 1 of 3 nodes, not rabbit@n-2, rabbit@n-3', status(nodes(1)), 'n-2 --without n-3'],
-    ['sees nodes that are not declared: rabbit@n-4', status(nodes(1, 2, 3, 4)), 'n-4'],
     ['n-3 is a ram node, declared is disc', status(ALL, `{nodes, [{ram, ${nodes(3)}}]}`), 'n-3'],
     ['reports a network partition', status(ALL, CUT), 'n-3'],
     ['has an alarm, so that publishers are blocked: rabbit@n-3: unknown MiB of disk', alarms(3), 'n-3'],
@@ -222,6 +222,10 @@ describe('ready', () => {
     const members = `(members, _) -> {ok, maps:from_keys(${nodes(...leaders)}, {self(), writer})}`;
     const { code, output } = await act(`ready ${words}`, [queues(STREAM), members]);
     expect(`${code} ${output}`).toMatch(told);
+  });
+
+  it('leaves a node that is not declared to the drift', async () => {
+    expect(await act('ready --explain', [status(nodes(1, 2, 3, 4))])).toMatchObject(FINE);
   });
 
   it('waits only for hosts that count', async () => {

@@ -102,6 +102,7 @@ await_admission() {
 
 rm -f $waiting /run/brokers/{begin,joins}
 generation check
+[[ ! -e $bin/rabbitmq-forgotten ]] || $bin/rabbitmq-forgotten check
 if ((${#nodes[@]} < 2)); then
   while ! has_metadata && is_known; do sleep 1; done
 elif ! has_metadata || ! has -name names.dets ! -path '*/coordination/*'; then

@@ -9,6 +9,19 @@ is_down() {
     $output == *'unable to connect to epmd'*'cannot connect to host/port'*) ]]
 }
 
+# Imports by function $1 of `module`. Codes 2 and 3 come with a whole sentence.
+import() {
+  if ask 900 "$1"; then
+    [[ -z $answer ]] || echo "$answer"
+    return
+  fi
+  # A broker reads its files when it starts.
+  if [[ $1 == reload ]] && is_down; then return 0; fi
+  [[ $code:$answer != 69:*'no answer after'* ]] || fail "the broker does not answer: $answer"
+  [[ $code == [23] || $answer == "$expired" ]] || answer="the definitions were rejected: $answer"
+  fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
+}
+
 # Prints how many entries the new members of quorum queues have, on all nodes together.
 count_copied() {
   LIMIT=60 $bin/rabbitmq-eval 'lists:sum([maps:get(last_index, ra:key_metrics({Name, Node}), 0)
@@ -26,6 +39,24 @@ tell_while_copying() {
   done
 }
 
+# Finds out for `ready --explain` whose fault it is that nodes are missing.
+# A node that boots does not see itself. Nor does one that Mnesia has paused in a minority, which is `started`.
+explain_missing() {
+  local question='rabbit:is_running() orelse hd([starting || rabbit:is_booting()] ++ [element(1, init:get_status())]).'
+  case $(LIMIT=9 $bin/rabbitmq-eval "$question" 2>/dev/null) in
+    true) if_installed ignore_faulty_nodes ;;
+    starting) fail_as starting 'is still starting' ;;
+    stopping) fail_as starting 'is stopping' ;;
+  esac
+}
+
+# shellcheck source=lib/rabbitmq/node/rabbitmq-membership.sh
+[[ ! -f $bin/rabbitmq-membership ]] || . $bin/rabbitmq-membership
+case $action in
+  drain) if_installed exit_if_forgotten ;;
+  drift) if_installed report_if_forgotten ;;
+esac
+
 # The remaining members of each queue must be able to elect a leader. The action itself reports a silent broker.
 case $action in
   drain | prepare-leave | joined | repair) module=rabbitmq_voters ask 120 voters || true ;;
@@ -33,9 +64,12 @@ esac
 
 case $action in
   may-stop)
-    ask "${LIMIT:-60}" may_stop && exit
+    ask "${LIMIT:-60}" may_stop || true
+    ((code != 0 && code != 75)) || if_installed prepare_stop
+    ((code != 0)) || exit 0
     # Stopping a broker that is not running is always safe. A broker that hangs may be part of a majority.
     ! is_down || exit 0
+    if_installed exit_if_forgotten
     [[ $answer != "$expired" ]] || fail "$expired, so the broker could not rejoin: renew it first"
     ((code != 69)) || answer="the broker does not answer: $answer"
     echo "$answer" >&2 && exit "$code"
@@ -50,6 +84,8 @@ case $action in
   drift)
     tell "${LIMIT:-900}" "$@"
     module=rabbitmq_limits tell 60 kept
+    module=rabbitmq_durability tell 60 drift
+    if_installed report_members
     ;;
   # A broker that is not up has nothing to drain.
   drain)
@@ -61,9 +97,15 @@ case $action in
   prepare-leave) tell_while_copying 2400 prepare_leave "${@:2}" ;;
   describe) module=rabbitmq_leaders tell 90 "$@" ;;
   reload | declare) import "$action" ;;
-  repair) module=rabbitmq_declare import repair ;;
+  repair)
+    module=rabbitmq_declare import repair
+    [[ -z ${ONLY_USERS:-} ]] || exit 0
+    if_installed repair_members
+    module=rabbitmq_durability tell 300 restore
+    ;;
   joined)
     module=rabbitmq_declare import declare
+    [[ -n ${ONLY_USERS:-} ]] || if_installed remove_extra_members
     hosts=$(tell 300 release_undeclared)
     for host in $hosts; do
       forget "$host"

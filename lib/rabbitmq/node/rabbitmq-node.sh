@@ -6,15 +6,16 @@
 #     --wait SECONDS          gives the nodes time to accept AMQP connections and to see each other
 #     --explain               asks each missing node why it is missing, which takes a second per node
 #     --without HOST          ignores that host and its errors; may be repeated
-#   may-stop                  exits 0 for yes, 75 for not yet, 69 when the broker does not answer
+#   may-stop                  adds the members that queues have lost, and exits 0 for yes, 75 for not yet,
+#                             69 when the broker does not answer
 #   lost-by-restart           prints the limits that were relaxed by hand, and that a restart would revert
 #   drain                     sends clients and leaders of queues to other nodes
 #   settle                    spreads the leaders of queues over all nodes
 #   describe                  prints the release and how many queues this node leads
 #   reload                    applies changed limits and plugins, and imports the definitions again
 #   declare                   creates declared objects and deletes removed ones, or prints the error
-#   drift                     prints how the broker differs from its definitions and limits
-#   repair                    declares, and revokes permissions that declared users were given by hand
+#   drift                     prints how the broker differs from its definitions, limits and members
+#   repair                    declares, revokes permissions that were given by hand, and restores members
 #   vet FILE                  exits 3 when these definitions are impossible, or would implicitly lose messages
 #   vet_plan FILE             the same, without the values that a plan does not know
 #   ledger                    starts the record of managed objects; see `rabbitmq-remember`
@@ -78,6 +79,11 @@ tell() {
   [[ -z $answer ]] || echo "$answer"
 }
 
+# Calls a function of the scripts that only a roll-out installs.
+if_installed() {
+  ! declare -F "$1" >/dev/null || "$@"
+}
+
 # Uses the tool, since its steps differ from series to series.
 forget() {
   $bin/rabbitmq-cli rabbitmqctl --quiet forget_cluster_node "rabbit@$1" >/dev/null
@@ -111,19 +117,6 @@ why_missing() {
   fi
 }
 
-# Imports by function $1 of `module`. Codes 2 and 3 come with a whole sentence.
-import() {
-  if ask 900 "$1"; then
-    [[ -z $answer ]] || echo "$answer"
-    return
-  fi
-  # A broker reads its files when it starts.
-  if [[ $1 == reload ]] && is_down; then return 0; fi
-  [[ $code:$answer != 69:*'no answer after'* ]] || fail "the broker does not answer: $answer"
-  [[ $code == [23] || $answer == "$expired" ]] || answer="the definitions were rejected: $answer"
-  fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
-}
-
 # Fails with the reason $2. With --explain, it first prints the cause $1, by which `status` chooses its advice.
 fail_as() {
   [[ -z $explain || -z $1 ]] || echo "cause: $1" >&2
@@ -143,6 +136,7 @@ is_out_of_service() {
 
 # Fails for the cause $1 of `why_closed`. A roll-out records its restart before it drains, and resumes it later.
 fail_out_of_service() {
+  if_installed fail_if_forgotten
   local reason='has suspended its listeners: rabbitmqctl resume_listeners ends that'
   [[ $1 != drained ]] || reason='is in maintenance mode: rabbitmq-upgrade revive ends that'
   [[ $1 != app-stopped ]] || reason='has stopped its application: rabbitmqctl start_app ends that'
@@ -165,6 +159,7 @@ ready() {
   done
   ! has_expired ||
     fail_as certificate-expired "$expired, so alarms and queues cannot be checked: renew it before any broker restarts"
+  [[ ! $explain ]] || if_installed fail_if_forgotten
   $bin/rabbitmq-health "$own" || ! is_out_of_service "$own" || fail_out_of_service "$answer"
   # The AMQP listener opens last in a boot. Polling Erlang earlier only slows the boot of all nodes down.
   for host in "${nodes[@]#*@}"; do
@@ -186,13 +181,12 @@ ready() {
   fail_if_waiting
   # Nodes see each other some moments after they accept connections.
   until ask 30 "$check" "${without[@]}" || ((code != 75 || SECONDS >= wait)); do sleep 0.25; done
+  [[ ! $explain || $code != 75 ]] || if_installed explain_missing
   ((code != 77)) || fail_out_of_service "$answer"
   # The kernel accepts connections for a broker that hangs, but not for one that boots.
   ((code != 69)) ||
     fail_as "$($bin/rabbitmq-health && echo unresponsive || echo starting)" "the broker does not answer: $answer"
   if [[ $explain && $code == 75 ]]; then
-    # A node that boots does not see itself. One that Mnesia has paused in a minority does not boot.
-    [[ $(LIMIT=5 $bin/rabbitmq-eval 'rabbit:is_booting().' 2>&1) != true ]] || causes[code]=starting
     for node in $(tr -d , <<<"${answer#*, not }"); do answer+="; ${node#*@} $(why_missing "${node#*@}")"; done
   fi
   ((code == 0)) || fail_as "${causes[code]:-}" "$answer"

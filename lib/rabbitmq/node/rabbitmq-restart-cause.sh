@@ -1,7 +1,11 @@
 #!/bin/bash
 # Prints a cause when the broker has fewer open files than a restart would give it, or when its write-ahead log
-# is too large for a lowered watermark. Both are read only at a start.
+# is too large for a lowered watermark. Both are read only at a start. Also prints one for a forgotten node.
 set -euo pipefail
+
+if [[ -e /opt/brokers/bin/rabbitmq-forgotten ]] && /opt/brokers/bin/rabbitmq-forgotten ask; then
+  exec echo 'the cluster has forgotten this node'
+fi
 
 # Up to twice the declared size still fits below the watermark, so such a change waits for the next restart.
 wal=/etc/rabbitmq/conf.d/zz-12-wal.conf

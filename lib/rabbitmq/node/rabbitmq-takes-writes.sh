@@ -21,7 +21,9 @@ if $accepts && bash -c "$2" rabbitmq-expired node; then
   exit 0
 fi
 # Without a running Erlang node, the question would start the slow rabbitmqctl.
-if [[ ! -e /run/brokers/waiting ]] && { $accepts || $bin/rabbitmq-health 127.0.0.1 4369; } &&
+# A forgotten node has a cause of its own, and `start_app` would not help it.
+if [[ ! -e /run/brokers/waiting ]] &&
+  { $accepts || { $bin/rabbitmq-health 127.0.0.1 4369 && ! $bin/rabbitmq-forgotten ask 2>/dev/null; }; } &&
   output=$(LIMIT=25 $bin/rabbitmq-eval "$1($accepts, ${ONLY_EXIT_CODE:-false})." 2>/dev/null); then
   [[ ${output##*$'\n'} != true ]] || exec sed '$d' <<<"$output"
   sed '$d' <<<"$output" >&2

@@ -3,4 +3,4 @@
 set -euo pipefail
 
 folder=/var/lib/rabbitmq/set-aside
-[[ ! -d $folder ]] || echo "keeps its data from before a recovery in $folder. Delete that folder to free the space."
+[[ ! -d $folder ]] || echo "keeps its data from before a recovery or its removal from the cluster in $folder. Delete that folder to free the space."

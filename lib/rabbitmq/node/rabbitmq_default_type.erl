@@ -3,7 +3,7 @@
 %% The broker adds the vhost's default to a declaration without a type, and then compares it with the queue.
 %% It does not record whether a client gave the type. agent/default-type.ts checks existing clusters.
 -module(rabbitmq_default_type).
--export([assert_redeclarable/1]).
+-export([assert_redeclarable/1, default_of/1]).
 -import(rabbitmq_node, [fail/3, name_of/1]).
 
 -define(MAX_NAMES, 20).

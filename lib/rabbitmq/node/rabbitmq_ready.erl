@@ -1,6 +1,6 @@
 %% Decides whether this node is healthy and sees the whole cluster. Reports the first rule that is broken:
 %%
-%% 1. The node is not in maintenance. It sees every declared node, and no other.
+%% 1. The node is not in maintenance. It sees every declared node. Any other is drift.
 %% 2. Every node has its declared type, disc or RAM.
 %% 3. No node is cut off.
 %% 4. The node watches its memory, and runs the declared version.
@@ -77,10 +77,9 @@ declared([], _) ->
 
 -spec check_nodes([node()], [node()]) -> ok.
 check_nodes(Nodes, Running) ->
-  case {Nodes -- Running, Running -- Nodes} of
-    {[], []} -> ok;
-    {[], Others} -> fail(1, "sees nodes that are not declared: ~s", [listed(Others)]);
-    {Missing, _} ->
+  case Nodes -- Running of
+    [] -> ok;
+    Missing ->
       fail(75, "sees ~b of ~b nodes, not ~s", [length(Nodes -- Missing), length(Nodes), listed(Missing)])
   end.
 

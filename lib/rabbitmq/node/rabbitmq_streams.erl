@@ -3,7 +3,7 @@
 %% The coordinator of all streams gets its member there only after half a minute.
 %% If another disk is lost in that time, no stream works any more.
 -module(rabbitmq_streams).
--export([streams/2, replicate/1, await/2, on_stream/3]).
+-export([streams/2, replicate/1, await/2, on_stream/3, missing/2, add_replica/2, grow_coordinator/1]).
 -import(rabbitmq_node, [fail/3, retry/2, name_of/1, info/2]).
 
 -spec streams([string()], rabbitmq_node:context()) -> [].
@@ -77,13 +77,13 @@ grow_coordinator(Nodes) ->
     _ -> Nodes
   end.
 
-%% Chooses the nodes for new replicas, up to the declared number or three. A hash spreads the streams.
+%% Chooses the nodes for new replicas, up to the number in its arguments or policy, or three. A hash spreads the streams.
 -spec missing(rabbitmq_node:queue(), [node()]) -> [node()].
 missing(Queue, Nodes) ->
   Wanted =
     case rabbit_misc:table_lookup(amqqueue:get_arguments(Queue), <<"x-initial-cluster-size">>) of
       {_, Count} when is_integer(Count) -> Count;
-      _ -> 3
+      _ -> hd([Count || Count <- [rabbit_policy:get(<<"initial-cluster-size">>, Queue)], is_integer(Count)] ++ [3])
     end,
   Others = Nodes -- info(Queue, members),
   Sorted = lists:sort([{erlang:phash2({name_of(Queue), Node}), Node} || Node <- Others]),

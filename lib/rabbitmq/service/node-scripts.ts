@@ -71,6 +71,10 @@ export function brokerScripts(): readonly ScriptSpec[] {
     { ...nodeScript('rabbitmq-boot-import'), needsRollOut: true },
     { ...removeIndentation(nodeScript('rabbitmq-generation')), needsRollOut: true },
     { ...nodeScript('rabbitmq-deploy-actions'), isOptional: true },
+    { ...nodeScript('rabbitmq-membership'), isOptional: true },
+    { ...nodeScript('rabbitmq-forgotten'), isOptional: true },
+    { ...erlangScript('rabbitmq_durability'), isOptional: true },
+    { ...erlangScript('rabbitmq_placement'), isOptional: true },
     { ...nodeScript('rabbitmq-expired'), isOptional: true },
     { ...erlangScript('rabbitmq_alone'), isOptional: true },
     ...Object.entries(ACTIONS).map(([action, needs]) => addDependencyComment(alias(action), needs)),
@@ -94,7 +98,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
 
 /** Returns whether a script only changes the members of a cluster. */
 export function changesMembers({ name }: ScriptSpec): boolean {
-  return /^rabbitmq[-_](?:joined|(?:prepare[-_])?leave|members|streams|recover|survivor|alone|generation)$/.test(
+  return /^rabbitmq[-_](?:joined|(?:prepare[-_])?leave|members(?:hip)?|placement|forgotten|streams|recover|survivor|alone|generation)$/.test(
     name,
   );
 }

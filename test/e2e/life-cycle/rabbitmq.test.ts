@@ -21,6 +21,7 @@ import { adviceSteps } from './rabbitmq-advice';
 import { applicationSteps } from './rabbitmq-applications';
 import { declareEverydaySteps } from './rabbitmq-everyday';
 import { keptLimitStep } from './rabbitmq-kept';
+import { declareMemberSteps } from './rabbitmq-members';
 import { recoveryStep } from './recovery';
 import { rejectedChangeStep } from './rejected-change';
 import { removalStep } from './removal';
@@ -83,6 +84,7 @@ describeLifeCycle(
         expect(membersOf(await queue('doomed'))).toEqual(nodes);
       },
     });
+    declareMemberSteps(life);
     adviceSteps(life);
     recoveryStep(life);
     definitionsBackupSteps();
