@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { findWork } from '../e2e/walk/moment';
+import { chooseMoment, findWork } from '../e2e/walk/moment';
+import { PARTS } from '../e2e/walk/parts';
+import { planWalk } from '../e2e/walk/plan';
 
 const AGENT = 'terraform_data.docker_mq_roll-out_A980F048 (local-exec): ';
 
@@ -15,4 +17,17 @@ it.each([
   ['local: planning', undefined],
 ])('finds the work of a step in %j', (line, work) => {
   expect(findWork(line, 'mq')).toBe(work);
+});
+
+it.each([
+  ['valkey', 'setting', 8],
+  ['valkey', 'rotate inner-password', 4],
+  ['valkey', 'rotate user-passwords', 12],
+  ['valkey', 'rotate statistics-password', 1],
+  ['rocketmq', 'rotate inner-password', 8],
+  ['kafka', 'replace', 1],
+] as const)('disturbs %s in "%s" after any of %i lines', (product, kind, length) => {
+  const plan = planWalk(1, [kind]);
+  const lines = Array.from({ length: 200 }, () => chooseMoment(plan.next().value, PARTS[product]).line);
+  expect(new Set(lines)).toEqual(new Set(Array.from({ length }, (_, index) => index + 1)));
 });

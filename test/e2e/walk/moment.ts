@@ -2,9 +2,18 @@
 import { Part } from './parts';
 import { Step } from './plan';
 
-/** The lines of work that a step prints at least, by what it restarts. */
-const LINES = { none: 1, restart: 6, 'full stop': 4, resize: 3, replace: 1 };
-/** A step without a restart may end within a second of its first line. */
+/** The lines of work that a step prints before its last one, if it stops or adds hosts. */
+const LINES: Readonly<Partial<Record<string, number>>> = {
+  setting: 8,
+  tls: 8,
+  restart: 5,
+  'rolling restart': 8,
+  'full stop': 4,
+  grow: 3,
+  shrink: 3,
+  replace: 1,
+};
+/** Any other step may end within a second of a line. */
 const [QUICK_MILLISECONDS, SLOW_MILLISECONDS] = [300, 1500];
 
 /** A time in the run of a command. */
@@ -14,17 +23,15 @@ export interface Moment {
   readonly delayMilliseconds: number;
 }
 
-export function chooseMoment({ kind, draws }: Step, { secrets }: Pick<Part, 'secrets'>): Moment {
-  const fixed: Partial<Record<string, keyof typeof LINES>> = {
-    declarations: 'none',
-    grow: 'resize',
-    shrink: 'resize',
-    replace: 'replace',
-  };
-  const work = fixed[kind] ?? secrets[kind.replace('rotate ', '')] ?? 'restart';
+export function chooseMoment({ kind, draws }: Step, { secrets, declarationLines = 1 }: Part): Moment {
+  const lines = LINES[secrets[kind.replace('rotate ', '')] ?? kind];
+  // Only the pair has the password of its statistics page.
+  const otherLines = kind === 'rotate statistics-password' ? 1 : declarationLines;
   return {
-    line: 1 + Math.floor(draws.line * LINES[work]),
-    delayMilliseconds: Math.floor(draws.delay * (work === 'none' ? QUICK_MILLISECONDS : SLOW_MILLISECONDS)),
+    line: 1 + Math.floor(draws.line * (lines ?? otherLines)),
+    delayMilliseconds: Math.floor(
+      draws.delay * (lines === undefined ? QUICK_MILLISECONDS : SLOW_MILLISECONDS),
+    ),
   };
 }
 

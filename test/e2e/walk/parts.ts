@@ -3,7 +3,7 @@ import { must, run } from '../../../scripts/command';
 import { Product } from '../contract/rows';
 
 /** What a rotation restarts. It decides how many lines of output the rotation has. */
-type Interruption = 'none' | 'restart' | 'full stop';
+type Interruption = 'none' | 'rolling restart' | 'full stop';
 
 /** A product's part in the walk. */
 export interface Part {
@@ -16,6 +16,8 @@ export interface Part {
   readonly grown: { readonly hosts: number } | { readonly groups: number };
   /** All secrets that `rotate` lists, by the last part of their names. */
   readonly secrets: Readonly<Record<string, Interruption>>;
+  /** The lines of work that a change of users prints before its last one. @default 1 */
+  readonly declarationLines?: number;
   /** The containers that die with a host, as suffixes of its name. The first one has the setting. */
   readonly servers: readonly [string, ...string[]];
   readonly isLeader: (host: string) => Promise<boolean>;
@@ -46,6 +48,7 @@ export const PARTS: Readonly<Record<Product, Part>> = {
       'statistics-password': 'none',
       'user-passwords': 'none',
     },
+    declarationLines: 12,
     servers: ['-server', '-sentinel'],
     isLeader: (host) => leads(`${host}-server`, 'valkey'),
   },
@@ -54,10 +57,11 @@ export const PARTS: Readonly<Record<Product, Part>> = {
     steps: 8,
     grown: { hosts: 5 },
     secrets: {
-      'administrator-password': 'restart',
+      'administrator-password': 'rolling restart',
       'inner-password': 'full stop',
-      'user-passwords': 'restart',
+      'user-passwords': 'rolling restart',
     },
+    declarationLines: 8,
     servers: [''],
     isLeader: (host) => leads(host, 'zookeeper'),
   },
@@ -90,7 +94,11 @@ export const PARTS: Readonly<Record<Product, Part>> = {
     subnet: '172.31.125.0/24',
     steps: 8,
     grown: { groups: 2 },
-    secrets: { 'administrator-password': 'none', 'inner-password': 'restart', 'user-passwords': 'none' },
+    secrets: {
+      'administrator-password': 'none',
+      'inner-password': 'rolling restart',
+      'user-passwords': 'none',
+    },
     // The proxy stays, because the client knows only one.
     servers: ['-broker-a', '-broker-b', '-name-server'],
     isLeader: (host) => leads(`${host}-broker-a`, 'rocketmq'),
