@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from types import SimpleNamespace
@@ -22,6 +23,7 @@ class FakeZooKeeper(FakeNode):
     locked_seconds: int = 0
     # Those that do not follow a leader: `down`, `electing`, or with an empty disk `empty` or `founder`.
     states: Mapping[int, str] = field(default_factory=dict)
+    running_seconds: int = 0
     free_mib: int = 100
     purge_hours: int = 1
     accepts_changes: bool = True
@@ -39,10 +41,12 @@ class FakeZooKeeper(FakeNode):
         return files, {"SERVER_ID": "1", "HEAP_MIB": "64"}
 
     def list_fakes(self) -> dict[str, object]:
+        now = time.time() + self.running_seconds
         return {
             "fcntl.flock": self.lock,
             "shutil.disk_usage": lambda _: SimpleNamespace(free=self.free_mib << 20),
             "subprocess.run": self.run_java,
+            "time.time": lambda: now,
             "zookeeper_ensemble.exchange": self.exchange,
         }
 

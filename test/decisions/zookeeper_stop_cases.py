@@ -27,7 +27,17 @@ def differs(sentence: str) -> Outcome:
 CASES: list[Case] = [
     ("a member with a leader is ready", run("ready", states=ONE_DOWN), YES),
     ("one without is not", run("ready", states={1: "electing"}), Ends(1, "has no leader")),
-    ("nor is one that is down", run("ready", states={1: "down"}), Ends(1, "does not answer")),
+    (
+        "the election after a start is no fault of the network",
+        run("ready --explain", states={1: "electing"}, running_seconds=30),
+        Ends(1, "cause: starting"),
+    ),
+    (
+        "a later one may be",
+        run("ready --explain", states={1: "electing"}, running_seconds=90),
+        Ends(1, "cause: network"),
+    ),
+    ("a member that is down is not ready", run("ready", states={1: "down"}), Ends(1, "does not answer")),
     ("nor is one with a full disk", run("ready", free_mib=3), Ends(1, "disk")),
     ("a member stops beside two others", run("may-stop"), YES),
     ("not if one is down", run("may-stop", states=ONE_DOWN), Ends(75, "while zk-3 is not ready")),

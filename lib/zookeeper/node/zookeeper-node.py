@@ -24,7 +24,7 @@ import zookeeper_ensemble as ensemble
 import zookeeper_start_rules as rules
 from drift_lines import format_members, read_only_users
 from node_command import NOT_YET, UNCHANGED, CommandError, assert_not_waiting, is_only_asked, main, until
-from zookeeper_ensemble import MOVED, MY_ID, WAITING
+from zookeeper_ensemble import MOVED, MY_ID, RUNNING, WAITING
 from zookeeper_start_rules import Declared, Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
@@ -47,7 +47,10 @@ def own_state() -> str:
     if problem := load_problem():
         raise CommandError(problem, cause="crashing")
     if state:
-        raise CommandError(f"this member has no leader{heap_problem()}", cause="network")
+        # Each start writes this file, and begins with an election.
+        is_new = RUNNING.exists() and time.time() - RUNNING.stat().st_mtime < START_SECONDS
+        cause = "starting" if is_new else "network"
+        raise CommandError(f"this member has no leader{heap_problem()}", cause=cause)
     cause = "configuration" if OUT_OF_HEAP.exists() else "unresponsive" if hangs else "starting"
     raise CommandError(f"the server does not answer{heap_problem()}", cause=cause)
 
