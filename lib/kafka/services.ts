@@ -173,6 +173,12 @@ function listDeclarationScripts(): ServiceSpec['scripts'] {
     'kafka_client_listener',
     'kafka_deployed',
     'kafka_kept',
+    'kafka_user_record',
+    'kafka_lockout_rules',
+    'kafka_replication',
+    'kafka_membership',
+    'kafka_durability',
+    'deployed_users',
     'drift_lines',
   ];
   return [pythonScript('kafka-declare'), ...modules.map(pythonModule)];

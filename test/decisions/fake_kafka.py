@@ -13,7 +13,11 @@ from typing import Any
 
 from fake_node import FakeNode, Files, Json, create_error
 
-TOPIC, SET_ON_TOPIC = 2, 1
+TOPIC, SET_ON_TOPIC, SET_ON_CLUSTER = 2, 1, 3
+MINIMUM = "min.insync.replicas"
+ACL_FIELDS = "Principal", "ResourceType", "ResourceName", "ResourcePatternType", "Operation", "PermissionType"
+# Has the values of `ACL_FIELDS`, and the host.
+Acl = tuple[str, int, str, int, int, int, str]
 WAITING = {"/run/kafka/waiting": "has an empty disk"}
 DECLARED: Json = {
     "topics": [],
@@ -42,6 +46,7 @@ class FakeKafka(FakeNode):
     in_sync: list[int] = field(default_factory=lambda: [1, 2, 3])
     min_in_sync: int = 2
     topic_config: Mapping[str, str] = field(default_factory=dict)
+    acls: set[Acl] = field(default_factory=set)
 
     def configure(self) -> tuple[Files, dict[str, str]]:
         def list_members(*ids: int) -> list[Json]:
@@ -49,6 +54,7 @@ class FakeKafka(FakeNode):
 
         members = {"brokers": list_members(1, 2, 3), "controllers": list_members(11, 12, 13)}
         cluster = {**members, "innerUser": "inner", "foundingPort": 0, "moveMiBPerSecond": 1, **self.settings}
+        cluster["administrator"] = "admin"
         return {"/etc/kafka/cluster.json": json.dumps(cluster)}, {"NODE_ID": str(self.me)}
 
     def list_fakes(self) -> dict[str, object]:
@@ -76,8 +82,8 @@ class FakeKafka(FakeNode):
         raise NotImplementedError(question)
 
     def list_configs(self, resource: Json) -> list[Json]:
-        if resource.get("ConfigurationKeys") == ["min.insync.replicas"]:
-            return [{"Value": str(self.min_in_sync)}]
+        if resource.get("ConfigurationKeys") == [MINIMUM]:
+            return [{"Name": MINIMUM, "Value": str(self.min_in_sync), "ConfigSource": SET_ON_CLUSTER}]
         return [
             {"Name": name, "Value": value, "ConfigSource": SET_ON_TOPIC}
             for name, value in self.topic_config.items()
@@ -91,8 +97,21 @@ class FakeKafka(FakeNode):
         observers = [{"ReplicaId": n, "LogEndOffset": 1} for n in self.registered]
         return {"LeaderId": 12, "HighWatermark": 1, "CurrentVoters": voters, "Observers": observers}
 
+    def list_acls(self, principal: str | None) -> list[Json]:
+        described = [dict(zip([*ACL_FIELDS, "Host"], acl, strict=True)) for acl in self.acls]
+        chosen = [each for each in described if principal in (None, each["Principal"])]
+        return [each | {"PatternType": each["ResourcePatternType"], "Acls": [each]} for each in chosen]
+
     def answer(self, api: str, request: Json) -> Json:
         match api:
+            case "DescribeAcls":
+                return {"Resources": self.list_acls(request["PrincipalFilter"])}
+            case "CreateAcls":
+                self.acls = self.acls | {tuple(each.values()) for each in request["Creations"]}
+            case "DeleteAcls":
+                self.acls = self.acls - {tuple(each.values()) for each in request["Filters"]}
+            case "ListPartitionReassignments":
+                return {"Topics": []}
             case "Metadata":
                 state = {
                     "LeaderId": [*self.in_sync, -1][0],
@@ -118,6 +137,7 @@ class FakeKafka(FakeNode):
                 self.voters = set(self.voters) - {request["VoterId"]}
                 self.effects.append(f"remove voter {request['VoterId']}")
             case "UnregisterBroker":
+                self.registered = set(self.registered) - {request["BrokerId"]}
                 self.effects.append(f"unregister {request['BrokerId']}")
             case "AlterPartitionReassignments":
                 self.replicas = request["Topics"][0]["Partitions"][0]["Replicas"]

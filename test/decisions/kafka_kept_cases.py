@@ -3,7 +3,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from decision_table import Case
-from fake_node import Ends, Json, Outcome, create_error, locate
+from fake_node import Ends, Json, Outcome, create_error, ignore
 from kafka_removal_cases import HOURS, MS, UNCHANGED, Configured, mark_deployed, topic
 
 COVERS = {
@@ -14,14 +14,11 @@ COVERS = {
     "kafka_overrides": "is_kept read",
     "kafka_retention": "topic_losses",
     "kafka_topics": "with_kept",
-    "kafka_users": "find_changed_passwords",
 }
 RETENTION, POLICY = "retention.ms", "cleanup.policy"
-SECRET, APPLIED = "/etc/brokers/secrets/app", "/run/brokers/passwords-applied"
 USERS = {"users": [{"name": "app", "secret": "app", "quota": {}, "rules": []}]}
 FILES = {
-    SECRET: "secret",
-    "/run/brokers/": "",
+    "/etc/brokers/secrets/app": "secret",
     "/run/kafka/started.properties": "",
     "/etc/kafka/server.properties": f"{MS}=5",
 }
@@ -29,15 +26,10 @@ FILES = {
 
 @dataclass
 class Edited(Configured):
-    password: str = "secret"
     failing_request: str = ""
 
     def list_fakes(self) -> dict[str, object]:
-        return super().list_fakes() | {"kafka_client_listener.log_in": self.log_in}
-
-    def log_in(self, _user: Json) -> None:
-        if locate(SECRET).read_text() != self.password:
-            raise create_error("kafka_protocol:Rejection", "invalid credentials", 58)
+        return super().list_fakes() | {"kafka_client_listener.log_in": ignore}
 
     def answer(self, api: str, request: Json) -> Json:
         if api == self.failing_request:
@@ -54,11 +46,7 @@ def after(action: str, *versions: Json, first: str = "apply", **by_hand: Any) ->
         cluster = Edited(FILES, in_file=versions[0].get("properties", {}))
         for version in versions[:-1] or versions:
             cluster.deploy(version | USERS, first)
-        applied = {APPLIED: locate(APPLIED).read_text()} if first == "apply" else {}
-        files = {**cluster.files, **applied, **by_hand.get("files", {})}
-        vars(cluster).update(
-            by_hand, effects=[], files=files, marks=cluster.marks.union(by_hand.get("marks", ()))
-        )
+        vars(cluster).update(by_hand, effects=[], marks=cluster.marks.union(by_hand.get("marks", ())))
         return (
             cluster.run(action)
             if action.startswith("kafka-")
@@ -78,6 +66,8 @@ DEFAULT, HOUR = {"properties": {MS: "5"}}, {"properties": {HOURS: "1"}}
 # The broker has started without the property, and got it from a deploy.
 RELOADED: Json = {"in_file": {}, "marks": mark_deployed("5")}
 RELOAD, LOST, DEGRADED = "kafka-settings apply 0", "kafka-lost-by-restart list", "degraded kafka-3"
+FLUSH = "log.flush.interval.messages"
+FLUSHED, FLUSH_MARK = {"properties": {FLUSH: "1"}}, {("Settings:cdktf-brokers", f"cdktf-brokers.1/{FLUSH}=1")}
 SHORTENED = Ends(0, "", "orders: retention.ms=6")
 
 CASES: list[Case] = [
@@ -165,9 +155,13 @@ CASES: list[Case] = [
     ("nor a partition", after(DEGRADED, topic(), topic(partitions=2)), UNCHANGED),
     ("no topic is deleted", after(DEGRADED, topic(removalPolicy="delete"), {}), UNCHANGED),
     ("a new cluster is left alone", after(DEGRADED, FIVE, first="check"), UNCHANGED),
-    ("a changed password is drift", after("drift", {}, password="other"), prints("password", "user app")),
-    ("reverting it says so", after("apply", {}, password="other"), prints("password", "user app")),
-    ("a rotation does not", after("apply", {}, files={SECRET: "new"}), UNCHANGED),
+    (
+        "a deleted flush interval is reported",
+        after("drift", FLUSHED, in_file={}, marks=FLUSH_MARK),
+        Ends(0, f"durability\t{FLUSH} of broker 1\t"),
+    ),
+    ("and set again", after("apply", FLUSHED, in_file={}, marks=FLUSH_MARK), Ends(0, "", f"1: {FLUSH}=1")),
+    ("unless the broker has started with it", after("drift", FLUSHED, marks=FLUSH_MARK), UNCHANGED),
     ("the check passes if no broker can be reached", after("check", FIVE, down=[1, 2, 3]), UNCHANGED),
     ("and after a failed query", after("check", FIVE, failing_request="Metadata"), UNCHANGED),
     (

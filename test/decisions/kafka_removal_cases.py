@@ -29,7 +29,7 @@ class Configured(FakeKafka):
     may_delete: bool = True
 
     def list_configs(self, resource: Json) -> list[Json]:
-        if resource["ResourceType"] == TOPIC:
+        if resource["ResourceType"] == TOPIC or resource.get("ConfigurationKeys"):
             return super().list_configs(resource)
         own = self.on_broker if resource["ResourceName"] == "1" else {}
         values: list[Json] = [

@@ -5,7 +5,7 @@ import hashlib
 import os
 import re
 import shlex
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -43,6 +43,15 @@ def print_kept(values: Iterable[Kept]) -> None:
 
 def format_locked(user: str, change: str) -> str:
     return join_fields("locked", user, change)
+
+
+def print_locked(changes: Mapping[str, str]) -> None:
+    """Takes what was done to each user."""
+    shown, others = [*changes.items()][:MAX_KEPT_LINES], len(changes) - MAX_KEPT_LINES
+    if others > 0:
+        shown[-1] = shown[-1][0], f"{shown[-1][1]}, and {others} more users were locked out"
+    for user, change in shown:
+        print(format_locked(user, change))
 
 
 def format_members(subject: str, sentence: str) -> str:

@@ -27,7 +27,8 @@ export interface KafkaTopicOptions extends RemovalOptions {
   readonly partitions?: number;
   /**
    * Replicas of each partition. A deploy adds or removes replicas to match. Synth warns if the topic has no
-   * replica to spare, because a rolling restart then interrupts it.
+   * replica to spare, because a rolling restart then interrupts it. Without this option, a deploy only adds
+   * replicas that were removed by hand, up to three.
    * @default an existing topic keeps its own, and a new one gets 3, or 1 on a single host
    */
   readonly replicationFactor?: number;
@@ -39,7 +40,8 @@ export interface KafkaTopicOptions extends RemovalOptions {
    * One that was raised by hand is kept until you change its value here.
    * The retention settings are `cleanup.policy`, `retention.ms`, `retention.bytes` (per partition),
    * `delete.retention.ms`, `min.compaction.lag.ms`, `max.compaction.lag.ms` and `message.timestamp.type`.
-   * @default only the retention settings are reverted, and the topic keeps its other configs
+   * @default only the retention settings are reverted, and a `min.insync.replicas`, flush interval or
+   * `unclean.leader.election.enable` that is less safe than the cluster's
    */
   readonly config?: ServerProperties;
   /** Alert thresholds, if `Monitoring` watches the cluster. A change affects no broker. @default no alerts */

@@ -3,8 +3,10 @@
 # Applies the declared users, ACLs, quotas and topics. Prints each change, except for passwords.
 # Deletes a topic only if its removalPolicy says so, and ignores what was never declared.
 # Keeps a retention that was raised by hand, until the code's value changes.
+# Gives a user that was locked out by hand no access back, until its password or declaration changes.
 #   check      exits 0 if Kafka accepts the topics and no unset option deletes data, or if Kafka is down
-#   apply      checks in the same way, makes the changes, and waits until all brokers have them
+#   apply      checks in the same way, makes the changes, and waits until all brokers have them;
+#              with ONLY_USERS, restores only these users
 #   degraded HOST...   applies users and configs without these hosts; creates and deletes no topic
 #   drift      prints how the cluster differs from the declarations
 #   remember   starts the record of managed objects for a cluster that an earlier release deployed
@@ -15,7 +17,9 @@ from pathlib import Path
 import drift_lines
 import kafka_acls
 import kafka_cluster as cluster
+import kafka_durability
 import kafka_kept
+import kafka_membership
 import kafka_overrides
 import kafka_topics
 import kafka_users
@@ -113,19 +117,6 @@ def assert_known_to_all(offset: int) -> None:
         raise CommandError(f"the declarations have not reached {some(behind)}")
 
 
-def apply_users(broker: Connection, acls: set[kafka_acls.Acl], is_degraded: bool) -> None:
-    unrotated = drift_lines.list_unrotated(DECLARED["users"])
-    reverted = list(kafka_users.find_changed_passwords(broker, unrotated))
-    users = kafka_users.read(broker, DECLARED, acls)
-    if is_degraded:
-        # The password of a new user arrives at this host's turn in the roll-out.
-        delivered = [each for each in users.declared if (cluster.SECRETS / each["secret"]).exists()]
-        users = users._replace(declared=delivered)
-    users.apply(broker)
-    drift_lines.record_passwords(DECLARED["users"])
-    ledger.tell(reverted)
-
-
 def attempt(healthy: list[cluster.Member] | None = None) -> list[Topic] | CommandError:
     """Returns the topics as they were before, or an error that a retry would not fix.
 
@@ -139,7 +130,7 @@ def attempt(healthy: list[cluster.Member] | None = None) -> list[Topic] | Comman
         acls = kafka_acls.existing_acls(broker)
         entered = kafka_acls.ledger_in(acls)
         kafka_acls.create(broker, kafka_acls.marks_of(ENTRIES - entered))
-        apply_users(broker, acls, bool(healthy))
+        kafka_users.deploy(broker, DECLARED, acls)
         # Falling back to a default that the deploy has yet to raise would delete messages.
         is_early = bool(healthy) and any(each.awaits_retention() for each in brokers)
         for topic in topics:
@@ -172,12 +163,20 @@ def assert_served(before: list[Topic]) -> None:
         kafka_topics.assert_served(member.connect(), DECLARED, before)
 
 
+def await_brokers() -> None:
+    offset = until(60, cluster.quorum).committed
+    until(60, lambda: assert_known_to_all(offset))
+
+
 def apply() -> None:
+    if names := drift_lines.read_only_users():
+        until(120, lambda: kafka_users.restore(cluster.myself().connect(), DECLARED, names))
+        await_brokers()
+        return
     before = until(120, attempt)
     if isinstance(before, CommandError):
         raise before
-    offset = until(60, cluster.quorum).committed
-    until(60, lambda: assert_known_to_all(offset))
+    await_brokers()
     until(60, lambda: assert_served(before))
 
 
@@ -194,15 +193,21 @@ def apply_degraded(*unhealthy: str) -> None:
 
 def drift() -> None:
     broker, brokers = cluster.myself().connect(), read_brokers(cluster.BROKERS)
-    users, topics = (
-        kafka_users.read(broker, DECLARED, kafka_acls.existing_acls(broker)),
-        read_topics(broker, brokers),
-    )
-    lines = [*users.differences(broker), *(line for topic in topics for line in topic.differences())]
+    topics, weaknesses = read_topics(broker, brokers), kafka_durability.find(broker, DECLARED)
+    locked, of_users = kafka_users.read(broker, DECLARED, kafka_acls.existing_acls(broker)).compare(broker)
+    urgent = [*kafka_membership.list_differences(broker, DECLARED), *(each.format() for each in weaknesses)]
+    lines: list[str] = []
+    for topic in topics:
+        own = [each for each in weaknesses if (each.kind, each.owner) == (cluster.TOPIC, topic.name)]
+        lines += topic.differences([each.name for each in own])
     for each in sorted({each for configs in brokers for each in configs.overrides}):
-        lines.append(f"{each} is {each.running}, but the code declares {each.declared}")
-    passwords = kafka_users.find_changed_passwords(broker, users.declared)
-    ledger.tell([*passwords, *map(drift_lines.replace_control_characters, lines)])
+        sentence = f"{each} is {each.running}, but the code declares {each.declared}"
+        if kafka_durability.is_weaker(each.name, each.running, each.declared):
+            urgent.append(drift_lines.format_durability(str(each), sentence))
+        else:
+            lines.append(sentence)
+    ledger.tell([*urgent, *of_users, *map(drift_lines.replace_control_characters, lines)])
+    drift_lines.print_locked(locked)
     kept = [kafka_kept.describe_override(each) for configs in brokers for each in sorted(configs.kept)]
     for topic in topics:
         kept += [kafka_kept.describe_topic(loss, topic.config.get(key)) for key, loss in topic.kept.items()]
@@ -213,7 +218,9 @@ def remember() -> None:
     """If the broker is down, a retained topic gets no notice, and each longer retention is kept."""
     with contextlib.suppress(CommandError):
         broker = cluster.connect_to_own()
-        if not kafka_acls.ledger_in(kafka_acls.existing_acls(broker)):
+        acls = kafka_acls.existing_acls(broker)
+        kafka_users.remember(broker, DECLARED, acls)
+        if not kafka_acls.ledger_in(acls):
             kept = {entry._replace(policy=ledger.RETAIN) for entry in ENTRIES}
             kafka_acls.create(broker, kafka_acls.marks_of(kept))
         if COMPLETE not in (deployed := Deployed(broker)).marks:

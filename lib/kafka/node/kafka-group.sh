@@ -8,6 +8,7 @@ if [[ $1 == leave ]]; then
   exec /opt/brokers/bin/kafka-replicas "$@"
 fi
 /opt/brokers/bin/kafka-declare apply
+[[ -z ${ONLY_USERS:-} ]] || exit 0
 /opt/brokers/bin/kafka-replicas place
 /opt/brokers/bin/kafka-members forget
 /opt/brokers/bin/kafka-members features

@@ -56,10 +56,17 @@ def unregister_brokers() -> None:
         print(f"unregistered broker {number}")
 
 
+def assert_unregistered() -> None:
+    """`repair` compares the brokers at once."""
+    if cluster.registered(cluster.myself().connect()).keys() - {each.id for each in BROKERS}:
+        raise CommandError("the broker still lists one that was unregistered: deploy again")
+
+
 def forget() -> None:
     until(STOP_SECONDS, cluster.remove_old_voters)
     if cluster.myself() in BROKERS:
         until(STOP_SECONDS, unregister_brokers)
+        until(30, assert_unregistered)
 
 
 def features() -> None:

@@ -93,13 +93,13 @@ def may_stop() -> None:
 
 
 def assert_majority_without(me: Member) -> None:
-    """Lets a controller stop if the others that caught up are a majority, or never could be."""
+    """Lets a controller stop if the others that caught up are a majority, or if no others are declared."""
     # Controllers that have left in the same deploy would count against the majority forever.
     if not is_only_asked():
         until(30, cluster.remove_old_voters)
     quorum = cluster.quorum()
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
-    if voters > 2 and 2 * others <= voters:
+    if len(CONTROLLERS) > 1 and 2 * others <= voters:
         message = f"only {others} other of {voters} controllers caught up, which is not a majority"
         raise CommandError(message, NOT_YET)
 
@@ -109,8 +109,19 @@ def assert_in_sync_without(me: Member) -> None:
     broker = me.connect()
     own = [each for each in cluster.partitions(broker) if me.id in each.in_sync]
     least = cluster.minimum_in_sync(broker, own)
-    if needed := [each for each in own if len(each.in_sync) <= least[each.topic] < len(each.replicas)]:
+    tight = [each for each in own if len(each.in_sync) <= least[each.topic]]
+    if len(cluster.BROKERS) > 1 and (tight or cluster.REPLICATING.exists()):
+        assert_replicated()
+    if needed := [each for each in tight if least[each.topic] < len(each.replicas)]:
         raise CommandError(f"{some(needed)} would have too few replicas in sync", NOT_YET)
+
+
+def assert_replicated() -> None:
+    """Runs the program that knows the declared topics, which a controller's container does not have."""
+    command = ["/opt/brokers/bin/kafka-replicas", "may-stop"]
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    if result.returncode:
+        raise CommandError(result.stderr.strip(), result.returncode)
 
 
 def leads() -> None:

@@ -2,63 +2,58 @@
 # kafka-replicas ACTION
 # Moves replicas between brokers, and prints what it has moved.
 #   place           gives topics their replication factor on the declared brokers, and rebalances if asked to;
-#                   reverts an unfinished shrink; then raises the minimum of replicas in sync
+#                   reverts an unfinished shrink; then raises the minimum of replicas in sync,
+#                   and reverts the configs that weaken durability
+#   may-stop        exits 75 while partitions that need this broker are missing replicas; starts `replicate`
+#   replicate       adds those replicas, and changes nothing else
 #   leave HOST...   empties the brokers of these hosts; exits 3 if it has moved nothing and cannot
 #   settle          waits for replicas to catch up, and elects the preferred leaders
 #   progress        prints the bytes that the recorded moves have copied, and have left
 #   warnings        prints a line for `status` if a deploy has not finished its moves
 import contextlib
+import fcntl
 import json
+import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 import kafka_cluster as cluster
+import kafka_durability as durability
 import kafka_move_record as record
 import kafka_moves as moves
-from kafka_cluster import BROKER, BROKERS, TOPIC, Member
+import kafka_replication as replication
+from kafka_cluster import BROKER, BROKERS, REPLICATING, TOPIC, Member
 from kafka_moves import broker
 from kafka_partitions import Partition, some
 from kafka_placement import Placement, planned
 from kafka_protocol import Message
+from kafka_replication import MINIMUM
 from kafka_room import size
-from node_command import UNCHANGED, CommandError, main, until
+from node_command import NOT_YET, UNCHANGED, CommandError, is_only_asked, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 # Partitions that move at the same time. Their copying competes with clients.
 BATCH = 20
 CATCH_UP_SECONDS, REST_SECONDS = 300, 60
-MINIMUM = "min.insync.replicas"
 
 
 def default_minimum() -> int:
-    """Reads the cluster's default. Kafka takes it from the controllers' files only at bootstrap."""
-    return int(next((each["Value"] for each in cluster.configs(broker(), BROKER, [""], [MINIMUM])[""]), 0))
-
-
-def factors_of(partitions: list[Partition]) -> dict[str, int]:
-    """Returns the declared factors. Internal topics, and all topics of a single host, get the default."""
-    # The minimum is raised last, so that the next deploy resumes an interrupted scale-up.
-    least, grows = DECLARED["replicationFactor"], 0 < default_minimum() < DECLARED["minInSyncReplicas"]
-    weak = [each for each in partitions if len(each.replicas) < least]
-    factors = {each.topic: least for each in weak if each.internal or (grows and len(each.replicas) == 1)}
-    declared = [topic for topic in DECLARED["topics"] if "replicationFactor" in topic]
-    return factors | {topic["name"]: topic["replicationFactor"] for topic in declared}
+    return replication.read_default_minimum(broker())
 
 
 def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
     """Returns the placement once the present moves are done, and its changes."""
-    connection, moving = broker(), moves.under_way()
+    connection = broker()
     registered = cluster.registered(connection)
     if down := [each for each in staying if registered.get(each.id, {"IsFenced": True})["IsFenced"]]:
         raise CommandError(f"{some(down)} is not ready")
-    partitions = [
-        each._replace(replicas=moving.get(each.key, each.replicas)) for each in cluster.partitions(connection)
-    ]
+    partitions = replication.read_settled(connection)
+    exact, at_least, _ = replication.read_factors(connection, DECLARED, partitions)
     before = {each.key: each.replicas for each in partitions}
     racks = {each.id: registered[each.id]["Rack"] or "" for each in staying}
     origins = record.find_origins(before, set(racks))
     try:
-        after = origins | planned(before | origins, racks, factors_of(partitions), rebalance)
+        after = origins | planned(before | origins, racks, exact, rebalance, at_least)
     except ValueError as error:
         raise CommandError(f"{error}: deploy a lower replicationFactor first, or keep the hosts") from None
     changes = {key: ids for key, ids in after.items() if ids != before[key]}
@@ -105,11 +100,11 @@ def apply_minimum() -> None:
     own = cluster.configs(broker(), TOPIC, {each.topic for each in partitions if each.internal}, [MINIMUM])
     for name, (config,) in own.items():
         if config["ConfigSource"] == moves.SET_ON_TOPIC and int(config["Value"]) < wanted:
-            moves.alter([cluster.config_change(TOPIC, name, {MINIMUM: str(wanted)})])
+            cluster.alter_configs([cluster.config_change(TOPIC, name, {MINIMUM: str(wanted)})])
             print(f"set {MINIMUM} of {name} to {wanted}")
     if default_minimum() == wanted:
         return
-    moves.alter([cluster.config_change(BROKER, "", {MINIMUM: str(wanted)})])
+    cluster.alter_configs([cluster.config_change(BROKER, "", {MINIMUM: str(wanted)})])
     print(f"set {MINIMUM} to {wanted}")
     settings = cluster.configs(broker(), TOPIC, {each.topic for each in partitions} - own.keys(), [MINIMUM])
     for name, (config,) in settings.items():
@@ -138,6 +133,57 @@ def place() -> None:
     moves.OWNER.unlink(missing_ok=True)
     record.RECORD.unlink(missing_ok=True)
     until(60, apply_minimum)
+    until(60, assert_minimum_known)
+    durability.revert(DECLARED)
+    until(60, lambda: replication.record_factors(broker(), DECLARED, replication.read_settled(broker())))
+
+
+def assert_minimum_known() -> None:
+    if default_minimum() != DECLARED["minInSyncReplicas"]:
+        raise CommandError(f"the broker has not got the new {MINIMUM}: deploy again")
+
+
+def find_at_risk() -> list[Partition]:
+    """Lists the partitions that are missing replicas, and would take no writes without this broker."""
+    connection, me = broker(), cluster.myself().id
+    partitions = cluster.partitions(connection)
+    factors = replication.read_factors(connection, DECLARED, partitions)
+    # A single host restarts before its topics are copied.
+    if factors.is_growing:
+        return []
+    own = [each for each in factors.find_short(partitions) if me in each.in_sync]
+    least = cluster.minimum_in_sync(connection, own)
+    return [each for each in own if len(each.in_sync) <= least[each.topic]]
+
+
+def may_stop() -> None:
+    """Copies in the background, since a roll-out asks again, and waits while the replicas make progress."""
+    with REPLICATING.open("a+") as log:
+        try:
+            fcntl.flock(log, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise CommandError("missing replicas are being added", NOT_YET) from None
+        if not (short := find_at_risk()):
+            REPLICATING.unlink()
+            return
+        reason = f"{some(short)} must get the missing replicas first"
+        if not is_only_asked():
+            reason = ": ".join([reason, *REPLICATING.read_text().splitlines()[-1:]])
+            log.truncate(0)
+            # The process holds the lock through its standard error.
+            command, nothing = ["/opt/brokers/bin/kafka-replicas", "replicate"], subprocess.DEVNULL
+            subprocess.Popen(command, stdin=nothing, stdout=nothing, stderr=log, start_new_session=True)
+    raise CommandError(reason, NOT_YET)
+
+
+def replicate() -> None:
+    await_rest()
+    with moves.take_over():
+        short = {each.key for each in find_at_risk()}
+        before, planned_changes = plan(BROKERS, rebalance=False)
+        changes = {key: ids for key, ids in planned_changes.items() if key in short}
+        moves.assert_room(before, changes)
+        move(before, changes)
 
 
 def hand_over(before: Placement, staying: set[int]) -> None:
@@ -212,4 +258,14 @@ def warn() -> None:
         print(f"a deploy {state}: {progress}. If it was cancelled, deploy to finish or revert the move.")
 
 
-main({"place": place, "leave": leave, "settle": settle, "progress": print_progress, "warnings": warn})
+main(
+    {
+        "place": place,
+        "may-stop": may_stop,
+        "replicate": replicate,
+        "leave": leave,
+        "settle": settle,
+        "progress": print_progress,
+        "warnings": warn,
+    }
+)

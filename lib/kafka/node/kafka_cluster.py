@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeVar
 import kafka_room
 from kafka_partitions import Partition
 from kafka_protocol import Connection, Message, NoAnswer, Rejection, archive
-from node_command import Answer, CommandError, assert_not_waiting, record_cause
+from node_command import Answer, CommandError, assert_not_waiting, record_cause, until
 
 SECRETS = Path("/etc/brokers/secrets")
 PROPERTIES = Path("/etc/kafka/server.properties")
@@ -26,6 +26,8 @@ PAUSED = WAITING.with_name("paused")
 NO_PAUSE = WAITING.with_name("no-pause")
 # Exists while this controller recovers the quorum.
 RECOVERING = WAITING.with_name("recovering")
+# Is locked while this broker's container adds missing replicas, and has the output of the last attempt.
+REPLICATING = WAITING.with_name("replicating")
 JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"]
 TOPIC, BROKER = 2, 4
 # A voter that fetched everything this recently can take part in an election.
@@ -212,6 +214,17 @@ def reassign(broker: Connection, replicas: Mapping[tuple[str, int], list[int] | 
         )
 
 
+def list_reassignments(broker: Connection) -> dict[tuple[str, int], list[int]]:
+    """Returns the replicas that the moving partitions will have."""
+    return {
+        (topic["Name"], each["PartitionIndex"]): [
+            n for n in each["Replicas"] if n not in each["RemovingReplicas"]
+        ]
+        for topic in broker.ask("ListPartitionReassignments", TimeoutMs=60_000)["Topics"]
+        for each in topic["Partitions"]
+    }
+
+
 def registered(broker: Connection) -> dict[int, Message]:
     """Lists the brokers that the controllers know, by id, including the fenced ones."""
     brokers = broker.ask("DescribeCluster", EndpointType=1, IncludeFencedBrokers=True)["Brokers"]
@@ -242,6 +255,12 @@ def config_change(kind: int, name: str, values: Mapping[str, str | None]) -> Mes
         {"Name": key, "Value": value, "ConfigOperation": int(value is None)} for key, value in values.items()
     ]
     return {"ResourceType": kind, "ResourceName": name, "Configs": changes}
+
+
+def alter_configs(changes: list[Message]) -> None:
+    """Asks a controller, which takes the configs of any broker."""
+    gone = UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED
+    until(60, lambda: quorum().connection.ask("IncrementalAlterConfigs", gone, Resources=changes))
 
 
 def metadata_levels(server: Connection) -> tuple[int, int]:

@@ -34,14 +34,7 @@ def broker() -> Connection:
 
 
 def under_way() -> Placement:
-    """Returns the replicas that the moving partitions will have."""
-    return {
-        (topic["Name"], each["PartitionIndex"]): [
-            n for n in each["Replicas"] if n not in each["RemovingReplicas"]
-        ]
-        for topic in broker().ask("ListPartitionReassignments", TimeoutMs=60_000)["Topics"]
-        for each in topic["Partitions"]
-    }
+    return cluster.list_reassignments(broker())
 
 
 def take_turn() -> None:
@@ -156,15 +149,6 @@ def as_it_is(kind: int, name: str, keys: list[str]) -> Message:
     return cluster.config_change(kind, name, {key: own.get(key) for key in keys})
 
 
-def alter(changes: list[Message]) -> None:
-    """Asks a controller, which takes the configs of any broker."""
-    gone = (cluster.UNKNOWN_TOPIC_OR_PARTITION, cluster.BROKER_ID_NOT_REGISTERED)
-    until(
-        ANSWER_SECONDS,
-        lambda: cluster.quorum().connection.ask("IncrementalAlterConfigs", gone, Resources=changes),
-    )
-
-
 def throttle(before: Placement, batch: Placement) -> None:
     """Limits only the new replicas. Kafka never throttles one that is in sync."""
     replicas: dict[str, dict[str, list[str]]] = {}
@@ -188,12 +172,12 @@ def throttle(before: Placement, batch: Placement) -> None:
     draft = UNTHROTTLING.with_suffix(".new")
     draft.write_text(json.dumps(previous))
     draft.replace(UNTHROTTLING)
-    alter([cluster.config_change(*each) for each in wanted])
+    cluster.alter_configs([cluster.config_change(*each) for each in wanted])
 
 
 def unthrottle() -> None:
     if UNTHROTTLING.exists():
-        alter(json.loads(UNTHROTTLING.read_text()))
+        cluster.alter_configs(json.loads(UNTHROTTLING.read_text()))
         UNTHROTTLING.unlink()
 
 

@@ -14,6 +14,9 @@ OF_BROKER, OF_CLUSTER, OF_FILE = 2, 3, 4
 Layers = dict[int, dict[str, str]]
 # Only the strongest name of a setting can be a dynamic config.
 RETENTION = {next(iter(each.properties)): each for each in SETTINGS if each.config}
+# Has the name of the brokers' default for each config of a topic.
+FLUSH = {"flush.messages": "log.flush.interval.messages", "flush.ms": "log.flush.interval.ms"}
+NEVER = str(2**63 - 1)
 
 
 class Override(NamedTuple):
@@ -103,11 +106,15 @@ def read(connection: Connection, broker: int, given: Mapping[str, str]) -> Broke
         if shown.get(name, value) != value and not is_operation(name)
     }
     # A deploy has set these on the running broker, and they were deleted by hand.
-    for name in dict(given.items() & marked).keys() & RETENTION.keys() - layers[OF_BROKER].keys():
+    deleted = dict(given.items() & marked).keys() - layers[OF_BROKER].keys()
+    for name in deleted & RETENTION.keys():
         if (value := RETENTION[name].value_in(running)) != declared[name]:
             found.add(Override(own, name, value, declared[name], given[name], name in layers[OF_CLUSTER]))
+    for name in deleted.intersection(FLUSH.values()):
+        if (value := running.get(name, NEVER)) != given[name]:
+            found.add(Override(own, name, value, given[name], given[name]))
     kept = {each for each in found if is_kept(each, given, deployed)}
-    overrides = {each for each in found - kept if each.name in declared}
+    overrides = {each for each in found - kept if each.name in declared or each.value}
     reverted = {(each.broker, each.name) for each in overrides}
     staying = {
         name: value

@@ -8,18 +8,23 @@ Placement = dict[tuple[str, int], list[int]]
 
 
 def planned(
-    current: Placement, racks: Mapping[int, str], factors: Mapping[str, int], rebalance: bool
+    current: Placement,
+    racks: Mapping[int, str],
+    factors: Mapping[str, int],
+    rebalance: bool,
+    at_least: Mapping[str, int] | None = None,
 ) -> Placement:
     """Returns the new replicas of the partitions that change. Prefers unused racks, then idle brokers.
 
     racks: the brokers that stay, each with its rack
     factors: the replication factor of some topics; the others keep theirs
     rebalance: whether to even out the number of replicas too
+    at_least: the fewest replicas of some topics without a factor
     """
     kept = {key: [each for each in replicas if each in racks] for key, replicas in current.items()}
     load = Counter(broker for replicas in kept.values() for broker in replicas)
     for key, replicas in kept.items():
-        count = factors.get(key[0], len(current[key]))
+        count = factors.get(key[0], max(len(current[key]), (at_least or {}).get(key[0], 0)))
         if count > len(racks):
             raise ValueError(
                 f"topic {key[0]} has {count} replicas, and only {len(racks)} brokers would be left"

@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 import kafka_cluster as cluster
@@ -66,16 +66,19 @@ class Topic(NamedTuple):
         changes = self.changes()
         return None in changes.values() or "cleanup.policy" in changes
 
-    def differences(self) -> Iterator[str]:
+    def differences(self, reported: Collection[str]) -> Iterator[str]:
+        """Leaves out missing replicas, and the configs in `reported`. Both have lines of their own."""
         if self.partitions == 0:
             yield f"topic {self.name} is missing"
             return
         if (count := self.declared.get("partitions", self.partitions)) != self.partitions:
             yield f"topic {self.name} has {self.partitions} partitions, but the code declares {count}"
-        if (copies := self.declared.get("replicationFactor")) and self.copies != {copies}:
+        if (copies := self.declared.get("replicationFactor")) and max(self.copies) > copies:
             counts = " or ".join(map(str, sorted(self.copies)))
             yield f"topic {self.name} has {counts} replicas, but the code declares {copies}"
         for key, value in self.changes().items():
+            if key in reported:
+                continue
             wanted = "does not set it" if value is None else f"declares {value}"
             yield f"topic {self.name} has {key}={self.own.get(key, 'its default')}, but the code {wanted}"
 

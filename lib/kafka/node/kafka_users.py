@@ -3,14 +3,18 @@
 import hashlib
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 import kafka_acls
 import kafka_client_listener
 import kafka_cluster as cluster
-from drift_lines import format_password
+import kafka_lockout_rules as rules
+import kafka_user_record as record
+from deployed_users import Fingerprint, take_fingerprint
+from drift_lines import format_password, replace_control_characters
 from kafka_acls import ALLOW, DENY, LITERAL, OPERATIONS, PREFIXED, RESOURCES, Acl, batches
+from kafka_partitions import some
 from kafka_protocol import Connection, Message, NoAnswer, Rejection
 from ledger import DELETE, Entry
 
@@ -73,12 +77,16 @@ def quota_title(name: str | None) -> str:
     return "the default quota" if name is None else f"quota of user {name}"
 
 
-def describe_acl(acl: Acl) -> str:
+def describe_operation(acl: Acl, whose: str = "") -> str:
     operation = next((name for name, code in OPERATIONS.items() if code == acl.Operation), acl.Operation)
     kind = next((name for name, code in RESOURCES.items() if code == acl.ResourceType), "resource")
     name = acl.ResourceName + "*" * (acl.ResourcePatternType == PREFIXED)
+    return f"{operation}{whose} on {kind} {name}"
+
+
+def describe_acl(acl: Acl) -> str:
     what = "denial" if acl.PermissionType == DENY else "permission"
-    return f"{what} {operation} of user {name_of(acl.Principal)} on {kind} {name}"
+    return f"{what} {describe_operation(acl, f' of user {name_of(acl.Principal)}')}"
 
 
 def format_quota(quota: dict[str, float]) -> str:
@@ -106,7 +114,21 @@ def find_changed_passwords(broker: Connection, users: list[Message]) -> Iterator
             return
         except Rejection as rejection:
             if rejection.code == cluster.SASL_AUTHENTICATION_FAILED:
-                yield format_password(user["name"])
+                yield user["name"]
+
+
+def has_secret(user: Message) -> bool:
+    """The password of a new user arrives at this host's turn in the roll-out."""
+    return (cluster.SECRETS / str(user["secret"])).exists()
+
+
+def fingerprint_of(user: Message) -> Fingerprint:
+    password = (cluster.SECRETS / user["secret"]).read_bytes()
+    return take_fingerprint(user["name"], password, [sorted(acls_of(user)), user["quota"]])
+
+
+def select(acls: set[Acl], names: Collection[str]) -> set[Acl]:
+    return {acl for acl in acls if name_of(acl.Principal) in names}
 
 
 class Users(NamedTuple):
@@ -119,20 +141,83 @@ class Users(NamedTuple):
     surplus: set[Acl]
     # Has the wanted and the present quota, where they differ.
     quotas: dict[str | None, tuple[dict[str, float], dict[str, float]]]
+    default_quota: dict[str, float]
+    recorded: dict[str, Fingerprint]
 
-    def differences(self, broker: Connection) -> Iterator[str]:
-        known = list_existing(broker)
-        yield from (f"user {each['name']} is missing" for each in self.declared if each["name"] not in known)
+    def limit_to(self, names: Collection[str]) -> "Users":
+        """Leaves out all other users, and the default quota."""
+        return self._replace(
+            declared=[each for each in self.declared if each["name"] in names],
+            removed=[],
+            missing=select(self.missing, names),
+            surplus=select(self.surplus, names),
+            quotas={name: pair for name, pair in self.quotas.items() if name in names},
+        )
+
+    def is_unchanged(self, user: Message) -> bool:
+        """Whether a deploy has applied this password and declaration. Takes some milliseconds."""
+        recorded = self.recorded.get(user["name"])
+        return recorded is not None and (not has_secret(user) or recorded == fingerprint_of(user))
+
+    def find_kept_acls(self, names: Collection[str]) -> tuple[set[Acl], set[Acl]]:
+        """Returns the missing and the surplus ACLs that stay. The administrator is subject to none."""
+        names = set(names) - {cluster.DECLARED["administrator"]}
+        grants = rules.find_removed_grants(select(self.missing, names))
+        return grants, rules.find_kept_additions(select(self.surplus, names), grants)
+
+    def keep_restrictions(self, names: Collection[str]) -> "Users":
+        """Leaves out the differences whose reversal would give one of these users more access."""
+        grants, additions = self.find_kept_acls(names)
+        quotas = {}
+        for name, (wanted, present) in self.quotas.items():
+            lowered = rules.find_lowered_limits(wanted, present, self.default_quota) if name in names else {}
+            target = {key: value for key, value in wanted.items() if key not in lowered}
+            target |= {key: value for key, value in present.items() if key in lowered}
+            if target != present:
+                quotas[name] = target, present
+        return self._replace(missing=self.missing - grants, surplus=self.surplus - additions, quotas=quotas)
+
+    def describe_restrictions(self, name: str) -> Iterator[str]:
+        grants, additions = self.find_kept_acls([name])
+        if grants:
+            yield f"was stripped of {some(map(describe_operation, sorted(grants)))}"
+        if denials := sorted(acl for acl in additions if acl.PermissionType == DENY):
+            yield f"was denied {some(map(describe_operation, denials))}"
+        if lowered := rules.find_lowered_limits(*self.quotas.get(name, ({}, {})), self.default_quota):
+            yield f"was limited to {format_quota(lowered)}"
+
+    def compare(self, broker: Connection) -> tuple[dict[str, str], list[str]]:
+        """Returns what was done to each locked-out user, and lines for the drift that a deploy reverts."""
+        known, changed = list_existing(broker), set(find_changed_passwords(broker, self.declared))
+        deleted = {each["name"] for each in self.declared} - known
+        principals = {name_of(acl.Principal) for acl in self.missing | self.surplus}
+        differing = {*deleted, *changed, *principals, *self.quotas}
+        suspects = [each for each in self.declared if each["name"] in differing]
+        kept = {each["name"] for each in suspects if self.is_unchanged(each)}
+        locked = {}
+        for name in sorted(kept):
+            changes = ["was deleted"] * (name in deleted) + ["was given another password"] * (name in changed)
+            changes += self.describe_restrictions(name)
+            if changes:
+                locked[name] = " and ".join(changes)
+        lines = [format_password(name) for name in sorted(changed - kept)]
+        lines += [f"user {name} is missing" for name in sorted(deleted - kept)]
+        return locked, [*lines, *map(replace_control_characters, self.keep_restrictions(kept).differences())]
+
+    def differences(self) -> Iterator[str]:
         yield from (f"{describe_acl(acl)} is missing" for acl in sorted(self.missing))
         yield from (f"{describe_acl(acl)} is not declared" for acl in sorted(self.surplus))
         for name, (wanted, present) in self.quotas.items():
             title = quota_title(name)
             yield f"{title} is {format_quota(present)}, but the code declares {format_quota(wanted)}"
 
-    def apply(self, broker: Connection) -> None:
-        """Writes a user's mark first and removes it last, so that an interrupted run can go on."""
+    def apply(self, broker: Connection, renewed: list[Message]) -> None:
+        """Writes a user's mark first and removes it last, so that an interrupted run can go on.
+
+        renewed: the users that get their declared password
+        """
         kafka_acls.create(broker, self.missing)
-        for batch in batches([credential_of(user) for user in self.declared]):
+        for batch in batches([credential_of(user) for user in renewed]):
             broker.ask("AlterUserScramCredentials", Deletions=[], Upsertions=batch)
         for batch in batches([{"Name": name, "Mechanism": SCRAM_SHA_512} for name in self.removed]):
             broker.ask("AlterUserScramCredentials", (RESOURCE_NOT_FOUND,), Deletions=batch, Upsertions=[])
@@ -163,4 +248,48 @@ def read(broker: Connection, declared: Message, existing: set[Acl]) -> Users:
     present = quotas_of(broker)
     pairs = {name: (quota, present.get(name, {})) for name, quota in quotas.items()}
     differing = {name: pair for name, pair in pairs.items() if pair[0] != pair[1]}
-    return Users(declared["users"], marked, removed, wanted - existing, surplus, differing)
+    missing, default, recorded = wanted - existing, present.get(None, {}), record.read(existing)
+    return Users(declared["users"], marked, removed, missing, surplus, differing, default, recorded)
+
+
+def deploy(broker: Connection, declared: Message, existing: set[Acl]) -> None:
+    """Applies the users that are new or changed in the code. Only takes access away from the others."""
+    users = read(broker, declared, existing)
+    unchanged = {each["name"] for each in users.declared if users.is_unchanged(each)}
+    renewed = {
+        each["name"]: (each, fingerprint_of(each))
+        for each in users.declared
+        if each["name"] not in unchanged and has_secret(each)
+    }
+    same_password = [
+        user
+        for name, (user, fingerprint) in renewed.items()
+        if name in users.recorded and users.recorded[name].password == fingerprint.password
+    ]
+    readmitted = {each["name"] for each in same_password} - list_existing(broker)
+    readmitted.update(find_changed_passwords(broker, same_password))
+    record.keep_only(broker, existing, unchanged)
+    users.keep_restrictions(unchanged).apply(broker, [user for user, _ in renewed.values()])
+    record.add(broker, {name: fingerprint for name, (_, fingerprint) in renewed.items()})
+    for name in sorted(readmitted):
+        print(f"Warning: the old password of user {name} works again, because its declaration has changed")
+
+
+def restore(broker: Connection, declared: Message, names: Collection[str]) -> None:
+    """Gives these users their declared passwords and access, and changes nothing else."""
+    existing = kafka_acls.existing_acls(broker)
+    users = read(broker, declared, existing).limit_to(names)
+    record.keep_only(broker, existing, users.recorded.keys() - set(names))
+    users.apply(broker, users.declared)
+    record.add(broker, {each["name"]: fingerprint_of(each) for each in users.declared})
+    for each in users.declared:
+        print("applied the password and permissions of user", each["name"])
+
+
+def remember(broker: Connection, declared: Message, existing: set[Acl]) -> None:
+    """Records the users that an earlier release has deployed from the installed files."""
+    if record.STARTED in existing:
+        return
+    deployed = [each for each in declared["users"] if mark_of(f"User:{each['name']}") in existing]
+    record.add(broker, {each["name"]: fingerprint_of(each) for each in deployed if has_secret(each)})
+    kafka_acls.create(broker, [record.STARTED])

@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { eventually, must } from '../../../scripts/command';
+import { eventually } from '../../../scripts/command';
 import { LifeCycle } from '../contract/contract';
 import { DeployedRow } from '../contract/deployed-row';
 import { loginOf, RETENTION_CHECK_MILLISECONDS } from '../contract/kafka';
 import { step } from '../contract/step';
 import { roundTrip } from '../traffic/kafka';
+import { signalJava } from './java-boot';
 import { readDrift, revertAsPrinted } from './printed-drift';
 
 const [DAY, WEEK] = [86_400_000, 604_800_000];
 /** The highest `diskFreeLimitMiB`. A disk with less free space counts as full. */
 const TEBIBYTE = 1024 * 1024;
-const SIGNAL_JAVA = 'kill -$0 $(grep -lsx java /proc/[0-9]*/comm | cut -d/ -f3)';
 
 const cli = (cluster: DeployedRow, line: string): Promise<string> =>
   cluster.succeeds('cli', cluster.group, '--', ...line.split(' '));
@@ -57,8 +57,7 @@ export function kafkaIncidentSteps(life: LifeCycle): void {
 
   step('changes a retention in an incident in which one broker hangs', async () => {
     const { cluster } = life;
-    const signal = (name: string): Promise<string> =>
-      must('docker', 'exec', ...cluster.names('3-broker'), 'bash', '-c', SIGNAL_JAVA, name);
+    const signal = (name: string): Promise<string> => signalJava(`${cluster.group}-3-broker`, name);
     await cluster.outputOf({ topics: declareBacklog({ 'retention.ms': DAY }) });
     await cluster.underTraffic('a broker that hangs', async () => {
       await signal('STOP');
@@ -86,8 +85,6 @@ async function raiseRetention(cluster: DeployedRow): Promise<void> {
   await alter('--broker 2 --add-config log.retention.ms=-1');
   await alter('--broker 3 --delete-config log.retention.ms');
   await alter(`--broker-defaults --add-config log.cleaner.delete.retention.ms=${WEEK}`);
-  await alter(`--user ${(await cluster.loginOf()).user} --add-config SCRAM-SHA-512=[password=by-hand]`);
-  expect(await readDrift(cluster)).toMatch(/password[^]*rotate/);
   expect(await cluster.succeeds('repair')).toContain('max.message.bytes reverted');
   await fillBacklog(cluster);
 

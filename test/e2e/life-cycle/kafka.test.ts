@@ -11,7 +11,9 @@ import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { declareEverydaySteps } from './kafka-everyday';
 import { kafkaIncidentSteps } from './kafka-incidents';
+import { declareLockoutStep } from './kafka-lockouts';
 import { cancelledShrinkStep } from './kafka-moves';
+import { declareProtectionSteps } from './kafka-protection';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 import { rejectedChangeStep } from './rejected-change';
@@ -62,6 +64,8 @@ describeLifeCycle(
     singleReplicasStep();
     declareEverydaySteps(life);
     kafkaIncidentSteps(life);
+    declareProtectionSteps(life);
+    declareLockoutStep(life);
 
     soakStep(
       'loses no transaction and no committed offset in a drill, which leaves no group behind',
@@ -168,8 +172,8 @@ function singleReplicasStep(): void {
     expect(await cluster.succeeds('cli', cluster.group, '--', ...configs)).toContain('retention.ms=-1');
     const double = { replicationFactor: 3, removalPolicy: 'delete' } as const;
     const topics = { double, lone: { ...double, config: { 'retention.ms': -1 } } };
-    // The new value restarts the brokers before the replicas are added. Later steps restart them with another.
-    expect(findWarnings(await cluster.outputOf({ topics, value: 425 }))).toEqual(warnings);
+    // The new value restarts the brokers. Later steps restart them with another.
+    expect(await cluster.outputOf({ topics, value: 425 })).toMatch(/lone-0 must get the missing replicas/);
     expect(findWarnings(await cluster.succeeds('status'))).toEqual([]);
     expect(await tool('TopicCommand', '--describe --topic lone')).toMatch(/Isr: \d,\d,\d/);
     expect(await tool('GetOffsetShell', '--topic lone')).toContain('lone:0:6');
