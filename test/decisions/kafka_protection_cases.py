@@ -5,11 +5,12 @@ from typing import Any
 
 from decision_table import Case
 from fake_kafka import DECLARED, MINIMUM, TOPIC, Acl, FakeKafka
-from fake_node import Ends, Json, Outcome
+from fake_node import WAITS, Ends, Json, Outcome, ignore
 
 COVERS = {
     "kafka-declare": "drift",
     "kafka-replicas": "find_at_risk may_stop replicate",
+    "kafka-watcher": "is_unregistered restart_when_unregistered",
     "kafka_durability": "*",
     "kafka_membership": "*",
     "kafka_replication": "*",
@@ -152,9 +153,40 @@ INTERNAL: Json = {"topics": {"orders": [ALL], OFFSETS: [TWO]}}
 STRAY: Json = {"topics": {"orders": [[1, 2, 9]]}, "down": [9]}
 GROWING: Json = {"topics": {"orders": [ALL], "own": [[1]]}, "configs": {"": {MINIMUM: "1"}}}
 LOW: Json = {"configs": {"orders": {MINIMUM: "1"}}}
-GROWN, WAITS = Ends(0, "", "throttle", "orders-0 on [1, 2, 3]"), Ends(75, "orders-0 must", "start replicate")
+GROWN, REPLICATES = (
+    Ends(0, "", "throttle", "orders-0 on [1, 2, 3]"),
+    Ends(75, "orders-0 must", "start replicate"),
+)
+
+
+class Watched(Weakened):
+    """Runs only the watcher's last thread, which checks the registration."""
+
+    def list_fakes(self) -> dict[str, object]:
+        def start(thread: Any) -> None:
+            if "restart_when_unregistered" in thread._target.__code__.co_names:
+                thread.run()
+
+        return super().list_fakes() | {
+            "os.kill": lambda *_: self.effects.append("stop"),
+            "socketserver:TCPServer.__init__": ignore,
+            "threading:Thread.start": start,
+        }
+
+
+def watch(**state: Any) -> Callable[[], Outcome]:
+    return lambda: Watched({"/run/kafka/": ""}, {"WATCHER_PORT": "1"}, **state).run("kafka-watcher run 1")
+
 
 CASES: list[Case] = [
+    (
+        "an unregistered broker",
+        run(DRIFT, registered=[1, 2]),
+        members("the cluster", "broker 3 on kafka-3 is not registered"),
+    ),
+    ("its watcher restarts it once", watch(registered=[2, 3]), Ends(WAITS, "was unregistered", "stop")),
+    ("not while it boots", watch(registered=[2, 3], down=[1]), Ends(WAITS)),
+    ("nor if it is registered", watch(), Ends(WAITS)),
     ("a host that is down is no drift", run(DRIFT, THREE, down=[3, 13]), NOTHING),
     ("members are unknown without a controller", run(DRIFT, THREE, down=[11, 12, 13], **SHRUNK), NOTHING),
     (
@@ -199,8 +231,8 @@ CASES: list[Case] = [
         run(DRIFT, {"replicationFactor": 2}),
         Outcome(0, "topic orders has 3 replicas, but the code declares 2\n", []),
     ),
-    ("a broker waits for lost replicas", run(MAY_STOP, THREE, **SHRUNK), WAITS),
-    ("also for one on a dead, undeclared broker", run(MAY_STOP, **STRAY), WAITS),
+    ("a broker waits for lost replicas", run(MAY_STOP, THREE, **SHRUNK), REPLICATES),
+    ("also for one on a dead, undeclared broker", run(MAY_STOP, **STRAY), REPLICATES),
     (
         "status adds none",
         run(MAY_STOP, THREE, environment={"ONLY_ASKING": "1"}, **SHRUNK),

@@ -3,7 +3,7 @@
 # Runs beside a server, whose entry point has the process id PID. Listens on WATCHER_PORT.
 # Ends when a deploy changes its files.
 # Reports the disk's contents to other servers, and keeps the disk from filling up.
-# Pauses a broker that is cut off.
+# Pauses a broker that is cut off, and restarts one that was unregistered.
 import contextlib
 import hmac
 import json
@@ -25,7 +25,7 @@ from kafka_protocol import Message
 from kafka_room import RESERVE, Room, size, use_reserve
 from node_command import CommandError, main
 
-MEASURE_SECONDS, STOP_SECONDS, RESUME_SECONDS = 0.25, 2, 5
+MEASURE_SECONDS, STOP_SECONDS, RESUME_SECONDS, REGISTRATION_SECONDS = 0.25, 2, 5, 15
 REQUEST_BYTES = 16 * 1024 * 1024
 ME = cluster.myself()
 
@@ -138,9 +138,30 @@ def resume_producers() -> None:
         might = may
 
 
+def is_unregistered() -> bool:
+    """A broker answers only after it has registered, and it never registers a second time."""
+    with contextlib.suppress(CommandError):
+        return ME.id not in cluster.registered(cluster.connect_to_own())
+    return False
+
+
+def restart_when_unregistered(entry_point: int) -> None:
+    """The cluster does without such a broker already, so the stop needs no safety check."""
+    while True:
+        time.sleep(REGISTRATION_SECONDS)
+        if is_unregistered():
+            cluster.tell_waiting("restarts, since it was unregistered by hand")
+            os.kill(entry_point, signal.SIGTERM)
+
+
 def run(entry_point: str) -> None:
     server = Server((ME.address, int(os.environ["WATCHER_PORT"])), Answering)
-    broker_jobs = [stop_producers, resume_producers, lambda: isolation.watch(int(entry_point))]
+    broker_jobs = [
+        stop_producers,
+        resume_producers,
+        lambda: isolation.watch(int(entry_point)),
+        lambda: restart_when_unregistered(int(entry_point)),
+    ]
     jobs = [server.serve_forever, *(broker_jobs if ME in BROKERS else [])]
     threads = [threading.Thread(target=job, daemon=True) for job in jobs]
     for thread in threads:

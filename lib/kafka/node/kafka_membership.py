@@ -33,8 +33,12 @@ def list_differences(broker: Connection, declared: Message) -> Iterator[str]:
         return
     for sentence in compare_voters(quorum):
         yield format_members("the controller quorum", sentence)
-    for number in sorted(cluster.registered(broker).keys() - {each.id for each in BROKERS}):
+    registered = cluster.registered(broker)
+    for number in sorted(registered.keys() - {each.id for each in BROKERS}):
         yield format_members("the cluster", f"broker {number} is registered, but is not declared")
+    for member in BROKERS:
+        if member.id not in registered:
+            yield format_members("the cluster", f"{member} is not registered")
     partitions = replication.read_settled(broker)
     factors = replication.read_factors(broker, declared, partitions)
     for topic, sentence in replication.describe_short(factors, partitions):

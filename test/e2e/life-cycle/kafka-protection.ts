@@ -126,5 +126,14 @@ export function declareProtectionSteps(life: LifeCycle): void {
     await cluster.succeeds('status');
   });
 
+  step('protection: has a broker that registers again after it was unregistered', async () => {
+    const { cluster } = life;
+    await cluster.underTraffic('an unregistered broker', async () => {
+      await tool(cluster, 'ClusterTool unregister', '--id 3');
+      await eventually('a healthy cluster', 180, () => cluster.succeeds('status'));
+    });
+    expect(await must('docker', 'logs', ...cluster.names('3-broker'))).toContain('was unregistered by hand');
+  });
+
   declareBootStep(life, '3-broker');
 }
