@@ -273,6 +273,11 @@ CASES: list[Case] = [
         run(PLACE, ignores_configs=True, **LOW),
         Ends(1, "is still 1", f"orders: {MINIMUM}=None"),
     ),
+    (
+        "it does not say that the topic keeps it",
+        lambda: "keeps" in run(PLACE, configs={"": {MINIMUM: "1"}, "orders": {MINIMUM: "1"}})().output,
+        False,
+    ),
     ("the code may set it", run(DRIFT, {"config": {MINIMUM: "1"}}, **LOW), NOTHING),
     ("a topic without a spare replica keeps it", run(PLACE, **SHRUNK, **LOW), NOTHING),
     (

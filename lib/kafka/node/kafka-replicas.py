@@ -106,7 +106,9 @@ def apply_minimum() -> None:
         return
     cluster.alter_configs([cluster.config_change(BROKER, "", {MINIMUM: str(wanted)})])
     print(f"set {MINIMUM} to {wanted}")
-    settings = cluster.configs(broker(), TOPIC, {each.topic for each in partitions} - own.keys(), [MINIMUM])
+    reverted = {each.owner for each in durability.find_in_topics(broker(), DECLARED) if each.name == MINIMUM}
+    others = {each.topic for each in partitions} - own.keys() - reverted
+    settings = cluster.configs(broker(), TOPIC, others, [MINIMUM])
     for name, (config,) in settings.items():
         if config["ConfigSource"] == moves.SET_ON_TOPIC and int(config["Value"]) < wanted:
             print(f"topic {name} keeps its own {MINIMUM} of {config['Value']}: raise it in its config")

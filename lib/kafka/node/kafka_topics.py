@@ -8,6 +8,7 @@ from typing import NamedTuple
 import kafka_cluster as cluster
 from kafka_cluster import TOPIC, UNKNOWN_TOPIC_OR_PARTITION
 from kafka_deployed import Deployed
+from kafka_durability import list_defaults
 from kafka_overrides import is_operation
 from kafka_partitions import some
 from kafka_protocol import Connection, Message, Rejection
@@ -129,7 +130,9 @@ class Topic(NamedTuple):
         told = [f"{key} reverted" if value is None else f"{key}={value}" for key, value in changes.items()]
         if told:
             print(f"changed topic {self.name}: {', '.join(told)}")
-        if kept := sorted(self.own.keys() - self.config.keys() - changes.keys() - self.kept.keys()):
+        # `kafka_durability` decides about its configs later.
+        handled = {*self.config, *changes, *self.kept, *list_defaults(declared)}
+        if kept := sorted(self.own.keys() - handled):
             print(f"topic {self.name} keeps {', '.join(kept)}: declare its config to revert that")
 
     def add_partitions(self, broker: Connection) -> None:
