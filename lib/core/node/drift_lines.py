@@ -1,20 +1,13 @@
 """Prints the lines of a drift command that have fields; see `GroupSpec.driftCommand`."""
 
-import contextlib
-import hashlib
 import os
 import re
 import shlex
 from collections.abc import Iterable, Mapping
-from pathlib import Path
-from typing import Any, NamedTuple
-
-User = dict[str, Any]
+from typing import NamedTuple
 
 # Cloud Assistant truncates long output.
 MAX_KEPT_LINES = 40
-SECRETS = Path("/etc/brokers/secrets")
-PASSWORDS_APPLIED = Path("/run/brokers/passwords-applied")
 
 
 class Kept(NamedTuple):
@@ -73,21 +66,3 @@ def read_only_users() -> list[str] | None:
 
 def format_password(user: str) -> str:
     return f"password\tuser {user}"
-
-
-def digest(secret: str) -> str:
-    return hashlib.sha256(secret.encode() + (SECRETS / secret).read_bytes()).hexdigest()
-
-
-def record_passwords(users: list[User]) -> None:
-    with contextlib.suppress(OSError):
-        PASSWORDS_APPLIED.touch(0o600)
-        PASSWORDS_APPLIED.write_text(" ".join(digest(each["secret"]) for each in users))
-
-
-def list_unrotated(users: list[User]) -> list[User]:
-    """Lists the users whose password this container has applied before. Any other may be a rotation."""
-    with contextlib.suppress(OSError):
-        applied = set(PASSWORDS_APPLIED.read_text().split())
-        return [each for each in users if digest(each["secret"]) in applied]
-    return []
