@@ -19,6 +19,7 @@ observe(Definitions, Action) ->
   #{code => Code, effects => get(effects), output => unicode:characters_to_binary(get(output))}.
 
 -spec call(module(), atom(), [term()]) -> term().
+call(file, delete, _) -> ok;
 call(Module, Function, Arguments) ->
   get(failing) =:= atom_to_binary(Function) andalso error(badarg),
   answer(Module, Function, Arguments).
@@ -159,6 +160,7 @@ answer(rabbit_definitions, all_definitions, []) ->
 answer(rabbit_exchange, list, []) -> lists:map(fun atom_keys/1, live(<<"exchanges">>));
 answer(rabbit_exchange, info, [#{vhost := Vhost, name := Name} = Exchange, [name | Keys]]) ->
   [{name, {resource, Vhost, exchange, Name}} | [{Key, maps:get(Key, Exchange)} || Key <- Keys]];
+answer(rabbit_plugins, active, []) -> [];
 answer(rabbit_vhost, exists, _) -> false;
 answer(rabbit_vhost, list_names, []) -> [<<"/">>];
 answer(rabbit_policy, list, []) ->

@@ -69,7 +69,7 @@ const REPAIRS = 'voters, repair, list_missing a b c';
 
 describeScript(NODE, 'rabbitmq-node repair', [
   ['restores the members', {}, 0, `${REPAIRS}, list_undeclared all, prune, grow, restore`],
-  ['not while it restores only users', { ONLY_USERS: 'app' }, 0, 'voters, repair'],
+  ['not while it restores only users', { ONLY_USERS: 'app' }, 0, 'voters, repair app'],
   [
     'lets an undeclared node leave',
     { list_undeclared: 'd\n0' },

@@ -51,7 +51,7 @@ async function deploy(
     return Promise.resolve([...parameters.values()]);
   };
   for (const [stack, document] of steps.flatMap((step) => Object.entries(step))) {
-    const owner = { owner: stack, stack, user: document.users[0]?.name ?? '', planned: [] };
+    const owner = { owner: stack, recordKey: '', stack, user: document.users[0]?.name ?? '', planned: [] };
     await (await ManagedObjects.of(ask, owner, document))?.close();
   }
   return [...deleted];

@@ -9,7 +9,7 @@ const declare = (hosts: string, store = 'khepri'): ShellFacts => ({
 
 function nodeWith(...scripts: string[]): FakeNode {
   return {
-    scripts: ['declared', 'peers', 'generation', 'deploy-actions', ...scripts].map(
+    scripts: ['declared', 'peers', 'generation', 'deploy-actions', 'kept-plugins', ...scripts].map(
       (name) => `rabbitmq-${name}`,
     ),
     fakes: 'rabbitmq-fakes.sh',

@@ -69,12 +69,12 @@ describe('stacks that share a RabbitMQ cluster', () => {
     await control('change_password', 'clerk', 'by hand');
     await control('delete_queue', 'invoices');
     const { code, output } = await deployment.brokers('status', stack);
-    expect([code, output]).toEqual([
-      3,
-      expect.stringContaining('the password of user clerk was changed by hand'),
-    ]);
+    expect([code, output]).toEqual([3, expect.stringContaining('user clerk got another password by hand')]);
     expect(output).toMatch(/queue .*invoices.* is missing/);
-    expect(await deployment.succeeds('repair', stack)).toContain('matches the code again');
+    expect(await deployment.succeeds('repair', stack)).toContain('matches the code again, except');
+    await control('authenticate_user', 'clerk', 'by hand');
+    const command = /old password:\s+npx cdktf-brokers (.*)/.exec(output)?.[1] ?? '';
+    expect(await deployment.succeeds(...command.split(' '))).toContain('restored user clerk');
     await control('authenticate_user', 'clerk', PASSWORD);
   });
 

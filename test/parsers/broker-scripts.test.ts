@@ -75,7 +75,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     expect(await queues()).toBe('late');
   });
 
-  it('gets the declared password again where somebody changed it by hand, and another one that is declared', async () => {
+  it('keeps a password that somebody changed by hand, until another one is declared', async () => {
     const login = (password: string) =>
       broker.evaluate(
         'fun(_) -> atom_to_list(element(1, rabbit_auth_backend_internal:user_login_authentication(' +
@@ -87,7 +87,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     expect(await login('test')).toBe('refused');
     const declared = definitions(() => undefined);
     expect(await reload(declared)).toMatchObject({ code: 0 });
-    expect(await login('test')).toBe('ok');
+    expect([await login('test'), await login('other')]).toEqual(['refused', 'ok']);
     expect(await reload(declared.replace('"test"', '"new"'))).toMatchObject({ code: 0 });
     expect([await login('test'), await login('new')]).toEqual(['refused', 'ok']);
     // The readiness check still passes, because nothing on a node logs in with this password.

@@ -1,44 +1,25 @@
 // Changes declared objects by hand on a real broker, and deploys them again in each of the three ways.
-import { bashProgram } from '../../lib/core/node/program';
-import { compare, declare } from '../../lib/rabbitmq/agent/declare';
-import { Item } from '../../lib/rabbitmq/agent/entries';
 import { flattenPolicies, isOperatorPolicy, toPolicy } from '../../lib/rabbitmq/agent/policy-fields';
-import { ManagementRequest } from '../../lib/rabbitmq/agent/request';
 import { policiesIn } from '../../lib/rabbitmq/declarations/policy-entries';
-import { Drift, parseDrift } from '../../lib/rollout/agent/health/drift-lines';
-import {
-  describeChanges,
-  describeKeptValue,
-  listDifferences,
-} from '../../lib/rollout/agent/health/drift-text';
-import { IO } from '../../lib/rollout/agent/process/console';
+import { describeKeptValue, listDifferences } from '../../lib/rollout/agent/health/drift-text';
 import { UNKNOWN } from '../../lib/rollout/agent/request';
 import { flatten, HIGH, KEPT_CASES, LOW, Policies } from '../decisions/rabbitmq-kept-cases';
-import { provideSeries } from '../e2e/support/test-images';
-import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
+import {
+  BIN,
+  broker,
+  call,
+  clearRecords,
+  deploy,
+  findDrift,
+  listRecords,
+  run,
+  Stack,
+  STACKS,
+  startBroker,
+} from './rabbitmq-stacks';
 
-const BIN = '/opt/brokers/bin';
-const SOURCE = { stack: 'shop', cluster: 'mq' };
 const VHOST = "it's 订单";
 const PATH = encodeURIComponent(VHOST);
-/** The cluster's stack, one with `declareIn`, and one with `fromAttributes`. */
-const STACKS = ['cluster', 'app', 'api'] as const;
-type Stack = (typeof STACKS)[number];
-
-let broker: Broker;
-
-async function call(method: string, path: string, body?: object): Promise<Item[]> {
-  const { status, text } = await broker.api(method, path, body && JSON.stringify(body));
-  expect(status, text).toBeLessThan(300);
-  return JSON.parse(text || '[]') as Item[];
-}
-
-async function run(...command: string[]): Promise<string> {
-  const { code, stdout, stderr } = await broker.exec(...command);
-  if (code !== 0) throw new Error(stderr);
-  return stdout;
-}
-
 function define(byName: Policies, more: object = {}): object {
   const list = (isOperator: boolean) =>
     [...flatten(VHOST, byName)]
@@ -54,43 +35,6 @@ function define(byName: Policies, more: object = {}): object {
   return { ...nothing, policies: list(false), parameters, ...more };
 }
 
-function createRequest(document: object): ManagementRequest {
-  const { name: user, password } = ADMINISTRATOR;
-  const access = { urls: [`http://${broker.address}:15672`], user, password, timeoutSeconds: 1 };
-  return {
-    name: 'mq',
-    owner: 'api',
-    stack: 'shop',
-    ...access,
-    definitions: JSON.stringify(document),
-    secrets: [],
-  };
-}
-
-function runAction(stack: Stack, action: string, document: object): Promise<string> {
-  if (stack === 'cluster')
-    return run(
-      'bash',
-      '-c',
-      `echo "$0" >/etc/rabbitmq/definitions.json && ${BIN}/rabbitmq-${action}`,
-      JSON.stringify(document),
-    );
-  const input = JSON.stringify({ ...document, isChanged: false, owner: { id: stack, stack } });
-  return run('bash', '-c', '"$@" <<<"$0"', input, ...bashProgram('rabbitmq-stack', action));
-}
-
-async function deploy(stack: Stack, document: object, action = 'declare'): Promise<string> {
-  if (stack !== 'api') return describeChanges(await runAction(stack, action, document), SOURCE).join('\n');
-  const lines: string[] = [];
-  await declare(createRequest(document), { ...IO, print: (line) => void lines.push(line) });
-  return lines.join('\n');
-}
-
-async function findDrift(stack: Stack, document: object, action = 'drift'): Promise<Drift> {
-  if (stack === 'api') return compare(createRequest(document), IO);
-  return parseDrift((await runAction(stack, action, document)).split('\n'), SOURCE);
-}
-
 async function setByHand(policies: Policies): Promise<void> {
   for (const kind of ['policies', 'operator-policies'])
     for (const { name } of await call('GET', `${kind}/${PATH}`))
@@ -103,15 +47,6 @@ async function expectPolicies(expected: Policies): Promise<void> {
   expect(flattenPolicies([await list('policies'), await list('operator-policies')])).toEqual(
     flatten(VHOST, expected),
   );
-}
-
-async function listRecords(prefix: string): Promise<string[]> {
-  const names = (await call('GET', 'global-parameters')).map(({ name }) => String(name));
-  return names.filter((name) => name.startsWith(`cdktf_brokers_${prefix}`));
-}
-
-async function clearRecords(prefix = ''): Promise<void> {
-  for (const name of await listRecords(prefix)) await call('DELETE', `global-parameters/${name}`);
 }
 
 async function createQueue(values: object = {}): Promise<void> {
@@ -129,15 +64,7 @@ async function raiseLength(stack: Stack): Promise<void> {
 
 describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
   beforeAll(async () => {
-    const files = {
-      '/etc/brokers/cluster': 'khepri\nrabbit@solo\n',
-      '/etc/rabbitmq/definitions.json': '{}',
-      '/etc/rabbitmq/enabled_plugins': '[rabbitmq_management,rabbitmq_federation].',
-      '/etc/rabbitmq/rabbitmq.conf': `default_user = ${ADMINISTRATOR.name}\ndefault_pass = ${ADMINISTRATOR.password}\n`,
-    };
-    const options = ['--env', 'RABBITMQ_NODENAME=rabbit@solo'];
-    broker = await Broker.start('solo', files, options, await provideSeries(series));
-    await broker.overview();
+    await startBroker(series);
     await call('PUT', `vhosts/${PATH}`, {});
   });
   afterAll(() => broker.remove());
@@ -213,7 +140,7 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
         define(
           { a: { 'max-length': number } },
           {
-            users: [{ name: 'clerk', password, tags: [`tag${number}`] }],
+            users: [{ name: 'clerk', password, tags: number === 1 ? ['administrator'] : ['management'] }],
             parameters: [
               {
                 vhost: VHOST,
@@ -232,15 +159,11 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
       for (const text of [
         'max-length is 1, but the code declares 2',
         'max-hops is 1, but the code declares 2; uri may be secret',
-        'tags is ["tag1"], but the code declares ["tag2"]',
-        'the password of user clerk was changed by hand',
+        'tags is ["administrator"], but the code declares ["management"]',
       ])
         expect(report).toContain(text);
       const output = await deploy(stack, defineAll('hush-code', 3));
-      expect(output).toMatch(/user clerk .* old password works again.* rotate shop/);
       expect(report + output).not.toContain('hush');
-      await call('POST', 'definitions', defineAll('hush-hand', 3));
-      expect(await deploy(stack, defineAll('rotated', 3))).not.toContain('was reverted');
     });
   });
 

@@ -1,19 +1,22 @@
 import { AgentError } from '../../rollout/agent/agent-error';
 import { Drift, parseDrift } from '../../rollout/agent/health/drift-lines';
-import { describeKeptValue } from '../../rollout/agent/health/drift-text';
+import { listDifferences } from '../../rollout/agent/health/drift-text';
 import { RollOutIo } from '../../rollout/rules/control';
 import { DefinitionsDocument } from '../config/definitions';
 import { listDeclarationCalls, loginCall } from './calls';
 import { assertRedeclarable } from './default-type';
-import { findDrift, findOtherPasswords } from './drift';
+import { findDrift } from './drift';
 import { ManagedObjects } from './managed-objects';
 import { ApiCaller, send, UnreachableApiError } from './management-api';
+import { applyOnlyUsers, OnlyUsers } from './only-users';
 import { listPolicies } from './policy-fields';
 import { planPolicies } from './policy-plan';
 import { parseOtherStacks } from './records';
 import { ManagementRequest, toDriftSource } from './request';
 import { fillInSecrets, maskSecrets } from './secrets';
 import { assertNoOmissions } from './unset-options';
+import { groupByUser } from './user-access';
+import { planUsers } from './user-plan';
 
 /** The next node is tried if a login gets no response within this time. */
 const LOGIN_SECONDS = 10;
@@ -23,16 +26,20 @@ const RETRY_MILLISECONDS = 1000;
 
 /**
  * Declares everything at the first URL that answers. Begins again at the next URL when a node fails.
+ * @param only limits that to some users
  * @throws AgentError if the broker rejects a request, or when no URL answers in time. The message has no
  *   secret.
  */
-export async function declare(request: ManagementRequest, io: RollOutIo): Promise<void> {
+export async function declare(request: ManagementRequest, io: RollOutIo, only?: OnlyUsers): Promise<void> {
   const document = fillInSecrets(request);
   const isEmpty = listDeclarationCalls(document).length === 0;
   if (isEmpty && request.owner === undefined) return;
   try {
     const timeoutSeconds = isEmpty ? 0 : request.timeoutSeconds;
-    const work = (ask: ApiCaller): Promise<readonly string[]> => sendAll(request, document, ask, io);
+    const work = async (ask: ApiCaller): Promise<readonly string[]> =>
+      only === undefined
+        ? sendAll(request, document, ask, io)
+        : applyOnlyUsers(document, only, ask, await readManaged(request, document, ask));
     const { url, result: lines } = await sendSomewhere({ ...request, timeoutSeconds }, work, io);
     for (const line of [...lines, `declared at ${url}`]) io.print(`${request.name}: ${line}`);
   } catch (error) {
@@ -57,8 +64,9 @@ export async function compare(request: ManagementRequest, io: RollOutIo): Promis
     const document = fillInSecrets(request);
     const managed = await readManaged(request, document, ask);
     const { applied, kept } = await planPolicies(document, ask, managed);
-    const lines = [...(await findDrift(applied, ask)), ...((await managed?.findUndeclared()) ?? [])];
-    return { ...parseDrift(lines, toDriftSource(request)), kept };
+    const users = await planUsers(applied, ask, managed);
+    const lines = [...(await findDrift(users.applied, ask)), ...((await managed?.findUndeclared()) ?? [])];
+    return { ...parseDrift([...lines, ...users.lines], toDriftSource(request)), kept };
   };
   try {
     return (await sendSomewhere({ ...request, timeoutSeconds: 0 }, work, io)).result;
@@ -96,12 +104,16 @@ async function sendSomewhere<Result>(
 }
 
 async function readManaged(
-  { owner, user, stack = '(unknown)', otherStacks }: ManagementRequest,
+  { owner, recordKey = '', user, stack = '(unknown)', otherStacks }: ManagementRequest,
   document: DefinitionsDocument,
   ask: ApiCaller,
 ): Promise<ManagedObjects | undefined> {
   if (owner === undefined) return undefined;
-  return ManagedObjects.of(ask, { owner, stack, user, planned: parseOtherStacks(otherStacks) }, document);
+  return ManagedObjects.of(
+    ask,
+    { owner, recordKey, stack, user, planned: parseOtherStacks(otherStacks) },
+    document,
+  );
 }
 
 /** Declares, then removes what was removed from the code. Returns lines to print. */
@@ -117,20 +129,25 @@ async function sendAll(
   await assertRedeclarable(document, ask);
   // New policies are recorded first, or a failed deploy would make them look deleted by hand.
   await managed?.policies.write(deployed);
+  const users = await planUsers(applied, ask, managed);
+  if (document.users.length > 0) await managed?.users.write(users.unchanged, []);
   await managed?.open(io);
+  const source = toDriftSource(request);
   const warnings = [
-    ...((await managed?.findOverwritten(applied)) ?? []),
-    // No record tells who has changed a password, since other users could test guesses against it.
-    ...(await findOtherPasswords(document, ask)).map(
+    ...((await managed?.findOverwritten(users.applied)) ?? []),
+    ...users.unlocked.map(
       (user) =>
-        `user ${user} now has the password of the code. If it had been changed by hand, the old password works again. ` +
-        `If that has leaked, replace it: npx cdktf-brokers rotate ${toDriftSource(request).stack}`,
+        `WARNING: user ${user} had been locked out by hand. Its declaration has changed, so its old password works ` +
+        `again. If that has leaked, replace it with npx cdktf-brokers rotate ${source.stack}`,
     ),
-    ...kept.map((value) => describeKeptValue(value)),
+    ...listDifferences({ ...parseDrift(users.lines, source), kept }),
   ];
-  for (const call of listDeclarationCalls(applied)) await ask(call);
+  for (const call of listDeclarationCalls(users.applied)) await ask(call);
+  const lifted = (await managed?.revoke(users.lifted)) ?? [];
+  if (document.users.length > 0) await managed?.users.write([], [...groupByUser(document).values()]);
+  else await managed?.users.remove();
   await managed?.policies.write(listPolicies(document));
-  if (managed !== undefined) return [...warnings, ...(await managed.close())];
+  if (managed !== undefined) return [...warnings, ...lifted, ...(await managed.close())];
   return [
     'objects that are removed from the code are not deleted: give management.user the tag policymaker, ' +
       'or administrator from RabbitMQ 4.3.8',

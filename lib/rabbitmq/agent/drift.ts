@@ -1,6 +1,6 @@
 /** Compares declarations with the management API, as rabbitmq_drift.erl does with a broker. */
 import { createHash } from 'node:crypto';
-import { DefinitionsDocument } from '../config/definitions';
+import { DefinitionsDocument, UserDefinition } from '../config/definitions';
 import { describeValues } from './drift-values';
 import {
   DeclaredObject,
@@ -15,7 +15,7 @@ import {
 } from './entries';
 import { ApiCaller } from './management-api';
 
-const [UNAUTHORISED, NOT_FOUND] = [401, 404];
+const NOT_FOUND = 404;
 /** A hash begins with its salt; see "Credentials and Passwords" in RabbitMQ's documentation. */
 const SALT_BYTES = 4;
 const PASSWORDS = ['password', 'password_hash'];
@@ -57,26 +57,9 @@ function describeChanges({ entry, item }: DeclaredObject, live: Item): readonly 
   ];
 }
 
-/** Names the existing users whose password differs from the code. */
-export async function findOtherPasswords(
-  { users }: DefinitionsDocument,
-  ask: ApiCaller,
-): Promise<readonly string[]> {
-  if (users.length === 0) return [];
-  // The import explains a missing permission.
-  const listed = await ask({
-    what: 'list the users',
-    method: 'GET',
-    path: ['users'],
-    passes: [UNAUTHORISED],
-  });
-  const byName = new Map(((listed ?? []) as readonly Item[]).map((user) => [user['name'], user]));
-  return users.flatMap((user) => {
-    const live = byName.get(user.name);
-    return live && PASSWORDS.some((member) => member in user && !isSame(member, { ...user }, live))
-      ? user.name
-      : [];
-  });
+/** Returns whether the brokers have another password for a user than the code. */
+export function hasOtherPassword(declared: UserDefinition, running: UserDefinition): boolean {
+  return PASSWORDS.some((member) => member in declared && !isSame(member, { ...declared }, { ...running }));
 }
 
 /** Lists the members that differ on the brokers. Returns undefined for a missing object. */

@@ -3,6 +3,7 @@ import { AgentError } from '../../rollout/agent/agent-error';
 import { Drift } from '../../rollout/agent/health/drift-lines';
 import { describeChanges, describeKeptValue, listDifferences } from '../../rollout/agent/health/drift-text';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
+import { readOnlyUsers } from '../../rollout/agent/only-users';
 import { runAgentProcess } from '../../rollout/agent/process/agent-process';
 import { IO } from '../../rollout/agent/process/console';
 import { readRequest } from '../../rollout/agent/request';
@@ -11,6 +12,7 @@ import { DeclarationsStatusResult } from '../../rollout/operator/operation-resul
 import { answerPlan } from '../../rollout/plan/check';
 import { withProgress } from '../../rollout/rules/progress';
 import { compare, declare } from './declare';
+import { readLimit } from './only-users';
 import { checkDeclarations } from './plan';
 import { parseBrokerDrift, runInBroker } from './platform-agent';
 import { ManagementRequest, PlatformRequest, toDriftSource } from './request';
@@ -31,10 +33,22 @@ async function main(action: string | undefined): Promise<void> {
 
 async function repair(request: Request): Promise<void> {
   await apply(request, 'repair');
-  const { revertible, kept } = await listDrift(request);
+  const { revertible, kept, locked } = await listDrift(request);
+  const users = readOnlyUsers();
+  if (users !== undefined) {
+    const left = listDifferences({ locked: locked.filter(({ user }) => users.includes(user)) });
+    if (left.length > 0) throw new AgentError([`${request.name}: still differs:`, ...left].join('\n  '));
+    IO.print(`${request.name}: restored user ${users.join(', ')}`);
+    return;
+  }
   const left = listDifferences({ revertible });
   if (left.length > 0) throw new AgentError([`${request.name}: still differs:`, ...left].join('\n  '));
-  IO.print(`${request.name}: matches the code again${kept.length > 0 ? ', except for the kept values' : ''}`);
+  const exceptions = [
+    ...(kept.length > 0 ? ['kept values'] : []),
+    ...(locked.length > 0 ? ['locked-out users'] : []),
+  ];
+  const suffix = exceptions.length > 0 ? `, except for the ${exceptions.join(' and ')}` : '';
+  IO.print(`${request.name}: matches the code again${suffix}`);
 }
 
 async function listDrift(request: Request): Promise<Drift> {
@@ -47,7 +61,7 @@ async function listDrift(request: Request): Promise<Drift> {
 function apply(request: Request, action: 'declare' | 'destroy' | 'repair'): Promise<void> {
   return withProgress(IO, `${request.name}: still applying declarations`, () =>
     'urls' in request
-      ? declare(request, IO)
+      ? declare(request, IO, readLimit(action))
       : runInBroker(request, action, (line) => {
           printChange(request, line);
         }),

@@ -24,6 +24,7 @@ import {
   SHARED_RECORD,
   StackRecord,
 } from './records';
+import { UserRecord } from './user-record';
 
 const PARAMETERS = 'global-parameters';
 const [UNAUTHORISED, NOT_FOUND, NOT_ALLOWED, SERVER_ERROR] = [401, 404, 405, 500];
@@ -33,6 +34,8 @@ const REMOVAL_SECONDS = 30;
 /** The stack that a record belongs to. */
 interface Owner {
   readonly owner: string;
+  /** See `ManagementRequest.recordKey`. */
+  readonly recordKey: string;
   readonly stack: string;
   /** The API user, whose account and permissions are never removed. */
   readonly user: string;
@@ -46,6 +49,7 @@ interface Owner {
  */
 export class ManagedObjects {
   public readonly policies: DeployedPolicies;
+  public readonly users: UserRecord;
   private readonly declared: readonly Entry[];
   /** What was removed from the code. */
   private readonly dropped: readonly Entry[];
@@ -60,6 +64,7 @@ export class ManagedObjects {
     const staying = new Set(this.declared.map(keyOf));
     const { entries = [] } = parseRecords(parameters).find(({ owner }) => owner === own.owner) ?? {};
     this.policies = new DeployedPolicies(ask, parameters, listPolicyIds(entries));
+    this.users = new UserRecord(ask, own, parameters, entries);
     this.dropped = entries.filter(
       (entry) => !staying.has(keyOf(entry)) && findName(entry, 'user') !== own.user,
     );
@@ -79,6 +84,18 @@ export class ManagedObjects {
   public get removedEntries(): readonly Entry[] {
     const owners = mapOwners([...this.own.planned, ...this.others]);
     return this.dropped.filter((entry) => !owners.has(keyOf(entry)));
+  }
+
+  /** Lists the keys of all objects that a stack declares, or that this one is about to remove. */
+  public listKnownKeys(): ReadonlySet<string> {
+    const owners = mapOwners([...this.own.planned, ...this.others]);
+    return new Set([...owners.keys(), ...[...this.declared, ...this.dropped].map(keyOf)]);
+  }
+
+  /** Removes objects that were added by hand. Returns a line for each. */
+  public async revoke(entries: readonly Entry[]): Promise<readonly string[]> {
+    for (const entry of entries) await this.remove(entry);
+    return entries.map((entry) => `removed ${labelOf(entry)}`);
   }
 
   /** Describes the objects that the next deploy would remove. */

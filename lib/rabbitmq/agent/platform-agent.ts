@@ -11,6 +11,7 @@ import { INPUT_VARIABLE, readInput, requireMember } from '../../rollout/agent/in
 import { createTemporaryFolder, onShutdown } from '../../rollout/agent/process/shutdown';
 import { DeclaredGroup } from '../../rollout/agent/request';
 import { CommandInput, RunOperation } from '../../rollout/operator/operation';
+import { readLimit } from './only-users';
 import { DeclarationsInput, PlatformRequest, toDriftSource } from './request';
 import { fillInSecrets, maskSecrets, parseWithoutValues } from './secrets';
 
@@ -56,6 +57,7 @@ export async function runInBroker(
   const input = JSON.stringify({
     ...(action === 'destroy' ? {} : { ...readDefinitions(), otherStacks }),
     owner,
+    only: readLimit(action),
   });
   const values = JSON.parse(requireMember(own, 'access')) as object;
   const folder = createTemporaryFolder('brokers-request-');

@@ -35,6 +35,8 @@ export interface DeclarationsRequest {
 export interface ManagementRequest extends DeclarationsRequest {
   /** Distinguishes this state's declarations from those of other states. @default nothing is ever removed */
   readonly owner?: string;
+  /** A random value from the state, which protects the record of users' passwords. @default empty */
+  readonly recordKey?: string;
   /** Management URLs, tried in order. */
   readonly urls: readonly string[];
   readonly user: string;

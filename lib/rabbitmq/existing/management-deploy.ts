@@ -1,6 +1,7 @@
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { omitUndefined } from '../../core/model/options/options';
+import { TerraformData } from '../../core/terraform/blocks/terraform-data';
 import { DeclarationsDeploy, DeclarationsDeployProps } from './declarations-deploy';
 import { ManagementAccess } from './management-access';
 
@@ -23,14 +24,17 @@ export class ManagementDeploy extends DeclarationsDeploy {
   public constructor(scope: Construct, id: string, props: ManagementDeployProps) {
     super(scope, id, props);
     const { urls, user, password, authority, serverName, after = [] } = props;
+    // Unlike the id of the owner, this one is stored on no broker.
+    const recordKey = new TerraformData(this, 'record-key', {}).id;
     const request = this.createRequest((file) => ({
       owner: this.owner.id,
+      recordKey,
       urls,
       user,
       password: file.secret(password),
       ...omitUndefined({ certificateAuthority: authority, serverName }),
       timeoutSeconds: props.timeoutSeconds ?? TIMEOUT_SECONDS,
     }));
-    this.declared = this.createStep(request, { urls }, after);
+    this.declared = this.createStep(request, { urls, recordKey }, after);
   }
 }

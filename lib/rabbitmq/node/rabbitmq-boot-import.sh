@@ -4,7 +4,10 @@
 # Only a node that bootstraps a cluster imports at boot. The roll-out imports for all others.
 # Before 4.0, it also imports for a cluster with a shovel: a boot would start the shovel first, which would
 # create its queues without their arguments.
+# Also enables the plugins that were kept. User data has no room for that in the entrypoint.
 set -euo pipefail
+
+[[ ! -e /opt/brokers/bin/rabbitmq-kept-plugins ]] || /opt/brokers/bin/rabbitmq-kept-plugins enable
 
 conf=/etc/rabbitmq/conf.d/zzz-boot-import.conf empty=/etc/rabbitmq/empty.json
 # A power cut can leave a node with messages, but without its feature flags.

@@ -11,7 +11,8 @@ is_down() {
 
 # Imports by function $1 of `module`. Codes 2 and 3 come with a whole sentence.
 import() {
-  if ask 900 "$1"; then
+  # Each line of ONLY_USERS becomes an argument.
+  if ask 900 "$1" ${ONLY_USERS:+"$ONLY_USERS"}; then
     [[ -z $answer ]] || echo "$answer"
     return
   fi
@@ -89,6 +90,7 @@ case $action in
     ;;
   # A broker that is not up has nothing to drain.
   drain)
+    $bin/rabbitmq-kept-plugins record
     module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer"
     ;;
   settle)

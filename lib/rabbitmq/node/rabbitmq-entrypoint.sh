@@ -5,6 +5,8 @@ set -euo pipefail
 # A stop before the broker runs: there is nothing to end.
 trap 'exit 0' TERM
 
+# A new machine does not have this script.
+/opt/brokers/bin/rabbitmq-kept-plugins record 2>/dev/null || true
 /opt/brokers/bin/install-files >/dev/null
 rm -f /run/brokers/unapplied
 # A new volume belongs to root. A volume from another image may belong to another user id.

@@ -20,6 +20,7 @@
 #   vet_plan FILE             the same, without the values that a plan does not know
 #   ledger                    starts the record of managed objects; see `rabbitmq-remember`
 #   deployed                  records the policies that an earlier release has deployed
+#   user_record               records its users
 #   stack ACTION FILE         applies the definitions of another stack; see `rabbitmq-stack`
 #   joined                    declares, then completes a change of members or an upgrade
 #   rejoin                    restores the queue replicas of a node that had lost its data

@@ -4,7 +4,8 @@
 %% An import adds and updates, and never deletes. A queue or exchange that exists keeps its arguments.
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
 -module(rabbitmq_declare).
--export([declare/2, repair/2, restore/2, apply_file/2, import_items/2, begin_import/3, end_import/3, conclude/3]).
+-export([declare/2, repair/2, restore/2, apply_file/2, rotate/2, apply_users/4, import_items/2, begin_import/4,
+  end_import/5, conclude/3]).
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
 -import(rabbitmq_ledger, [entries/1, left/2, handed_over/2, pending/2]).
@@ -13,27 +14,41 @@
 -import(rabbitmq_removal, [remove/1, holds_messages/1, removal_message/1, narrowed/2, disconnect/1]).
 -import(rabbitmq_drift, [surplus/2, split_passwords/4, told/1]).
 -import(rabbitmq_deployed,
-  [is_taken/1, mark_import/1, is_policy/1, list_policies/1, read_policies/3, write_policies/1, forget_policies/1]).
+  [is_taken/1, is_unfinished/0, mark_import/1, is_policy/1, list_policies/1, read_policies/3, write_policies/1,
+    forget_policies/1]).
 -import(rabbitmq_kept, [keep/3]).
+-import(rabbitmq_kept_plugins, [disable_unused/1]).
+-import(rabbitmq_user_record, [compare/4, list_users/1, owner_of/1]).
+-import(rabbitmq_locked, [find_locks/3, with_locks/2, list_unlocked/3, list_restrictions/3]).
+-import(rabbitmq_only_users, [select_access/3, select_links/3]).
 
 -define(DEFINITIONS, "/etc/rabbitmq/definitions.json").
 
 %% Ends a deploy: all hosts are healthy with this file. Reports and keeps permissions that were given by hand.
--spec declare([], rabbitmq_node:context()) -> term().
-declare([], Context) ->
-  {Definitions, Found} = apply_file(differing, Context),
-  conclude(declare, Definitions, Found).
+%% The arguments are the users of `ONLY_USERS`.
+-spec declare([string()], rabbitmq_node:context()) -> term().
+declare(Users, Context) -> run(declare, Users, Context).
 
--spec repair([], rabbitmq_node:context()) -> term().
-repair([], Context) ->
+-spec repair([string()], rabbitmq_node:context()) -> term().
+repair(Users, Context) -> run(repair, Users, Context).
+
+-spec run(declare | repair, [string()], rabbitmq_node:context()) -> term().
+run(Action, [], #{nodes := Nodes} = Context) ->
   {Definitions, Found} = apply_file(differing, Context),
-  conclude(repair, Definitions, Found).
+  conclude(Action, Definitions, Found),
+  tell(disable_unused(Nodes));
+run(declare, Users, Context) -> rotate(Users, Context);
+run(repair, Users, #{nodes := Nodes} = Context) ->
+  Definitions = with_other_stacks(element(2, rabbitmq_items:read(?DEFINITIONS)), Context),
+  apply_users(lists:map(fun list_to_binary/1, Users), Definitions, false, Nodes).
 
 %% Recreates what a node lost with its disk. Its file is ignored if it is older than the cluster's.
 -spec restore([], rabbitmq_node:context()) -> term().
 restore([], #{nodes := Nodes}) ->
   {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
-  Wanted = declared(element(1, keep(Definitions, live(), rabbitmq_ledger:read(Definitions)))),
+  Live = live(),
+  Locks = find_locks(Definitions, Live, rabbitmq_user_record:read(Definitions, Live)),
+  Wanted = declared(with_locks(element(1, keep(Definitions, Live, rabbitmq_ledger:read(Definitions))), Locks)),
   is_taken(Text) andalso import(definitions_of(missing(Wanted), Wanted), Nodes).
 
 %% Imports items that are not declared, and fails unless the broker has created them.
@@ -61,17 +76,24 @@ conclude(Action, Definitions, {Live, Left}) ->
     end || Id <- surplus(Definitions, Live) -- [Id || {Id, _} <- Left]]).
 
 %% Records the declared items. New policies come first, or a failed import would make them look deleted by hand.
--spec begin_import(rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger()) -> term().
-begin_import(Definitions, Live, Ledger) ->
+-spec begin_import(rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger(),
+  rabbitmq_user_record:deployed()) -> term().
+begin_import(Definitions, Live, Ledger, Record) ->
+  rabbitmq_user_record:forget_changed(Definitions, Live, Record),
   write_policies(read_policies(declared(Definitions), Live, Ledger)),
   rabbitmq_ledger:extend(Definitions, Ledger).
 
-%% Records the policies as deployed.
+%% Records the policies and users as deployed. A new password ends the restrictions that were added by hand.
 %% Removes what was removed from the code and holds no messages, and closes connections that lose access.
--spec end_import(rabbitmq_items:items(), rabbitmq_items:items(), list()) -> term().
-end_import(Declared, Live, Left) ->
+-spec end_import(rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_items:items(), list(),
+  rabbitmq_user_record:deployed()) -> term().
+end_import(Definitions, Wanted, Live, Left, Record) ->
+  {Declared, Users} = {declared(Definitions), list_users(Definitions)},
+  revoke([Id || Id <- list_restrictions(Definitions, Live, Record), Name <- [owner_of(Id)],
+    compare(Name, maps:get(Name, Users), Live, Record) =:= password], Live),
+  rabbitmq_user_record:record(Definitions, all, Record),
   write_policies(maps:merge(list_policies(Declared), maps:from_list([{Id, #{}} || {Id, _} <- Left, is_policy(Id)]))),
-  [disconnect(Id) || Id <- narrowed(Declared, Live)],
+  [disconnect(Id) || Id <- narrowed(Wanted, Live)],
   [remove({Id, Live}) || {Id, delete} <- Left, not holds_messages(Id)].
 
 %% Imports a file that the cluster has not applied yet. Otherwise imports only what differs, and prints that.
@@ -81,17 +103,19 @@ end_import(Declared, Live, Left) ->
 apply_file(Scope, #{nodes := Nodes} = Context) ->
   {Text, Own} = rabbitmq_items:read(?DEFINITIONS),
   Definitions = with_other_stacks(Own, Context),
-  {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read(Definitions)},
-  {Applied, _} = keep(Definitions, Live, Ledger),
+  {Live, Ledger} = {live(), rabbitmq_ledger:read(Definitions)},
+  Record = rabbitmq_user_record:read(Definitions, Live),
+  Applied = with_locks(element(1, keep(Definitions, Live, Ledger)), find_locks(Definitions, Live, Record)),
   Wanted = declared(Applied),
   {Stuck, Due} = lists:partition(fun({{Kind, _}, How}) -> is_fixed(Kind) andalso How =/= missing end,
     differing(Wanted, Live)),
-  {Passwords, Reverted} = split_passwords(Due, Declared, Ledger, is_taken(Text)),
+  {Passwords, Reverted} = split_passwords(Due, Definitions, Live, Record),
+  Unlocked = list_unlocked(Definitions, Live, Record),
   IsTaken = Scope =:= differing andalso is_taken(Text),
   Left = left(Ledger, Definitions),
   (IsTaken andalso Due ++ Left =:= []) orelse assert_possible(Definitions, Live, Ledger),
   Due =:= [] orelse tell(overwritten(Applied, Live)),
-  begin_import(Definitions, Live, Ledger),
+  begin_import(Definitions, Live, Ledger, Record),
   (IsTaken andalso Due =:= []) orelse begin
     mark_import(unfinished),
     import(case IsTaken of
@@ -101,9 +125,40 @@ apply_file(Scope, #{nodes := Nodes} = Context) ->
     assert_made(missing(Wanted)),
     mark_import(Text)
   end,
-  end_import(Declared, Live, Left),
-  tell(Passwords ++ [[told(Each), ": declared again"] || IsTaken, Each <- Reverted] ++ [told(Each) || Each <- Stuck]),
+  end_import(Definitions, Wanted, Live, Left, Record),
+  tell(Passwords ++ Unlocked ++ [[told(Each), ": declared again"] || IsTaken, Each <- Reverted] ++
+    [told(Each) || Each <- Stuck]),
   {Definitions, {Live, Left}}.
+
+%% Applies a file that differs from the last import only by the passwords of these users.
+%% With an unchanged file, the rotation is finished, or is for a user of another cluster that has the same name.
+-spec rotate([string()], rabbitmq_node:context()) -> term().
+rotate(Users, #{nodes := Nodes} = Context) ->
+  {Text, Own} = rabbitmq_items:read(?DEFINITIONS),
+  is_taken(Text) orelse begin
+    apply_users(lists:map(fun list_to_binary/1, Users), with_other_stacks(Own, Context), true, Nodes),
+    is_unfinished() orelse mark_import(Text)
+  end.
+
+%% Gives users their declared passwords and permissions, even if they are locked, and leaves all other drift.
+-spec apply_users([binary()], rabbitmq_items:definitions(), IsRotation :: boolean(), [node()]) -> term().
+apply_users(Users, Definitions, IsRotation, Nodes) ->
+  {Declared, Live} = {declared(Definitions), live()},
+  Record = rabbitmq_user_record:read(Definitions, Live),
+  Wanted = maps:merge(select_access(Users, Declared, Live),
+    case IsRotation of true -> select_links(Users, Declared, Live); false -> #{} end),
+  Due = [Id || {Id, _} <- differing(Wanted, Live)],
+  %% An interrupted rotation that is reverted must not look like a change by hand.
+  Due =:= [] orelse not IsRotation orelse rabbitmq_user_record:record(Definitions, [], maps:without(Users, Record)),
+  Due =:= [] orelse import_items(maps:with(Due, Wanted), Nodes),
+  [disconnect(Id) || Id <- narrowed(Wanted, Live)],
+  revoke([Id || Id <- surplus(Definitions, Live) ++ list_restrictions(Definitions, Live, Record),
+    lists:member(owner_of(Id), Users)], Live),
+  rabbitmq_user_record:record(Definitions, Users, Record),
+  tell([[label(Id), ": declared again"] || Id <- Due]).
+
+-spec revoke([rabbitmq_items:id()], rabbitmq_items:items()) -> term().
+revoke(Ids, Live) -> tell([begin remove({Id, Live}), removal_message({Id, delete}) end || Id <- Ids]).
 
 -spec missing(rabbitmq_items:items()) -> [rabbitmq_items:id()].
 missing(Declared) -> [Id || {Id, missing} <- differing(Declared, live())].

@@ -3,8 +3,8 @@
 %% Each policy has a global parameter of its own. So it can move between stacks, and parallel deploys lose no
 %% update. agent/deployed-policies.ts uses the same parameters.
 -module(rabbitmq_deployed).
--export([deployed/2, is_taken/1, mark_import/1, is_policy/1, list_policies/1, read_policies/3, write_policies/1,
-  forget_policies/1]).
+-export([deployed/2, is_taken/1, has_imported/0, is_unfinished/0, mark_import/1, is_policy/1, list_policies/1,
+  read_policies/3, write_policies/1, forget_policies/1]).
 -export_type([fields/0, policies/0]).
 -import(rabbitmq_items, [declared/1, plain/1, part/2]).
 
@@ -27,6 +27,12 @@ deployed([], _) ->
 %% Returns whether the last import has applied this file.
 -spec is_taken(binary()) -> boolean().
 is_taken(Text) -> rabbit_runtime_parameters:value_global(?IMPORTED) =:= digest(Text).
+
+-spec has_imported() -> boolean().
+has_imported() -> is_binary(rabbit_runtime_parameters:value_global(?IMPORTED)).
+
+-spec is_unfinished() -> boolean().
+is_unfinished() -> rabbit_runtime_parameters:value_global(?IMPORTED) =:= <<"unfinished">>.
 
 -spec mark_import(unfinished | binary()) -> ok.
 mark_import(unfinished) -> set(?IMPORTED, <<"unfinished">>);

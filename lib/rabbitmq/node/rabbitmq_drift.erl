@@ -4,7 +4,10 @@
 -import(rabbitmq_node, [say/2]).
 -import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, may_vanish/2, label/1, show/1, join_fields/1, tell/1]).
 -import(rabbitmq_vet, [stuck/2]).
--import(rabbitmq_ledger, [left/2, compare_password/3]).
+-import(rabbitmq_ledger, [left/2]).
+-import(rabbitmq_user_record, [compare/4, list_users/1]).
+-import(rabbitmq_locked, [find_locks/3, with_locks/2, describe_locks/1]).
+-import(rabbitmq_kept_plugins, [describe_plugins/1]).
 -import(rabbitmq_kept, [keep/3]).
 -import(rabbitmq_owners, [others/1, planned/1, with_other_stacks/2]).
 
@@ -15,27 +18,31 @@
 -type difference() :: {rabbitmq_items:id(), missing | [change()]}.
 
 -spec drift([], rabbitmq_node:context()) -> term().
-drift([], Context) ->
-  report(with_other_stacks(element(2, rabbitmq_items:read("/etc/rabbitmq/definitions.json")), Context)).
+drift([], #{nodes := Nodes} = Context) ->
+  report(with_other_stacks(element(2, rabbitmq_items:read("/etc/rabbitmq/definitions.json")), Context)),
+  [say("~ts", [Line]) || Line <- describe_plugins(Nodes)].
 
 -spec report(rabbitmq_items:definitions()) -> term().
 report(Definitions) ->
   {Declared, Live, Ledger} = {declared(Definitions), rabbitmq_items:live(), rabbitmq_ledger:read(Definitions)},
   {Applied, Kept} = keep(Definitions, Live, Ledger),
-  {Passwords, Found} = split_passwords(differing(declared(Applied), Live), Declared, Ledger, true),
+  Record = rabbitmq_user_record:read(Definitions, Live),
+  Locks = find_locks(Definitions, Live, Record),
+  {Passwords, Found} =
+    split_passwords(differing(declared(with_locks(Applied, Locks)), Live), Definitions, Live, Record),
   Left = [Id || {Id, delete} <- left(Ledger, Definitions), maps:is_key(Id, Live)],
   tell(Passwords ++ [told(Each) || {Id, How} = Each <- Found, How =/= missing orelse not may_vanish(Id, Declared)] ++
     [[label(Id), " is not declared"] || Id <- lists:usort(Left ++ surplus(Definitions, Live))]),
-  [say("~ts", [Line]) || Line <- Kept].
+  [say("~ts", [Line]) || Line <- Kept ++ describe_locks(Locks)].
 
-%% Returns a `password` line for each password that was changed by hand, and the other differences.
-%% `IsDeployed` says whether the code is known to be unchanged. It decides if the record has no password.
--spec split_passwords([difference()], rabbitmq_items:items(), rabbitmq_ledger:ledger(), boolean()) ->
-  {[unicode:chardata()], [difference()]}.
-split_passwords(Found, Declared, Ledger, IsDeployed) ->
-  Rest = maps:from_list([{Id, Others} || {{<<"users">>, _} = Id, [_ | _] = Changes} <- Found,
+%% Returns a `password` line for each difference that reverts a password, and the other differences.
+-spec split_passwords([difference()], rabbitmq_items:definitions(), rabbitmq_items:items(),
+  rabbitmq_user_record:deployed()) -> {[unicode:chardata()], [difference()]}.
+split_passwords(Found, Definitions, Live, Record) ->
+  Users = list_users(Definitions),
+  Rest = maps:from_list([{Id, Others} || {{<<"users">>, #{<<"name">> := Name}} = Id, [_ | _] = Changes} <- Found,
     Others <- [[Each || {Key, _, _} = Each <- Changes, not lists:member(Key, ?PASSWORDS)]], Others =/= Changes,
-    lists:member(compare_password(Id, Declared, Ledger), [same | [unknown || IsDeployed]])]),
+    lists:member(compare(Name, maps:get(Name, Users), Live, Record), [same, declaration])]),
   {[join_fields(["password", label(Id)]) || Id <- maps:keys(Rest)],
     [{Id, Left} || {Id, How} <- Found, Left <- [maps:get(Id, Rest, How)], Left =/= []]}.
 

@@ -7,6 +7,7 @@
 -import(rabbitmq_declare, [import_items/2]).
 -import(rabbitmq_removal, [remove/1, narrowed/2, disconnect/1]).
 -import(rabbitmq_owners, [others/1]).
+-import(rabbitmq_user_record, [owner_of/1]).
 
 -spec import([string()], rabbitmq_node:context()) -> term().
 import(["count"], _) -> [say("~b ~s", [Count, Things]) || {Count, Things} <- counts(present())];
@@ -37,7 +38,10 @@ plan(File, Live, Flags) ->
   {_, Own} = rabbitmq_items:read("/etc/rabbitmq/definitions.json"),
   %% The objects of other stacks are restored only if they are missing.
   Declared = maps:merge(maps:with(maps:keys(others(Own)), Live), declared(Own)),
-  rabbitmq_backup_plan:plan(items_in(File), Live, Declared, Flags).
+  %% A declared user that was deleted stays deleted, and a broker rejects permissions without their user.
+  Deleted = [Name || {<<"users">>, #{<<"name">> := Name}} = Id <- maps:keys(Declared), not maps:is_key(Id, Live)],
+  Saved = maps:filter(fun(Id, _) -> not lists:member(owner_of(Id), Deleted) end, items_in(File)),
+  rabbitmq_backup_plan:plan(Saved, Live, Declared, Flags).
 
 -spec present() -> rabbitmq_items:items().
 present() -> maps:filter(fun(_, Item) -> is_json(Item) end, live()).

@@ -86,7 +86,7 @@ compared(<<"exchanges">>, Exchange) ->
 compared(Kind, _) when Kind =:= <<"vhosts">>; Kind =:= <<"bindings">> -> #{};
 compared(_, Item) -> Item.
 
--spec part(binary(), map()) -> map().
+-spec part(term(), map()) -> map().
 part(Key, Item) -> case Item of #{Key := #{} = Part} -> Part; _ -> #{} end.
 
 %% Returns whether items of a kind keep the values that they were created with.

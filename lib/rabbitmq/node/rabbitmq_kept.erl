@@ -1,7 +1,7 @@
 %% Keeps the changes by hand to a policy if reverting them would make a queue drop messages sooner.
 %% agent/kept-values.ts has the same rules, and agent/kept-line.ts prints the same line.
 -module(rabbitmq_kept).
--export([keep/3, with_policies/2]).
+-export([keep/3, with_policies/2, quote/1]).
 -import(rabbitmq_items, [declared/1, label/1, show/1, join_fields/1]).
 -import(rabbitmq_ledger, [left/2]).
 -import(rabbitmq_deployed, [list_policies/1, read_policies/3]).
@@ -135,6 +135,7 @@ format_command({Kind, #{<<"vhost">> := Vhost, <<"name">> := Name}}, Code) ->
     lists:usort(["--" || <<"-", _/binary>> <- [Name, Pattern]]) ++ [Name, Pattern, show(definition(Code))],
   ["rabbitmqctl set_", ["operator_" || Kind =/= <<"policies">>], "policy" | [[" ", quote(Each)] || Each <- Arguments]].
 
+%% Quotes an argument for a shell.
 -spec quote(iodata()) -> unicode:chardata().
 quote(Argument) ->
   case re:run(Argument, "^[A-Za-z0-9_=/.-]+\\z") of

@@ -4,7 +4,7 @@
 %% An object is recorded before it is created. Its record is removed only once all hosts are healthy. A deploy
 %% that is interrupted, or that misses a host, therefore loses track of nothing.
 -module(rabbitmq_ledger).
--export([ledger/2, read/1, write/2, extend/2, compare_password/3, entries/1, left/2, handed_over/2, pending/2]).
+-export([ledger/2, read/1, write/2, extend/2, entries/1, digest/2, left/2, handed_over/2, pending/2]).
 -export_type([ledger/0]).
 -import(rabbitmq_items, [declared/1, is_fixed/1]).
 -import(rabbitmq_owners, [parameter/1, decode/1, others/1, planned/1]).
@@ -50,15 +50,6 @@ extend(Definitions, Ledger) ->
   write(Definitions, maps:merge(Ledger, maps:map(
     fun({<<"users">>, _} = Id, {Policy, _}) -> {Policy, read_digest(Id, Ledger)}; (_, Entry) -> Entry end,
     entries(declared(Definitions))))).
-
-%% Compares the password of a user in the code with the one that was last deployed.
--spec compare_password(rabbitmq_items:id(), rabbitmq_items:items(), ledger()) -> same | changed | unknown.
-compare_password({Kind, _} = Id, Declared, Ledger) ->
-  case {read_digest(Id, Ledger), digest(Kind, maps:get(Id, Declared))} of
-    {0, _} -> unknown;
-    {Same, Same} -> same;
-    _ -> changed
-  end.
 
 -spec read_digest(rabbitmq_items:id(), ledger()) -> non_neg_integer().
 read_digest(Id, Ledger) -> case Ledger of #{Id := {_, Digest}} when is_integer(Digest) -> Digest; _ -> 0 end.

@@ -2,7 +2,8 @@
 -module(rabbitmq_reload).
 -export([reload/2]).
 -import(rabbitmq_node, [fail/3]).
--import(rabbitmq_declare, [apply_file/2]).
+-import(rabbitmq_declare, [apply_file/2, rotate/2]).
+-import(rabbitmq_kept_plugins, [keep_plugins/0]).
 -import(rabbitmq_limits, [apply_changed/0]).
 
 -define(PLUGINS, "/etc/rabbitmq/enabled_plugins").
@@ -10,14 +11,16 @@
 
 %% Leaves the import to the last node that gets a new plugin.
 %% Publishers on the other nodes would fail on an exchange whose type their node does not have.
--spec reload([], rabbitmq_node:context()) -> term().
-reload([], #{nodes := Nodes} = Context) ->
+%% The arguments are the users of `ONLY_USERS`.
+-spec reload([string()], rabbitmq_node:context()) -> term().
+reload(Users, #{nodes := Nodes} = Context) ->
   %% Erlang caches a CA certificate for as long as a connection uses it, whatever the file says by then.
   whereis(ssl_manager) =:= undefined orelse ssl:clear_pem_cache(),
   set_stream_address(),
   is_unapplied("limits.conf") andalso apply_changed(),
   is_unapplied(?PLUGINS) andalso set_plugins(),
-  can_import() andalso not lists:any(fun awaits_plugins/1, Nodes -- [node()]) andalso apply_file(all, Context).
+  can_import() andalso not lists:any(fun awaits_plugins/1, Nodes -- [node()]) andalso
+    case Users of [] -> apply_file(all, Context); _ -> rotate(Users, Context) end.
 
 %% A node that boots or is in a minority may need this very reload, for a renewed certificate.
 %% A drained node must not get new queues. Another node imports the file then, or the end of the deploy does.
@@ -48,6 +51,7 @@ is_unapplied(Path) ->
 %% RabbitMQ skips a plugin that it does not have or that is for another series, and reports success.
 -spec set_plugins() -> true.
 set_plugins() ->
+  keep_plugins(),
   try {ok, _, _} = rabbit_plugins:ensure(?PLUGINS)
   catch
     error:undef:Stack ->

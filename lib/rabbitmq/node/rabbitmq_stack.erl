@@ -7,7 +7,8 @@
 -import(rabbitmq_vet, [assert_possible/3]).
 -import(rabbitmq_deployed, [is_policy/1]).
 -import(rabbitmq_kept, [keep/3]).
--import(rabbitmq_declare, [import_items/2, begin_import/3, end_import/3, conclude/3]).
+-import(rabbitmq_declare, [apply_users/4, import_items/2, begin_import/4, end_import/5, conclude/3]).
+-import(rabbitmq_locked, [find_locks/3, with_locks/2, describe_locks/1, list_unlocked/3]).
 -import(rabbitmq_drift, [report/1, split_passwords/4, told/1]).
 
 -spec stack([string()], rabbitmq_node:context()) -> term().
@@ -27,16 +28,22 @@ run(destroy, Nothing, Context) ->
     rabbitmq_ledger:write(Nothing, maps:filter(fun(Id, _) -> not is_policy(Id) end, Ledger))
   end,
   run(declare, Nothing, Context);
+run(_, #{<<"only">> := #{<<"names">> := Users, <<"isRotation">> := IsRotation}} = Definitions, #{nodes := Nodes}) ->
+  apply_users(Users, Definitions, IsRotation, Nodes);
 run(Action, Definitions, #{nodes := Nodes}) ->
-  {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read(Definitions)},
+  {Live, Ledger} = {live(), rabbitmq_ledger:read(Definitions)},
   assert_possible(Definitions, Live, Ledger),
-  {Applied, Kept} = keep(Definitions, Live, Ledger),
+  Record = rabbitmq_user_record:read(Definitions, Live),
+  {WithKept, Kept} = keep(Definitions, Live, Ledger),
+  Locks = find_locks(Definitions, Live, Record),
+  Applied = with_locks(WithKept, Locks),
   Wanted = declared(Applied),
-  {Passwords, Found} = split_passwords(differing(Wanted, Live), Declared, Ledger, false),
+  {Passwords, Found} = split_passwords(differing(Wanted, Live), Definitions, Live, Record),
+  Unlocked = list_unlocked(Definitions, Live, Record),
   tell(rabbitmq_vet:overwritten(Applied, Live) ++ [told(Each) || {{Kind, _}, [_ | _]} = Each <- Found, is_fixed(Kind)]),
-  begin_import(Definitions, Live, Ledger),
+  begin_import(Definitions, Live, Ledger, Record),
   map_size(Wanted) > 0 andalso import_items(Wanted, Nodes),
   Left = left(Ledger, Definitions),
-  end_import(Declared, Live, Left),
-  [say("~ts", [Line]) || Line <- Passwords ++ Kept],
+  end_import(Definitions, Wanted, Live, Left, Record),
+  [say("~ts", [Line]) || Line <- Passwords ++ Unlocked ++ Kept ++ describe_locks(Locks)],
   conclude(Action, Definitions, {Live, Left}).

@@ -8,6 +8,8 @@
 -import(rabbitmq_drift, [surplus/2, told/1]).
 -import(rabbitmq_deployed, [list_policies/1, read_policies/3]).
 -import(rabbitmq_kept, [keep/3, with_policies/2]).
+-import(rabbitmq_locked, [find_locks/3, with_locks/2, describe_locks/1]).
+-import(rabbitmq_user_record, [owner_of/1]).
 -import(rabbitmq_vet_plan, [assert_known_possible/3, has_unknown/1]).
 
 -spec stack_plan([string()], rabbitmq_node:context()) -> term().
@@ -18,7 +20,8 @@ stack_plan([Path], _) ->
   Deployed = maps:filter(fun(_, {_, Digest}) -> Digest =/= pending end, Ledger),
   Assumed = assume_unchanged(list_policies(Declared), read_policies(Declared, Live, Ledger)),
   {Applied, Kept} = keep(with_policies(Definitions, Assumed), Live, maps:with(maps:keys(Declared), Ledger)),
-  Found = [Each || {Id, _} = Each <- differing(declared(Applied), Live), not has_unknown(Id)],
+  Locks = find_known_locks(Definitions, Live),
+  Found = [Each || {Id, _} = Each <- differing(declared(with_locks(Applied, Locks)), Live), not has_unknown(Id)],
   %% After a change of the code, a new object is not missing, and another value may be that change.
   Missing = [Each || {Id, missing} = Each <- Found, not may_vanish(Id, Declared),
     not IsChanged orelse maps:is_key(Id, Deployed)],
@@ -27,12 +30,37 @@ stack_plan([Path], _) ->
   %% A deployed object was either just removed from the code, or is identified by an unknown value.
   Undeclared = [Id || Id <- lists:usort(Left ++ surplus(Definitions, Live)), not maps:is_key(Id, Deployed)],
   tell([told(Each) || Each <- Missing ++ Changed] ++ [[label(Id), " is not declared"] || Id <- Undeclared]),
-  [say("~ts", [Line]) || Line <- Kept],
+  [say("~ts", [Line]) || Line <- Kept ++ describe_locks(Locks)],
   %% A change that the last deploy has rejected is no longer a change of the code.
   (IsChanged orelse Missing ++ Changed ++ Left =/= []) andalso
     try assert_known_possible(Definitions, Live, Ledger)
     catch {failed, 3, Why} -> say("~ts", [join_fields(["rejected", Why])])
     end.
+
+%% Counts passwords, and the items of a user that have unknown values, as unchanged.
+-spec find_known_locks(rabbitmq_items:definitions(), rabbitmq_items:items()) -> map().
+find_known_locks(Definitions, Live) ->
+  Access = maps:map(fun(_, Items) -> [maps:remove(<<"password_hash">>, Item) || Item <- Items] end,
+    maps:with([<<"users">>, <<"permissions">>, <<"topic_permissions">>], Definitions)),
+  Known = maps:map(fun(_, Items) -> [Item || Item <- Items, not has_unknown(Item)] end, Access),
+  Unknown = maps:without(maps:keys(declared(Known)), declared(Access)),
+  Partial = lists:map(fun(Id) -> owner_of(Id) end, maps:keys(Unknown)),
+  Record = rabbitmq_user_record:read(Definitions, Live),
+  Assumed = maps:map(fun(Name, #{items := Items} = Entry) ->
+    Compared = case lists:member(Name, Partial) of true -> declared(Known); false -> Items end,
+    Entry#{password := unknown, salt := none, items := maps:with(maps:keys(Compared), Items)}
+  end, Record),
+  Locks = find_locks(maps:merge(Definitions, Known), maps:without(list_hidden(Partial, Record, Known), Live), Assumed),
+  %% A deploy may leave the other items of a locked user too, so they are no drift.
+  maps:map(fun(Name, {Changes, Held}) ->
+    {Changes, maps:merge(Held, maps:from_list([{Id, none} || Id <- maps:keys(Unknown), owner_of(Id) =:= Name]))}
+  end, Locks).
+
+%% Lists the deployed items that an unknown value may declare. They were not added by hand.
+-spec list_hidden([binary()], rabbitmq_user_record:deployed(), rabbitmq_items:definitions()) -> [rabbitmq_items:id()].
+list_hidden(Users, Record, Known) ->
+  [Id || #{items := Items} <- maps:values(maps:with(Users, Record)),
+    {<<"topic_permissions">>, _} = Id <- maps:keys(Items)] -- maps:keys(declared(Known)).
 
 %% Gives the unknown fields of policies their deployed values. A policy without a record is not compared.
 -spec assume_unchanged(rabbitmq_deployed:policies(), rabbitmq_deployed:policies()) -> rabbitmq_deployed:policies().

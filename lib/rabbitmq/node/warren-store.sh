@@ -9,6 +9,7 @@ trap 'exit 0' TERM
 store=/var/lib/rabbitmq/mnesia
 holding=/run/brokers/holds-store
 
+/opt/brokers/bin/rabbitmq-kept-plugins record 2>/dev/null || true
 /opt/brokers/bin/install-files >/dev/null
 rm -f /run/brokers/unapplied "$holding"
 touch /run/brokers/started

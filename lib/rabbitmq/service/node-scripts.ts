@@ -35,6 +35,11 @@ const DEFINITION_CHECK_MODULES = [
   'rabbitmq_kept',
   'rabbitmq_omissions',
   'rabbitmq_default_type',
+  'rabbitmq_kept_plugins',
+  'rabbitmq_user_record',
+  'rabbitmq_locked',
+  'rabbitmq_only_users',
+  'rabbitmq_patterns',
 ];
 
 /** Matches a character, string or quoted atom of Erlang, or else a separator with its optional whitespace. */
@@ -70,6 +75,7 @@ export function brokerScripts(): readonly ScriptSpec[] {
     ...SHELL_SCRIPTS.map((name) => removeIndentation(nodeScript(`rabbitmq-${name}`))),
     { ...nodeScript('rabbitmq-boot-import'), needsRollOut: true },
     { ...removeIndentation(nodeScript('rabbitmq-generation')), needsRollOut: true },
+    { ...nodeScript('rabbitmq-kept-plugins'), isOptional: true },
     { ...nodeScript('rabbitmq-deploy-actions'), isOptional: true },
     { ...nodeScript('rabbitmq-membership'), isOptional: true },
     { ...nodeScript('rabbitmq-forgotten'), isOptional: true },

@@ -122,7 +122,10 @@ export function groupControlOf(
     warnings,
     unavailableWithout,
     listLostByRestart,
-    listReloadWarnings: (output) => listRevertedPasswords(output, source),
+    listReloadWarnings: (output) => [
+      ...listRevertedPasswords(output, source),
+      ...(output.match(/(?<=^WARNING: ).*/gm) ?? []),
+    ],
     advise: (causes) => adviseOnCauses(group, causes),
     plannedStops: new PlannedStops(hosts),
     commandService: group.commandService,

@@ -30,10 +30,8 @@ export function keptLimitStep(life: LifeCycle): void {
 
     await cluster.underTraffic('a kept length', async () => {
       expect(await cluster.succeeds('repair')).toContain(KEPT);
-      await control('change_password', 'app', 'by hand');
       const output = await cluster.outputOf({ policies: { mail: MAIL, other: UNRELATED } });
       expect(output).toContain(KEPT);
-      expect(output).toContain('the password of user app had been changed by hand');
       await cluster.succeeds('restart', cluster.servers[0] ?? '');
       const drift = await printDrift(cluster);
       expect(drift).toMatch(ADVICE);

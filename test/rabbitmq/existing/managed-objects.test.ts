@@ -39,7 +39,11 @@ async function listDeleted(
     return Promise.resolve([...parameters.values()]);
   };
   for (const [stack, document, planned = []] of deploys) {
-    const objects = await ManagedObjects.of(ask, { owner: stack, stack, user: 'admin', planned }, document);
+    const objects = await ManagedObjects.of(
+      ask,
+      { owner: stack, recordKey: '', stack, user: 'admin', planned },
+      document,
+    );
     await objects?.open(IO);
     await objects?.close();
   }

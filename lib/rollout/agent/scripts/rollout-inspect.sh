@@ -8,6 +8,7 @@ set -eu
 root=/etc/brokers bin=/opt/brokers/bin max_lines=100
 
 # Compares each installed file with what the host's own installer would write.
+# A service that keeps a manual change in a file has a copy of that file at PATH.kept.
 print_edited_files() {
   [ -f $root/manifest ] && [ -f $bin/install-files ] || return 0
   renderer=$(sed -n '/^render() {$/,/^}$/p' $bin/install-files)
@@ -15,8 +16,8 @@ print_edited_files() {
   eval "from=''; $renderer"
   while read -r _ _ _ path; do
     [ -f "$root/delivered$path" ] || continue
-    cmp -s "$root/delivered$path" "$path" || render "$root/delivered$path" | cmp -s - "$path" ||
-      echo "edited $path"
+    cmp -s "$root/delivered$path" "$path" || cmp -s "$path.kept" "$path" ||
+      render "$root/delivered$path" | cmp -s - "$path" || echo "edited $path"
   done <$root/manifest
 }
 

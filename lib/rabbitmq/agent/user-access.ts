@@ -1,0 +1,83 @@
+/** Groups users with their permissions, from the code and from the management API. */
+import {
+  DefinitionsDocument,
+  PermissionDefinition,
+  TopicPermissionDefinition,
+  UserDefinition,
+} from '../config/definitions';
+import { Entry, listObjects } from './entries';
+import { ApiCaller } from './management-api';
+
+const UNAUTHORISED = 401;
+const NO_OBJECTS = { vhosts: [], policies: [], exchanges: [], queues: [], bindings: [] };
+
+/** A user and all its permissions. */
+export interface UserAccess {
+  readonly user: UserDefinition;
+  readonly permissions: readonly PermissionDefinition[];
+  readonly topics: readonly TopicPermissionDefinition[];
+}
+
+/** What the brokers have. */
+export interface RunningAccess {
+  readonly users: ReadonlyMap<string, UserAccess>;
+  readonly vhosts: readonly string[];
+}
+
+export function groupByUser(
+  document: Pick<DefinitionsDocument, 'users' | 'permissions' | 'topic_permissions'>,
+): ReadonlyMap<string, UserAccess> {
+  const permissions = indexByUser(document.permissions);
+  const topics = indexByUser(document.topic_permissions ?? []);
+  return new Map(
+    document.users.map((user) => [
+      user.name,
+      { user, permissions: permissions.get(user.name) ?? [], topics: topics.get(user.name) ?? [] },
+    ]),
+  );
+}
+
+function indexByUser<Each extends { readonly user: string }>(
+  items: readonly Each[],
+): ReadonlyMap<string, Each[]> {
+  const byUser = new Map<string, Each[]>();
+  for (const item of items) byUser.set(item.user, [...(byUser.get(item.user) ?? []), item]);
+  return byUser;
+}
+
+/** Returns definitions with nothing but these users. */
+export function toDocument(users: readonly UserAccess[]): DefinitionsDocument {
+  return {
+    ...NO_OBJECTS,
+    users: users.map(({ user }) => user),
+    permissions: users.flatMap(({ permissions }) => permissions),
+    topic_permissions: users.flatMap(({ topics }) => topics),
+  };
+}
+
+export function listEntries(access: UserAccess): readonly Entry[] {
+  return listObjects(toDocument([access])).map(({ entry }) => entry);
+}
+
+/** Returns undefined if the API's user may not list users. An import then explains the missing tag. */
+export async function readAccess(ask: ApiCaller): Promise<RunningAccess | undefined> {
+  const list = async <Each>(collection: string): Promise<readonly Each[] | undefined> =>
+    (await ask({
+      what: `list the ${collection}`,
+      method: 'GET',
+      path: [collection],
+      query: 'disable_stats=true',
+      passes: [UNAUTHORISED],
+    })) as readonly Each[] | undefined;
+  const users = await list<UserDefinition>('users');
+  if (users === undefined) return undefined;
+  return {
+    users: groupByUser({
+      // Before 3.9, the tags are one string.
+      users: users.map((user) => ({ ...user, tags: String(user.tags).match(/[^,]+/g) ?? [] })),
+      permissions: (await list<PermissionDefinition>('permissions')) ?? [],
+      topic_permissions: (await list<TopicPermissionDefinition>('topic-permissions')) ?? [],
+    }),
+    vhosts: ((await list<{ name: string }>('vhosts')) ?? []).map(({ name }) => name),
+  };
+}

@@ -1,0 +1,124 @@
+/** The steps in which an operator's first aid for a leak, or for a backlog, must survive. */
+import { expect } from 'vitest';
+import { eventually, must } from '../../../scripts/command';
+import { LifeCycle } from '../contract/contract';
+import { DeployedRow } from '../contract/deployed-row';
+import { accessOf } from '../contract/rabbitmq';
+import { step } from '../contract/step';
+import { evaluate } from '../support/broker';
+import { connect, drain, publish } from '../support/traffic';
+import { printDrift, readDrift, revertAsPrinted } from './printed-drift';
+
+const USERS = ['app', 'deleted', 'cleared', 'changed'];
+const LOCKS = [
+  ['delete_user', 'deleted'],
+  ['clear_permissions', 'cleared'],
+  ['change_password', 'changed', 'by hand'],
+] as const;
+const SHOVEL = {
+  'src-uri': 'amqp://',
+  'src-queue': 'overflow',
+  'dest-uri': 'amqp://',
+  'dest-queue': 'rescued',
+};
+
+function control(cluster: DeployedRow, ...args: readonly string[]): Promise<string> {
+  return cluster.succeeds('cli', cluster.group, '--', 'rabbitmqctl', ...args);
+}
+
+/** Runs the command that `status` prints and that matches `pattern`, as a shell would. */
+async function runAsPrinted(cluster: DeployedRow, pattern: RegExp, ...options: string[]): Promise<void> {
+  const output = await printDrift(cluster);
+  const command = output.match(/(?<=npx cdktf-brokers ).*/g)?.find((each) => pattern.test(each));
+  expect(command ?? '', output).toMatch(pattern);
+  const args = (await must('sh', '-c', `printf '%s\\n' ${command}`)).split('\n');
+  console.log(await cluster.succeeds(...args, ...options));
+}
+
+export function lockedUserStep(life: LifeCycle): void {
+  step('first aid: leaves users locked out, until the printed commands restore them', async () => {
+    const { cluster } = life;
+    const [first = '', second = ''] = cluster.servers;
+    await cluster.outputOf({ users: USERS });
+    const leaked = await Promise.all(USERS.slice(1).map((user) => cluster.loginOf(user)));
+    const listAccepted = async (): Promise<readonly string[]> => {
+      const errors = await Promise.all(leaked.map((login) => cluster.row.errorOf(login)));
+      return leaked.filter((_, index) => errors[index] === undefined).map(({ user }) => user);
+    };
+    for (const lock of LOCKS) await control(cluster, ...lock);
+    expect(await cluster.outputOf({ users: [...USERS, 'unrelated'] })).toContain(
+      'user deleted was deleted by hand',
+    );
+    await cluster.succeeds('repair');
+    await cluster.succeeds('restart', first);
+    await must('docker', 'rm', '--force', second);
+    await cluster.mustApply();
+    expect(await listAccepted()).toEqual([]);
+    const drift = await readDrift(cluster);
+    expect(drift).toContain('user cleared lost its permissions in vhost / by hand');
+    expect(drift).toContain('user changed got another password by hand');
+    expect((await cluster.plan()).output).toContain('No changes.');
+
+    await control(cluster, 'set_user_tags', 'unrelated', 'monitoring');
+    await runAsPrinted(cluster, /^rotate .*deleted/, '--yes');
+    await cluster.expectRoundTrip('deleted');
+    expect(await listAccepted()).toEqual([]);
+    await runAsPrinted(cluster, /^repair .*--user cleared/);
+    expect(await listAccepted()).toEqual(['cleared']);
+    expect(await readDrift(cluster)).toContain('user unrelated differs in tags');
+
+    await cluster.outputOf({ users: ['app'] });
+    await cluster.succeeds('status');
+  });
+}
+
+export function keptPluginStep(life: LifeCycle): void {
+  step('first aid: keeps a plugin that was enabled by hand while a shovel uses it', async () => {
+    const { cluster } = life;
+    const [first = '', second = ''] = cluster.servers;
+    const listEnabled = async (): Promise<readonly string[]> => {
+      const question = 'lists:member(rabbitmq_shovel, rabbit_plugins:active()).';
+      const answers = await Promise.all(cluster.servers.map((host) => evaluate(host, question)));
+      return cluster.servers.filter((_, index) => answers[index]?.trim() === 'true');
+    };
+    for (const host of cluster.servers)
+      await must(
+        'docker',
+        'exec',
+        host,
+        '/opt/brokers/bin/rabbitmq-cli',
+        'rabbitmq-plugins',
+        'enable',
+        'rabbitmq_shovel',
+      );
+    const connection = connect(accessOf(await cluster.loginOf()));
+    for (const queue of ['overflow', 'rescued'])
+      await connection.queueDeclare({ queue, durable: true, arguments: { 'x-queue-type': 'quorum' } });
+    await connection.close();
+    await control(cluster, 'set_parameter', 'shovel', 'rescue', JSON.stringify(SHOVEL));
+    expect(await readDrift(cluster)).toContain("addPlugin('rabbitmq_shovel')");
+
+    await must('docker', 'restart', '--time=60', first);
+    await eventually('the restarted broker', 180, () =>
+      must('docker', 'exec', first, '/opt/brokers/bin/rabbitmq-ready'),
+    );
+    expect(await cluster.outputOf({ users: ['app', 'unrelated'] })).toContain('used by shovel rescue');
+    await must('docker', 'rm', '--force', second);
+    await cluster.mustApply();
+    await cluster.succeeds('repair');
+    expect(await listEnabled()).toEqual(cluster.servers);
+    expect((await cluster.plan()).output).toContain('No changes.');
+    const client = connect(accessOf(await cluster.loginOf()));
+    await publish(client, 'overflow', 5);
+    expect((await drain(client, 'rescued', 5)).size).toBe(5);
+
+    await revertAsPrinted(cluster);
+    expect(await readDrift(cluster)).toContain(`plugin rabbitmq_shovel on ${first} is not declared`);
+    await cluster.succeeds('repair');
+    expect(await listEnabled()).toEqual([]);
+    for (const queue of ['overflow', 'rescued']) await client.queueDelete(queue);
+    await client.close();
+    await cluster.outputOf({ users: ['app'] });
+    await cluster.expectEmptyPlan();
+  });
+}
