@@ -98,7 +98,7 @@ export function declareLockoutStep(life: LifeCycle): void {
 
     const [status, leaked] = [await readStatus(cluster, 3), await cluster.loginOf('deleted')];
     await widen(master, 'app');
-    await runPrinted(cluster, status, /^rotate .*deleted-password/, '--yes');
+    await runPrinted(cluster, status, /^rotate .*user-deleted/, '--yes');
     await runPrinted(cluster, status, /^repair .*--user '?disabled/);
     expect(await listAdmitted(cluster, LOCKED)).toEqual(['deleted', 'disabled']);
     expect(await cluster.row.errorOf(leaked)).toMatch(cluster.row.wrongPassword);
