@@ -39,7 +39,11 @@ export interface Lease {
 
 /** Options of a delay queue. */
 export interface DelayQueueOptions {
-  /** How many replicas must have what `add` and `cancel` wrote. Use 0 for a single server. @default 1 */
+  /**
+   * How many replicas must have what `add` and `cancel` wrote. Use 0 for a single server. Unless it is all
+   * replicas, a primary that stalls into a failover can lose confirmed writes.
+   * @default 1
+   */
   readonly replicas?: number;
   /** How long a step is retried while no primary confirms it. @default 60000 */
   readonly patienceMilliseconds?: number;

@@ -69,7 +69,8 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
   readonly memoryMiB?: number;
   /**
    * How long the primary may be unresponsive before the sentinels replace it, 500 to 600,000. It must exceed
-   * the slowest command or script, and the longest disk stall. A change needs no restart.
+   * the slowest command or script, and the longest disk stall: a primary that wakes up during its failover
+   * loses writes, even those that `WAIT 1` has confirmed. `init` writes 5000. A change needs no restart.
    * @default 1500
    */
   readonly downAfterMilliseconds?: number;

@@ -1,12 +1,16 @@
 import { eventually } from '../../scripts/command';
 import { CheckProps } from '../../test/e2e/checker/check';
 import { Site } from '../../test/e2e/checker/clients';
+import { Step } from '../../test/e2e/checker/fault';
 import { Target } from '../../test/e2e/checker/host-faults';
 import { pick } from '../../test/e2e/checker/schedule';
 import { ask, Confirmation, SENTINEL_CLIENTS, ValkeyClients } from '../../test/e2e/valkey/checked-clients';
 
 const KEYS = 'orders';
 const PORT = 6379;
+/** Ends when the sentinel votes in an election, or after 12 s if it has missed that. */
+const AWAIT_VOTE = `export REDISCLI_AUTH=$(</etc/brokers/secrets/inner-password)
+  grep -qx message < <(timeout 12 valkey-cli -p 26379 --user inner subscribe +vote-for-leader 2>&1) || true`;
 
 /** The publishers of this group connect to the HAProxy pair's virtual IP, and do not use the sentinels. */
 export const PAIR_CLIENTS = 'pair clients';
@@ -73,6 +77,11 @@ export class CheckedValkey {
     const others = this.hosts.filter((_, index) => index !== primary);
     return pick(others, draw);
   };
+
+  /** Makes a step that ends as a failover begins, a moment before a replica is promoted. */
+  public awaitFailover(): Step {
+    return { command: ['docker', 'exec', `${this.hosts[0]}-sentinel`, 'bash', '-c', AWAIT_VOTE] };
+  }
 
   private settledPrimary(): Promise<number> {
     return eventually('a primary', 60, () => this.primaryIndex());

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { rowsOf } from '../../bench/figures-page';
 import { ROOT } from '../docs/repository';
+import { CUT_SECONDS } from '../e2e/checker/network-cut';
 import { boundedWaits, boundOf, ELECTION_BOUND, WAIT_BOUNDS } from '../e2e/checker/wait-bounds';
 
 const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
@@ -18,7 +19,10 @@ const MEASURED = new Map(
 /** Returns whether the limit for a wait such as `1.2 s kill leader` allows that wait, but not much more. */
 function isHeld(architecture: string, wait: string): boolean {
   const seconds = Number.parseFloat(wait);
-  const bound = boundOf(architecture, wait.replace(/^\S+ s /, ''));
+  const fault = wait.replace(/^\S+ s /, '');
+  // Older figures are from shorter partitions.
+  const isStopped = WAIT_BOUNDS[architecture]?.stoppedBy === fault && seconds > CUT_SECONDS;
+  const bound = boundOf(architecture, fault) + (isStopped ? CUT_SECONDS : 0);
   return seconds <= bound && bound <= Math.max(3 * seconds, seconds + 6);
 }
 
@@ -36,7 +40,7 @@ describe('the bounds of waits', () => {
     const cells = rowsOf(FIGURES.slice(FIGURES.indexOf('\n### Kafka\n')), 'Fault').flatMap((row) =>
       [...MEASURED].flatMap(([architecture, waits]) => {
         const stated = row[`\`${architecture}\``];
-        if (stated === undefined) return [];
+        if (stated === undefined || stated === '') return [];
         const held = waits.some((wait) => wait.startsWith(`${stated} s `) && isHeld(architecture, wait));
         return [{ architecture, fault: row['Fault'], held }];
       }),

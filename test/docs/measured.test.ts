@@ -29,7 +29,10 @@ describe('the measurements', () => {
         ...ROCKETMQ,
         'kafka',
         'valkey',
+        'valkey-stall',
         'valkey-wait',
+        'valkey-wait-5s',
+        'valkey-wait-all',
         'zookeeper',
       ].sort(),
     );

@@ -41,6 +41,17 @@ export function pause(name: string, target: Target, holdSeconds: Fault['holdSeco
   );
 }
 
+/** Holds `fault` until the command `wait` has ended. Its `holdSeconds` count from then. */
+export function until(wait: Step, fault: Fault): Fault {
+  return {
+    ...fault,
+    aim: async (draw) => {
+      const injection = await fault.aim(draw);
+      return { ...injection, inject: [...injection.inject, wait] };
+    },
+  };
+}
+
 /** Pauses a host. The caller has to unpause or kill it. */
 export function freeze(host: string): Promise<void> {
   return repeatedly(freezing(host));

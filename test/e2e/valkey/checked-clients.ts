@@ -31,10 +31,9 @@ const RETRY_MILLISECONDS = 100;
 /** Builds the client class once. `createClient` would rebuild it, with all commands, for most connections. */
 const newClient = RedisClient.factory();
 
-/**
- * When a write counts as confirmed: when the primary answers, or when `WAIT` says that a replica has it too.
- */
-export type Confirmation = 'primary' | 'replica';
+/** How many of the two replicas must have a write, according to `WAIT`, before it counts as confirmed. */
+const REPLICAS = { primary: 0, replica: 1, 'all replicas': 2 };
+export type Confirmation = keyof typeof REPLICAS;
 
 /** A client of the library, with or without sentinels. */
 interface Connection {
@@ -119,9 +118,10 @@ export class ValkeyClients implements IClientMaker {
    * write.
    */
   private append(connection: Connection, key: string, entry: string): Promise<boolean> {
-    const wait = this.confirmation === 'replica' ? [['WAIT', '1', String(WAIT_MILLISECONDS)]] : [];
+    const needed = REPLICAS[this.confirmation];
+    const wait = needed > 0 ? [['WAIT', String(needed), String(WAIT_MILLISECONDS)]] : [];
     return connection.send([['RPUSH', key, entry], ...wait]).then(
-      ([, replicas]) => replicas !== 0,
+      ([, replicas = 0]) => Number(replicas) >= needed,
       () => false,
     );
   }
