@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { eventually, must } from '../../../scripts/command';
+import { eventually, must, run } from '../../../scripts/command';
 import { LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
+import { loginOf } from '../contract/valkey';
+import { ask } from '../valkey/replication';
 import { expectTrueAdvice } from './advice';
 
 const BUFFER = 'client-output-buffer-limit';
@@ -17,6 +19,9 @@ export interface ValkeyServers {
 
 export function incidentSteps(life: LifeCycle, servers: ValkeyServers): void {
   step('keeps the first aid of an incident until the code adopts it', () => keepFirstAid(life, servers));
+  step('hands over to a replica with a lower limit only if a deploy has set it', () =>
+    lowerLimits(life, servers),
+  );
   step('ends an incident in which a replica repeats its full sync', () => endSyncLoop(life, servers));
 }
 
@@ -59,6 +64,38 @@ async function keepFirstAid({ cluster }: LifeCycle, servers: ValkeyServers): Pro
     await eventually('a healthy cluster', 120, () => cluster.succeeds('status'));
     expect(await tellPrimary('DEL', ...KEYS)).toBe(KEYS.length);
   });
+  await cluster.outputOf({ props: {} });
+}
+
+async function lowerLimits({ cluster }: LifeCycle, servers: ValkeyServers): Promise<void> {
+  const hosts = await servers.roles();
+  const addresses = await cluster.addresses();
+  const login = loginOf(await cluster.loginOf());
+  const setLimits = (...limits: string[]): Promise<unknown> =>
+    Promise.all(
+      hosts.map((host, index) =>
+        ask({ ...login, host: addresses[host - 1] ?? '' }, 'CONFIG', 'SET', 'maxmemory', limits[index] ?? ''),
+      ),
+    );
+  // A shrink and a restart run the same check.
+  const handOver = [
+    'exec',
+    `${cluster.group}-${hosts[0]}-server`,
+    '/opt/brokers/bin/valkey-node',
+    'before-stop',
+  ];
+
+  await setLimits('96mb', '80mb', '80mb');
+  expect((await run('docker', handOver)).output).toMatch(/set to 96mb by hand .* but is 80mb on/);
+  await setLimits('64mb', '64mb', '32mb');
+  expect(await cluster.fails('switch-over', cluster.group)).toContain('config set maxmemory 64mb');
+  expect(await servers.roles()).toEqual(hosts);
+  await setLimits('64mb', '64mb', '64mb');
+
+  // A container that will be replaced gets no new files, so only the replicas know the new limit.
+  const output = await cluster.outputOf({ props: { memoryMiB: 96, openFiles: 20_000 } });
+  expect(output).toContain(`${cluster.group}-${hosts[0]}, server: replaced`);
+  expect(await getSetting(servers, 'maxmemory')).toBe(String(48 * 2 ** 20));
   await cluster.outputOf({ props: {} });
 }
 
