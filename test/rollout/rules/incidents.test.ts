@@ -27,6 +27,7 @@ it('inspects the hosts again after the leave of a killed deploy, which has stopp
   await group.service('c').beforeStop();
   group.runningLeave = () => group.service('c').stop();
   await group.run();
+  expect(group.calls.filter((call) => call === 'a inspect')).toHaveLength(2);
   expect(group.printed).toContain('c: replaced (it was down)');
   expect(group.remains).toEqual([]);
 });
