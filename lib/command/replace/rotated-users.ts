@@ -7,7 +7,7 @@ import { StackSecret } from './stack-secrets';
 /**
  * A rotation restores the users whose password it changes. If one of them was locked out, it applies nothing
  * but those users, so that the rest of the first aid stays. That is not possible for a secret that restarts
- * a server, or that has another use too.
+ * a server or has another use too, nor while a failed roll-out must be finished.
  */
 export function chooseRotationScope(
   { stack, uses }: StackSecret,
@@ -34,10 +34,16 @@ export function chooseRotationScope(
       ),
     ];
   });
-  const isLimited = locked.length > 0 && usersByUse.every((users) => users.length > 0);
+  const onlyUsers = [...new Set(usersByUse.flat())];
+  // The limit applies to every roll-out of the command.
+  const canLimit = ({ name, isRolledOut, isUnfinished, locked: users }: FoundDrift): boolean =>
+    !isRolledOut ||
+    (!isUnfinished && users.every(({ user }) => !onlyUsers.includes(user) || isRestored(name, user)));
+  const isLimited =
+    locked.length > 0 && usersByUse.every((users) => users.length > 0) && found.every(canLimit);
   return {
     isRestored,
     isReplaced: (cluster, { kind, object = '' }) => kind === 'password' && isRestored(cluster, object),
-    ...(isLimited && { onlyUsers: [...new Set(usersByUse.flat())] }),
+    ...(isLimited && { onlyUsers }),
   };
 }
