@@ -23,7 +23,7 @@ it.each([
   ['valkey', 'setting', 8],
   ['valkey', 'rotate inner-password', 4],
   ['valkey', 'rotate user-passwords', 12],
-  ['valkey', 'rotate statistics-password', 1],
+  ['valkey', 'rotate statistics-password', 5],
   ['rocketmq', 'rotate inner-password', 8],
   ['kafka', 'replace', 1],
 ] as const)('disturbs %s in "%s" after any of %i lines', (product, kind, length) => {

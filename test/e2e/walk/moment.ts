@@ -9,10 +9,12 @@ const LINES: Readonly<Partial<Record<string, number>>> = {
   restart: 5,
   'rolling restart': 8,
   'full stop': 4,
-  grow: 3,
-  shrink: 3,
+  grow: 7,
+  shrink: 6,
   replace: 1,
 };
+/** The same for a change that three hosts, or the two of a pair, apply without a restart. */
+const RELOAD_LINES = 5;
 /** Any other step may end within a second of a line. */
 const [QUICK_MILLISECONDS, SLOW_MILLISECONDS] = [300, 1500];
 
@@ -23,10 +25,13 @@ export interface Moment {
   readonly delayMilliseconds: number;
 }
 
-export function chooseMoment({ kind, draws }: Step, { secrets, declarationLines = 1 }: Part): Moment {
+export function chooseMoment(
+  { kind, draws }: Step,
+  { secrets, declarationLines = RELOAD_LINES }: Part,
+): Moment {
   const lines = LINES[secrets[kind.replace('rotate ', '')] ?? kind];
   // Only the pair has the password of its statistics page.
-  const otherLines = kind === 'rotate statistics-password' ? 1 : declarationLines;
+  const otherLines = kind === 'rotate statistics-password' ? RELOAD_LINES : declarationLines;
   return {
     line: 1 + Math.floor(draws.line * (lines ?? otherLines)),
     delayMilliseconds: Math.floor(

@@ -16,7 +16,7 @@ export interface Part {
   readonly grown: { readonly hosts: number } | { readonly groups: number };
   /** All secrets that `rotate` lists, by the last part of their names. */
   readonly secrets: Readonly<Record<string, Interruption>>;
-  /** The lines of work that a change of users prints before its last one. @default 1 */
+  /** The lines of work that a change of users prints before its last one. @default 5 */
   readonly declarationLines?: number;
   /** The containers that die with a host, as suffixes of its name. The first one has the setting. */
   readonly servers: readonly [string, ...string[]];
@@ -76,6 +76,7 @@ export const PARTS: Readonly<Record<Product, Part>> = {
       'statistics-password': 'none',
       'user-passwords': 'none',
     },
+    declarationLines: 8,
     servers: [''],
     isLeader: async (host) =>
       (await must('docker', 'exec', host, `${BIN}/rabbitmq-eval`, LEADS_ORDERS)) === 'true',

@@ -31,7 +31,9 @@ export function declareWalk(product: Product): void {
       await deployFirst(cluster);
       await walk(cluster, options, deadline, history);
     } catch (cause) {
-      await cluster.logDiagnosis();
+      await cluster.logDiagnosis().catch((error: unknown) => {
+        log.write(String(error));
+      });
       console.log(log.section);
       const heading = `The walk of ${product} has failed with BROKERS_TEST_SEED=${options.seed}: ${String(cause)}`;
       throw new Error([heading, ...history, `All output is in ${log.file}`].join('\n'), { cause });
