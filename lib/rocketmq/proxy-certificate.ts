@@ -1,4 +1,4 @@
-import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { CERTIFICATE_LIST_PATH, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
 import { has } from '../core/model/options/option-kinds';
 import { ISecret } from '../core/model/secrets/secret';
 import { certificatesIn } from '../core/model/tls/certificate';
@@ -13,7 +13,7 @@ export function withoutKeyAsText(props: GivenRocketMqProps): GivenRocketMqProps 
   return { ...props, tls: { ...tls, certificate: certificatesIn(tls.certificate) } };
 }
 
-/** Gives a proxy its certificate. It reloads a new one without a restart. */
+/** Gives a proxy its certificate. It restarts for its first one, and reloads a renewed one. */
 export function withCertificate(
   proxy: ServiceSpec,
   address: string,
@@ -22,8 +22,14 @@ export function withCertificate(
   const service = {
     ...proxy,
     environment: { ...proxy.environment, ...(tls.plain === false ? { TLS_MODE: 'enforcing' } : {}) },
-    scripts: [...proxy.scripts, ...['rocketmq-pair', 'java-pair'].map(nodeScript)],
-    operations: { ...proxy.operations, reload: [`${SCRIPTS_DIRECTORY}/rocketmq-pair`] },
+    scripts: [...proxy.scripts, ...['rocketmq-pair', 'java-pair', 'rocketmq-restart-cause'].map(nodeScript)],
+    operations: {
+      ...proxy.operations,
+      reload: [`${SCRIPTS_DIRECTORY}/rocketmq-pair`],
+      restartCause: [`${SCRIPTS_DIRECTORY}/rocketmq-restart-cause`],
+    },
+    // This file is added with `tls`, and a renewal does not change it.
+    restartCauseFiles: [CERTIFICATE_LIST_PATH],
   };
   return withPairs(service, address, [
     {

@@ -24,3 +24,21 @@ describeScript(BROKER, 'rocketmq-recovery', [
   ['takes the confirmed step', { args: 'lead', complaint: 'lead' }, 0, 'lead --lose-messages'],
   ['and fails with it', { args: 'discard', failing: 'discard' }, 1, 'discard --lose-messages'],
 ]);
+
+const RUNNING = '/run/rocketmq/proxy.json';
+
+describeScript(
+  { ...BROKER, scripts: ['rocketmq-restart-cause'] },
+  'rocketmq-restart-cause >>../../../run/calls',
+  [
+    ['a proxy that has started without TLS must restart', { [RUNNING]: '{\n}\n' }, 0, 'TLS is turned on'],
+    [
+      'also with an interval of its own',
+      { [RUNNING]: '{\n  "tlsCertWatchIntervalMs": 60000\n}\n' },
+      0,
+      'TLS is turned on',
+    ],
+    ['one with TLS reloads', { [RUNNING]: '{\n"tlsCertWatchIntervalMs":1000,\n}\n' }, 0, ''],
+    ['one that is about to start needs no restart', {}, 0, ''],
+  ],
+);

@@ -2,6 +2,7 @@ import { Fn } from 'cdktf';
 import { ServiceSpec } from '../../lib/core/model/hosts/service';
 import { ISecret } from '../../lib/core/model/secrets/secret';
 import { Secret } from '../../lib/core/secret';
+import { EFFECTS, effectOfFile } from '../../lib/rollout/delivery/effects';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
 import { withCertificate } from '../../lib/rocketmq/proxy-certificate';
@@ -20,6 +21,18 @@ it('a new version of a fetched certificate gets new names, so that machines fetc
     return withCertificate(proxy, '10.0.0.1', tls).secrets.map(({ name }) => name);
   };
   expect(new Set(['1', '2'].flatMap(namesOf)).size).toBe(4);
+});
+
+it('a proxy may restart when TLS is added, but not for a renewal', () => {
+  const { certificate, key } = certificateFor('proxy');
+  const plain = { ports: [], files: [], scripts: [], secrets: [], volumes: [] } as unknown as ServiceSpec;
+  const proxy = withCertificate(plain, '10.0.0.1', { certificate, key });
+  expect(proxy.operations.restartCause).toEqual(['/opt/brokers/bin/rocketmq-restart-cause']);
+  expect(proxy.scripts.map(({ name }) => name)).toContain('rocketmq-restart-cause');
+  expect(proxy.files.map((file) => [file.path, effectOfFile(proxy, file)])).toEqual([
+    ['/etc/rocketmq/tls.pem', EFFECTS.noRestart],
+    ['/etc/brokers/certificates', EFFECTS.serverDecides],
+  ]);
 });
 
 describe('a certificate and key that synth can read', () => {
