@@ -189,6 +189,7 @@ export class ValkeyReplication
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       commandService: 'server',
       checkCommand: [NODE, 'fits'],
+      joinedCommand: [APPLY_DECLARATIONS_SCRIPT, 'joined'],
       driftCommand: [APPLY_DECLARATIONS_SCRIPT, 'drift'],
       repairCommand: [APPLY_DECLARATIONS_SCRIPT, 'repair'],
       joinsEachHost: true,

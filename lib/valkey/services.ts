@@ -2,7 +2,7 @@ import { describeProgram } from '../core/model/hosts/components';
 import { HostAlias } from '../core/model/hosts/host';
 import { programs, serverOf } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
-import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { FileSpec, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../core/model/hosts/service';
 import { tcpPort } from '../core/model/network/ports';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { bashProgram } from '../core/node/program';
@@ -10,6 +10,7 @@ import { nodeScript } from '../core/node/script';
 import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
 import { INNER_PASSWORD } from './config/common-lines';
 import { renderLimits } from './config/limits';
+import { failoverTimeoutOf } from './config/sentinel-conf';
 import { renderUsersAcl } from './config/users-acl';
 import { interNodePortOf, VALKEY_PORTS, ValkeyRole } from './ports';
 import { VALKEY } from './product';
@@ -60,7 +61,7 @@ export function valkeyService(
   const { innerPassword, logFormat, memoryMiB, tls } = group.settings;
   const isServer = role === 'server';
   const ports = VALKEY_PORTS[role];
-  const accounts = group.accounts.filter(({ rules }) => rules[role].length > 0);
+  const accounts = accountsOn(group, role);
   const members = group.hosts.map(({ name, address }) => `${name} ${address}\n`).join('');
   const confPath = `/etc/valkey/${isServer ? 'valkey' : 'sentinel'}.conf`;
   const service = serverService(VALKEY, group.settings, {
@@ -81,15 +82,19 @@ export function valkeyService(
     ],
     restartCauseFiles: [confPath],
     scripts: [
-      'install-files',
-      'valkey-entrypoint',
-      'valkey-node',
-      'valkey-declared',
-      'valkey-kept',
-      'valkey-sync',
-      'valkey-rules',
-      'valkey-common',
-    ].map(nodeScript),
+      nodeScript('install-files'),
+      ...[
+        'valkey-entrypoint',
+        'valkey-node',
+        'valkey-declared',
+        'valkey-kept',
+        'valkey-sync',
+        'valkey-rules',
+        'valkey-acl',
+        'valkey-common',
+      ].map(bootScript),
+      ...['valkey-users', 'valkey-access', 'valkey-members'].map(optionalScript),
+    ],
     secrets: [
       { name: INNER_PASSWORD, secret: innerPassword, form: INNER_PASSWORD_FORM, onChange: 'full-stop' },
       ...accounts.map(({ secret }) => secret),
@@ -114,7 +119,7 @@ export function valkeyService(
       ],
     },
   });
-  const whole = isServer ? withHandOver(service, group.settings) : service;
+  const whole = isServer ? withHandOver(service, group) : service;
   return tls === undefined ? whole : withPairs(whole, host.address, pairsOf(role, host, tls));
 }
 
@@ -132,18 +137,26 @@ function pairsOf(role: ValkeyRole, { address }: HostAlias, tls: ValkeyTls): read
   ];
 }
 
-/** Lets a server test its changed files, and hand over the primary role before it stops. */
-function withHandOver(server: ServiceSpec, settings: ReplicationSettings): ServiceSpec {
+/** Lets a server test its changed files, repair its sentinel, and hand over before it stops. */
+function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
+  const { settings } = group;
   return {
     ...server,
     files: [
       ...server.files,
       scriptsFile('down-after', `${settings.downAfterMilliseconds}\n`),
+      scriptsFile('failover-timeout', `${failoverTimeoutOf(settings)}\n`),
       scriptsFile('limits', renderLimits(settings)),
+      privateFile(
+        '/etc/valkey/sentinel-users.acl',
+        renderUsersAcl('sentinel', accountsOn(group, 'sentinel')),
+        'none',
+      ),
     ],
     scripts: [
       ...server.scripts,
-      ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over'].map(nodeScript),
+      ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over'].map(bootScript),
+      optionalScript('valkey-aof'),
     ],
     operations: {
       ...server.operations,
@@ -154,6 +167,20 @@ function withHandOver(server: ServiceSpec, settings: ReplicationSettings): Servi
       beforeStop: [NODE, 'before-stop'],
     },
   };
+}
+
+function accountsOn({ accounts }: ValkeyGroup, role: ValkeyRole): readonly Account[] {
+  return accounts.filter(({ rules }) => rules[role].length > 0);
+}
+
+/** Describes a script in a machine's user data, where indentation would take too much room. */
+function bootScript(name: string): ScriptSpec {
+  return { name, text: nodeScript(name).text.replace(/^ +/gm, '') };
+}
+
+/** Describes a script that a machine gets only from the roll-out, to keep its user data small. */
+function optionalScript(name: string): ScriptSpec {
+  return { ...nodeScript(name), isOptional: true };
 }
 
 /** Describes a file that only the scripts read. */

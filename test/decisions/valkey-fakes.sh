@@ -8,6 +8,10 @@ id() { :; }
 kill() { false; }
 valkey-server() { :; }
 valkey-hand-over() { record "hand over $1"; }
+valkey-users() { [[ -z ${has_locked_users:-} ]] || record "users $*"; }
+valkey-members() { [[ $1 != misdirected ]] || echo "${misdirected:-}"; }
+valkey-aof() { :; }
+chown() { :; }
 valkey-trial() { TRIAL=/trial "${@:2}"; }
 
 setpriv() {
@@ -21,6 +25,7 @@ find() {
 }
 
 stat() {
+  [[ $2 != %Y ]] || { echo "${complete_at:-0}" && return; }
   if [[ $1 == -f ]]; then echo "${free_bytes:-9999999999}"; else echo "${owner:-root}"; fi
 }
 
@@ -38,8 +43,11 @@ timeout() {
 
 valkey-cli() {
   [[ -z ${killed:-} ]] || return 137
+  [[ ${9:-} != -x ]] || cat >/dev/null
   [[ -z ${times_out:-} || $* != *"$times_out"* ]] || return 124
-  if [[ $5 == -s ]]; then
+  if [[ $5 != -s && ${9:-acl} == acl ]]; then
+    answer_about_users "${6/127.0.0.1/a}" "${*:9}"
+  elif [[ $5 == -s ]]; then
     answer_as_test_server "${*:7}"
   elif [[ $8 == 26379 ]]; then
     answer_as_sentinel "${6/127.0.0.1/a}" "${*:9}"
@@ -49,12 +57,43 @@ valkey-cli() {
 }
 
 answer_as_test_server() {
+  [[ $1 != 'config get appendfsync '* ]] || tr ' ' '\n' <<<"${declared_durability:-}"
+  [[ $1 != *' replica-announced' ]] || printf '%s\n' maxmemory 100 maxmemory-policy allkeys-lru
   [[ $1 != 'config get maxmemory' ]] || printf '%s\n' maxmemory 100
   [[ $1 != 'config get maxmemory-policy' ]] || printf '%s\n' maxmemory-policy allkeys-lru
 }
 
+# `acl_HOST` has the ACL LIST of a server. Without a command, the commands come from standard input.
+answer_about_users() {
+  local list=acl_$1 line
+  [[ ${!1:-} ]] || return
+  case $2 in
+    'acl list') echo "${!list:-}" ;;
+    'acl load') record "load [$(grep '^user app' /run/valkey/users.acl | cut -d ' ' -f 3)]" ;;
+    '') while read -r line; do
+      case $line in
+        'command list') echo get ;;
+        'acl whoami') echo inner ;;
+        *cdktf-brokers:applied*) echo OK ;;
+        *) record "$1: $(tr -d '"' <<<"$line" | cut -d ' ' -f 2,3,5)" && echo OK ;;
+      esac
+    done ;;
+  esac
+}
+
 has_failed_over() {
   [[ ${promotes:-} ]] && was_called failover
+}
+
+# list_instances PORT HOSTS: a reset forgets all but b and c. The hosts in `unreachable` are down.
+list_instances() {
+  local host flags
+  for host in $2; do
+    [[ $host == [bc] ]] || ! was_called reset || continue
+    flags=slave
+    [[ ${unreachable:-} != *$host* ]] || flags+=,s_down
+    printf '%s\n' name instance ip "$host" port "$1" flags "$flags" slave-priority 100
+  done
 }
 
 answer_as_sentinel() {
@@ -62,8 +101,13 @@ answer_as_sentinel() {
   [[ ${live_sentinels-abc} == *$1* ]] || return
   ! has_failed_over || named=$promotes
   case $2 in
-    'sentinel master'*) printf '%s\n' name main ip "$named" config-epoch 1 quorum "${!own_quorum:-2}" flags master ;;
-    'sentinel replicas'*) printf 'name\nreplica\nip\n%s\nflags\nslave\nslave-priority\n100\n' b c ;;
+    'info sentinel') [[ ${unmonitored:-} == *$1* ]] && ! was_called monitor || echo name=main,status=ok ;;
+    'sentinel master'*) printf '%s\n' name main ip "$named" config-epoch "${config_epoch:-1}" quorum "${!own_quorum:-2}" \
+      flags master down-after-milliseconds "${timeout_set:-5000}" info-refresh 9999 ;;
+    'sentinel replicas'*) list_instances 6379 "${replicas_listed:-b c}" ;;
+    'sentinel sentinels'*) list_instances 26379 "${sentinels_listed:-b c}" ;;
+    'sentinel reset'*) record reset ;;
+    'sentinel monitor'*) record "$1: monitor ${2#*main }" ;;
     'sentinel failover'*) record failover ;;
     'sentinel set main quorum'*) record "${2#*main }" ;;
   esac
@@ -77,6 +121,11 @@ answer_as_server() {
     info*) echo "${lines// /$'\n'}" ;;
     'config get min-replicas-to-write') printf '%s\n' min-replicas-to-write "${min_replicas:-1}" ;;
     'config get cluster-config-file') echo "written-${!last_write:-0}" ;;
+    *' replica-announced') printf '%s\n' maxmemory "${!maxmemory:-100}" maxmemory-policy "${!policy:-allkeys-lru}" ;;
+    'config get replica-priority') printf '%s\n' replica-priority "${priority_set:-100}" ;;
+    'config get masteruser') printf '%s\n' masteruser "${masteruser:-inner}" ;;
+    'config get masterauth') printf '%s\n' masterauth secret ;;
+    'config get appendfsync '*) tr ' ' '\n' <<<"${durability:-}" ;;
     'config get maxmemory') printf '%s\n' maxmemory "${!maxmemory:-100}" ;;
     'config get maxmemory-policy') printf '%s\n' maxmemory-policy "${!policy:-allkeys-lru}" ;;
     'config get cluster-announce-hostname') [[ $1 == a ]] || printf '%s\n' notice deployed.100.allkeys-lru ;;

@@ -1,46 +1,15 @@
-import { describeScript, FakeNode, ShellFacts, WAITS } from './shell-table';
-
-const HOME = '/var/lib/valkey';
-const APPLIED = '/run/valkey/applied.conf';
-
-const confWith = (maxmemory: number | string, policy = 'allkeys-lru'): string =>
-  `maxmemory ${maxmemory}\nmaxmemory-policy ${policy}\n`;
-
-function nodeWith(scripts: readonly string[], facts: ShellFacts = {}): FakeNode {
-  return {
-    scripts: ['common', 'rules', 'kept', 'sync', 'node', ...scripts].map((name) => `valkey-${name}`),
-    fakes: 'valkey-fakes.sh',
-    facts: {
-      ROLE: 'server',
-      ADDRESS: 'a',
-      PRIMARY_NAME: 'main',
-      '/etc/brokers/manifest': '',
-      '/etc/brokers/secrets/inner-password': '',
-      '/etc/valkey/down-after': 5000,
-      '/etc/valkey/limits': '100 16 no\n',
-      '/etc/valkey/members': 'host-a a\nhost-b b\nhost-c c\n',
-      '/etc/valkey/sentinel.conf': 'sentinel monitor main a 6379 2\n',
-      '/etc/valkey/users.acl': '',
-      '/etc/valkey/valkey.conf': confWith(100),
-      '/run/brokers/started': '',
-      '/run/valkey/users.acl': '',
-      [`${HOME}/lost+found`]: '',
-      ...facts,
-    },
-    watched: /set-aside(?=\/)|(joined|copying|loss|accepted|brought|incr.aof|dump.rdb|valkey\/cluster-id)$/,
-  };
-}
-
-const primaryOf = (...hosts: string[]): string =>
-  [
-    'role:master loading:0 master_repl_offset:9',
-    ...hosts.map((host, n) => `slave${n}:ip=${host},state=online,offset=9,lag=0`),
-  ].join(' ');
-const replicaOf = (host: string, link = 'up', priority = 100): string =>
-  `role:slave loading:0 master_host:${host} master_link_status:${link} slave_priority:${priority} slave_repl_offset:9`;
-const HEALTHY = { a: primaryOf('b', 'c'), b: replicaOf('a'), c: replicaOf('a') };
-const SENTINEL = { ROLE: 'sentinel' };
-const KEYS = 'db0:keys=1';
+import { describeScript, ShellFacts } from './shell-table';
+import {
+  APPLIED,
+  confWith,
+  HEALTHY,
+  HOME,
+  KEYS,
+  nodeWith,
+  primaryOf,
+  replicaOf,
+  SENTINEL,
+} from './valkey-node';
 
 describeScript(nodeWith([]), 'valkey-node may-stop', [
   ['a primary with a successor and a replica may', HEALTHY, 0, ''],
@@ -65,6 +34,13 @@ describeScript(nodeWith([]), 'valkey-node may-stop', [
 
 describeScript(nodeWith([]), 'valkey-node before-stop', [
   ['a primary hands over', HEALTHY, 0, 'hand over a'],
+  [
+    'after its replicas have its locked-out users',
+    { ...HEALTHY, has_locked_users: 1 },
+    0,
+    'users share b c, hand over a',
+  ],
+  ['and not otherwise', { ...HEALTHY, has_locked_users: 1, failing: 'users' }, 1, 'users share b c'],
   ['it fails if that fails', { ...HEALTHY, failing: 'hand over' }, 1, 'hand over a'],
   [
     'not to a replica without its raised limit',
@@ -87,6 +63,12 @@ describeScript(nodeWith([]), 'valkey-node before-stop', [
 describeScript(nodeWith([], HEALTHY), 'valkey-node leave', [
   ['a replica becomes the last choice', { args: 'host-c' }, 0, 'c: replica-priority 1000'],
   ['a primary hands over', { args: 'host-a' }, 0, 'a: replica-priority 1000, hand over a'],
+  [
+    'none leaves with the only lock on a user',
+    { args: 'host-a', has_locked_users: 1, failing: 'users' },
+    3,
+    'users share',
+  ],
   ['a host that is down leaves', { args: 'host-c', a: primaryOf('b'), c: '' }, 0, ''],
   ['a primary with a raised limit stays', { args: 'host-a', maxmemory_a: 0 }, 3, '', "'maxmemory': '0'"],
   ['so does one with another policy', { args: 'host-a', policy_a: 'noeviction' }, 3, ''],
@@ -213,7 +195,7 @@ describeScript(nodeWith(['declared'], using(101)), 'valkey-declared reload', [
   ['checks a lower limit again', LOWERED, 1, '', 'raise maxmemory'],
   ['fails for a rejected new certificate', REJECTED, 1, '', 'rejects its certificate'],
   ['not for the one in use', { ...REJECTED, '/run/valkey/tls.pem': 'pem' }, 0, ''],
-  ['drops no users that it could not list', { times_out: 'acl list' }, 1, ''],
+  ['fails if the users cannot be loaded', { has_locked_users: 1, failing: 'users' }, 1, 'users load'],
 ]);
 
 describeScript(nodeWith([], HEALTHY), 'valkey-node lost-by-restart', [
@@ -258,137 +240,3 @@ describeScript(nodeWith([], SYNCING), 'valkey-node ready --explain', [
   ['ignores earlier disconnections', { [COUNTERS]: 'x 3 3\n' }, 1, '', 'cause: waiting'],
   ['and the counters of another primary', { [COUNTERS]: 'y 9 9\n' }, 1, '', 'sync-loop'],
 ]);
-
-const AOF = `${HOME}/appendonlydir/appendonly.aof`;
-const UNLISTED = { [`${AOF}.1.incr.aof`]: '#TS:1000000000\n', [`${HOME}/joined`]: '' };
-const DISK = { ...UNLISTED, [`${AOF}.manifest`]: 'file' };
-const DAMAGED = { ...DISK, aof: 'damaged' };
-const DUMP = { [`${HOME}/dump.rdb`]: 'REDIS' };
-const KNOWN = { '/etc/brokers/no-bootstrap': 'the servers had data' };
-const RESTARTED = replicaOf('a', 'down', 0);
-const EMPTY_PEERS = { b: RESTARTED, c: RESTARTED };
-const FOLLOWS = { named_primary: 'b', b: primaryOf('c') };
-const ACCEPTS = { operator_accepts: 1, rounds: 2 };
-const AS_PRIMARY = 'starts with []';
-const AS_REPLICA = 'starts with [replicaof b 6379, replica-priority 0]';
-const STARTING = ['entrypoint', 'disk', 'role'];
-
-describeScript(nodeWith(STARTING), 'valkey-entrypoint', [
-  ['empty servers bootstrap', EMPTY_PEERS, 0, '+joined', AS_PRIMARY],
-  ['not if they have had data', { ...EMPTY_PEERS, ...KNOWN }, WAITS, '', 'the servers had data'],
-  [
-    'not beside a silent server',
-    { b: RESTARTED },
-    WAITS,
-    '',
-    'its disk is empty, and host-c does not report',
-  ],
-  ['not beside keys', { ...EMPTY_PEERS, c: `${RESTARTED} ${KEYS}` }, WAITS, '', 'a replica with data'],
-  ['not beside a server that loads', { ...EMPTY_PEERS, b: `loading:1 ${RESTARTED}` }, WAITS, ''],
-  ['a marker file without data does not count', { [`${HOME}/joined`]: '' }, WAITS, '-joined'],
-  [
-    'a primary resumes',
-    { ...DISK, ...KNOWN, '/etc/brokers/cluster-id': 'id' },
-    0,
-    '+valkey/cluster-id',
-    AS_PRIMARY,
-  ],
-  ['not without the sentinels', { ...DISK, live_sentinels: 'a' }, WAITS, '', 'no majority'],
-  ['not on a full disk', { ...DISK, free_bytes: 1 }, WAITS, '', 'its disk is full'],
-  [
-    'not with a copied file beside a later write',
-    { ...DISK, ...EMPTY_PEERS, written_b: 1.1e12, '/etc/valkey/valkey.conf': 'aof-timestamp-enabled yes\n' },
-    WAITS,
-    '',
-    'a replica with more',
-  ],
-  ['an unreadable store is not taken for empty', { ...DISK, unreadable: 1 }, 1, '', 'cannot list'],
-  ['a renamed manifest is found', { ...UNLISTED, [`${AOF}.old.manifest`]: 'file' }, 0, '', AS_PRIMARY],
-  ['a killed check of the file does not pass', { ...DISK, aof: 'too-large' }, 1, '', 'was killed'],
-  [
-    'a torn end is no damage',
-    { ...DISK, aof: 'torn', [`${AOF}.1.incr.aof`]: 'SET\n\0' },
-    0,
-    '',
-    'cut the zeros',
-  ],
-  ['a dump is loaded', { ...DUMP, ...EMPTY_PEERS, ...KNOWN }, 0, '-dump.rdb, +brought, +joined', AS_PRIMARY],
-  ['a dump beside data is set aside', { ...DISK, ...DUMP }, 0, '-dump.rdb, +set-aside'],
-  [
-    "the server's own dump stays",
-    { ...DISK, ...DUMP, owner: 'valkey', '/etc/valkey/valkey.conf': 'save 60 1\n' },
-    0,
-    '',
-  ],
-  ['unless it saves none', { ...DISK, ...DUMP, owner: 'valkey' }, 0, '-dump.rdb, +set-aside'],
-  ['data without a manifest is damaged', UNLISTED, WAITS, '+loss', 'its manifest is missing'],
-  [
-    'damaged data yields to a primary',
-    { ...DAMAGED, ...FOLLOWS },
-    0,
-    '-incr.aof, -joined, +copying, +set-aside',
-    AS_REPLICA,
-  ],
-  ['it waits for a replica with data', { ...DAMAGED, c: `${RESTARTED} ${KEYS}` }, WAITS, ''],
-  ['the last data is not truncated without consent', { ...DAMAGED, rounds: 1 }, WAITS, '+loss'],
-  [
-    'it is copied and truncated with consent',
-    { ...DAMAGED, ...ACCEPTS },
-    0,
-    'truncate, +set-aside',
-    AS_PRIMARY,
-  ],
-  [
-    'or emptied',
-    { ...DISK, aof: 'ruined', ...ACCEPTS, ...EMPTY_PEERS, ...KNOWN },
-    0,
-    'truncate, -incr.aof, +set-aside',
-  ],
-]);
-
-const rewriting = (info: string, count: number): string =>
-  `${info} aof_rewrite_in_progress:${count} aof_rewrite_scheduled:0`;
-const ORPHAN = { ...DISK, a: replicaOf('b', 'down', 0), b: '', written_a: 5 };
-const [IN_SYNC, OFFERED] = ['a: replica-priority 100', 'a: replica-priority 1000000'];
-
-describeScript(nodeWith(STARTING, { ...FOLLOWS, rounds: 1 }), 'valkey-entrypoint', [
-  [
-    'a replica in sync may be promoted',
-    { a: rewriting(replicaOf('b'), 0) },
-    0,
-    `${IN_SYNC}, +joined`,
-    AS_REPLICA,
-  ],
-  [
-    'a promoted one distrusts its old file',
-    { ...DISK, a: rewriting(primaryOf(), 1) },
-    0,
-    `${IN_SYNC}, -joined, +copying`,
-  ],
-  ['the newest replica replaces a lost primary', { ...ORPHAN, c: RESTARTED }, 0, `${OFFERED}, +copying`],
-  ['an older one does not', { ...ORPHAN, c: RESTARTED, written_c: 6 }, 0, '+copying'],
-  ['none replaces a running primary', { ...ORPHAN, ...FOLLOWS, c: RESTARTED }, 0, '+copying'],
-  ['a silent replica is not given up without consent', ORPHAN, 0, '+copying, +loss'],
-  ['it is given up with consent', { ...ORPHAN, ...ACCEPTS }, 0, `${OFFERED}, +copying`],
-]);
-
-const REMEMBERED = {
-  [`${HOME}/sentinel.conf`]: 'sentinel monitor main c 6379 2\nsentinel config-epoch main 4\n',
-};
-
-describeScript(
-  nodeWith(STARTING, { ...SENTINEL, named_primary: 'b', quorum_a: 99, rounds: 1 }),
-  'valkey-entrypoint',
-  [
-    [
-      'a sentinel keeps its primary',
-      { ...REMEMBERED, quorum_a: 2 },
-      0,
-      '',
-      'c 6379 2, sentinel config-epoch main 4',
-    ],
-    ['an empty one votes once its guess is confirmed', {}, 0, 'quorum 2', 'monitor main b 6379 99'],
-    ['not without a majority', { live_sentinels: 'ab' }, 0, '+loss'],
-    ['unless the loss is accepted', { live_sentinels: 'ab', ...ACCEPTS }, 0, 'quorum 2'],
-  ],
-);

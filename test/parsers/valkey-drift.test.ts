@@ -1,16 +1,25 @@
 import { useValkeyContainer } from './valkey-container';
 
 const CONF = '/etc/valkey/valkey.conf';
-const { output } = useValkeyContainer('drift', ['valkey-node', 'valkey-declared', 'valkey-trial'], {
+const APP_RULES = '~orders:* ~carts:* &[^_]* (&* +subscribe) +@connection +@all -@dangerous +info';
+const SCRIPTS = ['node', 'declared', 'trial', 'acl', 'access', 'users', 'members', 'aof', 'disk'].map(
+  (name) => `valkey-${name}`,
+);
+const { output } = useValkeyContainer('drift', SCRIPTS, {
   '/etc/valkey/limits': '16777216 16 yes\n',
   '/etc/users.acl': [
     'user default on nopass ~* &* +@all',
     'user inner on >any ~* &* +@all',
-    'user app on >de$c*lared ~orders:* +get\n',
+    'user probe on >probing +role',
+    'user admin on >root ~* &* +@all',
+    `user app on >de$c*"l\\ared ${APP_RULES}\n`,
   ].join('\n'),
   '/etc/server.conf': [
     'dir /var/lib/valkey',
     'aclfile /run/valkey/users.acl',
+    'appendonly yes',
+    'masteruser inner',
+    'masterauth any',
     'enable-debug-command yes',
     'maxmemory 16mb',
     'maxmemory-policy allkeys-lru',
@@ -18,11 +27,16 @@ const { output } = useValkeyContainer('drift', ['valkey-node', 'valkey-declared'
   ].join('\n'),
 });
 
+/** Starts the server with the users that the entry point would give it. */
+const START = `(source valkey-common; source valkey-acl; install_start_users)
+  valkey-server ${CONF} --daemonize yes >/dev/null; until valkey-cli ping | grep -q 'PONG\\|NOAUTH'; do sleep 0.1; done`;
+const ADMIN = 'REDISCLI_AUTH=any valkey-cli --user inner';
+const RESTART = `${ADMIN} shutdown; ${START}`;
+
 beforeEach(() =>
-  output(`valkey-cli shutdown nosave || true; rm -rf /run/valkey /var/lib/valkey/*
-    mkdir -p /run/valkey /var/lib/valkey; cp /etc/server.conf ${CONF}
-    tee /{etc,run}/valkey/users.acl </etc/users.acl; valkey-declared remember
-    valkey-server ${CONF} --daemonize yes; until valkey-cli ping; do sleep 0.1; done`),
+  output(`${ADMIN} shutdown nosave || true; rm -rf /run/valkey /var/lib/valkey/*
+    mkdir -p /run/{valkey,brokers} /var/lib/valkey; cp /etc/server.conf ${CONF}
+    cp /etc/users.acl /etc/valkey; ${START}; valkey-declared remember`),
 );
 
 describe.each([
@@ -59,23 +73,88 @@ describe.each([
 });
 
 describe('a Valkey user that was changed by hand', () => {
-  const NEW_PASSWORD = "setuser app resetpass '>other'";
+  const NEW_PASSWORD = "resetpass '>other'";
+  const FEWER = 'was given fewer permissions';
+  const show = (name = 'app'): Promise<string> =>
+    output(`${ADMIN} acl list | sed -n 's/ sanitize-payload//; /^user ${name} /p'`);
 
   it.each([
-    [NEW_PASSWORD, /^password\tuser app$/],
     ["setuser app '>other'", /^user app accepts a password that the code does not declare/],
     ['setuser app allkeys', /^user app has different permissions: on ~\* [^#]*declares on ~orders:\* [^#]*$/],
-    ['deluser app', /^user app is missing/],
+    ['setuser app clearselectors allchannels +@all', /^user app has different permissions/],
+    [`setuser probe ${NEW_PASSWORD}`, /^password\tuser probe$/],
+    ['deluser probe', /^user probe is missing/],
   ])('is reported and repaired after %s', async (command, line) => {
     await output(`valkey-cli acl ${command}`);
     for (const action of ['drift', 'repair']) expect(await output(`valkey-declared ${action}`)).toMatch(line);
     expect(await output('valkey-declared drift')).toBe('');
   });
 
-  it('is reported by a reload that restores the old password, but not by a rotation', async () => {
-    const reload = `valkey-cli acl ${NEW_PASSWORD} >/dev/null; valkey-declared reload`;
-    expect(await output(reload)).toBe('password\tuser app');
-    expect(await output(`sed -i s/lared/new/ /etc/valkey/users.acl; ${reload}`)).toBe('');
+  it.each([
+    ['setuser app off', 'was disabled'],
+    ['deluser app cdktf-brokers:applied', 'was deleted'],
+    [`setuser app ${NEW_PASSWORD}`, 'was given another password'],
+    ['setuser app -@all', FEWER],
+    ["setuser app resetkeys '%R~orders:*' '~carts:1*'", FEWER],
+    ["setuser app resetchannels '&events:*'", FEWER],
+  ])('stays locked out after %s, until it is restored', async (command, change) => {
+    const declared = await show();
+    await output(`valkey-cli acl ${command}`);
+    const locked = await show();
+    for (const step of ['valkey-declared repair', 'valkey-declared reload', RESTART]) {
+      expect(await output(step)).toBe('');
+      expect(await output('valkey-declared drift')).toBe(`locked\tapp\t${change}`);
+      expect(await show(), step).toBe(locked);
+    }
+    expect(await output('ONLY_USERS=app valkey-declared repair')).toContain('user app has its declared');
+    expect(await show()).toBe(declared);
+    expect(await output(`${RESTART}; valkey-declared drift`)).toBe('');
+  });
+
+  it('loses what was added to it, and does not regain what was removed', async () => {
+    await output("valkey-cli acl setuser app resetkeys '~orders:*' '~more:*' -set +flushall '>second'");
+    expect(await output('valkey-declared repair')).toBe(
+      'user app also has access that the code does not declare: set back',
+    );
+    expect(await show()).toMatch(/^user app on #\w+ ~orders:\* resetchannels [^#]* \+info -set \(/);
+    expect(await output('valkey-declared drift')).toBe(`locked\tapp\t${FEWER}`);
+  });
+
+  it.each([
+    ['password', 's/ared /new /'],
+    ['declaration', 's/carts/baskets/'],
+  ])('is applied again with another %s', async (_name, edit) => {
+    await output(
+      `valkey-cli acl deluser app; valkey-declared remember; sed -i '${edit}' /etc/valkey/users.acl`,
+    );
+    expect(await output(`valkey-declared reload; ${RESTART}; valkey-declared drift`)).toBe('');
+    expect(await show()).toMatch(/^user app on /);
+  });
+
+  it('is the only one that a rotation reverts', async () => {
+    await output(`valkey-cli acl setuser app off; valkey-cli acl setuser probe allkeys; valkey-cli acl deluser admin
+      valkey-cli config set appendfsync no; valkey-declared remember; sed -i 's/ared /new /' /etc/valkey/users.acl
+      export ONLY_USERS=app; valkey-declared reload; valkey-declared joined`);
+    expect((await output('valkey-declared drift')).split('\n')).toEqual([
+      'locked\tadmin\twas deleted',
+      expect.stringMatching(/^user probe has different permissions/),
+      expect.stringMatching(/^durability\tappendfsync\t/),
+    ]);
+  });
+
+  it('is reported by a reload that restores the password of an internal user, but not by a rotation', async () => {
+    const reload = `valkey-cli acl setuser probe ${NEW_PASSWORD} >/dev/null; valkey-declared reload`;
+    expect(await output(reload)).toBe('password\tuser probe');
+    expect(await output(`sed -i s/probing/new/ /etc/valkey/users.acl; ${reload}`)).toBe('');
+  });
+
+  it('drops no transaction at a start if it is the user default', async () => {
+    await output(`sed -i 's/default on nopass/default on >old/' /etc/valkey/users.acl; valkey-declared reload
+      printf '%s\\n' multi 'set a 1' 'set b 2' exec 'acl setuser default -@write' | ${ADMIN}
+      valkey-declared remember; ${RESTART}
+      timeout 60 sh -c 'while [ -e /run/valkey/default-withheld ]; do sleep 0.1; done'`);
+    expect(await output(`${ADMIN} mget a b`)).toBe('1\n2');
+    expect(await show('default')).toMatch(/^user default on #.* -@write$/);
   });
 
   it('survives a reload if it is undeclared and cannot be saved', async () => {
@@ -84,10 +163,42 @@ describe('a Valkey user that was changed by hand', () => {
   });
 });
 
+describe('a Valkey server whose durability was changed by hand', () => {
+  const STORE = '/var/lib/valkey/appendonlydir';
+  const awaitFile = (test: string): string => `timeout 60 sh -c 'until test ${test}; do sleep 0.1; done'`;
+
+  it.each([
+    ['appendonly', 'no', 'yes'],
+    ['appendfsync', 'no', 'everysec'],
+    ['no-appendfsync-on-rewrite', 'yes', 'no'],
+    ['replica-read-only', 'no', 'yes'],
+    ['shutdown-on-sigterm', 'now', 'default'],
+  ])('reports %s %s, and any deploy reverts it', async (name, running, declared) => {
+    const sentence = `${name} is ${running}, but the code declares ${declared}`;
+    await output(`valkey-cli config set ${name} ${running}`);
+    expect(await output('valkey-declared drift')).toBe(`durability\t${name}\t${sentence}`);
+    expect(await output('valkey-declared joined')).toBe(`${sentence}: set back`);
+    expect(await output('valkey-declared drift')).toBe('');
+  });
+
+  it('leaves an undeclared setting that is more durable', async () => {
+    await output('valkey-cli config set appendfsync always shutdown-timeout 60');
+    expect(await output('valkey-declared drift; valkey-declared repair')).toBe('');
+  });
+
+  it('marks its store while the file is off, and completes the file before a full stop', async () => {
+    await output(`${awaitFile(`-e ${STORE}/temp-complete`)}; valkey-cli config set appendonly no
+      valkey-cli set late 1; ${awaitFile(`-e ${STORE}/temp-off`)}
+      ONLY_ASKING=1 FULL_STOP=1 valkey-trial ''; test -e ${STORE}/temp-off
+      FULL_STOP=1 valkey-trial ''; test ! -e ${STORE}/temp-off`);
+    expect(await output(`${RESTART}; valkey-cli get late`)).toBe('1');
+  });
+});
+
 describe('a Valkey server that is loading its data', () => {
   it('takes a larger buffer without a restart', async () => {
     await output(`valkey-cli config set rdbcompression no; valkey-cli debug populate 5000 k 1024; valkey-cli shutdown save
-      valkey-server ${CONF} --daemonize yes --key-load-delay 20000 --loading-process-events-interval-bytes 1024
+      valkey-server ${CONF} --daemonize yes --appendonly no --key-load-delay 20000 --loading-process-events-interval-bytes 1024
       until valkey-cli ping | grep LOADING; do sleep 0.1; done
       echo 'client-output-buffer-limit replica 1gb 0 0' >>${CONF}`);
     expect(await output('valkey-declared restart-cause; valkey-declared reload')).toBe('');

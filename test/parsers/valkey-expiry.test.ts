@@ -4,7 +4,9 @@ const PEM = '/run/valkey/tls.pem';
 const TLS = `port 0\ntls-cert-file ${PEM}\ntls-key-file ${PEM}\ntls-auth-clients no\naclfile /run/valkey/users.acl\n`;
 const CLI = 'valkey-cli --tls --insecure';
 const CHECK = 'valkey-takes-writes 2>&1';
-const SCRIPTS = ['valkey-node', 'valkey-declared', 'valkey-trial', 'valkey-takes-writes'];
+const SCRIPTS = ['node', 'declared', 'trial', 'takes-writes', 'acl', 'access', 'users'].map(
+  (name) => `valkey-${name}`,
+);
 
 const { output, shell } = useValkeyContainer('expiry', SCRIPTS, {
   '/etc/brokers/manifest': '0600 root reload /etc/ssl/brokers/node.pem\n',

@@ -32,6 +32,8 @@ async function preparePrimary(content: string, modified = CUT, before = ''): Pro
 
     own_home() { chown -R "$user" "$HOME_FOLDER"; }
     waits() { [[ $1 != 'waits to start'* ]] || { echo "$1"; exit; }; }
+    accepted() { false; }
+    withdraw_loss() { :; }
     elected() { echo "$ADDRESS"; }
     others() { echo replica; }
     ask() { printf '%s\\n' role:slave slave_priority:0 db0:keys=1 written-${CUT}005; }

@@ -33,11 +33,16 @@ export function renderSentinelConf(
     `auth-user ${name} ${INNER_USER}`,
     `auth-pass ${name} ${INNER_PLACEHOLDER}`,
     `down-after-milliseconds ${name} ${downAfterMilliseconds}`,
-    `failover-timeout ${name} ${Math.max(FAILOVER_TIMEOUT_MILLISECONDS, downAfterMilliseconds)}`,
+    `failover-timeout ${name} ${failoverTimeoutOf(settings)}`,
     ...hosts.map(({ address }) => `known-replica ${name} ${address} ${server}`),
     ...others.map((other) => `known-sentinel ${name} ${other.address} ${sentinel} ${idOf(other)}`),
   ].map((line) => `sentinel ${line}`);
   return `${[...commonLines('sentinel', settings), ...lines].join('\n')}\n`;
+}
+
+/** Returns the sentinels' `failover-timeout` in milliseconds. */
+export function failoverTimeoutOf({ downAfterMilliseconds }: ReplicationSettings): number {
+  return Math.max(FAILOVER_TIMEOUT_MILLISECONDS, downAfterMilliseconds);
 }
 
 /** Derives 40 hexadecimal digits. A sentinel with a new disk thus stays the same voter. */

@@ -19,6 +19,8 @@ readonly ASIDE=$HOME_FOLDER/set-aside
 readonly LEAST_FREE_MIB=4
 # Holds the users that were created by hand.
 readonly HAND_MADE=$HOME_FOLDER/hand-made-users.acl
+# A disabled user that records what a process has applied; see valkey-acl.sh. No declared name has a colon.
+readonly ACL_RECORD=cdktf-brokers:applied
 readonly PEM_FILES=(/etc/valkey/tls.pem "$NODE_PEM" "$NODE_CA")
 CONF=/etc/valkey/valkey.conf
 [[ $ROLE == server ]] || CONF=/etc/valkey/sentinel.conf
@@ -126,6 +128,7 @@ disk_problem() {
 
 declared_users() {
   cut -d ' ' -f 2 /etc/valkey/users.acl
+  echo "$ACL_RECORD"
 }
 
 # Copies the lines of an ACL file, except for the users listed in file $1.
@@ -142,8 +145,9 @@ copy_files() {
     rm -f "$COPIES/${file##*/}"
     [[ ! -e $file ]] || install -m 600 -o "$user" "$file" "$COPIES/${file##*/}"
   done
-  [[ " $* " != *' users.acl '* || ! -s $HAND_MADE ]] ||
-    without_users <(declared_users) <"$HAND_MADE" >>"$COPIES/users.acl"
-  # Redis rejects rules for Valkey's own names.
-  [[ $brand == valkey ]] || sed -i 's/ +sentinel|[a-z-]*primar[a-z-]*//g' "$COPIES/users.acl"
+}
+
+# run_optional NAME ARGUMENT...: runs a script that a machine gets only from a roll-out, if it is there.
+run_optional() {
+  [[ ! -x /opt/brokers/bin/$1 ]] || "/opt/brokers/bin/$1" "${@:2}"
 }

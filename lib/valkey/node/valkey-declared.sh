@@ -1,11 +1,12 @@
 #!/bin/bash
 # valkey-declared ACTION
 # Makes the running server or sentinel follow its files, without a restart.
-#   remember        records the settings and users that it has started with, unless its start has done so
+#   remember        records the settings and users that it has started with, and shares locked-out users
 #   restart-cause   prints the changed settings that need a restart
 #   reload          gives it the changed settings, its users and its certificate
-#   drift           prints the users and settings of a server that differ from its files
-#   repair          reverts these, except for kept values, and prints them
+#   drift           prints the users, settings and members of a server that differ from its files
+#   repair          reverts these, except for kept values and locked-out users, and prints them
+#   joined          reverts only what weakens a failover or durability
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
@@ -14,6 +15,10 @@ source /opt/brokers/bin/valkey-kept
 
 # The test server has different values for these, or for settings that these derive from.
 readonly OF_START='port|tls-(port|replication|.*-file|auth-clients)|unixsocket.*|pidfile|dir|aclfile|appendonly|master.*'
+# These are compared even if the code leaves them at their defaults.
+readonly OF_DURABILITY=(appendfsync no-appendfsync-on-rewrite aof-timestamp-enabled min-replicas-to-write
+  min-replicas-max-lag replica-read-only replica-ignore-maxmemory replica-ignore-disk-write-errors shutdown-timeout
+  shutdown-on-sigterm)
 readonly OF_SENTINEL='down-after-milliseconds|failover-timeout'
 # Settings of modules may hold credentials.
 readonly SECRET_NAMES='pass|secret|token|auth'
@@ -106,37 +111,14 @@ apply_settings() {
   publish_deployed
 }
 
-load_users() {
-  local hand_made unsaved
-  keep_users
-  copy_files users.acl
-  unsaved=$(without_users <(cut -d ' ' -f 2 "$COPIES/users.acl") <<<"$hand_made")
-  [[ -z $unsaved ]] || echo "$unsaved" >>"$COPIES/users.acl"
-  own acl load >/dev/null || fail "the $ROLE rejects its users"
-  declared_users >"$COPIES/declared-users"
-}
-
-# Prints a `password` line for each user whose password the server rejects, although the code has not changed it.
-list_changed_passwords() {
-  local users loaded name password running hash
-  users=$(own acl list) || fail "the $ROLE does not list its users"
-  loaded=$(<"$COPIES/users.acl")
-  while read -r _ name _ password _; do
-    [[ $loaded == *"user $name on $password "* && $'\n'$users =~ $'\n'"user $name "[^$'\n']* ]] || continue
-    running=${BASH_REMATCH[0]} hash=$(printf %s "${password#>}" | sha256sum)
-    [[ $running == *" #${hash%% *}"* || $running == *' nopass '* ]] || printf 'password\tuser %s\n' "$name"
-  done </etc/valkey/users.acl
-}
-
 reload() {
   local file
   for file in "${PEM_FILES[@]}"; do
     [[ ! -e $file ]] || cmp -s "$file" "$COPIES/${file##*/}" || touch "$COPIES/new-certificate"
   done
   copy_files "${PEM_FILES[@]}"
-  [[ ! -e $COPIES/waiting ]] || { copy_files users.acl && return; }
-  list_changed_passwords
-  load_users
+  /opt/brokers/bin/valkey-users load
+  [[ ! -e $COPIES/waiting ]] || return 0
   apply_settings
   [[ $ROLE == server && -e $COPIES/tls.pem ]] || return 0
   # Newer releases reject a certificate that has expired while in use. That must not fail other changes.
@@ -145,15 +127,42 @@ reload() {
   rm -f "$COPIES/new-certificate"
 }
 
-# Prints the declared settings for which the server has other values than the test server, except kept ones.
-drifted_settings() {
-  local name running declared drifted=()
-  for name in $(names <"$CONF" | grep -vxE "$OF_START"); do
-    running=$(own config get "$name") || fail 'the server does not answer'
-    declared=$(trial config get "$name") || fail 'the test server does not answer'
-    [[ $running == "$declared" ]] || drifted+=("$name")
+# is_weaker NAME RUNNING DECLARED: succeeds if the running value can lose writes that the declared one keeps.
+is_weaker() {
+  [[ $2 != "$3" ]] || return
+  case $1 in
+    appendfsync) [[ $3 == always || $2 == no ]] ;;
+    min-replicas-to-write | shutdown-timeout) (($2 < $3)) ;;
+    min-replicas-max-lag) is_lower_limit "$3" "$2" ;;
+    no-appendfsync-on-rewrite | replica-ignore-disk-write-errors) [[ $2 == yes ]] ;;
+    aof-timestamp-enabled | replica-read-only | replica-ignore-maxmemory) [[ $2 == no ]] ;;
+    shutdown-on-sigterm) [[ $2 == *now* && $3 != *now* ]] ;;
+    *) false ;;
+  esac
+}
+
+# Sets `running` and `declared` to the named settings of the server and the test server, in the form of INFO.
+get_settings() {
+  running=$(own config get "$@" | paste -d : - -) || fail 'the server does not answer'
+  declared=$(trial config get "$@" | paste -d : - -) || fail 'the test server does not answer'
+}
+
+# Prints the settings in which the server is less durable than the test server.
+weakened_settings() {
+  local name running declared
+  get_settings "${OF_DURABILITY[@]}"
+  for name in "${OF_DURABILITY[@]}"; do
+    ! is_weaker "$name" "$(field "$name" "$running")" "$(field "$name" "$declared")" || echo "$name"
   done
-  omit_kept "${drifted[@]}"
+}
+
+# Prints the declared settings for which the server has other values than the test server, except kept ones
+# and those in $1. Without replica-announced, the sentinels hide a replica.
+# shellcheck disable=SC2046 # each name is a word
+drifted_settings() {
+  local running declared
+  get_settings $(names <"$CONF" | grep -vxE "$OF_START" | grep -vxF "$1") replica-announced
+  omit_kept $(grep -avxFf <(echo "$declared") <<<"$running" | cut -d : -f 1 | sort)
 }
 
 describe_settings() {
@@ -168,14 +177,17 @@ describe_settings() {
 
 # Prints how the declared users differ, without the hashes of their passwords.
 describe_users() {
-  local running declared passwords
+  local running declared changed
   running=$(own acl list) || fail 'the server does not answer'
   declared=$(trial acl list) || fail 'the test server does not answer'
-  passwords=$(list_changed_passwords) || exit
-  printf '%s\n' "$passwords" "$running" declared "$declared" | awk '
-    $1 == "password" { print; reported[$3] }
+  changed=$(/opt/brokers/bin/valkey-users drift) || exit
+  [[ -z $changed ]] || echo "$changed"
+  printf '%s\n' "$changed" running "$running" declared "$declared" | awk '
+    $1 == "password" { reported[$3] }
+    $1 == "locked" && !/ on the sentinel$/ { locked[$2] }
+    $1 == "running" { lists = 1 }
     $1 == "declared" { compares = 1 }
-    $1 != "user" { next }
+    $1 != "user" || !lists || $2 in locked { next }
     {
       rules = hashes = ""
       for (i = 3; i <= NF; i++)
@@ -191,27 +203,70 @@ describe_users() {
 
 # shellcheck disable=SC2086 # each name is a word
 differences() {
-  local names
+  local weakened names name
   describe_users
-  names=$(drifted_settings)
+  weakened=$(weakened_settings)
+  for name in $weakened; do printf 'durability\t%s\t%s\n' "$name" "$(describe_settings "$name")"; done
+  names=$(drifted_settings "$weakened")
   describe_settings $names
   list_kept "$CONF" || fail 'the server does not answer'
 }
 
+# Turns lines of drift into those of a repair.
+report_reverted() {
+  sed '/^$/d; /^locked\t/d; /^password\t/!s/$/: set back/'
+}
+
+revert_settings() {
+  local settings
+  settings=$(describe_settings "$@")
+  (($# == 0)) || set_declared "$@"
+  report_reverted <<<"$settings"
+}
+
+# shellcheck disable=SC2086 # each name is a word
+revert_weakened() {
+  local names
+  names=$(weakened_settings)
+  revert_settings $names
+}
+
 # shellcheck disable=SC2086 # each name is a word
 revert() {
-  local users names settings
-  users=$(describe_users)
-  names=$(drifted_settings)
-  settings=$(describe_settings $names)
-  [[ -z $users ]] || load_users
-  [[ -z $names ]] || set_declared $names
-  printf '%s\n' "$users" "$settings" | sed '/^$/d; /^password\t/!s/$/: set back/'
+  local users names
+  users=$(describe_users | report_reverted)
+  [[ -z $users ]] || { /opt/brokers/bin/valkey-users load >/dev/null && echo "$users"; } || exit
+  revert_weakened
+  names=$(drifted_settings '')
+  revert_settings $names
+}
+
+drift() {
+  with_test_server differences
+  /opt/brokers/bin/valkey-aof drift
+  /opt/brokers/bin/valkey-members drift
+}
+
+# repair_with ACTION: ACTION reverts the settings and users.
+repair_with() {
+  [[ -z ${ONLY_USERS:-} ]] || exec /opt/brokers/bin/valkey-users restore
+  with_test_server "$1"
+  /opt/brokers/bin/valkey-users share
+  /opt/brokers/bin/valkey-aof enable
+  /opt/brokers/bin/valkey-members repair
+}
+
+# Containers that an earlier release or a machine's first boot has started have no watcher yet.
+prepare_change() {
+  remember
+  [[ -e $COPIES/waiting ]] || /opt/brokers/bin/valkey-users share
+  [[ $ROLE != server ]] || setsid -f /opt/brokers/bin/valkey-aof watch </dev/null &>/dev/null
 }
 
 case ${1:-} in
-  remember | restart-cause | reload | rejected | set-declared | differences | revert) "${1/-/_}" "${@:2}" ;;
-  drift) with_test_server differences ;;
-  repair) with_test_server revert ;;
-  *) fail 'usage: valkey-declared remember|restart-cause|reload|drift|repair' 64 ;;
+  restart-cause | reload | drift | rejected | set-declared | differences | revert | revert-weakened) "${1/-/_}" "${@:2}" ;;
+  remember) prepare_change ;;
+  repair) repair_with revert ;;
+  joined) repair_with revert-weakened ;;
+  *) fail 'usage: valkey-declared remember|restart-cause|reload|drift|repair|joined' 64 ;;
 esac

@@ -8,6 +8,8 @@ readonly JOINED=$HOME_FOLDER/joined
 readonly BROUGHT=$STORE/brought
 # Has the modification time of the last part while that is being repaired.
 readonly SAVED_TIME=$STORE/temp-time
+# The running server keeps these two up to date; see valkey-aof.sh.
+readonly AOF_OFF=$STORE/temp-off AOF_COMPLETE=$STORE/temp-complete
 
 # flag COMMAND...: prints 1 if the command succeeds, and otherwise 0.
 flag() {
@@ -83,7 +85,7 @@ cut_zeros() {
 
 # Succeeds if the file $1 was changed after all files of the store.
 is_newest() {
-  [[ $(find "$1" "$STORE" -type f -printf '%C@ %p\n' 2>/dev/null | sort -n | tail -n 1) == *" $1" ]]
+  [[ $(find "$1" "$STORE" -type f ! -path "$AOF_COMPLETE" -printf '%C@ %p\n' 2>/dev/null | sort -n | tail -n 1) == *" $1" ]]
 }
 
 take_brought_files() {
@@ -126,6 +128,13 @@ last_write() {
     stamp=$(LC_ALL=C parts -name '*.incr.aof' -exec grep -ahoE '^#TS:[0-9]{10}' {} + |
       sort | tail -n 1) || true
   time_of_last_write joined="$(flag test -e "$JOINED")" modified="$(modified -size +0)" timestamp="${stamp#*:}"
+}
+
+# Prints the last millisecond at which the store is known to have had all writes. $1 is that of its last one.
+complete_until() {
+  local seen
+  seen=$(stat -c %Y "$AOF_COMPLETE" 2>/dev/null) || seen=0
+  echo $((seen * 1000 > $1 ? seen * 1000 : $1))
 }
 
 # Prints 1 if the append-only file was changed after its last write, at the millisecond $1.

@@ -3,6 +3,8 @@
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
+# shellcheck source=lib/valkey/node/valkey-acl.sh
+source /opt/brokers/bin/valkey-acl
 if [[ $ROLE == server ]]; then
   # shellcheck source=lib/valkey/node/valkey-disk.sh
   source /opt/brokers/bin/valkey-disk
@@ -80,6 +82,8 @@ prepare() {
   local full
   rm -f "$HOME_FOLDER"/temp-*.{rdb,aof}
   while full=$(disk_problem); do waits "$full" && sleep 1; done
+  waits 'reads its users' >/dev/null
+  install_start_users
   "prepare_$ROLE"
   rm -f "$COPIES/waiting"
 }
@@ -91,7 +95,7 @@ trap 'exit 0' TERM
 rm -f /run/brokers/unapplied
 umask 077
 rm -rf "$COPIES"
-copy_files valkey.conf users.acl "${PEM_FILES[@]}"
+copy_files valkey.conf "${PEM_FILES[@]}"
 install -m 600 "$CONF" "$COPIES/applied.conf"
 declared_users >"$COPIES/declared-users"
 touch /run/brokers/started
@@ -104,6 +108,7 @@ if [[ $ROLE == sentinel ]]; then
   exec "${as_user[@]}" "$brand-server" "$HOME_FOLDER/sentinel.conf" --sentinel
 fi
 if [[ -e $COPIES/copying ]]; then await_sync & fi
+run_optional valkey-aof watch &
 options=("$COPIES/valkey.conf")
 # Valkey's backlog of 511 overflows when all clients reconnect after a failover, and health checks fail.
 grep -qi '^ *tcp-backlog' "$CONF" || options+=(--tcp-backlog 4096)

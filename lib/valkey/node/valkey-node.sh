@@ -81,8 +81,7 @@ server_ready() {
     fail_as waiting "takes $(name_of "${follows:-$ADDRESS}") for the primary, but the sentinels name $(name_of "$primary")"
   if [[ -n $follows ]]; then
     [[ $(field master_link_status "$info") == up ]] || assert_no_sync_loop "$primary"
-    [[ $(field master_link_status "$info") == up && $(field slave_priority "$info") != 0 &&
-      ! -e $COPIES/copying ]] ||
+    [[ $(field master_link_status "$info") == up && ! -e $COPIES/copying ]] ||
       fail_as waiting "does not have the data of the primary $(name_of "$primary") yet$(scarce_room "$primary")"
     record_sync_counters "$primary" "$ADDRESS"
   elif [[ $(field min_slaves_good_slaves "$info") == 0 ]]; then
@@ -113,6 +112,11 @@ sentinel_ready() {
   done
 }
 
+# Lets a deploy get past a sentinel that monitors the wrong primary or none, which its last step fixes.
+awaits_repair() {
+  [[ $ROLE == sentinel && -z $explain && $(run_optional valkey-members misdirected) ]]
+}
+
 ready() {
   local seconds=0 reason
   while (($# > 0)); do
@@ -124,6 +128,7 @@ ready() {
     shift
   done
   until reason=$("${ROLE}_ready" 2>&1); do
+    ! awaits_repair || return 0
     ((SECONDS < seconds)) || fail "$reason"
     sleep 0.5
   done
@@ -175,12 +180,16 @@ before_stop() {
   [[ ! -e $COPIES/waiting ]] || return 0
   info=$(ASK_SECONDS=60 own info replication) || fail 'the server does not answer'
   keep_users
+  # The server cannot start again unless the sentinels know the primary.
+  run_optional valkey-members redirect
+  # shellcheck disable=SC2046 # each address is a word
+  run_optional valkey-users share $(followers "$info" | cut -d ' ' -f 1 | grep -xFf <(addresses))
   [[ $(field role "$info") == master ]] || return 0
   for address in $(followers "$info" | cut -d ' ' -f 1); do assert_successor_keeps "$ADDRESS" "$address" 1; done
   /opt/brokers/bin/valkey-hand-over "$ADDRESS"
 }
 
-# Moves the primary to a host that stays. The sentinels forget the others when the roll-out restarts them.
+# Moves the primary to a host that stays. The sentinels forget the others in the roll-out that follows.
 leave() {
   local host primary address info replicas
   for host in "$@"; do without+="$(address_of "$host") "; done
@@ -191,6 +200,7 @@ leave() {
   for address in $replicas; do
     counts "$primary" || ! counts "$address" || assert_successor_keeps "$primary" "$address" "$STAYS"
   done
+  run_optional valkey-users share || exit "$STAYS"
   for address in $without; do
     ask "$address" "$SERVER" config set replica-priority $((IN_SYNC * 10)) >/dev/null ||
       counts "$primary" || ! grep -qxF "$address" <<<"$replicas" ||

@@ -30,13 +30,17 @@ rewrites() {
 
 # objection WRITTEN SECONDS GAVE_UP
 # Prints why this server must not start as the primary, although the sentinels have named it for SECONDS.
-# Prints nothing if it may.
+# Prints nothing if it may. Fails if it prints a wait that only a loss can end.
 objection() {
   local address info name theirs disk changed
-  local own='its disk is empty' late='its append-only file was changed after its last write'
+  local own='its disk is empty' late='its append-only file may be outdated'
   [[ ! -e $BROUGHT ]] || own='its disk has only a dump'
   disk=(joined="$(flag test -e "$JOINED")" brought="$(flag test -e "$BROUGHT")")
+  disk+=(stale="$(flag test -e "$AOF_OFF")" complete="$(complete_until "$1")")
+  disk+=(alone="$(flag is_alone)" accepted="$(flag accepted)")
   changed=$(was_changed "$1")
+  ((!changed)) || late='its append-only file was changed after its last write'
+  [[ ! -e $AOF_OFF ]] || late='its append-only file was turned off'
   for address in $(others); do
     name=$(name_of "$address") theirs=''
     if info=$(ask "$address" "$SERVER" info); then theirs=$(written_on "$address") || true; fi
@@ -45,6 +49,7 @@ objection() {
       none) continue ;;
       may-have-data) echo "$own, and $name does not report whether it has data" ;;
       may-have-more) echo "$late, and $name may have more" ;;
+      offer-loss) echo "$late, and $name does not answer. Continuing loses the writes that only it has" && return 1 ;;
       is-primary) echo "$name is the primary, which the sentinels do not know yet" ;;
       may-be-promoted) echo 'it was the primary, and the sentinels are about to promote a replica' ;;
       has-more) echo "$late, so the sentinels must promote a replica with more, such as $name" ;;
@@ -54,6 +59,11 @@ objection() {
   done
   # A deploy writes this reason once the servers have been healthy.
   [[ $(start_of_primary "${disk[@]}" gave_up="$3") == resume ]] || cat /etc/brokers/no-bootstrap 2>/dev/null || true
+}
+
+is_alone() {
+  local address
+  for address in $(others); do ! ask "$address" "$SERVER" info server >/dev/null || return 1; done
 }
 
 others_have_data() {
@@ -106,6 +116,7 @@ answers. Continuing loses the writes after the damage, or all if the damage is i
         fi
         ;;
       replica)
+        withdraw_loss
         printf '%s\n' "replicaof $primary $SERVER" 'replica-priority 0' >>"$COPIES/valkey.conf"
         touch "$COPIES/copying"
         record_sync_counters "$primary"
@@ -113,7 +124,7 @@ answers. Continuing loses the writes after the damage, or all if the damage is i
         ;;
       primary)
         named=${named:-$SECONDS}
-        reason=$(objection "$written" $((SECONDS - named)) "$gave_up")
+        if reason=$(objection "$written" $((SECONDS - named)) "$gave_up"); then withdraw_loss; else offer_loss "$reason"; fi
         [[ -n $reason ]] || { become_primary && break; }
         ;;
     esac

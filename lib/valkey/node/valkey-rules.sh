@@ -15,6 +15,8 @@ readonly FAILOVER_SECONDS=20
 readonly PRIMARY_SECONDS=60
 # The longest delay between a write's timestamp and its arrival in the file.
 readonly WRITE_MILLISECONDS=2000
+# A replica's disk is clearly newer than the primary's beyond this, which allows for the hosts' clocks.
+readonly CLOCK_MILLISECONDS=5000
 
 # Prints the primary of the newest epoch, or `none` unless all sentinels answer, or a majority that is not
 # guessing. One that has lost its disk may have been the only other one to know of a failover.
@@ -50,12 +52,17 @@ role_at_start() {
 # Prints why one other server keeps this one from starting as the primary, or `none`.
 # The sentinels have named this one for `seconds`. `changed` says that its file was changed after `written`.
 # `role` is empty if the other server does not answer, and `theirs` if it does not report its last write.
+# `stale` says that it ran without its append-only file, and `complete` until when that file had all writes.
+# It is `alone` while no other server answers, and could then take no write anyway.
 objection_to_primary() {
-  local joined=0 brought=0 changed=0 written=0 seconds=0 role='' priority='' theirs='' has_data=0 "$@"
+  local joined=0 brought=0 changed=0 written=0 seconds=0 role='' priority='' theirs='' has_data=0 \
+    stale=0 complete=0 alone=0 accepted=0 "$@"
   if [[ -z $role ]]; then
     if ((!joined)); then
       echo may-have-data
-    elif ((changed)) && ((seconds < FAILOVER_SECONDS)); then
+    elif ((stale)) && ((!accepted)); then
+      if ((seconds < PRIMARY_SECONDS)); then echo may-have-more; else echo offer-loss; fi
+    elif ((changed || alone)) && ((seconds < FAILOVER_SECONDS)); then
       echo may-have-more
     else
       echo none
@@ -65,8 +72,10 @@ objection_to_primary() {
   elif [[ $priority != 0 ]] && ((seconds < FAILOVER_SECONDS)); then
     echo may-be-promoted
   elif ((joined)); then
-    if ((!changed)); then
-      echo none
+    if ((!changed && !stale)); then
+      if ((${theirs:-0} > complete + CLOCK_MILLISECONDS)); then echo has-more; else echo none; fi
+    elif ((stale)) && [[ $priority != 0 ]]; then
+      echo has-more
     elif [[ -z $theirs ]] && ((seconds < FAILOVER_SECONDS)); then
       echo may-have-more
     elif ((${theirs:-0} > written)); then

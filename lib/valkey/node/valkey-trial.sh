@@ -8,6 +8,9 @@ set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source "${0%/*}/valkey-common"
 
+# If all hosts stop, only their disks have the data.
+[[ -z ${FULL_STOP:-} || ${ONLY_ASKING:-} ]] || run_optional valkey-aof enable
+
 files=$1/etc/valkey
 # The test server has a socket of its own.
 socket=$(sed -n "s/^unixsocket [\"']\?\([^\"']*\).*/\1/p" "$files/valkey.conf")

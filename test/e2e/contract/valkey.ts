@@ -44,9 +44,9 @@ export const ROW: Row = {
     ),
   drift: async ({ administrator }) => {
     await ask(loginOf(administrator), 'ACL', 'SETUSER', 'app', 'allkeys');
-    await ask(loginOf(administrator), 'CONFIG', 'SET', 'appendfsync', 'no');
+    await ask(loginOf(administrator), 'CONFIG', 'SET', 'repl-diskless-sync-delay', '1');
   },
-  drifted: [/user app has different permissions/, /appendfsync is no, but the code declares always/],
+  drifted: [/user app has different permissions/, /repl-diskless-sync-delay is 1, but the code declares 0/],
   findSpare: async ({ administrator, servers: [first] }) => {
     const role = await ask({ ...loginOf(administrator), host: first?.address ?? '', port: TLS_PORT }, 'ROLE');
     return String(role).startsWith('master') ? 1 : 0;

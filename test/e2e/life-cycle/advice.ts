@@ -44,7 +44,7 @@ export function expectTrueAdvice(cluster: DeployedRow, situation: Situation): Pr
 }
 
 /** Runs the command at the end of `line` as a shell would, and agrees if it asks. */
-async function runPrinted(cluster: DeployedRow, line: string): Promise<void> {
+export async function runPrinted(cluster: DeployedRow, line: string): Promise<void> {
   const command = line.slice(line.lastIndexOf('npx '));
   if (command === 'npx cdktf deploy local') return cluster.mustApply();
   const [, program, ...args] = (await must('sh', '-c', `printf '%s\\n' ${command}`)).split('\n');

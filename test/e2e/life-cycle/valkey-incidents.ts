@@ -13,8 +13,10 @@ const KEYS = Array.from({ length: 100 }, (_, index) => `incident:${index}`);
 /** Reaches the servers of the life cycle as the administrator. */
 export interface ValkeyServers {
   readonly tellPrimary: (...command: string[]) => Promise<unknown>;
+  /** Sends a line to the server of a host, or to another TLS port. */
+  readonly tell: (host: number, line: string, port?: number) => Promise<unknown>;
   /** Resolves to the numbers of the hosts, the primary first. */
-  readonly roles: () => Promise<readonly [number, number, number]>;
+  readonly roles: (replicas?: number) => Promise<readonly [number, number, number]>;
 }
 
 export function incidentSteps(life: LifeCycle, servers: ValkeyServers): void {

@@ -15,6 +15,8 @@ import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 import { unrelatedDriftSteps } from './unrelated-drift';
 import { incidentSteps } from './valkey-incidents';
+import { lockedUserStep } from './valkey-locked-users';
+import { protectionSteps } from './valkey-protection';
 
 const [SERVER, SENTINEL] = [6380, 26_380];
 const NETWORK = IS_SOAK ? '172.31.94' : '172.26.75';
@@ -33,11 +35,12 @@ const tellPrimary = (...command: string[]): Promise<unknown> =>
   eventually('the primary', 60, async () => ask(loginOf(await life.cluster.loginOf()), ...command));
 const container = (host: number, service = 'server'): string => `${life.cluster.group}-${host}-${service}`;
 
-/** Waits for one primary with two replicas. Resolves to the hosts, the primary first. */
-function roles(): Promise<readonly [number, number, number]> {
-  return eventually('a primary of two replicas', 120, async () => {
+/** Waits for one primary with its replicas. Resolves to the first three hosts, the primary first. */
+function roles(replicas = 2): Promise<readonly [number, number, number]> {
+  return eventually(`a primary of ${replicas} replicas`, 120, async () => {
     const states = await Promise.all(HOSTS.map((host) => tell(host, 'INFO replication')));
-    const primary = states.findIndex((state) => String(state).match(/state=online/g)?.length === 2) + 1;
+    const primary =
+      states.findIndex((state) => String(state).match(/state=online/g)?.length === replicas) + 1;
     const [second = 0, third = 0] = HOSTS.filter((host) => host !== primary);
     return primary > 0 ? ([primary, second, third] as const) : undefined;
   });
@@ -63,7 +66,10 @@ describeLifeCycle(
     clientSteps();
     settingsStep();
     adviceSteps();
-    incidentSteps(life, { tellPrimary, roles });
+    const servers = { tell, tellPrimary, roles };
+    incidentSteps(life, servers);
+    lockedUserStep(life, servers);
+    protectionSteps(life, servers);
     growthStep(life, {
       props: { hosts: 5 },
       added: /-it-[45]/,
