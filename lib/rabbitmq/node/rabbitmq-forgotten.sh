@@ -80,10 +80,18 @@ watch_boot() {
   done
 }
 
+# Shows the other nodes that this host can be reached, long before its broker would; see `has_own_fault`.
+start_port_mapper() {
+  local erl
+  erl=$(readlink -f "$(command -v erl)")
+  $bin/rabbitmq-cli "${erl%/bin/erl}"/erts-*/bin/epmd -daemon || true
+}
+
 case $1 in
   ask) is_forgotten ;;
   check)
     has_data || exit 0
+    start_port_mapper
     ask_peers
     if [[ $verdict == forgotten ]]; then
       echo "the cluster has forgotten this node: moving the data to $PWD/set-aside"

@@ -6,7 +6,7 @@
 . $bin/rabbitmq-peers
 
 # How long a starting node may take to open its port mapper, and how long `repair` waits for a node to join.
-start_seconds=10 join_seconds=300
+start_seconds=20 join_seconds=300
 
 fail_if_forgotten() {
   ! $bin/rabbitmq-forgotten ask || fail_as forgotten 'was removed from the cluster, as by forget_cluster_node'
