@@ -99,11 +99,9 @@ async function revertMembers(life: LifeCycle, servers: ValkeyServers): Promise<v
   expect(await countMembers(life, servers)).toEqual(Array(3).fill('slaves=2,sentinels=3'));
 
   await weaken();
-  const start = cluster.transcript.length;
-  const output = await cluster.outputOf({});
-  const [plan] = cluster.transcript.slice(start).split('(local-exec)');
-  for (const line of lines) expect(plan).toMatch(line);
-  expect(output).not.toMatch(/restarting|WARNING/);
+  const { output } = await cluster.plan();
+  for (const line of lines) expect(output).toMatch(line);
+  expect(await cluster.outputOf({})).not.toMatch(/restarting|WARNING/);
   await cluster.succeeds('status');
   await expectFailover(life, servers);
 }
