@@ -77,8 +77,8 @@ export interface GroupSpec {
    *   it themselves. A command that reverts it prints this too.
    * - `members OBJECT SENTENCE`: the members, voters or replicas that the servers know for `OBJECT` are not
    *   the declared ones. `OBJECT` is e.g. "the cluster" or "queue orders". The group counts as degraded.
-   * - `durability OBJECT SENTENCE`: the setting `OBJECT` keeps confirmed writes from reaching the disks or the
-   *   replicas that the code declares. The group counts as degraded.
+   * - `durability OBJECT SENTENCE`: the setting `OBJECT` keeps confirmed writes from reaching the disks or
+   *   the replicas that the code declares. The group counts as degraded.
    * @default `status` compares only the files
    */
   readonly driftCommand?: Command;
