@@ -74,7 +74,11 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   // These three runs have a timeout that is 3.5 s longer.
   'valkey-stall': { any: 13.5 },
   // No write is confirmed until the failed host is a replica again.
-  'valkey-wait-all': { any: 46, stoppedBy: 'cut primary off' },
+  'valkey-wait-all': {
+    any: 46,
+    faults: { 'kill primary': 30, 'stop primary': 30 },
+    stoppedBy: 'cut primary off',
+  },
   'valkey-wait-5s': { any: 13.5 },
 };
 
