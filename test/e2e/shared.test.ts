@@ -71,10 +71,10 @@ describe('stacks that share a RabbitMQ cluster', () => {
     const { code, output } = await deployment.brokers('status', stack);
     expect([code, output]).toEqual([3, expect.stringContaining('user clerk got another password by hand')]);
     expect(output).toMatch(/queue .*invoices.* is missing/);
-    expect(await deployment.succeeds('repair', stack)).toContain('matches the code again, except');
+    expect(await deployment.succeeds('repair', stack)).toContain('everything else matches the code again');
     await control('authenticate_user', 'clerk', 'by hand');
     const command = /old password:\s+npx cdktf-brokers (.*)/.exec(output)?.[1] ?? '';
-    expect(await deployment.succeeds(...command.split(' '))).toContain('restored user clerk');
+    expect(await deployment.succeeds(...command.split(' '))).toContain('user clerk matches the code again');
     await control('authenticate_user', 'clerk', PASSWORD);
   });
 

@@ -2,9 +2,18 @@ import { useValkeyContainer } from './valkey-container';
 
 const CONF = '/etc/valkey/valkey.conf';
 const APP_RULES = '~orders:* ~carts:* &[^_]* (&* +subscribe) +@connection +@all -@dangerous +info';
-const SCRIPTS = ['node', 'declared', 'trial', 'acl', 'access', 'users', 'members', 'aof', 'disk'].map(
-  (name) => `valkey-${name}`,
-);
+const SCRIPTS = [
+  'node',
+  'declared',
+  'trial',
+  'acl',
+  'access',
+  'users',
+  'members',
+  'aof',
+  'disk',
+  'warnings',
+].map((name) => `valkey-${name}`);
 const { output } = useValkeyContainer('drift', SCRIPTS, {
   '/etc/valkey/limits': '16777216 16 yes\n',
   '/etc/users.acl': [
@@ -109,6 +118,15 @@ describe('a Valkey user that was changed by hand', () => {
     expect(await output('ONLY_USERS=app valkey-declared repair')).toContain('user app has its declared');
     expect(await show()).toBe(declared);
     expect(await output(`${RESTART}; valkey-declared drift`)).toBe('');
+  });
+
+  it('gets no advice to change its declaration for a command that it has lost', async () => {
+    await output(
+      `valkey-cli acl setuser app -get '>second'; REDISCLI_AUTH=second valkey-cli --user app get orders:1`,
+    );
+    expect(await output('valkey-warnings')).toMatch(
+      /^user app was denied GET \(once, \d+ s ago\)\. The user was locked out by hand\.$/,
+    );
   });
 
   it('loses what was added to it, and does not regain what was removed', async () => {

@@ -1,9 +1,9 @@
 /** The program that applies the declarations of a stack to brokers that the stack does not run. */
 import { AgentError } from '../../rollout/agent/agent-error';
 import { Drift } from '../../rollout/agent/health/drift-lines';
-import { describeChanges, describeKeptValue, listDifferences } from '../../rollout/agent/health/drift-text';
+import { describeChanges, describeKeptValue } from '../../rollout/agent/health/drift-text';
+import { judgeRepair } from '../../rollout/agent/health/repair-result';
 import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
-import { readOnlyUsers } from '../../rollout/agent/only-users';
 import { runAgentProcess } from '../../rollout/agent/process/agent-process';
 import { IO } from '../../rollout/agent/process/console';
 import { readRequest } from '../../rollout/agent/request';
@@ -33,22 +33,9 @@ async function main(action: string | undefined): Promise<void> {
 
 async function repair(request: Request): Promise<void> {
   await apply(request, 'repair');
-  const { revertible, kept, locked } = await listDrift(request);
-  const users = readOnlyUsers();
-  if (users !== undefined) {
-    const left = listDifferences({ locked: locked.filter(({ user }) => users.includes(user)) });
-    if (left.length > 0) throw new AgentError([`${request.name}: still differs:`, ...left].join('\n  '));
-    IO.print(`${request.name}: restored user ${users.join(', ')}`);
-    return;
-  }
-  const left = listDifferences({ revertible });
-  if (left.length > 0) throw new AgentError([`${request.name}: still differs:`, ...left].join('\n  '));
-  const exceptions = [
-    ...(kept.length > 0 ? ['kept values'] : []),
-    ...(locked.length > 0 ? ['locked-out users'] : []),
-  ];
-  const suffix = exceptions.length > 0 ? `, except for the ${exceptions.join(' and ')}` : '';
-  IO.print(`${request.name}: matches the code again${suffix}`);
+  const { isRepaired, text } = judgeRepair(await listDrift(request), true);
+  if (!isRepaired) throw new AgentError(`${request.name}: ${text}`);
+  IO.print(`${request.name}: ${text}`);
 }
 
 async function listDrift(request: Request): Promise<Drift> {

@@ -33,6 +33,7 @@ export function statusText(
       drift = [],
       imageDifferences = [],
       uncompared,
+      uncheckedHosts,
       backup,
       backlogs,
       warnings = [],
@@ -46,6 +47,7 @@ export function statusText(
           ...drift.map((line) => `differs: ${line}`),
           ...imageDifferences.map(describeImageDifference),
           ...(uncompared === undefined ? [] : [`cannot be compared with the code: ${uncompared}`]),
+          ...(uncheckedHosts === undefined ? [] : [describeUnchecked(uncheckedHosts)]),
           ...(backup === undefined ? [] : [backupLine(backup)]),
           ...warnings.map((line) => `warning: ${line}`),
           ...(backlogs === undefined ? [] : formatBacklogs(backlogs)),
@@ -71,8 +73,10 @@ function stateLines(groups: readonly GroupStatus[]): readonly string[] {
     [...groups]
       .sort((one, other) => countStoppedHosts(other) - countStoppedHosts(one))
       .filter(({ name, state }) => state === wanted && (name !== PUBLISHED_PORTS || state !== 'healthy'))
-      .map(({ name, outage, hosts }) => {
+      .map(({ name, outage, hosts, uncompared, uncheckedHosts }) => {
         if (wanted === 'unknown') return `The state of ${name} is unknown: ${summariseUnknown(hosts)}`;
+        if (wanted === 'healthy' && (uncompared ?? uncheckedHosts) !== undefined)
+          return `${name} is healthy, but its members and durability settings were not checked`;
         const subject = name === PUBLISHED_PORTS ? 'A published port' : name;
         return `${subject} is ${wanted}${outage === undefined ? '' : `: ${outage}`}`;
       }),
@@ -102,6 +106,10 @@ function headline(name: string, services: readonly HostStatus[]): string {
     ...(needed === 0 ? [] : [`${needed} must not stop`]),
     ...(sidecars === 0 ? [] : [sidecars === 1 ? '1 sidecar failing' : `${sidecars} sidecars failing`]),
   ].join(', ');
+}
+
+function describeUnchecked(hosts: readonly string[]): string {
+  return `not checked for drift, because their files differ from the code: ${hosts.join(', ')}`;
 }
 
 function describeImageDifference({ kind, images }: ImageDifference): string {

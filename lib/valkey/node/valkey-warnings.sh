@@ -73,14 +73,19 @@ explain() {
 }
 
 warn_of_denials() {
-  local count age reason name command object
-  list_denials | while read -r count age reason name command object; do
+  local denials locked count age reason name command object
+  denials=$(list_denials)
+  [[ $denials ]] || return 0
+  # The code of a locked-out user may already allow what was denied.
+  locked=$(/opt/brokers/bin/valkey-users drift | awk -F '\t' '$1 == "locked" { print $2 }') || true
+  while read -r count age reason name command object; do
     printf '%s\t' "$count" "$age" "$name"
     explain "$reason" "$command" "$object"
+    ! grep -qxF -- "$name" <<<"$locked" || printf '\t%s' 'The user was locked out by hand.'
     echo
-  done | awk -F '\t' -v max="$MAX_LINES" '
+  done <<<"$denials" | awk -F '\t' -v max="$MAX_LINES" '
     { denial = "user " $3 " was denied " $4 }
-    !(denial in count) { order[++total] = denial; age[denial] = $2; fix[denial] = $5 }
+    !(denial in count) { order[++total] = denial; age[denial] = $2; fix[denial] = $NF }
     { count[denial] += $1 }
     END {
       for (i = 1; i <= total && i <= max; i++) {

@@ -86,6 +86,18 @@ describe('the text of a status', () => {
     expect(lines.at(-1)).toMatch(/restart prod rabbitmq$/);
   });
 
+  it.each([
+    [
+      { uncheckedHosts: ['rabbitmq-1'] },
+      'not checked for drift, because their files differ from the code: rabbitmq-1',
+    ],
+    [{ uncompared: 'no answer' }, 'cannot be compared with the code: no answer'],
+  ])('does not say only healthy for %j', (change, reason) => {
+    const text = statusText([{ name: 'rabbitmq', state: 'healthy', hosts: [BROKER], ...change }]);
+    expect(text).toMatch(/^rabbitmq is healthy, but its members and durability settings were not checked\n/);
+    expect(text).toContain(reason);
+  });
+
   it('has one line for a host, and none for its sidecars', () => {
     expect(lines.filter((line) => /rabbitmq-[12]|node-exporter/.test(line))).toEqual([
       expect.stringMatching(/^ {2}rabbitmq-1 +healthy/),

@@ -14,6 +14,7 @@ import { toDriftStatus } from './drift-status';
 import { describeChanges, listDifferences } from './drift-text';
 import { GroupStatus } from './group-status';
 import { explainUnknownHosts, HostStatus, ServiceReport } from './host-status';
+import { judgeRepair, listRepairable } from './repair-result';
 
 /** A comparison reads every declared object. */
 export const DRIFT_SECONDS = 600;
@@ -37,13 +38,27 @@ interface Coordinator {
 
 /** Adds the drift to the status of the hosts. If no host can be queried, their own status says why. */
 export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promise<GroupStatus> {
-  const status = { name: group.name, hosts: seen.statuses };
+  const uncheckedHosts = listUncheckedHosts(group, seen);
+  const status = {
+    name: group.name,
+    hosts: seen.statuses,
+    ...(uncheckedHosts.length > 0 && { uncheckedHosts }),
+  };
   try {
     return { ...status, ...toDriftStatus(await compare(group, seen)) };
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
     return { ...status, uncompared: error.message };
   }
+}
+
+/** Lists the hosts with other files than the code, unless another host compares the whole group. */
+function listUncheckedHosts(group: DeclaredGroup, seen: SeenHosts): readonly string[] {
+  if (group.driftCommand === undefined) return [];
+  if (group.joinsEachHost !== true && coordinatorsOf(group, seen).length > 0) return [];
+  return seen.statuses
+    .filter(({ service, differing }) => service === group.commandService && differing.length > 0)
+    .map(({ host }) => host);
 }
 
 /**
@@ -67,10 +82,7 @@ export function repair(
     };
     const before = await compare(group, seen);
     if (before.coordinators.length === 0) return;
-    const users = readOnlyUsers();
-    const selectDue = ({ revertible, locked }: Drift): Partial<Drift> =>
-      users === undefined ? { revertible } : { locked: locked.filter(({ user }) => users.includes(user)) };
-    const differs = listDifferences(selectDue(before)).length > 0;
+    const differs = listRepairable(before).length > 0;
     for (const { service, source } of differs ? before.coordinators : []) {
       const output = await service.requireWithOtherStacks(
         limitToUsers(command),
@@ -80,11 +92,10 @@ export function repair(
     }
     const after = differs ? await compare(group, seen) : before;
     const left = listDifferences({ kept: after.kept, locked: after.locked });
-    if (printsKept && users === undefined) for (const text of left) print(`Warning: ${text}`);
-    const due = listDifferences(selectDue(after));
-    if (due.length > 0) throw new RollOutError(['still differs:', ...due].join('\n  '));
-    if (users !== undefined) print(`user ${users.join(', ')} matches the code again`);
-    else print(`${left.length > 0 ? 'everything else ' : ''}matches the code${differs ? ' again' : ''}`);
+    if (printsKept && readOnlyUsers() === undefined) for (const text of left) print(`Warning: ${text}`);
+    const { isRepaired, text } = judgeRepair(after, differs);
+    if (!isRepaired) throw new RollOutError(text);
+    print(text);
   });
 }
 

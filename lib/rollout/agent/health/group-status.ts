@@ -28,6 +28,8 @@ export interface GroupStatus extends DriftStatus {
   readonly hosts: readonly HostStatus[];
   /** Why the servers could not be compared. @default they were */
   readonly uncompared?: string;
+  /** The hosts that were not compared, because their files differ from the code. @default none */
+  readonly uncheckedHosts?: readonly string[];
   /** @default its hosts run the same images */
   readonly imageDifferences?: readonly ImageDifference[];
   /** Advice about the missing data that services are waiting for. @default no data is missing */

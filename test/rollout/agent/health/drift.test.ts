@@ -62,6 +62,15 @@ describe('the drift of a group', () => {
     expect(drift).toEqual(['mq-2: user a is missing']);
   });
 
+  it.each<[string, boolean, readonly Partial<HostStatus>[], readonly string[] | undefined]>([
+    ['all hosts have other files', false, [{ differing: ['/a'] }, { differing: ['/a'] }], ['mq-1', 'mq-2']],
+    ['another host compares the whole group', false, [{ differing: ['/a'] }, {}], undefined],
+    ['each host compares only itself', true, [{ differing: ['/a'] }, {}], ['mq-1']],
+  ])('names the hosts that were not checked if %s', async (_, joinsEachHost, changes, expected) => {
+    const status = await groupStatus({ ...GROUP, joinsEachHost }, hosts(changes).seen);
+    expect(status.uncheckedHosts).toEqual(expected);
+  });
+
   it('shows both values of a kept one, and the way to each', async () => {
     expect((await groupStatus(GROUP, hosts([{}], KEPT).seen)).drift).toEqual([KEPT_LINES.join('\n')]);
     const { keptValues } = await groupStatus(
