@@ -147,6 +147,7 @@ export class RocketMqCluster
       visit: (construct) => {
         if (construct !== this) return;
         this.warnOfLostCommits();
+        this.addWarnings(this.declared.listOrderWarnings());
         if (!settings.authentication) this.warnOfOpenAccess();
         else this.addWarnings(this.declared.listCreationWarnings());
       },

@@ -37,6 +37,7 @@ import { RocketMqVersion } from './version';
 const DECLARATION_MODULES = [
   'rocketmq_declared_users',
   'rocketmq_durability',
+  'rocketmq_fifo',
   'rocketmq_fixes',
   'rocketmq_inner_user',
   'rocketmq_members',

@@ -104,6 +104,28 @@ export class RocketMqDeclarations {
     return [...this.#listTopicWarnings(), ...this.#listGroupWarnings()];
   }
 
+  /** Warns about each consumer group that may read a FIFO topic, and does not say whether it is ordered. */
+  public listOrderWarnings(): readonly string[] {
+    const warnings = [...this.rules, ...this.grants].flatMap(({ rules }) => {
+      const listNames = (kind: string): string[] =>
+        rules
+          .filter(({ resource, actions }) => resource.startsWith(`${kind}:`) && actions.includes('Sub'))
+          .map(({ resource }) => resource.slice(kind.length + 1));
+      const topics = listNames('Topic').filter((name) => this.topics.get(name)?.type === 'FIFO');
+      const groups = listNames('Group')
+        .flatMap((name) => this.consumerGroups.get(name) ?? [])
+        .filter(({ ordered }) => ordered === undefined);
+      return topics.flatMap((topic) =>
+        groups.map(
+          ({ name }) =>
+            `consumer group ${name} gets the messages of FIFO topic ${topic} in any order: give the group ` +
+            'ordered: true, or ordered: false if their order does not matter',
+        ),
+      );
+    });
+    return [...new Set(warnings)];
+  }
+
   #listGroupWarnings(): readonly string[] {
     const granted = this.grants.flatMap(({ rules }) =>
       rules.flatMap(({ resource }) => /^Group:([^*]+)$/.exec(resource)?.[1] ?? []),

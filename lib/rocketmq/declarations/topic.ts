@@ -9,6 +9,9 @@ import { assertTopicName } from './names';
  * The messages that a topic accepts: plain, ordered within a message group, delayed, or transactional.
  * `MIXED` accepts all kinds, since RocketMQ 4 applications send them to one topic.
  *
+ * Only the first broker group takes the messages of a `FIFO` topic, so that they keep their order when a
+ * master changes. Its consumer groups need `ordered`.
+ *
  * A broker abandons an open transaction after 15 unanswered checks, 30 s apart. It asks gRPC producers only
  * on `TRANSACTION` and `MIXED` topics. Synth warns about these two types if remoting clients can use only the
  * front end.
@@ -30,6 +33,7 @@ export interface RocketMqTopicOptions extends RemovalOptions {
   /**
    * Queues in each broker group, 1 to 1024. This many consumers of a group can share the work.
    * After a decrease, the surplus queues take no new messages but still deliver their old ones.
+   * A change moves the message groups of a `FIFO` topic to other queues, so consume its backlog first.
    * @default 8
    */
   readonly queues?: number;

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import restore_report
 import rocketmq_backup_plan
+import rocketmq_fifo as fifo
 import rocketmq_remoting as remoting
 import rocketmq_users as users
 from rocketmq_backup_plan import TYPE, Plan, Queue
@@ -72,7 +73,8 @@ def read() -> Told:
     try:
         for group, address in running_brokers():
             system = {*command(address, SYSTEM_TOPICS, {})["topicList"], *CLUSTER["groups"]}
-            saved["topics"] |= without_own(topics_on(address), system)
+            topics = without_own(topics_on(address), system)
+            saved["topics"] = {name: fifo.unrestrict(topics[name], group) for name in topics} | saved["topics"]
             saved["groups"] |= without_own(groups_on(address), remoting.groups_of_masters())
             saved["users"] |= users_on(address)
             saved["offsets"][group] = command(address, OFFSETS, {})["offsetTable"]
@@ -128,21 +130,22 @@ def request_for(entry: Told, attributes: Told) -> Told:
     return {**entry, "attributes": {f"+{key}": value for key, value in attributes.items()}}
 
 
-def changed(entry: Told, changes: Told) -> Told:
+def changed(entry: Told, changes: Told, group: str) -> Told:
     """Sends no attribute but the topic type. A broker keeps the others, and rejects some even unchanged."""
-    fields = rocketmq_backup_plan.fields_of(entry) | changes
-    return request_for(
-        {key: fields.get(key) for key in entry}, {TYPE: fields[TYPE]} if TYPE in fields else {}
-    )
+    fields = rocketmq_backup_plan.fields_of(fifo.unrestrict(entry, group)) | changes
+    attributes = {TYPE: fields[TYPE]} if TYPE in fields else {}
+    wanted = {key: fields.get(key) for key in entry} | {"attributes": attributes}
+    return request_for(fifo.restrict(wanted, group, entry), attributes)
 
 
 def provide(saved: Told, changes: Told, present_on: Callable[[str], Told], code: int, listed: str) -> None:
     """Begins with the masters, since a slave copies its master's entries."""
     for address in dict.fromkeys([*map(remoting.master_of, CLUSTER["groups"]), *remoting.brokers()]):
         present = present_on(address)
-        missing = [saved[name] for name in sorted(saved.keys() - present.keys())]
+        group = remoting.group_of(address)
+        missing = [fifo.restrict(saved[name], group, {}) for name in sorted(saved.keys() - present.keys())]
         entries = [request_for(entry, entry.get("attributes") or {}) for entry in missing]
-        entries += [changed(present[name], each) for name, each in changes.items() if name in present]
+        entries += [changed(present[name], each, group) for name, each in changes.items() if name in present]
         if entries:
             command(address, code, {}, {listed: entries})
 

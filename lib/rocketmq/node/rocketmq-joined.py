@@ -17,6 +17,7 @@ import ledger
 import rocketmq_declared_users as declared_users
 import rocketmq_departure as departure
 import rocketmq_durability as durability
+import rocketmq_fifo as fifo
 import rocketmq_inner_user as inner_user
 import rocketmq_ledger
 import rocketmq_members as members
@@ -51,9 +52,10 @@ def attributes_of(entry):
 def type_of(topic):
   return attributes_of(topic).get('message.type', 'NORMAL')
 
-def wanted_topic(topic, held):
-  """Puts the options that the code names over the settings of an existing topic."""
-  wanted = dict(held or topic.get('new', NEW_TOPIC), topicName=topic['name'])
+def wanted_topic(topic, address, holder, held):
+  """Puts the options that the code names over the settings that the broker `holder` has for the topic."""
+  group, holding_group = remoting.group_of(address), remoting.group_of(holder)
+  wanted = dict(fifo.unrestrict(held, holding_group) or topic.get('new', NEW_TOPIC), topicName=topic['name'])
   if 'writeQueues' in topic:
     wanted['writeQueueNums'] = topic['writeQueues']
     # Queues that take no new messages may still hold old ones.
@@ -63,9 +65,9 @@ def wanted_topic(topic, held):
   if topic.get('type', type_of(held)) != type_of(held):
     wanted['order'] = topic['type'] == 'FIFO'
     wanted['attributes'] = {**attributes_of(held), 'message.type': topic['type']}
-  return wanted
+  return fifo.restrict(wanted, group, held if holding_group == group else {})
 
-def wanted_group(group, held):
+def wanted_group(group, _address, _holder, held):
   """Puts the options that the code names over the settings of an existing consumer group."""
   names = {'name': 'groupName', 'ordered': 'consumeMessageOrderly', 'retries': 'retryMaxTimes'}
   return {**held, **{names[option]: group[option] for option in names if option in group}}
@@ -78,11 +80,13 @@ def as_request(wanted, held):
     added['message.type'] = type_of(wanted)
   return {**wanted, 'attributes': {'+' + name: value for name, value in added.items()}}
 
-def changes(declared, wanted, own, tables):
-  """Lists what the table `own` lacks. What it does not have at all, it gets as another broker has it."""
+def changes(declared, wanted, address, tables):
+  """Lists what a broker lacks. What it does not have at all, it gets as another has it, preferably of its group."""
+  own, holders = tables[address], [address, *remoting.members(remoting.group_of(address)).values(), *tables]
   for each in declared:
     name = each['name']
-    its = wanted(each, next((table[name] for table in [own, *tables] if name in table), {}))
+    holder = next((holder for holder in holders if name in tables.get(holder, {})), address)
+    its = wanted(each, address, holder, tables[holder].get(name, {}))
     if its != own.get(name):
       yield as_request(its, own.get(name, {}))
 
@@ -90,13 +94,14 @@ def provide_all(brokers, declared, wanted, read, table, write, listed):
   """
   Writes to each broker in one request, since a broker saves and announces all entries after each.
   Reads again until all have everything. Slaves count too, since they copy their master only once a minute.
+  Returns the table of each broker.
   """
   for attempt in range(ATTEMPTS + 1):
-    tables = side_by_side(lambda address: remoting.command(address, read, {})[table], brokers)
-    lacking = {address: list(changes(declared, wanted, own, tables)) for address, own in zip(brokers, tables)}
+    tables = dict(zip(brokers, side_by_side(lambda address: remoting.command(address, read, {})[table], brokers)))
+    lacking = {address: list(changes(declared, wanted, address, tables)) for address in brokers}
     behind = [address for address in brokers if lacking[address]]
     if not behind:
-      return
+      return tables
     if attempt < ATTEMPTS:
       side_by_side(lambda address: remoting.command(address, write, {}, {listed: lacking[address]}), behind)
   first = lacking[behind[0]][0]
@@ -188,7 +193,8 @@ def complete():
   is_cached = provide_users(brokers, entered | entries)
   for address in brokers:
     provide_retention(address)
-  provide_all(brokers, topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+  tables = provide_all(brokers, topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+  ledger.tell(fifo.warn_of_spread([topic['name'] for topic in DECLARED['topics']], tables))
   groups = [PROXIES] + [{'name': name} for name in remoting.groups_of_masters()] + DECLARED['consumerGroups']
   provide_all(brokers, groups, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
   left = list(ledger.left(entered, entries))
@@ -260,7 +266,7 @@ def differences(address):
       if held is None:
         yield '%s %s is missing' % (kind, each['name'])
         continue
-      for field, value in wanted(each, held).items():
+      for field, value in wanted(each, address, address, held).items():
         if held.get(field) != value:
           yield '%s of %s %s is %s, but the code declares %s' % (
             field, kind, each['name'], json.dumps(held.get(field)), json.dumps(value))

@@ -23,7 +23,15 @@ export interface ContractSettings
     Place,
     Pick<
       Wanted,
-      'front' | 'series' | 'hasExtras' | 'isUpgraded' | 'application' | 'topics' | 'flushed' | 'confirmsAlone'
+      | 'front'
+      | 'series'
+      | 'hasExtras'
+      | 'isUpgraded'
+      | 'application'
+      | 'topics'
+      | 'fifo'
+      | 'flushed'
+      | 'confirmsAlone'
     > {
   readonly product: Product;
   /** @default the product runs on Docker */

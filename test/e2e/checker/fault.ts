@@ -21,6 +21,8 @@ export interface Injection {
   readonly inject: readonly Step[];
   /** Steps that revert the fault. Each runs even if others fail, and is harmless if nothing was injected. */
   readonly heal: readonly Step[];
+  /** Work that is itself the disturbance, such as a deploy. The fault lasts until it ends. @default none */
+  readonly work?: () => Promise<unknown>;
 }
 
 /** A fault that the checker can inject. */

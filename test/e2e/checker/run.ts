@@ -132,7 +132,7 @@ class Run {
     try {
       this.record({ kind: 'fault holds', at: this.now() });
       say(`  ${(this.now() / 1000).toFixed(1)} s: ${name}, ${target}, for ${holdSeconds.toFixed(1)} s`);
-      await sleep(holdSeconds);
+      await Promise.all([sleep(holdSeconds), injection.work?.()]);
     } finally {
       this.record({ kind: 'fault ends', at: this.now() });
       await end(injection);

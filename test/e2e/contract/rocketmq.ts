@@ -6,7 +6,7 @@ import { reasonOf, Row } from './row';
 const [GET_BROKER_CONFIG, DELETE_GROUP, UPDATE_ACL] = [26, 207, 3007];
 
 export const ROW: Row = {
-  declare: (stack, { common, users, value, props, hasExtras, flushed, confirmsAlone }) => {
+  declare: (stack, { common, users, value, props, hasExtras, fifo, flushed, confirmsAlone }) => {
     const product = new FrugalRocketMq(stack, 'rocketmq', {
       ...common,
       groups: 1,
@@ -23,6 +23,8 @@ export const ROW: Row = {
       ...props,
     });
     const [orders, group] = [product.addTopic('orders'), product.addConsumerGroup('orders')];
+    const steps = fifo && product.addTopic('steps', { type: 'FIFO', ...fifo });
+    const groups = steps ? [product.addConsumerGroup('steps', { ordered: true })] : [];
     if (hasExtras === true) {
       for (const [name, options] of [
         ['kept', {}],
@@ -36,6 +38,8 @@ export const ROW: Row = {
       const user = product.addUser(name, { password });
       orders.grantProduce(user);
       orders.grantConsume(user, { groups: [group] });
+      steps?.grantProduce(user);
+      steps?.grantConsume(user, { groups });
     }
     // The client accepts only one proxy, so use the one on the host that is killed last in the recovery test.
     return { product, endpoint: product.endpoints.at(-1) ?? '' };

@@ -1,5 +1,12 @@
 import { TerraformStack } from 'cdktf';
-import { HaproxyPair, IPlatform, ISecret, KafkaTopicOptions, ServerTlsOptions } from '../../../lib';
+import {
+  HaproxyPair,
+  IPlatform,
+  ISecret,
+  KafkaTopicOptions,
+  RocketMqTopicOptions,
+  ServerTlsOptions,
+} from '../../../lib';
 import { ServerGroup } from '../../../lib/extend';
 import { ITrafficClient } from '../traffic/traffic';
 
@@ -32,6 +39,8 @@ export interface Wanted {
   readonly isUpgraded?: boolean;
   /** Additional Kafka topics by name. @default none */
   readonly topics?: Readonly<Record<string, KafkaTopicOptions>>;
+  /** Options of RocketMQ's FIFO topic `steps`, which has an ordered consumer group. @default no such topic */
+  readonly fifo?: RocketMqTopicOptions | undefined;
   /** Name of a RabbitMQ application. Its vhost is deleted with it. @default none */
   readonly application?: string | undefined;
   /**

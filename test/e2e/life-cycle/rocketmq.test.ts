@@ -16,6 +16,7 @@ import { declareEverydayStep } from './rocketmq-everyday';
 import { rocketMqIncidentSteps } from './rocketmq-incidents';
 import { declareLockoutStep } from './rocketmq-lockouts';
 import { declareMemberSteps } from './rocketmq-members';
+import { declareOrderSteps } from './rocketmq-order';
 
 const [QUERY_OFFSET, SET_OFFSET, TOPICS, CONFIGURE, GROUPS] = [14, 15, 21, 25, 201];
 const SERVICES = ['broker-a', 'name-server', 'proxy'];
@@ -53,6 +54,7 @@ describeLifeCycle(
         expect(new Set(masters.map((name) => name.replace(/-broker-\w$/, ''))).size).toBe(2);
       },
     });
+    declareOrderSteps(life);
     step('advises on a broker group that was made read-only', async () => {
       const { cluster } = life;
       const change = (line: string) => async () => {

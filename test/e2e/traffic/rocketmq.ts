@@ -17,7 +17,7 @@ const silence = (): undefined => undefined;
 /** The client logs every attempt. A test reports only the outcome. */
 export const SILENT = { info: silence, warn: silence, error: silence, debug: silence };
 /** Many parallel receivers, because each polls one queue at a time and waits for seconds if it is empty. */
-const RECEIVERS = 16;
+export const RECEIVERS = 16;
 /** The ways in which a message can wait inside a broker. Messages cycle through them by sequence number. */
 const KINDS = ['delayed', 'unacknowledged', 'retried', 'committed', 'left open', 'dead letter'] as const;
 /** The shortest invisible time that a proxy accepts. */

@@ -1,0 +1,88 @@
+import json
+from collections import defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from decision_table import Case
+from fake_node import Ends, Json, Outcome
+from fake_rocketmq import address_of
+from rocketmq_removal_cases import Broker, declare
+
+COVERS = {"rocketmq_fifo": "restrict unrestrict warn_of_spread"}
+READ_ONLY, READ_WRITE = 4, 6
+
+
+@dataclass
+class Cluster(Broker):
+    """Brokers that each have their own topics."""
+
+    groups: str = "ab"
+    topics: dict[str, Json] = field(default_factory=lambda: defaultdict(dict))
+
+    def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        self.stored["topics"] = self.topics[address]
+        answer = super().answer(address, request, fields, body)
+        for topic in self.topics[address].values():
+            topic["attributes"] = {key.lstrip("+"): value for key, value in topic["attributes"].items()}
+        return answer
+
+
+def hold(groups: str, permission: int = READ_WRITE, kind: str = "FIFO") -> dict[str, Json]:
+    topic = {"topicName": "steps", "readQueueNums": 8, "writeQueueNums": 8, "perm": permission}
+    held = {"steps": topic | {"attributes": {"message.type": kind}}}
+    return defaultdict(dict, {address_of(1, group): json.loads(json.dumps(held)) for group in groups})
+
+
+def declare_steps(**options: object) -> Json:
+    return declare("topics", "steps", **{"type": "FIFO", **options})
+
+
+def list_permissions(cluster: Cluster, *versions: Json) -> Callable[[], list[int]]:
+    def deploy_each() -> list[int]:
+        for declared in versions:
+            cluster.deploy(declared)
+        return [cluster.topics[address_of(1, group)]["steps"]["perm"] for group in cluster.groups]
+
+    return deploy_each
+
+
+def find_drift(cluster: Cluster, declared: Json) -> Callable[[], list[str]]:
+    def compare() -> list[str]:
+        cluster.deploy(declared)
+        return [line for line in cluster.deploy(declared, "drift").output.splitlines() if "steps" in line]
+
+    return compare
+
+
+def deploy_spread() -> Outcome:
+    return Cluster(topics=hold("ab")).deploy(FIFO)
+
+
+FIFO, WRITABLE = declare_steps(), declare_steps(permission=READ_WRITE)
+
+CASES: list[Case] = [
+    ("only the first group takes a new topic", list_permissions(Cluster(groups="abc"), FIFO), [6, 4, 4]),
+    ("also if the code declares its permission", list_permissions(Cluster(), WRITABLE, WRITABLE), [6, 4]),
+    ("which is no drift", find_drift(Cluster(), WRITABLE), []),
+    ("all groups take other types", list_permissions(Cluster(), declare_steps(type="NORMAL")), [6, 6]),
+    ("a second group takes nothing", list_permissions(Cluster(topics=hold("a")), FIFO), [6, 4]),
+    ("an existing topic keeps its groups", list_permissions(Cluster(topics=hold("ab")), WRITABLE), [6, 6]),
+    ("with a warning", deploy_spread, Ends(0, "FIFO topic steps takes messages in several")),
+    ("and gets no others", list_permissions(Cluster(groups="abc", topics=hold("ab")), FIFO), [6, 6, 4]),
+    (
+        "the steps of the warning convert it",
+        list_permissions(Cluster(topics=hold("ab")), declare_steps(permission=READ_ONLY), WRITABLE),
+        [6, 4],
+    ),
+    (
+        "a topic that becomes FIFO is restricted",
+        list_permissions(Cluster(topics=hold("ab", kind="NORMAL")), FIFO),
+        [6, 4],
+    ),
+    ("and the reverse", list_permissions(Cluster(), FIFO, declare_steps(type="NORMAL")), [6, 6]),
+    (
+        "a first group that has lost its disks takes messages again",
+        list_permissions(Cluster(topics=hold("b", READ_ONLY)), FIFO),
+        [6, 4],
+    ),
+]
