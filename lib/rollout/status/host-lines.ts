@@ -70,6 +70,7 @@ function cells(services: readonly HostStatus[], reasons: readonly string[]): rea
   const notes = [
     ...(servers.some(({ mayStop }) => mayStop === false) ? ['must not stop'] : []),
     ...(services.some(({ differing }) => differing.length > 0) ? ['files differ'] : []),
+    ...new Set(services.flatMap(({ unfinished }) => (unfinished ? `${unfinished} not finished` : []))),
   ];
   return [['healthy', ...notes].join(', '), resources(servers), roles(servers)];
 }

@@ -32,10 +32,13 @@ function cells(status: HostStatus, _: number, all: readonly HostStatus[]): reado
   const { host, service, problem, since, description = '', configuration, differing } = status;
   const several = all.filter((other) => other.host === host).length > 1;
   const started = since === undefined ? '' : ` since ${minutes(since)}`;
+  const pending = status.unfinished === undefined ? '' : `, ${status.unfinished} not finished`;
   const files = configuration === undefined ? '' : `files ${configuration}`;
   return [
     several ? `${host}, ${service}` : host,
-    problem === undefined ? `healthy${started}` : `${status.isUnknown ? 'unknown' : 'unhealthy'}: ${problem}`,
+    problem === undefined
+      ? `healthy${started}${pending}`
+      : `${status.isUnknown ? 'unknown' : 'unhealthy'}: ${problem}`,
     description,
     formatResourceUse(status),
     differing.length === 0 ? files : `${files}, differing from the code: ${differing.join(', ')}`,

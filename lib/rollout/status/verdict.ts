@@ -1,6 +1,7 @@
 import { weakensCluster } from '../agent/health/drift-lines';
 import { DriftStatus } from '../agent/health/drift-status';
 import { GroupStatus } from '../agent/health/group-status';
+import { HostStatus } from '../agent/health/host-status';
 import { MaintenanceEvent } from '../operator/account-results';
 import { DeclarationsStatus } from './declarations-status';
 import { adviseOnMaintenance } from './maintenance';
@@ -28,7 +29,7 @@ export function verdictOf(
   const hosts = groups.flatMap((group) => group.hosts);
   const advice = hosts.some(({ differing }) => differing.length > 0)
     ? [`The hosts' files differ from the code. To deploy it: npx cdktf deploy ${stack}`]
-    : adviseOnDrift([...groups, ...declarations], stack);
+    : [...adviseOnDrift([...groups, ...declarations], stack), ...adviseOnUnfinished(hosts, stack)];
   advice.push(...adviseOnImages(groups, stack));
   // The status of a stack with hosts needs no state, so declarations that were not compared do not count.
   const required = groups.length === 0 ? declarations : [];
@@ -51,7 +52,7 @@ export function verdictOf(
     groups.some(({ state, partialOutage }) => state === 'out of service' || partialOutage !== undefined) ||
     groups.some(({ expiredCertificates }) => expiredCertificates !== undefined) ||
     groups.some(({ differences = [] }) => differences.some(weakensCluster)) ||
-    hosts.some(({ problem }) => problem !== undefined) ||
+    hosts.some(({ problem, unfinished }) => problem !== undefined || unfinished === 'restart') ||
     [...groups, ...required].some(({ uncompared }) => uncompared !== undefined);
   return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };
 }
@@ -71,6 +72,21 @@ function adviseOnDrift(compared: readonly DriftStatus[], stack: string): string[
     ...(hasKept ? [`${adopt}: npx cdktf deploy ${stack}`] : []),
     ...(hasLocked ? [restore] : []),
   ];
+}
+
+/** Without host checks, a plan does not see an interrupted `restart`. */
+function adviseOnUnfinished(services: readonly HostStatus[], stack: string): readonly string[] {
+  const listHosts = (kind: HostStatus['unfinished']): string[] => [
+    ...new Set(services.filter(({ unfinished }) => unfinished === kind).map(({ host }) => host)),
+  ];
+  const [changed, drained] = [listHosts('change'), listHosts('restart')];
+  const unless = 'Unless a deploy or a command is still running';
+  if (changed.length > 0)
+    return [`A change of ${changed.join(', ')} has not finished. ${unless}: npx cdktf deploy ${stack}`];
+  return drained.map(
+    (host) =>
+      `The restart of ${host} has not finished. ${unless}: npx cdktf-brokers restart ${stack} ${host}`,
+  );
 }
 
 function adviseOnImages(groups: readonly GroupStatus[], stack: string): readonly string[] {

@@ -34,4 +34,11 @@ export interface ServiceStatus {
   readonly configuration?: string;
   /** Paths of the files and scripts that are not as declared. */
   readonly differing: readonly string[];
+  /**
+   * What a deploy or a command has begun here, and not finished.
+   * - `restart`: the service was prepared for a stop, so it may not be able to take over from another.
+   * - `change`: it has files that it has not loaded.
+   * @default nothing
+   */
+  readonly unfinished?: 'restart' | 'change';
 }

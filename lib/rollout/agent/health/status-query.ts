@@ -5,7 +5,7 @@ import { omitUndefined } from '../../../core/model/options/options';
 import { shellQuote } from '../../../core/node/container-options';
 import { nodeScript } from '../../../core/node/script';
 import { CommandResult, lastLine, TIMED_OUT } from '../engine/engine';
-import { digestOfText, findDiffering, listComparable, sumOf } from '../files/checksums';
+import { digestOfText, findDiffering, listComparable, sumOf, UNAPPLIED_LIST_PATH } from '../files/checksums';
 import { FileCopy } from '../files/copies';
 import { readyCommand } from '../service/ready-command';
 import { ASK_SECONDS, Container } from '../service/service-command';
@@ -75,6 +75,7 @@ export async function queryStatus(
   const ready = readyCommand(declared, { without, explain: true });
   const all = Object.entries<Question | undefined>({
     usage: { command: usageCommand(declared), limitSeconds: DETAIL_SECONDS, when: 'running' },
+    unapplied: { command: ['cat', UNAPPLIED_LIST_PATH], limitSeconds: DETAIL_SECONDS, when: 'healthy' },
     describe: describe && {
       command: describe,
       limitSeconds: limits?.describe ?? DETAIL_SECONDS,
@@ -100,6 +101,7 @@ export async function queryStatus(
     ...omitUndefined({
       description: described?.code === 0 ? described.stdout.trim() : undefined,
       configuration: listed?.stdout.slice(0, 8),
+      unfinished: parseUnapplied(answers['unapplied'], declared.name),
     }),
     differing: listed?.stdout.startsWith(digest) === false ? findDiffering(copies, listed.stdout) : [],
     ...usageIn(usage?.stdout ?? '', declared),
@@ -129,6 +131,11 @@ function parseAnswers(output: string): Answers {
     answers[name] = { code: Number(code), stdout, stderr };
   }
   return answers;
+}
+
+function parseUnapplied(list: CommandResult | undefined, service: string): ServiceStatus['unfinished'] {
+  if (list?.code !== 0) return undefined;
+  return list.stdout.split('\n').includes(`restart ${service}`) ? 'restart' : 'change';
 }
 
 function listChecks(answers: Answers, without: readonly string[]): readonly HealthCheck[] {

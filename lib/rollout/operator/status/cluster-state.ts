@@ -29,7 +29,10 @@ export function decideState(
   if (writes.outage !== undefined) return 'out of service';
   if (writes.isUndecided) return 'unknown';
   const known = statuses.filter(({ isUnknown }) => !isUnknown);
-  const isWeakened = known.some(({ problem, mayStop }) => problem !== undefined || mayStop === false);
+  const isWeakened = known.some(
+    ({ problem, mayStop, unfinished }) =>
+      problem !== undefined || mayStop === false || unfinished === 'restart',
+  );
   if (isWeakened || differences.some(weakensCluster) || writes.partialOutage !== undefined) return 'degraded';
   return known.length < statuses.length ? 'unknown' : 'healthy';
 }

@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { DockerCommand } from '../../../../lib/rollout/agent/engine/docker-command';
 import { Engine } from '../../../../lib/rollout/agent/engine/engine';
 import { queryStatus, Questions, StatusReply } from '../../../../lib/rollout/agent/health/status-query';
@@ -16,10 +18,12 @@ const BY_CONDITION: Questions = Object.fromEntries(
 /** Runs the query on this computer. @param ready the shell command of the health check */
 function query(
   ready: string,
-  { paths = [__filename], started = '/', questions = BY_CONDITION } = {},
+  { paths = [__filename], started = '/', unapplied = MISSING, questions = BY_CONDITION } = {},
 ): Promise<StatusReply> {
   const exec: Engine['exec'] = (_, command, { input } = {}) => {
-    const [program = '', ...args] = command.map((each) => each.replace('/run/brokers/started', started));
+    const [program = '', ...args] = command.map((each) =>
+      each.replace('/run/brokers/started', started).replace('/run/brokers/unapplied', unapplied),
+    );
     const { status, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8', input });
     return Promise.resolve({ code: status ?? 1, stdout, stderr });
   };
@@ -45,6 +49,21 @@ describe('the status query of a container', () => {
     expect(status.differing).toEqual(differing);
     expect(status.configuration).toHaveLength(8);
     expect(Object.keys(BY_CONDITION).filter((name) => name in answers)).toEqual(asked);
+  });
+
+  it.each([
+    [undefined, undefined],
+    ['', 'change'],
+    ['restart /etc/app.conf\n', 'change'],
+    ['restart /etc/app.conf\nrestart app\n', 'restart'],
+  ])('finds what is unfinished in the list %j', async (list, unfinished) => {
+    const folder = mkdtempSync(join(tmpdir(), 'unapplied-'));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    const unapplied = join(folder, 'list');
+    if (list !== undefined) writeFileSync(unapplied, list);
+    expect((await query('true', { unapplied })).status.unfinished).toBe(unfinished);
   });
 
   it('repeats a failed health check without the peer that it mentions', async () => {
