@@ -73,6 +73,13 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
       : spec;
     return this.forPlatform(isEnabled(this, NO_NEW_PRIVILEGES) ? forbidNewPrivileges(whole) : whole);
   }, isDeepStrictEqual);
+  /** Is the same function for every caller, by which a scraper recognises the group. */
+  readonly #describeMetrics = (): GroupMetrics => {
+    const { name, hosts } = this.#spec();
+    const aliases = hosts.map((host) => ({ name: host.name, address: host.address }));
+    const nodeExporterPort = this.#sidecarPorts.nodeExporter;
+    return { cluster: name, ...this.productMetrics(), hosts: aliases, nodeExporterPort };
+  };
   readonly #ownAddresses = new AdvertisedAddresses();
   #changes = 0;
   #isWatched = false;
@@ -124,12 +131,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
    */
   public exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
     if (!this.#isWatched) this.#addServices('exporters', () => (this.#isWatched = true));
-    const nodeExporterPort = this.#sidecarPorts.nodeExporter;
-    const metrics = (): GroupMetrics => {
-      const { name, hosts } = this.#spec();
-      const aliases = hosts.map((host) => ({ name: host.name, address: host.address }));
-      return { cluster: name, ...this.productMetrics(), hosts: aliases, nodeExporterPort };
-    };
+    const [nodeExporterPort, metrics] = [this.#sidecarPorts.nodeExporter, this.#describeMetrics];
     for (const port of new Set([nodeExporterPort, ...metrics().endpoints.map((each) => each.port)]))
       this.connections.allowFrom(scraper, Port.tcp(port), 'metrics');
     return [{ platform: this.#props.platform, ready: this.ready, metrics }];

@@ -41,6 +41,7 @@ import { endpointsOf } from './metrics/jmx-exporter';
 import { kafkaPanels } from './metrics/panels';
 import { KafkaMirror, MirrorEnd } from './mirror/mirror';
 import { assertMirror, KafkaMirrorOptions } from './mirror/options';
+import { chooseMirrorTls } from './mirror/tls';
 import { OPTIONS } from './options.generated';
 import { KAFKA } from './product';
 import { assertNamed, brokerService, controllerService, KafkaServers } from './servers';
@@ -104,6 +105,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   readonly #servers: KafkaServers;
   readonly #declared: KafkaDeclarations;
   readonly #dedicated: ControllerGroup | undefined;
+  readonly #mirrors: KafkaMirror[] = [];
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: KafkaClusterProps<number | KafkaMemory>) {
@@ -215,22 +217,25 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
    */
   public addMirror(name: string, options: KafkaMirrorOptions): KafkaMirror {
     assertMirror(this, name, options);
-    const endOf = (cluster: KafkaCluster): MirrorEnd => {
-      const { tls } = cluster.#servers.settings;
-      return { cluster, tls: tls && omitUndefined({ authority: tls.authority }) };
-    };
+    const endOf = (cluster: KafkaCluster): MirrorEnd => ({
+      cluster,
+      describeTls: () => chooseMirrorTls(cluster.#servers, cluster.#isForwarded),
+    });
     const { platform, logFormat } = this.#props;
     const source = options.from instanceof KafkaCluster ? endOf(options.from) : options.from;
-    const { replicas } = this.#declared;
-    return new KafkaMirror(this, name, {
+    const mirror = new KafkaMirror(this, name, {
       platform,
       clusterName: this.hostGroupName,
       options,
       source,
       target: endOf(this),
-      replicas,
+      replicas: this.#servers.settings.replicationFactor,
+      listTopicsWithPartitions: () => this.#declared.listTopicsWithPartitions(),
+      isAfterWatch: this.hasWatcher,
       logFormat,
     });
+    this.#mirrors.push(mirror);
+    return mirror;
   }
 
   /**
@@ -252,9 +257,10 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     return { links: [{ kind: 'registers', from: this.nodes, to: controllers.map(hostOf), ports }] };
   }
 
-  /** Makes all servers offer metrics to `scraper`, dedicated controllers too. `watch` calls it. */
+  /** Makes all servers and mirrors offer metrics to `scraper`. `watch` calls it. */
   public override exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
-    return [...super.exposeMetrics(scraper), ...(this.#dedicated?.exposeMetrics(scraper) ?? [])];
+    const others = [this.#dedicated ?? [], this.#mirrors].flat();
+    return [...super.exposeMetrics(scraper), ...others.flatMap((group) => group.exposeMetrics(scraper))];
   }
 
   /** One broker holds all partitions of the backup. */
@@ -318,8 +324,11 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
 
   /** Brokers listen on their forwarded ports only if something forwards them. */
   #bootstrap(direct: boolean): readonly string[] {
-    const isForwarded = this.#placesOf(this.#servers.brokers).some(({ listeners }) => listeners.length > 1);
-    return isForwarded && !direct ? this.forwardedServers : this.bootstrapServers;
+    return this.#isForwarded && !direct ? this.forwardedServers : this.bootstrapServers;
+  }
+
+  get #isForwarded(): boolean {
+    return this.#placesOf(this.#servers.brokers).some(({ listeners }) => listeners.length > 1);
   }
 
   #hostSpecs(): readonly HostSpec[] {

@@ -23,10 +23,7 @@ export const KAFKA: Product<KafkaVersion> = {
       'Quotas, and the offsets of groups without members, are replaced. Missing topics and ACLs are added. ' +
       'Messages are not restored.',
     program: [`${SCRIPTS_DIRECTORY}/kafka-backup`],
-    scripts: [
-      pythonScript('kafka-backup'),
-      ...['kafka_backup_plan', 'kafka_offsets', 'restore_report'].map(pythonModule),
-    ],
+    scripts: [pythonScript('kafka-backup'), ...['kafka_backup_plan', 'restore_report'].map(pythonModule)],
     restoresOn: 'live',
     trial: { classes: { cluster: 'KafkaCluster', version: 'KafkaVersion' }, props: { hosts: 1 } },
   }),

@@ -178,6 +178,8 @@ function listDeclarationScripts(): ServiceSpec['scripts'] {
     'kafka_replication',
     'kafka_membership',
     'kafka_durability',
+    'kafka_mirrors',
+    'kafka_offsets',
     'deployed_users',
     'drift_lines',
   ];

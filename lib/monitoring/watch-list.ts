@@ -36,9 +36,11 @@ export class WatchList {
 
   /** The groups of hosts, each with the construct that it belongs to. */
   public get groups(): readonly (WatchedGroup & { readonly title: string })[] {
-    return [...this.watched].flatMap(([watchable, groups]) =>
+    const all = [...this.watched].flatMap(([watchable, groups]) =>
       groups.map((group) => ({ ...group, title: titleOf(watchable) })),
     );
+    // A Kafka mirror is watched with its cluster, and may be named too.
+    return all.filter((group, index) => all.findIndex(({ metrics }) => metrics === group.metrics) === index);
   }
 
   /**
@@ -55,8 +57,10 @@ export class WatchList {
       );
     }
     const groups = watchable.exposeMetrics(this.scraper);
-    const names = groups.map(({ metrics }) => metrics().cluster);
-    const twin = this.groups.find(({ metrics }) => names.includes(metrics().cluster));
+    const known = this.groups;
+    const added = groups.filter((group) => known.every(({ metrics }) => metrics !== group.metrics));
+    const names = added.map(({ metrics }) => metrics().cluster);
+    const twin = known.find(({ metrics }) => names.includes(metrics().cluster));
     if (twin !== undefined) {
       throw new ValidationError(
         this.owner,
@@ -66,7 +70,7 @@ export class WatchList {
     this.watched.set(watchable, groups);
     if (Construct.isConstruct(watchable))
       for (const name of names) this.stacks.set(name, TerraformStack.of(watchable).node.id);
-    return groups;
+    return added;
   }
 
   public addThreshold(watchable: IWatchable, options: ThresholdOptions): void {

@@ -1,13 +1,22 @@
-import { App, TerraformStack } from 'cdktf';
-import { DockerPlatform, KafkaCluster } from '../../lib';
+import { TerraformStack, Testing } from 'cdktf';
+import { DockerPlatform, KafkaCluster, KafkaClusterProps, Monitoring } from '../../lib';
 import { renderMirrorProperties } from '../../lib/kafka/mirror/properties';
+import { agentService, agentServices } from '../docker/agent-view';
+import { resourcesOf, stack } from '../docker/fixture';
+import { certificateFor } from '../rabbitmq/certificates';
 
 const FROM = { servers: ['192.168.0.11:9092'] };
 
-function cluster(): KafkaCluster {
-  const stack = new TerraformStack(new App(), 'local');
-  const platform = new DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24' });
-  return new KafkaCluster(stack, 'kafka', { platform });
+function cluster(props: Partial<KafkaClusterProps> = {}): KafkaCluster {
+  const scope = stack();
+  const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
+  return new KafkaCluster(scope, 'kafka', { platform, ...props });
+}
+
+/** Synthesises the stack, and returns a file of the mirror `old`. */
+function readFile(kafka: KafkaCluster, name: string): string | undefined {
+  const { delivered } = agentService(resourcesOf(TerraformStack.of(kafka)), 'kafka-mirror-old-1', 'mirror');
+  return delivered[`/etc/brokers/delivered/etc/mirror/${name}`];
 }
 
 describe('a mirror', () => {
@@ -49,5 +58,67 @@ describe('a mirror', () => {
         'old.ssl.truststore.type=PEM',
       ]),
     );
+  });
+});
+
+describe('the files of a mirror', () => {
+  it.each([
+    [1, 1],
+    [5, 3],
+  ])('give a target of %i hosts the replication factor %i', (hosts, factor) => {
+    const kafka = cluster({ hosts });
+    kafka.addTopic('orders', { partitions: 12 });
+    kafka.addMirror('old', { from: FROM, topics: ['orders'] });
+    const factors = readFile(kafka, 'mirror.properties')?.match(/(?<=replication\.factor=).*/g);
+    expect(new Set(factors)).toEqual(new Set([String(factor)]));
+  });
+
+  it('name the mirrored topics whose partitions the code sets, also later', () => {
+    const kafka = cluster();
+    kafka.addMirror('old', { from: FROM, topics: ['orders', 'keyed', 'events-*'] });
+    for (const name of ['orders', 'events-paid', 'other']) kafka.addTopic(name, { partitions: 2 });
+    kafka.addTopic('keyed');
+    expect(readFile(kafka, 'topics-with-partitions')).toBe('orders\nevents-paid\n');
+  });
+
+  const [NAME, ADDRESS] = ['kafka.example.com', '172.29.0.101'];
+  it.each([
+    ['only the forwarded name, by its CA', [NAME], true, 'authority', false],
+    ['only that name and no CA, by itself', [NAME], false, 'certificate', false],
+    ['the address too, by its CA and that address', [NAME, ADDRESS], true, 'authority', true],
+  ] as const)('verify a certificate with %s', (_, names, hasAuthority, trusted, checksNames) => {
+    const issued = certificateFor(...names);
+    const { authority, ...pair } = issued;
+    const kafka = cluster({
+      hosts: 1,
+      addresses: [ADDRESS],
+      tls: { ...pair, ...(hasAuthority && { authority }) },
+    });
+    kafka.addMirror('old', { from: FROM, topics: ['orders'] });
+    kafka.sendClientsTo(NAME);
+    expect(readFile(kafka, 'target.pem')?.trim()).toBe(issued[trusted].trim());
+    const properties = readFile(kafka, 'mirror.properties');
+    expect(properties?.includes('target.ssl.endpoint.identification.algorithm=\n')).toBe(!checksNames);
+  });
+});
+
+describe('the monitoring of a cluster', () => {
+  it.each([
+    { isWatchedFirst: false, namesMirror: false, alerts: 1 },
+    { isWatchedFirst: false, namesMirror: true, alerts: 1 },
+    { isWatchedFirst: true, namesMirror: true, alerts: 1 },
+    { isWatchedFirst: true, namesMirror: false, alerts: 0 },
+  ])('includes its mirror once, or warns: %j', ({ isWatchedFirst, namesMirror, alerts }) => {
+    const scope = stack();
+    const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
+    const kafka = new KafkaCluster(scope, 'kafka', { platform });
+    const monitoring = new Monitoring(scope, 'monitoring', { platform });
+    if (isWatchedFirst) monitoring.watch(kafka);
+    const mirror = kafka.addMirror('old', { from: FROM, topics: ['orders'] });
+    monitoring.watch(kafka, ...(namesMirror ? [mirror] : []));
+    Testing.synth(scope, true);
+    const files = agentServices(resourcesOf(scope)).flatMap(({ delivered }) => Object.values(delivered));
+    expect(files.join().match(/"alert": "MirrorFailing",\s+"expr"/g) ?? []).toHaveLength(alerts);
+    expect(JSON.stringify(mirror.node.metadata).includes('not monitored')).toBe(alerts === 0);
   });
 });

@@ -36,6 +36,12 @@ export class KafkaDeclarations {
     return this.topics.size;
   }
 
+  public listTopicsWithPartitions(): readonly string[] {
+    return [...this.topics.values()].flatMap(({ name, partitions }) =>
+      partitions === undefined ? [] : name,
+    );
+  }
+
   /** @throws ValidationError for a name that is taken */
   public addTopic(topic: TopicDeclaration, alarm?: KafkaTopicAlarm): void {
     const key = topic.name.replaceAll('.', '_');

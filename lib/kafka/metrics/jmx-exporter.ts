@@ -3,7 +3,6 @@ import { readableFile } from '../../core/model/hosts/server-service';
 import { SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../../core/model/hosts/service';
 import { tcpPort } from '../../core/model/network/ports';
 import { MetricsEndpoint } from '../../core/model/product/metrics';
-import { pythonModule } from '../../core/node/python-module';
 import { pythonScript } from '../../core/node/script';
 import { METRICS_PORTS } from '../members';
 
@@ -63,7 +62,7 @@ export function withMetrics(server: ServiceSpec, role: Role, address: string): S
   const report = `${SCRIPTS_DIRECTORY}/${REPORT}`;
   return {
     ...watched,
-    scripts: [...watched.scripts, pythonScript(REPORT), pythonModule('kafka_offsets')],
+    scripts: [...watched.scripts, pythonScript(REPORT)],
     reports: [
       { command: [report, 'disk'], everySeconds: 20 },
       { command: [report, 'lag'], everySeconds: 30 },

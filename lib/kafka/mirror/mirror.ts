@@ -1,3 +1,4 @@
+import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
 import { Peer } from '../../core/connections/peer';
 import { Port } from '../../core/connections/port';
@@ -11,22 +12,18 @@ import { privateFile, readableFile, SWITCHING_USER } from '../../core/model/host
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/hosts/service';
 import { sidecarService } from '../../core/model/hosts/sidecar';
 import { omitUndefined } from '../../core/model/options/options';
+import { ProductMetrics } from '../../core/model/product/metrics';
 import { SecretForm } from '../../core/model/secrets/secret-form';
 import { javaFailures } from '../../core/node/java-failure';
-import { nodeScript } from '../../core/node/script';
+import { nodeScript, sourceOf } from '../../core/node/script';
+import { NO_CLIENTS } from '../../core/operator-spec';
 import type { KafkaCluster } from '../cluster';
 import { renderLog4j2Properties } from '../config/log4j2-properties';
 import { KAFKA } from '../product';
 import { heapMiBOf } from '../services';
-import { assertSource, KafkaMirrorOptions, KafkaSource, KafkaSourceTls } from './options';
-import {
-  MirrorSide,
-  Flow,
-  FOLDER,
-  ownNamesOf,
-  renderMirrorProperties,
-  renderSourceProperties,
-} from './properties';
+import { MIRROR_METRICS } from './metrics';
+import { assertSource, KafkaMirrorOptions, KafkaSource } from './options';
+import { Flow, FlowEnd, FOLDER, MirrorSide, ownNamesOf, renderMirrorProperties } from './properties';
 
 const SOFTWARE = {
   kind: 'mirror',
@@ -36,6 +33,7 @@ const SOFTWARE = {
   versionIsChecked: false,
 } as const;
 const SCRIPT = `${SCRIPTS_DIRECTORY}/kafka-mirror`;
+const MAIN = 'kafka-checked-mirror.java';
 /** A password is a quoted string in a JAAS line inside Java properties. */
 const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[ !#-\[\]-~]+`,
@@ -45,7 +43,8 @@ const PASSWORD_FORM: SecretForm = {
 /** Holds what a mirror knows of a cluster of this library. */
 export interface MirrorEnd {
   readonly cluster: KafkaCluster;
-  readonly tls: KafkaSourceTls | undefined;
+  /** Is called at synth, when it is known which names the brokers' certificate needs. */
+  readonly describeTls: () => FlowEnd['tls'];
 }
 
 /** Settings that a `KafkaMirror` gets from `addMirror`. */
@@ -54,7 +53,12 @@ export interface KafkaMirrorProps extends Pick<HostGroupProps, 'platform'> {
   readonly options: KafkaMirrorOptions;
   readonly source: MirrorEnd | KafkaSource;
   readonly target: MirrorEnd;
+  /** The replication factor of the topics that MirrorMaker creates. */
   readonly replicas: number;
+  /** Lists the target's topics whose number of partitions the code sets. Is called at synth. */
+  readonly listTopicsWithPartitions: () => readonly string[];
+  /** Whether the target was watched before it got this mirror, which is then not included. */
+  readonly isAfterWatch: boolean;
   readonly logFormat: LogFormat | undefined;
 }
 
@@ -97,7 +101,7 @@ export class KafkaMirror extends HostGroup {
     target.cluster.addAcl(user, {
       operations: ['All'],
       topics: [...topics, ...own.topics],
-      groups: [...groups, ...own.groups],
+      groups: [...groups, ...own.groups, user],
     });
     if (isOwn) {
       source.cluster.addAcl(user, { operations: ['Read', 'DescribeConfigs'], topics });
@@ -110,10 +114,23 @@ export class KafkaMirror extends HostGroup {
     for (const { connections, clientPort } of clusters)
       for (const { address } of this.nodes)
         connections.allowFrom(Peer.ipv4(address), Port.tcp(clientPort), user);
+    this.node.addValidation({
+      validate: () => {
+        if (props.isAfterWatch && !this.hasWatcher)
+          Annotations.of(this).addWarning(
+            'this mirror is not monitored: add it before its cluster is watched',
+          );
+        return [];
+      },
+    });
   }
 
   protected override specInputs(): unknown {
-    return this.#flow();
+    return [this.#flow(), this.#props.listTopicsWithPartitions()];
+  }
+
+  protected override productMetrics(): ProductMetrics {
+    return { ...super.productMetrics(), ...MIRROR_METRICS };
   }
 
   protected groupSpec(): GroupSpec {
@@ -121,12 +138,18 @@ export class KafkaMirror extends HostGroup {
       name: this.hostGroupName,
       hosts: this.nodes.map((host) => ({ ...host, aliases: [], services: [this.#service()] })),
       readyTimeoutSeconds: this.#props.options.readyTimeoutSeconds ?? KAFKA.readyTimeoutSeconds,
+      // Shows the warnings at the end of a deploy too.
+      joinedCommand: [SCRIPT, 'warnings'],
+      operator: () => ({ ...NO_CLIENTS, warnings: [SCRIPT, 'warnings'] }),
     };
   }
 
   #service(): ServiceSpec {
     const [flow, { options, logFormat }] = [this.#flow(), this.#props];
     const { memoryMiB = 1024 } = options;
+    const sized = this.#props
+      .listTopicsWithPartitions()
+      .filter((topic) => flow.topics.some((pattern) => matches(pattern, topic)));
     const ends: readonly MirrorSide[] = ['source', 'target'];
     const service = sidecarService({
       name: SOFTWARE.kind,
@@ -136,14 +159,17 @@ export class KafkaMirror extends HostGroup {
         ...programs('bash', 'java', 'setpriv'),
         MirrorMaker: 'ls /opt/kafka/lib/connect-mirror-*.jar',
       },
-      command: [`${SCRIPTS_DIRECTORY}/run-as`, 'kafka', SCRIPT, 'run'],
+      command: [`${SCRIPTS_DIRECTORY}/run-as`, 'kafka', SCRIPT, 'run', this.hostGroupName],
       capabilities: SWITCHING_USER,
       reservedMemoryMiB: memoryMiB,
       environment: { HEAP_MIB: String(heapMiBOf(memoryMiB)), OWN_FOLDER: '/run/mirror' },
-      scripts: ['install-files', 'run-as', 'kafka-mirror'].map(nodeScript),
+      scripts: [
+        ...['install-files', 'run-as', 'kafka-mirror'].map(nodeScript),
+        { name: MAIN, text: sourceOf(MAIN) },
+      ],
       files: [
         privateFile(`${FOLDER}/mirror.properties`, renderMirrorProperties(flow), 'restart', 'kafka'),
-        privateFile(`${FOLDER}/source.properties`, renderSourceProperties(flow), 'restart', 'kafka'),
+        readableFile(`${FOLDER}/topics-with-partitions`, sized.map((topic) => `${topic}\n`).join(''), 'none'),
         readableFile(`${FOLDER}/log4j2.properties`, renderLog4j2Properties(logFormat), 'restart'),
         ...ends.flatMap((end) => {
           const authority = flow[end].tls?.authority;
@@ -156,17 +182,30 @@ export class KafkaMirror extends HostGroup {
           ? []
           : [{ name: `${end}-password`, secret, form: PASSWORD_FORM, onChange: 'restart' }];
       }),
+      reports: [{ command: [SCRIPT, 'metrics'], everySeconds: 20 }],
       ready: [SCRIPT, 'ready'],
     });
-    const rejection = { pattern: '^(?<reason>the source .* cannot be read: .*)$', fatal: true };
-    const operations = { ...service.operations, failures: [rejection, ...javaFailures(logFormat)] };
+    const rejection = { pattern: '^the mirror cannot start: (?<reason>.*)$', fatal: true };
+    const operations = {
+      ...service.operations,
+      describe: [SCRIPT, 'describe'],
+      failures: [rejection, ...javaFailures(logFormat)],
+    };
     // It stores its progress when it stops.
     return { ...service, operations, stopTimeoutSeconds: 30 };
   }
 }
 
 /** Declares the mirror's user. Its servers are read at synth, since a front end may come later. */
-function logIn({ cluster, tls }: MirrorEnd, name: string): () => KafkaSource {
+function logIn({ cluster, describeTls }: MirrorEnd, name: string): () => FlowEnd {
   const { password } = cluster.addUser(name);
-  return () => ({ servers: cluster.bootstrapServers, login: { name, password }, ...omitUndefined({ tls }) });
+  return () => ({
+    servers: cluster.bootstrapServers,
+    login: { name, password },
+    ...omitUndefined({ tls: describeTls() }),
+  });
+}
+
+function matches(pattern: string, topic: string): boolean {
+  return pattern.endsWith('*') ? topic.startsWith(pattern.slice(0, -1)) : topic === pattern;
 }

@@ -1,6 +1,6 @@
 /** Renders the files of MirrorMaker 2. */
 import { secretPlaceholder } from '../../core/model/secrets/secret';
-import { KafkaSource } from './options';
+import { KafkaSource, KafkaSourceTls } from './options';
 
 export const FOLDER = '/etc/mirror';
 /** The alias of the target cluster. The source's alias is the mirror's name. */
@@ -10,8 +10,13 @@ const MODULES = 'org.apache.kafka.common.security';
 /** One end of a mirror. */
 export type MirrorSide = 'source' | 'target';
 
+/** Says how the mirror connects to one cluster. */
+export interface FlowEnd extends KafkaSource {
+  readonly tls?: KafkaSourceTls & { readonly ignoresNames?: true };
+}
+
 /** Says what is copied between two clusters. */
-export interface Flow extends Readonly<Record<MirrorSide, KafkaSource>> {
+export interface Flow extends Readonly<Record<MirrorSide, FlowEnd>> {
   readonly name: string;
   readonly topics: readonly string[];
   readonly groups: readonly string[];
@@ -26,11 +31,6 @@ export function ownNamesOf(name: string): { readonly topics: string[]; readonly 
     (kind) => `mm2-${kind}.${name}.internal`,
   );
   return { topics: [...topics, `${name}.checkpoints.internal`], groups: [`${name}-mm2`] };
-}
-
-/** Renders what a client needs for the source. */
-export function renderSourceProperties({ source }: Flow): string {
-  return renderProperties({ ...clientOf('source', source), 'default.api.timeout.ms': 30_000 });
 }
 
 /** Renders the file of MirrorMaker. */
@@ -84,7 +84,7 @@ export function renderMirrorProperties(flow: Flow): string {
 
 type Properties = Readonly<Record<string, string | number | boolean>>;
 
-function clientOf(end: MirrorSide, { servers, login, tls }: KafkaSource): Properties {
+function clientOf(end: MirrorSide, { servers, login, tls }: FlowEnd): Properties {
   const { mechanism = 'SCRAM-SHA-512' } = login ?? {};
   const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';
   const password = secretPlaceholder(`${end}-password`, 'raw');
@@ -98,6 +98,7 @@ function clientOf(end: MirrorSide, { servers, login, tls }: KafkaSource): Proper
     ...(tls?.authority === undefined
       ? {}
       : { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': `${FOLDER}/${end}.pem` }),
+    ...(tls?.ignoresNames && { 'ssl.endpoint.identification.algorithm': '' }),
   };
 }
 

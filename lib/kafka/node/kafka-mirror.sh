@@ -1,36 +1,69 @@
 #!/bin/bash
-# kafka-mirror run | ready
-# Runs MirrorMaker 2 once the source accepts its credentials. HEAP_MIB is the size of Java's heap.
+# kafka-mirror ACTION
+#   run GROUP   runs MirrorMaker 2 with its check; see kafka-checked-mirror.java. HEAP_MIB is the size of Java's heap
+#   ready       with --explain, first waits for a new result of the check
+#   describe | warnings | metrics   print parts of the last result
 set -euo pipefail
-readonly COPYING=$OWN_FOLDER/copying
-java=(java -XX:+ExitOnOutOfMemoryError -Dlog4j2.configurationFile=/etc/mirror/log4j2.properties -cp '/opt/kafka/lib/*')
+cd "$OWN_FOLDER"
+readonly REQUEST=/run/brokers/mirror-request CHECK_SECONDS=45 OUTDATED_SECONDS=180
 
-# If the source rejects MirrorMaker, it only logs that and keeps running.
-try_source() {
-  local told servers
-  servers=$(sed -n 's/^bootstrap\.servers=//p' /etc/mirror/source.properties)
-  told=$("${java[@]}" -Xmx64m -XX:TieredStopAtLevel=1 org.apache.kafka.tools.TopicCommand --list \
-    --bootstrap-server "$servers" --command-config /etc/mirror/source.properties 2>&1) && return
-  echo "the source $servers cannot be read: $(sed -n 's/^Error while executing topic command : //p' <<<"$told")"
+fail() {
+  echo "$1" >&2
   exit 1
 }
 
-# Forwards the log. A failed task never recovers, so the process has to restart.
+# Forwards the log. A failed task never recovers, and neither does the herder, so the process has to restart.
 follow() {
+  local line error
   while IFS= read -r line; do
     printf '%s\n' "$line"
     case $line in
-      *'Started MirrorSourceConnector'*) touch "$COPYING" ;;
-      *'Task is being killed and will not recover'*) rm -f "$COPYING" && kill $$ ;;
+      *'Started MirrorSourceConnector'*) touch copying ;;
+      *'Task is being killed and will not recover'* | *'Uncaught exception in herder'*)
+        rm -f copying
+        kill $$
+        ;;
+      *' ERROR '* | *'"level":"ERROR"'* | 'Caused by: '*)
+        error=${line##*Caused by: } && error=${error%%\\n*}
+        echo "${error:0:400}" >error
+        ;;
     esac
   done
 }
 
-if [[ $1 == ready ]]; then
-  [[ -e $COPYING ]] || { echo 'MirrorMaker has not started copying yet' >&2 && exit 1; }
-  exit
-fi
-rm -f "$COPYING"
-try_source
-exec "${java[@]}" "-Xmx${HEAP_MIB}m" org.apache.kafka.connect.mirror.MirrorMaker /etc/mirror/mirror.properties \
-  > >(follow) 2>&1
+run() {
+  local main=/opt/brokers/bin/kafka-checked-mirror.java arguments=(/etc/mirror/mirror.properties "$1")
+  rm -f ./*
+  if [[ $(java --list-modules) != *jdk.compiler* ]]; then
+    main=org.apache.kafka.connect.mirror.MirrorMaker arguments=("${arguments[0]}")
+    echo "the source is not compared with the target, because the image's Java has no module jdk.compiler" >warnings
+    touch unchecked
+  fi
+  exec java -XX:+ExitOnOutOfMemoryError "-Xmx${HEAP_MIB}m" -Dlog4j2.configurationFile=/etc/mirror/log4j2.properties \
+    -cp '/opt/kafka/lib/*' "$main" "${arguments[@]}" > >(follow) 2>&1
+}
+
+await_check() {
+  touch $REQUEST
+  until [[ checked -nt $REQUEST ]] || ((SECONDS > CHECK_SECONDS)); do sleep 0.2; done
+}
+
+ready() {
+  [[ -e copying ]] || fail "MirrorMaker has not started copying yet$([[ ! -s error ]] || echo ". Its last error: $(<error)")"
+  [[ ! -e unchecked ]] || return 0
+  [[ " $* " != *' --explain '* ]] || await_check
+  [[ $(find checked -newermt "-$OUTDATED_SECONDS seconds" 2>/dev/null) ]] ||
+    fail "the source has not been compared with the target in the last $OUTDATED_SECONDS s"
+  [[ ! -s problem ]] || fail "$(<problem)"
+}
+
+case ${1:-} in
+  run | ready) "$@" ;;
+  describe) echo "MirrorMaker, $(cat summary 2>/dev/null || echo 'not checked')" ;;
+  warnings) [[ ! -e warnings ]] || head -n 20 warnings ;;
+  metrics)
+    echo "brokers_kafka_mirror_failing $( (ready) 2>/dev/null && echo 0 || echo 1)"
+    [[ ! -e metrics ]] || cat metrics
+    ;;
+  *) fail 'usage: kafka-mirror run|ready|describe|warnings|metrics' ;;
+esac

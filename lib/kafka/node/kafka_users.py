@@ -10,6 +10,7 @@ import kafka_acls
 import kafka_client_listener
 import kafka_cluster as cluster
 import kafka_lockout_rules as rules
+import kafka_mirrors
 import kafka_user_record as record
 from deployed_users import Fingerprint, take_fingerprint
 from drift_lines import format_password, replace_control_characters
@@ -268,6 +269,8 @@ def deploy(broker: Connection, declared: Message, existing: set[Acl]) -> None:
     ]
     readmitted = {each["name"] for each in same_password} - list_existing(broker)
     readmitted.update(find_changed_passwords(broker, same_password))
+    for name in users.removed:
+        kafka_mirrors.warn_of_removal(broker, name)
     record.keep_only(broker, existing, unchanged)
     users.keep_restrictions(unchanged).apply(broker, [user for user, _ in renewed.values()])
     record.add(broker, {name: fingerprint for name, (_, fingerprint) in renewed.items()})

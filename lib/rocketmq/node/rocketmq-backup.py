@@ -73,8 +73,8 @@ def read() -> Told:
     try:
         for group, address in running_brokers():
             system = {*command(address, SYSTEM_TOPICS, {})["topicList"], *CLUSTER["groups"]}
-            topics = without_own(topics_on(address), system)
-            saved["topics"] = {name: fifo.unrestrict(topics[name], group) for name in topics} | saved["topics"]
+            for name, topic in without_own(topics_on(address), system).items():
+                saved["topics"].setdefault(name, fifo.unrestrict(topic, group))
             saved["groups"] |= without_own(groups_on(address), remoting.groups_of_masters())
             saved["users"] |= users_on(address)
             saved["offsets"][group] = command(address, OFFSETS, {})["offsetTable"]

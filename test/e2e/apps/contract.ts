@@ -78,7 +78,7 @@ export interface ContractOutputs {
 }
 
 /** Fires each alert after a tenth of its duration. The rule tests have the real durations. */
-class QuickMonitoring extends Monitoring {
+export class QuickMonitoring extends Monitoring {
   protected override groupSpec(): GroupSpec {
     const scaled = (text: string): string =>
       text.replace(/(?<="for": ?")\d+(?=s")/g, (seconds) => String(Math.ceil(Number(seconds) / 10)));

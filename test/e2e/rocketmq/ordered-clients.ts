@@ -45,7 +45,8 @@ function createPublisher(
     publish: async () => {
       const producer = new Producer({ ...optionsOf(login, topic), logger: SILENT, maxAttempts: 1 });
       await producer.startup();
-      for (let sequence = 0; goesOn(); await pause(1000 / messagesPerSecond)) {
+      for (let sequence = 0; goesOn();) {
+        await pause(1000 / messagesPerSecond);
         const id = { publisher, sequence };
         const message = { topic, body: Buffer.from(formatId(run, id)), messageGroup: `order-${publisher}` };
         isWaiting = true;

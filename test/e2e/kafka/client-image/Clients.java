@@ -24,6 +24,8 @@ import org.apache.kafka.clients.admin.Admin;
  * <pre>
  * read NUMBER RUN TOPIC                    tells "delivered" of all that the topic has now
  * exchange TOPIC COUNT [GROUP]             sends messages and reads them back; tells "sent COUNT" and "read COUNT"
+ * fill TOPIC COUNT BYTES AGE_DAYS ENDING   see Records
+ * list TOPIC                               see Records
  * describe                                 tells the partitions and the voters, a line of JSON each
  * elect                                    lets the preferred replicas lead
  * tool CLASS ARGUMENT...                   runs a tool of Kafka with the settings; most tools end the process
@@ -60,6 +62,9 @@ public final class Clients {
             case "finish" -> Publisher.finishing = true;
             case "read" -> job(() -> readerOf(now, words).readAll());
             case "exchange" -> job(() -> exchange(now, words));
+            case "fill" -> job(() -> new Records(now, words.get(1))
+                .fill(Integer.parseInt(words.get(2)), Integer.parseInt(words.get(3)), Integer.parseInt(words.get(4)), words.get(5)));
+            case "list" -> job(() -> new Records(now, words.get(1)).list());
             case "describe" -> job(administration::describe);
             case "elect" -> job(administration::elect);
             case "tool" -> job(() -> administration.runTool(words.get(1), words.subList(2, words.size())));

@@ -1,0 +1,47 @@
+import { App, TerraformStack } from 'cdktf';
+import { DockerPlatform, KafkaTopicOptions } from '../../../lib';
+import { ContractSettings, QuickMonitoring, tlsOf } from './contract';
+import { FrugalKafka } from './frugal-java';
+import { addOutputs, Place } from './stack';
+
+/** The name that clients of the target use. Its certificate has no other. */
+export const FORWARDED_NAME = 'kafka.example.test';
+
+/** Settings of the app `moved-kafka`: a source of one host, and a target of three. */
+export interface MovedSettings extends Place, Pick<ContractSettings, 'tls'> {
+  /** The topics that the target declares. */
+  readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
+  /** The topics of the mirror. @default there is no mirror */
+  readonly mirrored?: readonly string[] | undefined;
+}
+
+export function declare(app: App, { prefix, subnet, tls, topics, mirrored }: MovedSettings): void {
+  const stack = new TerraformStack(app, 'local');
+  const platform = new DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
+  const settings = {
+    'offsets.topic.num.partitions': 3,
+    'transaction.state.log.num.partitions': 2,
+    'log.retention.check.interval.ms': 10_000,
+  };
+  const near = new FrugalKafka(stack, 'near', { platform, name: `${prefix}-near`, hosts: 1, settings });
+  const far = new FrugalKafka(stack, 'far', { platform, name: `${prefix}-far`, settings, ...tlsOf(tls) });
+  far.sendClientsTo(FORWARDED_NAME);
+  for (const [name, options] of Object.entries(topics)) far.addTopic(name, options);
+  const mirror = mirrored && far.addMirror('near', { from: near, topics: mirrored });
+  const monitoring = new QuickMonitoring(stack, 'monitoring', { platform, name: `${prefix}-monitoring` });
+  // The brokers' metrics would only cost CPU time.
+  if (mirror) monitoring.watch(mirror);
+  const logins = Object.entries({ near, far }).map(([id, cluster]) => [
+    id,
+    {
+      servers: cluster.bootstrapServers,
+      user: 'administrator',
+      password: cluster.administratorPassword.value,
+    },
+  ]);
+  addOutputs(stack, {
+    ...(Object.fromEntries(logins) as object),
+    dashboard_url: monitoring.dashboardUrl,
+    monitoring_password: monitoring.administratorPassword.value,
+  });
+}
