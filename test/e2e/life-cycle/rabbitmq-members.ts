@@ -19,9 +19,12 @@ export function declareMemberSteps(life: LifeCycle): void {
   const runTool = (number: number, ...words: string[]) => inHost(number, `${BIN}/rabbitmq-cli`, ...words);
   const findQueue = (name: string): string =>
     `element(2, rabbit_amqqueue:lookup({resource, <<"/">>, queue, <<"${name}">>}))`;
-  const countMembers = async (name: string): Promise<number> =>
+  const countMembers = async (name: string, asked = 2): Promise<number> =>
     Number(
-      await evaluate(host(2), `length(element(2, hd(rabbit_amqqueue:info(${findQueue(name)}, [members])))).`),
+      await evaluate(
+        host(asked),
+        `length(element(2, hd(rabbit_amqqueue:info(${findQueue(name)}, [members])))).`,
+      ),
     );
   const declareQueue = (name: string, type: string, more = ''): Promise<string> =>
     evaluate(
@@ -58,9 +61,9 @@ export function declareMemberSteps(life: LifeCycle): void {
       expect(drift).toContain(`queue jobs in vhost / has a non-voter on ${host(1)}`);
       expect(drift).not.toContain('scratch');
       expect(await cluster.succeeds('repair')).toContain('matches the code again');
-      expect(await Promise.all(['orders', 'events', 'jobs', 'scratch'].map(countMembers))).toEqual([
-        3, 3, 3, 1,
-      ]);
+      expect(
+        await Promise.all(['orders', 'events', 'jobs', 'scratch'].map((name) => countMembers(name))),
+      ).toEqual([3, 3, 3, 1]);
 
       await runTool(2, 'rabbitmq-queues', 'delete_member', 'jobs', node(3));
       expect((await cluster.plan()).output).toContain('queue jobs in vhost /');
@@ -82,6 +85,21 @@ export function declareMemberSteps(life: LifeCycle): void {
       expect(await countMembers('orders')).toBe(3);
       await traffic.goesOn(2);
       expect(await restarting).toContain(`queue orders in vhost / is getting its member on ${host(2)} back`);
+    });
+  });
+
+  step('restores the membership of a queue before a deploy stops a host', async () => {
+    const { cluster } = life;
+    const { value } = cluster.settings;
+    const isOneDown = async (): Promise<boolean> =>
+      (await Promise.all([1, 2, 3].map((number) => accepts(host(number))))).includes(false);
+    await cluster.underTraffic('a rolling change beside a lost member', async (traffic) => {
+      await runTool(2, 'rabbitmq-queues', 'delete_member', 'orders', node(2));
+      const deploying = cluster.outputOf({ value: value + 1 });
+      await expect.poll(isOneDown, { timeout: 240_000 }).toBe(true);
+      expect(await countMembers('orders', (await accepts(host(2))) ? 2 : 1)).toBe(3);
+      await traffic.goesOn(2);
+      await deploying;
     });
   });
 
