@@ -63,7 +63,10 @@ export function brokerGuards(
       ...[isElected ? 'rocketmq-elected' : 'rocketmq-fixed', 'rocketmq-watch'].map(pythonScript),
       pythonModule(isElected ? 'rocketmq_election' : 'rocketmq_refill'),
       ...['rocketmq_peers', 'rocketmq_store', 'rocketmq_truncation'].map(pythonModule),
-      { ...pythonModule('rocketmq_provision'), needsRollOut: true },
+      ...['rocketmq_provision', 'rocketmq_fifo'].map((name) => ({
+        ...pythonModule(name),
+        needsRollOut: true,
+      })),
       { ...pythonScript('rocketmq-lockouts'), isOptional: true },
       ...[...USER_MODULES, ...RETENTION_MODULES, 'rocketmq_retention_record'].map(pythonModule),
       ...['rocketmq-settings', 'rocketmq-kept'].map(pythonScript),

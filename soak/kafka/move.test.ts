@@ -18,15 +18,17 @@ const [SOURCE, MIRROR] = [`${PREFIX}-near-1`, `${PREFIX}-far-mirror-near-1`];
 const GROUPS = 'consumer.group.ConsumerGroupCommand';
 const MIRRORED = ['orders', 'prices', 'docs', 'events-*'];
 const TOPICS = ['orders', 'prices', 'docs', 'events-paid'];
-const ORDERS = { orders: { partitions: 12 } };
+/** The source's brokers keep records for 30 days, and the target's for 7. */
+const KEPT = { 'retention.ms': '2592000000' };
+const ORDERS = { orders: { partitions: 12, config: KEPT } };
 /** The lines that the first deploy prints. */
 const PASTED: Readonly<Record<string, KafkaTopicOptions>> = {
   prices: { partitions: 2, config: { 'cleanup.policy': 'compact' } },
-  docs: { partitions: 1, config: { 'max.message.bytes': '5000000' } },
+  docs: { partitions: 1, config: { 'max.message.bytes': '5000000', ...KEPT } },
 };
 
 const pairs = new Pairs([`DNS:${FORWARDED_NAME}`]);
-const tls = { authority: pairs.authority, shown: pairs.issue('far') };
+const tls = { authority: pairs.authority, ...pairs.issue('far') };
 const topics = { ...ORDERS, prices: { partitions: 2 }, docs: { partitions: 1 } };
 const deployment = new Deployment<MovedSettings>(
   { prefix: PREFIX, subnet: '172.29.189.0/24', tls, topics },
@@ -91,7 +93,7 @@ beforeAll(async () => {
     'fill orders 6000 100 0 plain',
     'fill prices 500 50 30 plain',
     ...['50 10', '1 2000000', '50 10'].map((size) => `fill docs ${size} 0 plain`),
-    ...['200 20 0 commit', '70 20 0 abort', '30 20 0 commit', '40 20 0 abort'].map(
+    ...['200 20 12 commit', '70 20 0 abort', '30 20 0 commit', '40 20 0 abort'].map(
       (its) => `fill events-paid ${its}`,
     ),
   );
@@ -110,7 +112,7 @@ describe('a move with a mirror', () => {
     const error = await deployment.errorOf({ mirrored: [...MIRRORED, 'misspelt'] });
     expect(error).toContain("addTopic('prices', { partitions: 2, config: { 'cleanup.policy': 'compact' } })");
     expect(error).toContain(
-      "addTopic('docs', { partitions: 1, config: { 'max.message.bytes': '5000000' } })",
+      "addTopic('docs', { partitions: 1, config: { 'max.message.bytes': '5000000', 'retention.ms': '2592000000' } })",
     );
     expect(await listRecords(far, 'orders')).toEqual([]);
   });
@@ -141,7 +143,7 @@ describe('a move with a mirror', () => {
       await awaitStatus(/the source \S+ cannot be read/, 1);
       await new MonitoringHost(deployment).fires('MirrorFailing');
       expect(await deployment.outputOf({ mirrored: undefined })).toMatch(
-        /Warning: the removed mirror \S+ had 0 records to copy at its last count, and was failing: the source/,
+        /Warning: the removed mirror \S+ was failing: the source .*\(0 records to copy at the last count\)/,
       );
     } finally {
       await end(injection);
@@ -167,18 +169,21 @@ describe('a move with a mirror', () => {
       Array(12).fill(true),
     );
     expect(await tool(far, 'TopicCommand', '--describe --topic events-paid')).toMatch(
-      /PartitionCount: 5\s+ReplicationFactor: 3/,
+      /PartitionCount: 5\s+ReplicationFactor: 3.*retention\.ms=2592000000/,
     );
   });
 
-  it('is removed without a warning when it has copied everything', async () => {
-    expect(await deployment.outputOf({ mirrored: undefined })).not.toContain('the removed mirror');
-    await awaitStatus(/far is healthy/, 0);
-  });
-
-  it('keeps the offsets of the groups after the source is gone', async () => {
-    await must('docker', 'kill', `${SOURCE}-broker`, `${SOURCE}-controller`);
+  it('shows its last count after the source is gone, and the target has the offsets', async () => {
+    const servers = [`${SOURCE}-controller`, `${SOURCE}-broker`];
+    await must('docker', 'kill', ...servers);
+    await awaitStatus(/cannot be read: .*\(0 records to copy at the last count\)/, 1);
     await runJobs(far, 'fill orders 120 100 0 plain');
     expect((await listLags(far, 'billing')).reduce((sum, lag) => sum + lag)).toBe(120);
+    await must('docker', 'start', ...servers);
+  });
+
+  it('is removed without a warning when it has copied everything', async () => {
+    await awaitStatus(/ 0 records to copy/, 0);
+    expect(await deployment.outputOf({ mirrored: undefined })).not.toContain('the removed mirror');
   });
 });

@@ -1,5 +1,6 @@
 import time
 from collections.abc import Callable
+from copy import deepcopy
 from dataclasses import dataclass
 
 from decision_table import Case
@@ -7,7 +8,7 @@ from fake_node import Json
 from kafka_lockout_cases import APP, Secured
 
 COVERS = {"kafka_mirrors": "describe_result read_result warn_of_removal"}
-MIRROR = "far-mirror-old"
+MIRROR = "kafka-mirror-old"
 BEHIND = "had 225 records to copy"
 
 
@@ -27,10 +28,11 @@ class Target(Secured):
         return super().answer(api, request)
 
 
-def remove(target: Target, name: str = MIRROR) -> Callable[[], list[str]]:
+def remove(first: Target, name: str = MIRROR) -> Callable[[], list[str]]:
     """Removes a user, and returns the first sentence of each warning."""
 
     def deploy_twice() -> list[str]:
+        target = deepcopy(first)
         target.deploy("apply", APP | {"name": name, "secret": name})
         lines = target.deploy("apply").output.splitlines()
         assert f"removed user {name}" in lines
@@ -42,9 +44,9 @@ def remove(target: Target, name: str = MIRROR) -> Callable[[], list[str]]:
 
 CASES: list[Case] = [
     ("a mirror that had copied everything gets no warning", remove(Target(result="")), []),
-    ("nor does one that never ran", remove(Target()), []),
-    ("nor another user", remove(Target(result=BEHIND), "app"), []),
+    ("nor does the user of a mirror into another cluster", remove(Target(), "far-mirror-near"), []),
     ("one that was behind does", remove(Target(result=BEHIND)), [BEHIND]),
+    ("or has no result", remove(Target()), ["had never been checked, so it may not have copied everything"]),
     ("and one that was down", remove(Target(result="", age=7230)), ["had not been checked for 120 minutes"]),
     (
         "with its last count",

@@ -5,7 +5,7 @@ import { FlowEnd } from './properties';
 
 /**
  * Decides how a mirror verifies the brokers of a cluster of this library. It connects to their own
- * addresses, but a certificate needs only the forwarded address if there is one. If it has no others, the
+ * addresses, but a certificate needs only the forwarded address if there is one. If synth sees no others, the
  * mirror trusts whatever the cluster's CA has signed, or without one only that very certificate.
  */
 export function chooseMirrorTls(
@@ -15,8 +15,7 @@ export function chooseMirrorTls(
   if (tls === undefined) return undefined;
   const { certificate, authority } = tls;
   const known = knownCertificateOf(certificate);
-  const trusted = authority ?? known?.toString();
-  if (!isForwarded || trusted === undefined || brokers.every(({ address }) => known?.checkIP(address)))
+  if (!isForwarded || known === undefined || brokers.every(({ address }) => known.checkIP(address)))
     return omitUndefined({ authority });
-  return { authority: trusted, ignoresNames: true };
+  return { authority: authority ?? known.toString(), ignoresNames: true };
 }

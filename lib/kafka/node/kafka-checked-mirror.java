@@ -26,14 +26,25 @@ public class CheckedMirror {
   static final Duration INTERVAL = Duration.ofSeconds(20), TIMEOUT = Duration.ofSeconds(10);
   /** Allows for MirrorMaker to find a new topic, to rebalance its tasks, and to store its position. */
   static final Duration STALL = Duration.ofSeconds(120);
+  /** Exceeds the default of transaction.max.timeout.ms. */
+  static final Duration HANGING_TRANSACTION = Duration.ofMinutes(20);
+  static final String COPY_AGAIN = "A mirror with another name copies all its topics again";
+  static final List<String> LIMITS = List.of("retention.ms", "retention.bytes", "max.message.bytes");
 
   public static void main(String[] arguments) throws Exception {
     Properties properties = Utils.loadProps(arguments[0]);
     Comparison comparison = new Comparison(properties, arguments[1]);
     Result first = comparison.compare();
-    List<String> obstacles = first.problem == null ? first.obstacles : List.of(first.problem);
-    for (String line : obstacles) System.out.println("the mirror cannot start: " + line);
-    if (!obstacles.isEmpty()) System.exit(1);
+    // A mirror that has copied before goes on with what it can, e.g. while one partition has no leader.
+    if (first.problem != null && (!first.hasListedTopics || comparison.positions.isEmpty()))
+      first.obstacles.add(first.problem);
+    for (String line : first.obstacles) System.out.println("the mirror cannot start: " + line);
+    if (!first.obstacles.isEmpty()) {
+      first.problem = first.obstacles.get(0);
+      comparison.storeResult(first);
+      System.exit(1);
+    }
+    comparison.createTopics(first.missingTopics);
     Thread thread = new Thread(() -> watch(comparison), "comparison");
     thread.setDaemon(true);
     thread.start();
@@ -46,8 +57,10 @@ public class CheckedMirror {
     try {
       for (;;) {
         Files.writeString(begun, "\n");
-        comparison.compare().write();
+        Result result = comparison.compare();
+        result.write();
         Files.move(begun, checked, StandardCopyOption.ATOMIC_MOVE);
+        comparison.storeResult(result);
         Instant next = Instant.now().plus(INTERVAL);
         while (Instant.now().isBefore(next) && REQUEST.toFile().lastModified() < checked.toFile().lastModified())
           Thread.sleep(200);
@@ -65,6 +78,9 @@ public class CheckedMirror {
     final List<String> warnings = new ArrayList<>();
     /** The differences by which the first copy of a topic would go wrong, and that the code has not chosen. */
     final List<String> obstacles = new ArrayList<>();
+    /** The topics of the source that the target does not have. */
+    final Map<String, Topic> missingTopics = new TreeMap<>();
+    boolean hasListedTopics;
 
     String describeRemaining() {
       return remaining < 0 ? "an unknown number of records" : remaining + (remaining == 1 ? " record" : " records");
@@ -165,12 +181,14 @@ public class CheckedMirror {
    * What is known of the records after MirrorMaker's position in a partition.
    *
    * @param next no committed record lies between the position and this offset
-   * @param waitingSince when a record was found at `next`, or null
+   * @param hasRecord whether a committed record was found at `next`
+   * @param since when something was first found to wait at `next`, or null
    */
-  record Backlog(long position, long next, Instant waitingSince) {}
+  record Backlog(long position, long next, boolean hasRecord, Instant since) {}
 
   static class Comparison {
     final String name, resultGroup;
+    final short replicationFactor;
     final Side source, target;
     final List<String> topicPatterns, groupPatterns;
     final DefaultTopicFilter topicFilter = new DefaultTopicFilter();
@@ -178,13 +196,18 @@ public class CheckedMirror {
     /** Has the offset after the last copied record. */
     final Map<TopicPartition, Long> positions = new HashMap<>();
     final Map<TopicPartition, Backlog> backlogs = new HashMap<>();
+    /** The topics of which the source has deleted records too early, since this process began. */
+    final Set<String> overtaken = new TreeSet<>();
     /** Is blamed for an exception. */
     Side asked;
+    /** Whether MirrorMaker has ever started. */
+    boolean hasOwnTopics;
     Result lastCounted = new Result();
 
     Comparison(Properties properties, String resultGroup) {
       this.resultGroup = resultGroup;
       name = properties.getProperty("clusters").split(",")[0];
+      replicationFactor = Short.parseShort(properties.getProperty("replication.factor"));
       source = new Side("source", name, properties);
       target = new Side("target", "target", properties);
       String topics = properties.getProperty(name + "->target.topics");
@@ -208,17 +231,20 @@ public class CheckedMirror {
         Throwable cause = error;
         while (cause.getCause() != null) cause = cause.getCause();
         result.problem = asked.title + " cannot be read: " + Objects.toString(cause.getMessage(), cause.toString());
+        if (lastCounted.remaining >= 0)
+          result.problem += " (" + lastCounted.describeRemaining() + " to copy at the last count)";
       }
-      storeResult(result);
       return result;
     }
 
     void compareInto(Result result) throws Exception {
       Set<String> targetNames = ask(target).admin().listTopics().names().get();
-      if (targetNames.contains(nameOwnTopic("offsets"))) readPositions();
+      hasOwnTopics = targetNames.containsAll(List.of(nameOwnTopic("offsets"), nameOwnTopic("configs")));
+      if (hasOwnTopics) readPositions();
       var policy = new IdentityReplicationPolicy();
       List<String> names = ask(source).admin().listTopics().names().get().stream()
           .filter(topic -> topicFilter.shouldReplicateTopic(topic) && !policy.isInternalTopic(topic)).toList();
+      result.hasListedTopics = true;
       for (String pattern : topicPatterns)
         if (names.stream().noneMatch(topic -> topic.matches(pattern)))
           result.warnings.add("'" + pattern.replace(".*", "*").replace("[.]", ".")
@@ -233,9 +259,48 @@ public class CheckedMirror {
       Set<String> uncopied = used.stream().map(TopicPartition::topic).collect(Collectors.toSet());
       positions.keySet().forEach(each -> uncopied.remove(each.topic()));
       List<String> sized = Files.readAllLines(Path.of("/etc/mirror/topics-with-partitions"));
-      ask(target).describe(names.stream().filter(targetNames::contains).toList()).forEach((topic, copy) ->
-          compareTopic(topic, topics.get(topic), copy, sized.contains(topic), uncopied.contains(topic), result));
-      compareGroups(used, result);
+      var copies = ask(target).describe(names.stream().filter(targetNames::contains).toList());
+      topics.forEach((topic, original) -> {
+        if (copies.containsKey(topic))
+          compareTopic(topic, original, copies.get(topic), sized.contains(topic), uncopied.contains(topic), result);
+        else result.missingTopics.put(topic, original);
+      });
+      findDeletedCopies(copies, result);
+      try {
+        compareGroups(used, result);
+      } catch (ExecutionException error) {
+        result.warnings.add("the consumer groups of " + asked.title + " cannot be read: " + error.getCause().getMessage());
+      }
+    }
+
+    /** MirrorMaker would leave out the configs that a topic gets from its brokers. */
+    void createTopics(Map<String, Topic> missing) throws InterruptedException {
+      var filter = new DefaultConfigPropertyFilter();
+      filter.configure(Map.of());
+      List<NewTopic> topics = new ArrayList<>();
+      missing.forEach((topic, original) -> {
+        Map<String, String> configs = new HashMap<>();
+        for (var entry : original.config.entries()) {
+          boolean isCompared = LIMITS.contains(entry.name()) || entry.name().equals("cleanup.policy");
+          if (isCompared || original.sets(entry.name()) && filter.shouldReplicateConfigProperty(entry.name()))
+            configs.put(entry.name(), entry.value());
+        }
+        topics.add(new NewTopic(topic, original.partitions, replicationFactor).configs(configs));
+      });
+      try {
+        target.admin().createTopics(topics).all().get();
+      } catch (ExecutionException error) {
+        System.out.println("a topic is left for MirrorMaker to create: " + error.getCause().getMessage());
+      }
+    }
+
+    /** MirrorMaker keeps its position if a topic of the target is deleted. */
+    void findDeletedCopies(Map<String, Topic> copies, Result result) throws ExecutionException, InterruptedException {
+      var copied = positions.keySet().stream()
+          .filter(each -> copies.containsKey(each.topic()) && each.partition() < copies.get(each.topic()).partitions).toList();
+      var ends = target.listOffsets(copied, OffsetSpec.latest());
+      copied.stream().filter(each -> ends.get(each) == 0).map(TopicPartition::topic).distinct().sorted().forEach(topic ->
+          result.warnings.add("topic " + topic + " has lost its copied records in the target. " + COPY_AGAIN));
     }
 
     String nameOwnTopic(String kind) {
@@ -263,24 +328,28 @@ public class CheckedMirror {
     void countRemaining(Map<TopicPartition, Long> firsts, Map<TopicPartition, Long> ends, Result result) {
       backlogs.keySet().retainAll(ends.keySet());
       List<TopicPartition> still = new ArrayList<>();
+      Set<String> shortened = new TreeSet<>();
       ends.forEach((partition, end) -> {
         long position = Math.max(firsts.get(partition), positions.getOrDefault(partition, 0L));
         Backlog known = backlogs.get(partition);
-        if (known == null || known.position != position) backlogs.put(partition, new Backlog(position, position, null));
-        else if (known.waitingSince == null && known.next < end) still.add(partition);
-        if (position > end)
-          result.problem = "partition " + partition + " of the source ends before the records that were copied. "
-              + "If its topic was created again, give the mirror another name";
+        if (known != null && firsts.get(partition) > Math.max(known.next, positions.getOrDefault(partition, Long.MAX_VALUE)))
+          overtaken.add(partition.topic());
+        if (known == null || known.position != position) backlogs.put(partition, new Backlog(position, position, false, null));
+        else if (!known.hasRecord && known.next < end) still.add(partition);
+        if (position > end) shortened.add(partition.topic());
       });
+      for (String topic : shortened)
+        result.warnings.add("topic " + topic + " of the source ends before the records that were copied. " + COPY_AGAIN);
+      for (String topic : overtaken)
+        result.warnings.add("the source may have deleted records of topic " + topic + " before they were copied");
       findNextRecords(still, ends);
       result.remaining = ends.keySet().stream().mapToLong(each -> Math.max(0, ends.get(each) - backlogs.get(each).next)).sum();
-      Instant limit = Instant.now().minus(STALL);
-      boolean hasStarted = Files.exists(FOLDER.resolve("copying"));
-      backlogs.replaceAll((partition, known) -> hasStarted ? known : new Backlog(known.position, known.next, null));
+      if (!Files.exists(FOLDER.resolve("copying"))) backlogs.clear();
       backlogs.forEach((partition, known) -> {
-        if (known.waitingSince != null && known.waitingSince.isBefore(limit))
-          result.problem = "has copied nothing of topic " + partition.topic() + " for over " + STALL.toMinutes()
-              + " minutes, with " + result.describeRemaining() + " to copy";
+        Duration limit = known.hasRecord ? STALL : HANGING_TRANSACTION;
+        if (known.since != null && known.since.plus(limit).isBefore(Instant.now()))
+          result.problem = "has copied nothing of partition " + partition + " for over " + limit.toMinutes() + " minutes"
+              + (known.hasRecord ? "" : ", because a transaction is open") + ", with " + result.describeRemaining() + " to copy";
       });
     }
 
@@ -296,8 +365,11 @@ public class CheckedMirror {
           for (var each : List.copyOf(partitions)) {
             var found = records.records(each);
             long next = found.isEmpty() ? consumer.position(each) : found.get(0).offset();
-            backlogs.put(each, new Backlog(backlogs.get(each).position, next, found.isEmpty() ? null : Instant.now()));
-            if (found.isEmpty() && next < ends.get(each)) continue;
+            Backlog known = backlogs.get(each);
+            boolean isBlocked = found.isEmpty() && next < ends.get(each);
+            Instant since = isBlocked && next == known.next && known.since != null ? known.since : Instant.now();
+            backlogs.put(each, new Backlog(known.position, next, !found.isEmpty(), next < ends.get(each) ? since : null));
+            if (isBlocked) continue;
             partitions.remove(each);
             consumer.pause(List.of(each));
           }
@@ -312,7 +384,7 @@ public class CheckedMirror {
       List<String> configs = new ArrayList<>();
       if (!original.listPolicies().equals(copy.listPolicies())) configs.add("cleanup.policy");
       boolean deletes = original.listPolicies().contains("delete");
-      for (String limit : List.of("retention.ms", "retention.bytes", "max.message.bytes"))
+      for (String limit : LIMITS)
         if (copy.getLimit(limit) < original.getLimit(limit) && (deletes || !limit.startsWith("retention")))
           configs.add(limit);
       List<String> differences = new ArrayList<>();
@@ -333,7 +405,9 @@ public class CheckedMirror {
           + (hasMore && isUncopied ? "delete it in the target and declare: " : hasMore ? "it needs: " : "declare: ")
           + "addTopic('" + topic + "', { partitions: " + original.partitions + (wanted.isEmpty() ? "" : config) + " })";
       result.warnings.add(line);
-      if (isUncopied && (hasMore && !isSized || !configs.stream().allMatch(copy::sets))) result.obstacles.add(line);
+      // MirrorMaker adds missing partitions, after which a deploy would reject a lower number in the code.
+      boolean hasWrongSize = isSized ? copy.partitions < original.partitions : hasMore;
+      if (isUncopied && (hasWrongSize || !configs.stream().allMatch(copy::sets))) result.obstacles.add(line);
     }
 
     void compareGroups(Set<TopicPartition> used, Result result) throws ExecutionException, InterruptedException {
@@ -357,16 +431,16 @@ public class CheckedMirror {
 
     /** The deploy that removes the mirror reads this; see `kafka_mirrors.py`. A failure leaves an older result. */
     void storeResult(Result result) {
-      String text = result.problem == null && result.remaining == 0 ? ""
-          : "had " + lastCounted.describeRemaining() + " to copy at its last count"
-              + (result.problem == null ? "" : ", and was failing: " + result.problem);
+      if (!hasOwnTopics) return;
+      String text = result.problem != null ? "was failing: " + result.problem
+          : result.remaining == 0 ? "" : "had " + result.describeRemaining() + " to copy";
       String metadata = Instant.now().getEpochSecond() + " " + text.substring(0, Math.min(text.length(), 500));
       var log = new TopicPartition(nameOwnTopic("configs"), 0);
       try {
         // At the end of a topic, the group has no lag to alert on.
-        target.admin().listOffsets(Map.of(log, OffsetSpec.latest())).partitionResult(log).thenApply(end ->
-            target.admin().alterConsumerGroupOffsets(resultGroup, Map.of(log, new OffsetAndMetadata(end.offset(), metadata))));
-      } catch (RuntimeException error) {
+        long end = target.listOffsets(List.of(log), OffsetSpec.latest()).get(log);
+        target.admin().alterConsumerGroupOffsets(resultGroup, Map.of(log, new OffsetAndMetadata(end, metadata))).all().get();
+      } catch (Exception error) {
         System.out.println("the result of the comparison cannot be stored: " + error);
       }
     }

@@ -5,7 +5,7 @@
 #   describe | warnings | metrics   print parts of the last result
 set -euo pipefail
 cd "$OWN_FOLDER"
-readonly REQUEST=/run/brokers/mirror-request CHECK_SECONDS=45 OUTDATED_SECONDS=180
+readonly REQUEST=/run/brokers/mirror-request CHECK_SECONDS=60 OUTDATED_SECONDS=180
 
 fail() {
   echo "$1" >&2
@@ -45,7 +45,10 @@ run() {
 
 await_check() {
   touch $REQUEST
-  until [[ checked -nt $REQUEST ]] || ((SECONDS > CHECK_SECONDS)); do sleep 0.2; done
+  until [[ checked -nt $REQUEST ]]; do
+    ((SECONDS < CHECK_SECONDS)) || fail "the comparison of the source with the target takes over $CHECK_SECONDS s"
+    sleep 0.2
+  done
 }
 
 ready() {

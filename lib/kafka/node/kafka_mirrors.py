@@ -2,6 +2,7 @@
 
 import time
 
+import kafka_cluster as cluster
 import kafka_offsets
 from drift_lines import replace_control_characters
 from kafka_protocol import Connection
@@ -14,7 +15,9 @@ OUTDATED_SECONDS = 600
 def describe_result(metadata: str, now: float) -> str:
     """Returns an empty string if the mirror had copied everything."""
     stored_at, _, text = metadata.partition(" ")
-    age = now - int(stored_at) if stored_at.isdigit() else 0
+    if not stored_at.isdigit():
+        return "had never been checked, so it may not have copied everything"
+    age = now - int(stored_at)
     if age > OUTDATED_SECONDS:
         return f"had not been checked for {age // 60:.0f} minutes" + (f", when it {text}" if text else "")
     return text
@@ -28,7 +31,7 @@ def read_result(broker: Connection, user: str) -> str:
 
 def warn_of_removal(broker: Connection, user: str) -> None:
     """Takes any user that is being removed. A mirror's result is in the consumer group of its user's name."""
-    if "-mirror-" not in user:
+    if not user.startswith(cluster.BROKERS[0].host.rpartition("-")[0] + "-mirror-"):
         return
     try:
         text = describe_result(until(15, lambda: read_result(broker, user)), time.time())

@@ -35,6 +35,11 @@ def unrestrict(held: Told, group: str) -> Told:
     return {**held, "perm": held["perm"] | WRITE} if group != FIRST_GROUP and is_fifo(held) else held
 
 
+def copy_between(held: Told, source: str, target: str) -> Told:
+    """Returns the settings of a topic for a new broker of the group `target`, from one of `source`."""
+    return held if source == target else restrict(unrestrict(held, source), target, {})
+
+
 def warn_of_spread(names: Iterable[str], tables: Mapping[str, Told]) -> Iterator[str]:
     """Takes the topics of each broker by its address."""
     others = [table for address, table in tables.items() if remoting.group_of(address) != FIRST_GROUP]

@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import time
 
+import rocketmq_fifo as fifo
 import rocketmq_remoting as remoting
 import rocketmq_store as store
 from rocketmq_peers import Peers, hosts
@@ -23,7 +24,8 @@ WAIT_SECONDS = 60
 def files_of(address: str) -> dict[str, Told]:
   """Returns the files to take from a broker, without its own topics."""
   table = command(address, TOPICS, {})['topicConfigTable']
-  topics = {name: its for name, its in table.items()
+  group = remoting.group_of(address)
+  topics = {name: fifo.copy_between(its, group, store.GROUP) for name, its in table.items()
     if name not in remoting.CLUSTER['groups'] and not name.startswith('rmq_sys_')}
   # Offsets hold for one group only. Without them, consumers would begin anew, or skip what is waiting.
   offsets = {'consumerOffset': CONSUMED, 'delayOffset': remoting.DELAYED} if address in store.MEMBERS else {}

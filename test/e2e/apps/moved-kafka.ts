@@ -1,6 +1,7 @@
 import { App, TerraformStack } from 'cdktf';
-import { DockerPlatform, KafkaTopicOptions } from '../../../lib';
-import { ContractSettings, QuickMonitoring, tlsOf } from './contract';
+import { readFileSync } from 'node:fs';
+import { DockerPlatform, KafkaTopicOptions, Secret } from '../../../lib';
+import { QuickMonitoring } from './contract';
 import { FrugalKafka } from './frugal-java';
 import { addOutputs, Place } from './stack';
 
@@ -8,7 +9,9 @@ import { addOutputs, Place } from './stack';
 export const FORWARDED_NAME = 'kafka.example.test';
 
 /** Settings of the app `moved-kafka`: a source of one host, and a target of three. */
-export interface MovedSettings extends Place, Pick<ContractSettings, 'tls'> {
+export interface MovedSettings extends Place {
+  /** The target's CA, and the files of its certificate and key. */
+  readonly tls: { readonly authority: string; readonly certificate: string; readonly key: string };
   /** The topics that the target declares. */
   readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
   /** The topics of the mirror. @default there is no mirror */
@@ -23,8 +26,18 @@ export function declare(app: App, { prefix, subnet, tls, topics, mirrored }: Mov
     'transaction.state.log.num.partitions': 2,
     'log.retention.check.interval.ms': 10_000,
   };
-  const near = new FrugalKafka(stack, 'near', { platform, name: `${prefix}-near`, hosts: 1, settings });
-  const far = new FrugalKafka(stack, 'far', { platform, name: `${prefix}-far`, settings, ...tlsOf(tls) });
+  const near = new FrugalKafka(stack, 'near', {
+    platform,
+    name: `${prefix}-near`,
+    hosts: 1,
+    settings: { ...settings, 'log.retention.hours': 720 },
+  });
+  const far = new FrugalKafka(stack, 'far', {
+    platform,
+    name: `${prefix}-far`,
+    settings,
+    tls: { ...tls, certificate: readFileSync(tls.certificate, 'utf8'), key: Secret.fromFile(tls.key) },
+  });
   far.sendClientsTo(FORWARDED_NAME);
   for (const [name, options] of Object.entries(topics)) far.addTopic(name, options);
   const mirror = mirrored && far.addMirror('near', { from: near, topics: mirrored });
