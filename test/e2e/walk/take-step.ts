@@ -98,11 +98,13 @@ async function disturb(cluster: WalkedCluster, step: Step, command: RunningComma
     // The chosen host may be down for its restart, or not created yet.
     const first = Math.floor(draws.killed * cluster.hosts.length);
     for (const host of [...cluster.hosts.slice(first), ...cluster.hosts.slice(0, first)]) {
+      const wasRunning = command.isRunning;
       const killed = await cluster.kill(host);
       if (killed.length === 0) continue;
       const { isRunning } = command;
       await cluster.revive(killed, draws.downtime * MAX_DOWNTIME_SECONDS);
-      return isRunning;
+      // A command can fail because of the kill before the engine has confirmed it.
+      return isRunning || (wasRunning && (await command.ended) !== 0);
     }
     return false;
   }
