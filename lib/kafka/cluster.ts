@@ -219,7 +219,9 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     assertMirror(this, name, options);
     const endOf = (cluster: KafkaCluster): MirrorEnd => ({
       cluster,
-      describeTls: () => chooseMirrorTls(cluster.#servers, cluster.#isForwarded),
+      get tls() {
+        return chooseMirrorTls(cluster.#servers, cluster.#isForwarded);
+      },
     });
     const { platform, logFormat } = this.#props;
     const source = options.from instanceof KafkaCluster ? endOf(options.from) : options.from;

@@ -109,7 +109,7 @@ afterAll(async () => {
 
 describe('a move with a mirror', () => {
   it('copies nothing into topics that would lose records, and prints their declarations', async () => {
-    const error = await deployment.errorOf({ mirrored: [...MIRRORED, 'misspelt'] });
+    const error = await deployment.errorOf({ mirrored: [...MIRRORED, 'misspelt'], readyTimeoutSeconds: 40 });
     expect(error).toContain("addTopic('prices', { partitions: 2, config: { 'cleanup.policy': 'compact' } })");
     expect(error).toContain(
       "addTopic('docs', { partitions: 1, config: { 'max.message.bytes': '5000000', 'retention.ms': '2592000000' } })",
@@ -120,12 +120,12 @@ describe('a move with a mirror', () => {
   it("fails with MirrorMaker's own error if that does not start", async () => {
     const uncompacted = { 'mm2-status.near.internal': { partitions: 1, removalPolicy: 'delete' } } as const;
     const error = await deployment.errorOf({ topics: { ...ORDERS, ...PASTED, ...uncompacted } });
-    expect(error).toMatch(/mm2-status\.near\.internal.* cleanup\.policy=compact/);
+    expect(error).toMatch(/mm2-status\.near\.internal.*'cleanup\.policy=compact'/);
     expect(error).not.toContain('readyTimeoutSeconds');
   });
 
   it('names a topic that matches nothing, and a group without offsets', async () => {
-    await deployment.outputOf({ topics: { ...ORDERS, ...PASTED } });
+    await deployment.outputOf({ topics: { ...ORDERS, ...PASTED }, readyTimeoutSeconds: undefined });
     const status = await awaitStatus(/ 0 records to copy/, 0);
     expect(status).toContain("'misspelt' matches no topic");
     expect(status).toContain('group connect-sink has no offset in the target for orders-0');

@@ -43,8 +43,8 @@ const PASSWORD_FORM: SecretForm = {
 /** Holds what a mirror knows of a cluster of this library. */
 export interface MirrorEnd {
   readonly cluster: KafkaCluster;
-  /** Is called at synth, when it is known which names the brokers' certificate needs. */
-  readonly describeTls: () => FlowEnd['tls'];
+  /** Is read at synth, when it is known which names the brokers' certificate needs. */
+  readonly tls: FlowEnd['tls'];
 }
 
 /** Settings that a `KafkaMirror` gets from `addMirror`. */
@@ -55,10 +55,10 @@ export interface KafkaMirrorProps extends Pick<HostGroupProps, 'platform'> {
   readonly target: MirrorEnd;
   /** The replication factor of the topics that MirrorMaker creates. */
   readonly replicas: number;
-  /** Lists the target's topics whose number of partitions the code sets. Is called at synth. */
-  readonly listTopicsWithPartitions: () => readonly string[];
-  /** Whether the target was watched before it got this mirror, which is then not included. */
-  readonly isAfterWatch: boolean;
+  /** Lists the target's topics whose `partitions` the code sets. Is called at synth. @default none */
+  readonly listTopicsWithPartitions?: () => readonly string[];
+  /** Whether the target was watched before it got this mirror, which is then left out. @default false */
+  readonly isAfterWatch?: boolean;
   readonly logFormat: LogFormat | undefined;
 }
 
@@ -116,7 +116,7 @@ export class KafkaMirror extends HostGroup {
         connections.allowFrom(Peer.ipv4(address), Port.tcp(clientPort), user);
     this.node.addValidation({
       validate: () => {
-        if (props.isAfterWatch && !this.hasWatcher)
+        if (props.isAfterWatch === true && !this.hasWatcher)
           Annotations.of(this).addWarning(
             'this mirror is not monitored: add it before its cluster is watched',
           );
@@ -126,7 +126,7 @@ export class KafkaMirror extends HostGroup {
   }
 
   protected override specInputs(): unknown {
-    return [this.#flow(), this.#props.listTopicsWithPartitions()];
+    return [this.#flow(), this.#props.listTopicsWithPartitions?.()];
   }
 
   protected override productMetrics(): ProductMetrics {
@@ -147,9 +147,9 @@ export class KafkaMirror extends HostGroup {
   #service(): ServiceSpec {
     const [flow, { options, logFormat }] = [this.#flow(), this.#props];
     const { memoryMiB = 1024 } = options;
-    const sized = this.#props
-      .listTopicsWithPartitions()
-      .filter((topic) => flow.topics.some((pattern) => matches(pattern, topic)));
+    const sized = (this.#props.listTopicsWithPartitions?.() ?? []).filter((topic) =>
+      flow.topics.some((pattern) => matches(pattern, topic)),
+    );
     const ends: readonly MirrorSide[] = ['source', 'target'];
     const service = sidecarService({
       name: SOFTWARE.kind,
@@ -197,12 +197,13 @@ export class KafkaMirror extends HostGroup {
 }
 
 /** Declares the mirror's user. Its servers are read at synth, since a front end may come later. */
-function logIn({ cluster, describeTls }: MirrorEnd, name: string): () => FlowEnd {
+function logIn(end: MirrorEnd, name: string): () => FlowEnd {
+  const { cluster } = end;
   const { password } = cluster.addUser(name);
   return () => ({
     servers: cluster.bootstrapServers,
     login: { name, password },
-    ...omitUndefined({ tls: describeTls() }),
+    ...omitUndefined({ tls: end.tls }),
   });
 }
 

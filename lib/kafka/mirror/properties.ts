@@ -12,6 +12,7 @@ export type MirrorSide = 'source' | 'target';
 
 /** Says how the mirror connects to one cluster. */
 export interface FlowEnd extends KafkaSource {
+  /** With `ignoresNames`, the mirror verifies only who has signed the certificate. @default no TLS */
   readonly tls?: KafkaSourceTls & { readonly ignoresNames?: true };
 }
 

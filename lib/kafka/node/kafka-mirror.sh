@@ -12,28 +12,38 @@ fail() {
   exit 1
 }
 
+# Saves the root cause in the log line $2 to the file $1. A line of JSON has its whole stack trace.
+save_error() {
+  local error=${2##*'"exception":"'}
+  error=${error##*Caused by: } && error=${error%%\\n*}
+  ((${#error} <= 400)) || error="${error:0:400}..."
+  echo "$error" >"$1"
+}
+
 # Forwards the log. A failed task never recovers, and neither does the herder, so the process has to restart.
 follow() {
-  local line error
+  local line file=error
   while IFS= read -r line; do
     printf '%s\n' "$line"
     case $line in
-      *'Started MirrorSourceConnector'*) touch copying ;;
+      *'Started MirrorSourceConnector'*) touch copying && rm -f failure ;;
       *'Task is being killed and will not recover'* | *'Uncaught exception in herder'*)
         rm -f copying
+        file=failure
+        save_error $file "$line"
         kill $$
         ;;
-      *' ERROR '* | *'"level":"ERROR"'* | 'Caused by: '*)
-        error=${line##*Caused by: } && error=${error%%\\n*}
-        echo "${error:0:400}" >error
-        ;;
+      *' ERROR '* | *'"level":"ERROR"'*) file=error && save_error $file "$line" ;;
+      'Caused by: '* | org.apache.*Exception:* | java.*Exception:*) save_error $file "$line" ;;
+      '['*) file=error ;;
     esac
   done
 }
 
 run() {
   local main=/opt/brokers/bin/kafka-checked-mirror.java arguments=(/etc/mirror/mirror.properties "$1")
-  rm -f ./*
+  # The failure of the previous process explains why this one may not start either.
+  find . -type f ! -name failure -delete
   if [[ $(java --list-modules) != *jdk.compiler* ]]; then
     main=org.apache.kafka.connect.mirror.MirrorMaker arguments=("${arguments[0]}")
     echo "the source is not compared with the target, because the image's Java has no module jdk.compiler" >warnings
@@ -52,6 +62,7 @@ await_check() {
 }
 
 ready() {
+  [[ ! -e failure ]] || fail $'cause: crashing\n'"MirrorMaker has failed: $(<failure)"
   [[ -e copying ]] || fail "MirrorMaker has not started copying yet$([[ ! -s error ]] || echo ". Its last error: $(<error)")"
   [[ ! -e unchecked ]] || return 0
   [[ " $* " != *' --explain '* ]] || await_check

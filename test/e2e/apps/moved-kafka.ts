@@ -16,9 +16,12 @@ export interface MovedSettings extends Place {
   readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
   /** The topics of the mirror. @default there is no mirror */
   readonly mirrored?: readonly string[] | undefined;
+  /** That of the mirror. @default 300 */
+  readonly readyTimeoutSeconds?: number | undefined;
 }
 
-export function declare(app: App, { prefix, subnet, tls, topics, mirrored }: MovedSettings): void {
+export function declare(app: App, given: MovedSettings): void {
+  const { prefix, subnet, tls, topics, mirrored, readyTimeoutSeconds = 300 } = given;
   const stack = new TerraformStack(app, 'local');
   const platform = new DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
   const settings = {
@@ -26,13 +29,13 @@ export function declare(app: App, { prefix, subnet, tls, topics, mirrored }: Mov
     'transaction.state.log.num.partitions': 2,
     'log.retention.check.interval.ms': 10_000,
   };
-  const near = new FrugalKafka(stack, 'near', {
+  const near = new FrugalKafka(stack, 'source', {
     platform,
     name: `${prefix}-near`,
     hosts: 1,
     settings: { ...settings, 'log.retention.hours': 720 },
   });
-  const far = new FrugalKafka(stack, 'far', {
+  const far = new FrugalKafka(stack, 'target', {
     platform,
     name: `${prefix}-far`,
     settings,
@@ -40,8 +43,8 @@ export function declare(app: App, { prefix, subnet, tls, topics, mirrored }: Mov
   });
   far.sendClientsTo(FORWARDED_NAME);
   for (const [name, options] of Object.entries(topics)) far.addTopic(name, options);
-  const mirror = mirrored && far.addMirror('near', { from: near, topics: mirrored });
   const monitoring = new QuickMonitoring(stack, 'monitoring', { platform, name: `${prefix}-monitoring` });
+  const mirror = mirrored && far.addMirror('near', { from: near, topics: mirrored, readyTimeoutSeconds });
   // The brokers' metrics would only cost CPU time.
   if (mirror) monitoring.watch(mirror);
   const logins = Object.entries({ near, far }).map(([id, cluster]) => [

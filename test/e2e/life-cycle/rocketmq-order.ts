@@ -61,7 +61,9 @@ export function declareOrderSteps(life: LifeCycle): void {
         seed: 1,
         say: console.log,
       });
-      const waits = findings.faults.map(({ fault, waits: its }) => `${fault}: ${its.get('publishers')} ms`);
+      const waits = findings.faults.map(
+        ({ fault, waits: its }) => `${fault}: ${its.get('publishers')?.toFixed()} ms`,
+      );
       console.log(`${findings.confirmed} confirmed. Longest waits of a publisher: ${waits.join(', ')}`);
       expect(findings, findings.examples.join('\n')).toMatchObject({ lost: 0, reordered: 0 });
       expect(findings.faults.filter(({ healedAt }) => healedAt === undefined)).toEqual([]);
