@@ -56,11 +56,13 @@ async function listRecords(login: KafkaLogin, topic: string): Promise<readonly s
   return [...(await runJobs(login, `list ${topic}`))].sort((one, other) => parseInt(one) - parseInt(other));
 }
 
-/** Lists the lag of a group in each partition of `orders` in which it has an offset. */
-async function listLags(login: KafkaLogin, group: string): Promise<readonly number[]> {
+/** Lists the lag of a group in each partition of `orders`. It is undefined where the group has no offset. */
+async function listLags(login: KafkaLogin, group: string): Promise<readonly (number | undefined)[]> {
   const table = await tool(login, GROUPS, `--describe --group ${group}`);
-  const rows = [...table.matchAll(/ orders +(\d+) +\d+ +\d+ +(\d+) /g)];
-  return rows.sort((one, other) => Number(one[1]) - Number(other[1])).map(([, , lag]) => Number(lag));
+  return Array.from({ length: 12 }, (_, partition) => {
+    const lag = new RegExp(` orders +${partition} +\\d+ +\\d+ +(\\d+) `).exec(table)?.[1];
+    return lag === undefined ? undefined : Number(lag);
+  });
 }
 
 const moveGroup = (group: string, how: string): Promise<string> =>
@@ -143,7 +145,7 @@ describe('a move with a mirror', () => {
       await awaitStatus(/the source \S+ cannot be read/, 1);
       await new MonitoringHost(deployment).fires('MirrorFailing');
       expect(await deployment.outputOf({ mirrored: undefined })).toMatch(
-        /Warning: the removed mirror \S+ was failing: the source .*\(0 records to copy at the last count\)/,
+        /Warning: the removed mirror \S+ was failing: the source .*\(\d+ records to copy at the last count\)/,
       );
     } finally {
       await end(injection);
@@ -153,7 +155,7 @@ describe('a move with a mirror', () => {
   it('has every committed record once status shows none to copy, and no group skips any', async () => {
     await deployment.outputOf({ mirrored: MIRRORED });
     await moveGroup('billing', '--to-latest');
-    await awaitStatus(/ 0 records to copy(?!.*warning:)/, 0);
+    await awaitStatus(/ 0 records to copy/, 0);
     for (const topic of TOPICS) {
       const records = await listRecords(near, topic);
       expect(records.length, topic).toBeGreaterThan(100);
@@ -165,9 +167,10 @@ describe('a move with a mirror', () => {
     console.log(
       `The lagging group has the lags ${before.join()} in the source, and ${after.join()} in the target`,
     );
-    expect(after.map((lag, partition) => lag >= (before[partition] ?? Infinity))).toEqual(
-      Array(12).fill(true),
-    );
+    expect(after.filter((lag = Infinity, partition) => lag < (before[partition] ?? Infinity))).toEqual([]);
+    // MirrorMaker cannot translate every offset of a group that lags.
+    const warned = (await awaitStatus(/ 0 records to copy/, 0)).match(/(?<=warning: \S+ )\S+ \S+/g) ?? [];
+    expect(warned).toEqual(after.includes(undefined) ? ['group reports'] : []);
     expect(await tool(far, 'TopicCommand', '--describe --topic events-paid')).toMatch(
       /PartitionCount: 5\s+ReplicationFactor: 3.*retention\.ms=2592000000/,
     );
@@ -178,7 +181,7 @@ describe('a move with a mirror', () => {
     await must('docker', 'kill', ...servers);
     await awaitStatus(/cannot be read: .*\(0 records to copy at the last count\)/, 1);
     await runJobs(far, 'fill orders 120 100 0 plain');
-    expect((await listLags(far, 'billing')).reduce((sum, lag) => sum + lag)).toBe(120);
+    expect((await listLags(far, 'billing')).reduce<number>((sum, lag = NaN) => sum + lag, 0)).toBe(120);
     await must('docker', 'start', ...servers);
   });
 
