@@ -3,7 +3,7 @@ import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { clusterOf, warningsOf } from './cluster-fixture';
 
 function synthesise(cluster: RocketMqCluster): readonly unknown[] {
-  Testing.synth(TerraformStack.of(cluster));
+  Testing.synth(TerraformStack.of(cluster), true);
   return warningsOf(cluster);
 }
 
