@@ -40,7 +40,12 @@ export function declare(app: App, { prefix, subnet, old, hasLogin, hasSecond }: 
   if (old !== undefined) {
     const login = { name: 'nobody', password: Secret.generate(stack, 'unknown') };
     const from: KafkaSource = { servers: [old], ...(hasLogin === true && { login }) };
-    kafka.addMirror('old', { from, topics: ['orders'], tasks: 1 });
+    kafka.addMirror('old', {
+      from,
+      topics: ['orders'],
+      tasks: 1,
+      ...(hasLogin === true && { readyTimeoutSeconds: 45 }),
+    });
   }
   if (hasSecond === true)
     clusterOf('far', 102).addMirror('near', { from: kafka, topics: ['orders'], tasks: 1 });
