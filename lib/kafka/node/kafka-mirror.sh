@@ -72,7 +72,8 @@ ready() {
 }
 
 case ${1:-} in
-  run | ready) "$@" ;;
+  run) run "$2" ;;
+  ready) ready "${@:2}" ;;
   describe) echo "MirrorMaker, $(cat summary 2>/dev/null || echo 'not checked')" ;;
   warnings) [[ ! -e warnings ]] || head -n 20 warnings ;;
   metrics)
