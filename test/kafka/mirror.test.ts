@@ -1,5 +1,10 @@
 import { TerraformStack, Testing } from 'cdktf';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { DockerPlatform, KafkaCluster, KafkaClusterProps, Monitoring } from '../../lib';
+import { GroupSpec } from '../../lib/core/model/hosts/host';
 import { renderMirrorProperties } from '../../lib/kafka/mirror/properties';
 import { agentService, agentServices } from '../docker/agent-view';
 import { resourcesOf, stack } from '../docker/fixture';
@@ -121,4 +126,21 @@ describe('the monitoring of a cluster', () => {
     expect(files.join().match(/"alert": "MirrorFailing",\s+"expr"/g) ?? []).toHaveLength(alerts);
     expect(JSON.stringify(mirror.node.metadata).includes('not monitored')).toBe(alerts === 0);
   });
+});
+
+// The script of release 0.6 starts MirrorMaker for any argument but `ready`.
+it('status asks a mirror without the script on its host, and says that it is not checked', () => {
+  const scope = stack();
+  const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
+  const place = vi.spyOn(platform, 'place');
+  new KafkaCluster(scope, 'kafka', { platform }).addMirror('old', { from: FROM, topics: ['orders'] });
+  const { hosts, operator } = place.mock.lastCall?.[0]() as GroupSpec;
+  const folder = mkdtempSync(join(tmpdir(), 'mirror-'));
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true });
+  });
+  const ask = ([program = '', ...args]: readonly string[] = []): string =>
+    execFileSync(program, args, { encoding: 'utf8', env: { ...process.env, OWN_FOLDER: folder } });
+  expect(ask(hosts[0]?.services[0]?.operations.describe)).toBe('MirrorMaker, not checked\n');
+  expect(ask(operator?.().warnings)).toBe('');
 });

@@ -15,6 +15,7 @@ import { omitUndefined } from '../../core/model/options/options';
 import { ProductMetrics } from '../../core/model/product/metrics';
 import { SecretForm } from '../../core/model/secrets/secret-form';
 import { javaFailures } from '../../core/node/java-failure';
+import { bashProgram } from '../../core/node/program';
 import { nodeScript, sourceOf } from '../../core/node/script';
 import { NO_CLIENTS } from '../../core/operator-spec';
 import type { KafkaCluster } from '../cluster';
@@ -140,7 +141,7 @@ export class KafkaMirror extends HostGroup {
       readyTimeoutSeconds: this.#props.options.readyTimeoutSeconds ?? KAFKA.readyTimeoutSeconds,
       // Shows the warnings at the end of a deploy too.
       joinedCommand: [SCRIPT, 'warnings'],
-      operator: () => ({ ...NO_CLIENTS, warnings: [SCRIPT, 'warnings'] }),
+      operator: () => ({ ...NO_CLIENTS, warnings: bashProgram('kafka-mirror', 'warnings') }),
     };
   }
 
@@ -188,7 +189,8 @@ export class KafkaMirror extends HostGroup {
     const rejection = { pattern: '^the mirror cannot start: (?<reason>.*)$', fatal: true };
     const operations = {
       ...service.operations,
-      describe: [SCRIPT, 'describe'],
+      // `status` may meet the script of release 0.6, which starts MirrorMaker for an unknown argument.
+      describe: bashProgram('kafka-mirror', 'describe'),
       failures: [rejection, ...javaFailures(logFormat)],
     };
     // It stores its progress when it stops.
