@@ -48,5 +48,6 @@ def warn_of_spread(names: Iterable[str], tables: Mapping[str, Told]) -> Iterator
             yield (
                 f"WARNING: FIFO topic {name} takes messages in several broker groups, so a restart or a "
                 "failover can break their order. To convert it, deploy it with permission 'read-only', wait "
-                "until its consumers have read everything, and deploy it with permission 'read-write'."
+                "a minute and then until its consumers have read everything, and deploy it with "
+                "permission 'read-write'."
             )
