@@ -39,8 +39,9 @@ function outageAlerts(series: Series, leastReplicas: number): readonly AlertRule
   const ofPrimary = (expression: string): string => `${expression} and on (host) ${primaries(series)}`;
   const common = { ...OUTAGE, measuredBy: defineMeasurement(primaries(series)) };
   // The kernel may keep the connection of a dead replica for a minute.
-  const current = `count(${series('redis_connected_slave_lag_seconds')} <= 10)`;
-  const inSync = `(${current} or 0 * count(${primaries(series)}))`;
+  const current = `${series('redis_connected_slave_lag_seconds')} <= 10`;
+  // A previous primary that is cut off may still have replicas of its own.
+  const inSync = `(max(count by (host) (${current})) or 0 * count(${primaries(series)}))`;
   return [
     {
       ...common,

@@ -10,7 +10,8 @@ const [USED, MOST, LINK] = [on(1, 'memory_used_bytes'), on(1, 'memory_max_bytes'
 const [HOST, SENTINEL] = ['up{host="kv-1"}', on(1, 'up', '', 'sentinel')];
 const clients = (kind: string): string => on(1, `${kind}_clients`);
 const LIMIT = { [clients('max')]: 100 };
-const LAG = on(1, 'connected_slave_lag_seconds', ',slave_ip="172.30.0.3"');
+const lag = (primary: number, replica: number): string =>
+  on(primary, 'connected_slave_lag_seconds', `,slave_ip="172.30.0.${replica}"`);
 const written = (host: number): string => on(host, 'aof_last_write_status');
 const ROLES = {
   [HOST]: 1,
@@ -19,6 +20,7 @@ const ROLES = {
   [info(1, 'master')]: 1,
   [info(2, 'slave')]: 1,
 };
+const REPLICATED = { ...ROLES, [lag(1, 2)]: 0, [lag(1, 3)]: 1 };
 const SCRAPED = { ...ROLES, 'up{host="kv-2",service="server"}': 1 };
 const EXPIRING = on(1, 'db_keys_expiring', ',db="db0"');
 const VOLATILE = {
@@ -27,7 +29,8 @@ const VOLATILE = {
 };
 
 export const CASES: RuleCases = {
-  declare: (stack, platform) => new ValkeyReplication(stack, 'kv', { platform }),
+  declare: (stack, platform) =>
+    new ValkeyReplication(stack, 'kv', { platform, hosts: 5, settings: { 'min-replicas-to-write': 2 } }),
   cases: {
     ServiceDown: [
       { healthy: { [HOST]: 1, [SENTINEL]: 1 }, faulty: { [SENTINEL]: 0 } },
@@ -40,8 +43,13 @@ export const CASES: RuleCases = {
     ],
     NoPrimary: { healthy: ROLES, faulty: { [info(1, 'master')]: undefined } },
     TooFewReplicas: [
-      { healthy: { ...ROLES, [LAG]: 1 }, faulty: { [LAG]: undefined } },
-      { healthy: { ...ROLES, [LAG]: 10 }, faulty: { [LAG]: 11 } },
+      { healthy: REPLICATED, faulty: { [lag(1, 3)]: undefined } },
+      { healthy: { ...REPLICATED, [lag(1, 3)]: 10 }, faulty: { [lag(1, 3)]: 11 } },
+      // The replica of a previous primary, which is cut off with it, does not help the new one.
+      {
+        healthy: { ...REPLICATED, [info(4, 'master')]: 1, [lag(4, 5)]: 0 },
+        faulty: { [lag(1, 3)]: undefined },
+      },
     ],
     MaxmemoryReached: [
       VOLATILE,
@@ -65,7 +73,14 @@ export const CASES: RuleCases = {
       // The role moved while the scraper restarted, so the series ends without a staleness marker.
       { healthy: { ...SCRAPED, [info(2, 'master')]: '1x100' }, faulty: { [info(2, 'master')]: 1 } },
     ],
-    SentinelsWithoutQuorum: { healthy: { [quorum(1)]: 0, [quorum(2)]: 1 }, faulty: { [quorum(2)]: 0 } },
+    SentinelsWithoutQuorum: [
+      { healthy: { [quorum(1)]: 0, [quorum(2)]: 1 }, faulty: { [quorum(2)]: 0 } },
+      // Two of five sentinels are cut off, and then one of the other three dies.
+      {
+        healthy: { [quorum(1)]: 0, [quorum(2)]: 0, [quorum(3)]: 1, [quorum(4)]: 1, [quorum(5)]: 1 },
+        faulty: { [quorum(3)]: 0, [quorum(4)]: 0, [quorum(5)]: undefined },
+      },
+    ],
     ReplicaWithoutLink: [
       { healthy: { ...ROLES, [LINK]: 1 }, faulty: { [LINK]: 0 } },
       { healthy: { [LINK]: 0 }, faulty: ROLES },

@@ -14,6 +14,11 @@ export const CASES: RuleCases = {
   cases: {
     EnsembleWithoutLeader: [
       { healthy: LED, faulty: { [FOLLOWERS]: undefined } },
+      // Three of five members have a leader, and two do not.
+      {
+        healthy: { ...LED, [of('up', 3)]: 1, [of('up', 4)]: 0, [of('up', 5)]: 0 },
+        faulty: { [of('up', 3)]: 0, [FOLLOWERS]: undefined },
+      },
       // The leader stepped down while the scraper restarted, so the series ends without a staleness marker.
       { healthy: LED, faulty: { [FOLLOWERS]: '2x100' } },
     ],
