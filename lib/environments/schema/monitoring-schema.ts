@@ -133,7 +133,7 @@ const THRESHOLD = section(
     consumerLag: threshold('Kafka and RocketMQ: messages that a consumer group has not read.'),
     deadLetters: threshold('RocketMQ: unread dead letters of a consumer group.'),
   },
-  { match: "write a pattern, e.g. 'orders.*'" },
+  { match: "write a pattern, e.g. 'orders*'" },
 );
 
 const ALERT = section(
