@@ -21,7 +21,11 @@ export const ROW: Row = {
       settings: { 'tcp-backlog': value },
       ...props,
     });
-    for (const [name, password] of users) product.addUser(name, { password, keys: ['orders:*'] });
+    for (const [name, password] of users)
+      product.addUser(name, {
+        password,
+        ...(name === 'default' ? { channels: ['*'] } : { keys: ['orders:*'] }),
+      });
     const hasPlain = keepsPlainEndpoint === true && props.tls !== undefined;
     const plain = hasPlain ? [product.primaryListener({ name: 'plain', targetPort: PLAIN_PORT })] : [];
     const pair = new HaproxyPair(stack, 'proxy', {

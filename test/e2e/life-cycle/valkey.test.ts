@@ -14,6 +14,7 @@ import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 import { unrelatedDriftSteps } from './unrelated-drift';
+import { damageDatabases, defaultUserStep, expectDatabases, fillDatabases } from './valkey-databases';
 import { incidentSteps } from './valkey-incidents';
 import { lockedUserStep } from './valkey-locked-users';
 import { protectionSteps } from './valkey-protection';
@@ -64,6 +65,7 @@ describeLifeCycle(
     containerReplacementStep(life);
     unrelatedDriftSteps(life);
     clientSteps();
+    defaultUserStep(life, tellPrimary);
     settingsStep();
     adviceSteps();
     const servers = { tell, tellPrimary, roles };
@@ -91,13 +93,16 @@ describeLifeCycle(
     recoveryStep(life);
     const expectSaved = async (): Promise<void> => {
       expect(await tellPrimary('MGET', 'saved', 'later')).toEqual(['yes', null]);
+      await expectDatabases(tellPrimary);
     };
     backupSteps(life, {
-      fill: () => tellPrimary('SET', 'saved', 'yes'),
-      verified: /keys without an expiry: ([1-9]\d*) restored, \1 recorded/,
+      fill: () => tellPrimary('SET', 'saved', 'yes').then(() => fillDatabases(tellPrimary)),
+      verified:
+        /keys without an expiry: ([1-9]\d*) restored, \1 recorded[^]*with an expiry: 2 restored, 2 rec/,
       isCheap: true,
       restoreAfterMistake: async (restore) => {
         await tellPrimary('RENAME', 'saved', 'later');
+        await damageDatabases(tellPrimary);
         expect(await restore.asks()).toMatch(/all their keys are replaced.*Add --yes/);
         await restore.run().then(expectSaved);
         await restore.undo();
