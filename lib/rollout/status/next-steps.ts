@@ -5,7 +5,7 @@ import { GroupStatus, NextStep, PUBLISHED_PORTS } from '../agent/health/group-st
 import { HostStatus } from '../agent/health/host-status';
 import { fillInStep } from '../agent/health/remedy-steps';
 import { PlacedCause } from '../rules/control';
-import { ACCESS_REMEDIES, COMMON_REMEDIES, EFFECTS } from './remedies';
+import { ACCESS_REMEDIES, COMMON_REMEDIES, EFFECTS, NETWORK_DURING_CHANGE } from './remedies';
 
 /** What the advice needs to know of a product. */
 export interface ProductAdvice extends Pick<ProductCommands, 'remedies'> {
@@ -26,6 +26,8 @@ export function chooseNextSteps(
 ): readonly NextStep[] {
   // The product's causes come first, and its remedies replace the common ones.
   const remedies = new Map(Object.entries({ ...product.remedies, ...COMMON_REMEDIES, ...product.remedies }));
+  if (group.hosts.some(({ differing, unfinished }) => differing.length > 0 || unfinished === 'change'))
+    remedies.set('network', NETWORK_DURING_CHANGE);
   const causes = [
     ...listHostCauses(group, product),
     ...listWriteCauses({ ...group, hosts: group.hosts.filter(({ isUnknown }) => !isUnknown) }),

@@ -55,6 +55,13 @@ export const COMMON_REMEDIES: Remedies = {
   ),
 };
 
+/** Replaces the remedy for `network` while the hosts may know other members than the code declares. */
+export const NETWORK_DURING_CHANGE = step(
+  'Some hosts of {cluster} cannot reach all members. An unfinished change of the hosts can cause that. ' +
+    'Otherwise check the network and the firewall rules between them. To finish the change',
+  'deploy',
+);
+
 const checkAgain = (fix: string): readonly RemedyStep[] => step(`${fix}. Then check again`, 'status');
 
 /** What helps if this computer cannot ask a host. */

@@ -54,6 +54,16 @@ describe('the advice of status', () => {
     ['two machines that are away', [FINE, AWAY, AWAY], ['cdktf deploy prod']],
     ['an interrupted restore', [report('restore-unfinished')], ['restore prod mq']],
     ['a cut link', [CUT, CUT, FINE], ['status prod']],
+    [
+      'members of an interrupted growth that was reverted',
+      [{ ...CUT, differing: ['members'] }, CUT],
+      ['cdktf deploy prod', 'cdktf deploy prod'],
+    ],
+    [
+      'members of an interrupted growth',
+      [{ ...CUT, unfinished: 'change' }, CUT],
+      ['cdktf deploy prod', 'cdktf deploy prod'],
+    ],
     ['a host that others wait for', [CUT, report('starting'), report('waiting')], ['logs prod mq-2']],
     ['a service that hangs', [HANGS, FINE], ['restart prod mq-1']],
     [
