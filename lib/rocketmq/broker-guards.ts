@@ -63,7 +63,7 @@ export function brokerGuards(
       ...[isElected ? 'rocketmq-elected' : 'rocketmq-fixed', 'rocketmq-watch'].map(pythonScript),
       pythonModule(isElected ? 'rocketmq_election' : 'rocketmq_refill'),
       ...['rocketmq_peers', 'rocketmq_store', 'rocketmq_truncation'].map(pythonModule),
-      ...['rocketmq_provision', 'rocketmq_fifo'].map((name) => ({
+      ...['rocketmq_provision', 'rocketmq_fifo', 'rocketmq_offsets'].map((name) => ({
         ...pythonModule(name),
         needsRollOut: true,
       })),

@@ -41,6 +41,7 @@ const DECLARATION_MODULES = [
   'rocketmq_fixes',
   'rocketmq_inner_user',
   'rocketmq_members',
+  'rocketmq_offsets',
   'rocketmq_unread',
 ];
 

@@ -164,6 +164,7 @@ class FakeRocketMq(FakeNode):
 
 REQUESTS = {
     10: "send",
+    15: "put offset",
     18: "put topics",
     21: "topics",
     25: "configure",
@@ -183,6 +184,7 @@ REQUESTS = {
     215: "delete topic",
     216: "delete route",
     225: "put groups",
+    305: "system topics",
     351: "topic",
     907: "replication",
     1002: "elect",

@@ -43,6 +43,7 @@ class Broker(FakeRocketMq):
         return {
             "topics": {"topicConfigTable": topics},
             "groups": {"subscriptionGroupTable": groups},
+            "offsets": {"offsetTable": {}},
             "topic": topics.get(fields.get("topic", "")),
         }.get(request)
 

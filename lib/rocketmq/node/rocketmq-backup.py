@@ -6,7 +6,7 @@ import functools
 import json
 import sys
 import time
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection
 from pathlib import Path
 
 import restore_report
@@ -50,14 +50,14 @@ def without_own(table: Told, others: Collection[str]) -> Told:
     }
 
 
-def running_brokers() -> Iterator[tuple[str, str]]:
-    """Yields a running broker of each group that has one, preferably the master."""
-    for group in CLUSTER["groups"]:
-        members = list(remoting.members(group).values())
-        with contextlib.suppress(OSError, Trouble):
-            members.insert(0, remoting.master_of(group))
-        if address := next(filter(remoting.listens, members), None):
-            yield group, address
+def find_running_broker(group: str) -> str:
+    """Prefers the master. Fails without one, since no other broker group has its offsets."""
+    members = list(remoting.members(group).values())
+    with contextlib.suppress(OSError, Trouble):
+        members.insert(0, remoting.master_of(group))
+    if address := next(filter(remoting.listens, members), None):
+        return address
+    raise Trouble(f"no broker of {group} answers")
 
 
 def users_on(address: str) -> Told:
@@ -71,7 +71,8 @@ def users_on(address: str) -> Told:
 def read() -> Told:
     saved: Told = {part: {} for part in PARTS} | {"time": int(time.time() * 1000)}
     try:
-        for group, address in running_brokers():
+        for group in CLUSTER["groups"]:
+            address = find_running_broker(group)
             system = {*command(address, SYSTEM_TOPICS, {})["topicList"], *CLUSTER["groups"]}
             for name, topic in without_own(topics_on(address), system).items():
                 saved["topics"].setdefault(name, fifo.unrestrict(topic, group))
@@ -80,8 +81,6 @@ def read() -> Told:
             saved["offsets"][group] = command(address, OFFSETS, {})["offsetTable"]
     except (OSError, Trouble) as error:
         raise Trouble(str(error), ANOTHER) from None
-    if not saved["offsets"]:
-        raise Trouble("no broker answers", ANOTHER)
     return saved
 
 

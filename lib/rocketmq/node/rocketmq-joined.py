@@ -25,6 +25,7 @@ import rocketmq_remoting as remoting
 import rocketmq_retention_drift as retention
 import rocketmq_users as users
 from rocketmq_fixes import fix_all
+from rocketmq_offsets import start_added_queues
 from rocketmq_retention import HOURS
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
@@ -94,19 +95,29 @@ def provide_all(brokers, declared, wanted, read, table, write, listed):
   """
   Writes to each broker in one request, since a broker saves and announces all entries after each.
   Reads again until all have everything. Slaves count too, since they copy their master only once a minute.
-  Returns the table of each broker.
+  Returns the table of each broker, before and after.
   """
+  before = None
   for attempt in range(ATTEMPTS + 1):
     tables = dict(zip(brokers, side_by_side(lambda address: remoting.command(address, read, {})[table], brokers)))
+    before = before or tables
     lacking = {address: list(changes(declared, wanted, address, tables)) for address in brokers}
     behind = [address for address in brokers if lacking[address]]
     if not behind:
-      return tables
+      return before, tables
     if attempt < ATTEMPTS:
       side_by_side(lambda address: remoting.command(address, write, {}, {listed: lacking[address]}), behind)
   first = lacking[behind[0]][0]
   name = first.get('topicName') or first['groupName']
   raise Trouble('%s does not keep %s as declared: see its log' % (behind[0], name))
+
+def provide_topics(brokers: list[str], declared: list[remoting.Told]) -> dict[str, remoting.Told]:
+  before, after = provide_all(brokers, declared, wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+  start_added_queues(before, after)
+  return after
+
+def provide_groups(brokers: list[str], declared: list[remoting.Told]) -> None:
+  provide_all(brokers, declared, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
 
 def side_by_side(work, addresses):
   with ThreadPoolExecutor(len(addresses)) as pool:
@@ -193,10 +204,9 @@ def complete():
   is_cached = provide_users(brokers, entered | entries)
   for address in brokers:
     provide_retention(address)
-  tables = provide_all(brokers, topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+  tables = provide_topics(brokers, topics())
   ledger.tell(fifo.warn_of_spread([topic['name'] for topic in DECLARED['topics']], tables))
-  groups = [PROXIES] + [{'name': name} for name in remoting.groups_of_masters()] + DECLARED['consumerGroups']
-  provide_all(brokers, groups, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
+  provide_groups(brokers, [PROXIES] + [{'name': name} for name in remoting.groups_of_masters()] + DECLARED['consumerGroups'])
   left = list(ledger.left(entered, entries))
   for entry in left:
     if entry.policy == ledger.DELETE:
@@ -242,11 +252,11 @@ def apply_degraded() -> None:
     provide_retention(address)
     for name in removed:
       users.remove(address, name)
-  for declared, wanted, read, table, write, listed in [
-      (DECLARED['topics'], wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList'),
-      (DECLARED['consumerGroups'], wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')]:
+  for declared, read, table, provide_each in [
+      (DECLARED['topics'], TOPICS, 'topicConfigTable', provide_topics),
+      (DECLARED['consumerGroups'], GROUPS, 'subscriptionGroupTable', provide_groups)]:
     existing = {name for address in brokers for name in remoting.command(address, read, {})[table]}
-    provide_all(brokers, [each for each in declared if each['name'] in existing], wanted, read, table, write, listed)
+    provide_each(brokers, [each for each in declared if each['name'] in existing])
   after = set(list_differences(brokers))
   ledger.tell(['removed user ' + name for name in removed]
     + ['fixed: ' + line for line in before if line not in after and not line.startswith('password\t')])

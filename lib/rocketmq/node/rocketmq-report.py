@@ -18,8 +18,8 @@ from rocketmq_remoting import CLUSTER, HOST, Trouble
 ALL_TOPICS, ALL_OFFSETS = 21, 43
 DEAD_LETTERS = "%DLQ%"
 GROUP = os.environ.get("BROKER_GROUP", "")
-# The servers consume for themselves in groups of such names.
-OWN_CONSUMERS = re.compile("CID_RMQ_SYS_|CID_DefaultHeartBeatSyncerTopic")
+# The servers' own groups, and broadcasting groups, in which each client has its own offsets.
+UNLISTED_GROUPS = re.compile("^CID_RMQ_SYS_|^CID_DefaultHeartBeatSyncerTopic|@broadcast$")
 
 
 def own() -> str:
@@ -75,7 +75,7 @@ def consumers() -> None:
     for key, offsets in remoting.command(own(), ALL_OFFSETS, {})["offsetTable"].items():
         topic, _, group = key.partition("@")
         readers[topic].append(offsets)
-        if not OWN_CONSUMERS.match(group):
+        if not UNLISTED_GROUPS.search(group):
             lags[group] += unread(topic, offsets)
             consumed[group] += sum(offsets.values())
     dead = dict.fromkeys(lags, 0)

@@ -150,6 +150,20 @@ def offsets_in(state: Entry) -> dict[tuple[Queue, str], int]:
     }
 
 
+def list_later_queues(
+    then: Collection[tuple[Queue, str]], cluster: Cluster, queues: Mapping[str, int]
+) -> list[tuple[Queue, str]]:
+    """Lists the queues of a group's topics that it has no saved offset for, such as those added since."""
+    subscriptions = {(queue[1], group) for queue, group in then if not queue[1].startswith("%RETRY%")}
+    return [
+        ((brokers, topic, number), group)
+        for topic, group in sorted(subscriptions)
+        for brokers in cluster.state["offsets"]
+        for number in range(queues[topic])
+        if ((brokers, topic, number), group) not in then
+    ]
+
+
 def offset_changes(
     saved: Entry, cluster: Cluster, queues: Mapping[str, int], flags: Collection[str]
 ) -> tuple[dict[tuple[Queue, str], int], list[Section]]:
@@ -175,6 +189,12 @@ def offset_changes(
         kept |= {
             f"group {group} on topic {queue[1]}: the backup has none" for queue, group in now.keys() - then
         }
+    for queue, group in [] if "undo" in flags else list_later_queues(then, cluster, queues):
+        present = now.get((queue, group))
+        target = min(present, cluster.end_at_backup(queue)) if present else 0
+        if target != present:
+            targets[queue, group] = target
+            moves.append(Move(group, queue[1], target, present, target))
     return targets, [*offset_sections(moves), Section("offsets", "leave", sorted(kept))]
 
 

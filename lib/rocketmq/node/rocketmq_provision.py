@@ -11,6 +11,7 @@ import time
 import rocketmq_fifo as fifo
 import rocketmq_remoting as remoting
 import rocketmq_store as store
+from rocketmq_offsets import create_first_offsets
 from rocketmq_peers import Peers, hosts
 from rocketmq_remoting import Told, Trouble, command
 from rocketmq_store import CONFIG
@@ -31,6 +32,8 @@ def files_of(address: str) -> dict[str, Told]:
   offsets = {'consumerOffset': CONSUMED, 'delayOffset': remoting.DELAYED} if address in store.MEMBERS else {}
   codes = {'subscriptionGroup': GROUPS, **offsets}
   files = {name: command(address, code, {}) for name, code in codes.items()}
+  if not offsets and not (CONFIG / 'consumerOffset.json').exists():
+    files['consumerOffset'] = create_first_offsets(address, topics)
   return {**files, 'topics': {'topicConfigTable': topics}}
 
 def write_users(users: list[Told], rules: list[Told]) -> None:

@@ -125,6 +125,35 @@ const CASES: readonly (readonly [string, Case, readonly string[]])[] = [
     ['offsets to add: 1', '  group billing on topic orders: not as saved, since the saved messages are gone'],
   ],
   [
+    'rewinds the broker groups and queues that were added since the backup',
+    {
+      saved: at(0),
+      present: {
+        ...at(0),
+        ...topic(2),
+        offsets: {
+          'broker-a': { 'orders@billing': { 0: 1, 1: 20 } },
+          'broker-b': { 'orders@billing': { 0: 300 } },
+        },
+      },
+      declared: { topics: [{ name: 'orders', writeQueues: 2 }] },
+    },
+    [
+      ...['offsets to rewind: 1', '  group billing on topic orders: by 321, and gets those messages again'],
+      ...['offsets to add: 1', '  group billing on topic orders', 'topic settings to leave as they are: 2'],
+      '  orders: readQueueNums is 2, 1 in the backup: the code declares it',
+      '  orders: writeQueueNums is 2, 1 in the backup: the code declares it',
+    ],
+  ],
+  [
+    'rewinds a queue without a saved offset only to the time of the backup',
+    { saved: at(5, 'broker-b'), present: at(70), stored: 60 },
+    [
+      ...['offsets to rewind: 1', '  group billing on topic orders: by 10, and gets those messages again'],
+      ...['offsets to leave as they are: 1', '  group billing on topic orders: this cluster has no broker-b'],
+    ],
+  ],
+  [
     'sets the saved offsets on request',
     { saved: at(50), present: at(0), flags: ['saved-offsets'] },
     ['offsets to advance: 1', '  group billing on topic orders: by 50, and skips those messages'],
@@ -136,7 +165,7 @@ const CASES: readonly (readonly [string, Case, readonly string[]])[] = [
   ],
   [
     'names the offsets of a broker group that is missing',
-    { saved: at(5, 'broker-b'), present: at(9) },
+    { saved: at(5, 'broker-b'), present: at(9), stored: 9 },
     [
       'offsets to leave as they are: 1',
       '  group billing on topic orders: this cluster has no broker-b',
