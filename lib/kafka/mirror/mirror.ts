@@ -16,7 +16,7 @@ import { ProductMetrics } from '../../core/model/product/metrics';
 import { SecretForm } from '../../core/model/secrets/secret-form';
 import { javaFailures } from '../../core/node/java-failure';
 import { bashProgram } from '../../core/node/program';
-import { nodeScript, sourceOf } from '../../core/node/script';
+import { nodeScript } from '../../core/node/script';
 import { NO_CLIENTS } from '../../core/operator-spec';
 import type { KafkaCluster } from '../cluster';
 import { renderLog4j2Properties } from '../config/log4j2-properties';
@@ -24,6 +24,7 @@ import { KAFKA } from '../product';
 import { heapMiBOf } from '../services';
 import { MIRROR_METRICS } from './metrics';
 import { assertSource, KafkaMirrorOptions, KafkaSource } from './options';
+import { renderMirrorProgram } from './program';
 import { Flow, FlowEnd, FOLDER, MirrorSide, ownNamesOf, renderMirrorProperties } from './properties';
 
 const SOFTWARE = {
@@ -34,7 +35,6 @@ const SOFTWARE = {
   versionIsChecked: false,
 } as const;
 const SCRIPT = `${SCRIPTS_DIRECTORY}/kafka-mirror`;
-const MAIN = 'kafka-checked-mirror.java';
 /** A password is a quoted string in a JAAS line inside Java properties. */
 const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[ !#-\[\]-~]+`,
@@ -164,10 +164,7 @@ export class KafkaMirror extends HostGroup {
       capabilities: SWITCHING_USER,
       reservedMemoryMiB: memoryMiB,
       environment: { HEAP_MIB: String(heapMiBOf(memoryMiB)), OWN_FOLDER: '/run/mirror' },
-      scripts: [
-        ...['install-files', 'run-as', 'kafka-mirror'].map(nodeScript),
-        { name: MAIN, text: sourceOf(MAIN) },
-      ],
+      scripts: [...['install-files', 'run-as', 'kafka-mirror'].map(nodeScript), renderMirrorProgram()],
       files: [
         privateFile(`${FOLDER}/mirror.properties`, renderMirrorProperties(flow), 'restart', 'kafka'),
         readableFile(`${FOLDER}/topics-with-partitions`, sized.map((topic) => `${topic}\n`).join(''), 'none'),
