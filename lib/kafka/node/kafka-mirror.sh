@@ -4,13 +4,14 @@
 #   ready       with --explain, first waits for a new result of the check
 #   describe | warnings | metrics   print parts of the last result
 set -euo pipefail
-cd "$OWN_FOLDER"
 readonly REQUEST=/run/brokers/mirror-request CHECK_SECONDS=60 OUTDATED_SECONDS=180
 
 fail() {
   echo "$1" >&2
   exit 1
 }
+
+cd "$OWN_FOLDER" 2>/dev/null || fail 'MirrorMaker has not started copying yet'
 
 # Saves the root cause in the log line $2 to the file $1. A line of JSON has its whole stack trace.
 save_error() {
