@@ -21,6 +21,10 @@ class Lagging(FakeKafka):
     leaders: tuple[int, ...] = (1, 3)
     protocol: str = "classic"
     topic: str = "orders"
+    # The partitions in which the groups have an offset.
+    committed: tuple[int, ...] = (0, 1)
+    state: str = "Stable"
+    protocol_type: str = "consumer"
 
     def connect(self, title: str, address: str, port: int, *_credentials: str) -> object:
         super().connect(title, address, port)
@@ -33,14 +37,15 @@ class Lagging(FakeKafka):
             return {"Name": name, "IsInternal": False, "Partitions": partitions}
 
         def list_offsets(offset: int) -> list[Json]:
-            partitions = [{"PartitionIndex": n, "CommittedOffset": offset} for n in range(len(self.leaders))]
+            partitions = [{"PartitionIndex": n, "CommittedOffset": offset} for n in self.committed]
             return [{"Name": self.topic, "Partitions": partitions}]
 
         match api:
             case "Metadata":
                 return {"Topics": [describe("orders", *self.leaders), describe("__consumer_offsets", 2)]}
             case "ListGroups":
-                return {"Groups": [{"GroupId": each} for each in self.offsets if broker == 2]}
+                listed = {"GroupState": self.state, "ProtocolType": self.protocol_type}
+                return {"Groups": [{"GroupId": each, **listed} for each in self.offsets if broker == 2]}
             case "OffsetFetch":
                 return {
                     "Groups": [{"GroupId": g, "Topics": list_offsets(n)} for g, n in self.offsets.items()]
@@ -63,6 +68,10 @@ def find(**state: Any) -> Callable[[], object]:
     return lambda: json.loads(Lagging(**state).run("kafka-backlogs list 2").output)
 
 
+def report(**state: Any) -> Callable[[], object]:
+    return lambda: Lagging(me=2, **state).run("kafka-report lag").output.split()[1::2]
+
+
 def lag(messages: int, group: str = "billing", **consumers: int) -> Json:
     return {"consumerGroup": group, "topic": "orders", "messages": messages, **consumers}
 
@@ -77,7 +86,24 @@ CASES: list[Case] = [
     ("those of another protocol are unknown", find(protocol="streams"), {"largest": [lag(80)]}),
     ("deleted records do not count", find(offsets={"billing": 0}), {"largest": [lag(180, consumers=2)]}),
     ("a group that has read all is not listed", find(offsets={"billing": 100}), {"largest": []}),
-    ("nor is a deleted topic", find(topic="deleted"), {"largest": []}),
+    (
+        "a stopped group has yet to read a partition without an offset",
+        find(committed=(0,), state="Empty"),
+        {"largest": [lag(130, consumers=2)]},
+    ),
+    ("the metrics count it too", report(committed=(0,), state="Empty"), ["130", "60"]),
+    (
+        "also if the group has read all of the others",
+        report(committed=(0,), state="Empty", offsets={"billing": 100}),
+        ["90", "100"],
+    ),
+    ("a running member may be at its end", report(committed=(0,)), ["40", "60"]),
+    (
+        "a consumer that never subscribed may not want it",
+        report(committed=(0,), state="Empty", protocol_type=""),
+        ["40", "60"],
+    ),
+    ("a deleted topic is not listed", find(topic="deleted"), {"largest": []}),
     (
         "only the largest are listed",
         find(offsets={"a": 99, 'b "\n': 50, "c": 90}),

@@ -14,7 +14,11 @@ const OWN_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_
 
 /** Thresholds at which `Monitoring` alerts about a topic. */
 export interface KafkaTopicAlarm {
-  /** Alerts when a consumer group is this many messages behind, over all partitions. @default no alert */
+  /**
+   * Alerts when a consumer group is this many messages behind, over all partitions. One in which the group
+   * has no offset counts only after all its members have left.
+   * @default no alert
+   */
   readonly consumerLag?: number;
 }
 

@@ -6,7 +6,7 @@ import contextlib
 import json
 
 import kafka_cluster as cluster
-from kafka_offsets import Key, bounds, committed
+from kafka_offsets import Key, bounds, read_positions
 from kafka_protocol import VERSIONS, Connection, Message
 from node_command import CommandError, main
 
@@ -23,7 +23,7 @@ def read_groups(leaders: set[int]) -> tuple[dict[str, tuple[Connection, dict[Key
         if member.id in leaders:
             with contextlib.suppress(CommandError):
                 coordinator = member.connect()
-                for group, positions in committed(coordinator, (GROUP_ID_NOT_FOUND,)).items():
+                for group, positions in read_positions(coordinator, (GROUP_ID_NOT_FOUND,)).items():
                     groups[group] = coordinator, positions
                 answered.add(member.id)
     return groups, answered == leaders

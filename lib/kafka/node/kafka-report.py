@@ -7,7 +7,7 @@
 import collections
 
 import kafka_cluster as cluster
-from kafka_offsets import ANY_ERROR, bounds, committed
+from kafka_offsets import ANY_ERROR, bounds, read_positions
 from node_command import main
 
 
@@ -22,7 +22,7 @@ def label(text: str) -> str:
 
 def lag() -> None:
     broker = cluster.connect_to_own()
-    groups = committed(broker, ANY_ERROR)
+    groups = read_positions(broker, ANY_ERROR)
     known = bounds(broker, {key for each in groups.values() for key in each})
     for group, positions in groups.items():
         lags = collections.defaultdict(list)

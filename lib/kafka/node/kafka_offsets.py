@@ -30,6 +30,21 @@ def committed(broker: Connection, ignoring: tuple[int, ...]) -> dict[str, dict[K
     }
 
 
+def read_positions(broker: Connection, ignoring: tuple[int, ...]) -> dict[str, dict[Key, int]]:
+    """Like `committed`, but a group whose subscribers are gone is at 0 in the other partitions of its topics.
+
+    A running member may be at the end of such a partition. A consumer that never subscribed may not want it.
+    """
+    groups = committed(broker, ignoring)
+    listed = broker.ask("ListGroups", ignoring, StatesFilter=[])["Groups"]
+    stopped = {each["GroupId"] for each in listed if each["GroupState"] == "Empty" and each["ProtocolType"]}
+    partitions = cluster.partitions(broker) if stopped else []
+    for group in stopped & groups.keys():
+        topics = {topic for topic, _ in groups[group]}
+        groups[group] = {each.key: 0 for each in partitions if each.topic in topics} | groups[group]
+    return groups
+
+
 def offsets(leader: Connection, keys: Collection[Key], time: int) -> dict[Key, int]:
     found = {}
     asked = {"CurrentLeaderEpoch": NO_EPOCH, "Timestamp": time}
