@@ -82,6 +82,7 @@ def read() -> Message:
                 if (kept := [[*key, offset] for key, offset in sorted(positions.items()) if key[0] in topics])
             },
             "users": users_of(broker),
+            "brokers": len(cluster.BROKERS),
         }
     except CommandError as error:
         raise CommandError(str(error), NOT_YET) from None
@@ -98,7 +99,8 @@ def count(*_flags: str) -> None:
 def check(path: str, *_flags: str) -> Message:
     try:
         saved = json.loads(Path(path).read_bytes())
-        return {part: saved[part] for part in PARTS}
+        # Earlier releases did not save the number of brokers.
+        return {part: saved[part] for part in PARTS} | {"brokers": saved.get("brokers")}
     except (ValueError, KeyError, TypeError):
         raise CommandError("the file is not the metadata.json of a Kafka backup") from None
 

@@ -196,9 +196,20 @@ def offset_changes(
     return targets, [*offset_sections(moves), Section("offsets", "leave", sorted(kept))]
 
 
+def count_replicas(name: str, saved: Message, declared: Message) -> int:
+    """A single broker left its topics no choice, so they get the default, as when it grows."""
+    count = declared["replicationFactor"] if saved.get("brokers") == 1 else saved["topics"][name]["replicas"]
+    options: Message = next((each for each in declared["topics"] if each["name"] == name), {})
+    return int(options.get("replicationFactor") or count)
+
+
 def plan(saved: Message, cluster: Cluster, flags: Collection[str]) -> Plan:
     is_undo, present = "undo" in flags, cluster.state["topics"]
-    new_topics = {name: topic for name, topic in saved["topics"].items() if name not in present}
+    new_topics = {
+        name: topic | {"replicas": count_replicas(name, saved, cluster.declared)}
+        for name, topic in saved["topics"].items()
+        if name not in present
+    }
     changes = {
         name: topic_change(name, topic, cluster, is_undo)
         for name, topic in saved["topics"].items()

@@ -218,3 +218,20 @@ describe('a restore of Kafka', () => {
       expect(plans[index]).toEqual({ lines, offsets });
     });
 });
+
+it.each([
+  ['of a single broker gets the default', 1, {}, 3],
+  ['of several brokers gets those that it had', 5, {}, 1],
+  ['in a backup of an earlier release gets those that it had', null, {}, 1],
+  ['gets those that the code declares', 1, { replicationFactor: 2 }, 2],
+])('the replicas of a missing Kafka topic: one %s', (_, brokers, options, replicas) => {
+  const program = `
+from kafka_backup_plan import Cluster, plan
+empty = {"topics": {}, "rights": [], "quotas": [], "offsets": {}}
+answer(plan(empty | given["saved"], Cluster(empty, given["declared"], {}, []), []).new_topics)`;
+  const declared = { ...declaring(options), users: [], replicationFactor: 3 };
+  const saved = { ...topic('old', 4), brokers };
+  expect(python('kafka', program, { saved, declared })).toMatchObject({
+    prices: { partitions: 4, replicas },
+  });
+});
