@@ -47,6 +47,13 @@ describe('the topics that are unavailable while a host is stopped', () => {
     });
   });
 
+  it.each<Topics>([{}, { __consumer_offsets: [[1, 2, 3]] }])(
+    'include one on the first host, beside %j',
+    (own) => {
+      expect(listTopics({ lone: [[1]], ...own })).toEqual({ 'kafka-1': { count: 1, names: ['lone'] } });
+    },
+  );
+
   it('are all counted, and the first five are named', () => {
     const topics = Object.fromEntries(['g', 'f', 'e', 'd', 'c', 'b', 'a'].map((name) => [name, [[2]]]));
     expect(listTopics(topics)).toEqual({ 'kafka-2': { count: 7, names: ['a', 'b', 'c', 'd', 'e'] } });
@@ -54,7 +61,8 @@ describe('the topics that are unavailable while a host is stopped', () => {
 
   it.each<[string, Topics, number]>([
     ['topics with a spare replica, even while it is out of sync', { orders: [[1, 2, 3]], lax: [[1, 2]] }, 3],
-    ["Kafka's own topics", { __consumer_offsets: [[1]] }, 3],
+    ["Kafka's own topics", { __consumer_offsets: [[2]] }, 3],
+    ['the topics of a single host that grows', { orders: [[1], [1]], __consumer_offsets: [[1]] }, 3],
     ['topics of a broker that was removed from the code', { lone: [[4]] }, 3],
     ['all topics of a single host', { lone: [[1]] }, 1],
   ])('exclude %s', (_, topics, hosts) => {

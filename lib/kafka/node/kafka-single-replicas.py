@@ -12,10 +12,17 @@ MAX_NAMES = 5
 RETRY_SECONDS = 3
 
 
+def is_growing(partitions: list[Partition]) -> bool:
+    """A single host that grows restarts before its topics are copied, whatever they declare."""
+    is_alone = all(each.replicas == [cluster.BROKERS[0].id] for each in partitions)
+    return is_alone and any(each.internal for each in partitions)
+
+
 def find_without_spare() -> list[Partition]:
     broker = cluster.connect_to_own()
+    found = cluster.partitions(broker)
     # Kafka's own topics cannot be declared, and a deploy replicates them anyway.
-    partitions = [each for each in cluster.partitions(broker) if not each.internal]
+    partitions = [] if is_growing(found) else [each for each in found if not each.internal]
     minimum = cluster.minimum_in_sync(broker, partitions)
     return [each for each in partitions if len(each.replicas) <= minimum[each.topic]]
 
