@@ -56,6 +56,8 @@ CASES: list[Case] = [
     ("or have lost their disks", lambda: rules.is_informed(FOUNDERS, state("d9"), bool), True),
     ("or run", lambda: rules.is_informed(FOUNDERS, None, lambda: True), True),
     ("it waits for a silent one", lambda: rules.is_informed(FOUNDERS, None, bool), False),
+    ("one may join two of three voters", lambda: rules.assert_majority_runs({1, 2, 3}, {1, 4}), None),
+    ("not one of two", lambda: rules.assert_majority_runs({1, 2}, {1}), "CommandError: the active"),
     ("two of three have lost the quorum", lambda: lost(EMPTY, log(1, 5), EMPTY), ["a", "c"]),
     ("one of three has not", lambda: lost(EMPTY, log(1, 5), log(1, 5)), "CommandError: a majority"),
     ("nor two of four", lambda: lost(EMPTY, EMPTY, log(1, 5), log(1, 5)), "CommandError: a majority"),

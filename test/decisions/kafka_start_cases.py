@@ -207,6 +207,12 @@ CASES: list[Case] = [
     ("nor if the cluster has run before", controller(NO_BOOTSTRAP), Ends(WAITS, "has run before")),
     ("nor with a disk that was in a cluster", controller(FORMATTED), Ends(WAITS, "no controller is active")),
     ("an empty controller joins an active one", controller(NO_BOOTSTRAP, down=[]), JOINS),
+    (
+        "not one that has just lost its majority",
+        controller(NO_BOOTSTRAP, down=[13], metadata={12: 5}),
+        Ends(WAITS, "2 of 3 controllers have lost their metadata"),
+    ),
+    ("the only voter is a majority", controller(NO_BOOTSTRAP, down=[13], voters=[12]), JOINS),
     ("it keeps what was left on its disk", controller(FORMATTED, down=[]), Ends(0, "", JOIN, "set aside")),
     ("a failed format replaces nothing", controller(FORMATTED, down=[], format_code=1), Ends(1, "", JOIN)),
     ("unknown files are never formatted", broker({f"{DATA}/file": ""}), Ends(1, "no meta.properties")),

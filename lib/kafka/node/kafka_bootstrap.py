@@ -38,6 +38,9 @@ def uuid_of(seed: bytes) -> str:
 
 def joining_options() -> list[str]:
     """Returns the options of the format for the cluster of the active controller."""
+    voters = {each["ReplicaId"] for each in cluster.quorum().voters}
+    down = {each.id for each in CONTROLLERS if each.id in voters and not runs(each)}
+    rules.assert_majority_runs(voters, down)
     return ["--cluster-id", cluster.cluster_id(), "--no-initial-controllers"]
 
 

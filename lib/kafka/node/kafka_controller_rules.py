@@ -54,6 +54,15 @@ def is_informed(controllers: str, state: State | None, runs: Callable[[], bool])
     return bool(state["founders"]) or state["directory"] not in controllers
 
 
+def assert_majority_runs(voters: set[int], down: set[int]) -> None:
+    """A leader stays for some seconds after it has lost its majority, and cannot add a voter.
+
+    A controller that joined it would never vote, and would no longer count as lost.
+    """
+    if 2 * len(voters & down) >= len(voters):
+        raise CommandError("the active controller has lost its majority")
+
+
 def lost_controllers(
     me: Server, told: Mapping[Server, Metadata], runs: Callable[[Server], bool]
 ) -> list[Server]:
