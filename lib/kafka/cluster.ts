@@ -22,6 +22,7 @@ import { GivenKafkaProps, KafkaClusterProps, KafkaMemory } from './cluster-props
 import { clientListeners, endpointText } from './config/listeners';
 import { BrokerPlace, checkProperties, SASL_MECHANISM } from './config/server-properties';
 import { ControlledCluster, ControllerGroup } from './controller-group';
+import { guardControllers } from './controller-guard';
 import { aclRules, KafkaAclOptions } from './declarations/acl';
 import { KafkaDeclarations } from './declarations/declarations';
 import { KafkaTopicOptions, topicDeclaration } from './declarations/topic';
@@ -124,6 +125,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
       { saslPlain },
     );
     this.place(dedicated === undefined ? props.after : [dedicated.ready]);
+    guardControllers(this, this.hostGroupName, dedicated !== undefined, this.ready);
     dedicated?.connections.allowFrom(this, Port.tcp(KAFKA_PORTS.controller), 'brokers');
     for (const port of [WATCHER_PORTS.broker, KAFKA_PORTS.inner])
       if (dedicated) this.connections.allowFrom(dedicated, Port.tcp(port), 'controllers');
