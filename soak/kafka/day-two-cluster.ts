@@ -8,8 +8,7 @@ import { KafkaLogin } from '../../test/e2e/kafka/client-process';
 /** Outputs of `test/e2e/apps/kafka-day-two.ts`. */
 interface Outputs {
   readonly bootstrap_servers: string;
-  readonly app_password: string;
-  readonly administrator_password: string;
+  readonly [password: `${string}_password`]: string;
 }
 
 /** A deployment of `test/e2e/apps/kafka-day-two.ts`. */
@@ -43,9 +42,9 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
     return [...offsets.matchAll(/:(\d+)$/gm)].map(([, offset]) => Number(offset));
   }
 
-  public async login(user: 'app' | 'administrator'): Promise<KafkaLogin> {
+  public async login(user: string): Promise<KafkaLogin> {
     const outputs = await this.outputs<Outputs>();
-    return { servers: outputs.bootstrap_servers, user, password: outputs[`${user}_password`] };
+    return { servers: outputs.bootstrap_servers, user, password: outputs[`${user}_password`] ?? '' };
   }
 }
 

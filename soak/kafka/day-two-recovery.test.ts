@@ -1,5 +1,7 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { setTimeout } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must, run } from '../../scripts/command';
+import { containers } from '../../test/e2e/support/containers';
 import { Hosts } from '../../test/e2e/recovery/hosts';
 import { kafkaClient, roundTrip } from '../../test/e2e/traffic/kafka';
 import { Traffic } from '../../test/e2e/traffic/traffic';
@@ -149,4 +151,58 @@ it('does not bootstrap a new cluster when all controllers are empty, since broke
   await whole();
   expect(await cluster.countsOf('orders')).toEqual(counts);
   expect(await roundTrip(await cluster.login('app'), 'orders')).toEqual({ sent: 6, read: 6 });
+});
+
+describe('the last broker of three', () => {
+  const [survivor, ...lost] = [1, 2, 3].map((host) => `${PREFIX}-kafka-${host}`) as [string, string, string];
+  /** Twice the time after which an isolated broker is paused. */
+  const UNPAUSED_MILLISECONDS = 20_000;
+
+  /** Kills the other hosts. Returns a function that counts what a consumer reads from the survivor. */
+  async function loseTwoHosts(topic: string): Promise<() => Promise<number>> {
+    const login = await cluster.login('administrator');
+    await kafkaTool(
+      login,
+      'TopicCommand',
+      '--create',
+      `--topic=${topic}`,
+      '--replica-assignment=2:3:1,1:2:3',
+    );
+    await roundTrip(login, topic, { count: 15 });
+    await hosts.kill(...lost);
+    // While its network container runs, a host refuses connections, which is an answer.
+    await must('docker', 'kill', ...lost);
+    const words = [`--topic=${topic}`, '--partition=1', '--offset=earliest', '--timeout-ms=15000'];
+    return async () =>
+      (await kafkaTool(login, 'consumer.ConsoleConsumer', ...words)).match(/^\w+\.0\.\d+$/gm)?.length ?? 0;
+  }
+
+  async function expectReturn(topic: string): Promise<void> {
+    await cluster.deployed();
+    await whole();
+    expect(await roundTrip(await cluster.login('administrator'), topic)).toEqual({ sent: 6, read: 6 });
+    expect(await cluster.countsOf(topic)).toEqual([11, 10]);
+  }
+
+  it('is paused, and serves readers after recover', async () => {
+    const countRead = await loseTwoHosts('paused');
+    await complaintOf(broker(1), /is paused/);
+    expect(await countRead()).toBe(0);
+    const output = await cluster.succeeds('recover', survivor, '--yes');
+    expect(output).toContain('serves readers');
+    await setTimeout(UNPAUSED_MILLISECONDS);
+    expect(await countRead()).toBe(7);
+    await expectReturn('paused');
+  });
+
+  it('keeps serving readers with pauseWhenIsolated: false, which restarts nothing', async () => {
+    const before = await containers([...BROKERS, ...CONTROLLERS]);
+    await cluster.deployed({ props: { pauseWhenIsolated: false } });
+    expect(await containers([...BROKERS, ...CONTROLLERS])).toEqual(before);
+    const countRead = await loseTwoHosts('unpaused');
+    await setTimeout(UNPAUSED_MILLISECONDS);
+    expect(await countRead()).toBe(7);
+    expect(await cluster.fails('status')).not.toContain('is paused');
+    await expectReturn('unpaused');
+  });
 });

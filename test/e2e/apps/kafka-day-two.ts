@@ -1,6 +1,8 @@
 import { App } from 'cdktf';
 import {
+  Backup,
   Images,
+  KafkaAclOptions,
   KafkaCluster,
   KafkaClusterProps,
   KafkaQuota,
@@ -20,11 +22,22 @@ export interface KafkaDayTwoSettings
   readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
   /** Quota of an additional user, `guest`, who exists only if this is set. */
   readonly guest?: KafkaQuota | undefined;
+  /** More users by name. @default none */
+  readonly users?: Readonly<Record<string, { quota?: KafkaQuota; acls: readonly KafkaAclOptions[] }>>;
+  /** More props of the cluster. @default none */
+  readonly props?: Partial<KafkaClusterProps>;
+  /** Number of zones that the hosts are in, in turn. @default none, as on Docker */
+  readonly zones?: number;
+  /** Target folder of a `Backup`. @default no backups */
+  readonly backupTo?: string;
 }
 
 export function declare(app: App, all: KafkaDayTwoSettings): void {
-  const { prefix, subnet, images, version, metadataVersion, topics, guest, ...settings } = all;
+  const { prefix, subnet, images, version, metadataVersion, topics, guest, ...others } = all;
+  const { users = {}, props, zones, backupTo, ...settings } = others;
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine(images));
+  if (zones !== undefined)
+    Object.assign(platform, { zoneOf: (address: string) => `zone-${Number(address.split('.')[3]) % zones}` });
   const versionOf = (text: string | undefined) => (text === undefined ? undefined : KafkaVersion.of(text));
   const cluster = new KafkaCluster(stack, 'kafka', {
     platform,
@@ -38,6 +51,7 @@ export function declare(app: App, all: KafkaDayTwoSettings): void {
       metadataVersion: versionOf(metadataVersion),
     }),
     ...settings,
+    ...props,
   });
   const user = cluster.addUser('app');
   for (const [name, options] of Object.entries(topics)) {
@@ -47,6 +61,12 @@ export function declare(app: App, all: KafkaDayTwoSettings): void {
   }
   if (guest !== undefined)
     cluster.addAcl(cluster.addUser('guest', { quota: guest }), { topics: ['*'], operations: ['Describe'] });
+  for (const [name, { acls, ...options }] of Object.entries(users)) {
+    addOutputs(stack, { [`${name}_password`]: cluster.addUser(name, options).password.value });
+    for (const acl of acls) cluster.addAcl(name, acl);
+  }
+  if (backupTo !== undefined)
+    new Backup(stack, 'backup', { of: [cluster], to: Backup.folder(backupTo), every: '1d' });
   addOutputs(stack, {
     bootstrap_servers: cluster.bootstrapServers.join(','),
     app_password: user.password.value,
