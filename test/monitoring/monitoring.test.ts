@@ -176,7 +176,7 @@ describe('custom thresholds, alerts and panels', () => {
     monitoring.addAlert(orders, ALERT);
     monitoring.addPanel(orders, { title: 'Open channels', expression: 'rabbitmq_channels' });
     const expression = (name: string) => rules().find(({ alert }) => alert === name)?.expr;
-    expect(expression('QueueBacklog')).toMatch(/queue=~.jobs\\+\.\.\*.\}\) >= 77/);
+    expect(expression('QueueBacklog')).toMatch(/queue=~.jobs\\+\.\.\*.\}\)\) >= 77/);
     expect(expression('Channels')).toContain('rabbitmq_channels{cluster="orders"} > 9');
     expect(file('dashboards/cluster-orders.json')).toContain('Open channels');
   });

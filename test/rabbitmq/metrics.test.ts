@@ -22,7 +22,7 @@ function deadLetterLimits(declare: (cluster: RabbitMqCluster) => void): readonly
   return metricsOf(cluster)
     .alerts(seriesOf('mq'), [])
     .filter(({ name }) => name === 'QueueDeadLetters')
-    .map(({ expression }) => expression.replace(/.*queue=~"(.*)"\}\)/, '$1'));
+    .map(({ expression }) => expression.replace(/.*queue=~"(.*)"\}\)\)/, '$1'));
 }
 
 describe('the metrics endpoints of monitored brokers', () => {

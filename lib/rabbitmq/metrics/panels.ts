@@ -1,4 +1,5 @@
 import { Panel, PanelQuery, Series } from '../../core/model/product/metrics';
+import { selectByQueue } from './queue-series';
 
 /** Declares the charts of a group of brokers. */
 export function brokerPanels(series: Series): readonly Panel[] {
@@ -35,7 +36,7 @@ export function brokerPanels(series: Series): readonly Panel[] {
       unit: 'count',
       queries: [
         {
-          expression: `topk(10, max by (vhost, queue) (${series('rabbitmq_detailed_queue_messages')}))`,
+          expression: `topk(10, ${selectByQueue(series, series('rabbitmq_detailed_queue_messages'))})`,
           legend: '{queue} in {vhost}',
         },
       ],

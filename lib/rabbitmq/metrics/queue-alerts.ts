@@ -2,6 +2,7 @@ import { omitUndefined } from '../../core/model/options/options';
 import { AlertRule, PatternThreshold, Series } from '../../core/model/product/metrics';
 import { literalPattern, addLabelMatcher, defineMeasurement } from '../../core/model/product/promql';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
+import { selectByQueue } from './queue-series';
 import { Threshold, thresholdsOf, unconsumedQueues } from './thresholds';
 
 const MESSAGES = 'rabbitmq_detailed_queue_messages';
@@ -72,11 +73,11 @@ function withoutConsumer(series: Series, exempt: readonly Selection[], limits: r
     ...[...exempt, ...limits].map((each) => selectQueueMessages(series, each)),
     series('brokers_rabbitmq_stream'),
   ];
-  const byDefault = `max by (vhost, queue) (${series(MESSAGES)}) > 0 unless on (vhost, queue) (${others.join(' or ')})`;
+  const byDefault = `${selectByQueue(series, series(MESSAGES))} > 0 unless on (vhost, queue) (${others.join(' or ')})`;
   const waiting = [byDefault, ...limits.map((each) => buildThresholdExpression(series, each))].map(
     (each) => `(${each})`,
   );
-  const consumers = `max by (vhost, queue) (${series('rabbitmq_detailed_queue_consumers')})`;
+  const consumers = selectByQueue(series, series('rabbitmq_detailed_queue_consumers'));
   return `(${waiting.join(' or ')}) and ${consumers} == 0`;
 }
 
@@ -113,5 +114,5 @@ function selectQueueMessages(series: Series, { vhost, names }: Selection): strin
 }
 
 function buildThresholdExpression(series: Series, selection: Selection): string {
-  return `max by (vhost, queue) (${selectQueueMessages(series, selection)}) >= ${selection.messages}`;
+  return `${selectByQueue(series, selectQueueMessages(series, selection))} >= ${selection.messages}`;
 }

@@ -21,6 +21,8 @@ const consumers = (queue: string): string => messages(queue).replace('_messages'
 const DROPPED = on(1, 'rabbitmq_global_messages_unroutable_dropped_total');
 const UP = { [on(1, 'up')]: 1, [on(2, 'up')]: 1, [on(3, 'up')]: 1 };
 const waiting = (queue: string) => ({ [messages(queue)]: 1, [consumers(queue)]: 0 });
+const CUT_OFF = { [connected(1)]: 1, [connected(2)]: 2, [connected(3)]: 2 };
+const onSecond = (series: string): string => series.replace('mq-1', 'mq-2');
 const SURVIVOR = { ...UP, [on(2, 'up')]: 0, [on(3, 'up')]: 0, [on(1, 'brokers_takes_writes')]: 1 };
 
 export const CASES: RuleCases = {
@@ -49,6 +51,16 @@ export const CASES: RuleCases = {
         healthy: { ...waiting('failed'), ...waiting('jobs'), [on(1, 'brokers_rabbitmq_stream', JOBS)]: 1 },
         faulty: waiting('declared-by-a-client'),
       },
+      // The previous leader is cut off, and still reports its last counts.
+      {
+        healthy: {
+          ...CUT_OFF,
+          ...waiting('jobs'),
+          [onSecond(messages('jobs'))]: 0,
+          [onSecond(consumers('jobs'))]: 0,
+        },
+        faulty: { [consumers('jobs')]: 3, [onSecond(messages('jobs'))]: 1 },
+      },
     ],
     UnroutableMessages: { healthy: { [DROPPED]: 0 }, faulty: { [DROPPED]: '0+1x120' } },
     MemoryAlarm: { healthy: { [MEMORY]: 0 }, faulty: { [MEMORY]: 1 } },
@@ -74,6 +86,11 @@ export const CASES: RuleCases = {
         faulty: { [messages('jobs')]: 100 },
       },
       { healthy: { [messages(ODD, 'shop')]: 6 }, faulty: { [messages(ODD, 'shop')]: 7 } },
+      // The count of a broker that is cut off is used only if no other reports the queue.
+      {
+        healthy: { ...CUT_OFF, [messages('jobs')]: 500, [onSecond(messages('jobs'))]: 99 },
+        faulty: { [onSecond(messages('jobs'))]: undefined },
+      },
     ],
     QueueDeadLetters: {
       healthy: { [messages('failed')]: 4, [messages('jobs')]: 50 },
