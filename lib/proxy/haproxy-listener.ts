@@ -62,7 +62,7 @@ export class HaproxyListener {
         check: withHttps(checkOf(amqpProbe(target), target, common), target),
         ...(heartbeatSeconds === 0 ? {} : { heartbeatSeconds }),
         ...omitUndefined({ cutsIdleConnections }),
-        ...(sendsProxyProtocol(name, target, isAmqp, proxyProtocol) ? { proxyProtocol: true } : {}),
+        ...(sendsProxyProtocol(name, target, targetPort, proxyProtocol) ? { proxyProtocol: true } : {}),
       }),
       () => {
         if (proxyProtocol === true) target.expectProxyProtocol?.();
@@ -354,11 +354,18 @@ function withHttps(check: HaproxyCheck, target: IRabbitMqTarget): HaproxyCheck {
 function sendsProxyProtocol(
   name: string,
   target: IRabbitMqTarget,
-  isAmqp: boolean,
+  port: number,
   asked: boolean | undefined,
 ): boolean {
+  if (target.rejectsProxyProtocolOn?.(port) === true) {
+    if (asked !== true) return false;
+    throw new ValidationError(
+      `listener ${name}`,
+      `proxyProtocol needs brokers that expect it on port ${port}: add that protocol's setting, e.g. 'mqtt.proxy_protocol': true`,
+    );
+  }
   const expected = target.proxyProtocol ?? false;
-  if (expected && asked === false && isAmqp) {
+  if (expected && asked === false && isAmqpPort(target, port)) {
     throw new ValidationError(
       `listener ${name}`,
       'proxyProtocol must be true, got false: the brokers close connections without it, since another listener asked for it',

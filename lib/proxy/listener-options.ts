@@ -45,7 +45,8 @@ export interface AmqpListenerOptions extends ListenerOptions {
    * Passes client addresses to the brokers, using version 2 of the PROXY protocol. A `RabbitMqCluster` then
    * closes every AMQP connection without it, so clients, shovels and federation must all go through a proxy
    * that sends it. Changing this restarts the brokers. You must configure brokers outside the stack yourself.
-   * @default `proxyProtocol` of the target
+   * Other protocols also need their own setting in the brokers, e.g. `mqtt.proxy_protocol`.
+   * @default `proxyProtocol` of the target, unless the port of another protocol does not expect it
    */
   readonly proxyProtocol?: boolean;
 }

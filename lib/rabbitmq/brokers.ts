@@ -201,13 +201,14 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     return this.noLinks;
   }
 
-  /**
-   * Whether every AMQP connection must begin with the PROXY protocol. A `HaproxyPair` or an extra line turns
-   * this on.
-   */
+  /** Whether each AMQP connection must begin with the PROXY protocol, for a `HaproxyPair` or a setting. */
   public get proxyProtocol(): boolean {
-    const lines = settingsOf(this.#setup.lines);
-    return this.expectsProxyProtocol || lines.get('proxy_protocol') === 'true';
+    return this.expectsProxyProtocol || settingsOf(this.#setup.lines).get('proxy_protocol') === 'true';
+  }
+
+  /** Returns whether `port` is that of a plugin, e.g. MQTT, which does not expect the PROXY protocol. */
+  public rejectsProxyProtocolOn(port: number): boolean {
+    return this.#setup.rejectsProxyProtocolOn(port, withRequired(this.plugins));
   }
 
   /** Requires the PROXY protocol of every AMQP connection. See `AmqpListenerOptions.proxyProtocol`. */

@@ -119,6 +119,11 @@ export function protocolsOf(plugins: readonly RabbitMqPlugin[]): readonly Protoc
   return PROTOCOLS.filter(({ plugin }) => plugin === undefined || plugins.includes(plugin));
 }
 
+/** Names the setting that makes the listeners of a protocol expect the PROXY protocol. */
+export function proxyProtocolKeyOf({ name }: Protocol): string {
+  return name === AMQP.name ? 'proxy_protocol' : `${name.replace('-', '_')}.proxy_protocol`;
+}
+
 /** Describes a protocol whose settings are those of AMQP, prefixed with its name. */
 function defineMessagingProtocol(
   name: 'stream' | 'mqtt' | 'stomp',

@@ -17,7 +17,7 @@ import { assertListeners, assertOwnAddresses, TlsConf } from '../config/listener
 import { SettingLines } from '../config/settings';
 import { assertManagementPath } from '../listeners/management-path';
 import { amqpPortAmong, portNamed, rabbitMqPorts, SHARED_STREAM_PORTS } from '../listeners/ports';
-import { AMQP, MANAGEMENT } from '../listeners/protocols';
+import { AMQP, MANAGEMENT, protocolsOf, proxyProtocolKeyOf } from '../listeners/protocols';
 import { renderStreamAddress } from '../listeners/stream-address';
 import { distributionFiles, pairsOf } from '../tls/tls-files';
 import { RabbitMqTls } from '../tls/tls-options';
@@ -115,6 +115,23 @@ export class NodeSetup {
   /** Lists the ports of every node. @param plugins the enabled plugins with their dependencies */
   public ports(plugins: readonly RabbitMqPlugin[]): readonly PortSpec[] {
     return rabbitMqPorts(plugins, this.lines, this.tlsConf, this.streams);
+  }
+
+  /** Returns whether `port` is that of a plugin for which no line or term turns the PROXY protocol on. */
+  public rejectsProxyProtocolOn(port: number, plugins: readonly RabbitMqPlugin[]): boolean {
+    const name = this.ports(plugins)
+      .find(({ from }) => from === port)
+      ?.name.replace(/-\d+$/, '');
+    const protocol = protocolsOf(plugins).find(
+      (each) => name !== undefined && [each.name, each.tls?.name].includes(name),
+    );
+    if (protocol?.plugin === undefined) return false;
+    const isTerm = this.advanced.some(
+      ({ application, key }) => application === protocol.plugin && key === 'proxy_protocol',
+    );
+    return (
+      !isTerm && /^(?:false|off)$/.test(settingsOf(this.lines).get(proxyProtocolKeyOf(protocol)) ?? 'off')
+    );
   }
 
   /** @throws ValidationError for a bad path or option, and for a path that is taken */

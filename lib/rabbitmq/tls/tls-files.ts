@@ -4,7 +4,7 @@ import { FileSpec, PortSpec } from '../../core/model/hosts/service';
 import { clientPair, nodePair, ServedPair } from '../../core/tls/served-certificate';
 import { RabbitMqSetting } from '../config/extra-conf';
 import { renderDistributionEnvironment, renderDistributionOptions, TLS_PATHS } from '../config/tls-conf';
-import { AMQP, protocolsOf } from '../listeners/protocols';
+import { protocolsOf, proxyProtocolKeyOf } from '../listeners/protocols';
 import { RabbitMqPlugin } from '../service/plugins';
 import { RabbitMqTls } from './tls-options';
 import { serverNamesOf } from './tls-validation';
@@ -58,8 +58,8 @@ function tlsPortsOf({
   plugins,
   settings,
 }: ListenerInputs): Pick<ServedPair, 'ports' | 'proxiedPorts'> {
-  const listeners = protocolsOf(plugins).flatMap(({ name, tls }) => {
-    const key = name === AMQP.name ? 'proxy_protocol' : `${name.replace('-', '_')}.proxy_protocol`;
+  const listeners = protocolsOf(plugins).flatMap((protocol) => {
+    const [{ tls }, key] = [protocol, proxyProtocolKeyOf(protocol)];
     const proxied = settings.some((each) => each.key === key && /^(?:true|on)$/.test(each.value));
     return ports
       .filter((port) => tls !== undefined && [tls.name, `${tls.name}-${port.from}`].includes(port.name))
