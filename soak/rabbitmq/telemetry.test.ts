@@ -1,19 +1,21 @@
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connectAsync, MqttClient } from 'mqtt';
+import { connectAsync, IClientOptions, MqttClient } from 'mqtt';
 import { Connection } from 'rabbitmq-client';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import {
   IssuedCertificate,
   issueClientCertificate,
   issueServerCertificate,
 } from '../../lib/command/certificates/issue';
 import { PortSpec } from '../../lib/core/model/hosts/service';
-import { eventually, must } from '../../scripts/command';
+import { eventually, must, run } from '../../scripts/command';
 import { TelemetrySettings } from '../../test/e2e/apps/telemetry';
 import { evaluate } from '../../test/e2e/support/broker';
 import { containers } from '../../test/e2e/support/containers';
+import { brokersOf } from '../../test/e2e/support/local-cluster';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { shownCertificate } from '../../test/e2e/support/tls-client';
 import { expire } from '../../test/rabbitmq/certificates';
@@ -37,6 +39,7 @@ const clients: MqttClient[] = [];
 let server: IssuedCertificate;
 let analytics: URL;
 let ports: readonly PortSpec[];
+let addresses: readonly string[];
 
 const trust = (): { ca: string; servername: string; host: string } => ({
   ca: read(server.authority.certificate),
@@ -44,7 +47,7 @@ const trust = (): { ca: string; servername: string; host: string } => ({
   host: analytics.hostname,
 });
 
-async function device(issued?: IssuedCertificate): Promise<MqttClient> {
+async function device(issued?: IssuedCertificate, more: IClientOptions = {}): Promise<MqttClient> {
   const pair = issued === undefined ? {} : { cert: read(issued.certificate), key: read(issued.key) };
   const options = {
     ...trust(),
@@ -52,8 +55,10 @@ async function device(issued?: IssuedCertificate): Promise<MqttClient> {
     protocolVersion: 5,
     reconnectPeriod: 0,
     connectTimeout: 120_000,
+    port: 8883,
+    ...more,
   } as const;
-  const client = await connectAsync(`mqtts://${analytics.hostname}:8883`, options, false);
+  const client = await connectAsync(`mqtts://${options.host}:${options.port}`, options, false);
   clients.push(client.on('error', () => undefined));
   return client;
 }
@@ -62,12 +67,20 @@ async function device(issued?: IssuedCertificate): Promise<MqttClient> {
 const logged = (pattern: RegExp): Promise<string> =>
   eventually(String(pattern), 30, async () => pattern.exec(await must('docker', 'logs', BROKER))?.[0]);
 
-const named = (name: string): Promise<MqttClient> => device(issueClientCertificate({ folder, name }));
+const named = (name: string, options?: IClientOptions): Promise<MqttClient> =>
+  device(issueClientCertificate({ folder, name }), options);
 
 /** Reads the stream of a group from its beginning, until `count` messages have come. */
-async function measurements(vhost: string, count: number): Promise<string[]> {
-  const { hostname, port, username, password } = analytics;
-  const connection = new Connection({ hostname, port, username, password, vhost, tls: trust() });
+async function measurements(vhost: string, count: number, hostname = analytics.hostname): Promise<string[]> {
+  const { port, username, password } = analytics;
+  const connection = new Connection({
+    hostname,
+    port,
+    username,
+    password,
+    vhost,
+    tls: { ...trust(), host: hostname },
+  });
   const seen: string[] = [];
   const channel = await connection.acquire();
   await channel.basicQos({ prefetchCount: 100 });
@@ -87,7 +100,12 @@ beforeAll(async () => {
   server = renew();
   writeFileSync(join(deployment.directory, 'odd-secret'), ODD_SECRET);
   await deployment.mustApply();
-  const outputs = await deployment.outputs<{ analytics: string; ports: readonly PortSpec[] }>();
+  const outputs = await deployment.outputs<{
+    analytics: string;
+    ports: readonly PortSpec[];
+    addresses: string[];
+  }>();
+  ({ addresses } = outputs);
   analytics = new URL(outputs.analytics);
   ports = outputs.ports.filter(({ audience }) => audience !== 'group');
 });
@@ -161,7 +179,11 @@ describe('the example of telemetry', () => {
 
 describe('a new certificate', () => {
   const shown = (): Promise<string[]> =>
-    Promise.all(ports.map(({ from }) => shownCertificate({ ...trust(), port: from })));
+    Promise.all(
+      addresses.flatMap((host) =>
+        ports.map(({ from }) => shownCertificate({ ...trust(), host, port: from })),
+      ),
+    );
 
   it.each<[string, (issued: IssuedCertificate) => Promise<void>, string]>([
     [
@@ -184,7 +206,7 @@ describe('a new certificate', () => {
     server = renew();
     deployment.change({ note: 'second' });
     await deployment.mustApply();
-    expect(await shown()).toEqual(ports.map(() => fingerprintOf(server)));
+    expect(await shown()).toEqual(Array(3 * ports.length).fill(fingerprintOf(server)));
     await client.publishAsync('sensor/device-7/celsius', '22', { qos: 1 });
     expect(await measurements('north', 2)).toEqual([
       'sensor.device-7.celsius 21.5',
@@ -205,5 +227,82 @@ describe('a new certificate', () => {
     expect(all).toContain('BEGIN CERTIFICATE');
     expect(all).not.toContain(read(server.key).split('\n')[2]);
     expect(written.join('\n') + deployment.transcript).not.toContain('uo\\');
+  });
+});
+
+describe('three nodes', () => {
+  /** Connects to the vhost `south` until the end of the test. */
+  async function administrator(host: string): Promise<Connection> {
+    const { password } = await deployment.outputs<{ password: string }>();
+    const login = { username: 'administrator', password, vhost: 'south' };
+    const connection = new Connection({ hostname: host, port: 5671, ...login, tls: { ...trust(), host } });
+    onTestFinished(() => connection.close());
+    await once(connection, 'connection');
+    return connection;
+  }
+
+  /** Publishes the name of each of `hosts` through it. Expects those names at the end of the stream. */
+  async function expectMeasured(hosts: readonly string[], port: number): Promise<void> {
+    for (const host of hosts) {
+      const client = await named('device-9', { host, port });
+      await client.publishAsync(`sensor/device-9/${port}`, host, { qos: 1 });
+      await client.endAsync();
+    }
+    await expect
+      .poll(async () => (await measurements('south', hosts.length, hosts[0])).slice(-hosts.length), {
+        timeout: 30_000,
+      })
+      .toEqual(hosts.map((host) => `sensor.device-9.${port} ${host}`));
+  }
+
+  it('each admit a device by its certificate, and fill one stream', () => expectMeasured(addresses, 8883));
+
+  it('keep the commands of a device that is away, and deliver them on another node', async () => {
+    const [first = '', second = '', third = ''] = addresses;
+    const session = { clientId: 'meter', clean: false, properties: { sessionExpiryInterval: 600 } };
+    const before = await named('device-9', { ...session, host: second });
+    await before.subscribeAsync('command/device-9/#', { qos: 1 });
+    await before.endAsync();
+    const commands = Array.from({ length: 300 }, (_, index) => `command ${index}`);
+    const publisher = (await administrator(first)).createPublisher({ confirm: true });
+    for (const command of commands)
+      await publisher.send(
+        { exchange: 'amq.topic', routingKey: 'command.device-9.set', durable: true },
+        command,
+      );
+    await publisher.close();
+    const received: string[] = [];
+    await named('device-9', {
+      ...session,
+      host: third,
+      // A listener for messages could be added too late for the first ones.
+      customHandleAcks: (_topic, message, _packet, acknowledge) => {
+        received.push(String(message));
+        acknowledge(0);
+      },
+    });
+    await expect.poll(() => received, { timeout: 60_000 }).toEqual(commands);
+  });
+
+  it('see the addresses of AMQP clients behind two proxies, which also forward MQTT', async () => {
+    // The proxies go first, or Docker would forward their queries for the brokers' names.
+    onTestFinished(async () => {
+      await run('docker', ['kill', `${PREFIX}-front-1`, `${PREFIX}-front-2`]);
+    });
+    await deployment.outputOf({ hasProxies: true });
+    const { proxies } = await deployment.outputs<{ proxies: string[] }>();
+    const hosts = proxies.map((endpoint) => endpoint.replace(/:5671$/, ''));
+    expect(hosts).toHaveLength(2);
+    // Each proxy picks the node with the fewest connections.
+    for (const host of [...hosts, ...hosts, ...hosts]) await administrator(host);
+    const list = `[inet:ntoa(Address) || Pid <- rabbit_networking:local_connections(),
+      {peer_host, Address} <- rabbit_reader:info(Pid, [peer_host])].`;
+    for (const broker of brokersOf(PREFIX))
+      expect((await evaluate(broker, list)).match(/[\d.]{7,}/g), broker).toEqual([
+        '172.27.1.1',
+        '172.27.1.1',
+      ]);
+    for (const port of [8884, 8883]) await expectMeasured(hosts, port);
+    await deployment.succeeds('status');
   });
 });
