@@ -12,12 +12,13 @@ import { MonitoringHost } from '../../test/e2e/monitoring/monitoring-host';
 import { Overview } from '../../test/e2e/monitoring/overview';
 import { Hosts } from '../../test/e2e/recovery/hosts';
 import { Deployment } from '../../test/e2e/support/deployment';
+import { describeOptions } from './options';
 
 const ORDERS = 'shop-orders';
 const pages = '127.0.0.1:28428';
 const backupTo = mkdtempSync(join(tmpdir(), 'brokers-overview-'));
 const stack = new Deployment<MonitoredShop>(
-  { prefix: 'shop', subnet: '172.29.189.0/24', language: 'en', backupTo, pages },
+  { prefix: 'shop', subnet: '172.29.189.0/24', language: 'en', backupTo, pages, scraper: '172.29.189.200' },
   'monitored-shop',
 );
 const monitoring = new MonitoringHost(stack);
@@ -119,3 +120,5 @@ describe('the overview', () => {
     expect(await runCommand(overview)).toContain(`${ORDERS} is out of service`);
   });
 });
+
+describeOptions(stack);
