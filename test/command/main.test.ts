@@ -35,6 +35,12 @@ function isWhole(folder: string, pair: string): boolean {
 }
 
 describe('cdktf-brokers', () => {
+  it('ends as usual when the reader of its output has gone', () => {
+    const script = 'set -o pipefail; "$@" restore --help | true';
+    const result = spawnSync('bash', ['-c', script, 'bash', process.execPath, PROGRAM], { encoding: 'utf8' });
+    expect(result).toMatchObject({ status: 0, stderr: '' });
+  });
+
   it.each([
     ['--help', 0, 'switch-over'],
     ['--help', 0, 'Back up and recover:\n  backup'],
