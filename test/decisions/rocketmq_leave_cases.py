@@ -264,6 +264,15 @@ CASES: list[Case] = [
     ),
     ("but not if that group stays", revert_growth(f"{declare(a=[1, 2, 3], b=[4])} mq-5", [4]), Ends(0)),
     ("or this call removes other brokers", revert_growth(f"{A} mq-4/c", [4]), Ends(0)),
+    (
+        "a group that would keep none of its hosts stays, before any other changes",
+        leave(f"{declare(a=[2, 3], b=[4, 5])} mq-1/a mq-1/b mq-2/b mq-3/b", groups="ab"),
+        Ends(
+            3,
+            "b would move to mq-4, mq-5, and keep none of its replicas: deploy the previous",
+        ),
+    ),
+    ("one that keeps a host moves", leave(f"{declare(a=[1, 4])} mq-2/a mq-3/a"), Ends(0)),
     ("a slave leaves", leave("mq-3"), Ends(0)),
     ("a master hands over to a replica that stays", leave("mq-1 mq-2"), Ends(0, "", STOP, "elect 3")),
     ("the only replicas in sync stay", leave("mq-1 mq-2", in_sync=[1, 2]), NOT_IN_SYNC),

@@ -151,12 +151,20 @@ def is_named(host: str, group: str) -> bool:
   unknown = [word.partition('/') for word in LEAVING if word.partition('/')[0] not in CLUSTER['hosts']]
   return any(service in ('', group) for _, _, service in unknown)
 
+def assert_no_group_moves(staying: dict[str, list[str]]) -> None:
+  """Brokers are removed before others are added, so new hosts would have no replica to copy."""
+  for place, (group, members) in enumerate(sorted(CLUSTER['groups'].items())):
+    if not staying[group] and DECLARED.get(group, {}).keys() - members.keys():
+      raise Trouble(f'{group} would move to {", ".join(DECLARED[group])}, and keep none of its replicas: '
+        f'deploy the previous hosts with groups: {place} first, and raise groups again afterwards', STAYS)
+
 def leave():
   departure.end_previous_command()
   remoting.take_password()
   add_registered()
   staying = {group: [address for host, address in members.items() if host in DECLARED.get(group, {}) and not is_named(host, group)]
     for group, members in CLUSTER['groups'].items()}
+  assert_no_group_moves(staying)
   for group, members in CLUSTER['groups'].items():
     if any(is_named(host, group) for host in members):
       if staying[group]:
