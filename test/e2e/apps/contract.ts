@@ -30,6 +30,8 @@ export interface ContractSettings
       | 'application'
       | 'topics'
       | 'fifo'
+      | 'orders'
+      | 'billing'
       | 'flushed'
       | 'confirmsAlone'
     > {

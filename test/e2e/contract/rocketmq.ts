@@ -6,7 +6,7 @@ import { reasonOf, Row } from './row';
 const [GET_BROKER_CONFIG, DELETE_GROUP, UPDATE_ACL] = [26, 207, 3007];
 
 export const ROW: Row = {
-  declare: (stack, { common, users, value, props, hasExtras, fifo, flushed, confirmsAlone }) => {
+  declare: (stack, { common, users, value, props, hasExtras, fifo, flushed, confirmsAlone, ...wanted }) => {
     const product = new FrugalRocketMq(stack, 'rocketmq', {
       ...common,
       groups: 1,
@@ -22,7 +22,9 @@ export const ROW: Row = {
       },
       ...props,
     });
-    const [orders, group] = [product.addTopic('orders'), product.addConsumerGroup('orders')];
+    const orders = product.addTopic('orders', wanted.orders);
+    const readers = [product.addConsumerGroup('orders')];
+    if (wanted.billing) readers.push(product.addConsumerGroup('billing', wanted.billing));
     const steps = fifo && product.addTopic('steps', { type: 'FIFO', ...fifo });
     const groups = steps ? [product.addConsumerGroup('steps', { ordered: true })] : [];
     if (hasExtras === true) {
@@ -37,7 +39,7 @@ export const ROW: Row = {
     for (const [name, password] of users) {
       const user = product.addUser(name, { password });
       orders.grantProduce(user);
-      orders.grantConsume(user, { groups: [group] });
+      orders.grantConsume(user, { groups: readers });
       steps?.grantProduce(user);
       steps?.grantConsume(user, { groups });
     }

@@ -4,6 +4,7 @@ import {
   IPlatform,
   ISecret,
   KafkaTopicOptions,
+  RocketMqConsumerGroupOptions,
   RocketMqTopicOptions,
   ServerTlsOptions,
 } from '../../../lib';
@@ -41,6 +42,10 @@ export interface Wanted {
   readonly topics?: Readonly<Record<string, KafkaTopicOptions>>;
   /** Options of RocketMQ's FIFO topic `steps`, which has an ordered consumer group. @default no such topic */
   readonly fifo?: RocketMqTopicOptions | undefined;
+  /** Options of RocketMQ's topic `orders`. @default none */
+  readonly orders?: RocketMqTopicOptions;
+  /** Options of RocketMQ's consumer group `billing`, which may read `orders`. @default no such group */
+  readonly billing?: RocketMqConsumerGroupOptions;
   /** Name of a RabbitMQ application. Its vhost is deleted with it. @default none */
   readonly application?: string | undefined;
   /**

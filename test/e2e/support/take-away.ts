@@ -8,6 +8,6 @@ export async function takeAway(
   const destroyed = await deployment.applyDestroy();
   const leftovers = await deployment.leftovers();
   await deployment.remove();
-  expect(destroyed.code).toBe(0);
+  expect(destroyed.code, destroyed.output).toBe(0);
   expect(leftovers).toEqual([]);
 }
