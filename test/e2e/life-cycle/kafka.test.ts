@@ -5,12 +5,14 @@ import { dockerSite } from '../contract/docker-site';
 import { loginOf } from '../contract/kafka';
 import { IS_SOAK, soakStep, step } from '../contract/step';
 import { ClusterState, KafkaAdmin, kafkaTool } from '../kafka/administration';
+import { commitOffsets, GroupOffsets, readOffsets } from '../kafka/group-offsets';
 import { roundTrip } from '../traffic/kafka';
 import { describeCut, expectTrueAdvice } from './advice';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { declareEverydaySteps } from './kafka-everyday';
 import { kafkaIncidentSteps } from './kafka-incidents';
+import { declareLagStep } from './kafka-lag';
 import { declareLockoutStep } from './kafka-lockouts';
 import { cancelledShrinkStep } from './kafka-moves';
 import { declareProtectionSteps } from './kafka-protection';
@@ -128,27 +130,15 @@ describeLifeCycle(
       },
     });
 
-    step(
-      'fires alerts for the lag of a group, for a dead broker, and for controllers without a majority',
-      async () => {
-        const [monitoring, { cluster }] = [await watched(), life];
-        // A client may give its group any name.
-        const group = 'billing "a\\b" {{ $value }} 订单';
-        await roundTrip(await login(), 'orders', { group });
-        const labels = async (): Promise<string> =>
-          JSON.stringify((await monitoring.query('brokers_kafka_consumer_lag')).map((each) => each.labels));
-        await eventually(
-          'the lag',
-          120,
-          async () => (await labels()).includes(JSON.stringify(group)) || undefined,
-        );
-        await kill(...cluster.names('3-broker'));
-        expect((await monitoring.fires('PartitionUnderReplicated')).labels['role']).toBe('consequence');
-        await kill(...cluster.names('1-controller', '2-controller'));
-        expect((await monitoring.fires('NoActiveController')).labels['severity']).toBe('critical');
-        await must('docker', 'start', ...cluster.names('1-controller', '2-controller'));
-      },
-    );
+    declareLagStep(life, watched);
+    step('fires alerts for a dead broker, and for controllers without a majority', async () => {
+      const [monitoring, { cluster }] = [await watched(), life];
+      await kill(...cluster.names('3-broker'));
+      expect((await monitoring.fires('PartitionUnderReplicated')).labels['role']).toBe('consequence');
+      await kill(...cluster.names('1-controller', '2-controller'));
+      expect((await monitoring.fires('NoActiveController')).labels['severity']).toBe('critical');
+      await must('docker', 'start', ...cluster.names('1-controller', '2-controller'));
+    });
   },
 );
 
@@ -182,43 +172,45 @@ function singleReplicasStep(): void {
 }
 
 function metadataBackupSteps(): void {
-  const offset = async (): Promise<string | undefined> =>
-    /^billing +own +0 +(\d+)/m.exec(await tool(GROUPS, '--describe --group billing'))?.[1];
-  const setOffset = (to: number): Promise<string> =>
-    tool(GROUPS, `--reset-offsets --group billing --topic own --to-offset ${to} --execute`);
+  const saved = { 'billing own': [4, 7, 2], 'billing second': [1, 3], 'audit own': [9, 5, 8] };
+  const mistaken = { ...saved, 'billing own': [6, 10, 2], 'audit own': [9, 1, 8] };
+  const offsets = async (): Promise<GroupOffsets> => readOffsets(await login(), 'own', 'second');
   const acls = (): Promise<string> => tool('AclCommand', '--list --topic own');
   const quota = (): Promise<string> => tool('ConfigCommand', '--describe --user night');
 
   backupSteps(life, {
     fill: async () => {
-      await tool('TopicCommand', '--create --topic own --partitions 1 --config retention.ms=123456789');
+      await tool('TopicCommand', '--create --topic own --partitions 3 --config retention.ms=123456789');
+      await tool('TopicCommand', '--create --topic second --partitions 2');
       await tool('AclCommand', '--add --allow-principal User:night --operation Read --topic own');
       await tool('ConfigCommand', '--alter --user night --add-config producer_byte_rate=4096');
       await tool('ConfigCommand', '--alter --user night --add-config SCRAM-SHA-512=[password=by-hand]');
       await tool('TopicCommand', '--alter --topic orders --partitions 5');
       await tool('ConfigCommand', '--alter --topic orders --add-config max.message.bytes=3000000');
-      expect(await roundTrip(await login(), 'own')).toEqual({ sent: 6, read: 6 });
-      await setOffset(4);
+      expect(await roundTrip(await login(), 'own', { count: 30 })).toEqual({ sent: 30, read: 30 });
+      await roundTrip(await login(), 'second');
+      await commitOffsets(await login(), saved);
     },
     verified: /topics: ([2-9]) restored, \1 recorded[^]*groups: ([1-9]) restored, \2 rec/,
     restoreAfterMistake: async (restore) => {
-      await setOffset(6);
+      await commitOffsets(await login(), mistaken);
       await tool('AclCommand', '--remove --force --allow-principal User:night --operation Read --topic own');
       await tool('ConfigCommand', '--alter --user night --delete-config producer_byte_rate');
       await tool('ConfigCommand', '--alter --topic own --add-config retention.ms=999999999');
       const asked = await restore.asks();
       expect(asked).toMatch(/ACLs to add: 1\n.*allow User:night Read on topic own\n/);
-      expect(asked).toMatch(/offsets to rewind: 1\n.*group billing on topic own: by 2,/);
+      expect(asked).toMatch(/offsets to rewind: 1\n.*group billing on topic own: by 5,/);
+      expect(asked).toMatch(/offsets to advance: 1\n.*group audit on topic own: by 4,/);
       expect(asked).toContain('retention.ms is 999999999, 123456789 in the backup');
       await restore.run();
-      expect([await offset(), await acls()]).toEqual(['4', expect.stringContaining('User:night')]);
+      expect([await offsets(), await acls()]).toEqual([saved, expect.stringContaining('User:night')]);
       expect(await tool('TopicCommand', '--describe --topic own')).toContain('retention.ms=999999999');
 
       await restore.undo();
-      expect([await offset(), await acls()]).toEqual(['6', expect.not.stringContaining('User:night')]);
+      expect([await offsets(), await acls()]).toEqual([mistaken, expect.not.stringContaining('User:night')]);
       expect(await quota()).not.toContain('producer_byte_rate');
       expect(await restore.run('--no-offsets')).toContain('ACLs added: 1');
-      expect(await offset()).toBe('6');
+      expect(await offsets()).toEqual(mistaken);
     },
     restoreIntoEmptyCluster: async (restore) => {
       expect(await restore.run()).toContain('create the users night again');
@@ -228,9 +220,13 @@ function metadataBackupSteps(): void {
       expect(await acls()).toContain('User:night');
       expect(await quota()).toContain('producer_byte_rate=4096');
       // The messages are gone, so the saved offset would skip new ones.
-      expect(await offset()).toBe('0');
+      expect(await offsets()).toEqual({
+        'billing own': [0, 0, 0],
+        'billing second': [0, 0],
+        'audit own': [0, 0, 0],
+      });
       await restore.run('--saved-offsets');
-      expect(await offset()).toBe('4');
+      expect(await offsets()).toEqual(saved);
     },
   });
 }
