@@ -137,6 +137,7 @@ const UPGRADE = { REQUIRED_FLAG: 'needed', DECLARED_VERSION: '4.3', [FLAGS]: '[o
 const NO_IMPORT = 'start, +boot-import.conf';
 const NEW_VERSION = 'start, +begun-by, +boot-import.conf';
 const SHOVEL = { '/etc/rabbitmq/definitions.json': '"component": "shovel"' };
+const BALANCED = { '/etc/rabbitmq/definitions.json': '"x-queue-leader-locator": "balanced"' };
 const createMember = (membership: string): ShellFacts => ({
   [`${HOME}/mnesia/node/quorum/node/Q/config`]: `membership => ${membership}`,
   [`${HOME}/mnesia/node/quorum/node/Q/1.segment`]: '',
@@ -170,6 +171,14 @@ describeScript(
     ['a node with messages then imports nothing', { [`${DATA}/msg_stores/vhosts`]: '' }, 0, NO_IMPORT],
     ['a node that joins imports nothing', { '/run/brokers/joins': '' }, 0, NO_IMPORT],
     ['nor does RabbitMQ 3 with a shovel', { ...SHOVEL, DECLARED_VERSION: '3.13' }, 0, NEW_VERSION],
+    ['nor does a cluster with a balanced queue', BALANCED, 0, NO_IMPORT],
+    [
+      'or with that setting',
+      { '/etc/rabbitmq/conf.d/a.conf': 'queue_leader_locator = balanced' },
+      0,
+      NO_IMPORT,
+    ],
+    ['a single node with such a queue imports it', { ...BALANCED, ...declare('a') }, 0, 'start'],
     [
       'an empty disk gets the cluster id',
       { '/etc/brokers/cluster-id': 'id' },
