@@ -22,6 +22,7 @@ import {
 } from '../../test/e2e/support/sites';
 import { provideImages } from '../../test/e2e/support/test-images';
 import { announce, connect, drain, publish } from '../../test/e2e/support/traffic';
+import { describeLinkOptions } from '../rabbitmq/link-options';
 
 const PREFIX = 'e2e-l';
 /** One queue is emptied by a dynamic shovel, and one by a static shovel. */
@@ -303,6 +304,8 @@ describe('passwords of links', () => {
     }
   });
 });
+
+describeLinkOptions(deployment, () => [near, far]);
 
 it('a stop of a broker is one in order, also where its log is freed of passwords', async () => {
   await stopInOrder([near.host]);

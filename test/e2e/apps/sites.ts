@@ -4,14 +4,20 @@ import { FederationStack } from '../../../stacks/federation';
 import { localImages } from '../../../stacks/images';
 import { ShovelStack } from '../../../stacks/shovel';
 import { SitesSettings } from '../support/sites';
+import { addLinkEnds, addLinks, addPlacedQueues } from './link-options';
 
-export function declare(app: App, { prefix, kind, ...settings }: SitesSettings): void {
+export function declare(app: App, { prefix, kind, options, ...settings }: SitesSettings): void {
   const props = { ...settings, prefix: `${prefix}-`, images: localImages() };
-  addRing(
-    kind === 'shovel'
-      ? Object.values(new ShovelStack(app, 'local', props).sites)
-      : [...new FederationStack(app, 'local', props).sites.values()],
-  );
+  if (kind === 'federation') {
+    addRing([...new FederationStack(app, 'local', props).sites.values()]);
+    return;
+  }
+  const { sites } = new ShovelStack(app, 'local', props);
+  addRing([sites.near, sites.far]);
+  if (options === undefined) return;
+  addPlacedQueues(sites.near);
+  addLinkEnds(sites);
+  if (options === 'links') addLinks(sites);
 }
 
 /**

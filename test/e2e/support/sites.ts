@@ -16,6 +16,8 @@ export interface SitesSettings {
   /** Number of brokers, by site name. @default 1 each */
   readonly nodes?: Readonly<Record<string, number>>;
   readonly reconnectDelaySeconds?: number;
+  /** Adds the queues of `test/e2e/apps/link-options.ts` to the shovels' sites, or its links too. */
+  readonly options?: 'queues' | 'links';
 }
 
 /** Outputs of such a stack: `<site>_amqp_endpoints` and so on. */
