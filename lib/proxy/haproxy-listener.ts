@@ -357,13 +357,8 @@ function sendsProxyProtocol(
   port: number,
   asked: boolean | undefined,
 ): boolean {
-  if (target.rejectsProxyProtocolOn?.(port) === true) {
-    if (asked !== true) return false;
-    throw new ValidationError(
-      `listener ${name}`,
-      `proxyProtocol needs brokers that expect it on port ${port}: add that protocol's setting, e.g. 'mqtt.proxy_protocol': true`,
-    );
-  }
+  // An image of the user's own may have the plugin's setting.
+  if (target.rejectsProxyProtocolOn?.(port) === true) return asked === true;
   const expected = target.proxyProtocol ?? false;
   if (expected && asked === false && isAmqpPort(target, port)) {
     throw new ValidationError(

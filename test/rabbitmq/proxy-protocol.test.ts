@@ -37,10 +37,7 @@ describe('a listener in front of brokers that expect the PROXY protocol for AMQP
     expect(sends(port, options)).toBe(expected);
   });
 
-  it('may ask for it only on a port that expects it', () => {
-    expect(sends(1883, { settings: { 'mqtt.proxy_protocol': true } }, { proxyProtocol: true })).toBe(true);
-    expect(() => sends(1883, {}, { proxyProtocol: true })).toThrow(
-      'listener other: proxyProtocol needs brokers that expect it on port 1883',
-    );
+  it('sends it on request, even if the code does not have the setting', () => {
+    expect(sends(1883, {}, { proxyProtocol: true })).toBe(true);
   });
 });
