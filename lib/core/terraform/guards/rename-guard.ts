@@ -12,7 +12,8 @@ type Kind = keyof typeof RENAME_GUARDS;
 const CONSEQUENCES: Readonly<Record<Kind, string>> = {
   platform:
     'If it is renamed or moved, its clusters would stop, or be left without their state. ' +
-    'Change its networkName back. To keep it under another construct id or scope, call recordMoves (needs TypeScript).',
+    'Change its name back (networkName on Docker). To keep it under another construct id or scope, ' +
+    'call recordMoves (needs TypeScript).',
   cluster:
     'If it is renamed or moved, it would stop, and an empty one would start. ' +
     'Change its name and platform back. To keep it under another construct id or scope, ' +
