@@ -8,7 +8,8 @@ import { kill, killAll, pause, stop, Target } from '../../test/e2e/checker/host-
 import { cutOff } from '../../test/e2e/checker/network-cut';
 import { broken } from '../../test/e2e/checker/report';
 import { clientsOf, cutPower, fillDisk, loseDisk } from '../rocketmq/checked';
-import { allServe, roleOf, sendTo, untilAllServe } from '../../test/e2e/rocketmq/servers';
+import { receiveAll, sendNumbered } from '../../test/e2e/rocketmq/numbered-messages';
+import { allServe, request, roleOf, sendTo, untilAllServe } from '../../test/e2e/rocketmq/servers';
 import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
 import { loginOf, RocketMqAccess, rocketMqClient, SILENT } from '../../test/e2e/traffic/rocketmq';
 import { Traffic } from '../../test/e2e/traffic/traffic';
@@ -16,6 +17,7 @@ import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
 
 const PREFIX = 'e2e-mq2';
+const ALL_OFFSETS = 43;
 /** The containers that hold the hosts' IP addresses. */
 const HOSTS = [1, 2].map((host) => `${PREFIX}-rocketmq-${host}`);
 const SERVERS = ['name-server', 'broker-a', 'broker-b', 'proxy'];
@@ -41,7 +43,7 @@ let access: RocketMqAccess;
 /** Messages of completed test cases, which may be redelivered. */
 const finished = new Set<string>();
 
-const broker = (host: 1 | 2, group: string): string => `${PREFIX}-rocketmq-${host}-${group}`;
+const broker = (host: 1 | 2 | 3, group: string): string => `${PREFIX}-rocketmq-${host}-${group}`;
 /** The checker's publishers send only to this master's broker group. */
 const master: Target = () => Promise.resolve(broker(1, 'broker-a'));
 const slave: Target = () => Promise.resolve(broker(2, 'broker-a'));
@@ -57,6 +59,11 @@ const MORE_FAULTS = [
   fillDisk('fill disk of the master', master),
   killAll(BROKERS),
 ];
+
+/** Returns the offsets of the consumer group `orders`, as the broker prints them. */
+async function readOffsets(container: string): Promise<string | undefined> {
+  return /"orders@orders":\{[^}]*\}/.exec((await request(container, ALL_OFFSETS, {}))[1])?.[0];
+}
 
 beforeAll(async () => {
   await deployment.mustApply();
@@ -194,6 +201,32 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     CHECK_TIMEOUT_MILLISECONDS + 600_000,
   );
 
+  it(
+    'gives a third host the slave of the second group, with its backlog and its offsets',
+    async () => {
+      deployment.change({ replication: 'sync' });
+      await deployment.mustApply();
+      const login = loginOf(access);
+      await sendNumbered(login, 'read', 50);
+      await receiveAll(login, 'orders');
+      const [ofA, ofB] = await Promise.all([broker(1, 'broker-a'), broker(2, 'broker-b')].map(readOffsets));
+      // A slave copies the offsets once a minute, and a master that restarts takes them back from it.
+      await expect.poll(() => readOffsets(broker(2, 'broker-a')), { timeout: 120_000 }).toBe(ofA);
+      const waiting = await sendNumbered(login, 'waiting', 130);
+      await deployment.outputOf({ hosts: 3 });
+      const offsets = await Promise.all([broker(1, 'broker-a'), broker(3, 'broker-b')].map(readOffsets));
+      expect(offsets).toEqual([ofA, ofB]);
+      expect(await roleOf(broker(3, 'broker-b'))).toBe('slave of broker-b');
+      expect(await deployment.leftovers()).not.toContain(broker(1, 'broker-b'));
+      await must('docker', 'kill', broker(2, 'broker-b'));
+      const received = await receiveAll(login, 'orders', waiting.length);
+      await must('docker', 'start', broker(2, 'broker-b'));
+      await untilAllServe([broker(2, 'broker-b'), broker(3, 'broker-b')], 180);
+      expect(received).toEqual(waiting);
+    },
+    CHECK_TIMEOUT_MILLISECONDS + 600_000,
+  );
+
   it('keeps a group that is not declared any more until its messages are consumed', async () => {
     let consume = (): void => undefined;
     const traffic = await Traffic.start(
@@ -212,6 +245,6 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
     await expectNoLoss('a group less', traffic);
-    expect(await deployment.leftovers()).not.toContain(broker(1, 'broker-b'));
+    expect((await deployment.leftovers()).filter((name) => name.endsWith('-broker-b'))).toEqual([]);
   });
 });

@@ -8,16 +8,23 @@ export const CLIENT_IMAGE = 'cdktf-brokers-test/rocketmq-client:5.5';
 const MESSAGES_PER_SECOND = 50;
 
 /** Starts RocketMQ's `Clients.java`. With an empty user name it does not authenticate. */
-function logIn({ endpoint, user, password }: Login, hear: (line: string) => void): JavaProcess {
-  const clients = new JavaProcess(CLIENT_IMAGE, { hear });
+function logIn(
+  { endpoint, user, password }: Login,
+  hear: (line: string) => void,
+  network?: string,
+): JavaProcess {
+  const clients = new JavaProcess(CLIENT_IMAGE, { hear, network });
   clients.write(`as ${endpoint} ${user} ${password}`);
   return clients;
 }
 
-/** Runs the single command `work` in a new client process. Returns the lines that it prints. */
-export async function remotingJob(login: Login, work: string): Promise<string[]> {
+/**
+ * Runs the single command `work` in a new client process. Returns the lines that it prints.
+ * @param network the Docker network of the client, by default that of this machine
+ */
+export async function remotingJob(login: Login, work: string, network?: string): Promise<string[]> {
   const lines: string[] = [];
-  const clients = logIn(login, (line) => lines.push(line));
+  const clients = logIn(login, (line) => lines.push(line), network);
   clients.write(work);
   await clients.close();
   if ((await clients.ended) !== 0) throw new Error([...lines, clients.log].join('\n'));

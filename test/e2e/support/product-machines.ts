@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { omitUndefined } from '../../../lib/core/model/options/options';
+import { OF_ONE_CLUSTER } from '../../../lib/environments/settings/settings';
 import { eventually } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { Machine, MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
@@ -21,6 +22,8 @@ export interface ProductMachinesProps {
   readonly servicesFolder?: string;
   /** More settings of the environment. @default none */
   readonly settings?: object;
+  /** Settings of the product's entry in `clusters`. @default the environment has a single cluster */
+  readonly cluster?: object;
 }
 
 /** Runs the environment `prod` with three hosts of one product on machines of the simulator. */
@@ -49,13 +52,15 @@ export class ProductMachines {
       ...own,
       images: { [architecture]: basename(image), proxy: basename(proxy) },
     };
-    const environments = new Environments(cloud.environment, { prod });
+    const environments = new Environments(cloud.environment, {
+      prod: props.cluster ? moveToClusters(prod, architecture, props.cluster) : prod,
+    });
     return new ProductMachines(architecture, network, cloud, environments);
   }
 
   private constructor(
     private readonly architecture: string,
-    private readonly network: MachineNetwork,
+    public readonly network: MachineNetwork,
     public readonly cloud: MachineCloud,
     public readonly environments: Environments,
   ) {}
@@ -86,4 +91,11 @@ export class ProductMachines {
     this.environments.remove();
     this.cloud.stop();
   }
+}
+
+function moveToClusters(settings: object, product: string, cluster: object): object {
+  const select = (isOwn: boolean): object =>
+    Object.fromEntries(Object.entries(settings).filter(([name]) => OF_ONE_CLUSTER.includes(name) === isOwn));
+  const own = { ...select(true), architecture: undefined, product, slot: 1, ...cluster };
+  return { ...select(false), clusters: { [product]: own } };
 }
