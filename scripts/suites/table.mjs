@@ -21,7 +21,14 @@ export const CI = [
   ...LIFE_CYCLES.filter((path) => !path.includes('/servers.')),
   ...inFolder('test/e2e', 'prod'),
   ...inFolder('test/package', 'api', 'package'),
-  ...inFolder('test/parsers', 'python-scripts', 'rust-coreutils', 'shell-scripts', 'workflows'),
+  ...inFolder(
+    'test/parsers',
+    'kafka-mirror',
+    'python-scripts',
+    'rust-coreutils',
+    'shell-scripts',
+    'workflows',
+  ),
 ];
 
 /**
@@ -42,4 +49,4 @@ export const LOADS = [
 export const DOCUMENTATION = /^(?!test\/).*\.md$|^docs\//;
 /** Matches the checks and the files that read documentation. */
 export const READS_DOCUMENTATION =
-  /^(lint|(slow |nightly )?unit)$|^test\/package\/|\/laptop\/|\/(alicloud-refusals|applications|cdktn|current-engine|installed|move|operations|pages?|kafka\/settings|ecs\/rabbitmq|life-cycle\/\w+)\.test/;
+  /^(lint|(slow |nightly )?unit)$|^test\/package\/|\/laptop\/|\/(alicloud-refusals|applications|cdktn|current-engine|installed|move|operations|pages?|kafka\/settings|ecs\/(rabbitmq|rocketmq)|several-groups|life-cycle\/\w+)\.test/;

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KafkaTopicOptions } from '../../lib';
 import { eventually, must } from '../../scripts/command';
+import { stretched } from '../../scripts/time-limit';
 import { Pairs } from '../../test/command/certificates/pairs';
 import { FORWARDED_NAME, MovedSettings } from '../../test/e2e/apps/moved-kafka';
 import { begin, end } from '../../test/e2e/checker/fault';
@@ -111,7 +112,10 @@ afterAll(async () => {
 
 describe('a move with a mirror', () => {
   it('copies nothing into topics that would lose records, and prints their declarations', async () => {
-    const error = await deployment.errorOf({ mirrored: [...MIRRORED, 'misspelt'], readyTimeoutSeconds: 40 });
+    const error = await deployment.errorOf({
+      mirrored: [...MIRRORED, 'misspelt'],
+      readyTimeoutSeconds: stretched(40),
+    });
     expect(error).toContain("addTopic('prices', { partitions: 2, config: { 'cleanup.policy': 'compact' } })");
     expect(error).toContain(
       "addTopic('docs', { partitions: 1, config: { 'max.message.bytes': '5000000', 'retention.ms': '2592000000' } })",
