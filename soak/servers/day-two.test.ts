@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it, onTestFailed } from 'vitest';
 import { eventually } from '../../scripts/command';
 import { Servers } from '../../simulator/lib';
 import { ThreeServers } from '../../test/e2e/servers/three-servers';
+import { expectBillingStack } from '../../test/e2e/support/billing-stack';
 import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
 import { open, rabbitMqClient } from '../../test/e2e/traffic/rabbitmq';
 import { Traffic } from '../../test/e2e/traffic/traffic';
@@ -55,6 +56,12 @@ it('rejects whatever would start a host without its data', async () => {
   deployment.place({ name: 'local' });
   await deployment.mustApply();
   expect(await deployment.onEach(CONTAINERS)).toEqual(before);
+});
+
+it("lets an application's stack declare on RabbitMQ", async () => {
+  deployment.change({ hasBilling: true });
+  await expectBillingStack(deployment, (await loginsOf(deployment)).orders);
+  await deployment.outputOf({ hasBilling: false });
 });
 
 it('grows to five machines and shrinks to three, and loses nothing', () =>

@@ -31,12 +31,14 @@ export function dockerStack(
 export interface ServersPlace {
   readonly machines: readonly string[];
   readonly sshConfig: string;
+  /** @default none */
+  readonly imageUpdates?: string;
 }
 
 /** Creates the stack `local` with an SSH platform. */
 export function serversStack(
   app: App,
-  servers: ServersPlace & { readonly imageUpdates?: string },
+  servers: ServersPlace,
   images?: IImageSource,
 ): { readonly stack: TerraformStack; readonly platform: SshPlatform } {
   const stack = new TerraformStack(app, 'local');

@@ -1,6 +1,7 @@
 import { App, TerraformStack } from 'cdktf';
 import * as brokers from '../../../lib';
 import { engineImages } from '../../../scripts/engine-images';
+import { BillingStack } from './billing-stack';
 import { addOutputs } from './stack';
 
 /** Settings that the tests of `SshPlatform` vary. A group without hosts is left out. */
@@ -12,6 +13,8 @@ export interface ThreeServersSettings {
   readonly rabbitmqVersion?: string;
   readonly brokers?: number;
   readonly caches?: number;
+  /** Whether the stack `billing` declares on RabbitMQ. @default false */
+  readonly hasBilling?: boolean;
   /** An HAProxy pair that forwards to the clusters, or to its own health port if there is no cluster. */
   readonly pair?:
     | Partial<Pick<brokers.HaproxyPairProps, 'floatingAddress' | 'addresses' | 'hosts' | 'memoryMiB'>>
@@ -41,6 +44,7 @@ export function declare(app: App, settings: ThreeServersSettings): void {
     orders.addQueue('kept');
     orders.addUser('app', { password, permissions: [{ write: '.*', read: '.*' }] });
     listeners.push(...orders.listeners());
+    if (settings.hasBilling === true) new BillingStack(app, 'billing', orders);
   }
   if (settings.caches) {
     const sizes = { hosts: settings.caches, memoryMiB: 128, downAfterMilliseconds: 5000 };

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually } from '../../../scripts/command';
 import { ProductMachines } from '../support/product-machines';
 import { parseVersions } from '../support/versions';
 import { ZooKeeperLogin } from '../zookeeper/client-process';
@@ -88,6 +89,31 @@ describe('ZooKeeper on machines', () => {
     console.log(`a machine without power: ${JSON.stringify(written)}`);
     expect(written.lost).toEqual([]);
     expect((await machines.environments.plan('prod')).output).toContain('No changes.');
+  });
+
+  it('recovers by command after two of three disks were emptied, and loses nothing', async () => {
+    const { environments, cloud } = machines;
+    const traffic = await Traffic.start(zooKeeperClient(app()));
+    const lost = [2, 3].map((number) => cloud.instances.machine(`prod-zookeeper-${number}`));
+    const data = '{{range .Mounts}}{{if eq .Destination "/var/lib/zookeeper"}}{{.Source}}{{end}}{{end}}';
+    const erase = `folder=$(docker inspect --format '${data}' zookeeper); systemctl stop zookeeper.service
+      find "\${folder:?}" -mindepth 1 -delete`;
+    // One after the other, so that the survivor has every acknowledged write.
+    for (const machine of lost) {
+      await traffic.goesOn();
+      await machine.execOrThrow(erase);
+    }
+    for (const machine of lost) await machine.execOrThrow('systemctl start --no-block zookeeper.service');
+    const command = await eventually(
+      'the advice to recover',
+      180,
+      async () => /npx cdktf-brokers recover .*/.exec((await environments.status('prod')).output)?.[0],
+    );
+    const { code, output } = await environments.type(`${command} --yes`);
+    expect(code, output).toBe(0);
+    await machines.whole();
+    await traffic.goesOn();
+    expect((await traffic.stop()).lost).toEqual([]);
   });
 
   it('stops the empty ensemble of three new machines, until an empty start is confirmed', async () => {

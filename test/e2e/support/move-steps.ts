@@ -29,9 +29,9 @@ export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
   const deployAll = (): Promise<CommandResult> => deployment.cdktf('deploy', '*', '--auto-approve');
   const move = (): Promise<CommandResult> => deployment.brokers('move', 'local', 'brokers', '--yes');
 
-  /** Reads the reason from a diff, because a deploy on a busy computer can drop it. */
+  /** A deploy is rejected at synth, and a diff in the plan. */
   async function expectRejection(stack: string, reason: string): Promise<void> {
-    await expectFailure(deployAll(), 'Invoking Terraform CLI failed');
+    await expectFailure(deployAll(), reason);
     await expectFailure(deployment.cdktf('diff', stack), reason);
   }
 
@@ -68,9 +68,9 @@ export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
     deployment.change({ recorded: ALL });
     expect(await succeeding(move())).toContain('Moved ');
     expect(await succeeding(move())).toContain('Nothing is left to move');
-    // Each stack has its own guard of pools.
+    // Each stack has its own guard of pools. The account is checked again, since the network stays behind.
     expect(await succeeding(deployAll())).not.toMatch(
-      /(?:must|will) be replaced|(?<!poolPlatforms\)) will be created/,
+      /(?<!\(hosts\/Account\/\S+ )(?:must|will) be replaced|(?<!poolPlatforms\)) will be created/,
     );
     expect([await listRunIds(), await Promise.any(askEach('GET', 'kept'))]).toEqual([runIds, 'yes']);
     expect(readFileSync(join(deployment.directory, 'terraform.brokers.tfstate'), 'utf8')).toContain(

@@ -1,0 +1,16 @@
+import { TerraformOutput, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { RabbitMqCluster } from '../../../lib';
+
+/** The example of docs/shared-rabbitmq.md. */
+export class BillingStack extends TerraformStack {
+  public constructor(scope: Construct, id: string, cluster: RabbitMqCluster) {
+    super(scope, id);
+    const mine = cluster.declareIn(this);
+    const invoices = mine.addQueue('invoices');
+    invoices.bindTo(mine.addExchange('shop', { type: 'topic' }), 'order.paid');
+    const user = mine.addUser('billing');
+    invoices.grantConsume(user);
+    new TerraformOutput(this, 'uri', { value: user.connectionUri(), sensitive: true });
+  }
+}
