@@ -11,6 +11,16 @@ const BOOT = 'cat /proc/sys/kernel/random/boot_id';
 const RULES = 'ufw show added || firewall-cmd --permanent --list-rich-rules || :';
 const SETTINGS =
   'find /etc/apt/sources* /etc/docker/daemon.json /etc/hosts /etc/sysctl.d -type f -exec md5sum {} + || :';
+/** Opens logins 20 s after the firewall, so that `ufw limit` counts the failed ones. */
+const SLOW_BOOT = `[Unit]
+Before=systemd-user-sessions.service
+After=network.target
+[Service]
+Type=oneshot
+ExecStart=/bin/sleep 20
+[Install]
+WantedBy=multi-user.target
+`;
 let servers: Servers;
 let cache: ThreeServers;
 let front: ThreeServers;
@@ -26,7 +36,7 @@ beforeAll(async () => {
   await Promise.all([
     cache.machine(1)
       .execOrThrow(`${INSTALL} ufw && sed -i s/IPV6=yes/IPV6=no/ /etc/default/ufw && ufw logging off
-      ufw allow 22/tcp && ufw allow from 172.25.4.12 to any port 6379 proto tcp && ufw --force enable
+      ufw limit 22/tcp && ufw allow from 172.25.4.12 to any port 6379 proto tcp && ufw --force enable
       tar -C / -c bin lib lib64 usr/bin/sleep usr/lib64 usr/lib/*/ld-linux* usr/lib/*/libc.so.6 --ignore-failed-read | docker import - theirs
       docker run --detach --name theirs --network none --restart always --stop-signal KILL theirs /bin/sleep infinity`),
     cache
@@ -84,8 +94,10 @@ it('makes a removed unit again once status has seen that, over one connection a 
   expect(await logins()).toEqual(counted.map((count) => count + 1));
 });
 
-it("updates and reboots a machine only when the other stack's group can do without it", async () => {
+it("updates and reboots a machine behind ufw limit, only when the other stack's group can do without it", async () => {
   const boots = await front.onEach(BOOT);
+  await front.machine(1).put({ '/etc/systemd/system/slow-boot.service': SLOW_BOOT });
+  await front.machine(1).execOrThrow('systemctl enable slow-boot.service');
   await front.machine(3).execOrThrow('systemctl stop local.cache-3.server');
   front.place({ systemUpdates: '2026-12' });
   const updated = front.outputOf({});
@@ -101,6 +113,10 @@ it("updates and reboots a machine only when the other stack's group can do witho
   await front.machine(3).execOrThrow('systemctl start local.cache-3.server');
   expect(await updated).toMatch(/cache-1: waiting: [^]*\.11: rebooting, with front-1, cache-1/);
   expect(new Set([...boots, ...(await front.onEach(BOOT))]).size).toBe(6);
+  expect(await front.machine(1).execOrThrow('journalctl --boot')).toContain('System is booting up');
+  expect(await front.machine(1).execOrThrow('iptables --list ufw-user-limit --verbose')).toMatch(
+    / 0 +0 REJECT/,
+  );
   expect(await front.machine(1).execOrThrow('apt-get --simulate upgrade')).toMatch(/^0 upgraded/m);
   expect((await front.plan()).output).toContain('No changes.');
 });

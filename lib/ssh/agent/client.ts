@@ -47,6 +47,8 @@ const JUMP_HOST_DOWN = /^ssh: connect to host .*(?:UNKNOWN port 65535|_exchange_
 export class SshClient {
   /** Names the machine as the user would. */
   public readonly target: readonly string[];
+  /** How many connections a failed attempt has made, as `diagnose` last found. */
+  public connectionsPerFailure = 1;
   private readonly socket: string | undefined;
 
   public constructor(
@@ -105,7 +107,9 @@ export class SshClient {
    * once more to tell a server that is down from a jump host that is down or rejects the login.
    */
   public async diagnose(code: number, stderr: string): Promise<UnreachableMachineError> {
-    if (!stderr.includes('closed by UNKNOWN') || SILENCE.test(stderr)) return this.failure(code, stderr);
+    const hidesReason = stderr.includes('closed by UNKNOWN') && !SILENCE.test(stderr);
+    this.connectionsPerFailure = hidesReason ? 2 : 1;
+    if (!hidesReason) return this.failure(code, stderr);
     const { child, ended } = startSsh(['-oControlPath=none', '-oControlPersist=no', ...this.argumentsFor()]);
     const limit = setTimeout(() => child.kill('SIGKILL'), 2 * CONNECT_SECONDS * 1000);
     child.stdin.end();

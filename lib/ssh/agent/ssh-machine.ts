@@ -16,7 +16,13 @@ import { Session } from './session';
 
 /** How long to wait for a lost connection to come back. */
 const RECONNECT_SECONDS = 60;
-const RETRY_MILLISECONDS = 1000;
+/**
+ * The pauses after the first failed connections in a row, and after each later one. `ufw limit` rejects the
+ * sixth connection within 30 s, and counts a rejected one twice. So it never ends a block unless connections
+ * are more than 10 s apart.
+ */
+const FIRST_RETRY_SECONDS = [2, 6];
+const RETRY_SECONDS = 11;
 const MAX_ATTEMPTS = 5;
 /** A connection that lasts this long works. A gateway may end many of them during a long command. */
 const STABLE_SECONDS = 60;
@@ -30,6 +36,7 @@ export class SshMachine implements IMachine {
   public readonly name: string;
   private session: Session | undefined;
   private opening: Promise<Session> | undefined;
+  private failure: { error: UnreachableMachineError; connections: number; retryAt: number } | undefined;
 
   public constructor(
     private readonly client: SshClient,
@@ -132,7 +139,7 @@ export class SshMachine implements IMachine {
     return this.opening;
   }
 
-  /** Tries once, unless it has just lost a connection. */
+  /** Tries once, unless it has just lost a connection. Repeats the last error until a retry is due. */
   private async open(): Promise<Session> {
     const { io } = this;
     const wasOpen = this.session !== undefined;
@@ -140,13 +147,25 @@ export class SshMachine implements IMachine {
     if (wasOpen) io.print(`${this.name}: the connection was lost; reconnecting`);
     const deadline = io.now() + (wasOpen ? RECONNECT_SECONDS * 1000 : 0);
     for (;;) {
+      if (this.failure !== undefined && io.now() < this.failure.retryAt) {
+        if (io.now() >= deadline) throw this.failure.error;
+        await io.pause(this.failure.retryAt - io.now());
+      }
       try {
         this.session = await this.client.withLock(() => Session.open(this.client));
+        this.failure = undefined;
         return this.session;
       } catch (error) {
-        if (!(error instanceof UnreachableMachineError) || io.now() >= deadline) throw error;
-        await io.pause(RETRY_MILLISECONDS);
+        if (!(error instanceof UnreachableMachineError)) throw error;
+        this.recordFailure(error);
       }
     }
+  }
+
+  private recordFailure(error: UnreachableMachineError): void {
+    let [connections, seconds] = [this.failure?.connections ?? 0, 0];
+    for (let made = 0; made < this.client.connectionsPerFailure; made++)
+      seconds += FIRST_RETRY_SECONDS[connections++] ?? RETRY_SECONDS;
+    this.failure = { error, connections, retryAt: this.io.now() + seconds * 1000 };
   }
 }
