@@ -1,5 +1,6 @@
 import { TerraformOutput } from 'cdktf';
 import { Construct } from 'constructs';
+import { withCommandPrefix } from '../core/model/command-prefix';
 import { DeploySummary } from '../core/deploy-summary';
 import { setSummaryEntry } from '../core/summary-entries';
 
@@ -10,7 +11,7 @@ const NOTICE =
 /** Ends each deploy with a notice about a generated key: in the `DeploySummary`, or else as an output. */
 export class KeyNotice extends TerraformOutput {
   public constructor(scope: Construct, id: string) {
-    super(scope, id, { value: NOTICE });
+    super(scope, id, { value: withCommandPrefix(NOTICE) });
     setSummaryEntry(this, () => ({ notice: NOTICE }));
   }
 

@@ -13,7 +13,7 @@ On Alibaba Cloud the tool gets no standard input and is stopped after 10 minutes
 at most the last 100 kB of output. Arguments and output are encrypted, because Cloud Assistant
 stores both.
 
-Example: cdktf-brokers cli kafka -- kafka-topics --describe
+Example: npx cdktf-brokers cli kafka -- kafka-topics --describe
 Exit code: that of the tool, or 2 for wrong usage.`;
 
 export function cliCommand(): Command {
@@ -31,7 +31,7 @@ export function cliCommand(): Command {
       const tools = Object.keys(operator?.tools ?? {});
       if (tools.length === 0) throw new UsageError(`${group} has no tools. Name a cluster instead.`);
       if (name === undefined) {
-        console.log([`Put one of these after cdktf-brokers cli ${group} --`, ...tools].join('\n  '));
+        console.log([`Put one of these after npx cdktf-brokers cli ${group} --`, ...tools].join('\n  '));
         return;
       }
       const host = options.host === undefined ? undefined : chooseHost(options.host, agent);

@@ -1,4 +1,5 @@
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
+import { withCommandPrefix } from '../core/model/command-prefix';
 import { nearest } from '../core/model/text/nearest';
 import { matchLetterCase } from '../core/model/text/spelling';
 
@@ -7,7 +8,10 @@ export class UsageError extends Error {}
 
 /** Begins a command whose help ends with `more`. */
 export function command(name: string, summary: string, more: string): Command {
-  return new Command(name).summary(summary).description(`${summary}.`).addHelpText('after', `\n${more}`);
+  return new Command(name)
+    .summary(summary)
+    .description(`${summary}.`)
+    .addHelpText('after', `\n${withCommandPrefix(more)}`);
 }
 
 /** Builds the error for a `name` that is none of `names`, with the nearest one. */

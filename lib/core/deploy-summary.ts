@@ -1,5 +1,6 @@
 import { AnnotationMetadataEntryType, Lazy, TerraformOutput, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { withCommandPrefix } from './model/command-prefix';
 import { shellQuote } from './node/container-options';
 import { SummaryClients, summaryEntriesIn } from './summary-entries';
 import { PlanSummary } from './terraform/blocks/plan-summary';
@@ -28,7 +29,7 @@ export class DeploySummary extends Construct {
     const stack = TerraformStack.of(this);
     // CDKTF prints nested outputs after those of the stack itself, in alphabetical order.
     for (const [name, linesOf] of Object.entries({ addresses, next, notices })) {
-      const produce = (): string => terraformText(formatOutputValue(linesOf(stack)));
+      const produce = (): string => terraformText(withCommandPrefix(formatOutputValue(linesOf(stack))));
       new TerraformOutput(this, name, { value: Lazy.stringValue({ produce }) });
     }
   }

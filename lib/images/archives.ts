@@ -1,10 +1,11 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { BUNDLE_VARIABLE } from '../core/model/command-prefix';
 import { DockerCommand } from '../rollout/agent/engine/docker-command';
 import { Engine } from '../rollout/agent/engine/engine';
 import { SerialQueue } from '../rollout/agent/process/serial-queue';
 import { createTemporaryFolder } from '../rollout/agent/process/shutdown';
-import { BUNDLE_VARIABLE, BundleStore } from './bundle-store';
+import { BundleStore } from './bundle-store';
 import { EngineStore } from './engine-store';
 import { RequestedImage, IImageStore, ImageArchive } from './wanted-image';
 

@@ -10,9 +10,6 @@ import { imageProblem, MANIFEST, SavedImage, shortName } from './saved-images';
 import { fileEntry, TarEntry, writeTar } from './tar-file';
 import { RequestedImage, IImageStore, ImageArchive } from './wanted-image';
 
-/** The variable that names an unpacked bundle's image folder, which has a subfolder per architecture. */
-export const BUNDLE_VARIABLE = 'BROKERS_BUNDLE';
-
 const NAMES = 'names.json';
 
 /** Lists the files that a `BundleStore` needs in `folder` for the images of one architecture. */
@@ -47,7 +44,7 @@ export class BundleStore implements IImageStore {
     if (!existsSync(folder)) {
       throw new AgentError(
         `the bundle has no images for ${architecture}: ` +
-          `create a new one with \`cdktf-brokers bundle --architecture ${architecture}\``,
+          `create a new one in the original project, with bundle --architecture ${architecture}`,
       );
     }
     const known = read(NAMES) as Partial<Record<string, string>>;
@@ -60,14 +57,15 @@ export class BundleStore implements IImageStore {
       if (image === undefined) {
         throw new AgentError(
           `the bundle has no image ${name} for ${architecture}: ` +
-            'run `cdktf-brokers bundle` on the changed program, and unpack it over this folder',
+            'make the same change in the original project, create a bundle there, and unpack it over this folder',
         );
       }
       const config = readFileSync(requireFile(folder, image.Config), 'utf8');
       const problem = imageProblem(image, config, architecture);
       if (problem !== undefined) {
         throw new AgentError(
-          `the bundle's images for ${architecture} are wrong, since ${problem}: run \`cdktf-brokers bundle --architecture ${architecture}\` again`,
+          `the bundle's images for ${architecture} are wrong, since ${problem}: ` +
+            `create a new one in the original project, with bundle --architecture ${architecture}`,
         );
       }
       this.checkSource(requested, config);

@@ -34,7 +34,7 @@ export class EngineStore implements IImageStore {
     const own = await engineArchitecture(this.engine).catch((error: unknown) => {
       throw new AgentError(
         `Docker is needed on this machine to provide ${list}: start it, or deploy from a bundle that ` +
-          `\`cdktf-brokers bundle\` created on a machine with Docker (${(error as Error).message})`,
+          `\`npx cdktf-brokers bundle\` created on a machine with Docker (${(error as Error).message})`,
       );
     });
     const pulls = new ArchitecturePuller(this.engine, architecture, architecture !== own);

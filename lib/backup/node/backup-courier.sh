@@ -100,7 +100,7 @@ case $action in
     [[ -d $current ]] || { mkdir "$current" && replace_loop; } </dev/null >/dev/null 2>&1
     [[ -e $folder/hold ]] || exec "$@"
     [[ $* != *--explain* ]] || echo 'cause: restore-unfinished' >&2
-    echo 'a restore has not finished: wait for it, or repeat cdktf-brokers restore' >&2
+    echo 'a restore has not finished: wait for it, or repeat npx cdktf-brokers restore' >&2
     exit 1
     ;;
   hold) install -d -m 711 "$folder" && touch "$folder/hold" && sync "$folder" ;;

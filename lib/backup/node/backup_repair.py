@@ -43,7 +43,7 @@ def is_sample_damaged(repository: Repository, least_bytes: int) -> bool:
 
 
 def damage(repository: Repository) -> str:
-    return f"{repository.shown} is damaged: run cdktf-brokers backup repair"
+    return f"{repository.shown} is damaged: run npx cdktf-brokers backup repair"
 
 
 def salvage(repository: Repository) -> None:

@@ -44,7 +44,8 @@ def provide_repository(repository: Repository) -> None:
         repository.create()
     elif not repository.exists():
         raise CommandError(
-            f"the first host has not created {repository.shown}: start it, or run cdktf-brokers backup now",
+            f"the first host has not created {repository.shown}: "
+            "start it, or run npx cdktf-brokers backup now",
             NOT_YET if time.time() < state().overdue else 1,
         )
 

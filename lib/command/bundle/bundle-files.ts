@@ -1,7 +1,7 @@
 /** Chooses the files of a project that a bundle takes. */
 import { Dirent, existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { OWN_FOLDER } from './bundle-tools';
+import { OWN_FOLDER } from './bundle-update';
 
 /** A larger file is not searched for secrets, and is therefore left out. */
 const MAX_READ_BYTES = 64 * 1024 * 1024;

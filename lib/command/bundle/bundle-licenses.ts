@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { RECIPES_FOLDER } from '../../images/recipes';
 import { fileEntry, TarEntry } from '../../images/tar-file';
-import { OWN_FOLDER } from './bundle-tools';
+import { OWN_FOLDER } from './bundle-update';
 
 type Program = 'node' | 'terraform';
 

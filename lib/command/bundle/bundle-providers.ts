@@ -7,7 +7,7 @@ import { removeOutdatedEntries, RequiredProviders } from '../../core/terraform/p
 import { LOCK_FILE } from '../../core/terraform/providers/provider-lock';
 import { fileEntry, TarEntry } from '../../images/tar-file';
 import { Stack } from '../project/project';
-import { OWN_FOLDER } from './bundle-tools';
+import { OWN_FOLDER } from './bundle-update';
 import { downloadProviders } from './provider-download';
 
 const LIMIT_SECONDS = 300;

@@ -6,11 +6,6 @@ import { shellQuote } from '../../core/node/container-options';
 import { sourceOf } from '../../core/node/script';
 import { findExecutable } from '../../core/terraform/cli/executable';
 
-/** Runs a command with the programs and images of the bundle. */
-export const LAUNCHER = 'offline';
-/** Holds all that a bundle adds to the project. `bundle-launcher.sh` names it too. */
-export const OWN_FOLDER = '.offline';
-
 /** Libraries that the builds of nodejs.org need. */
 const USUAL_LIBRARY =
   /^(linux-vdso|ld-|ld64|libnss_|lib(c|m|dl|rt|pthread|resolv|atomic|gcc_s|stdc\+\+)[.-])/;

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, s
 import { constants } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { createGzip } from 'node:zlib';
+import { LAUNCHER } from '../../core/model/command-prefix';
 import { nodeScript } from '../../core/node/script';
 import { findDeployFolder } from '../../core/terraform/cli/stack-state';
 import { storeEntries } from '../../images/bundle-store';
@@ -17,7 +18,8 @@ import { command, UsageError } from '../usage';
 import { ProjectFiles } from './bundle-files';
 import { listLicenseEntries } from './bundle-licenses';
 import { assertNoDownloads, packProviders } from './bundle-providers';
-import { executables, LAUNCHER, launcherOf, OWN_FOLDER } from './bundle-tools';
+import { executables, launcherOf } from './bundle-tools';
+import { LISTS_FOLDER, OWN_FOLDER, placeInBundle } from './bundle-update';
 
 const MORE = `Packs this folder with its node_modules, the stack's images, and this computer's Node.js and
 Terraform. The machine that unpacks it needs Linux on the same CPU architecture, and the
@@ -27,7 +29,8 @@ OpenSSH client:
   ./${LAUNCHER} cdktf deploy
 
 State files, .git, cdktf.out, .env, tfvars and private keys are left out and listed. To
-update, unpack a newer bundle over the old folder, which keeps the state. The provider
+update, unpack a newer bundle over the old folder. That keeps the state, and the files that
+were edited there. The project's files appear when ./${LAUNCHER} first runs. The provider
 hashicorp/external is packed if the stack needs it. A stack with any other provider cannot be
 bundled, so use SshPlatform (machines in YAML).`;
 const ARCHITECTURES = ['amd64', 'arm64'];
@@ -66,8 +69,11 @@ async function bundle(name: string | undefined, options: Options): Promise<void>
     yield* packProviders(stack, programs.terraform, work);
     for (const each of architecture) yield* imageEntries(stack, each, work);
     console.log(`Packing ${files.taken.length} files, Node.js and Terraform ...`);
-    for (const { path, link } of files.taken)
-      yield link === undefined ? fileEntry(path, path) : { name: path, type: 'symlink', linkname: link };
+    for (const { path, link } of files.taken) {
+      const place = placeInBundle(path);
+      yield link === undefined ? fileEntry(place, path) : { name: place, type: 'symlink', linkname: link };
+    }
+    yield fileEntry(`${OWN_FOLDER}/update.cjs`, join(__dirname, 'bundle-update.js'));
     for (const [program, path] of Object.entries(programs))
       yield fileEntry(`${OWN_FOLDER}/bin/${program}`, path);
     yield* listLicenseEntries(programs);
@@ -175,6 +181,6 @@ async function* withLauncher(
     yield { ...entry, name: `${folder}/${entry.name}` };
   }
   const id = randomUUID();
-  yield { name: `${folder}/${OWN_FOLDER}/lists/${id}`, content: list };
+  yield { name: `${folder}/${LISTS_FOLDER}/${id}`, content: list };
   yield { name: `${folder}/${LAUNCHER}`, content: launcherOf(id, stacks), mode: 0o755 };
 }

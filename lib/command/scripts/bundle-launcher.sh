@@ -3,28 +3,19 @@
 set -eu
 # The command `bundle` fills in its list of files, the architecture of its Node.js, and the folder of the stacks.
 id='' architecture='' stacks=''
-if [ $# = 0 ]; then
-  echo "Usage: $0 cdktf deploy, or $0 cdktf-brokers COMMAND" >&2
-  exit 2
-fi
 CDPATH='' cd -- "$(dirname -- "$0")"
 own=$PWD/.offline
-
-# Removes the files that only an earlier bundle had. No list has a state.
-for list in "$own"/lists/*; do
-  [ "$list" != "$own/lists/$id" ] || continue
-  # Terraform has locked the earlier bundle's provider, and would reject another version or build.
-  if grep -q '^[.]offline/providers/' "$list"; then rm -f "./$stacks"/*/.terraform.lock.hcl; fi
-  LC_ALL=C grep -Fxvf "$own/lists/$id" "$list" | while IFS= read -r file; do
-    if rm -f "./$file" 2>/dev/null; then rmdir -p "$(dirname "./$file")" 2>/dev/null || true; fi
-  done
-  rm -f "$list"
-done
 
 if ! "$own/bin/node" --version >/dev/null; then
   echo "The bundle's Node.js for $architecture does not run here: write the bundle on a system like this one." >&2
   exit 1
 fi
+"$own/bin/node" "$own/update.cjs" "$id" "$stacks" "$@"
+if [ $# = 0 ]; then
+  echo "Usage: $0 cdktf deploy, or $0 cdktf-brokers COMMAND" >&2
+  exit 2
+fi
+
 export PATH="$own/bin:$PWD/node_modules/.bin:$PATH" BROKERS_BUNDLE="$own/images"
 export TERRAFORM_BINARY_NAME=terraform CHECKPOINT_DISABLE=1 DISABLE_VERSION_CHECK=1
 if [ -d "$own/providers" ]; then

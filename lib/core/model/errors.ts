@@ -1,3 +1,4 @@
+import { withCommandPrefix } from './command-prefix';
 import { explainTokens } from './options/unresolved';
 
 /** The subject of an error: a construct, whose path is printed, or a string such as `listener amqp`. */
@@ -15,7 +16,8 @@ export class ValidationError extends Error {
    * @param problem the rule, the actual value and the fix, starting in lower case
    */
   public constructor(subject: ErrorSubject, problem: string) {
-    const message = explainTokens(`${typeof subject === 'string' ? subject : subject.node.path}: ${problem}`);
+    const name = typeof subject === 'string' ? subject : subject.node.path;
+    const message = explainTokens(`${name}: ${withCommandPrefix(problem)}`);
     super(message);
     // cdktf would append the origin of each token to an error that is thrown while it resolves tokens.
     // The trace of such an error names no line of the user's program, so it is dropped too.

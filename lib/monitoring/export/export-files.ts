@@ -73,7 +73,7 @@ function notesOn(stack: string, clusters: readonly ExportedCluster[]): readonly 
   const passwords = clusters.flatMap(({ cluster, logins }) =>
     Object.entries(logins).map(
       ([file, user]) =>
-        `Put a password into prometheus/${file}. This prints it: cdktf-brokers connect ${stack} ${cluster} --user ${user}`,
+        `Put a password into prometheus/${file}. This prints it: npx cdktf-brokers connect ${stack} ${cluster} --user ${user}`,
     ),
   );
   const closed =

@@ -71,7 +71,7 @@ conclude(Action, Definitions, {Live, Left}) ->
   rabbitmq_ledger:write(Definitions, maps:merge(pending(Ledger, Definitions), entries(declared(Definitions)))),
   forget_policies([Id || {Id, _} <- Left]),
   tell([case Action of
-      declare -> [label(Id), " is not declared, but is kept: cdktf-brokers repair removes it"];
+      declare -> [label(Id), " is not declared, but is kept: npx cdktf-brokers repair removes it"];
       repair -> remove({Id, Live}), removal_message({Id, delete})
     end || Id <- surplus(Definitions, Live) -- [Id || {Id, _} <- Left]]).
 

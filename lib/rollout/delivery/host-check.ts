@@ -1,6 +1,7 @@
 /** Lets the plan ask the hosts of a group, and repeat the roll-out while they differ from the code. */
 import { TerraformDataSource, TerraformLocal, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { commandPrefix } from '../../core/model/command-prefix';
 import { isEnabled, PLAN_CHECKS_HOSTS } from '../../core/model/deployment/feature-flags';
 import { GroupSpec } from '../../core/model/hosts/host';
 import { detectChange } from '../../core/terraform/blocks/last-change';
@@ -109,7 +110,7 @@ export function askInPlan<Input extends AgentInput = AgentInput>(
     lookUp('rejections'),
     `The deploy of ${subject} will fail:\n\${${lookUp('rejections')}}`,
   );
-  const advice = `For details: npx cdktf-brokers status ${terraformText(TerraformStack.of(scope).node.id)}`;
+  const advice = `For details: ${commandPrefix()} cdktf-brokers status ${terraformText(TerraformStack.of(scope).node.id)}`;
   warn(
     'unchecked',
     read('unchecked'),

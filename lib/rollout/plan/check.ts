@@ -1,4 +1,5 @@
 /** Answers the data source of a group. A plan must not fail or hang because of its hosts. */
+import { withCommandPrefix } from '../../core/model/command-prefix';
 import { findAccessProblem } from '../agent/access-problem';
 import { AgentError } from '../agent/agent-error';
 import { recoveryOf } from '../agent/cluster-deploy';
@@ -29,7 +30,7 @@ export async function answerPlan(check: () => Promise<PlanResult>): Promise<void
   );
   const result: PlanResult = LEAVES_DRIFT_VARIABLE in process.env ? { ...found, rollOut: 'false' } : found;
   // A connection to a host that does not answer would keep the process alive.
-  process.stdout.write(JSON.stringify(result), () => process.exit(0));
+  process.stdout.write(withCommandPrefix(JSON.stringify(result)), () => process.exit(0));
 }
 
 /**

@@ -1,6 +1,9 @@
 import { basename } from 'node:path';
+import { ANY_PREFIX } from '../../core/model/command-prefix';
 import { DEPLOY_ALONE } from '../agent/input';
 import { manifestIn } from '../stack/manifest';
+
+const DEPLOY = new RegExp(String.raw`${ANY_PREFIX} cdktf deploy( \S+|)`, 'g');
 
 /**
  * Makes each `cdktf deploy` in `text` work in an app with several stacks. A host's scripts do not know their
@@ -12,8 +15,5 @@ export function completeDeployCommands(text: string, directory: string): string 
   const flag = manifestIn(directory).some(({ usesOtherStacks }) => usesOtherStacks) ? DEPLOY_ALONE : '';
   return text
     .replaceAll(DEPLOY_ALONE, '')
-    .replace(
-      /npx cdktf deploy( \S+|)/g,
-      (_, next: string) => `npx cdktf deploy${stack}${flag}${next === stack ? '' : next}`,
-    );
+    .replace(DEPLOY, (_, next: string) => `npx cdktf deploy${stack}${flag}${next === stack ? '' : next}`);
 }

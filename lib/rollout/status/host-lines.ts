@@ -1,10 +1,13 @@
+import { ANY_PREFIX } from '../../core/model/command-prefix';
 import { isSidecar } from '../../core/model/hosts/sidecar';
 import { HostStatus } from '../agent/health/host-status';
 import { share, table } from './service-lines';
 
 export const COLUMNS = 100;
 /** Matches a command at the end of a sentence. It stays on one line, so that people can copy it. */
-const COMMAND = /(?:\b[A-Z_]+=\S+ )?(?:npx |\/opt\/brokers\/bin\/)(?!.*(?:npx |[.,] )).*$/;
+const COMMAND = new RegExp(
+  String.raw`(?:\b[A-Z_]+=\S+ )?(?:${ANY_PREFIX} |/opt/brokers/bin/)(?!.*(?:${ANY_PREFIX} |[.,] )).*$`,
+);
 const CONTAINER_STATE = /^container \S+ (?:is|has) (.*)/;
 
 /** Formats one line for each host. Reasons that do not fit into it follow in full. */

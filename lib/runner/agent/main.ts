@@ -1,6 +1,7 @@
 /** The program of the `external` data sources that look at the computer on which Terraform runs. */
 import { existsSync, readFileSync } from 'node:fs';
 import { describeMissingCredentials } from '../../alicloud/agent/api/credential-variables';
+import { withCommandPrefix } from '../../core/model/command-prefix';
 import type { RunnerAction } from '../../core/terraform/blocks/runner-query';
 import {
   Backend,
@@ -40,6 +41,6 @@ try {
   const [action, argument] = process.argv.slice(2);
   console.log(JSON.stringify(ACTIONS[action as RunnerAction](argument)));
 } catch (error) {
-  console.error((error as Error).message);
+  console.error(withCommandPrefix((error as Error).message));
   process.exitCode = 1;
 }

@@ -70,6 +70,7 @@ beforeAll(async () => {
     ...SECRETS,
     'cdktf.json': JSON.stringify({ app: `ln -s '${root}/made/stacks' "$CDKTF_OUTDIR"` }),
     'node_modules/a/cli.js': '#!/usr/bin/env node\nconsole.log(process.execPath, process.env.BROKERS_BUNDLE)',
+    'main.ts': 'as bundled',
     'node_modules/former/index.js': '',
     'node_modules/.bin/cdktf-brokers': '',
   });
@@ -112,7 +113,8 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
   const archive = join(root, 'images.tar');
 
   it.each(Object.keys(SECRETS))('leaves out %s, and says so', (path) => {
-    expect(existsSync(join(unpacked, path))).toBe(false);
+    for (const folder of ['', '.offline/project'])
+      expect(existsSync(join(unpacked, folder, path))).toBe(false);
     expect(printed).toContain(path);
   });
 
@@ -146,7 +148,7 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
   it('rejects an image of another architecture that an earlier release has packed', async () => {
     write(join(unpacked, '.offline/images/amd64'), { 'b.json': '{"architecture":"arm64"}' });
     await expect(store.save([imageOf('docker.io/library/b:1')], 'amd64', archive)).rejects.toThrow(
-      'has b:1 for arm64: run `cdktf-brokers bundle --architecture amd64` again',
+      'has b:1 for arm64: create a new one in the original project, with bundle --architecture amd64',
     );
   });
 
@@ -190,13 +192,15 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
     expect([existsSync(join(cwd, 'half.tgz')), unfinished().length]).toEqual([false, folders]);
   });
 
-  it('replaces the files of an earlier bundle, and keeps the state', async () => {
+  it('replaces the files of an earlier bundle, and keeps the state and an edit', async () => {
     const lock = 'cdktf.out/stacks/mq/.terraform.lock.hcl';
-    write(unpacked, { 'terraform.mq.tfstate': 'deployed', [lock]: '' });
+    expect(readFileSync(join(unpacked, 'main.ts'), 'utf8')).toBe('as bundled');
+    write(unpacked, { 'terraform.mq.tfstate': 'deployed', [lock]: '', 'main.ts': 'edited' });
     rmSync(join(cwd, 'node_modules/former'), { recursive: true });
     expect(await bundleAndUnpack()).toContain('Left out archives: mq-bundle.tar.gz');
     await must(join(unpacked, 'offline'), 'cdktf');
     expect(readFileSync(join(unpacked, 'terraform.mq.tfstate'), 'utf8')).toBe('deployed');
+    expect(readFileSync(join(unpacked, 'main.ts'), 'utf8')).toBe('edited');
     expect(existsSync(join(unpacked, lock))).toBe(false);
     expect(readdirSync(join(unpacked, 'node_modules'))).toEqual(['.bin', 'a']);
     expect(unfinished()).toEqual([]);

@@ -1,5 +1,6 @@
 import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
+import { commandPrefix } from '../../model/command-prefix';
 import { adviseContext, CONFIRMATION_VARIABLES, isEntryFor } from '../../model/deployment/confirmation';
 import { shortDigest } from '../../model/text/digest';
 import { terraformText } from '../expressions/text';
@@ -104,7 +105,7 @@ export class MoveGuard extends Guard {
     return (
       `This plan removes the cluster ${shown}, which stack ${stack.node.id} declares. Its data would not move there. ` +
       'To move it, ' +
-      `call recordMoves (needs TypeScript) and run npx cdktf-brokers move ${this.cdktfStack.node.id} ${stack.node.id}: ` +
+      `call recordMoves (needs TypeScript) and run ${commandPrefix()} cdktf-brokers move ${this.cdktfStack.node.id} ${stack.node.id}: ` +
       'see node_modules/cdktf-brokers/docs/renaming.md. If they are different clusters, and this one is to be ' +
       `removed, ${adviseContext(this.cdktfStack.node.id, 'new', [entry])}, ` +
       `or repeat with ${CONFIRMATION_VARIABLES.new}=${variable}`

@@ -4,6 +4,7 @@
  * and `ssh` in its process group. So changes run in a worker process, which has a group of its own.
  */
 import { fork } from 'node:child_process';
+import { prefixPrintedCommands } from '../../../core/model/command-prefix';
 import { hasSignals } from '../../../core/signals';
 import { CANCELLATION_SIGNAL } from '../../rules/safe-point';
 import { AgentInput, PLAN_ACTION, readInput } from '../input';
@@ -17,6 +18,7 @@ const INTERRUPTED_EXIT_CODE = 130;
 
 /** Calls `main` with the action in this process's arguments, and reports its failure. */
 export function runAgentProcess(main: (action: string | undefined) => Promise<void>): void {
+  prefixPrintedCommands();
   const [, program = '', action, option] = process.argv;
   const { operation } = readInput<AgentInput & { operation: { command: string } }>();
   const needsWorker = operation ? hasProperty(operation.command, 'worker') : action !== PLAN_ACTION;
