@@ -23,10 +23,11 @@ import { BackupTarget } from './target';
 export const BACKUP_SOFTWARE = { kind: BACKUP_SIDECAR, version: '0.19' } as const;
 const NODE = `${SCRIPTS_DIRECTORY}/backup-node`;
 const AGENT = `${SCRIPTS_DIRECTORY}/backup-courier`;
+const AUTHORITY = '/etc/backup/authority.pem';
 /** Opening a repository takes restic 64 MiB, and its packs as much again. */
 const SIDECAR_MIB = 128;
 const MODULES =
-  'access catalog history identity link progress record repair repository schedule settings state take';
+  'access advice catalog history identity link progress record repair repository schedule settings state take';
 
 /** The checked options of a `Backup`. */
 export interface SidecarSettings {
@@ -126,9 +127,10 @@ function backupSidecar(
   ports: SidecarPorts,
 ): ServiceSpec {
   const { target, stack, everySeconds, keep, key } = settings;
-  const { repositories, options, credentials, machineFolders } = target;
+  const { repositories, options, credentials, machineFolders, authority } = target;
   const variables = Object.fromEntries(Object.entries(credentials).map(([name, each]) => [name, each.name]));
-  const access = { repositories, options, variables, byRole: target.oss !== undefined };
+  const trust = authority === undefined ? {} : { authority: AUTHORITY };
+  const access = { repositories, options, variables, byRole: target.oss !== undefined, ...trust };
   const [folder = ''] = Object.keys(machineFolders);
   const file = { ...facts, stack, format: BACKUP_FORMAT, everySeconds, keep, folder, ...access };
   return sidecarService({
@@ -143,7 +145,10 @@ function backupSidecar(
     capabilities: ['DAC_OVERRIDE', 'SETGID'],
     machineFolders,
     reservedMemoryMiB: SIDECAR_MIB,
-    files: [readableFile('/etc/backup/settings.json', `${JSON.stringify(file, null, 2)}\n`, 'restart')],
+    files: [
+      readableFile('/etc/backup/settings.json', `${JSON.stringify(file, null, 2)}\n`, 'restart'),
+      ...(authority === undefined ? [] : [readableFile(AUTHORITY, `${authority}\n`, 'restart')]),
+    ],
     scripts: [
       ...['install-files', 'run-as'].map(nodeScript),
       pythonScript('backup-node'),

@@ -4,6 +4,7 @@ import { has, REQUIRED_TEXT } from '../core/model/options/option-kinds';
 import { assertKind, assertOptions } from '../core/model/options/options';
 import { describeValue, isUnresolved } from '../core/model/options/unresolved';
 import { assertSecret, ISecret, NamedSecret } from '../core/model/secrets/secret';
+import { certificatesIn, firstCertificateOf } from '../core/model/tls/certificate';
 import { RoleAccess } from '../core/savable';
 import { OPTIONS } from './options.generated';
 
@@ -34,6 +35,8 @@ export interface S3Options {
   readonly secretAccessKey: ISecret;
   /** Whether the bucket is a part of the host name. @default true for OSS, COS and Amazon's S3 */
   readonly bucketInHost?: boolean;
+  /** CA certificates in PEM format to verify the service with. @default the public CAs */
+  readonly authority?: string;
 }
 
 /** Where in OSS backups are stored. */
@@ -61,6 +64,8 @@ export interface BackupTarget {
   /** Secrets by the variable in which restic gets them. */
   readonly credentials: Readonly<Record<string, NamedSecret>>;
   readonly machineFolders: Readonly<Record<string, string>>;
+  /** CA certificates in PEM format. @default the public CAs */
+  readonly authority?: string;
   /** The folder that the machines' role must reach. @default no role is used */
   readonly oss?: Omit<RoleAccess, 'id'>;
 }
@@ -69,17 +74,28 @@ export interface BackupTarget {
 export function s3Target(options: S3Options): BackupTarget {
   const subject = 'Backup.s3';
   assertOptions(subject, options, OPTIONS.S3Options);
-  const { accessKeyId, secretAccessKey, ...place } = options;
+  const { accessKeyId, secretAccessKey, authority, ...place } = options;
   assertForms(subject, place);
   assertSecret(subject, 'accessKeyId', accessKeyId);
   assertSecret(subject, 'secretAccessKey', secretAccessKey);
   return {
     ...bucketTarget(place),
+    ...(authority !== undefined && { authority: readAuthority(subject, authority, place.endpoint) }),
     credentials: {
       AWS_ACCESS_KEY_ID: { name: 'backup-access-key-id', secret: accessKeyId },
       AWS_SECRET_ACCESS_KEY: { name: 'backup-secret-access-key', secret: secretAccessKey },
     },
   };
+}
+
+function readAuthority(subject: string, authority: string, endpoint: string): string {
+  if (/^http:\/\//i.test(endpoint))
+    throw new ValidationError(
+      subject,
+      `authority needs TLS, got the endpoint ${describeValue(endpoint)}. Remove http:// from it.`,
+    );
+  firstCertificateOf(subject, 'authority', authority);
+  return certificatesIn(authority);
 }
 
 /** @throws ValidationError for a malformed name or option */

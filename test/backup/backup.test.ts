@@ -2,6 +2,7 @@ import { App, TerraformStack } from 'cdktf';
 import * as brokers from '../../lib';
 import { Backup, BackupProps, Secret } from '../../lib';
 import { EcsPlatform, EcsPlatformProps, MachineImage, Network } from '../../lib/alicloud';
+import { certificateFor } from '../rabbitmq/certificates';
 import { ofType, resourcesOf } from '../alicloud/synthesis';
 
 const FOLDER = Backup.folder('/mnt/backups');
@@ -93,7 +94,15 @@ describe('a target', () => {
     });
   });
 
+  it('keeps only the certificates of its CA file', () => {
+    const { authority } = certificateFor('minio.example.com');
+    const target = Backup.s3({ ...s3, authority: `subject=CN=Acme\n${authority}`.replaceAll('\n', '\r\n') });
+    expect(target.authority).toBe(authority.trim());
+  });
+
   it.each<[string, () => unknown]>([
+    ['authority must be PEM text', () => Backup.s3({ ...s3, authority: 'ca.pem' })],
+    ['authority needs TLS', () => Backup.s3({ ...s3, endpoint: 'http://minio', authority: 'ca.pem' })],
     ['path must be absolute', () => Backup.folder('backups')],
     ['path must be absolute', () => Backup.folder('/mnt/../etc')],
     ['bucket must look like', () => Backup.oss('Acme Backups')],

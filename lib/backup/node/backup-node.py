@@ -25,6 +25,7 @@ import sys
 import time
 from collections.abc import Callable
 from dataclasses import asdict, replace
+from pathlib import Path
 
 import backup_identity as identity
 import backup_link as link
@@ -35,7 +36,7 @@ import backup_take
 from backup_access import access
 from backup_catalog import Catalog
 from backup_repository import WRONG_KEY, Repository
-from backup_settings import secret
+from backup_settings import secret, settings
 from backup_state import alone, note, noting_failure, state
 from node_command import CommandError, main
 
@@ -106,6 +107,11 @@ def look(*words: str) -> None:
         backup_take.look(Catalog(Repository(), identity.remembered()))
 
 
+def show_access() -> None:
+    authority = {"authority": Path(settings().authority).read_text()} if settings().authority else {}
+    print(json.dumps(asdict(access()) | {"key": secret("backup-key")} | authority))
+
+
 def warnings() -> None:
     with contextlib.suppress(CommandError):
         repository = Repository()
@@ -145,7 +151,7 @@ main(
         "salvage": lambda: on_repository(repair.salvage),
         "drop-unreadable": lambda: on_repository(repair.drop_unreadable),
         "look": look,
-        "access": lambda: print(json.dumps(asdict(access()) | {"key": secret("backup-key")})),
+        "access": show_access,
         "warnings": warnings,
         "state": lambda: print(json.dumps(asdict(state()))),
         "metrics": metrics,

@@ -10,6 +10,7 @@ from tempfile import TemporaryDirectory
 from typing import IO
 
 from backup_access import access
+from backup_advice import certificate_fix
 from backup_history import Snapshot
 from backup_settings import SECRETS, settings
 from node_command import CommandError
@@ -136,6 +137,8 @@ class Repository:
 
     def start(self, *words: str, folder: str | None = None) -> subprocess.Popen[bytes]:
         options = [f"--option={option}" for option in self.access.options]
+        if settings().authority:
+            options.append(f"--cacert={settings().authority}")
         return subprocess.Popen(
             ["restic", "--repo", self.place, "--no-cache", *options, *words],
             env=os.environ | self.access.variables | {"RESTIC_PASSWORD_FILE": str(SECRETS / "backup-key")},
@@ -165,4 +168,5 @@ class Repository:
             words = json.loads(words)["message"].splitlines()[0]
         for value in self.access.variables.values():
             words = words.replace(value, "***")
-        return self.as_on_machine(words.removeprefix("Fatal: "))[:400]
+        error = self.as_on_machine(words.removeprefix("Fatal: "))[:400]
+        return f"{error}. {fix}" if (fix := certificate_fix(words)) else error

@@ -32,6 +32,8 @@ class Settings:
     stack: str = ""
     # The folder of the machine that `repositories` is mounted from.
     folder: str = ""
+    # The file with the CA certificates of the target. Is empty for the public CAs.
+    authority: str = ""
 
 
 @cache

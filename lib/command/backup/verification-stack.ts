@@ -2,6 +2,7 @@
 import { App, TerraformStack } from 'cdktf';
 import { join } from 'node:path';
 import { addBackupSidecars } from '../../backup/sidecars';
+import { omitUndefined } from '../../core/model/options/options';
 import { GroupBackup } from '../../core/model/product/backup';
 import { Secret } from '../../core/secret';
 import { chooseSubnet, usedNetworks } from '../../docker/default-subnet';
@@ -55,6 +56,7 @@ export function synthesiseVerification(
     repositories: access.repositories,
     options: access.options,
     credentials,
+    ...omitUndefined({ authority: access.authority }),
     machineFolders: isLocal ? folders : {},
   };
   const secrets = { key: secretOf('key', access.key), link: Secret.generate(stack, 'link') };

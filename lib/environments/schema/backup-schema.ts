@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { explain, flag, section, text, wholeNumber } from './values';
+import { explain, flag, path, section, text, wholeNumber } from './values';
 
 const KIND = 'Type of storage. With `machines`, use `s3` or `folder`.';
 const bucket = explain('Name of an existing bucket.', text);
@@ -34,6 +34,7 @@ const TARGET = v.variant(
             flag,
           ),
         ),
+        authority: v.optional(explain("PEM file of the CA that signed the service's certificate.", path)),
         accessKeyId: secret,
         secretAccessKey: secret,
       },

@@ -3,6 +3,7 @@ import { Backup, BackupProps, BackupTarget } from '../../backup/index';
 import { omitUndefined } from '../../core/model/options/options';
 import { ServerGroup } from '../../core/server-group';
 import { TargetSettings } from '../schema/backup-schema';
+import { existingFile, readText } from '../settings/text-file';
 import { Site } from './site';
 
 /**
@@ -31,8 +32,13 @@ function targetOf(site: Site, to: TargetSettings): BackupTarget {
   if (to.kind === 'folder') return Backup.folder(to.path);
   const { bucket, prefix, region } = to;
   if (to.kind === 'oss') return Backup.oss(bucket, omitUndefined({ prefix, region, endpoint: to.endpoint }));
+  const { endpoint, bucketInHost, authority: file } = to;
+  const authority =
+    file === undefined ? undefined : readText(existingFile('backup.to.authority', file), file);
   return Backup.s3({
-    ...{ endpoint: to.endpoint, bucket, ...omitUndefined({ prefix, region, bucketInHost: to.bucketInHost }) },
+    endpoint,
+    bucket,
+    ...omitUndefined({ prefix, region, bucketInHost, authority }),
     accessKeyId: site.givenSecret('access-key-id', 'Access key of the backups'),
     secretAccessKey: site.givenSecret('secret-access-key', 'Secret of that access key'),
   });

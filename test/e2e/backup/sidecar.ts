@@ -27,14 +27,14 @@ const SETTINGS = {
 };
 
 /**
- * Runs the backup sidecar's scripts and restic in one container without a network, next to a fake server that
- * keeps its data in a file.
+ * Runs the backup sidecar's scripts and restic in one container, next to a fake server that keeps its data in
+ * a file.
  */
 export class Sidecar {
   public static readonly COURIER = [`${BIN}/backup-courier`, '/var/lib/files/restore'];
 
   /** @param commit the commit whose scripts the sidecar starts with */
-  public static async start(name: string, commit: string): Promise<Sidecar> {
+  public static async start(name: string, commit: string, network = 'none'): Promise<Sidecar> {
     const props = { recipes: RECIPES_FOLDER, mirrors: {}, print: () => undefined };
     const image = await new ImageBuilder(new DockerCommand(), props).provide(
       buildSpecFor(name, BACKUP_SOFTWARE),
@@ -46,7 +46,7 @@ export class Sidecar {
       'run',
       '--detach',
       '--init',
-      '--network=none',
+      `--network=${network}`,
       `--name=${name}`,
       image,
       'sleep',
@@ -82,10 +82,12 @@ export class Sidecar {
       paths.map((file) => `${SCRIPTS}/${file}`),
       (path) => Promise.resolve(readFileSync(join(ROOT, path), 'utf8')),
     );
-    await this.put(
-      '/etc/backup/settings.json',
-      JSON.stringify({ ...SETTINGS, stack: 'a,b', folder: '/mnt/mine' }),
-    );
+    await this.configure({ stack: 'a,b', folder: '/mnt/mine' });
+  }
+
+  /** Installs settings that differ from the first ones by `changes`. */
+  public configure(changes: object): Promise<void> {
+    return this.put('/etc/backup/settings.json', JSON.stringify({ ...SETTINGS, ...changes }));
   }
 
   public exec(...words: readonly string[]): Promise<CommandResult> {

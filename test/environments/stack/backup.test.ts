@@ -1,8 +1,12 @@
 import { App } from 'cdktf';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parse } from 'yaml';
 import { EnvironmentStack, parseSettings } from '../../../lib/environments';
 import { codeOf, sectionsOf } from '../../docs/repository';
 import { errorOf } from '../../error-of';
+import { certificateFor } from '../../rabbitmq/certificates';
 import { FEWEST } from '../../stacks/fewest-settings';
 import { Synthesised, synthesised } from '../../stacks/synthesised';
 
@@ -36,7 +40,22 @@ describe('the setting backup', () => {
     );
   });
 
+  it('gives the hosts the CA of the S3 service', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'brokers-ca-'));
+    const [file, { authority }] = [join(folder, 'ca.pem'), certificateFor('s3.example.com')];
+    writeFileSync(file, authority);
+    const { resource } = built({
+      to: { kind: 's3', endpoint: 's3.example.com', bucket: 'acme', authority: file },
+    });
+    rmSync(folder, { recursive: true });
+    expect(JSON.stringify(resource['terraform_data'])).toContain(authority.split('\n')[2]);
+  });
+
   it.each<[object, string]>([
+    [
+      { to: { kind: 's3', endpoint: 's3.example.com', bucket: 'acme', authority: 'no.pem' } },
+      'backup.to.authority',
+    ],
     [{}, 'backup.to'],
     [{ to: { kind: 'ftp' } }, 'must name the kind oss, s3 or folder'],
     [{ to: { kind: 'oss', bucket: 'acme' }, keep: 0 }, 'backup.keep'],

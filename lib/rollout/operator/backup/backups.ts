@@ -68,6 +68,8 @@ export interface TargetAccess {
   readonly options: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
   readonly key: string;
+  /** CA certificates in PEM format. @default the public CAs */
+  readonly authority?: string;
 }
 
 /** The backups of a running group. */
