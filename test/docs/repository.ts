@@ -118,15 +118,12 @@ export function readmeProgramIn(subnet: string): string {
     );
 }
 
-/** Reads the three commands with which the README begins a project, without their comments. */
+/** Reads the three commands with which the README begins a project. */
 export function firstCommands(): readonly [install: string, init: string, deploy: string] {
   const blocks = codeOf(readFileSync(join(ROOT, 'README.md'), 'utf8'));
   const text =
     blocks.find((code) => code.language === 'sh' && code.text.startsWith('npm install'))?.text ?? '';
-  const [install, init, deploy, ...others] = text
-    .replace(/ +# .*/g, '')
-    .trim()
-    .split('\n');
+  const [install, init, deploy, ...others] = text.trim().split('\n');
   if (install === undefined || init === undefined || deploy === undefined || others.length > 0)
     throw new Error(`the README must begin a project with three commands, got: ${text}`);
   return [install, init, deploy];
