@@ -230,7 +230,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     this.node.addValidation({ validate: () => problemsIn(spec) });
   }
 
-  /** Makes the group wait for a listener or firewall rule of its hosts; see `IPlacedGroup.comeAfter`. */
+  /** Makes the group wait for a listener, a firewall rule or another group; see `IPlacedGroup.comeAfter`. */
   protected comeAfterWayIn(wayIn: ITerraformDependable): void {
     this.#placed?.comeAfter?.(wayIn);
   }

@@ -39,6 +39,7 @@ export interface IPlacedGroup extends IConnectable {
   /**
    * Creates the listener or firewall rule `wayIn` before new hosts get traffic, and removes it only after
    * removed hosts have left. Does nothing if `wayIn` depends on this group or is in another stack.
+   * Every roll-out of the group, including the first, waits for it.
    */
   comeAfter?(wayIn: ITerraformDependable): void;
   /** Reads the group's containers again, which may have changed. Monitoring and backups need it. */
@@ -51,6 +52,8 @@ export interface IPlatform {
   readonly advertisedAddresses?: AdvertisedAddresses;
   /** Whether hosts of several groups may have one address, and so share its ports. @default false */
   readonly sharesMachines?: boolean;
+  /** Whether all hosts run on one machine, and so fail together. @default false */
+  readonly hasOneMachine?: boolean;
   /** Whether the platform chooses a VIP for a group that does not set one. @default true */
   readonly choosesFloatingAddress?: boolean;
 

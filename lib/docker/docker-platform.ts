@@ -56,6 +56,8 @@ import { advertise, IPublishable, portsForClients, publicationsOf, PublishedPort
 export class DockerPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
   public readonly advertisedAddresses = new AdvertisedAddresses();
+  /** All hosts run on the engine's machine. */
+  public readonly hasOneMachine = true;
   /** Name of the Docker network. */
   public readonly networkName: string;
   private readonly identity: AgentPlatform;

@@ -95,6 +95,7 @@ export { type CommonSettings, ServerGroup } from '../core/server-group';
 export type {
   AlertRole,
   AlertRule,
+  ClusterFigures,
   GroupMetrics,
   MetricsEndpoint,
   Panel,
@@ -102,6 +103,7 @@ export type {
   ProductMetrics,
   Series,
   Texts as LocalizedText,
+  VirtualIpMetrics,
 } from '../core/model/product/metrics';
 export type { WatchedGroup } from '../core/watching/watchable';
 export type {

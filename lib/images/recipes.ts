@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { LIBRARY_FOLDER } from '../core/folder';
+import { join } from 'node:path';
+import { PACKAGE_FOLDER } from '../core/folder';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { SoftwareSpec } from '../core/model/hosts/service';
 import { omitUndefined } from '../core/model/options/options';
@@ -9,9 +9,8 @@ import { filesOf, BuildSpec, Recipe } from './build-spec';
 import { ImageOptions } from './image-options';
 import { replaceTag } from './image-tag';
 
-const ABOVE = dirname(LIBRARY_FOLDER);
 /** The folder `images` of the package, with one folder for each kind of software. */
-export const RECIPES_FOLDER = join(basename(ABOVE) === 'dist' ? dirname(ABOVE) : ABOVE, 'images');
+export const RECIPES_FOLDER = join(PACKAGE_FOLDER, 'images');
 
 type Software = Pick<SoftwareSpec, 'kind' | 'version' | 'release'> & { readonly versionIsChecked?: boolean };
 

@@ -37,9 +37,7 @@ import {
   KafkaMember,
   WATCHER_PORTS,
 } from './members';
-import { kafkaAlerts } from './metrics/alerts';
-import { endpointsOf } from './metrics/jmx-exporter';
-import { kafkaPanels } from './metrics/panels';
+import { kafkaMetrics } from './metrics/declaration';
 import { KafkaMirror, MirrorEnd } from './mirror/mirror';
 import { assertMirror, KafkaMirrorOptions } from './mirror/options';
 import { chooseMirrorTls } from './mirror/tls';
@@ -274,17 +272,8 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
 
   protected override productMetrics(): ProductMetrics {
     const { brokers, controllers, settings } = this.#servers;
-    const cluster = { alarms: this.#declared.alarms, minInSyncReplicas: settings.minInSyncReplicas };
-    return {
-      product: KAFKA.kind,
-      endpoints: [
-        ...endpointsOf('broker', brokers),
-        ...endpointsOf('controller', this.#dedicated === undefined ? controllers : []),
-      ],
-      thresholdOptions: ['consumerLag'],
-      alerts: (series, thresholds = []) => kafkaAlerts(series, cluster, thresholds),
-      panels: kafkaPanels,
-    };
+    const own = this.#dedicated === undefined ? controllers : [];
+    return kafkaMetrics(brokers, own, this.#declared.alarms, settings.minInSyncReplicas);
   }
 
   /** Describes the hosts and their servers. */

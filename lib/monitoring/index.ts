@@ -1,4 +1,5 @@
 export type { AlertOptions, PanelOptions, ThresholdOptions } from './additions';
+export type { HeartbeatOptions } from './alerting/heartbeat';
 export {
   type EmailOptions,
   Notify,

@@ -10,8 +10,10 @@ import { ClientAccess } from '../core/operator-spec';
 import { IPlatform } from '../core/platform';
 import { ServerGroup, ServerGroupProps } from '../core/server-group';
 import { dependAtSynth } from '../core/terraform/blocks/late-dependencies';
+import { hasMachineAlarm } from '../core/watching/machine-alarms';
 import { IWatchable } from '../core/watching/watchable';
 import { AlertOptions, PanelOptions, ThresholdOptions } from './additions';
+import { HeartbeatOptions, readHeartbeat } from './alerting/heartbeat';
 import { Notify } from './alerting/notify';
 import { AlertingPorts, SHARED_ALERTING_PORTS, USUAL_ALERTING_PORTS } from './alerting/ports';
 import { Alerting, assertAlerting } from './alerting/relay-config';
@@ -36,10 +38,11 @@ export interface MonitoringProps
   readonly notify?: readonly Notify[];
   /**
    * A URL that gets a `GET` once a minute while alerts can be sent. The service behind it notifies you when
-   * the requests stop; give it a timeout of five minutes, which outlasts a restart.
-   * @default none
+   * the requests stop; give it a timeout of five minutes, which outlasts a restart. `false` says that you
+   * notice a dead monitoring host in another way.
+   * @default none, with a warning if the host shares its machine with a watched host
    */
-  readonly heartbeat?: ISecret;
+  readonly heartbeat?: ISecret | HeartbeatOptions | false;
   /**
    * The URL at which people reach port 8428 of this host, for the link in messages. It may have a path.
    * @default the published port, or else the host's address
@@ -59,7 +62,7 @@ export interface MonitoringProps
  * It runs VictoriaMetrics, vmalert and Alertmanager. Its web UI needs the administrator's credentials, and
  * Grafana can use it as a Prometheus data source on port 8428.
  *
- * Each dashboard begins with the state, the hosts and the firing alerts. In those panels, the lines show the
+ * Each dashboard ends with the state, the hosts and the firing alerts. In those panels, the lines show the
  * history, and the legends show the current value.
  *
  * On shared servers it runs on the first machine, unless `addresses` names another. On ECS with a registry,
@@ -96,7 +99,13 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
     assertPublicUrl(this, 'externalUrl', externalUrl, 'https://monitoring.example.com');
     const { stack, language } = this.#wording;
     this.#externalUrl = externalUrl?.replace(/\/+$/, '');
-    this.#alerting = { notify, language, stack, ...omitUndefined({ heartbeat }) };
+    const hasHeartbeat = heartbeat !== undefined && heartbeat !== false;
+    this.#alerting = {
+      notify,
+      language,
+      stack,
+      ...(hasHeartbeat && { heartbeat: readHeartbeat(this, heartbeat) }),
+    };
     assertAlerting(this, this.#alerting);
     const scraper = Peer.ipv4(this.#host.address);
     this.#watched = new WatchList(this, scraper);
@@ -104,13 +113,14 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
     this.place();
     this.exposeMetrics(scraper);
     const { ready } = this;
-    // New hosts would count as down before their own deploy has ended.
+    // On a platform without `IPlacedGroup.comeAfter`, only this orders the deploy.
     if (TerraformResource.isTerraformResource(ready))
       dependAtSynth(ready, () =>
         this.#watched.groups.flatMap((group) =>
           TerraformResource.isTerraformResource(group.ready) ? [group.ready] : [],
         ),
       );
+    if (heartbeat === undefined) this.node.addValidation({ validate: () => this.#warnOfSharedMachine() });
     // Networks may be peered after `watch`.
     this.node.addValidation({ validate: () => this.#outOfReach() });
   }
@@ -128,13 +138,16 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
   /**
    * Monitors clusters and HAProxy pairs. Opens their metrics ports to this host only; Docker networks have no
    * firewall. The next deploy rolls this out over their hosts once, and replaces no machine or disk.
+   * A deploy changes this host only after their roll-outs have succeeded.
    *
    * They must be in this host's network, in one that a `NetworkPeering` connects, or in one of the platform's
    * `connectedNetworks`. `rollOut: false` is not supported.
    * @throws ValidationError for any other construct, and for two with the same name
    */
   public watch(...groups: readonly IWatchable[]): void {
-    for (const group of groups) if (group !== this) this.#watched.add(group);
+    const added = groups.flatMap((group) => (group === this ? [] : this.#watched.add(group)));
+    // New hosts and exporters would count as down until their own roll-out has ended.
+    for (const { ready } of added) this.comeAfterWayIn(ready);
   }
 
   /**
@@ -214,6 +227,23 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
     const own = { address: this.#host.address, port: MONITORING_PORTS.pages };
     const { address, port } = this.advertisedAddresses.publishedAt(own) ?? own;
     return this.#externalUrl ?? `http://${address}:${port}`;
+  }
+
+  #warnOfSharedMachine(): string[] {
+    const [platform, { address }] = [this.#platform, this.#host];
+    // Docker is also for trying things out, so it warns only where somebody expects alerts.
+    const hasAllHosts = platform.hasOneMachine === true && this.#alerting.notify.length > 0;
+    const neighbours = this.#watched.groups
+      .flatMap(({ metrics }) => metrics().hosts)
+      .filter((host) => hasAllHosts || host.address === address)
+      .map(({ name }) => name);
+    if (neighbours.length === 0 || hasMachineAlarm(platform, address)) return [];
+    this.addWarnings([
+      `monitoring shares ${hasAllHosts ? 'its machine' : `the machine ${address}`} with ${neighbours.join(', ')} and has no heartbeat, ` +
+        'so no alert is sent if that machine fails: set heartbeat. Without a heartbeat service, run status ' +
+        'from cron and set heartbeat to false. See node_modules/cdktf-brokers/docs/monitoring.md#heartbeat',
+    ]);
+    return [];
   }
 
   #outOfReach(): string[] {

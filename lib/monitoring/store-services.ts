@@ -7,7 +7,7 @@ import { nodeScript } from '../core/node/script';
 import { CommonSettings } from '../core/server-group';
 import { AlertingPorts } from './alerting/ports';
 import { ClusterView } from './config/cluster-view';
-import { renderDashboard, renderOverview } from './config/dashboard';
+import { renderDashboard, renderStates } from './config/dashboard';
 import { AlertWording, HEARTBEAT, ruleGroup } from './config/rule-groups';
 import { passwordName, scrapeJobs } from './config/scrape-jobs';
 import { MONITORING, MONITORING_PORTS } from './product';
@@ -71,10 +71,10 @@ export function victoriaMetrics({
     readyAt: `${pages}/health`,
     hasData: true,
     reservedMemoryMiB: 2 * CACHE_MIB,
-    ports: [tcpPort('pages', pages, 'clients')],
+    ports: [{ ...tcpPort('pages', pages, 'clients'), isForOperators: true }],
     files: [
       jsonFile('scrape.json', { scrape_configs: jobs }),
-      readableFile(`${FOLDER}/dashboards/all-clusters.json`, renderOverview(views), 'none'),
+      readableFile(`${FOLDER}/dashboards/states.json`, renderStates(views), 'none'),
       ...views.map((view) =>
         readableFile(`${FOLDER}/dashboards/${dashboardName(view)}.json`, renderDashboard(view), 'none'),
       ),
@@ -139,8 +139,9 @@ function defineFileCheck(
 }
 
 /** The pages sort by these names, and open the first. */
-function dashboardName({ cluster, product }: ClusterView): string {
-  return `${product === MONITORING.kind ? 'self' : 'cluster'}-${cluster}`;
+function dashboardName({ cluster, product, backends = [] }: ClusterView): string {
+  if (product === MONITORING.kind) return `self-${cluster}`;
+  return `${backends.length > 0 ? 'front' : 'cluster'}-${cluster}`;
 }
 
 function loggerFlags({ logFormat }: CommonSettings): readonly string[] {

@@ -11,7 +11,7 @@ export interface WordingOptions {
   readonly language?: 'en' | 'zh';
   /**
    * The URL at which your team reads the manual's page `alerts.md`. Alerts link to its sections.
-   * @default the path of that page in the installed package, in the chosen `language`
+   * @default messages have no such link, and the annotation `manual` has the page's path in the package
    */
   readonly manualUrl?: string;
 }

@@ -33,7 +33,7 @@ export function pairMetrics({ hosts, port, listeners, floatingAddress }: Watched
     product: 'haproxy',
     endpoints: hosts.map((host) => ({ name: 'haproxy', host, service: PROXY_KIND, port, keep: KEPT })),
     alerts: (series) => [
-      tooFewServers(series, PROXY_KIND, 1),
+      tooFewServers(series, PROXY_KIND, 1, hosts.length),
       ...(needed.length === 0 ? [] : [...withoutServer(series, needed), proxyWithoutServer(series, needed)]),
       ...connectionAlerts(byListener(shareOfLimit(series), 'proxy')),
       ...(floatingAddress === undefined ? [] : addressAlerts(series, floatingAddress)),
@@ -42,6 +42,10 @@ export function pairMetrics({ hosts, port, listeners, floatingAddress }: Watched
       ...listenerPanels(series),
       ...(floatingAddress === undefined ? [] : [holderPanel(series, floatingAddress)]),
     ],
+    backends: listeners.flatMap(({ servers }) => servers.map(({ name }) => name)),
+    ...(floatingAddress !== undefined && {
+      virtualIp: { address: floatingAddress, holders: (series) => holders(series, floatingAddress) },
+    }),
   };
 }
 

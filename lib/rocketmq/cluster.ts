@@ -39,9 +39,7 @@ import { RocketMqTopicOptions } from './declarations/topic';
 import { openToEverybody } from './exposure';
 import { RocketMqConsumerGroup, RocketMqTopic, RocketMqUser, topicHandle, userHandle } from './handles';
 import { ClusterHosts, RocketMqHost } from './hosts';
-import { rocketMqAlerts } from './metrics/alerts';
-import { rocketMqPanels } from './metrics/panels';
-import { endpointsOf } from './metrics/sources';
+import { rocketMqMetrics } from './metrics/declaration';
 import { countDefaultGroups, placeGroups } from './placement';
 import { assertRemotingPort, directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ } from './product';
@@ -329,14 +327,7 @@ export class RocketMqCluster
   }
 
   protected override productMetrics(): ProductMetrics {
-    const cluster = { alarms: this.declared.alarms, ...this.#replicas };
-    return {
-      product: ROCKETMQ.kind,
-      endpoints: endpointsOf(this.groupSpec().hosts),
-      thresholdOptions: ['consumerLag', 'deadLetters'],
-      alerts: (series, thresholds = []) => rocketMqAlerts(series, cluster, thresholds),
-      panels: (series) => rocketMqPanels(series, cluster),
-    };
+    return rocketMqMetrics(this.groupSpec().hosts, { alarms: this.declared.alarms, ...this.#replicas });
   }
 
   protected override clientPorts(): readonly ClientPort[] {

@@ -2,7 +2,7 @@ import { ISecurityGroup } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { GroupSpec } from '../core/model/hosts/host';
+import { GroupSpec, portsOf } from '../core/model/hosts/host';
 import { TopologyFirewall, TopologyRule } from '../core/model/hosts/topology';
 import { assertKnown } from '../core/model/options/option-tokens';
 import { isUnresolved } from '../core/model/options/unresolved';
@@ -29,6 +29,19 @@ export class GroupFirewall implements ISecurityGroup {
 
   public describe(): TopologyFirewall {
     return { id: this.securityGroupId, members: this.group.hosts, rules: this.allowed };
+  }
+
+  /** Lists a warning for each page that operators are sent to, but that no rule lets them open. */
+  public listClosedPageWarnings(): readonly string[] {
+    return this.group.hosts
+      .flatMap(portsOf)
+      .filter(({ isForOperators }) => isForOperators === true)
+      .filter(({ from: port }) => !this.allowed.some(({ from, to }) => from <= port && port <= to))
+      .map(
+        ({ from: port }) =>
+          `openPorts opens port ${port} of ${this.group.name} to nobody, so links to its pages time out: ` +
+          "allow your operators' network with its connections.allowDefaultPortFrom (operators in YAML)",
+      );
   }
 
   /** @throws ValidationError for a security group of a cloud */

@@ -1,4 +1,4 @@
-import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { Annotations, ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup } from '../core/model/hosts/host';
@@ -90,6 +90,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
       }),
     });
     this.advertisedAddresses = this.#pool.advertisedAddresses;
+    this.node.addValidation({ validate: () => this.#warnOfClosedPages() });
     setSummaryEntry(this, () => {
       const groups = this.#pool.groups.map((group) => group.outline());
       return { notice: portsNotice({ pool: this.#pool.settings, groups, rules: [...rules.values()] }) };
@@ -140,6 +141,12 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
       hosts: this.#pool.describeHosts(areaOf),
       firewalls: this.#firewalls.map((firewall) => firewall.describe()),
     };
+  }
+
+  #warnOfClosedPages(): string[] {
+    for (const warning of this.#firewalls.flatMap((firewall) => firewall.listClosedPageWarnings()))
+      Annotations.of(this).addWarning(warning);
+    return [];
   }
 
   /** Two platforms of a stack would claim a server at the same time, and see none of each other's ports. */

@@ -68,7 +68,7 @@ beforeAll(async () => {
     ...[Notify.weCom(at('wecom')), Notify.slack(at('slack')), Notify.webhook(at('webhook'))],
     ...[mailTo(starttls), mailTo(implicit)],
   ];
-  alerting = { notify, language: 'en', heartbeat: at('heartbeat').url, stack: 'prod', dashboard: '' };
+  alerting = { notify, language: 'en', heartbeat: at('heartbeat'), stack: 'prod', dashboard: '' };
   await host.start(alerting);
   await host.fire([HEARTBEAT]);
 });
@@ -81,7 +81,7 @@ afterAll(async () => {
 
 it('has a configuration that amtool accepts', async () => {
   const { code, output } = await host.tool('amtool', 'check-config', '/etc/monitoring/alertmanager.json');
-  expect(output).toContain('2 inhibit rules');
+  expect(output).toContain('3 inhibit rules');
   expect(code).toBe(0);
 });
 

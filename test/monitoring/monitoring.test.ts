@@ -89,6 +89,14 @@ describe('a Monitoring', () => {
     });
   });
 
+  it('says how many of the servers are running', () => {
+    const { monitoring, orders, rules } = made();
+    monitoring.watch(orders);
+    expect(rules().find(({ alert }) => alert === 'TooFewServers')?.annotations?.['summary']).toMatch(
+      /\}\} of 3$/,
+    );
+  });
+
   it('renders an alert with its host, the next command and its section', () => {
     const { monitoring, orders, rules } = made({
       language: 'zh',
@@ -100,6 +108,7 @@ describe('a Monitoring', () => {
       annotations: {
         summary: '{{ $labels.host }} 上的 {{ $labels.service }} 已停止服务',
         next: 'npx cdktf-brokers status stack',
+        advice: expect.stringContaining('用 `logs HOST` 查看原因') as string,
         manual: String.raw`https://wiki.example.com/{{ "\x25{" }}X}#servicedown`,
       },
     });

@@ -2,6 +2,7 @@ import { TerraformStack, Testing } from 'cdktf';
 import { DockerPlatform, EmailOptions, Monitoring, MonitoringProps, Notify, Secret } from '../../lib';
 import { relayConfig } from '../../lib/monitoring/alerting/relay-config';
 import { errorOf } from '../error-of';
+import { certificateFor } from '../rabbitmq/certificates';
 
 const URL = 'https://example.com/send?key=hidden';
 const MAIL = { host: 'smtp.example.com', from: 'alerts@example.com', to: ['ops@example.com'] };
@@ -29,6 +30,11 @@ describe('a receiver', () => {
       }
     },
   );
+
+  it.each(['dingTalk', 'feishu', 'weCom', 'slack', 'webhook'] as const)('of %s takes a CA', (kind) => {
+    const { authority } = certificateFor('chat.example.com');
+    expect(receiversOf(Notify[kind]({ url, authority }))).toMatchObject([{ authority: authority.trim() }]);
+  });
 
   it('rejects a generated or malformed signing key', () => {
     const secret = Secret.generate(stack, 'key');
@@ -95,6 +101,9 @@ describe('a Monitoring', () => {
       { heartbeat: URL },
       'heartbeat must be a Secret, because anyone who has the URL can post, got plain text',
     ],
+    [{ heartbeat: { url: URL } }, 'heartbeat.url must be a Secret'],
+    [{ heartbeat: { authority: 'ca.pem' } }, 'heartbeat.url must be a Secret'],
+    [{ heartbeat: { url: Secret.fromKms('url'), authority: 'ca.pem' } }, 'heartbeat.authority must'],
   ])('rejects %j', (props: Partial<MonitoringProps>, message) => {
     const platform = new DockerPlatform(stack, 'docker');
     const rejection = errorOf(() => new Monitoring(stack, 'monitoring', { platform, ...props }));

@@ -36,6 +36,10 @@ export interface Situation {
   readonly uptime?: number;
   /** `Infinity` stands for an empty repository. */
   readonly backupAge?: number;
+  /** The figures of each cluster that measures them. `null` fails their queries. */
+  readonly figures?: Readonly<Record<string, number>> | null;
+  /** The hosts that hold the VIP. */
+  readonly holders?: readonly string[];
 }
 
 interface Settings {
@@ -61,7 +65,8 @@ export async function startRelay({ scripts, files }: AgentView): Promise<Running
     const { pathname, searchParams } = new URL(url, 'http://127.0.0.1');
     const isDenied = pathname === '/api/v1/query' && headers.authorization !== AUTHORIZATION;
     const answer = listAnswers(settings, current, searchParams.get('query'))[pathname] ?? { method, url };
-    if (pathname === current.failing) response.destroy();
+    const lacksFigures = current.figures === null && url.includes('figure');
+    if (pathname === current.failing || lacksFigures) response.destroy();
     else
       response
         .writeHead(isDenied ? 401 : 200, { 'Content-Type': 'application/json' })
@@ -121,6 +126,14 @@ function listSeries({ queries, clusters }: Settings, situation: Situation, query
   const name = Object.keys(queries).find((each) => queries[each] === query) ?? '';
   const now = Date.now() / 1000;
   const series = (metric: object, value?: number): object => ({ metric, value: [now, String(value)] });
+  if (name === '') {
+    const values: Situation['figures'] = { measured: 1, ...situation.figures };
+    return (query?.match(/(?<="figure", ")\w+/g) ?? []).flatMap((figure) =>
+      figure === 'holders'
+        ? (situation.holders ?? []).map((host) => series({ figure, host }, 1))
+        : [series({ figure }, values[figure] ?? NaN)],
+    );
+  }
   return clusters.flatMap(({ name: cluster, hosts }) => {
     if (name === 'backup') return [series({ cluster }, Math.max(0, now - backupAge))];
     return hosts.map(({ name: host }) => {

@@ -79,14 +79,32 @@ describe('the overview', () => {
     const alerts = [{ ...DOWN, cluster: 'monitoring' }, OUTAGE];
     expect(await read({ alerts }, 'h1')).toEqual(['jobs is out of service']);
     expect(await read({ alerts }, 'h2')).toEqual(['jobs', 'monitoring', 'cache']);
-    expect(await read({ alerts, language: 'zh' }, 'nav')).toEqual([
-      'jobs|服务不可用|monitoring|已降级|cache|正常',
+    const [rows] = await read({ alerts, language: 'zh' }, 'tbody');
+    expect(rows).toMatch(/^jobs\|服务不可用\|.*\|monitoring\|已降级\|.*\|cache\|正常/);
+  });
+
+  it.each([
+    ['none', [OUTAGE], 'jobs is out of service'],
+    ['none', [OUTAGE, { ...DOWN, cluster: 'cache', host: 'cache-1' }], 'jobs is out of service'],
+    ['none', [], 'cache is out of service'],
+    ['critical', [OUTAGE], '2 clusters are out of service'],
+  ])('counts an outage with the severity %s beside %j', async (severity, others, headline) => {
+    const alerts = [{ ...OUTAGE, cluster: 'cache', severity }, ...others];
+    expect(await read({ alerts }, 'h1')).toEqual([headline]);
+  });
+
+  it("shows each name's advice once as text, also beyond the alerts that fit", async () => {
+    const many = Array.from({ length: 12 }, () => ({ ...WARNING, advice: 'Run `a <b>`.\nThen wait.' }));
+    const alerts = [...many, { ...WARNING, alertname: 'Disk', advice: 'Use another.' }];
+    expect((await (await request({ alerts })).text()).match(/(?<=<p class="advice">).*?(?=<\/p>)/g)).toEqual([
+      'Run <kbd>a &lt;b&gt;</kbd>.',
+      'Then wait.',
+      'Use another.',
     ]);
   });
 
   it('shows an outage that is not sent after the one that causes it', async () => {
     const alerts = [{ ...OUTAGE, cluster: 'cache', severity: 'none' }, OUTAGE];
-    expect(await read({ alerts }, 'h1')).toEqual(['2 clusters are out of service']);
     expect((await read({ alerts }, 'section'))[1]).toContain(
       'cache|valkey|Out of service|NoPrimary|Critical',
     );

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { issueServerCertificate } from '../../lib/command/certificates/issue';
 import { pythonModule } from '../../lib/core/node/python-module';
 
 /** Sets up a fake clock that only `run` advances, and a DingTalk bot that responds with `answer`. */
@@ -23,7 +24,7 @@ folder = Path(tempfile.mkdtemp(dir="."))
 def new_outbox(**settings):
     return Outbox(Receiver("dingtalk", "dingtalk", **settings), folder, lambda *_: None)
 def alert(name, summary="", **labels):
-    notes = {"summary": summary, "next": "npx cdktf-brokers status prod", "manual": "alerts.md#a"}
+    notes = {"summary": summary, "next": "npx cdktf-brokers status prod", "manual": "https://b/alerts.md#a"}
     labels = {"alertname": name, "cluster": "mq", **labels}
     return {"fingerprint": name, "labels": labels, "annotations": notes, "startsAt": "1970-01-01T00:01:00Z"}
 EN = Sender("prod", "en")
@@ -66,7 +67,7 @@ describe('a message', () => {
     const next = [
       '开始时间：1970-01-01 08:01:00 UTC+8（已持续 5 分钟）',
       '下一步：npx cdktf-brokers status prod',
-      'alerts.md#a',
+      'https://b/alerts.md#a',
     ];
     expect(
       evaluated(`Message(Sender("prod", "zh", "http://a/"), "firing", ${alerts}, now=360).lines(2048)`),
@@ -76,6 +77,14 @@ describe('a message', () => {
       ...['', '[警告] 积压', '集群：mq', ...next],
       ...['', '总览：http://a/'],
     ]);
+  });
+
+  it('leaves out a manual that is a file', () => {
+    const lines = [
+      'DOWN["annotations"]["manual"] = "node_modules/alerts.md#a"',
+      'Message(EN, "firing", [DOWN]).lines(2048)[-1]',
+    ];
+    expect(evaluated(...lines)).toBe('Next: npx cdktf-brokers status prod');
   });
 
   it('treats a name as plain text on one line', () => {
@@ -253,4 +262,33 @@ describe('the heartbeat', () => {
     ];
     expect(evaluated(...lines, '[at for at, text in sent if text is None]')).toEqual([0, 60, 240]);
   });
+});
+
+it.each(['heartbeat', 'slack'])('reaches a %s with a private CA only with its authority', (kind) => {
+  const issued = issueServerCertificate({ folder: cwd, name: kind, hosts: ['127.0.0.1'] });
+  const [certificate, key, authority] = [issued.certificate, issued.key, issued.authority.certificate].map(
+    (path) => JSON.stringify(path),
+  );
+  const program = `
+import http.server, importlib, ssl, threading
+importlib.reload(relay_receivers)
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.wfile.write(b"HTTP/1.0 200 OK\\r\\nContent-Length: 0\\r\\n\\r\\n")
+    do_POST = do_GET
+server, context = http.server.HTTPServer(("127.0.0.1", 0), Handler), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+context.load_cert_chain(${certificate}, ${key})
+server.socket = context.wrap_socket(server.socket, server_side=True)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+def attempt(authority):
+    receiver = Receiver("a", "${kind}", f"https://127.0.0.1:{server.server_port}", authority=authority)
+    try:
+        return relay_receivers.send(receiver, Message(EN, "trial"))
+    except relay_receivers.DeliveryError as error:
+        return str(error)`;
+  expect(evaluated(program, `[attempt(""), attempt(Path(${authority}).read_text())]`)).toEqual([
+    expect.stringMatching(/^certificate verify failed: .*\. For a private CA, set authority$/),
+    null,
+  ]);
 });

@@ -79,9 +79,13 @@ describe.each(NAMES)('the rules of %s', (name) => {
         { evaluation_interval: group.interval, tests: [flappingTest(rule, first)] },
       ].map((file, index) => save(`${alert}.${index}.json`, { rule_files, ...file }));
     });
-    // The dashboard panels' expressions are parsed too, as recording rules.
+    // The expressions of panels and figures are parsed too, as recording rules.
     const panels = view.rows.flatMap((row) => row.panels).flatMap(({ queries }) => queries);
-    const records = panels.map(({ expression }, index) => ({ record: `panel_${index}`, expr: expression }));
+    const queries = [
+      ...panels.map(({ expression }) => expression),
+      ...(Object.values(view.figures ?? {}) as string[]),
+    ];
+    const records = queries.map((expr, index) => ({ record: `panel_${index}`, expr }));
     for (const words of [
       ['check', 'rules', save('all.json', { groups: [group, { name: 'panels', rules: records }] })],
       ['test', 'rules', ...testFiles],

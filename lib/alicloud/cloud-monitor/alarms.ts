@@ -9,6 +9,7 @@ import { guardStack } from '../../core/terraform/guards/guards';
 import { appIdsOf, pathDigestOf } from '../../core/terraform/names/addresses';
 import { claimName } from '../../core/terraform/names/default-names';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
+import { recordMachineAlarm } from '../../core/watching/machine-alarms';
 import { IngressRegistry } from '../access/ingress-registry';
 import { LoadBalancer } from '../load-balancer/load-balancer';
 import { IServers } from '../load-balancer/load-balancer-listener';
@@ -123,10 +124,11 @@ export class CloudMonitorAlarms extends Construct {
       );
     }
     const { servers } = this.#props;
-    for (const { name } of 'nodes' in group ? group.nodes : group.hosts) {
+    for (const { name, address } of 'nodes' in group ? group.nodes : group.hosts) {
       if (servers === undefined)
         throw new ValidationError(this, `watching ${name} needs its machine: set servers to its EcsPlatform`);
       const instanceId = servers.instanceId(name);
+      recordMachineAlarm(servers, address);
       const machine = servers.machineName?.(name) ?? name;
       if (this.node.tryFindChild(`machine-${machine}`) !== undefined) continue;
       const rule = this.#add(`machine-${machine}`, {

@@ -36,14 +36,22 @@ export function excludeWhileWritable(series: Series, condition: string): string 
   return `(${condition}) unless on () (max(${series(TAKES_WRITES)}) == 1 and on () ${earlier})`;
 }
 
-/** Declares the alert for fewer than `least` servers that answer. `least` is PromQL, or a number. */
-export function tooFewServers(series: Series, service: string, least: number | string): AlertRule {
+/** Declares the alert for fewer than `least` of `count` servers that answer. `least` may be PromQL. */
+export function tooFewServers(
+  series: Series,
+  service: string,
+  least: number | string,
+  count: number,
+): AlertRule {
   return {
     ...OUTAGE,
     name: 'TooFewServers',
     expression: excludeWhileWritable(series, `sum(${servers(series, service)}) < ${least}`),
     measuredBy: defineMeasurement(series('up', { service })),
-    summary: { en: 'too few servers are running: {value}', zh: '正在运行的节点太少，只有 {value} 个' },
+    summary: {
+      en: `too few servers are running: {value} of ${count}`,
+      zh: `正在运行的节点太少，${count} 个中只有 {value} 个`,
+    },
   };
 }
 

@@ -23,8 +23,9 @@ const HIDDEN = 'got something else';
 const secret = v.optional(
   v.never('is a secret: remove it, and set the Terraform variable that the deploy asks for'),
 );
+const authority = v.optional(explain("PEM file of the CA that signed the server's certificate.", path));
 const AUTHORITY = {
-  authority: v.optional(explain("PEM file of the CA that signed the server's certificate.", path)),
+  authority,
   certificateAuthority: v.optional(explain('Deprecated: use `authority`.', path)),
 };
 const severity = v.optional(
@@ -49,6 +50,7 @@ const RECEIVER = v.variant(
       signed: v.optional(
         explain('Whether the chat bot requires signed requests. The signing key is a secret too.', flag),
       ),
+      authority,
       severity,
       mention,
       url: secret,
@@ -56,6 +58,7 @@ const RECEIVER = v.variant(
     }),
     section({
       kind: v.pipe(v.picklist(['weCom', 'slack']), v.description(KIND)),
+      authority,
       severity,
       mention,
       url: secret,
@@ -180,8 +183,11 @@ export const MONITORING_SETTINGS = section({
   ),
   heartbeat: v.optional(
     explain(
-      'Calls a URL once a minute while alerts can be sent. The URL is a secret.',
-      v.boolean(`must be true or false, ${HIDDEN}: the URL is a secret, which a deploy asks for`),
+      'Calls a URL once a minute while alerts can be sent. The URL is a secret. `false` turns off the warning about a shared machine.',
+      v.union(
+        [v.boolean(), section({ authority, url: secret })],
+        `must be true or false, or have only authority, ${HIDDEN}: the URL is a secret, which a deploy asks for`,
+      ),
     ),
   ),
   language: v.optional(explain('Language of the alerts; en when absent.', oneOf('en', 'zh'))),

@@ -10,8 +10,8 @@ import { ValidationError } from '../../core/model/errors';
 import { omitUndefined } from '../../core/model/options/options';
 import { readCertificateAuthority } from '../../core/model/options/renamed-option';
 import { ServerGroup } from '../../core/server-group';
-import { Monitoring, Notify } from '../../monitoring/index';
-import { MONITORING } from '../../monitoring/product';
+import { Monitoring, MonitoringProps, Notify } from '../../monitoring/index';
+import { MONITORING, MONITORING_PORTS } from '../../monitoring/product';
 import { HaproxyPair } from '../../proxy/haproxy-pair';
 import { MonitoringSettings, ReceiverSettings } from '../schema/monitoring-schema';
 import { existingFile, readText } from '../settings/text-file';
@@ -47,10 +47,8 @@ export function addMonitoring(
     administrator: site.secret('password', 'administrator-password'),
     ...site.extendReadyTimeout(MONITORING.readyTimeoutSeconds),
     notify: Object.entries(notify).map(([id, each]) => receiverOf(site, id, each)),
-    ...(own.heartbeat === true
-      ? { heartbeat: site.givenSecret('heartbeat-url', 'URL of the heartbeat') }
-      : {}),
     ...omitUndefined({
+      heartbeat: declareHeartbeat(site, own),
       language,
       manualUrl,
       externalUrl,
@@ -73,6 +71,19 @@ export function addMonitoring(
   site.output('administrator_name', monitoring.administratorName);
   site.outputSecret('administrator_password', monitoring.administratorPassword);
   if (isOnEcs(site)) watchInCloud(monitoring, site, groups, built);
+}
+
+function declareHeartbeat(site: Site, { heartbeat }: MonitoringSettings): MonitoringProps['heartbeat'] {
+  if (heartbeat === undefined || heartbeat === false) return heartbeat;
+  const url = site.givenSecret('heartbeat-url', 'URL of the heartbeat');
+  return {
+    url,
+    ...readAuthority('monitoring.heartbeat', heartbeat === true ? undefined : heartbeat.authority),
+  };
+}
+
+function readAuthority(path: string, file: string | undefined): { readonly authority?: string } {
+  return file === undefined ? {} : { authority: readText(existingFile(`${path}.authority`, file), file) };
 }
 
 function addOwnRules(
@@ -120,12 +131,17 @@ function watchInCloud(
   groups: readonly (ServerGroup | HaproxyPair)[],
   built: readonly IConstruct[],
 ): void {
-  const { notify = {}, language, cloudMonitor } = settings.monitoring ?? {};
+  const { notify = {}, language, externalUrl, cloudMonitor } = settings.monitoring ?? {};
   const outside = Object.values(notify).find(({ kind }) => PUBLIC_KINDS.includes(kind));
   // An existing VPC may have a NAT gateway of its own.
   if (outside !== undefined && !settings.natGateway && settings.vswitches === undefined) {
     Annotations.of(monitoring).addWarning(
       `alerts reach ${outside.kind} only through the internet, and the machines have no internet access: set natGateway to true`,
+    );
+  }
+  if (Object.keys(notify).length > 0 && settings.operators.length === 0 && externalUrl === undefined) {
+    Annotations.of(monitoring).addWarning(
+      `no rule opens port ${MONITORING_PORTS.pages}, so the link in each alert times out: set operators, or monitoring.externalUrl`,
     );
   }
   if (cloudMonitor === undefined) return;
@@ -147,10 +163,7 @@ function receiverOf(site: Site, name: string, own: ReceiverSettings): Notify {
   const secret = (part: string, title: string) =>
     site.givenSecret(`notify-${name}-${part}`, `${title} of the receiver ${name}`);
   const path = `monitoring.notify.${name}`;
-  const file =
-    own.kind === 'webhook' || own.kind === 'email' ? readCertificateAuthority(path, own) : undefined;
-  const authority =
-    file === undefined ? {} : { authority: readText(existingFile(`${path}.authority`, file), file) };
+  const authority = readAuthority(path, readCertificateAuthority(path, own));
   const whom = omitUndefined({ severity: own.severity, mention: 'mention' in own ? own.mention : undefined });
   if (own.kind === 'email') {
     const { host, from, to, port, tls, username } = own;

@@ -25,13 +25,14 @@ export function consumerLag(series: Series, topics = '.+'): string {
 export interface WatchedCluster {
   /** Thresholds by topic. */
   readonly alarms: ReadonlyMap<string, KafkaTopicAlarm>;
+  readonly brokers: number;
   readonly minInSyncReplicas: number;
 }
 
 /** Lists the alerts of a cluster. */
 export function kafkaAlerts(
   series: Series,
-  { alarms, minInSyncReplicas }: WatchedCluster,
+  { alarms, brokers, minInSyncReplicas }: WatchedCluster,
   patterns: readonly PatternThreshold[],
 ): readonly AlertRule[] {
   const declared = [...alarms].flatMap(([topic, { consumerLag: messages }]) =>
@@ -39,7 +40,7 @@ export function kafkaAlerts(
   );
   const offsets = `max by (consumer_group, topic) (${series('brokers_kafka_consumer_offset')})`;
   return [
-    tooFewServers(series, 'broker', minInSyncReplicas),
+    tooFewServers(series, 'broker', minInSyncReplicas, brokers),
     ...serverAlerts(series),
     ...partitionAlerts(series),
     heapAlert(series, HEAP),

@@ -1,6 +1,14 @@
-import { Panel, Series } from '../../core/model/product/metrics';
+import { ClusterFigures, Panel, Series } from '../../core/model/product/metrics';
 import { heapPanel } from '../../core/watching/java-heap-metrics';
 import { consumerLag, HEAP, offlinePartitions } from './alerts';
+
+/** Declares the overview's figures. Brokers count only the bytes that consumers fetch. */
+export function kafkaFigures(series: Series): ClusterFigures {
+  return {
+    incoming: `sum(rate(${series('kafka_server_messages_in_total')}[1m]))`,
+    backlog: `sum(${consumerLag(series)})`,
+  };
+}
 
 /** Lists the dashboard panels of a cluster. */
 export function kafkaPanels(series: Series): readonly Panel[] {

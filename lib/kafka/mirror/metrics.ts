@@ -1,8 +1,9 @@
-/** The alerts and panels of a mirror, from the results of its check. */
+/** The figures, alerts and panels of a mirror, from the results of its check. */
 import { ProductMetrics } from '../../core/model/product/metrics';
 import { defineMeasurement } from '../../core/model/product/promql';
 
-export const MIRROR_METRICS: Pick<ProductMetrics, 'alerts' | 'panels'> = {
+export const MIRROR_METRICS: Pick<ProductMetrics, 'alerts' | 'panels' | 'figures'> = {
+  figures: (series) => ({ backlog: `max(${series('brokers_kafka_mirror_remaining_records')})` }),
   alerts: (series) => {
     const [failing, warnings] = [
       series('brokers_kafka_mirror_failing'),

@@ -13,4 +13,9 @@ export const INHIBIT_RULES: readonly InhibitRule[] = [
     equal: ['cluster', 'host'],
   },
   { source_matchers: ['role="cause"'], target_matchers: ['role="consequence"'], equal: ['cluster'] },
+  {
+    source_matchers: ['alertname="BackupLongOverdue"'],
+    target_matchers: ['alertname="BackupMissing"'],
+    equal: ['cluster'],
+  },
 ];

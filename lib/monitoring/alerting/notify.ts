@@ -25,6 +25,8 @@ export interface ReceiverOptions {
 export interface UrlReceiverOptions extends ReceiverOptions {
   /** The full URL. It must be a secret, since anyone who has it can post. */
   readonly url: ISecret;
+  /** CA certificates in PEM format to verify the server with. @default the public CAs */
+  readonly authority?: string;
 }
 
 /** A bot that posts to a group chat. If the bot requires a keyword, use `cdktf-brokers`. */
@@ -45,8 +47,6 @@ export interface SignedRobotOptions extends RobotOptions {
 
 /** Your own HTTP endpoint. Credentials in its URL are sent as basic authentication. */
 export interface WebhookOptions extends UrlReceiverOptions {
-  /** CA certificates in PEM format to verify the server with. @default the public CAs */
-  readonly authority?: string;
   /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
 }
@@ -132,7 +132,7 @@ export class Notify {
   public static webhook(options: WebhookOptions): Notify {
     const subject = 'Notify.webhook';
     assertOptions(subject, options, OPTIONS.WebhookOptions);
-    return new Notify('webhook', { ...urlOf(subject, options), ...readCaSettings(subject, options) });
+    return new Notify('webhook', urlOf(subject, options));
   }
 
   /** Sends plain text by SMTP. */
@@ -150,7 +150,7 @@ export class Notify {
 
 function urlOf(subject: string, options: UrlReceiverOptions): ReceiverSettings {
   assertSecretUrl(subject, 'url', options.url);
-  return { url: options.url, ...severityOf(subject, options) };
+  return { url: options.url, ...readCaSettings(subject, options), ...severityOf(subject, options) };
 }
 
 function severityOf(subject: string, { severity }: ReceiverOptions): ReceiverSettings {
@@ -203,13 +203,18 @@ function readSigningSettings(subject: string, options: SignedRobotOptions): Rece
   return { ...botOf(subject, options), ...omitUndefined({ secret }) };
 }
 
-function readCaSettings(subject: string, options: WebhookOptions | EmailOptions): ReceiverSettings {
+/** @throws ValidationError unless `authority` has certificates that are known at synth */
+export function readCaSettings(
+  subject: ErrorSubject,
+  options: Pick<WebhookOptions, 'authority' | 'certificateAuthority'>,
+  option = 'authority',
+): ReceiverSettings {
   const authority = readCertificateAuthority(subject, options);
   if (authority === undefined) return {};
   // The relay reads JSON, which the line breaks in the value of a token would break.
   if (isUnresolved(authority))
-    throw new ValidationError(subject, 'authority must be known at synth. Read it from a file.');
-  firstCertificateOf(subject, 'authority', authority);
+    throw new ValidationError(subject, `${option} must be known at synth. Read it from a file.`);
+  firstCertificateOf(subject, option, authority);
   return { authority: certificatesIn(authority) };
 }
 

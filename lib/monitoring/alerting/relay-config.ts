@@ -10,7 +10,7 @@ import {
 } from '../../core/model/secrets/secret';
 import { SecretForm } from '../../core/model/secrets/secret-form';
 import { renewableName } from '../../core/model/secrets/secret-name';
-import { assertSecretUrl, Notify, ReceiverSettings } from './notify';
+import { Notify, ReceiverSettings } from './notify';
 
 /** The relay drops the line break that ends a file. */
 const URL_FORM: SecretForm = {
@@ -24,8 +24,8 @@ const SMTP_PASSWORD_FORM: SecretForm = { pattern: '[ -~]+', rule: 'must be one l
 export interface Alerting {
   readonly notify: readonly Notify[];
   readonly language: 'en' | 'zh';
-  /** URL that is called about once a minute while alerts can get through. @default none is called */
-  readonly heartbeat?: ISecret;
+  /** Is called about once a minute while alerts can get through. @default none is called */
+  readonly heartbeat?: ReceiverSettings;
   /** Name of the stack, which each message begins with. */
   readonly stack: string;
   /** Address of the overview page, which each message links to. @default no link */
@@ -40,8 +40,8 @@ export interface RelayConfig {
   readonly secrets: readonly NamedSecret[];
 }
 
-/** @throws ValidationError for an entry of `notify` that is no receiver, and for a heartbeat in plain text */
-export function assertAlerting(subject: ErrorSubject, { notify, heartbeat, stack }: Alerting): void {
+/** @throws ValidationError for an entry of `notify` that is no receiver */
+export function assertAlerting(subject: ErrorSubject, { notify, stack }: Alerting): void {
   assertKind(subject, 'notify', LIST, notify);
   for (const [index, each] of notify.entries()) {
     if (has(each, 'kind') && has(each, 'settings')) continue;
@@ -51,7 +51,6 @@ export function assertAlerting(subject: ErrorSubject, { notify, heartbeat, stack
         'Use Notify.dingTalk, Notify.feishu, Notify.weCom, Notify.slack, Notify.webhook or Notify.email.',
     );
   }
-  if (heartbeat !== undefined) assertSecretUrl(subject, 'heartbeat', heartbeat);
   assertNoPlaceholder(subject, stack);
 }
 
@@ -62,7 +61,7 @@ export function relayConfig(
 ): RelayConfig {
   const all: readonly { readonly kind: string; readonly settings: ReceiverSettings }[] = [
     ...notify,
-    ...(heartbeat === undefined ? [] : [{ kind: 'heartbeat', settings: { url: heartbeat } }]),
+    ...(heartbeat === undefined ? [] : [{ kind: 'heartbeat', settings: heartbeat }]),
   ];
   const secrets: NamedSecret[] = [];
   const placeholder = (use: string, secret: ISecret | undefined, form: SecretForm): string | undefined => {

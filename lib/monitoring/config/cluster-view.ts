@@ -2,11 +2,14 @@ import { HostAlias } from '../../core/model/hosts/host';
 import { USUAL_SIDECAR_PORTS } from '../../core/model/hosts/sidecar-ports';
 import {
   AlertRule,
+  ClusterFigures,
   GroupMetrics,
   MetricsEndpoint,
   Panel,
   PatternThreshold,
+  VirtualIpMetrics,
 } from '../../core/model/product/metrics';
+import { omitUndefined } from '../../core/model/options/options';
 import { seriesOf } from '../../core/model/product/promql';
 import { commonAlerts } from './common-alerts';
 import { commonPanels } from './common-panels';
@@ -28,6 +31,10 @@ export interface ClusterView {
   /** Each name occurs once. */
   readonly alerts: readonly AlertRule[];
   readonly rows: readonly PanelRow[];
+  readonly figures?: ClusterFigures;
+  /** Names of the hosts that it is a front end of. */
+  readonly backends?: readonly string[];
+  readonly virtualIp?: VirtualIpMetrics;
 }
 
 /** What a user has added to one cluster. */
@@ -71,6 +78,9 @@ export function clusterViews(
         ...added.flatMap(({ alerts = [] }) => alerts),
       ]),
       rows: rows.filter(({ panels }) => panels.length > 0),
+      figures: own.find(({ figures }) => figures !== undefined)?.figures?.(series) ?? {},
+      backends: own.flatMap(({ backends = [] }) => backends),
+      ...omitUndefined({ virtualIp: own.find(({ virtualIp }) => virtualIp !== undefined)?.virtualIp }),
     };
   });
 }

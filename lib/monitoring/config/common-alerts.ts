@@ -30,7 +30,12 @@ function selectStartingExporters(series: Series): string {
 
 /** Lists the alerts that every watched host has. */
 export function commonAlerts(series: Series): readonly AlertRule[] {
-  return [...availabilityAlerts(series), declareWritesAlert(series), ...resourceAlerts(series)];
+  return [
+    ...availabilityAlerts(series),
+    declareWritesAlert(series),
+    ...resourceAlerts(series),
+    ...backupAlerts(series),
+  ];
 }
 
 function availabilityAlerts(series: Series): readonly AlertRule[] {
@@ -110,7 +115,6 @@ function resourceAlerts(series: Series): readonly AlertRule[] {
   const free = series('brokers_disk_free_bytes');
   const files = `100 * ${series('brokers_open_files')} / ${series('brokers_open_files_limit')}`;
   const expiry = series('brokers_certificate_expiry_timestamp_seconds');
-  const backup = (time: string): string => `max(${series(`brokers_backup_${time}_timestamp_seconds`)})`;
   return [
     {
       name: 'OpenFilesNearLimit',
@@ -163,6 +167,13 @@ function resourceAlerts(series: Series): readonly AlertRule[] {
       },
       next: 'certificates --help',
     },
+  ];
+}
+
+function backupAlerts(series: Series): readonly AlertRule[] {
+  const backup = (time: string): string => `max(${series(`brokers_backup_${time}_timestamp_seconds`)})`;
+  const firing = series('ALERTS', { alertname: 'BackupLongOverdue', alertstate: 'firing' });
+  return [
     {
       name: 'BackupMissing',
       expression: `${backup('failure')} > ${backup('newest')} or ${backup('overdue')} < time()`,
@@ -171,6 +182,16 @@ function resourceAlerts(series: Series): readonly AlertRule[] {
       forSeconds: 600,
       severity: 'warning',
       summary: { en: 'The last backup has failed, or is overdue', zh: '最近一次备份失败或已逾期' },
+      next: 'status',
+    },
+    {
+      name: 'BackupLongOverdue',
+      // A restarted host that cannot read the repository knows of no backup, and counts from its start.
+      expression: `${backup('overdue')} < time() - ${DAY_SECONDS} or (${backup('newest')} == 0 and on () ${firing})`,
+      measuredBy: defineMeasurement(backup('newest')),
+      forSeconds: 600,
+      severity: 'critical',
+      summary: { en: 'The backup is more than a day overdue', zh: '备份已逾期超过一天' },
       next: 'status',
     },
   ];

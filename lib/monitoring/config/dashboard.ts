@@ -25,22 +25,21 @@ const HOST_STATES = [
 
 /** Renders the dashboard of a cluster for VictoriaMetrics. Only its first row is open at first. */
 export function renderDashboard({ cluster, rows }: ClusterView): string {
-  const state = statePanels(seriesOf(cluster), '');
-  return render(
-    cluster,
-    rows.map((row, index) => (index === 0 ? { ...row, panels: [...state, ...row.panels] } : row)),
-  );
+  return render(cluster, [
+    ...rows,
+    { title: 'History of states', panels: statePanels(seriesOf(cluster), '') },
+  ]);
 }
 
 /** Renders the dashboard with the state of all clusters. */
-export function renderOverview(views: readonly ClusterView[]): string {
+export function renderStates(views: readonly ClusterView[]): string {
   const names = views.map(({ cluster }) => cluster).join('|');
   const series: Series = (metric, labels = {}) =>
     Object.entries(labels).reduce(
       (selector, [label, value]) => addLabelMatcher(selector, label, value),
       `${metric}{cluster=~"${names}"}`,
     );
-  return render('Overview', [{ title: 'All clusters', panels: statePanels(series, '{cluster}: ') }]);
+  return render('States', [{ title: 'All clusters', panels: statePanels(series, '{cluster}: ') }]);
 }
 
 /**

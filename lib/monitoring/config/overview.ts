@@ -2,6 +2,7 @@
 import { readableFile } from '../../core/model/hosts/server-service';
 import { FileSpec } from '../../core/model/hosts/service';
 import { Panel } from '../../core/model/product/metrics';
+import { seriesOf } from '../../core/model/product/promql';
 import { shellQuote } from '../../core/node/container-options';
 import { sourceOf } from '../../core/node/script';
 import { HOST_STATE } from '../../core/watching/recorded-series';
@@ -42,12 +43,14 @@ export function overviewFiles(
     statusCommand: command('status'),
     alertsCommand: `${command('alerts')} --monitoring ${monitoring}`,
     queries: QUERIES,
-    clusters: views.map(({ cluster, product, stack, hosts, rows }) => ({
-      name: cluster,
-      product,
-      statusCommand: command('status', stack),
-      hosts: hosts.map(({ name, address }) => ({ name, address })),
-      charts: rows.flatMap(({ panels }) => panels.map(describeChart)),
+    clusters: views.map((view) => ({
+      name: view.cluster,
+      product: view.product,
+      statusCommand: command('status', view.stack),
+      hosts: view.hosts.map(({ name, address }) => ({ name, address })),
+      figures: { ...view.figures, holders: view.virtualIp?.holders(seriesOf(view.cluster)) },
+      virtualIps: listVirtualIps(view, views),
+      charts: view.rows.flatMap(({ panels }) => panels.map(describeChart)),
     })),
   };
   return Object.entries({
@@ -55,6 +58,17 @@ export function overviewFiles(
     'overview.css': sourceOf('overview.css'),
     'overview.mjs': sourceOf('overview.mjs'),
   }).map(([name, text]) => readableFile(`/etc/monitoring/${name}`, text, 'reload'));
+}
+
+/** Lists the cluster's own VIP, and those of its front ends. */
+function listVirtualIps(view: ClusterView, all: readonly ClusterView[]): readonly object[] {
+  return all
+    .filter(
+      (other) => other === view || view.hosts.some(({ name }) => other.backends?.includes(name) === true),
+    )
+    .flatMap(({ cluster, virtualIp }) =>
+      virtualIp === undefined ? [] : [{ address: virtualIp.address, pair: cluster }],
+    );
 }
 
 /** A dashboard's tab has no URL, so a link opens the queries of one chart on the page Query. */

@@ -4,14 +4,15 @@ import { addLabelMatcher, seriesOf } from '../../core/model/product/promql';
 import { shellQuote } from '../../core/node/container-options';
 import { plannedStops } from '../../core/watching/planned-stops';
 import { CONDITION, HOST_STATE, CLUSTER_OBSERVED_METRIC, STATE } from '../../core/watching/recorded-series';
+import { ALERTS_PAGE, findAdvice } from './advice';
 import { alertExpression, INTERVAL_SECONDS, observedExpression, recordedExpression } from './alert-condition';
 import { ClusterView } from './cluster-view';
 import { downServices, hostsUp } from './common-alerts';
 
 /** Where the installed package has the page on alerts, in each language. */
 export const INSTALLED_MANUAL: Texts = {
-  en: 'node_modules/cdktf-brokers/docs/alerts.md',
-  zh: 'node_modules/cdktf-brokers/docs/zh-CN/alerts.md',
+  en: `node_modules/cdktf-brokers/${ALERTS_PAGE.en}`,
+  zh: `node_modules/cdktf-brokers/${ALERTS_PAGE.zh}`,
 };
 
 /** Settings for the texts of alerts. */
@@ -97,6 +98,7 @@ function render(view: ClusterView, rule: AlertRule, wording: AlertWording): Rend
     const [, label] = /^'\{(\w+)\}'$/.exec(word) ?? [];
     return label === undefined ? template(word, cluster) : quotedLabel(label);
   });
+  const advice = isCustom ? undefined : findAdvice(name, language);
   return {
     alert: name,
     expr: alertExpression(seriesOf(cluster), rule),
@@ -105,6 +107,7 @@ function render(view: ClusterView, rule: AlertRule, wording: AlertWording): Rend
     annotations: {
       summary: template((role === 'outage' ? OUT_OF_SERVICE[language] : '') + summary[language], cluster),
       next: ['npx cdktf-brokers', command, ...named, ...args].join(' '),
+      ...(advice === undefined ? {} : { advice: literal(advice) }),
       ...(isCustom ? {} : { manual: `${literal(manualUrl)}#${name.toLowerCase()}` }),
     },
   };

@@ -23,7 +23,7 @@ def described(alert: FiringAlert, names: dict[str, str]) -> dict[str, Any]:
         "name": labels.get("alertname", ""),
         "state": state,
         "since": alert["startsAt"],
-        **{name: alert["annotations"].get(name) for name in ("summary", "next", "manual")},
+        **{name: alert["annotations"].get(name) for name in ("summary", "next", "advice", "manual")},
         "labels": labels,
         "inhibitedBy": sorted({names.get(key, key) for key in status["inhibitedBy"]}),
         "silencedBy": status["silencedBy"],

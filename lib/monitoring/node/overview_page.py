@@ -1,21 +1,23 @@
 """Renders the overview page as HTML."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from html import escape
 from itertools import groupby
 from urllib.parse import quote, urlencode
 
 from alerts_api import FiringAlert
-from overview_state import Assessment, Chart, Facts, Host, Settings, assess_all
+from overview_state import Assessment, Chart, Facts, Host, Settings, VirtualIp, assess_all
 from overview_words import TEXTS
-from relay_message import format_duration, format_time, is_critical, name_of, one_line
+from relay_message import format_duration, format_time, is_critical, manual_url_of, name_of, one_line
 from relay_states import role_of
 
 MAX_ALERTS_PER_CLUSTER = 10
 # Far more than a command with the longest name that a broker accepts, so no command is cut.
 MAX_TEXT_BYTES = 200_000
 DAY_SECONDS = 86_400
+RATES = ("incoming", "outgoing")
+FIGURES = (*RATES, "backlog", "consumers")
 WITHOUT_BACKUPS = ("haproxy", "monitoring")
 COLOURS = {
     **dict.fromkeys(("healthy", "up"), "green"),
@@ -69,7 +71,7 @@ class Page:
             # The script shows this when it cannot refresh the page.
             tag("div", self.render_notice(texts["offline"].format(time)), id="offline", hidden=""),
             tag("div", self.render_notice(*failures) if failures else None),
-            tag("nav", *map(self.render_tile, clusters)),
+            self.render_summary(clusters),
             tag("div.clusters", *map(self.render_cluster, clusters)),
             data_stale=texts["stale"],
             data_unknown=texts["unknown"],
@@ -84,7 +86,8 @@ class Page:
             return texts["with alerts"].format(texts["all healthy"]) if worst.alerts else texts["all healthy"]
         if worst.state == "unknown" and self.facts.failures:
             return texts["stale"]
-        count = sum(each.state == worst.state for each in clusters)
+        alike = [each for each in clusters if each.state == worst.state]
+        count = sum(not each.passes_on_outage() for each in alike) or len(alike)
         if count == 1:
             return texts[f"one {worst.state}"].format(worst.cluster["name"])
         return texts[f"many {worst.state}"].format(count)
@@ -100,9 +103,45 @@ class Page:
     def render_state(self, state: str) -> Html:
         return tag(f"span.state.{COLOURS[state]}", self.texts[state])
 
-    def render_tile(self, assessment: Assessment) -> Html:
-        name, state = assessment.cluster["name"], assessment.state
-        return tag(f"a.{COLOURS[state]}", tag("b", name), self.render_state(state), href=f"#cluster-{name}")
+    def render_summary(self, clusters: Sequence[Assessment]) -> Html:
+        names = ("cluster", "state", *FIGURES, "holder")
+        titles = tag("tr", *(tag("th", self.texts[each], scope="col") for each in names))
+        by_name = {each.cluster["name"]: each for each in clusters}
+        rows = (self.render_row(each, by_name) for each in clusters)
+        return tag("nav", tag("table", tag("thead", titles), tag("tbody", *rows)))
+
+    def render_row(self, assessment: Assessment, clusters: Mapping[str, Assessment]) -> Html:
+        cluster, state, texts = assessment.cluster, assessment.state, self.texts
+        figures = [self.render_figure(assessment, name) for name in FIGURES]
+        if cluster["figures"].keys().isdisjoint(FIGURES):
+            figures = [tag("td.unmeasured", tag("small", texts["not measured"]), colspan=str(len(FIGURES)))]
+        holders = [self.render_holder(each, clusters[each["pair"]]) for each in cluster["virtualIps"]]
+        return tag(
+            f"tr.{COLOURS[state]}",
+            tag("th", tag("a", cluster["name"], href=f"#cluster-{cluster['name']}"), scope="row"),
+            tag("td", self.render_state(state)),
+            *figures,
+            tag("td.holder", *holders, data_title=texts["holder"])
+            if holders
+            else tag("td.unmeasured", tag("small", texts["no address"])),
+        )
+
+    def render_figure(self, assessment: Assessment, name: str) -> Html:
+        cluster, title = assessment.cluster, self.texts[name]
+        value = self.facts.figures.get((name, cluster["name"], "")) if assessment.has_figures() else None
+        if value is None:
+            reason = "no data" if name in cluster["figures"] else "not measured"
+            return tag("td.figure", tag("small", self.texts[reason]), data_title=title)
+        return tag("td.figure", format_rate(value) if name in RATES else f"{value:,.0f}", data_title=title)
+
+    def render_holder(self, virtual_ip: VirtualIp, pair: Assessment) -> Html:
+        """A proxy that does not answer may still hold the address."""
+        name, figures, states = pair.cluster["name"], self.facts.figures, set(pair.hosts.values())
+        holders = [host for host in pair.hosts if ("holders", name, host) in figures]
+        is_free = ("measured", name, "") in figures and states <= {"up", "alerting"}
+        names = "" if "no data" in states else ", ".join(holders)
+        text = names or self.texts["not held" if is_free else "no data"]
+        return tag("p", text, " ", tag("small", virtual_ip["address"]))
 
     def render_cluster(self, assessment: Assessment) -> Html:
         cluster, state, gap, texts = assessment.cluster, assessment.state, assessment.gap, self.texts
@@ -142,31 +181,33 @@ class Page:
         )
 
     def render_alerts(self, alerts: Sequence[FiringAlert]) -> Iterator[Html]:
-        """Consecutive alerts with the same command share one box for it."""
-        shown = alerts[:MAX_ALERTS_PER_CLUSTER]
+        """Consecutive alerts with the same command share one box for it. A name's advice is shown once."""
+        shown = choose_alerts(alerts)
+        last_of_name = {name_of(alert): alert for alert in shown}
         for command, group in groupby(shown, lambda alert: alert["annotations"].get("next")):
-            yield tag("ul", *map(self.render_alert, group))
+            yield tag("ul", *(self.render_alert(it, it is last_of_name[name_of(it)]) for it in group))
             if command:
                 yield self.render_command(command)
         if len(alerts) > len(shown):
             yield tag("p", self.texts["more"].format(len(alerts) - len(shown)))
             yield self.render_command(self.settings["alertsCommand"])
 
-    def render_alert(self, alert: FiringAlert) -> Html:
+    def render_alert(self, alert: FiringAlert, has_advice: bool) -> Html:
         name, notes, texts = name_of(alert), alert["annotations"], self.texts
         severity = "critical" if is_critical(alert) or role_of(alert) == "outage" else "warning"
-        manual = notes.get("manual", "")
+        manual = manual_url_of(notes)
         age = self.format_age(datetime.fromisoformat(alert["startsAt"]).timestamp())
         details = tag(
             "small",
             tag("b", texts[severity]),
             " · ",
-            # By default the manual is a file of the installed package.
-            tag("a", name, href=manual) if manual.startswith(("https://", "http://")) else name,
+            tag("a", name, href=manual) if manual else name,
             f" · {texts['for'].format(age)}",
             f" · {texts['silenced']}" if alert["status"]["silencedBy"] else None,
         )
-        return tag(f"li.{COLOURS[severity]}", tag("p", one_line(notes.get("summary", name))), details)
+        advice = map(render_advice, notes.get("advice", "").splitlines() if has_advice else [])
+        summary = tag("p", one_line(notes.get("summary", name)))
+        return tag(f"li.{COLOURS[severity]}", summary, details, *advice)
 
     def render_backup(self, assessment: Assessment) -> Html | None:
         if assessment.cluster["product"] in WITHOUT_BACKUPS:
@@ -184,9 +225,29 @@ class Page:
         return self.texts["days"].format(days) if days >= 2 else format_duration(seconds, self.language)
 
 
+def choose_alerts(alerts: Sequence[FiringAlert]) -> list[FiringAlert]:
+    """Takes the first ones, and one of each further name."""
+    shown = list(alerts[:MAX_ALERTS_PER_CLUSTER])
+    for alert in alerts[MAX_ALERTS_PER_CLUSTER:]:
+        if name_of(alert) not in map(name_of, shown):
+            shown.append(alert)
+    return shown
+
+
+def render_advice(paragraph: str) -> Html:
+    parts = enumerate(paragraph.split("`"))
+    return tag("p.advice", *(tag("kbd", text) if index % 2 else text for index, text in parts))
+
+
 def render_chart_link(chart: Chart) -> Html:
     queries = {f"g{index}.expr": query for index, query in enumerate(chart["queries"])}
     return tag("li", tag("a", chart["title"], href=f"../vmui/#/?{urlencode(queries, quote_via=quote)}"))
+
+
+def format_rate(per_second: float) -> str:
+    if 0 < per_second < 0.1:
+        return "<0.1/s"
+    return f"{per_second:.1f}/s" if 0 < per_second < 10 else f"{per_second:,.0f}/s"
 
 
 def format_bytes(count: float) -> str:

@@ -32,11 +32,19 @@ class Chart(TypedDict):
     queries: list[str]
 
 
+class VirtualIp(TypedDict):
+    address: str
+    pair: str
+
+
 class Cluster(TypedDict):
     name: str
     product: str
     statusCommand: str
     hosts: list[Host]
+    # The queries of what its product measures, by name.
+    figures: dict[str, str]
+    virtualIps: list[VirtualIp]
     charts: list[Chart]
 
 
@@ -77,11 +85,24 @@ class Assessment:
     hosts: Mapping[str, HostState]
     alerts: Sequence[FiringAlert]
 
+    def passes_on_outage(self) -> bool:
+        """Whether it is out of service only because the cluster behind it is."""
+        outages = [alert for alert in self.alerts if role_of(alert) == "outage"]
+        return bool(outages) and not any(map(is_sent, outages))
+
+    def has_figures(self) -> bool:
+        """The hosts that are left in an outage cannot count the messages of the others."""
+        states = set(self.hosts.values())
+        is_cut = self.state == "out of service" and not states <= {"up", "alerting"}
+        return "no data" not in states and not is_cut
+
 
 def assess_all(clusters: Sequence[Cluster], facts: Facts) -> list[Assessment]:
     """Lists the worst cluster first, and a cluster before the proxies that only pass on its outage."""
     assessments = (assess(cluster, facts) for cluster in clusters)
-    return sorted(assessments, key=lambda it: (WORST_FIRST.index(it.state), not any(map(is_sent, it.alerts))))
+    return sorted(
+        assessments, key=lambda it: (WORST_FIRST.index(it.state), it.passes_on_outage(), not it.alerts)
+    )
 
 
 def is_sent(alert: FiringAlert) -> bool:

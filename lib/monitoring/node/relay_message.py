@@ -156,7 +156,7 @@ class Message:
             return [*map(one_line, lines), self.period("lasted", alert)]
         lines = [*places, self.period("since", alert)]
         lines += [self.words["next"].format(notes["next"])] if "next" in notes else []
-        lines += [notes["manual"]] if "manual" in notes else []
+        lines += filter(None, [manual_url_of(notes)])
         return [f"{label} {summary}", *(one_line(line, 400) for line in lines)]
 
     def period(self, form: str, alert: Alert) -> str:
@@ -182,6 +182,12 @@ def rank_of(alert: Labelled) -> tuple[int, bool, list[tuple[str, str]]]:
     role = role_of(alert)
     place = ROLES.index(role) if role in ROLES else len(ROLES)
     return place, not is_critical(alert), sorted(alert["labels"].items())
+
+
+def manual_url_of(annotations: Mapping[str, str]) -> str | None:
+    """By default the manual is a file of the installed package, which a phone cannot open."""
+    manual = annotations.get("manual", "")
+    return manual if manual.startswith(("https://", "http://")) else None
 
 
 def name_of(alert: Labelled) -> str:

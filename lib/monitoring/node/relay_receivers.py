@@ -278,6 +278,9 @@ def send(receiver: Receiver, message: Message) -> None:
     except smtplib.SMTPResponseException as error:
         why = error.smtp_error
         reason = f"SMTP {error.smtp_code} {why.decode(errors='replace') if isinstance(why, bytes) else why}"
+    except ssl.SSLCertVerificationError as error:
+        advice = "" if receiver.authority else ". For a private CA, set authority"
+        reason = f"certificate verify failed: {error.verify_message.rstrip('.')}{advice}"
     except OSError as error:
         reason = f"it cannot be reached: {error}"
     except (HTTPException, ValueError) as error:

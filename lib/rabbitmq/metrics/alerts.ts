@@ -8,10 +8,10 @@ import { RABBITMQ } from '../product';
  * Declares the alerts for the brokers of a group, and for the replication between them.
  * @param isCluster false where the brokers are independent
  */
-export function brokerAlerts(series: Series, isCluster: boolean): readonly AlertRule[] {
+export function brokerAlerts(series: Series, hosts: number, isCluster: boolean): readonly AlertRule[] {
   const majority = majorityOf(series, RABBITMQ.kind);
   return [
-    tooFewServers(series, RABBITMQ.kind, isCluster ? majority : 1),
+    tooFewServers(series, RABBITMQ.kind, isCluster ? majority : 1, hosts),
     ...resourceAlerts(series, isCluster),
     ...(isCluster ? partitionAlerts(series, majority) : []),
     ...replicationAlerts(series),

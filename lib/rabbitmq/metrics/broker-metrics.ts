@@ -12,6 +12,7 @@ import { RabbitMqPlugin } from '../service/plugins';
 import { RabbitMqTls } from '../tls/tls-options';
 import { brokerAlerts } from './alerts';
 import { asksForLogin, brokerEndpoints, METRICS_USER } from './endpoints';
+import { brokerFigures } from './figures';
 import { brokerPanels } from './panels';
 import { queueAlerts } from './queue-alerts';
 import { thresholdsOf } from './thresholds';
@@ -62,10 +63,11 @@ export class BrokerMetrics {
       endpoints: brokerEndpoints(brokers, { nodes: brokers.nodes, ports: brokers.ports, lines, login }),
       thresholdOptions: ['backlog', 'withoutConsumer'],
       alerts: (series, thresholds = []) => [
-        ...brokerAlerts(series, isCluster),
+        ...brokerAlerts(series, brokers.nodes.length, isCluster),
         ...queueAlerts(series, this.definitions, thresholds),
       ],
       panels: brokerPanels,
+      figures: brokerFigures,
     };
   }
 }

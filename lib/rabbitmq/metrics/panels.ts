@@ -1,10 +1,14 @@
 import { Panel, PanelQuery, Series } from '../../core/model/product/metrics';
 import { selectByQueue } from './queue-series';
 
+/** Selects the messages per second of all brokers for an event, such as `received`. */
+export function messageRate(series: Series, event: string): string {
+  return `sum(rate(${series(`rabbitmq_global_messages_${event}_total`)}[1m]))`;
+}
+
 /** Declares the charts of a group of brokers. */
 export function brokerPanels(series: Series): readonly Panel[] {
-  const rate = (event: string): string =>
-    `sum(rate(${series(`rabbitmq_global_messages_${event}_total`)}[1m]))`;
+  const rate = (event: string): string => messageRate(series, event);
   const total = (legend: string, metric: string): PanelQuery => ({
     expression: `sum(${series(metric)})`,
     legend,

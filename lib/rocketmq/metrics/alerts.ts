@@ -8,6 +8,7 @@ import { RocketMqConsumerGroupAlarm } from '../declarations/consumer-group';
 export interface WatchedCluster {
   /** Number of brokers in a group. */
   readonly copies: number;
+  readonly proxies: number;
   readonly hasControllers: boolean;
   /** Thresholds by consumer group. */
   readonly alarms: ReadonlyMap<string, RocketMqConsumerGroupAlarm>;
@@ -36,7 +37,7 @@ export function rocketMqAlerts(
     }),
   );
   return [
-    tooFewServers(series, 'proxy', 1),
+    tooFewServers(series, 'proxy', 1, cluster.proxies),
     writesAlert(series),
     ...brokerAlerts(series, cluster),
     ...(cluster.hasControllers ? [controllerAlert(series)] : []),

@@ -1,5 +1,16 @@
-import { Panel, Series } from '../../core/model/product/metrics';
+import { ClusterFigures, Panel, Series } from '../../core/model/product/metrics';
 import { byConsumerGroup, inSyncReplicas, WatchedCluster } from './alerts';
+
+/** Declares the overview's figures. */
+export function rocketMqFigures(series: Series): ClusterFigures {
+  const rate = (way: string): string =>
+    `sum(rate(${series(`rocketmq_messages_${way}_total`, { is_system: 'false' })}[1m]))`;
+  return {
+    incoming: rate('in'),
+    outgoing: rate('out'),
+    backlog: `sum(${byConsumerGroup(series('brokers_rocketmq_consumer_lag'))})`,
+  };
+}
 
 /** Lists the dashboard panels of a cluster. */
 export function rocketMqPanels(series: Series, { hasControllers }: WatchedCluster): readonly Panel[] {

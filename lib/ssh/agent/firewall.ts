@@ -62,7 +62,11 @@ export function portsNotice({ pool, groups, rules }: Pick<SshRequest, 'pool' | '
         (source) => [source, own.filter((rule) => rule.source === source)] as const,
       ),
       ...['clients', 'operators'].map(
-        (who) => [`your ${who}`, ports.filter(({ audience }) => audience === who)] as const,
+        (who) =>
+          [
+            `your ${who}`,
+            ports.filter((port) => (port.isForOperators === true ? 'operators' : port.audience) === who),
+          ] as const,
       ),
     ];
     return ways.flatMap(([source, open]) =>

@@ -84,6 +84,7 @@ export function monitoringSteps(
     const traffic = await Traffic.start(cluster.row.client(await cluster.loginOf('app')));
     try {
       for (const group of groups) await monitoring.expectPanelData(cluster.group + group);
+      await monitoring.expectFigures();
       const missing = async (): Promise<readonly string[]> =>
         (await monitoring.missingSeries()).filter((name) => !OPTIONAL.test(name) && !absent.test(name));
       // The deploy may have ended before the first scrape or report.

@@ -66,7 +66,8 @@ async function expectOutageOnOverview(
 ): Promise<void> {
   const url = /^Overview: (.*)/m.exec(message)?.[1] ?? '';
   const overview = await Overview.open({ ...(await monitoring.access()), url });
-  expect(await overview.page.locator('nav a').first().innerText()).toBe(`${group}\nOut of service`);
+  expect(await overview.page.locator('nav a').first().innerText()).toBe(group);
+  expect(await overview.readRow(group)).toContain('Out of service');
   for (const host of down) await overview.expectText(new RegExp(`${host}[\\s\\d.]+No answer`), group);
   await overview.expectToFit(`overview-${group}`);
   expect(message).toContain(`Next: ${await overview.copyCommand(group)}\n`);

@@ -25,7 +25,7 @@ export async function launchChromium(): Promise<Browser> {
 
 /**
  * Opens the dashboard of `cluster` in headless Chromium, and saves a screenshot to the path `screenshot`.
- * Reads at most `most` panels.
+ * Reads only the last `most` panels.
  */
 export async function openDashboard(
   { url, ...httpCredentials }: DashboardAccess,
@@ -48,7 +48,7 @@ export async function openDashboard(
     while ((await closed.count()) > 0) await closed.first().dispatchEvent('click');
     const panels = await page.locator('.vm-predefined-panel').all();
     const shown: ShownPanel[] = [];
-    for (const panel of panels.slice(0, most)) {
+    for (const panel of panels.slice(-most)) {
       const lines = panel.locator('.vm-legend-item');
       // A panel without data never gets a legend.
       await lines

@@ -79,6 +79,14 @@ export class MonitoringHost {
       .toContain('<h1>All clusters are healthy');
   }
 
+  /** Waits until the overview has every figure that the products declare, and prints its rows. */
+  public async expectFigures(): Promise<void> {
+    const readRows = async (): Promise<string> =>
+      /<nav>.*<\/nav>/.exec(await this.text(OVERVIEW))?.[0].replace(/(<.*?>)+/g, '|') ?? 'No data';
+    await expect.poll(readRows, { timeout: 120_000, interval: 5000 }).not.toContain('No data');
+    console.log(await readRows());
+  }
+
   /** Waits until Alertmanager sends alerts, which it holds back after its own start. */
   public async sendsAlerts(): Promise<void> {
     const age = 'time() - min(tfirst_over_time(up{service="alertmanager"}[1h])) > 45';
@@ -130,11 +138,11 @@ export class MonitoringHost {
   }
 
   /**
-   * Expects that the overview and the dashboard of `cluster` begin with its outage, and name the hosts that
+   * Expects that the dashboards of all states and of `cluster` end with its outage, and name the hosts that
    * are down.
    */
   public async expectOutageShown(cluster: string, down: readonly string[]): Promise<void> {
-    for (const name of ['Overview', cluster]) {
+    for (const name of ['States', cluster]) {
       const screenshot = join(tmpdir(), `outage-${name}.png`);
       const [state, hosts, alerts] = await openDashboard(await this.access(), name, screenshot, 3);
       console.log(`the dashboard is in ${screenshot}`);

@@ -47,6 +47,11 @@ export class Overview {
     }
   }
 
+  /** Reads the cells after the name in the cluster's row, as a desktop shows them. */
+  public async readRow(cluster: string): Promise<readonly string[]> {
+    return this.page.locator(`nav tr:has(a[href="#cluster-${cluster}"]) td`).allTextContents();
+  }
+
   public sectionOf(cluster: string): Locator {
     return this.page.locator(`#cluster-${cluster}`);
   }

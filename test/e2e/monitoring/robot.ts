@@ -4,7 +4,8 @@
  */
 import { createHmac, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, IncomingMessage, Server } from 'node:http';
+import { createServer, IncomingMessage, RequestListener, Server } from 'node:http';
+import { createServer as createTlsServer, ServerOptions } from 'node:https';
 import { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
@@ -38,9 +39,12 @@ const LIMITS: Partial<Record<RobotKind, { readonly perMinute: number; readonly b
 
 /** One server with a URL for each kind. DingTalk and Feishu accept only messages signed with `secret`. */
 export class Robots {
-  /** @param address the loopback address, or the gateway of the containers' network */
-  public static async listen(address: string, port = 0): Promise<Robots> {
-    const robots = new Robots();
+  /**
+   * @param address the loopback address, or the gateway of the containers' network
+   * @param tls a certificate and its key, for HTTPS
+   */
+  public static async listen(address: string, port = 0, tls?: ServerOptions): Promise<Robots> {
+    const robots = new Robots(tls);
     await once(robots.server.listen(port, address), 'listening');
     return robots;
   }
@@ -53,14 +57,19 @@ export class Robots {
    * The robots that reject every message. Their responses repeat the URL, as many servers' error pages do.
    */
   public readonly refusing = new Set<RobotKind>();
-  private readonly server: Server = createServer((request, response) => {
-    void this.answer(request).then(([status, body]) => response.writeHead(status).end(body));
-  });
+  private readonly server: Server;
+
+  private constructor(private readonly tls: ServerOptions | undefined) {
+    const listener: RequestListener = (request, response) => {
+      void this.answer(request).then(([status, body]) => response.writeHead(status).end(body));
+    };
+    this.server = tls === undefined ? createServer(listener) : createTlsServer(tls, listener);
+  }
 
   public url(kind: RobotKind): string {
     const { address, port } = this.server.address() as AddressInfo;
     const rest = { dingtalk: '?access_token=', wecom: '?key=' }[kind as string] ?? '/';
-    return `http://${address}:${port}/${kind}${rest}${this.token}`;
+    return `${this.tls === undefined ? 'http' : 'https'}://${address}:${port}/${kind}${rest}${this.token}`;
   }
 
   /** Lists the messages that the robot of `kind` has accepted. */

@@ -1,7 +1,11 @@
 import { App, TerraformStack } from 'cdktf';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parse } from 'yaml';
 import { EnvironmentStack, parseSettings, parseSitesSettings } from '../../../lib/environments';
 import { codeOf, sectionsOf } from '../../docs/repository';
+import { certificateFor } from '../../rabbitmq/certificates';
 import { FEWEST } from '../../stacks/fewest-settings';
 import { all, identitiesOf, Synthesised, synthesised } from '../../stacks/synthesised';
 
@@ -138,6 +142,28 @@ describe('monitoring', () => {
     const said = stack.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => String(data)));
     expect(said.filter((text) => text.endsWith('set natGateway to true'))).toHaveLength(count);
   });
+
+  it.each([
+    [[], 1],
+    [['10.9.0.0/24'], 0],
+  ])("with the operators %j warns %d times that the alerts' link is blocked", (operators, count) => {
+    const stack = stackOf({ ...SMALL, operators, monitoring: { notify: { ops: { kind: 'webhook' } } } });
+    const said = stack.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => String(data)));
+    expect(said.filter((text) => text.startsWith('no rule opens port 8428'))).toHaveLength(count);
+  });
+
+  it.each([
+    ['heartbeat', (authority: string) => ({ heartbeat: { authority } })],
+    ['wecom', (authority: string) => ({ notify: { ops: { kind: 'weCom', authority } } })],
+  ])('reads the CA of the %s from a file', (kind, settings) => {
+    const folder = mkdtempSync(join(tmpdir(), 'brokers-authority-'));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    writeFileSync(join(folder, 'ca.pem'), certificateFor('ops.example.com').authority);
+    const json = built({ ...SMALL, monitoring: settings(join(folder, 'ca.pem')) });
+    expect(shown(json, 'prod-monitoring')).toContain(`kind:${kind},authority:-----BEGINCERTIFICATE`);
+  });
 });
 
 describe('bad settings of monitoring', () => {
@@ -164,6 +190,8 @@ describe('bad settings of monitoring', () => {
     [{ monitoring: { notify: URL } }, 'monitoring.notify: must be a map of receivers by name'],
     [{ monitoring: { notify: [URL] } }, 'monitoring.notify'],
     [{ monitoring: { heartbeat: URL } }, 'monitoring.heartbeat: must be true or false'],
+    [{ monitoring: { heartbeat: { url: URL } } }, 'monitoring.heartbeat'],
+    [{ monitoring: { heartbeat: { authority: 'absent.pem' } } }, 'monitoring.heartbeat.authority'],
     [
       { monitoring: { notify: { ops: { kind: 'weCom', signed: true } } } },
       'ops.signed: is not a known setting',

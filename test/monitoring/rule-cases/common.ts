@@ -95,5 +95,16 @@ export const CASES: RuleCases = {
       { healthy: { [NEWEST]: 200, [FAILURE]: 100, [OVERDUE]: 86_400 }, faulty: { [FAILURE]: 300 } },
       { healthy: { [NEWEST]: 0, [FAILURE]: 0, [OVERDUE]: 86_400 }, faulty: { [OVERDUE]: 1 } },
     ],
+    BackupLongOverdue: [
+      // The rule is evaluated at 1200 s, so these are 23 and 25 hours overdue.
+      { healthy: { [NEWEST]: -200_000, [OVERDUE]: -81_600 }, faulty: { [OVERDUE]: -88_800 } },
+      // A restart forgets the backups, and ends no alert. Only a new backup does.
+      {
+        healthy: { [NEWEST]: '-200000x79 0x9 900x30', [OVERDUE]: '-90000x79 4400x40' },
+        faulty: { [NEWEST]: '-200000x79 0x40' },
+      },
+      // Without an earlier alert, a host that knows of no backup counts from its start.
+      { healthy: { [NEWEST]: 0, [OVERDUE]: 3600 }, faulty: { [OVERDUE]: -88_800 } },
+    ],
   },
 };

@@ -49,6 +49,8 @@ export interface PortSpec {
   readonly to: number;
   /** `clients`: applications. `operators`: people and monitoring. `group`: only the group's other hosts. */
   readonly audience: 'clients' | 'operators' | 'group';
+  /** Whether the `clients` of this port are operators with a browser, not applications. @default false */
+  readonly isForOperators?: boolean;
   /**
    * Whether anyone who reaches it can read data or change the cluster. `check` warns if there is no firewall.
    * @default false

@@ -98,6 +98,25 @@ export interface Panel {
   readonly queries: readonly PanelQuery[];
 }
 
+/** A cluster's row on the overview. Each is PromQL with one series. An absent one is not measured. */
+export interface ClusterFigures {
+  /** Messages that producers send per second. */
+  readonly incoming?: string;
+  /** Messages that consumers get per second. */
+  readonly outgoing?: string;
+  /** Messages that wait for consumers. */
+  readonly backlog?: string;
+  /** Connected consumers. */
+  readonly consumers?: string;
+}
+
+/** The virtual IP (VIP) of a front end. */
+export interface VirtualIpMetrics {
+  readonly address: string;
+  /** PromQL with one series for each host that holds it, with the label `host`. */
+  readonly holders: (series: Series) => string;
+}
+
 /** Selects a metric of one cluster, e.g. `series('rabbitmq_queue_messages', { queue })`. Escapes labels. */
 export type Series = (metric: string, labels?: Readonly<Record<string, string>>) => string;
 
@@ -112,6 +131,12 @@ export interface ProductMetrics {
   readonly thresholdOptions?: readonly PatternThreshold['option'][];
   readonly alerts: (series: Series, thresholds?: readonly PatternThreshold[]) => readonly AlertRule[];
   readonly panels: (series: Series) => readonly Panel[];
+  /** @default none is measured */
+  readonly figures?: (series: Series) => ClusterFigures;
+  /** Names of the hosts that a front end leads to. @default it is not a front end */
+  readonly backends?: readonly string[];
+  /** The overview shows its holder for this group, and for the clusters of `backends`. @default none */
+  readonly virtualIp?: VirtualIpMetrics;
 }
 
 /** All that monitoring knows of one group. */

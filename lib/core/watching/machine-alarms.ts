@@ -1,0 +1,10 @@
+/** Records the machines whose failure the cloud reports, even when the monitoring host fails with them. */
+const ofPlatforms = new WeakMap<object, ReadonlySet<string>>();
+
+export function recordMachineAlarm(platform: object, address: string): void {
+  ofPlatforms.set(platform, new Set([...(ofPlatforms.get(platform) ?? []), address]));
+}
+
+export function hasMachineAlarm(platform: object, address: string): boolean {
+  return ofPlatforms.get(platform)?.has(address) ?? false;
+}
