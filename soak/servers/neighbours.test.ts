@@ -113,7 +113,9 @@ it("updates and reboots a machine behind ufw limit, only when the other stack's 
   await front.machine(3).execOrThrow('systemctl start local.cache-3.server');
   expect(await updated).toMatch(/cache-1: waiting: [^]*\.11: rebooting, with front-1, cache-1/);
   expect(new Set([...boots, ...(await front.onEach(BOOT))]).size).toBe(6);
-  expect(await front.machine(1).execOrThrow('journalctl --boot')).toContain('System is booting up');
+  expect(await front.machine(1).execOrThrow('journalctl --boot')).toContain(
+    'Access denied for user ops by PAM',
+  );
   expect(await front.machine(1).execOrThrow('iptables --list ufw-user-limit --verbose')).toMatch(
     / 0 +0 REJECT/,
   );

@@ -34,6 +34,7 @@ const MAX_SEALED_BYTES = 16 * 1024 * 1024;
 /** A machine that is reached by SSH. Its commands continue if the connection is lost and restored. */
 export class SshMachine implements IMachine {
   public readonly name: string;
+  private isClosed = false;
   private session: Session | undefined;
   private opening: Promise<Session> | undefined;
   private failure: { error: UnreachableMachineError; connections: number; retryAt: number } | undefined;
@@ -101,7 +102,9 @@ export class SshMachine implements IMachine {
     return Promise.resolve(true);
   }
 
+  /** A command that nobody awaits, such as that of a progress line, then fails instead of reconnecting. */
   public close(): void {
+    this.isClosed = true;
     this.session?.close();
   }
 
@@ -135,7 +138,11 @@ export class SshMachine implements IMachine {
 
   private ensureSession(): Promise<Session> {
     if (this.session?.isOpen === true) return Promise.resolve(this.session);
-    this.opening ??= this.open().finally(() => (this.opening = undefined));
+    this.opening ??= this.open().finally(() => {
+      this.opening = undefined;
+      // An open session would keep this process alive for ever.
+      if (this.isClosed) this.session?.close();
+    });
     return this.opening;
   }
 
@@ -144,13 +151,14 @@ export class SshMachine implements IMachine {
     const { io } = this;
     const wasOpen = this.session !== undefined;
     this.session = undefined;
-    if (wasOpen) io.print(`${this.name}: the connection was lost; reconnecting`);
+    if (wasOpen && !this.isClosed) io.print(`${this.name}: the connection was lost; reconnecting`);
     const deadline = io.now() + (wasOpen ? RECONNECT_SECONDS * 1000 : 0);
     for (;;) {
       if (this.failure !== undefined && io.now() < this.failure.retryAt) {
         if (io.now() >= deadline) throw this.failure.error;
         await io.pause(this.failure.retryAt - io.now());
       }
+      if (this.isClosed) throw new AgentError(`the connection to ${this.name} is closed`);
       try {
         this.session = await this.client.withLock(() => Session.open(this.client));
         this.failure = undefined;
