@@ -6,16 +6,18 @@ import { createServer } from 'node:http';
 import { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { must } from '../../scripts/command';
 import { composingSnippet, ROOT } from '../../test/docs/repository';
 
 const work = mkdtempSync(join(tmpdir(), 'package-managers-'));
 const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 const tarball = join(work, `cdktf-brokers-${manifest.version}.tgz`);
+const SUBNET = '172.25.37.0/24';
 /** Runs the agent in a deploy and a destroy, and starts no container. */
 const PROGRAM = `import { App, TerraformStack } from 'cdktf';
 import { DockerPlatform } from 'cdktf-brokers';
 const app = new App();
-new DockerPlatform(new TerraformStack(app, 'managers-${process.pid}'), 'docker');
+new DockerPlatform(new TerraformStack(app, 'managers-${process.pid}'), 'docker', { subnet: '${SUBNET}' });
 app.synth();
 `;
 let upstream: string;
@@ -79,10 +81,10 @@ afterAll(() => {
 });
 
 describe.each([
-  ['Yarn 1', 'yarn', 'yarn@1'],
-  ["Yarn 4 with Plug'n'Play", 'yarn', '@yarnpkg/cli-dist@4'],
-  ['pnpm 12', 'pnpm', 'pnpm@12'],
-])('%s', (_, manager, release) => {
+  ['Yarn 1', 'yarn', 'yarn@1', 'npx'],
+  ["Yarn 4 with Plug'n'Play", 'yarn', '@yarnpkg/cli-dist@4', 'yarn'],
+  ['pnpm 12', 'pnpm', 'pnpm@12', 'npx'],
+])('%s', (_, manager, release, prefix) => {
   let variables: NodeJS.ProcessEnv;
   let settings: Readonly<Record<string, string>>;
 
@@ -116,7 +118,7 @@ describe.each([
     );
   });
 
-  it('installs from a registry, stays the only package manager after init, and deploys', async () => {
+  it('installs from a registry, stays the only package manager after init, prints commands that run, and deploys', async () => {
     const folder = createProject(settings);
     const call = (command: string): Promise<string> => run(folder, `${manager} ${command}`, variables);
     for (const command of [
@@ -131,6 +133,12 @@ describe.each([
     ]);
     writeFileSync(join(folder, 'main.ts'), PROGRAM);
     try {
+      await must('docker', 'network', 'create', '--subnet', SUBNET, 'e2e-managers-taken');
+      const failure = await call('cdktf deploy --auto-approve').catch(String);
+      await must('docker', 'network', 'rm', 'e2e-managers-taken');
+      expect(failure).toContain(`${prefix} cdktf deploy managers-`);
+      expect(await call('cdktf-brokers adopt --help')).toContain(`  ${prefix} cdktf synth`);
+      expect(await run(folder, `${prefix} cdktf synth`, variables)).toContain('Generated Terraform code');
       expect(await call('cdktf deploy --auto-approve')).toContain('Apply complete');
     } finally {
       await call('cdktf destroy --auto-approve');

@@ -145,3 +145,11 @@ describe('cdktf-brokers certificates', () => {
     });
   });
 });
+
+it('starts without the peer dependencies, which Yarn does not install and init adds', () => {
+  const preload = join(cwd, 'list-modules.cjs');
+  writeFileSync(preload, "process.on('exit', () => console.log(Object.keys(require.cache).join('\\n')));");
+  const { stdout } = call('--help', { ...process.env, NODE_OPTIONS: `--require "${preload}"` });
+  expect(stdout).toContain('init/init.js');
+  expect(stdout.match(/node_modules\/(cdktf|constructs)\/.*/g)).toBeNull();
+});

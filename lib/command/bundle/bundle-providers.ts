@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { EXTERNAL_PROVIDER, PLAN_CHECKS_HOSTS } from '../../core/model/deployment/feature-flags';
 import { findDeployFolder } from '../../core/terraform/cli/stack-state';
 import { removeOutdatedEntries, RequiredProviders } from '../../core/terraform/providers/locked-versions';
-import { LOCK_FILE } from '../../core/terraform/providers/provider-lock';
+import { LOCK_FILE } from '../../core/terraform/providers/locked-versions';
 import { fileEntry, TarEntry } from '../../images/tar-file';
 import { Stack } from '../project/project';
 import { OWN_FOLDER } from './bundle-update';

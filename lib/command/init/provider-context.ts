@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { POLICY_PROVIDER_RELEASE } from '../../alicloud/agent/permissions/resource-actions';
 import { EXTERNAL_PROVIDER, PLAN_CHECKS_HOSTS } from '../../core/model/deployment/feature-flags';
 import { PROVIDER_VERSIONS, REQUIRED_PROVIDERS } from '../../core/model/deployment/required-providers';
-import { findLockedVersion } from '../../core/terraform/providers/locked-versions';
-import { LOCK_FILE } from '../../core/terraform/providers/provider-lock';
+import { findLockedVersion, LOCK_FILE } from '../../core/terraform/providers/locked-versions';
 import { downloadProviders } from '../bundle/provider-download';
 import { Place } from './starters';
 

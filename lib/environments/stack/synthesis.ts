@@ -4,7 +4,8 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { requireCredentials } from '../../alicloud/provider/missing-credentials';
 import { ValidationError } from '../../core/model/errors';
 import { guardLocalState } from '../../core/terraform/guards/state-check';
-import { LOCK_FILE, prepareLockFile } from '../../core/terraform/providers/provider-lock';
+import { LOCK_FILE } from '../../core/terraform/providers/locked-versions';
+import { prepareLockFile } from '../../core/terraform/providers/provider-lock';
 import { STAGING_PREFIX } from '../../core/terraform/synth/project-path';
 import { removeOldRequests } from '../../rollout/delivery/request-file';
 

@@ -1,7 +1,7 @@
 /** Runs Terraform on a synthesised stack, for the commands that need its state. */
 import { copyFileSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { LOCK_FILE } from '../providers/provider-lock';
+import { LOCK_FILE } from '../providers/locked-versions';
 import { assertWholeState, findPreparedFolder } from './stack-state';
 import { runTerraform, streamTerraform } from './terraform-process';
 

@@ -1,5 +1,6 @@
 /** Reads and removes the entries of Terraform's lock file. */
 
+export const LOCK_FILE = '.terraform.lock.hcl';
 const ENTRY = /^provider "(.+)" \{\s+version\s*= "(.+)"[^}]*\}\s*/gm;
 const PINNED_VERSION = /^\d+\.\d+\.\d+(?=,|$)/;
 

@@ -9,11 +9,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findStack } from '../names/addresses';
 import { afterSynth } from '../synth/synth-hook';
-import { removeOutdatedEntries, RequiredProviders } from './locked-versions';
+import { LOCK_FILE, removeOutdatedEntries, RequiredProviders } from './locked-versions';
 import { completeSource, isMirrored } from './provider-mirrors';
 import { pinProviders } from './provider-versions';
 
-export const LOCK_FILE = '.terraform.lock.hcl';
 const HEADING = 'Tells CDKTF not to ask the registry for checksums. Terraform ignores this comment.';
 const COMMENT = new RegExp(String.raw`/\* ${HEADING}[^*]*\*/\r?\n`, 'g');
 /** CDKTF assumes it for OpenTofu too. */
