@@ -75,6 +75,7 @@ async function bench({ only: named = PARTS, size = '1', write }) {
   const only = named.flatMap((part) => (part === 'full' ? FULL : part));
   const environment = await setUp({
     engine: only.some((part) => !PROCESSES.includes(part)),
+    addresses: true,
     terraform: only.some((part) => part !== 'synth'),
     simulator: ['host-checks', 'status-ecs', 'demo', 'servers', 'boot', 'day-two'].some((part) =>
       only.includes(part),

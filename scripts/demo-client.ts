@@ -1,4 +1,4 @@
-// A client of the demo's cluster: checks that every node sees all others, then sends messages through the
+// A client of the demo's cluster: checks that all nodes run, then sends messages through the
 // virtual IP and receives them again. The outputs of the stack come in on standard input, since a password in
 // an argument or in the environment could be read by others.
 import { readFileSync } from 'node:fs';
@@ -14,6 +14,8 @@ const RECEIVE_SECONDS = 60;
 interface Outputs {
   readonly amqp_endpoint: string;
   readonly management_urls: readonly string[];
+  /** Endpoints on 127.0.0.1, which a stack on Docker has. They replace the two above. */
+  readonly published?: { readonly amqp: string; readonly management: string };
   readonly administrator_name: string;
   readonly administrator_password: string;
 }
@@ -29,9 +31,10 @@ interface NodeState {
 async function main(): Promise<void> {
   const outputs = JSON.parse(readFileSync(0, 'utf8')) as Outputs;
   const names = await healthy(outputs);
-  console.log(`healthy: ${names.join(', ')}, each sees all ${names.length}, no alarm, no partition`);
+  console.log(`healthy: ${names.join(', ')}, all ${names.length} running, no alarm, no partition`);
 
-  const [hostname = '', port = ''] = outputs.amqp_endpoint.split(':');
+  const endpoint = outputs.published?.amqp ?? outputs.amqp_endpoint;
+  const [hostname = '', port = ''] = endpoint.split(':');
   const connection = new Connection({
     hostname,
     port,
@@ -43,9 +46,9 @@ async function main(): Promise<void> {
   connection.on('error', (error: unknown) => (lastProblem = String(error)));
   try {
     await connection.onConnect(30_000, true).catch(() => {
-      throw new Error(`no connection to ${outputs.amqp_endpoint} within 30 s: ${lastProblem}`);
+      throw new Error(`no connection to ${endpoint} within 30 s: ${lastProblem}`);
     });
-    await exchange(connection, outputs.amqp_endpoint);
+    await exchange(connection, endpoint);
   } finally {
     connection.unsafeDestroy();
   }
@@ -107,12 +110,13 @@ async function consume(connection: Connection): Promise<{ ids: Set<unknown>; tot
   return { ids, total };
 }
 
-/** Waits until every node reports that all nodes are running. Returns their names. */
+/** Waits until each management URL reports that all nodes are running. Returns their names. */
 async function healthy(outputs: Outputs): Promise<readonly string[]> {
+  const urls = outputs.published ? [`http://${outputs.published.management}`] : outputs.management_urls;
   const deadline = Date.now() + HEALTHY_SECONDS * 1000;
   for (;;) {
     try {
-      const views = await Promise.all(outputs.management_urls.map((url) => nodesSeenBy(url, outputs)));
+      const views = await Promise.all(urls.map((url) => nodesSeenBy(url, outputs)));
       return views[0] ?? [];
     } catch (error) {
       if (Date.now() > deadline) {

@@ -98,6 +98,8 @@ all done in ${secondsSince(started)}`);
 }
 
 function assertMemory() {
+  // Without this file the simulator cannot run either, which the set-up explains.
+  if (!existsSync('/proc/meminfo')) return;
   const [, available = '0'] = /^MemAvailable: +(\d+) kB$/m.exec(readFileSync('/proc/meminfo', 'utf8')) ?? [];
   const gib = Number(available) / 1024 ** 2;
   if (gib >= NEEDED_GIB) return;

@@ -2,7 +2,9 @@
 // outputs are read from standard input, since a password in an argument or in the environment could be read
 // by others.
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { consume, consumerOptionsOf, Login, optionsOf, send } from '../examples/rocketmq/clients';
 import { eventually } from './command';
@@ -13,11 +15,12 @@ const WINDOW = 50;
 /** Each receive call polls one queue and blocks while it is empty, so several calls run in parallel. */
 const RECEIVERS = 16;
 const RECEIVE_SECONDS = 60;
+const CONNECT_SECONDS = 30;
 /** The stack declares this topic, and a consumer group with the same name. */
 const TOPIC = 'orders';
 
 interface Outputs {
-  readonly grpc_endpoint: string;
+  readonly published: { readonly grpc: string };
   readonly app_name: string;
   readonly app_password: string;
 }
@@ -27,8 +30,11 @@ const silence = (): undefined => undefined;
 const logger = { debug: silence, info: silence, warn: silence, error: silence };
 
 async function main(): Promise<void> {
-  const { grpc_endpoint: endpoint, app_name: user, app_password: password } = read();
+  const { published, app_name: user, app_password: password } = read();
+  const endpoint = published.grpc;
   const login = { endpoint, user, password };
+  // An engine in a virtual machine forwards a new port after some seconds.
+  await eventually(`${endpoint} accepts connections`, CONNECT_SECONDS, () => accepts(endpoint));
   // Marks this run's messages. Messages from an earlier demo are also received, but not counted.
   const run = randomUUID();
   const publishing = performance.now();
@@ -43,6 +49,14 @@ async function main(): Promise<void> {
     `consumed: ${distinct} messages, ${MESSAGES - distinct} lost, ${received.length - distinct} duplicates, in ${seconds(consuming)}`,
   );
   if (distinct !== MESSAGES) throw new Error('confirmed messages are missing');
+}
+
+async function accepts(endpoint: string): Promise<true> {
+  const [host = '', port] = endpoint.split(':');
+  const socket = connect({ host, port: Number(port) });
+  await once(socket, 'connect');
+  socket.destroy();
+  return true;
 }
 
 async function publish(login: Login, run: string): Promise<void> {

@@ -22,10 +22,10 @@ const DEMOS = {
     client: 'demo-client',
     needs: {},
     minutes: 1,
-    addresses: ({ amqp_endpoint, management_urls, statistics_url }) => ({
-      AMQP: `${amqp_endpoint} (virtual IP)`,
-      management: management_urls.join('\n            '),
-      HAProxy: statistics_url,
+    addresses: ({ published, amqp_endpoint, statistics_url }) => ({
+      AMQP: `${published.amqp}, which leads to the virtual IP ${amqp_endpoint}`,
+      management: `http://${published.management}`,
+      HAProxy: moveUrl(statistics_url, published.statistics),
     }),
     logins: (outputs) => ({
       RabbitMQ: [outputs.administrator_name, outputs.administrator_password],
@@ -38,9 +38,9 @@ const DEMOS = {
     client: 'demo-rocketmq',
     needs: { products: ['rocketmq'] },
     minutes: 2,
-    addresses: ({ grpc_endpoint, remoting_endpoint }) => ({
-      gRPC: `${grpc_endpoint} (virtual IP), for clients of RocketMQ 5`,
-      remoting: `${remoting_endpoint}, for those of RocketMQ 4`,
+    addresses: ({ published, remoting_endpoint }) => ({
+      gRPC: `${published.grpc}, which leads to the virtual IP, for clients of RocketMQ 5`,
+      remoting: `${remoting_endpoint}, in the Docker network, for those of RocketMQ 4`,
     }),
     logins: (outputs) => ({
       app: [outputs.app_name, outputs.app_password],
@@ -53,9 +53,9 @@ const DEMOS = {
     client: 'demo-client',
     needs: {},
     minutes: 6,
-    addresses: ({ amqp_endpoint, management_urls }) => ({
-      AMQP: `${amqp_endpoint} (virtual IP)`,
-      management: management_urls.join('\n            '),
+    addresses: ({ published, amqp_endpoint }) => ({
+      AMQP: `${published.amqp}, which leads to the virtual IP ${amqp_endpoint}`,
+      management: `http://${published.management}`,
     }),
     logins: (outputs) => ({
       RabbitMQ: [outputs.administrator_name, outputs.administrator_password],
@@ -66,14 +66,15 @@ const DEMOS = {
 const HELP = `Usage: npm run demo [-- OPTION]
 
 Sets up what is missing on this machine, deploys a stack, waits until it is healthy, sends messages through it, and
-prints its addresses. Run again, it changes nothing.
+prints its addresses, which are ports of 127.0.0.1 that stacks/app.ts sets. Run again, it changes nothing.
 
   --stack NAME  which one (default local):
 ${Object.entries(DEMOS)
   .map(([name, { what }]) => `                  ${name.padEnd(10)} ${what}`)
   .join('\n')}
   --platform ssh
-                instead of docker: RabbitMQ, a pair and Valkey together on three simulated servers
+                instead of docker: RabbitMQ, a pair and Valkey together on three simulated servers;
+                needs Linux with a local Docker engine that runs as root
   --monitoring  short for --stack monitoring; ends with the address of a dashboard
   --passwords   print the user names and passwords of the running demo
   --down        take everything away: containers, network, volumes and the messages in them
@@ -154,8 +155,18 @@ ${listed({ ...demo.addresses(outputs), passwords: command('--passwords'), remove
 
 all done in ${secondsSince(started)}`);
   if (outputs.dashboard_url !== undefined)
-    say(listed({ overview: outputs.overview_url, dashboard: outputs.dashboard_url }));
+    say(
+      listed({
+        overview: moveUrl(outputs.overview_url, outputs.published.pages),
+        dashboard: moveUrl(outputs.dashboard_url, outputs.published.pages),
+      }),
+    );
   return 0;
+}
+
+/** Replaces the address and port of `url` with `endpoint`. */
+function moveUrl(url, endpoint) {
+  return url.replace(/\/\/[^/]+/, `//${endpoint}`);
 }
 
 function listed(entries) {

@@ -15,7 +15,6 @@ import { exclusively } from './setup/lock.mjs';
 import { isOnEngine } from './setup/pull.mjs';
 import { runMain, say, step } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
-import { checkSystem } from './setup/system.mjs';
 
 const VALKEY_SERIES = seriesOf('valkey');
 
@@ -140,7 +139,6 @@ const chosen = readArguments(
   },
 );
 await runMain(async () => {
-  await checkSystem({ linux: true });
   await setUp({ engine: false });
   return exclusively('setup of the engine', () => provide(chosen));
 });

@@ -26,6 +26,12 @@ const SUBNETS: Readonly<Record<Exclude<ArchitectureName, 'quorum'>, string>> = {
   warren: '172.29.4.0/24',
   'warren-moving-store': '172.29.5.0/24',
 };
+/** The demos' ports on 127.0.0.1. They differ from the usual ones, which the tutorial's cluster takes. */
+const DEMO_PORTS = {
+  local: { amqp: 5680, management: 15_680, statistics: 18_404 },
+  monitoring: { amqp: 5681, management: 15_681, pages: 18_428 },
+  rocketmq: { grpc: 18_181 },
+};
 /** Their warnings would appear in the output of every command, for any stack. */
 const DEPRECATED: readonly ArchitectureName[] = ['ram-nodes'];
 /** Names that no environment may have. */
@@ -43,7 +49,13 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   if (variables['BROKERS_NO_EXTERNAL_PROVIDER'] === '1')
     app.node.setContext('cdktf-brokers:planChecksHosts', false);
   const images = localImages();
-  new LocalStack(app, 'local', { images, defaultQueueType: 'quorum' });
+  // The demo fits an engine with 2 GiB, which is Colima's default.
+  new LocalStack(app, 'local', {
+    images,
+    defaultQueueType: 'quorum',
+    memoryMiB: 512,
+    published: DEMO_PORTS.local,
+  });
   for (const [architecture, subnet] of Object.entries(SUBNETS) as [ArchitectureName, string][]) {
     if (DEPRECATED.includes(architecture) && variables['BROKERS_DEPRECATED'] !== '1') continue;
     const defaultQueueType = ['mirrored', 'ordinary', 'ram-nodes'].includes(architecture)
@@ -57,7 +69,7 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
       prefix: `${architecture}-`,
     });
   }
-  new RocketMqStack(app, 'rocketmq', { images, subnet: '172.29.9.0/24' });
+  new RocketMqStack(app, 'rocketmq', { images, subnet: '172.29.9.0/24', published: DEMO_PORTS.rocketmq });
   new RocketMqStack(app, 'rocketmq-2m-2s', {
     images,
     subnet: '172.29.10.0/24',
@@ -77,7 +89,8 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   if (isFree('zookeeper')) new ZooKeeperStack(app, 'zookeeper', { images, subnet: '172.29.12.0/24' });
   if (isFree('valkey')) new ValkeyStack(app, 'valkey', { images, subnet: '172.29.13.0/24' });
   if (isFree('shop')) new ShopStack(app, 'shop', { subnet: '172.29.14.0/24' });
-  if (isFree('monitoring')) new MonitoringStack(app, 'monitoring', { subnet: '172.29.15.0/24' });
+  if (isFree('monitoring'))
+    new MonitoringStack(app, 'monitoring', { subnet: '172.29.15.0/24', published: DEMO_PORTS.monitoring });
   for (const environment of environments) addEnvironment(app, environment, ProdStack, ProdStack);
   return app;
 }

@@ -10,6 +10,7 @@ import {
 } from 'cdktf-brokers';
 import { ArchitectureName, RABBITMQ_ARCHITECTURES } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
+import { publishOnLoopback } from './loopback';
 
 /** Configures the local stack. */
 export interface LocalStackProps {
@@ -24,6 +25,8 @@ export interface LocalStackProps {
   readonly hosts?: number;
   /** @deprecated Use `hosts`. */
   readonly nodes?: number;
+  /** Memory of each broker. @default 1024 */
+  readonly memoryMiB?: number;
   /** Names of queues. @default one named `orders` */
   readonly queues?: readonly string[];
   /** Names of quorum queues beside those. @default none */
@@ -40,6 +43,8 @@ export interface LocalStackProps {
   readonly metadataStore?: MetadataStore;
   /** @default the engine of the environment, see `DockerPlatformProps.engine` */
   readonly engine?: string;
+  /** Ports of 127.0.0.1 for those of the proxies. @default only the addresses of the Docker network */
+  readonly published?: Readonly<Record<'amqp' | 'management' | 'statistics', number>>;
 }
 
 /** Brokers of one architecture behind a HAProxy/Keepalived pair, on the local Docker engine. */
@@ -67,7 +72,7 @@ export class LocalStack extends TerraformStack {
       queues: props.queues ?? ['orders'],
       quorumQueues: props.quorumQueues ?? [],
       // All brokers share this machine, so each derives its limits from its own memory setting.
-      memoryMiB: 1024,
+      memoryMiB: props.memoryMiB ?? 1024,
       ...(hosts === undefined ? {} : { hosts }),
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- the brokers refuse two different numbers
       ...(nodes === undefined ? {} : { nodes }),
@@ -77,14 +82,14 @@ export class LocalStack extends TerraformStack {
     });
     const isDirect = frontEnd === undefined ? this.brokers.nodes.length === 1 : frontEnd === 'none';
     if (isDirect) this.output('amqp_endpoint', this.brokers.endpoints.join(','));
-    else this.createProxies(`${prefix}proxy`, props.idleTimeoutSeconds);
+    else this.createProxies(`${prefix}proxy`, props);
 
     this.output('management_urls', this.brokers.managementUrls);
     this.output('administrator_name', this.brokers.administratorName);
     this.output('administrator_password', this.brokers.administratorPassword.value, true);
   }
 
-  private createProxies(name: string, idleTimeoutSeconds: number | undefined): void {
+  private createProxies(name: string, { idleTimeoutSeconds, published }: LocalStackProps): void {
     const timeouts =
       idleTimeoutSeconds === undefined
         ? {}
@@ -95,6 +100,7 @@ export class LocalStack extends TerraformStack {
       listeners: [HaproxyListener.amqp(this.brokers, timeouts), HaproxyListener.management(this.brokers)],
     });
 
+    if (published !== undefined) this.output('published', publishOnLoopback(this.platform, proxy, published));
     this.output('amqp_endpoint', proxy.endpoint('amqp'));
     this.output('statistics_url', proxy.statisticsUrl);
     this.output('statistics_name', proxy.statisticsUser);

@@ -1,6 +1,7 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
 import { DockerPlatform, HaproxyPair, Monitoring, RabbitMqCluster } from 'cdktf-brokers';
 import { Construct } from 'constructs';
+import { publishOnLoopback } from './loopback';
 
 /** Configures the stack with monitoring. */
 export interface MonitoringStackProps {
@@ -8,6 +9,8 @@ export interface MonitoringStackProps {
   readonly subnet?: string;
   /** Prefix of all host names. @default 'watched-' */
   readonly prefix?: string;
+  /** Ports of 127.0.0.1 for those of the stack. @default only the addresses of the Docker network */
+  readonly published?: Readonly<Record<'amqp' | 'management' | 'pages', number>>;
 }
 
 /** RabbitMQ behind a pair of proxies, and the host that watches both, on the local Docker engine. */
@@ -15,7 +18,7 @@ export class MonitoringStack extends TerraformStack {
   public constructor(
     scope: Construct,
     id: string,
-    { subnet, prefix = 'watched-' }: MonitoringStackProps = {},
+    { subnet, prefix = 'watched-', published }: MonitoringStackProps = {},
   ) {
     super(scope, id);
     const platform = new DockerPlatform(this, 'docker', {
@@ -40,6 +43,14 @@ export class MonitoringStack extends TerraformStack {
     const monitoring = new Monitoring(this, 'monitoring', { platform, name: `${prefix}monitoring` });
     monitoring.watch(orders, front);
 
+    if (published !== undefined) {
+      const { amqp, management, pages } = published;
+      this.output('published', {
+        ...publishOnLoopback(platform, front, { amqp }),
+        ...publishOnLoopback(platform, orders, { management }),
+        ...publishOnLoopback(platform, monitoring, { pages }),
+      });
+    }
     this.output('amqp_endpoint', front.endpoint('amqp'));
     this.output('management_urls', orders.managementUrls);
     this.output('administrator_name', orders.administratorName);

@@ -1,5 +1,6 @@
 import { HaproxyPair, RocketMqCluster, RocketMqClusterProps } from 'cdktf-brokers';
 import { Construct } from 'constructs';
+import { publishOnLoopback } from './loopback';
 import { ProductStack, ProductStackProps } from './product-stack';
 
 /** Settings of the stack. */
@@ -23,6 +24,8 @@ export interface RocketMqStackProps
     > {
   /** Names of topics for plain messages. @default one named `orders` */
   readonly topics?: readonly string[];
+  /** A port of 127.0.0.1 for gRPC clients. @default only the addresses of the Docker network */
+  readonly published?: { readonly grpc: number };
 }
 
 /**
@@ -34,7 +37,7 @@ export class RocketMqStack extends ProductStack {
 
   public constructor(scope: Construct, id: string, props: RocketMqStackProps) {
     super(scope, id);
-    const { topics = ['orders'], ...settings } = props;
+    const { topics = ['orders'], published, ...settings } = props;
     const placed = this.place('rocketmq', settings);
     this.cluster = new RocketMqCluster(this, 'rocketmq', placed);
     const password = this.createAppPassword();
@@ -49,6 +52,8 @@ export class RocketMqStack extends ProductStack {
       name: `${placed.name}-proxy`,
       listeners: this.cluster.listeners(),
     });
+    if (published !== undefined)
+      this.output('published', publishOnLoopback(placed.platform, proxy, published));
     this.output('grpc_endpoint', proxy.endpoint('grpc'));
     this.output('remoting_endpoint', proxy.endpoint('remoting'));
     this.output('name_servers', this.cluster.nameServers.join(';'));

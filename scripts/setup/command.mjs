@@ -1,6 +1,6 @@
-// Runs other programs so that none outlives this one: signals are forwarded, and the kernel terminates a
-// child whose parent was killed.
-import { spawn } from 'node:child_process';
+// Runs other programs so that none outlives this one: signals are forwarded. With util-linux's setpriv, the
+// kernel also terminates a child whose parent was killed.
+import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, closeSync, constants, openSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
@@ -13,6 +13,7 @@ const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
 const GRACE_SECONDS = 10;
 const running = new Set();
 let interruptedBy;
+let hasDeathSignal;
 
 /**
  * Unsets Docker variables that would break setup: its images are for the engine's own architecture, and only
@@ -154,7 +155,10 @@ function isExecutable(path) {
 function boundToParent(program, args) {
   const setpriv = which('setpriv');
   if (setpriv === undefined) return [program, args];
-  return [setpriv, ['--pdeathsig', 'TERM', '--', program, ...args]];
+  const options = ['--pdeathsig', 'TERM', '--'];
+  // BusyBox's setpriv does not have this option.
+  hasDeathSignal ??= spawnSync(setpriv, [...options, process.execPath, '--version']).status === 0;
+  return hasDeathSignal ? [setpriv, [...options, program, ...args]] : [program, args];
 }
 
 function signalGroup(child, signal) {

@@ -11,7 +11,8 @@ import { hasApt, isRoot } from './system.mjs';
 
 const START_SECONDS = 60;
 const DEFAULT_HOST = 'unix:///var/run/docker.sock';
-const INSTALL = 'install Docker Engine (https://docs.docker.com/engine/install/) and start it';
+const INSTALL =
+  'install Docker Engine (https://docs.docker.com/engine/install/), Docker Desktop or Colima, and start it';
 
 /**
  * Finds, installs or starts the engine. Resolves to the variables that point Terraform to the same engine.

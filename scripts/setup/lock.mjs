@@ -1,6 +1,7 @@
 // Locks between processes. Without them, two setups would run `npm ci` in the same folder, and two demos
 // would deploy the same stack.
 import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { ROOT } from './paths.mjs';
 import { step } from './report.mjs';
@@ -10,12 +11,14 @@ import { step } from './report.mjs';
  * applies to all processes in this network namespace.
  *
  * The lock is an abstract Unix socket address. Linux binds it atomically, and releases it however the process
- * exits. No library is used, because setup needs the lock before any package is installed. On other systems,
- * where only unit tests run, nothing is locked.
+ * exits. No library is used, because setup needs the lock before any package is installed. macOS has no such
+ * addresses, so it uses a socket file. Windows, where only unit tests run, locks nothing.
  */
 export async function exclusively(subject, work, scope = ROOT) {
-  if (process.platform !== 'linux') return work();
-  const address = `\0brokers-${subject}-${createHash('sha256').update(scope).digest('hex').slice(0, 32)}`;
+  if (process.platform === 'win32') return work();
+  const name = `brokers-${subject}-${createHash('sha256').update(scope).digest('hex').slice(0, 32)}`;
+  // Not in TMPDIR, which a test run changes, and which is too long for a socket on macOS.
+  const address = process.platform === 'linux' ? `\0${name}` : `/tmp/${name}-${process.getuid()}`;
   let lock = await take(address);
   if (lock === undefined) {
     await step(`waiting for the ${subject} that runs already, process ${await owner(address)}`, async () => {
@@ -73,7 +76,11 @@ function owner(address) {
 function freed(address) {
   return new Promise((resolve) => {
     const socket = connect({ path: address });
-    socket.on('error', () => undefined).on('data', () => undefined);
+    socket.on('data', () => undefined);
+    socket.on('error', ({ code }) => {
+      // A killed holder leaves its socket file behind.
+      if (code === 'ECONNREFUSED' && address.startsWith('/')) rmSync(address, { force: true });
+    });
     socket.once('close', resolve);
   });
 }

@@ -193,7 +193,7 @@ async function buildProvider(architecture) {
           output: 'provider',
           env: {
             CGO_ENABLED: '0',
-            GOOS: 'linux',
+            GOOS: process.platform,
             GOARCH: architecture,
             GOFLAGS: '-mod=readonly',
             GOWORK: 'off',
@@ -222,7 +222,7 @@ const isThere = () => existsSync(STAMP) && readFileSync(STAMP, 'utf8') === recip
 const workDirectory = () => mkdtempSync(join(made(WORK), 'provider-'));
 const addressOf = ({ namespace, type }) => `${namespace}/${type}`;
 const programPath = ({ namespace, type }, version, architecture) =>
-  `${namespace}/${type}/${version}/linux_${architecture}/terraform-provider-${type}_v${version}`;
+  `${namespace}/${type}/${version}/${process.platform}_${architecture}/terraform-provider-${type}_v${version}`;
 const recipe = () =>
   fingerprint(process.arch, DOCKER.packed, BUILT_VERSION, readFileSync(join(RECIPE, 'go.mod'), 'utf8'));
 

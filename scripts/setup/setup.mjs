@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { run } from './command.mjs';
+import { assertContainerAddresses } from './container-addresses.mjs';
 import { credentialsByOldNames } from './credentials.mjs';
 import { installDependencies } from './dependencies.mjs';
 import { provideEngine } from './engine.mjs';
@@ -31,6 +32,8 @@ const done = new Map();
  * - `simulator: true` adds the images of simulated machines
  * - `products: ['kafka']` adds the images of these products
  * - `tests: true` adds everything that only the tests need
+ * - `addresses: true` fails unless containers can be reached by their own addresses, as the simulator and
+ *   those tests need
  *
  * Resolves to the environment variables that `cdktf` needs. A second call with the same options returns the
  * first result.
@@ -42,9 +45,10 @@ export function setUp({
   compile = true,
   simulator = false,
   tests = false,
+  addresses = simulator || tests,
   products = /** @type {string[]} */ ([]),
 } = {}) {
-  const wanted = { engine, terraform, compile, simulator, tests, products };
+  const wanted = { engine, terraform, compile, simulator, tests, addresses, products };
   return once(JSON.stringify(wanted), () => allSteps(wanted));
 }
 
@@ -54,9 +58,9 @@ function once(name, work) {
   return known;
 }
 
-async function allSteps({ engine, terraform, compile, ...images }) {
+async function allSteps({ engine, terraform, compile, ...needs }) {
   const started = performance.now();
-  await once(`system ${engine}`, () => checkSystem({ linux: engine }));
+  await once('system', checkSystem);
   // Run the quick checks first, so that a missing program is reported before the long steps.
   const found = terraform || engine ? await once('terraform', provideTerraform) : undefined;
   // A new clone builds its images while it installs its packages and compiles.
@@ -67,15 +71,16 @@ async function allSteps({ engine, terraform, compile, ...images }) {
   const builderReady = async () => (await early) || prepared;
   const [, onEngine] = await together(
     () => prepared,
-    () => engine && exclusively('setup of the engine', () => engineWith(found, images, builderReady)),
+    () => engine && exclusively('setup of the engine', () => engineWith(found, needs, builderReady)),
   );
   say(`set up in ${secondsSince(started)}`);
   return { CHECKPOINT_DISABLE: '1', ...credentialsByOldNames(process.env), ...found?.env, ...onEngine };
 }
 
 /** Resolves to the environment in which Terraform finds the engine and the providers. */
-async function engineWith(terraform, images, builderReady) {
+async function engineWith(terraform, { addresses, ...images }, builderReady) {
   const environment = await provideEngine();
+  if (addresses) await assertContainerAddresses();
   const [provider] = await together(
     () => provideProviders(terraform),
     () => builderReady().then(() => allImages(images)),

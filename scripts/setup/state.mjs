@@ -1,5 +1,6 @@
 // The Terraform state of a stack.
-import { readFileSync, rmSync, statSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ROOT } from './paths.mjs';
@@ -40,5 +41,8 @@ export async function untilUnlocked(stack) {
 // Terraform locks the state file itself. The kernel lists the lock, and releases it when the process exits.
 function isLocked(stack) {
   const inode = statSync(stateFile(stack), { throwIfNoEntry: false })?.ino;
-  return inode !== undefined && readFileSync('/proc/locks', 'utf8').includes(`:${inode} `);
+  if (inode === undefined) return false;
+  if (existsSync('/proc/locks')) return readFileSync('/proc/locks', 'utf8').includes(`:${inode} `);
+  // macOS lists no locks, but Terraform keeps the file open for as long as it holds the lock.
+  return /^(\d+\n)+$/.test(spawnSync('lsof', ['-t', stateFile(stack)], { encoding: 'utf8' }).stdout ?? '');
 }

@@ -1,4 +1,4 @@
-// Checks the basic requirements: the operating system and Node.js.
+// Checks the release of Node.js, and whether packages can be installed.
 import { readFileSync } from 'node:fs';
 import { SetupError, step } from './report.mjs';
 
@@ -13,18 +13,13 @@ export function isAtLeast(have, wanted) {
   return at === -1 || (a[at] ?? 0) > b[at];
 }
 
-/** Checks Node, and Linux where containers are needed. */
-export async function checkSystem({ linux }) {
+/** Checks Node. */
+export async function checkSystem() {
   await step('system', () => {
     const { node } = process.versions;
     if (!isAtLeast(node, OLDEST_NODE)) {
       throw new SetupError(
         `Node ${OLDEST_NODE} or newer is needed, this is ${node}: install Node 20 LTS or newer.`,
-      );
-    }
-    if (linux && process.platform !== 'linux') {
-      throw new SetupError(
-        `Only Linux can run this, since containers must be reachable by their own addresses, and this is ${process.platform}: use a Linux machine or a Linux VM.`,
       );
     }
     return `${process.platform}, Node ${node}, ${isRoot() ? 'root' : 'not root'}`;

@@ -22,8 +22,9 @@ import { together } from '../setup/together.mjs';
  */
 export async function setUpFor(files) {
   try {
-    const environment = await setUp({ compile: false });
-    if (files.every(({ suite }) => suite === 'quick')) return environment;
+    const isQuick = files.every(({ suite }) => suite === 'quick');
+    const environment = await setUp({ compile: false, addresses: !isQuick });
+    if (isQuick) return environment;
     const isCi = files.every(({ suite, variables }) => suite === 'ci' && variables?.['BROKERS_TEST_SMOKE']);
     return await exclusively('setup of the engine', async () => {
       await together(provideTestImages, () => isCi || provideTheRest());

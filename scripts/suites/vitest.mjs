@@ -8,6 +8,7 @@ import { run } from '../setup/command.mjs';
 import { ROOT } from '../setup/paths.mjs';
 import { say, secondsSince } from '../setup/report.mjs';
 import { countResults } from '../setup/test-results.mjs';
+import { findUnrunnableTests } from './unit-tools.mjs';
 
 /** @import { TestFile } from './files.mjs' */
 /** @import { Result } from './journal.mjs' */
@@ -25,7 +26,8 @@ export async function runUnitTests(name, filters) {
   say(`\n== ${name} tests`);
   const times = scratchFile();
   const reporters = ['--reporter=minimal', '--reporter=./test/progress-reporter.mts'];
-  const args = ['--config', 'vitest.config.mts', ...filters, ...reporters];
+  const excluded = (await findUnrunnableTests()).map((path) => `--exclude=${path}`);
+  const args = ['--config', 'vitest.config.mts', ...filters, ...excluded, ...reporters];
   const counts = await vitest(`${name} tests`, args, { BROKERS_TEST_TIMES: times }, LIMITS.unitSeconds);
   return { name, ...counts, seconds: JSON.parse(textOf(times) || '{}') };
 }

@@ -120,7 +120,7 @@ it('a port that is taken fails the deploy, and the previous port stays open', as
   deployment.change({ ofFront: { amqp: local(portOf(other)), management: local(ports.management) } });
   const { code, output } = await deployment.apply();
   expect(output).toContain(
-    `amqp of ${PREFIX}-front cannot be published on ${local(portOf(other))}: check that the engine's machine has this address, and that no program listens on the port`,
+    `amqp of ${PREFIX}-front cannot be published on ${local(portOf(other))}: another program on this computer listens on the port`,
   );
   other.close();
   expect(code).toBe(1);

@@ -21,7 +21,7 @@ export const NEWEST: Tools = { node: 26, npm: 12 };
 const PROGRAMS = ['sh', 'env', 'git', 'basename', 'sed', 'uname', 'docker', 'script', 'stty'];
 /** Matches the environment variables that this machine needs to reach the registries. */
 const NETWORK = /^(?:(?:https?|no)_proxy|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR))$/i;
-const NOBODY = 65_534;
+export const NOBODY = 65_534;
 const IS_ROOT = process.getuid?.() === 0;
 const QUESTION = 'Please review the diff output above';
 const KEYS = { Approve: ['\r'], Dismiss: ['\u001b[B', '\r'] };
@@ -43,6 +43,9 @@ export class Laptop {
     ...{ HOME: this.home, PATH: join(this.home, 'bin'), TERM: 'xterm', CHECKPOINT_DISABLE: '1' },
   };
 
+  /** A command that starts the user's commands, and switches to the user. @default none */
+  public launcher: readonly string[] = [];
+
   /** Creates a folder with `files` in the home folder. Resolves to its path. */
   public async folder(name: string, files: Readonly<Record<string, string>> = {}): Promise<string> {
     const folder = join(this.home, name);
@@ -63,7 +66,9 @@ export class Laptop {
   /** Runs a shell command, with this repository's URL in place of the manual's placeholder. */
   public run(cwd: string, line: string): Promise<CommandResult> {
     const command = line.replace('URL-OF-THIS-REPOSITORY', `file://${this.repository}`);
-    return run('sh', ['-c', command], this.processIn(cwd));
+    const [launcher, ...options] = this.launcher;
+    if (launcher === undefined) return run('sh', ['-c', command], this.processIn(cwd));
+    return run(launcher, [...options, 'sh', '-c', `cd "$0" && ${command}`, cwd], { env: this.environment });
   }
 
   /** Runs a line in a terminal, and picks `answer` when CDKTF asks for approval. Returns whether it asked. */

@@ -108,7 +108,7 @@ describe('the check of an upgrade', () => {
     expect(await inTheWay('feature_flags', 'khepri')).toBe(
       'first enable the feature flag that migrates the metadata to Khepri, which cannot be undone: khepri_db',
     );
-    broker.copy({ '/etc/brokers/cluster': 'khepri\nrabbit@broker-1\n' });
+    await broker.copy({ '/etc/brokers/cluster': 'khepri\nrabbit@broker-1\n' });
     expect(await broker.exec(`${BIN}/rabbitmq-node`, 'joined')).toMatchObject({
       code: 0,
       stdout: 'metadata is kept in Khepri from now on: there is no way back to Mnesia\n',

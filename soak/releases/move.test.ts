@@ -128,7 +128,7 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
     await removeOldCluster();
     await must('docker', 'network', 'create', '--subnet', '172.27.21.0/24', OLD);
     old = await startOldCluster(OLD, [FIRST, SECOND]);
-    old[0]?.copy({ '/tmp/grown.json': JSON.stringify(GROWN) });
+    await old[0]?.copy({ '/tmp/grown.json': JSON.stringify(GROWN) });
     await must('docker', 'exec', FIRST.name, 'rabbitmqctl', 'import_definitions', '/tmp/grown.json');
     await eventually('the import', 60, async () => {
       const answer = await old[0]?.api('GET', 'bindings/shop/e/events/q/orders', undefined, ADMIN);

@@ -32,6 +32,11 @@ function copyCheckout(): void {
     "'local', { images,",
     `'local', { images, prefix: '${PREFIX}', subnet: '172.30.95.0/24',`,
   );
+  replace(
+    'stacks/app.ts',
+    'amqp: 5680, management: 15_680, statistics: 18_404',
+    'amqp: 5695, management: 15_695, statistics: 18_495',
+  );
   replace('scripts/demo.mjs', "network: 'brokers'", `network: '${PREFIX}brokers'`);
 }
 
@@ -91,11 +96,14 @@ describe('npm run demo', () => {
   it('deploys, sends messages through the virtual IP, and says where everything is', () => {
     expect(first.code, first.output).toBe(0);
     expect(first.output).toMatch(/^consumed: 5000 messages, 0 lost, 0 duplicates, /m);
-    expect(first.output).toMatch(/^AMQP +172\.30\.95\.\d+:5672 \(virtual IP\)$/m);
-    expect(first.output.match(/http:\/\/172\.30\.95\.\d+:15672/g)).toHaveLength(3);
-    expect(first.output).toMatch(/^HAProxy +http:\/\/172\.30\.95\.\d+:/m);
+    expect(first.output).toMatch(
+      /^AMQP +127\.0\.0\.1:5695, which leads to the virtual IP 172\.30\.95\.\d+:5672$/m,
+    );
+    expect(first.output).toMatch(/^management +http:\/\/127\.0\.0\.1:15695$/m);
+    expect(first.output).toMatch(/^HAProxy +http:\/\/127\.0\.0\.1:18495/m);
     expect(first.output).toContain('npm run --silent demo -- --passwords');
-    expect(containers.split('\n')).toHaveLength(5);
+    // Five hosts, three published ports and their watchdog.
+    expect(containers.split('\n')).toHaveLength(9);
   });
 
   it("shows hosts and steps, and keeps Terraform's resources for the log", () => {

@@ -56,7 +56,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
 
   /** Copies `text` into the broker as its definitions file, and runs the reload script. */
   async function reload(text: string): Promise<{ readonly code: number; readonly stderr: string }> {
-    broker.copy({ [DEFINITIONS_PATH]: text });
+    await broker.copy({ [DEFINITIONS_PATH]: text });
     return broker.exec('bash', '/opt/brokers/bin/rabbitmq-reload');
   }
 

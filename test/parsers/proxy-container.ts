@@ -1,10 +1,8 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { eventually } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
+import { copyFiles } from './copy-files';
 
 const run = promisify(execFile);
 
@@ -59,19 +57,9 @@ export class ProxyContainer {
     return docker('exec', this.id, ...command);
   }
 
-  /** Copies files into the container. Their folders must exist, except below `/opt` and `/etc`. */
-  public async copy(files: Readonly<Record<string, string>>): Promise<void> {
-    const root = mkdtempSync(join(tmpdir(), 'proxy-container-'));
-    try {
-      for (const [path, text] of Object.entries(files)) {
-        const target = join(root, path);
-        await run('mkdir', ['-p', join(target, '..')]);
-        writeFileSync(target, text, { mode: path.startsWith('/opt/') ? 0o755 : 0o644 });
-      }
-      await run('sh', ['-c', `tar -C "$0" --owner=0 --group=0 -c . | docker cp - "$1":/`, root, this.id]);
-    } finally {
-      rmSync(root, { recursive: true });
-    }
+  /** Works as `copyFiles`. */
+  public copy(files: Readonly<Record<string, string>>): Promise<void> {
+    return copyFiles(this.id, files);
   }
 
   /** Standard output and error so far. */

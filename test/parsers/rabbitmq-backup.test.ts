@@ -171,7 +171,7 @@ describe('the backup of a RabbitMQ broker', () => {
       name: `a\n${index}`,
       tags: 'management,monitoring',
     }));
-    broker.copy({ '/tmp/old.json': JSON.stringify({ users }) });
+    await broker.copy({ '/tmp/old.json': JSON.stringify({ users }) });
     const lines = (await program('preview /tmp/old.json')).trim().split('\n');
     expect([lines[1], ...lines.slice(26)]).toEqual([
       String.raw`  user a\x0a0: tags ["management","monitoring"]`,
@@ -181,7 +181,7 @@ describe('the backup of a RabbitMQ broker', () => {
 
   it('reports a link whose plugin is not enabled, with the reason on the same line', async () => {
     const link = { vhost: '/', component: 'federation-upstream', name: 'far', value: { uri: 'amqp://' } };
-    broker.copy({ '/tmp/link.json': JSON.stringify({ parameters: [link] }) });
+    await broker.copy({ '/tmp/link.json': JSON.stringify({ parameters: [link] }) });
     const { code, stderr } = await broker.exec(
       '/opt/brokers/bin/rabbitmq-backup',
       'restore',

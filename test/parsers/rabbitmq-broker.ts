@@ -1,14 +1,14 @@
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { brokerScripts } from '../../lib/rabbitmq/service/node-scripts';
 import { eventually } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
+import { copyFiles } from './copy-files';
 import { docker, Outcome, until } from './proxy-container';
 
 /** User that every test broker has, besides what is declared. */
 export const ADMINISTRATOR = { name: 'administrator', password: 'test' } as const;
+
+/** The option with which `api` works where the addresses of containers cannot be reached. */
+export const PUBLISH_API = '--publish=127.0.0.1::15672';
 
 /** Contents of the scripts of a broker, by their paths in its container. */
 export const SCRIPT_FILES: Readonly<Record<string, string>> = Object.fromEntries(
@@ -40,7 +40,7 @@ export class Broker {
     const args = ['create', '--hostname', hostName, ...options, '--entrypoint', 'bash', image, '-c', START];
     const broker = new Broker((await must(...args)).trim(), hostName);
     try {
-      broker.copy({ ...SCRIPT_FILES, ...files });
+      await broker.copy({ ...SCRIPT_FILES, ...files });
       await must('start', broker.id);
       const address = [
         'inspect',
@@ -50,6 +50,11 @@ export class Broker {
       ];
       broker.address = (await must(...address)).trim();
       await until('the broker serves', 180, () => broker.serves());
+      if (options.includes(PUBLISH_API)) {
+        broker.published = (await must('port', broker.id, '15672')).trim();
+        // An engine in a virtual machine forwards a new port after some seconds.
+        await eventually('the published port answers', 30, () => broker.api('GET', 'whoami'));
+      }
       return broker;
     } catch (error) {
       const { stdout, stderr } = await docker('logs', '--tail', '30', broker.id);
@@ -59,6 +64,7 @@ export class Broker {
   }
 
   public address = '';
+  private published: string | undefined;
   private runs = 0;
 
   private constructor(
@@ -74,7 +80,7 @@ export class Broker {
     user: { readonly name: string; readonly password: string } = ADMINISTRATOR,
   ): Promise<{ readonly status: number; readonly text: string }> {
     const credentials = Buffer.from(`${user.name}:${user.password}`, 'utf8').toString('base64');
-    const response = await fetch(`http://${this.address}:15672/api/${path}`, {
+    const response = await fetch(`http://${this.published ?? `${this.address}:15672`}/api/${path}`, {
       method,
       headers: { authorization: `Basic ${credentials}`, 'content-type': 'application/json' },
       ...(body === undefined ? {} : { body }),
@@ -109,7 +115,7 @@ export class Broker {
     const folder = `/tmp/evaluate-${this.runs}`;
     const expression = `F = ${source}, file:write_file("${folder}.out", unicode:characters_to_binary(F("${folder}"))).`;
     const entries = Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text] as const);
-    this.copy(Object.fromEntries([...entries, [`${folder}.erl`, expression]]));
+    await this.copy(Object.fromEntries([...entries, [`${folder}.erl`, expression]]));
     // rabbitmqctl would take two CPU seconds to start.
     const call = ['/opt/brokers/bin/rabbitmq-eval', `{ok, Value} = file:script("${folder}.erl"), Value.`];
     const { code, stdout, stderr } = await this.exec('env', 'LIMIT=600', ...call, `rabbit@${this.hostName}`);
@@ -132,23 +138,9 @@ export class Broker {
     await must('rm', '--force', '--volumes', this.id);
   }
 
-  /** Copies `files` into the container by absolute path. Those below /opt are executable. */
-  public copy(files: Readonly<Record<string, string>>): void {
-    const root = mkdtempSync(join(tmpdir(), 'broker-'));
-    try {
-      for (const [path, text] of Object.entries(files)) {
-        const target = join(root, path);
-        mkdirSync(dirname(target), { recursive: true });
-        writeFileSync(target, text, { mode: path.startsWith('/opt/') ? 0o755 : 0o644 });
-      }
-      // Archive only files, because folders in the archive would overwrite the owner and mode of existing
-      // ones.
-      const archive = 'cd "$0" && find . -type f -print0 | tar --null --owner=0 --group=0 -T - -c';
-      const pipe = `${archive} | docker cp - "$1":/`;
-      execFileSync('sh', ['-c', pipe, root, this.id], { stdio: ['ignore', 'ignore', 'pipe'] });
-    } finally {
-      rmSync(root, { recursive: true });
-    }
+  /** Works as `copyFiles`. */
+  public copy(files: Readonly<Record<string, string>>): Promise<void> {
+    return copyFiles(this.id, files);
   }
 
   private async serves(): Promise<boolean> {

@@ -47,7 +47,7 @@ async function put(path: string, body: object): Promise<void> {
 
 /** Returns the reason why the broker's check rejects `definitions`, or an empty string. */
 async function vet(definitions: object): Promise<string> {
-  broker.copy({ '/tmp/next.json': JSON.stringify(definitions) });
+  await broker.copy({ '/tmp/next.json': JSON.stringify(definitions) });
   return (await broker.exec('/opt/brokers/bin/rabbitmq-node', 'vet', '/tmp/next.json')).stderr;
 }
 
@@ -105,7 +105,7 @@ describe('RabbitMQ 3.10', () => {
     await put('queues/%2F/log', { durable: true, arguments: { 'x-queue-type': 'stream' } });
     const run = (...words: string[]) => broker.exec('/opt/brokers/bin/rabbitmq-node', ...words);
     expect(await run('may-stop')).toMatchObject({ code: 0 });
-    broker.copy({
+    await broker.copy({
       '/etc/rabbitmq/definitions.json': '{}',
       '/etc/brokers/cluster': 'mnesia\nrabbit@solo\nrabbit@localhost\n',
     });
@@ -196,7 +196,7 @@ describe.each(['4.0', '4.3'])('RabbitMQ %s', (series) => {
   it('reports a default that was set to classic by hand, and repairs it unless a queue needs it', async () => {
     const run = (action: string) => broker.exec('/opt/brokers/bin/rabbitmq-node', action);
     const vhosts = [vhostDefinition('test', 'lowered', { defaultQueueType: 'quorum' })];
-    broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ vhosts }) });
+    await broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ vhosts }) });
     expect(await run('declare')).toMatchObject({ code: 0 });
     await put('vhosts/lowered', { default_queue_type: 'classic' });
     await put(`permissions/lowered/${ADMINISTRATOR.name}`, { configure: '.*', write: '.*', read: '.*' });

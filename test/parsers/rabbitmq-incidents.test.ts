@@ -54,14 +54,17 @@ async function runTool(line: string): Promise<void> {
   expect(await run(['/opt/brokers/bin/rabbitmq-cli', ...line.split(' ')])).toMatch(/^0 /);
 }
 
-function install(settings: Settings): void {
+async function install(settings: Settings): Promise<void> {
   const files = render(settings);
   const changes = Object.keys(files).filter((path) => path.endsWith('.conf'));
-  broker.copy({ ...files, '/run/brokers/unapplied': changes.map((path) => `reload ${path}\n`).join('') });
+  await broker.copy({
+    ...files,
+    '/run/brokers/unapplied': changes.map((path) => `reload ${path}\n`).join(''),
+  });
 }
 
-function listLost(settings: Settings): Promise<string> {
-  broker.copy(render(settings, STAGED));
+async function listLost(settings: Settings): Promise<string> {
+  await broker.copy(render(settings, STAGED));
   return run(operations.lostByRestart, `STAGED_FILES=${STAGED}`);
 }
 
@@ -104,9 +107,9 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
     const [, size] = /disk-alarm mq-1 (\d+)MiB/.exec(await run(takesWrites)) ?? [];
     await runTool(`rabbitmqctl set_disk_free_limit ${size}MiB`);
     const unrelated = { ...FULL_DISK, memoryWatermark: { relative: 0.7 } };
-    broker.copy(render(unrelated, STAGED));
+    await broker.copy(render(unrelated, STAGED));
     expect(await run([...(operations.check ?? []), STAGED])).toBe('0 ');
-    install(unrelated);
+    await install(unrelated);
     expect(await run(operations.reload)).toBe('0 ');
     await expectWrites(/^0 $/);
     const kept = await run(nodeCommand('drift'));
@@ -123,10 +126,10 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
   });
 
   it('applies both limits by a reload', async () => {
-    install({ memoryWatermark: { absoluteMiB: 16 } });
+    await install({ memoryWatermark: { absoluteMiB: 16 } });
     expect(await run(operations.reload)).toBe('0 ');
     await expectWrites(/writes-rejected\ncause: memory-alarm mq-1 \d+MiB\na memory/);
-    install({});
+    await install({});
     expect(await run(operations.reload)).toBe('0 ');
     await expectWrites(/^0 $/);
   });
@@ -141,7 +144,7 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
     [FULL_DISK, /^1 a disk alarm would block/],
     [{ memoryWatermark: { absoluteMiB: 16 } }, /^1 a memory alarm would block/],
   ])('rejects %j before the reload', async (settings, answer) => {
-    broker.copy(render(settings, STAGED));
+    await broker.copy(render(settings, STAGED));
     expect(await run([...(operations.check ?? []), STAGED])).toMatch(answer);
   });
 
@@ -149,7 +152,7 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
     [0.3, '0 '],
     [0.2, '0 the size of the write-ahead log\n'],
   ])('restarts only for a much smaller write-ahead log: watermark %d', async (relative, answer) => {
-    install({ memoryWatermark: { relative } });
+    await install({ memoryWatermark: { relative } });
     expect(await run(operations.restartCause)).toBe(answer);
   });
 
@@ -173,7 +176,7 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
 
   it('reloads while its application is stopped', async () => {
     await runTool('rabbitmqctl stop_app');
-    install({});
+    await install({});
     expect([await run(operations.reload), await run(operations.lostByRestart)]).toEqual(['0 ', '0 ']);
   });
 });
@@ -202,15 +205,15 @@ describe('a broker whose certificate has expired', () => {
     expect(await run(takesWrites)).toBe('0 cause: certificate-expired\n');
     expect(await run([...operations.ready, '--explain'])).toMatch(/^1 cause: certificate-expired\n/);
     expect(await run(operations.mayStop)).toMatch(/^1 .* could not rejoin/);
-    broker.copy({ [TLS_PATHS.node]: issue(2120) });
+    await broker.copy({ [TLS_PATHS.node]: issue(2120) });
     for (const command of [operations.reload, operations.ready, takesWrites])
       expect(await run(command)).toBe('0 ');
   });
 
   it('names the certificate for clients, which stops all of them without a plain port', async () => {
-    broker.copy({ [TLS_PATHS.server]: issue(2021) });
+    await broker.copy({ [TLS_PATHS.server]: issue(2021) });
     expect(await run(takesWrites)).toMatch(/^0 .* cannot open TLS connections/);
-    broker.copy({ [OWN_CONF]: 'listeners.tcp = none\n' });
+    await broker.copy({ [OWN_CONF]: 'listeners.tcp = none\n' });
     expect(await run(takesWrites)).toMatch(/^1 cause: certificate-expired\n/);
   });
 });

@@ -170,7 +170,7 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
   it('applies a change of the code in the first deploy after an upgrade', async () => {
     await deploy('cluster', define({ a: HIGH }));
     await clearRecords('policy');
-    broker.copy({ '/etc/brokers/amqp-port': '5672\n' });
+    await broker.copy({ '/etc/brokers/amqp-port': '5672\n' });
     await run(`${BIN}/rabbitmq-remember`);
     await deploy('cluster', define({ a: LOW }));
     await expectPolicies({ a: LOW });

@@ -75,14 +75,14 @@ async function listLocked(
 
 async function reset(): Promise<void> {
   await clearRecords();
-  broker.copy({ '/etc/rabbitmq/definitions.json': '{}' });
+  await broker.copy({ '/etc/rabbitmq/definitions.json': '{}' });
   for (const name of ['boss', 'clerk', 'other']) await broker.api('DELETE', `users/${name}`);
 }
 
 describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
   beforeAll(async () => {
     await startBroker(series);
-    broker.copy({ '/etc/brokers/amqp-port': '5672\n' });
+    await broker.copy({ '/etc/brokers/amqp-port': '5672\n' });
   });
   afterAll(() => broker.remove());
   beforeEach(reset);
@@ -262,7 +262,7 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
 
   it('leaves a user deleted when a node rejoins, and when a backup has more permissions for it', async () => {
     for (const name of ['rabbitmq_import', 'rabbitmq_backup_plan'])
-      broker.copy({ [`${BIN}/${name}`]: erlangScript(name).text });
+      await broker.copy({ [`${BIN}/${name}`]: erlangScript(name).text });
     await deploy('cluster', define());
     await setByHand({ topics: { 'amq.rabbitmq.trace': '^$' } });
     await run(`${BIN}/rabbitmq-node`, 'import', 'export', '/tmp/saved.json');
@@ -280,17 +280,20 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
       false,
     ],
   ])('%s', async (_, before, isKept) => {
-    const deliver = (text: string): void => {
-      broker.copy({ [`/etc/brokers/delivered${PLUGINS}`]: text });
+    const deliver = async (text: string): Promise<void> => {
+      await broker.copy({ [`/etc/brokers/delivered${PLUGINS}`]: text });
     };
     const isActive = async (): Promise<boolean> =>
       (await run(`${BIN}/rabbitmq-eval`, 'rabbit_plugins:active().')).includes('rabbitmq_federation');
     await run(`${BIN}/rabbitmq-cli`, 'rabbitmq-plugins', 'enable', 'rabbitmq_federation');
     await call('PUT', 'parameters/federation-upstream/%2F/-far', { value: { uri: 'amqp://localhost' } });
-    deliver(before);
+    await deliver(before);
     await run(`${BIN}/rabbitmq-kept-plugins`, 'remember');
-    deliver('[rabbitmq_management].');
-    broker.copy({ [PLUGINS]: '[rabbitmq_management].', '/run/brokers/unapplied': `reload ${PLUGINS}\n` });
+    await deliver('[rabbitmq_management].');
+    await broker.copy({
+      [PLUGINS]: '[rabbitmq_management].',
+      '/run/brokers/unapplied': `reload ${PLUGINS}\n`,
+    });
     for (const action of ['reload', 'declare']) await deploy('cluster', define(), action);
     const { kept } = await findDrift('cluster', define());
     expect([await isActive(), kept.map(({ code }) => code)]).toEqual([

@@ -82,8 +82,8 @@ async function run(...command: string[]): Promise<string> {
   return stdout;
 }
 
-function runWithInput(input: object, command: readonly string[]): Promise<string> {
-  broker.copy({ '/tmp/input.json': JSON.stringify(input) });
+async function runWithInput(input: object, command: readonly string[]): Promise<string> {
+  await broker.copy({ '/tmp/input.json': JSON.stringify(input) });
   return run('bash', '-c', '"$@" <"$0"', '/tmp/input.json', ...command);
 }
 
@@ -99,7 +99,7 @@ async function deploy(stack: string, document = NOTHING, action = 'declare'): Pr
   }
   if (stack === 'cluster') {
     const users = [{ ...ADMINISTRATOR, tags: ['administrator'] }, ...document.users];
-    broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ ...document, users }) });
+    await broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ ...document, users }) });
     if (!(stack in program)) return run(NODE, action);
     return runWithInput(otherStacks, bashProgram('rabbitmq-other-stacks', NODE, action));
   }
@@ -271,7 +271,7 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
 
   it("leaves another stack's permission alone in a repair, and its user in an undo", async () => {
     for (const name of ['rabbitmq_import', 'rabbitmq_backup_plan'])
-      broker.copy({ [`/opt/brokers/bin/${name}`]: erlangScript(name).text });
+      await broker.copy({ [`/opt/brokers/bin/${name}`]: erlangScript(name).text });
     await run(NODE, 'import', 'export', '/tmp/before.json');
     const document = declareEachKind('granted');
     await deploy('app', document);

@@ -41,7 +41,7 @@ describe.each(['3.10', '4.0', '4.3'])('the write check of RabbitMQ %s', (series)
     await evaluate(`sys:suspend(${LEADER})`);
     expect(await check()).toBe(PARTIAL);
     // With TLS between nodes, the expression goes through rabbitmqctl.
-    broker.copy({ '/etc/rabbitmq/tls/node.pem': '' });
+    await broker.copy({ '/etc/rabbitmq/tls/node.pem': '' });
     expect(await check()).toBe(PARTIAL);
     await broker.exec('rm', '/etc/rabbitmq/tls/node.pem');
     await evaluate(`sys:resume(${LEADER})`);

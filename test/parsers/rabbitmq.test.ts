@@ -18,7 +18,7 @@ import { engineImages } from '../../scripts/engine-images';
 import { anyPeerDiscovery, anyRabbitMqConf, TYPICAL } from '../rabbitmq/config/rabbitmq-confs';
 import { anyPattern, BROKEN, DEEP } from '../rabbitmq/declarations/patterns';
 import { ADMINISTRATOR as SECRETS, anyTopology, declare, shop } from '../rabbitmq/declarations/topologies';
-import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
+import { ADMINISTRATOR, Broker, PUBLISH_API } from './rabbitmq-broker';
 
 const HOST = 'broker-1';
 /** All the characters that are special in JSON, shells and configuration files. */
@@ -127,10 +127,11 @@ describe('a real broker', () => {
       new DefinitionsBuilder(VERSION, { nodes: 3, plugins: PLUGINS, extraLines: EXTRA }),
     );
     definitions.addBinding(EVENTS);
-    broker = await Broker.start(HOST, {
+    const contents = {
       ...Object.fromEntries(files.map(({ path, text }) => [path, text])),
       [DEFINITIONS_PATH]: withPasswords(renderDefinitions(definitions.toDocument(SECRETS))),
-    });
+    };
+    broker = await Broker.start(HOST, contents, [PUBLISH_API]);
   });
   afterAll(() => broker.remove());
 

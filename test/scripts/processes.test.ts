@@ -1,11 +1,12 @@
-import { ChildProcess, spawn } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { ROOT, load } from '../../scripts/load';
 import { stretched } from '../../scripts/time-limit';
+import { createTestFolder } from '../written-stack';
 
 interface Result {
   readonly code: number;
@@ -41,6 +42,14 @@ describe('a program', () => {
 
   it('that is not there ends with 127', async () => {
     expect((await run('no-such-program', [])).code).toBe(127);
+  });
+
+  it('runs although setpriv is that of BusyBox', () => {
+    const folder = createTestFolder();
+    writeFileSync(join(folder, 'setpriv'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+    const module = JSON.stringify(pathToFileURL(join(ROOT, 'scripts/setup/command.mjs')).href);
+    const program = `import(${module}).then(async ({ run }) => process.exit((await run('/bin/sh', ['-c', 'exit 7'])).code))`;
+    expect(spawnSync(process.execPath, ['--eval', program], { env: { PATH: folder } }).status).toBe(7);
   });
 
   it('is ended with its children when it takes too long', async () => {
@@ -132,8 +141,9 @@ describe('a lock', () => {
   }
 
   /** Starts a process that runs the JavaScript code `work` while it holds the lock. */
-  function holder(work: string): ChildProcess {
+  function holder(work: string, platform: string = process.platform): ChildProcess {
     const program = `import fs from 'node:fs'; import { setTimeout as sleep } from 'node:timers/promises';
+      Object.defineProperty(process, 'platform', { value: '${platform}' });
       const { exclusively } = await import(${JSON.stringify(MODULE)});
       await exclusively(${JSON.stringify(SUBJECT)}, async () => { ${work} });`;
     return spawn(process.execPath, ['--input-type=module', '--eval', program], { stdio: 'ignore' });
@@ -196,14 +206,29 @@ describe('a lock', () => {
     expect(said).toMatch(/\nof the engine\n$/);
   });
 
-  it("is one process's at a time, however many start at once", async () => {
-    const [inside, log] = [join(folder, 'inside'), join(folder, 'log')];
-    const work = `fs.mkdirSync(${JSON.stringify(inside)}); await sleep(20); fs.rmdirSync(${JSON.stringify(inside)});
-      fs.appendFileSync(${JSON.stringify(log)}, 'x');`;
-    const codes = await Promise.all(
-      Array.from({ length: 6 }, () => new Promise((resolve) => holder(work).once('exit', resolve))),
-    );
-    expect(codes).toEqual([0, 0, 0, 0, 0, 0]);
-    expect(readFileSync(log, 'utf8')).toBe('xxxxxx');
+  it('is free on macOS when its process is killed', async () => {
+    const file = join(folder, 'holds');
+    const script = holder(`fs.writeFileSync(${JSON.stringify(file)}, ''); await sleep(60_000);`, 'darwin');
+    await until('it has the lock', () => existsSync(file));
+    const next = holder('process.exitCode = 7;', 'darwin');
+    script.kill('SIGKILL');
+    expect(await new Promise((resolve) => next.once('exit', resolve))).toBe(7);
   });
+
+  it.each([process.platform, 'darwin'])(
+    "is one process's at a time on %s, however many start at once",
+    async (platform) => {
+      const [inside, log] = [join(folder, 'inside'), join(folder, 'log')];
+      const work = `fs.mkdirSync(${JSON.stringify(inside)}); await sleep(20); fs.rmdirSync(${JSON.stringify(inside)});
+      fs.appendFileSync(${JSON.stringify(log)}, 'x');`;
+      const codes = await Promise.all(
+        Array.from(
+          { length: 6 },
+          () => new Promise((resolve) => holder(work, platform).once('exit', resolve)),
+        ),
+      );
+      expect(codes).toEqual([0, 0, 0, 0, 0, 0]);
+      expect(readFileSync(log, 'utf8')).toBe('xxxxxx');
+    },
+  );
 });

@@ -8,6 +8,7 @@ import { watchdogName } from './container-name';
 import { listContainersByLabels, labelFilters, removeContainers } from './docker-hosts';
 import { provideWatcher } from './engine-watcher';
 import { FORWARDER_LABEL, GROUP_LABEL, PORT_LABEL } from './labels';
+import { isHeldHere } from './local-ports';
 import { collide, MachinePort, onlyAddressOf } from './port-collision';
 import { AgentForwarder, AgentPorts, AgentPortsGroup } from './request';
 import { runWithUnfinishedMarker } from './unfinished';
@@ -138,6 +139,7 @@ async function open(
   forwarders: readonly AgentForwarder[],
   found: readonly ExistingForwarder[],
 ): Promise<readonly ExistingForwarder[]> {
+  await assertFreeHere(engine, forwarders, found);
   const conflicting = new Set(forwarders.flatMap((forwarder) => conflictsOf(forwarder, found)));
   const replace = async (): Promise<readonly ExistingForwarder[]> => {
     for (const each of conflicting) await removeContainer(engine, each.name, STOP_SECONDS);
@@ -153,6 +155,32 @@ async function open(
     return kept;
   };
   return [...conflicting].some(({ running }) => running) ? disrupt(replace) : replace();
+}
+
+/** Skips a port that one of our running forwarders has, because that one would answer. */
+async function assertFreeHere(
+  engine: Engine,
+  forwarders: readonly AgentForwarder[],
+  found: readonly ExistingForwarder[],
+): Promise<void> {
+  const unused = forwarders.filter(
+    ({ port }) => !found.some(({ running, at }) => running && at.port === port),
+  );
+  const problems = await Promise.all(
+    unused.map(async (forwarder) => {
+      if (!(await isHeldHere(engine, portOf(forwarder)))) return [];
+      const { title, at, port } = forwarder;
+      const container = await findContainerOn(engine, port);
+      // A paused forwarder still holds its port.
+      if (found.some(({ name }) => name === container)) return [];
+      const holder =
+        container === undefined
+          ? 'another program on this computer listens on the port'
+          : `the port is taken by container ${container}`;
+      return `${title} cannot be published on ${at}: ${holder}; stop that, or publish another port`;
+    }),
+  );
+  if (problems.flat().length > 0) throw new AgentError(problems.flat().join('\n'));
 }
 
 /**
@@ -263,15 +291,18 @@ async function explainFailure(
 ): Promise<string> {
   // The engine opens the port only after it has created the container.
   if (!(await engine.has(name))) return engineError;
-  const { stdout } = await engine.run(['ps', '--format', '{{.Names}} {{.Ports}}']);
-  const [holder] =
-    stdout
-      .split('\n')
-      .find((line) => line.includes(`:${port}->`))
-      ?.split(' ') ?? [];
+  const holder = await findContainerOn(engine, port);
   return holder === undefined
     ? `check that the engine's machine has this address, and that no program listens on the port (${engineError})`
     : `the port is taken by container ${holder}; stop that, or publish another port (${engineError})`;
+}
+
+async function findContainerOn(engine: Engine, port: number): Promise<string | undefined> {
+  const { stdout } = await engine.run(['ps', '--format', '{{.Names}} {{.Ports}}']);
+  return stdout
+    .split('\n')
+    .find((line) => line.includes(`:${port}->`))
+    ?.split(' ')[0];
 }
 
 async function awaitListening(engine: Engine, { name, title, at, innerPort }: AgentForwarder): Promise<void> {

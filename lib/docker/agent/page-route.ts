@@ -1,21 +1,14 @@
 import { Engine } from '../../rollout/agent/engine/engine';
-import {
-  describeSshForwarding,
-  LOOPBACK,
-  PageRoute,
-  readPort,
-} from '../../rollout/operator/connect/port-forwarding';
-
-const LOCAL_NAMES = ['', 'localhost', LOOPBACK, '[::1]'];
+import { describeSshForwarding, PageRoute, readPort } from '../../rollout/operator/connect/port-forwarding';
+import { isOnThisComputer, LOCAL_NAMES, readEngineUrl } from './engine-url';
 
 /** Says how to get to `url`, which is valid on the engine's machine. */
 export async function findPageRoute(engine: Pick<Engine, 'run'>, url: URL): Promise<PageRoute> {
-  const { stdout } = await engine.run(['context', 'inspect', '--format', '{{.Endpoints.docker.Host}}']);
-  const { protocol, username, hostname, port } = new URL(URL.canParse(stdout) ? stdout : 'unix://');
-  const isSsh = protocol === 'ssh:';
-  if (isSsh || !LOCAL_NAMES.includes(hostname)) {
+  const engineUrl = await readEngineUrl(engine);
+  if (engineUrl !== undefined && !isOnThisComputer(engineUrl)) {
+    const { protocol, username, hostname, port } = engineUrl;
     const destination = (username && `${decodeURIComponent(username)}@`) + hostname.replace(/[[\]]/g, '');
-    const target = [...(isSsh && port !== '' ? ['-p', port] : []), destination];
+    const target = [...(protocol === 'ssh:' && port !== '' ? ['-p', port] : []), destination];
     return { url, ...describeSshForwarding(target, readPort(url), url.hostname) };
   }
   if (LOCAL_NAMES.includes(url.hostname)) return {};
