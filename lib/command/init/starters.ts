@@ -1,6 +1,9 @@
 import { Starter } from '../../core/model/product/starter';
+import { adviseEngineMemory } from '../../docker/agent/engine-memory';
 import { SshPlatformProps } from '../../ssh/ssh-platform-props';
 
+/** What the kernel leaves of 2 GiB, which is Colima's default. */
+const SMALL_ENGINE_MIB = 1900;
 const PAIR =
   "const pair = new brokers.HaproxyPair(stack, 'front', { platform, listeners: cluster.listeners() });";
 const CLOUD_PAIR = [
@@ -53,7 +56,7 @@ export interface Place {
 
 /** Writes a whole program that runs the product `kind`. */
 export function programOf(kind: string, starter: Starter, place: Place): string {
-  const { lines, needsPair = false } = starter;
+  const { lines, needsPair = false } = sizeFor(starter, place.platform);
   const isCloud = place.platform === 'alicloud';
   const entry = needsPair ? 'pair' : 'cluster';
   const { before, after } = {
@@ -92,17 +95,24 @@ export function programOf(kind: string, starter: Starter, place: Place): string 
 }
 
 /** Says how much memory the hosts of a first program take, where that is known. */
-export function memoryNote(
-  { hostMemoryMiB }: Pick<Starter, 'hostMemoryMiB'>,
-  platform: Place['platform'],
-): readonly string[] {
+export function memoryNote(starter: Starter, platform: Place['platform']): readonly string[] {
+  const { hostMemoryMiB } = sizeFor(starter, platform);
   if (hostMemoryMiB === undefined) return [];
   const gib = (mib: number): string => `${Math.ceil((10 * mib) / 1024) / 10} GiB`;
-  const amount =
-    platform === 'docker'
-      ? `${gib(hostMemoryMiB.reduce((sum, mib) => sum + mib))} of the Docker engine's memory`
-      : `${gib(Math.max(...hostMemoryMiB))} of memory on one machine`;
-  return [`They take up to ${amount}; the option memoryMiB changes that.`];
+  const describe = (amount: string): string =>
+    `They take up to ${amount}; the option memoryMiB changes that.`;
+  if (platform !== 'docker') return [describe(`${gib(Math.max(...hostMemoryMiB))} of memory on one machine`)];
+  const totalMiB = hostMemoryMiB.reduce((sum, mib) => sum + mib);
+  return [
+    describe(`${gib(totalMiB)} of the Docker engine's memory`),
+    ...(totalMiB > SMALL_ENGINE_MIB
+      ? [`An engine with 2 GiB is too small. ${adviseEngineMemory(totalMiB)}.`]
+      : []),
+  ];
+}
+
+function sizeFor(starter: Starter, platform: Place['platform']): Starter {
+  return platform === 'docker' ? { ...starter, ...starter.onDocker } : starter;
 }
 
 function onDocker({ isInChina }: Place): readonly string[] {

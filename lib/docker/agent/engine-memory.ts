@@ -11,13 +11,17 @@ export function memoryShortage(hosts: HostMemory, totalMiB: number): string | un
   const shares = Object.entries(hosts).filter(([, mib]) => mib > 0);
   const needed = shares.reduce((sum, [, mib]) => sum + mib, 0);
   if (needed <= totalMiB) return undefined;
-  // The kernel of the engine's virtual machine needs some of the memory.
-  const gib = Math.ceil(needed / 1024) + 1;
   return (
     `the hosts need ${needed} MiB of memory (${shares.map((share) => share.join(' ')).join(', ')}), and the Docker engine has ${totalMiB} MiB. ` +
-    `Give it ${gib} GiB (Docker Desktop: Settings > Resources; Colima: colima stop && colima start --memory ${gib}), ` +
-    'or use a lower memoryMiB or fewer hosts'
+    `${adviseEngineMemory(needed)}, or use a lower memoryMiB or fewer hosts`
   );
+}
+
+/** Says how to give an engine enough memory for hosts that need `neededMiB`. */
+export function adviseEngineMemory(neededMiB: number): string {
+  // The kernel of the engine's virtual machine needs some of the memory.
+  const gib = Math.ceil(neededMiB / 1024) + 1;
+  return `Give it ${gib} GiB (Docker Desktop: Settings > Resources; Colima: colima stop && colima start --memory ${gib})`;
 }
 
 /**

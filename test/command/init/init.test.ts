@@ -75,7 +75,7 @@ describe('cdktf-brokers init', () => {
   it('installs nothing if the CLI starts, prints the memory, and rejects a second run', () => {
     const folder = new Folder(tools(''));
     expect(folder.init('kafka').stdout).toBe(`Wrote main.ts, which declares three hosts of kafka.
-They take up to 4.5 GiB of the Docker engine's memory; the option memoryMiB changes that.
+They take up to 1.7 GiB of the Docker engine's memory; the option memoryMiB changes that.
 Next:
 
   npx cdktf deploy

@@ -1,5 +1,6 @@
 import { STARTERS } from '../../../lib/command/init/product-starters';
 import { memoryNote, programOf } from '../../../lib/command/init/starters';
+import { ROCKETMQ_STARTER } from '../../../lib/rocketmq/starter';
 import { buildSpecFor } from '../../../lib/images/recipes';
 import { agentRequests } from '../../docker/agent-view';
 import { problemsOf } from '../../docs/compiler';
@@ -66,15 +67,16 @@ describe('the programs of init', () => {
     expect(JSON.stringify(synthesise(text))).toContain(name.replace(/.*:/, ''));
   });
 
-  it.each(Object.entries(STARTERS))(
-    'give the hosts of %s the memory that init announces',
-    (kind, starter) => {
-      const { resource } = synthesise(programOf(kind, starter, { platform: 'docker', isInChina: false }));
+  it.each(PROGRAMS.filter(({ platform }) => platform !== 'alicloud'))(
+    'give the hosts of $kind on $platform the memory that init announces',
+    ({ kind, platform, text }) => {
+      const { resource } = synthesise(text);
+      const starter = (platform === 'docker' ? STARTERS[kind]?.onDocker : undefined) ?? STARTERS[kind];
       const hosts = agentRequests(resource).find(({ name }) => name === kind)?.hosts ?? [];
       const sizes = hosts.map(({ services }) =>
         services.reduce((sum, each) => sum + (each.settings.memoryMiB ?? each.reservedMemoryMiB ?? 0), 0),
       );
-      expect(sizes).toEqual(starter.hostMemoryMiB ?? [0, 0, 0]);
+      expect(sizes).toEqual(starter?.hostMemoryMiB ?? [0, 0, 0]);
     },
   );
 });
@@ -83,10 +85,17 @@ it.each([
   ['docker', "5.3 GiB of the Docker engine's memory"],
   ['ssh', '2.3 GiB of memory on one machine'],
 ] as const)('init says what hosts of different sizes take on %s', (platform, amount) => {
-  expect(memoryNote({ hostMemoryMiB: [1536, 2304, 1536] }, platform)).toEqual([
-    expect.stringContaining(amount),
-  ]);
+  expect(memoryNote(ROCKETMQ_STARTER, platform)[0]).toContain(amount);
 });
+
+it.each(Object.entries(STARTERS))(
+  '%s fits an engine with 2 GiB, or init says what it needs',
+  (kind, starter) => {
+    const advice =
+      'An engine with 2 GiB is too small. Give it 7 GiB (Docker Desktop: Settings > Resources; Colima: colima stop && colima start --memory 7).';
+    expect(memoryNote(starter, 'docker').slice(1)).toEqual(kind === 'rocketmq' ? [advice] : []);
+  },
+);
 
 it.each(PROGRAMS.filter(({ kind }) => kind === 'valkey'))(
   'init gives Valkey on $platform a failover timeout of 5 s',

@@ -1,3 +1,7 @@
+/** Explains the memory in `Starter.onDocker`. */
+export const SMALL_COMMENT =
+  '// This fits a Docker engine with 2 GiB. For real traffic, raise or remove memoryMiB.';
+
 /** The product-specific part of the files that `init` writes. */
 export interface Starter {
   /** Creates `cluster` with the user `app`. */
@@ -12,4 +16,6 @@ export interface Starter {
   readonly pagePort?: { readonly name: string; readonly port: number };
   /** The default memory of each host's services. @default they have no fixed size */
   readonly hostMemoryMiB?: readonly number[];
+  /** A smaller cluster, which fits a Docker engine with 2 GiB. @default Docker gets the same cluster */
+  readonly onDocker?: Required<Pick<Starter, 'lines' | 'hostMemoryMiB'>>;
 }
