@@ -8,6 +8,7 @@ import { warnOfDrift, warnOfFailingWrites } from './health/closing-warnings';
 import { locateDrift, parseDrift } from './health/drift-lines';
 import { describeChanges, describeKeptValue, listRevertedPasswords } from './health/drift-text';
 import { adviseOnCauses } from './health/remedy-steps';
+import { readInput } from './input';
 import { limitToUsers } from './only-users';
 import { DeclaredGroup } from './request';
 import { ContainerService, WORK_SECONDS } from './service/container-service';
@@ -119,6 +120,7 @@ export function groupControlOf(
     return (await describeProgress(group, coordinators[0])) || describeAmounts(await measureHosts(hosts));
   };
   return {
+    isNew: readInput().cluster?.isNew === true,
     warnings,
     unavailableWithout,
     listLostByRestart,

@@ -24,11 +24,11 @@ export interface StateIds extends DeploymentIds {
 
 /** What the Terraform state records about a cluster. */
 export interface ClusterInput {
-  /** Time of the first plan that had the cluster. */
-  readonly createdAt: string;
-  /** Whether this step leaves the roll-out to another step. */
-  readonly isSkipped: boolean;
-  /** Whether the cluster has never been healthy. @default false */
+  /** Time of the first plan that had the cluster. @default it stores no data */
+  readonly createdAt?: string;
+  /** Whether this step leaves the roll-out to another step. @default false */
+  readonly isSkipped?: boolean;
+  /** Whether the cluster has never been healthy, or is in its first plan if it stores no data. @default false */
   readonly isNew?: boolean;
   /** Whether the plan confirms a start without the data. @default false */
   readonly startsEmpty?: boolean;

@@ -66,6 +66,7 @@ export class ClusterRecord {
     const { address: first } = this.firstDeploy;
     if (!storesData(hosts)) {
       this.isDeployed = `(${first}.input != plantimestamp())`;
+      this.input = { cluster: { isNew: ComputedValue.fromExpression(`!${this.isDeployed}`) } };
       this.last = this.firstDeploy;
       return;
     }

@@ -38,10 +38,10 @@ export class AmountHistory {
   }
 }
 
-/** Describes the unfinished tasks on one line, which is empty without any. */
+/** Describes the tasks that are unfinished and have an amount, on one line. It is empty without any. */
 export function describeAmounts(amounts: readonly Amount[]): string {
   const texts = amounts
-    .filter(({ left }) => left !== 0)
+    .filter(({ done, left }) => (left ?? done) !== 0)
     .map(
       ({ task, unit, done, left }) =>
         `${task}: ${formatAmount(done, unit)} done${left === undefined ? '' : `, ${formatAmount(left, unit)} left`}`,

@@ -270,6 +270,8 @@ export interface IGroupControl {
   readonly mayStopTimeoutSeconds?: number;
   /** Whether an earlier run was left unfinished, so that this run must call `settle`. @default false */
   readonly resumed?: boolean;
+  /** Whether this is the group's first deploy, in which hosts are expected to be starting. @default false */
+  readonly isNew?: boolean;
   /**
    * Host names in waves. Each wave is changed before the next, and unlisted hosts come last.
    * @default - the declared order

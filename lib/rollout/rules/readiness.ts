@@ -4,7 +4,7 @@ import { Deadline } from './deadline';
 import { mergeEqualErrors } from './equal-errors';
 import { withProgress } from './progress';
 import { Run, Target, ask, hostsOf, inParallel, targetsOf } from './targets';
-import { canWaitingHelp } from './timeout-advice';
+import { canWaitingHelp, isPartOfStart } from './timeout-advice';
 
 /** Pause before a service is asked again. It grows each time, since some states last long. */
 const POLL_MILLISECONDS = { first: 200, longest: 1000 };
@@ -18,6 +18,8 @@ const WAIT_SECONDS = { first: 3, later: 10 };
 interface HealthProblem {
   readonly reason: string;
   readonly sentence: string;
+  /** Set if its container is not running. */
+  readonly isDown?: true;
 }
 
 /**
@@ -105,8 +107,12 @@ export async function stillOpen(
   report: (complaint: HealthProblem) => void,
   deadline = Deadline.forHealth(run),
 ): Promise<readonly string[]> {
-  const states = new Map<Target, string>();
+  const states = new Map<Target, HealthProblem>();
   const open = new Set(targets);
+  // The reasons of a normal first start read like faults, so they are shown only once it takes long.
+  const quietUntil = run.io.now() + (run.group.readyTimeoutSeconds * 1000) / 2;
+  const isStarting = ({ service }: Target, problem: HealthProblem | undefined): boolean =>
+    run.group.isNew === true && run.io.now() < quietUntil && !problem?.isDown && isPartOfStart(service.fault);
   const poll = async (target: Target): Promise<string | undefined> => {
     const others = [...without, ...(run.absent ?? [])].filter((host) => host !== target.host);
     const hasQuota = target.service.hasCommandQuota === true;
@@ -130,8 +136,9 @@ export async function stillOpen(
       known = { reason, complaint };
       if (last) return deadline.explain(complaint.sentence);
       if (target.service.fault?.isOutOfService === true) return complaint.sentence;
-      states.set(target, complaint.reason);
-      report(complaint);
+      states.set(target, complaint);
+      const starting = `${target.host}: starting`;
+      report(isStarting(target, complaint) ? { reason: starting, sentence: starting } : complaint);
       // A command that does not reach the host ends early.
       if (hasQuota) await run.io.pause(Math.max(0, began + retrySeconds * 1000 - run.io.now()));
       else await deadline.pause(Math.min(asked * POLL_MILLISECONDS.first, POLL_MILLISECONDS.longest));
@@ -141,9 +148,14 @@ export async function stillOpen(
     inParallel(targets, (target) =>
       withProgress(
         run.io,
-        `${target.label}: still not healthy`,
+        `${target.label}: not ready yet`,
         () => poll(target).finally(() => open.delete(target)),
-        async () => (await deadline.describe()) || (states.get(target) ?? ''),
+        async () => {
+          const problem = states.get(target);
+          return isStarting(target, problem)
+            ? 'starting'
+            : (await deadline.describe()) || (problem?.reason ?? '');
+        },
       ),
     ),
   );
@@ -156,7 +168,7 @@ async function complaintOf(target: Target, reason: string): Promise<HealthProble
   if (down !== undefined) {
     // Some containers are named after their host. Others have the same name on every host.
     const namesHost = down.split(/[^\w.-]+/).includes(target.host);
-    return { reason: down, sentence: namesHost ? down : `${target.label}: ${down}` };
+    return { reason: down, sentence: namesHost ? down : `${target.label}: ${down}`, isDown: true };
   }
   // Some reasons already name their host.
   const named = reason.startsWith(`${target.label} `);

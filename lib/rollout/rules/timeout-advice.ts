@@ -6,6 +6,12 @@ const SLOW: readonly string[] = ['starting', 'waiting', 'unresponsive'];
 /** The cause of a host that misses another host, whether that is slow or broken. */
 const NETWORK = 'network';
 
+/** Whether a service may have `fault` only because it, or another host, is still starting. */
+export function isPartOfStart(fault: Fault | undefined): boolean {
+  if (fault === undefined) return true;
+  return !fault.isOutOfService && fault.causes.every(({ name }) => name === NETWORK || SLOW.includes(name));
+}
+
 export function canWaitingHelp(faults: readonly Fault[]): boolean {
   if (faults.some(({ isOutOfService }) => isOutOfService)) return false;
   const own = faults.filter(

@@ -110,6 +110,7 @@ it('the variable of the synth starts a roll-out, and is in its input', async () 
 });
 
 it('a group without data has only its usual roll-out', async () => {
-  expect(await deploy({ hasData: false, startEmpty: ['mq'] })).toEqual(['reject']);
+  expect(await deploy({ hasData: false, startEmpty: ['mq'] })).toEqual(['bootstrap']);
+  expect(await deploy({ hasData: false, revision: 1 })).toEqual(['reject']);
   expect(state.folder.plan()).toBe('empty');
 });

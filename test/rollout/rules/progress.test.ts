@@ -1,7 +1,9 @@
 import { pause } from '../../../lib/rollout/agent/engine/engine';
-import { IGroupControl } from '../../../lib/rollout/rules/control';
+import { Fault, IGroupControl, IServiceControl } from '../../../lib/rollout/rules/control';
 import { recordOutput, withProgress } from '../../../lib/rollout/rules/progress';
+import { awaitHealthy } from '../../../lib/rollout/rules/readiness';
 import { rollOut } from '../../../lib/rollout/rules/roll-out';
+import { targetsOf } from '../../../lib/rollout/rules/targets';
 
 let printed: string[];
 const io = { print: (line: string) => void printed.push(line), now: () => Date.now(), pause };
@@ -19,6 +21,50 @@ beforeEach(() => {
 
 afterEach(() => {
   vi.useRealTimers();
+});
+
+describe('the wait for a host that starts', () => {
+  const WAITING: Fault = { causes: [{ name: 'waiting' }], isOutOfService: false };
+
+  function wait(isNew: boolean, seconds: number, fault = WAITING, down?: string): Promise<readonly string[]> {
+    const readyAt = Date.now() + seconds * 1000;
+    const service: Pick<IServiceControl, 'name' | 'fault' | 'ready' | 'whyDown'> = {
+      ...{ name: 'broker', fault, whyDown: () => Promise.resolve(down) },
+      ready: () => Promise.resolve(Date.now() < readyAt ? 'no leader' : undefined),
+    };
+    const hosts = [{ name: 'mq-1', services: [service as IServiceControl] }];
+    const measureProgress = () => Promise.resolve([{ task: 'mq-1 is reading', unit: 'bytes', done: 0 }]);
+    const group: IGroupControl = { name: 'mq', hosts, readyTimeoutSeconds: 100, isNew, measureProgress };
+    return finish(awaitHealthy({ group, io }, targetsOf(group), false));
+  }
+
+  it('says only that in a first deploy', async () => {
+    expect(await wait(true, 20)).toEqual([
+      '0.0 s mq-1: starting',
+      'mq-1: not ready yet (15 s): starting',
+      'mq-1: healthy after 20.0 s',
+    ]);
+  });
+
+  it('gives the reason after half of the timeout', async () => {
+    expect(await wait(true, 55)).toContain('50.0 s mq-1: no leader');
+  });
+
+  it('gives the reason at once in a later deploy, and no amount of zero', async () => {
+    expect((await wait(false, 20)).slice(0, 2)).toEqual([
+      '0.0 s mq-1: no leader',
+      'mq-1: not ready yet (15 s): no leader',
+    ]);
+  });
+
+  it('gives the reason at once if waiting cannot help', async () => {
+    const full = { ...WAITING, causes: [{ name: 'disk-full' }] };
+    expect((await wait(true, 5, full))[0]).toBe('0.0 s mq-1: no leader');
+  });
+
+  it('reports a container that is down at once', async () => {
+    expect((await wait(true, 5, WAITING, 'mq-1 keeps restarting'))[0]).toBe('0.0 s mq-1 keeps restarting');
+  });
 });
 
 describe('progress', () => {
