@@ -22,7 +22,7 @@ Healthy and degraded both mean that clients can write. The last lines name a com
 cause, the most urgent last.
 
 If the cloud, SSH or Docker refuses you, the state is unknown, and status says why. That is not
-an outage.
+an outage. A cluster that neither its platform nor the Terraform state knows is not deployed.
 
 Sidecars appear only when they fail. A Valkey server that is out of memory counts as
 unhealthy. Memory excludes the page cache; without cgroup accounting it is the sum of the
@@ -40,8 +40,8 @@ deploy from this folder instead. It then exits with 3, or with 1 if a host is un
 
 Exit code:
   0  all hosts are healthy and match the code
-  1  a host is unhealthy or unreachable, some or all writes fail, the state is unknown, or
-     the members or the durability settings of a cluster differ from the code
+  1  a host is unhealthy or unreachable, some or all writes fail, the state is unknown, a
+     cluster is not deployed, or its members or durability settings differ from the code
   2  wrong usage
   3  all hosts are healthy, but something differs from the code, the hosts of a cluster run
      different images, a backup is missing, or Alibaba Cloud has scheduled maintenance`;

@@ -54,6 +54,7 @@ export const SLOW_UNIT = [
   'test/rollout/operator/connect/connect-tls.test.ts',
   'test/rollout/rules/kill.test.ts',
   'test/rollout/status/no-access.test.ts',
+  'test/rollout/status/not-deployed.test.ts',
   'test/runner/pure-synth.test.ts',
   'test/runner/truncated-state.test.ts',
   'test/stacks/growth.test.ts',

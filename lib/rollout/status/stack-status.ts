@@ -6,6 +6,7 @@ import { askAgent, GroupAgent, groupAgents } from '../stack/stack-agents';
 import { completeDeployCommands } from './deploy-command';
 import { askForStatuses } from './group-statuses';
 import { chooseNextSteps, ProductAdvice } from './next-steps';
+import { markUndeployed } from './undeployed-groups';
 
 /**
  * Asks a stack's agents for the status of its hosts and published ports.
@@ -17,10 +18,14 @@ export async function stackStatus(
   options: StatusOptions = {},
 ): Promise<readonly GroupStatus[]> {
   const statuses = await askForStatuses(directory, options);
-  return statuses.map((status) => addNextSteps(status, directory));
+  return (await markUndeployed(statuses, directory)).map((status) => addNextSteps(status, directory));
 }
 
 function addNextSteps(status: GroupStatus, directory: string): GroupStatus {
+  if (status.state === 'not deployed') {
+    const command = completeDeployCommands(`npx cdktf deploy ${basename(directory)}`, directory);
+    return { ...status, nextSteps: [{ cause: 'missing', text: 'To deploy', command }] };
+  }
   const { operator, hosts = [] } =
     groupAgents(directory).find(({ request }) => request.name === status.name)?.request ?? {};
   const nextSteps = chooseNextSteps(status, basename(directory), {

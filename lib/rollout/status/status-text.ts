@@ -24,7 +24,8 @@ export function statusText(
 ): string {
   const wrapUnlessVerbose = (lines: readonly string[], indent = ''): readonly string[] =>
     lines.flatMap((line) => (isVerbose ? indent + line : wrapText(line, indent)));
-  const sections = groups.map(
+  const deployed = groups.filter(({ state }) => state !== 'not deployed');
+  const sections = deployed.map(
     ({
       name,
       hosts,
@@ -69,7 +70,7 @@ export function statusText(
 function stateLines(groups: readonly GroupStatus[]): readonly string[] {
   const countStoppedHosts = ({ hosts }: GroupStatus): number =>
     hosts.filter(({ configuration }) => configuration === undefined).length;
-  return (['out of service', 'degraded', 'unknown', 'healthy'] as const).flatMap((wanted) =>
+  return (['out of service', 'degraded', 'unknown', 'not deployed', 'healthy'] as const).flatMap((wanted) =>
     [...groups]
       .sort((one, other) => countStoppedHosts(other) - countStoppedHosts(one))
       .filter(({ name, state }) => state === wanted && (name !== PUBLISHED_PORTS || state !== 'healthy'))

@@ -18,6 +18,7 @@ it.for([
     servers: { machines: servers.logins, sshConfig: servers.sshConfig },
   });
   onTestFinished(() => cluster.remove());
+  expect((await cluster.command('status')).output).toMatch(/^\S+ is not deployed$/m);
   await cluster.mustApply();
   await cluster.expectRoundTrip();
   expect((await cluster.plan()).output).toContain('No changes.');

@@ -1,46 +1,21 @@
 /** Runs the real agents against a cloud, an `ssh` and a `docker` that refuse the caller. */
-import { TerraformStack } from 'cdktf';
 import { once } from 'node:events';
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { DockerPlatform, RabbitMqCluster } from '../../../lib';
-import * as state from '../../../lib/core/terraform/cli/stack-state';
 import { GroupStatus } from '../../../lib/rollout/agent/health/group-status';
 import { askAgent, groupAgents, machineAgents } from '../../../lib/rollout/stack/stack-agents';
 import { stackStatus } from '../../../lib/rollout/status/stack-status';
 import { statusText } from '../../../lib/rollout/status/status-text';
 import { verdictOf } from '../../../lib/rollout/status/verdict';
-import { PLATFORMS } from '../../core/terraform/platforms';
-import { ROOT } from '../../docs/repository';
-import { createTestFolder, writeStack } from '../../written-stack';
+import { createTestFolder } from '../../written-stack';
+import { writeCluster } from './real-agents';
 
 afterEach(() => {
   vi.unstubAllEnvs();
   vi.restoreAllMocks();
 });
-
-function writeCluster(name: keyof typeof PLATFORMS): string {
-  vi.spyOn(state, 'readStateIds').mockResolvedValue({ instances: ['i-0', 'i-1', 'i-2'], owners: ['ours'] });
-  vi.stubEnv('HOME', createTestFolder());
-  const directory = writeStack((app) => {
-    const stack = new TerraformStack(app, 'prod');
-    const platform = PLATFORMS[name](stack, 'platform');
-    const orders = new RabbitMqCluster(stack, 'orders', { platform });
-    if (platform instanceof DockerPlatform) platform.publish(orders, { amqp: 5672 });
-    return stack;
-  });
-  // A synth of the sources copies agents that are not bundled.
-  const built = join(
-    ROOT,
-    'dist/lib',
-    name.endsWith('ECS') ? 'alicloud' : name.toLowerCase(),
-    'agent/main.js',
-  );
-  for (const { program } of groupAgents(directory)) copyFileSync(built, join(directory, program));
-  return directory;
-}
 
 function stubProgram(name: string, message: string, code: number): void {
   const folder = createTestFolder();

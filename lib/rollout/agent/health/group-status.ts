@@ -8,13 +8,15 @@ import { HostStatus } from './host-status';
 export const PUBLISHED_PORTS = 'published ports';
 
 /** Says whether clients can publish or write, and whether anything is missing. */
-export type ClusterState = 'healthy' | 'degraded' | 'out of service' | 'unknown';
+export type ClusterState = 'healthy' | 'degraded' | 'out of service' | 'unknown' | 'not deployed';
 
 /** A group and the status of its hosts. */
 export interface GroupStatus extends DriftStatus {
   readonly name: string;
   /** @default it was not asked */
   readonly state?: ClusterState;
+  /** Set if its platform has none of its hosts, not even a stopped one. */
+  readonly isAbsent?: true;
   /** Why it is out of service. @default the problems of its hosts say why */
   readonly outage?: string;
   /** Says which writes fail while others succeed. @default none */

@@ -4,7 +4,7 @@ import { recoveryOf } from '../../agent/cluster-deploy';
 import { parseExpiries } from '../../agent/health/certificate-dates';
 import { groupStatus } from '../../agent/health/drift';
 import { GroupStatus } from '../../agent/health/group-status';
-import { areBatched } from '../../agent/health/host-status';
+import { areBatched, HostStatus } from '../../agent/health/host-status';
 import { IO } from '../../agent/process/console';
 import { dataAdvice } from '../../rules/identity-check';
 import { backupStatusOf, parseSidecarState } from '../backup/backup-status';
@@ -56,12 +56,19 @@ export async function wholeStatus(
     ...status,
     state: decideState(hosts, writes, status.differences),
     hosts,
+    ...((await isAbsent(group, hosts)) && { isAbsent: true as const }),
     ...failures,
     ...omitUndefined({ backup, missingData, backlogs }),
     ...(warnings.length > 0 && { warnings }),
     ...(imageDifferences.length > 0 && { imageDifferences }),
   };
   return addCertificateStatus(whole, expiries);
+}
+
+/** A platform that does not answer may still have the hosts. */
+async function isAbsent({ hosts }: ReachedGroup, statuses: readonly HostStatus[]): Promise<boolean> {
+  const areMissing = statuses.every(({ causes = [] }) => causes.some(({ name }) => name === 'missing'));
+  return areMissing && (await hosts.isAbsent?.().catch(() => false)) === true;
 }
 
 /** Says what to do about missing data, and puts the roll-out into the next plan. */
