@@ -33,7 +33,7 @@ const DEMOS = {
     }),
   },
   rocketmq: {
-    what: 'RocketMQ on three hosts behind two proxies with a virtual IP, which takes 4 GiB of memory',
+    what: 'RocketMQ on three hosts behind two proxies with a virtual IP, which takes up to 5.3 GiB of memory',
     network: 'rocketmq',
     client: 'demo-rocketmq',
     needs: { products: ['rocketmq'] },
@@ -48,7 +48,7 @@ const DEMOS = {
     }),
   },
   monitoring: {
-    what: 'the same as the first, with monitoring and dashboards',
+    what: 'the same as the first, with monitoring and dashboards, which takes up to 3 GiB of memory',
     network: 'watched-brokers',
     client: 'demo-client',
     needs: {},

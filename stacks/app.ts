@@ -90,7 +90,11 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   if (isFree('valkey')) new ValkeyStack(app, 'valkey', { images, subnet: '172.29.13.0/24' });
   if (isFree('shop')) new ShopStack(app, 'shop', { subnet: '172.29.14.0/24' });
   if (isFree('monitoring'))
-    new MonitoringStack(app, 'monitoring', { subnet: '172.29.15.0/24', published: DEMO_PORTS.monitoring });
+    new MonitoringStack(app, 'monitoring', {
+      subnet: '172.29.15.0/24',
+      memoryMiB: 512,
+      published: DEMO_PORTS.monitoring,
+    });
   for (const environment of environments) addEnvironment(app, environment, ProdStack, ProdStack);
   return app;
 }

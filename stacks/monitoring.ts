@@ -9,6 +9,8 @@ export interface MonitoringStackProps {
   readonly subnet?: string;
   /** Prefix of all host names. @default 'watched-' */
   readonly prefix?: string;
+  /** Memory of each broker. @default 2048 */
+  readonly memoryMiB?: number;
   /** Ports of 127.0.0.1 for those of the stack. @default only the addresses of the Docker network */
   readonly published?: Readonly<Record<'amqp' | 'management' | 'pages', number>>;
 }
@@ -18,7 +20,7 @@ export class MonitoringStack extends TerraformStack {
   public constructor(
     scope: Construct,
     id: string,
-    { subnet, prefix = 'watched-', published }: MonitoringStackProps = {},
+    { subnet, prefix = 'watched-', memoryMiB = 2048, published }: MonitoringStackProps = {},
   ) {
     super(scope, id);
     const platform = new DockerPlatform(this, 'docker', {
@@ -29,7 +31,7 @@ export class MonitoringStack extends TerraformStack {
     const orders = new RabbitMqCluster(this, 'orders', {
       platform,
       name: `${prefix}orders`,
-      memoryMiB: 2048,
+      memoryMiB,
       defaultQueueType: 'quorum',
     });
     orders.addQueue('incoming', { alarm: { backlog: 10_000 } });

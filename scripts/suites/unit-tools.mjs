@@ -21,7 +21,7 @@ const TOOLS = [
     title: "a Linux host's Bash and GNU tools",
     probe:
       'bash -c "declare -A map" && for each in /bin/cp /bin/date sed tar find flock; do $each --version | grep -E "GNU|uutils|util-linux" || exit; done',
-    use: /['"](?:\/bin\/)?(?:ba)?sh['"]/,
+    use: /['"](?:(?:\/bin\/)?(?:ba)?sh|tar)['"]/,
     fix: 'run them on Debian or Ubuntu',
   },
   {

@@ -28,7 +28,7 @@ export interface ClusterInput {
   readonly createdAt?: string;
   /** Whether this step leaves the roll-out to another step. @default false */
   readonly isSkipped?: boolean;
-  /** Whether the cluster has never been healthy, or is in its first plan if it stores no data. @default false */
+  /** Whether it has never been healthy. Without data: whether this is its first plan. @default false */
   readonly isNew?: boolean;
   /** Whether the plan confirms a start without the data. @default false */
   readonly startsEmpty?: boolean;
