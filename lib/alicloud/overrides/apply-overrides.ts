@@ -1,5 +1,6 @@
 import { Lazy, TerraformLocal, TerraformResource, Tokenization } from 'cdktf';
 import { IConstruct } from 'constructs';
+import { withCommandPrefix } from '../../core/model/command-prefix';
 import { OBJECT } from '../../core/model/options/option-kinds';
 import { omitUndefined } from '../../core/model/options/options';
 import { Assertion, TerraformCheck } from '../../core/terraform/blocks/terraform-check';
@@ -157,7 +158,8 @@ function assertionOf(resource: TerraformResource, setting: Setting, local: strin
 /** Says how an existing resource can get another value of the argument `name`. */
 function adviseOnChange(type: string, name: string): string {
   if (name === 'resource_group_id') return 'move it to that resource group in the console';
-  return REPLACEMENT_ADVICE[type] ?? "replace it with Terraform's -replace, which deletes it first";
+  const advice = REPLACEMENT_ADVICE[type] ?? "replace it with Terraform's -replace, which deletes it first";
+  return withCommandPrefix(advice);
 }
 
 function pathOf({ name, member }: Setting): string {
