@@ -15,6 +15,7 @@ import { AdvertisedAddresses } from '../core/model/network/advertised-addresses'
 import { distinctPorts } from '../core/model/network/ports';
 import { isUnresolved } from '../core/model/options/unresolved';
 import { IPlacedGroup } from '../core/platform';
+import { CheckedTarget } from '../core/savable';
 import { TerraformData } from '../core/terraform/blocks/terraform-data';
 import { forFirstBoot, withoutUnused } from '../machine/first-scripts';
 import { assertMemory } from '../machine/machine-memory';
@@ -135,6 +136,11 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
 
   public comeAfter(ingress: ITerraformDependable): void {
     this.entries.push(ingress);
+  }
+
+  /** Does nothing without a roll-out, since no deploy then reaches the machines. */
+  public checkBackupTarget(target: CheckedTarget): void {
+    this.node.children.find((each) => each instanceof MachineRollOut)?.checkBackupTarget(target);
   }
 
   public servicesChanged(): void {

@@ -1,3 +1,4 @@
+import { CheckedTarget } from '../core/savable';
 import { IResolveContext, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/hosts/host';
@@ -11,6 +12,7 @@ import { TerraformData } from '../core/terraform/blocks/terraform-data';
 import { terraformText } from '../core/terraform/expressions/text';
 import { triggerWhile } from '../core/terraform/expressions/trigger';
 import { ServicePlace } from '../machine/service-place';
+import { BackupTargetCheck } from '../rollout/delivery/backup-target-check';
 import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { GroupAccess } from '../rollout/delivery/group-access';
@@ -133,6 +135,18 @@ export class MachineRollOut extends Construct {
     this.firstDeploy = record.firstDeploy;
     record.comeJustBefore(this.ready);
     agent.onCommand('group', this.ready, 'operate', () => this.request.forCommands());
+  }
+
+  /** See `IPlacedGroup.checkBackupTarget`. */
+  public checkBackupTarget(target: CheckedTarget): void {
+    const { agent, spec } = this.props;
+    new BackupTargetCheck(this, {
+      group: spec().name,
+      target,
+      agent,
+      request: this.request,
+      ready: this.ready,
+    });
   }
 
   /**

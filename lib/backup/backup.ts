@@ -1,4 +1,4 @@
-import { Annotations } from 'cdktf';
+import { Annotations, Fn, TerraformLocal, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { has, kindOf } from '../core/model/options/option-kinds';
@@ -6,7 +6,7 @@ import { assertOptions } from '../core/model/options/options';
 import { describeValue } from '../core/model/options/unresolved';
 import { assertInteger } from '../core/model/options/values';
 import { assertSecret, ISecret } from '../core/model/secrets/secret';
-import { ISavable, Keeping } from '../core/savable';
+import { CheckedTarget, ISavable, Keeping } from '../core/savable';
 import { forbidRotation, generatorOf, Secret } from '../core/secret';
 import { guardStack } from '../core/terraform/guards/guards';
 import { KeyGuard } from '../core/terraform/guards/key-guard';
@@ -52,7 +52,8 @@ export interface BackupProps {
  * Backs up clusters on a schedule with restic. **RabbitMQ, Kafka and RocketMQ messages are not backed up.**
  * Backups contain their definitions and offsets, and all data of Valkey and ZooKeeper. They omit Valkey
  * users that were created by hand, and RabbitMQ definitions with bytes that are not UTF-8.
- * The next deploy adds a backup sidecar to each host, in one roll-out.
+ * The next deploy adds a backup sidecar to each host, in one roll-out. A deploy that adds or changes the
+ * target fails unless each host can write to it.
  *
  * @example
  * new Backup(stack, 'backup', { of: [orders, cache], to: Backup.oss(bucket), every: '6h', keep: 28 });
@@ -79,7 +80,7 @@ export class Backup extends Construct {
 
   /**
    * Stores backups in a folder on the machines, such as a mounted network share. All hosts must see the same
-   * files; `backup now` warns about each host that does not.
+   * files; `check`, the deploy and `status` report those that do not.
    * @throws ValidationError for a path that is not absolute
    */
   public static folder(path: string): BackupTarget {
@@ -118,8 +119,24 @@ export class Backup extends Construct {
     const keeping: Keeping = {
       withKeepers: (spec, cluster) => addBackupSidecars(spec, cluster, settings),
       ...(target.oss && { roleAccess: { ...target.oss, id: pathDigestOf(this) } }),
+      target: this.describeForCheck(target, link),
     };
     for (const cluster of new Set(clusters)) cluster.keepBackups(keeping);
+  }
+
+  private describeForCheck(target: BackupTarget, link: Secret): CheckedTarget {
+    const { repositories, options, machineFolders, authority } = target;
+    const settings = { repositories, options, folders: Object.keys(machineFolders), authority };
+    const checked = { settings, credentials: Object.values(target.credentials) };
+    const stored = generatorOf(link)?.resource;
+    if (stored === undefined) return { ...checked, origin: 'new' };
+    // Earlier releases stored this resource without an input. None of them had `authority`.
+    stored.addOverride('input', 'new');
+    stored.lifecycle = { ignoreChanges: ['triggers_replace', 'input'] };
+    if (authority !== undefined) return { ...checked, origin: 'new' };
+    const origin = new TerraformLocal(this, 'origin', `\${coalesce(${stored.address}.input, "upgraded")}`);
+    // A cluster in another stack may be planned before this one is deployed.
+    return { ...checked, origin: Token.asString(Fn.try([origin.asString, 'upgraded'])) };
   }
 
   private guardKey(): void {

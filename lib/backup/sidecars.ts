@@ -27,7 +27,8 @@ const AUTHORITY = '/etc/backup/authority.pem';
 /** Opening a repository takes restic 64 MiB, and its packs as much again. */
 const SIDECAR_MIB = 128;
 const MODULES =
-  'access advice catalog history identity link progress record repair repository schedule settings state take';
+  'access advice catalog check history identity link progress record repair repository schedule settings ' +
+  'state take';
 
 /** The checked options of a `Backup`. */
 export interface SidecarSettings {

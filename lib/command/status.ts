@@ -44,7 +44,8 @@ Exit code:
      cluster is not deployed, or its members or durability settings differ from the code
   2  wrong usage
   3  all hosts are healthy, but something differs from the code, the hosts of a cluster run
-     different images, a backup is missing, or Alibaba Cloud has scheduled maintenance`;
+     different images, a backup is missing, the machines do not share their backup folder,
+     or Alibaba Cloud has scheduled maintenance`;
 
 interface Options {
   readonly json?: boolean;

@@ -19,7 +19,7 @@ import { GroupMetrics, ProductMetrics } from './model/product/metrics';
 import { assertSecret, ISecret } from './model/secrets/secret';
 import { forbidNewPrivileges } from './no-new-privileges';
 import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
-import { RoleAccess } from './savable';
+import { CheckedTarget, RoleAccess } from './savable';
 import { Secret } from './secret';
 import { recordMachines } from './shared-machines';
 import { shareDependency } from './terraform/blocks/dependencies';
@@ -141,7 +141,11 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
    * Applies `withKeepers` to every result of `groupSpec`, to add the backup sidecars.
    * @throws ValidationError on a second call, or if the platform cannot add services or grant access
    */
-  protected addKeepers(withKeepers: (spec: GroupSpec) => GroupSpec, access?: RoleAccess): void {
+  protected addKeepers(
+    withKeepers: (spec: GroupSpec) => GroupSpec,
+    access?: RoleAccess,
+    target?: CheckedTarget,
+  ): void {
     if (this.#addBackupSidecars !== undefined)
       throw new ValidationError(
         this,
@@ -155,6 +159,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
           'use Backup.s3 with an access key',
       );
     }
+    if (target !== undefined) this.#placed?.checkBackupTarget?.(target);
     if (access !== undefined) platform.allowAccess?.(access);
     this.#addServices('backup sidecars', () => (this.#addBackupSidecars = withKeepers));
   }

@@ -3,7 +3,7 @@ import { IConnectable } from './connections/connections';
 import { HostRole } from './model/hosts/container-spec';
 import { GroupSpec, SingleContainerGroup } from './model/hosts/host';
 import { AdvertisedAddresses } from './model/network/advertised-addresses';
-import { RoleAccess } from './savable';
+import { CheckedTarget, RoleAccess } from './savable';
 
 /** Asks for the fixed addresses of a group's hosts. */
 export interface AddressRequest {
@@ -44,6 +44,8 @@ export interface IPlacedGroup extends IConnectable {
   comeAfter?(wayIn: ITerraformDependable): void;
   /** Reads the group's containers again, which may have changed. Monitoring and backups need it. */
   servicesChanged?(): void;
+  /** Makes a deploy that adds or changes `target` fail unless each host can write to it. */
+  checkBackupTarget?(target: CheckedTarget): void;
 }
 
 /** Turns hosts into the Terraform resources that run them: on Docker, on your own servers or on ECS. */

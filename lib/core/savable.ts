@@ -1,6 +1,6 @@
 import { GroupSpec } from './model/hosts/host';
 import { GroupBackup, ProductBackup } from './model/product/backup';
-import { ISecret } from './model/secrets/secret';
+import { ISecret, NamedSecret } from './model/secrets/secret';
 
 /** Describes what a `Backup` saves from one cluster. */
 export interface SavedCluster extends ProductBackup, Pick<GroupBackup, 'product' | 'series'> {
@@ -16,6 +16,18 @@ export interface Keeping {
   readonly withKeepers: (spec: GroupSpec, cluster: SavedCluster) => GroupSpec;
   /** A folder of OSS that the machines' role must reach. @default none */
   readonly roleAccess?: RoleAccess;
+  /** @default no deploy checks that the hosts can write to the target */
+  readonly target?: CheckedTarget;
+}
+
+/** A backup target, which a deploy checks when it is new or has changed. */
+export interface CheckedTarget {
+  /** Its address and options. They may have tokens, and no secret. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  /** The secrets that open the target, without the key of the backups. */
+  readonly credentials: readonly NamedSecret[];
+  /** `upgraded` if a release without the check may have deployed this target, or else `new`. A token. */
+  readonly origin: string;
 }
 
 /** Names a folder of an OSS bucket. */

@@ -200,7 +200,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
    * Enables backups on the hosts. Called by `Backup`.
    * @throws ValidationError if the product does not support backups, or for a second `Backup`
    */
-  public keepBackups({ withKeepers, roleAccess }: Keeping): void {
+  public keepBackups({ withKeepers, roleAccess, target }: Keeping): void {
     const { kind, title, backup } = this.#product;
     if (backup === undefined)
       throw new ValidationError(this, `${title} does not support backups: remove it from the Backup`);
@@ -213,10 +213,8 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
         sidecarPort: this.#platform.sidecarPortOf?.(this.hostGroupName),
       }),
     });
-    this.addKeepers(
-      (spec) => withKeepers(spec, cluster()),
-      roleAccess && { ...roleAccess, cluster: this.hostGroupName },
-    );
+    const access = roleAccess && { ...roleAccess, cluster: this.hostGroupName };
+    this.addKeepers((spec) => withKeepers(spec, cluster()), access, target);
   }
 
   /** Returns the props that a test cluster needs to restore this cluster's backup. They must be JSON. */

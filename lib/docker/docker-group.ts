@@ -1,3 +1,4 @@
+import { CheckedTarget } from '../core/savable';
 import { Network } from '@cdktf/provider-docker/lib/network';
 import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { IResolveContext, ITerraformDependable, Lazy, TerraformProvider, TerraformResource } from 'cdktf';
@@ -19,6 +20,7 @@ import { dependAtSynth } from '../core/terraform/blocks/late-dependencies';
 import { TerraformData } from '../core/terraform/blocks/terraform-data';
 import { preventDestroyIf, RemovalGuard } from '../core/terraform/guards/removal-guard';
 import { AgentProgram } from '../rollout/delivery/agent-program';
+import { BackupTargetCheck } from '../rollout/delivery/backup-target-check';
 import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { EFFECTS } from '../rollout/delivery/effects';
@@ -115,6 +117,17 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
 
   public comeAfter(wayIn: ITerraformDependable): void {
     if (TerraformResource.isTerraformResource(wayIn)) dependAtSynth(this.members, () => [wayIn]);
+  }
+
+  public checkBackupTarget(target: CheckedTarget): void {
+    const { agent, spec } = this.props;
+    new BackupTargetCheck(this, {
+      group: spec().name,
+      target,
+      agent,
+      request: this.request,
+      ready: this.ready,
+    });
   }
 
   public servicesChanged(): void {

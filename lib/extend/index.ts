@@ -111,4 +111,4 @@ export type {
   ProductBackup,
   TrialCluster as VerificationCluster,
 } from '../core/model/product/backup';
-export type { Keeping as BackupAttachment, RoleAccess, SavedCluster } from '../core/savable';
+export type { CheckedTarget, Keeping as BackupAttachment, RoleAccess, SavedCluster } from '../core/savable';

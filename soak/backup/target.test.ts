@@ -1,3 +1,5 @@
+import { readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { must } from '../../scripts/command';
 import { Authority } from '../../test/command/certificates/authority';
@@ -11,9 +13,9 @@ let s3: S3Service;
 let sidecar: Sidecar;
 
 /** Makes the folder `prefix` of the bucket the target. */
-async function useBucket(prefix: string, authority?: string, secretKey = s3.secretAccessKey): Promise<void> {
+async function useBucket(prefix: string, authority?: string): Promise<void> {
   await sidecar.put('/etc/brokers/secrets/id', s3.accessKeyId);
-  await sidecar.put('/etc/brokers/secrets/secret', secretKey);
+  await sidecar.put('/etc/brokers/secrets/secret', s3.secretAccessKey);
   if (authority !== undefined) await sidecar.put(CA_FILE, authority);
   await sidecar.configure({
     repositories: `s3:${s3.url}/backups/${prefix}`,
@@ -60,5 +62,33 @@ describe('an S3 service with a private CA', () => {
       await useBucket('trusted', authority);
       expect(await errorOf('list', 'cache')).toMatch(/x509: .*unknown authority.*Set authority/);
     }
+  });
+});
+
+describe('the check of a target', () => {
+  it('creates the repository, and leaves no lock or snapshot in it', async () => {
+    await useBucket('new', s3.authority);
+    expect(await sidecar.ask('check-target')).toBe('');
+    const files = readdirSync(join(s3.bucket, 'new/cache'), { recursive: true, withFileTypes: true });
+    expect(
+      files
+        .filter((each) => each.isFile())
+        .map(({ parentPath }) => basename(parentPath))
+        .sort(),
+    ).toEqual(['cache', 'keys']);
+  });
+
+  it('fails for a repository that can be read, but not written to', async () => {
+    await s3.stop();
+    await s3.start('--read-only');
+    await sidecar.ask('list', 'cache');
+    expect(await errorOf('check-target')).toMatch(/lock.*Check endpoint, bucket and region/);
+    await s3.stop();
+    await s3.start();
+  });
+
+  it('names the fix for another key, and no other', async () => {
+    await sidecar.put('/etc/brokers/secrets/backup-key', 'another key');
+    expect(await errorOf('check-target')).toMatch(/^the key does not open .* or use a new target$/m);
   });
 });

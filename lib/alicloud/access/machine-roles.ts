@@ -1,4 +1,5 @@
 // The package root loads this module on first use.
+import { dependAtSynth } from '../../core/terraform/blocks/late-dependencies';
 import { ramPolicy } from '@cdktf/provider-alicloud';
 import { Annotations, Fn, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
@@ -9,6 +10,7 @@ import { RoleAccess } from '../../core/savable';
 import { TOKEN } from '../../core/terraform/expressions/text';
 import { pathDigestOf } from '../../core/terraform/names/addresses';
 import { listBesideStack } from '../../core/terraform/synth/beside-stack';
+import { BackupTargetCheck } from '../../rollout/delivery/backup-target-check';
 import { markOwn } from '../account/own-resources';
 import { backupStatements, imageStatements, secretStatements } from '../agent/permissions/machine-statements';
 import { policyDocument, ROLE_POLICIES_FILE, RolePolicy } from '../agent/permissions/policy-document';
@@ -47,6 +49,7 @@ export class MachineRoles {
   private readonly named = new Map<string, string | undefined>();
   private readonly created = new Map<string, GroupRole>();
   private readonly grants: Grant[] = [];
+  private readonly backupAttachments: Attachment[] = [];
   private readonly readers: (() => SecretReader)[] = [];
 
   /** @throws ValidationError for `ramPolicies: false` without a role */
@@ -100,6 +103,7 @@ export class MachineRoles {
     const [bucket, named] = [this.bucket(), this.named.get(cluster) ?? this.props.ramRole];
     if (named === undefined && bucket !== undefined && this.named.has(cluster)) {
       this.created.set(cluster, this.createOwnRole(cluster, access, bucket));
+      this.checkAfterPolicies(cluster, this.roleOf(cluster).name ?? '');
       return;
     }
     const role = named ?? bucket?.role;
@@ -108,6 +112,7 @@ export class MachineRoles {
         this.platform,
         'Backup.oss needs a RAM role for the machines, got none: set ramRole',
       );
+    this.checkAfterPolicies(cluster, role);
     const known = this.grants.find((each) => each.role === role && each.access.id === access.id);
     const grant = known ?? { role, access, clusters: [] };
     grant.clusters.push(cluster);
@@ -116,6 +121,14 @@ export class MachineRoles {
     if (this.props.ramPolicies === false) return;
     const owner = role === (this.props.ramRole ?? bucket?.role) ? '' : `-${cluster}`;
     this.attachBackups(new Construct(this.platform, `backups-${access.id.slice(-8)}${owner}`), grant);
+  }
+
+  /** Lets the check of a cluster's backup target wait for its permissions. */
+  private checkAfterPolicies(cluster: string, role: string): void {
+    const check = BackupTargetCheck.find(this.platform, cluster);
+    if (check === undefined) return;
+    check.setRole(role);
+    dependAtSynth(check.step, () => this.backupAttachments);
   }
 
   private createOwnRole(cluster: string, access: RoleAccess, bucket: ImageBucket): GroupRole {
@@ -143,7 +156,9 @@ export class MachineRoles {
         }),
       ),
     );
-    return attachPolicy(scope, 'attachment', { policyName, roleName: role });
+    const attachment = attachPolicy(scope, 'attachment', { policyName, roleName: role });
+    this.backupAttachments.push(attachment);
+    return attachment;
   }
 
   /** The VPC's id makes the name unique among the deployments of the account. */

@@ -4,9 +4,10 @@
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { AgentError } from '../../rollout/agent/agent-error';
+import { checkBackupTarget } from '../../rollout/agent/backup/target-check';
 import { deployCluster, isStepSkipped } from '../../rollout/agent/cluster-deploy';
 import { groupControlOf } from '../../rollout/agent/group-control';
-import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
+import { BACKUP_CHECK_ACTION, PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { runAgentProcess } from '../../rollout/agent/process/agent-process';
 import { fail, IO } from '../../rollout/agent/process/console';
 import { readRequest } from '../../rollout/agent/request';
@@ -54,7 +55,7 @@ import { bindZone, recordZone } from './zone-bindings';
 
 const INPUT = readInput<EcsInput & CommandInput>();
 /** Actions that receive the resolved values of their request. */
-const ACTIONS_WITH_VALUES = ['roll-out', 'resume', 'set-up', 'renew'];
+const ACTIONS_WITH_VALUES = ['roll-out', 'resume', 'set-up', 'renew', BACKUP_CHECK_ACTION];
 
 async function main(action: string | undefined): Promise<void> {
   if (isStepSkipped()) return;
@@ -123,6 +124,12 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
       return lockOn(group.hosts).hold({ detail: `roll out ${group.name}` }, () =>
         rollOutMachines(api, assistant, group),
       );
+    case BACKUP_CHECK_ACTION: {
+      const hosts = group.hosts.map((host) =>
+        placedHost(api, group, host, new Machine(assistant, host.name, host.instanceId)),
+      );
+      return checkBackupTarget(group, hosts, IO);
+    }
     case 'operate': {
       if (INPUT.operation?.command === 'reboot')
         return rebootHost(api, assistant, group, INPUT.operation.address);
@@ -154,7 +161,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: account, check-resource-groups, try-purchases, check-successor, check-destroy, bind-zone, record-zone, skip-successors, upload-images, roll-out, remove-rules, operate, leave, check-deletion, release, ${RENEWAL_ACTION} or dissolve`,
+        `unknown action ${action ?? '(none)'}: account, check-resource-groups, try-purchases, check-successor, check-destroy, bind-zone, record-zone, skip-successors, upload-images, roll-out, ${BACKUP_CHECK_ACTION}, remove-rules, operate, leave, check-deletion, release, ${RENEWAL_ACTION} or dissolve`,
       );
   }
 }

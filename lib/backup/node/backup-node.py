@@ -14,6 +14,7 @@
 #   salvage, drop-unreadable   repair the repository. A backup between the two may heal older ones
 #   look [repaired]   reads the list of backups again
 #   access            prints the target with its key and credentials
+#   check-target      creates the repository if there is none, and fails unless this host can write to it
 #   warnings          prints a sentence if the key does not open the target
 #   state, metrics    print the backup status, as far as this host has seen
 #   progress          prints how much of a backup has been copied, and how much is left
@@ -35,6 +36,7 @@ import backup_schedule as schedule
 import backup_take
 from backup_access import access
 from backup_catalog import Catalog
+from backup_check import check_target
 from backup_repository import WRONG_KEY, Repository
 from backup_settings import secret, settings
 from backup_state import alone, note, noting_failure, state
@@ -152,6 +154,7 @@ main(
         "drop-unreadable": lambda: on_repository(repair.drop_unreadable),
         "look": look,
         "access": show_access,
+        "check-target": check_target,
         "warnings": warnings,
         "state": lambda: print(json.dumps(asdict(state()))),
         "metrics": metrics,

@@ -2,6 +2,9 @@
 
 import re
 
+from backup_settings import Settings
+
+WRONG_KEY_ERROR = "the key does not open"
 # A pattern of the error, and its fix. The first match counts.
 CERTIFICATE_FIXES = (
     (r"x509: certificate has expired", "Renew the service's certificate, or correct this host's clock"),
@@ -16,3 +19,20 @@ CERTIFICATE_FIXES = (
 def certificate_fix(error: str) -> str:
     """Is empty for any other error."""
     return next((fix for pattern, fix in CERTIFICATE_FIXES if re.search(pattern, error)), "")
+
+
+def general_fix(error: str, own: Settings) -> str:
+    """Returns a sentence to append to an error that names no fix itself."""
+    if certificate_fix(error) or error.startswith(WRONG_KEY_ERROR):
+        return ""
+    if own.folder:
+        return (
+            f". Mount {own.folder} on this machine, with free space, and let root write to it. "
+            "A changed mount needs a restart of the host: npx cdktf-brokers restart HOST"
+        )
+    if own.by_role:
+        return ". Check that the bucket exists, that this machine reaches it, and its RAM role's policy"
+    return (
+        ". Check endpoint, bucket and region, that this host reaches the service, "
+        "and that the access key may list, read, write and delete"
+    )

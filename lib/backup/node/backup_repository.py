@@ -10,7 +10,7 @@ from tempfile import TemporaryDirectory
 from typing import IO
 
 from backup_access import access
-from backup_advice import certificate_fix
+from backup_advice import WRONG_KEY_ERROR, certificate_fix
 from backup_history import Snapshot
 from backup_settings import SECRETS, settings
 from node_command import CommandError
@@ -150,7 +150,7 @@ class Repository:
 
     def reason(self, code: int, errors: str) -> str:
         if code == WRONG_KEY:
-            return f"the key does not open {self.shown}: deploy the key that created it, or use a new target"
+            return f"{WRONG_KEY_ERROR} {self.shown}: deploy the key that created it, or use a new target"
         if code == LOCKED:
             return f"{self.shown} is locked: try again later. A dead host's lock expires after 30 minutes"
         return f"{self.shown}: {self.last_error(errors) or f'restic exited with {code}'}"

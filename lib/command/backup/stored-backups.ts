@@ -28,11 +28,12 @@ export function clusterOf({ cluster, isOwn }: StoredBackup): string {
 
 /** Describes a backup in one line. @param now in seconds since 1970 */
 export function backupLine(backup: StoredBackup, now: number): string {
-  const { id, time, bytes, reason, counts = {} } = backup;
+  const { id, time, bytes, reason, counts = {}, hosts } = backup;
   const size = bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${Math.round(bytes / 1e6)} MB`;
   const origin = `${REASONS[reason] ?? reason}, of ${originOf(backup)}`;
   const cells = [timeOf(backup), id, size.padStart(8), ageOf(time, now).padStart(10), origin];
-  return [...cells, countsText(counts)].join('  ').trimEnd();
+  const place = hosts === undefined ? '' : `(only on ${hosts.join(', ')})`;
+  return [...cells, countsText(counts), place].filter(Boolean).join('  ');
 }
 
 /** Describes all backups of a cluster, and says which ones `keep` does not delete. */

@@ -22,10 +22,7 @@ export interface Verification {
   readonly folders: Readonly<Record<string, string>>;
 }
 
-/**
- * Writes the stack below `outdir`. Returns its folder, and the variables that give Terraform its secrets.
- * @throws Error for a target that only the machines see
- */
+/** Writes the stack below `outdir`. Returns its folder, and the variables that give Terraform its secrets. */
 export function synthesiseVerification(
   outdir: string,
   { name, backup, access, isLocal, folders }: Verification,
@@ -33,11 +30,6 @@ export function synthesiseVerification(
   readonly directory: string;
   readonly variables: Readonly<Record<string, string>>;
 } {
-  if (!isLocal && !access.repositories.startsWith('s3:'))
-    throw new Error(
-      'This computer cannot read a backup folder on the machines. To verify, ' +
-        'use Backup.oss or Backup.s3 (in YAML, the kind oss or s3 in backup.to).',
-    );
   const app = new App({ outdir });
   const stack = new TerraformStack(app, name);
   stack.addOverride('terraform.backend.local.path', join(outdir, 'trial.tfstate'));

@@ -26,7 +26,6 @@ export async function verify(agent: GroupAgent, at: BackupSelector | undefined):
   if (backup === undefined)
     throw new Error(`${group} is not backed up. Add it to a Backup (backup in YAML), and deploy.`);
   const { chosen, record } = await chosenBackup(agent, { group, product: backup.product, at });
-  const request = { source: { group, id: chosen.id }, flags: ['trial'] } as const;
   const ofMachines = await askAgent(agent, { command: 'backup-access' });
   const access = {
     ...ofMachines,
@@ -38,6 +37,14 @@ export async function verify(agent: GroupAgent, at: BackupSelector | undefined):
   let missing: readonly string[] = ['its restore failed'];
   await withTemporaryStack(name, async (folder) => {
     console.log(`${title} is being restored into the temporary cluster ${name}`);
+    // The temporary cluster cannot read a folder of the machines.
+    const path = join(folder, 'backup');
+    const isCopied = await askAgent(agent, { command: 'backup-download', id: chosen.id, path }).catch(
+      (error: unknown) => {
+        throw new Error(`${title} is NOT verified: ${(error as Error).message}`);
+      },
+    );
+    const request = { source: isCopied ? { path } : { group, id: chosen.id }, flags: ['trial'] } as const;
     const { synthesiseVerification } = await import('./verification-stack.js');
     const isLocal = 'network' in agent.request;
     const temporary = synthesiseVerification(folder, {

@@ -4,11 +4,12 @@
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { AgentError } from '../../rollout/agent/agent-error';
+import { checkBackupTarget } from '../../rollout/agent/backup/target-check';
 import { deployCluster, isStepSkipped } from '../../rollout/agent/cluster-deploy';
 import { isFromState } from '../../rollout/agent/deployment-owner';
 import { DockerCommand } from '../../rollout/agent/engine/docker-command';
 import { Engine } from '../../rollout/agent/engine/engine';
-import { PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
+import { BACKUP_CHECK_ACTION, PLAN_ACTION, readInput, requireMember } from '../../rollout/agent/input';
 import { runAgentProcess } from '../../rollout/agent/process/agent-process';
 import { fail, IO } from '../../rollout/agent/process/console';
 import { readRequest } from '../../rollout/agent/request';
@@ -46,6 +47,8 @@ import { runRollOutWithMarker } from './unfinished';
 const INPUT = readInput<DockerInput>();
 /** Id of the state that is applied. Empty where an earlier release has written the state. */
 const STATE = INPUT.state ?? '';
+/** Actions that receive the resolved values of their request. */
+const ACTIONS_WITH_VALUES = ['first-start', 'roll-out', BACKUP_CHECK_ACTION];
 
 /** Runs `work`, which stops or removes things, unless another state has taken the deployment over. */
 async function runIfOwnedByState(
@@ -111,7 +114,7 @@ async function main(action: string | undefined): Promise<void> {
     await holdPlatformLock(request, () => runIfOwnedByState(request, (engine) => unpublish(engine, request)));
     return;
   }
-  const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
+  const group = readRequest(process.env, ACTIONS_WITH_VALUES.includes(action ?? '')) as AgentGroup;
   // A command that only reads must report an engine that hangs, however long a start may take.
   const isReading = INPUT.stateIds?.purpose === 'read';
   const engine = new DockerCommand(
@@ -119,6 +122,7 @@ async function main(action: string | undefined): Promise<void> {
     new ReadyTimeout(isReading ? undefined : group.readyTimeoutSeconds),
   );
   const lock = engineLock(new DockerCommand(group), group.stack, group.network);
+  if (action === BACKUP_CHECK_ACTION) return checkBackupTarget(group, groupControl(engine, group).hosts, IO);
   if (action !== 'operate') return lock.hold({}, () => deploy(action, engine, group));
   await assertEngineAccess(engine);
   if (!isFromState(group)) await assertOwnContainers(engine, group, group.hosts.flatMap(containerNames));
@@ -154,7 +158,7 @@ async function deploy(action: string | undefined, engine: Engine, group: AgentGr
       return;
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, operate, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
+        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, ${BACKUP_CHECK_ACTION}, operate, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
       );
   }
 }

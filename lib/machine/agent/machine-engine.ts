@@ -53,6 +53,10 @@ export class MachineEngine extends Engine {
     return this.machine.exec(commandLine('docker', ...args), omitUndefined({ input, limitSeconds }));
   }
 
+  public override runOnMachine(command: readonly string[], limitSeconds: number): Promise<CommandResult> {
+    return this.machine.exec(commandLine(...command), { limitSeconds });
+  }
+
   public override runUntruncated(args: readonly string[]): Promise<CommandResult> {
     return this.machine.exec(commandLine('docker', ...args), { isWhole: true });
   }

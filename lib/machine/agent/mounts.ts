@@ -1,13 +1,11 @@
 /** Finds data and backup folders that would not be there after a boot. */
-import { BACKUP_SIDECAR } from '../../core/model/product/backup';
 import { AgentError } from '../../rollout/agent/agent-error';
+import { findBackupFolder } from '../../rollout/agent/backup/backup-folder';
 import { DeclaredService } from '../../rollout/agent/request';
 import { execOrThrow, scriptCommand } from './commands';
 import { IMachine } from './machine';
 
 const IN_MEMORY = ['tmpfs', 'ramfs'];
-/** Matches the folders that the library itself mounts into every container. */
-const OWN_FOLDER = /^\/(?:etc|opt)\/brokers(?:\/|$)/;
 
 /** A folder that would be missing after a reboot. */
 export interface MountProblem {
@@ -17,10 +15,7 @@ export interface MountProblem {
 
 /** Lists the folders of the machine in which `services` write backups. */
 export function backupFoldersOf(services: readonly DeclaredService[]): readonly string[] {
-  return services
-    .filter(({ name }) => name === BACKUP_SIDECAR)
-    .flatMap(({ settings }) => Object.keys(settings.volumes))
-    .filter((folder) => !OWN_FOLDER.test(folder));
+  return services.flatMap((service) => findBackupFolder(service)?.onMachine ?? []);
 }
 
 /** Asks `machine` about the mounts of `folders`. */

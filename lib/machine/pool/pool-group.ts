@@ -1,3 +1,4 @@
+import { CheckedTarget } from '../../core/savable';
 import { IResolveContext, ITerraformDependable, Lazy, LocalExecProvisioner, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { listMarkerConditions, nameStepMarker } from '../../compatibility/marker-files';
@@ -15,6 +16,7 @@ import { TerraformData } from '../../core/terraform/blocks/terraform-data';
 import { triggerWhile } from '../../core/terraform/expressions/trigger';
 import { StackConfirmations } from '../../core/terraform/guards/confirmation';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { BackupTargetCheck } from '../../rollout/delivery/backup-target-check';
 import { ClusterRecord } from '../../rollout/delivery/cluster-record';
 import { declaredGroup } from '../../rollout/delivery/declared-group';
 import { GroupAccess } from '../../rollout/delivery/group-access';
@@ -136,6 +138,17 @@ export class PoolGroup extends Construct implements IPlacedGroup {
 
   public comeAfter(ingress: ITerraformDependable): void {
     if (TerraformResource.isTerraformResource(ingress)) dependAtSynth(this.firstDeploy, () => [ingress]);
+  }
+
+  public checkBackupTarget(target: CheckedTarget): void {
+    const { agent, spec } = this.props;
+    new BackupTargetCheck(this, {
+      group: spec().name,
+      target,
+      agent,
+      request: this.request,
+      ready: this.ready,
+    });
   }
 
   public servicesChanged(): void {

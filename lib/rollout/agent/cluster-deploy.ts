@@ -26,9 +26,10 @@ export function recoveryOf({ name, stack, backup }: NamedGroup & Pick<DeclaredGr
   };
 }
 
-/** Whether the agent has nothing to do, because the roll-out belongs to another step. See `ClusterRecord`. */
+/** Whether the agent has nothing to do, because its work belongs to another step. See `ClusterRecord`. */
 export function isStepSkipped(): boolean {
-  return readInput().cluster?.isSkipped === true;
+  const { cluster, backupCheck } = readInput();
+  return (cluster ?? backupCheck)?.isSkipped === true;
 }
 
 /** Calls `withClusterId` with the settings from this process's environment. */

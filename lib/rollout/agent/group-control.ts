@@ -1,8 +1,8 @@
 import { omitUndefined } from '../../core/model/options/options';
-import { BACKUP_SIDECAR } from '../../core/model/product/backup';
 import { Amount, describeAmounts } from '../rules/amounts';
 import { hasCommandQuota, QUOTA_INTERVAL_SECONDS } from '../rules/command-quota';
 import { IGroupControl, IHostControl } from '../rules/control';
+import { compareBackupFolders, listSidecars } from './backup/backup-folder';
 import { findImageWarnings } from './engine/image-warnings';
 import { warnOfDrift, warnOfFailingWrites } from './health/closing-warnings';
 import { locateDrift, parseDrift } from './health/drift-lines';
@@ -89,13 +89,12 @@ export function groupControlOf(
   };
   const warnings = async (): Promise<string> => {
     const command = [...(group.backup?.keeper ?? []), 'warnings'];
-    const sidecars = hosts.flatMap(({ services }) => services).filter(({ name }) => name === BACKUP_SIDECAR);
+    const sidecars = group.backup === undefined ? [] : listSidecars(hosts);
     const output = await Promise.all(
-      (group.backup === undefined ? [] : sidecars).map((each) =>
-        each.requireAnswer(command, ASK_SECONDS).catch(() => ''),
-      ),
+      sidecars.map(({ service }) => service.requireAnswer(command, ASK_SECONDS).catch(() => '')),
     );
     const others = await Promise.all([
+      compareBackupFolders(group, sidecars).then((text) => text ?? []),
       findImageWarnings(group, hosts),
       warnOfDrift(group, servers),
       warnOfFailingWrites(group, servers),

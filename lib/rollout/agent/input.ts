@@ -13,6 +13,8 @@ export const INPUT_VARIABLE = 'BROKERS_INPUT';
 export const LEAVES_DRIFT_VARIABLE = 'BROKERS_LEAVES_DRIFT';
 /** The action that an `external` data source runs. It sets no variables, and sends `{"input": "JSON"}`. */
 export const PLAN_ACTION = 'plan';
+/** The action that checks a group's backup target. */
+export const BACKUP_CHECK_ACTION = 'check-backup-target';
 
 /** What a command does with hosts. `recover` reads what a lost state had. */
 export type Purpose = 'read' | 'change' | 'recover';
@@ -32,6 +34,16 @@ export interface ClusterInput {
   readonly isNew?: boolean;
   /** Whether the plan confirms a start without the data. @default false */
   readonly startsEmpty?: boolean;
+}
+
+/** What the Terraform state records about the check of a backup target. */
+export interface BackupCheckInput {
+  /** Whether another step of this deploy has made the check. */
+  readonly isSkipped: boolean;
+  /** Whether no earlier deploy has reached the check. */
+  readonly isFirst: boolean;
+  /** See `CheckedTarget.origin`. */
+  readonly origin: string;
 }
 
 /** What the plan has named, and a roll-out would not revert by itself. */
@@ -59,6 +71,8 @@ export interface AgentInput {
   readonly state?: string | null;
   /** Set only for a group with data. */
   readonly cluster?: ClusterInput;
+  /** Set for the check of a backup target. */
+  readonly backupCheck?: BackupCheckInput;
   /** Whether the code of the hosts has changed since the last deploy. Set by a plan. */
   readonly isChanged?: boolean;
   /** Set for a roll-out, if the plan has asked the hosts. */

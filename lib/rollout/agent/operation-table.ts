@@ -42,6 +42,7 @@ export const OPERATIONS = {
   backups: { purpose: 'read', json: true, worker: false, onMinority: false, checksData: false },
   backup: { purpose: 'change', json: false, worker: false, onMinority: false, checksData: false },
   'backup-access': { purpose: 'recover', json: true, worker: false, onMinority: false, checksData: false },
+  'backup-download': { purpose: 'secrets', json: true, worker: false, onMinority: false, checksData: false },
   'backup-record': { purpose: 'secrets', json: true, worker: false, onMinority: false, checksData: false },
   'backup-delete': { purpose: 'change', json: false, worker: false, onMinority: false, checksData: false },
   'backup-repair': { purpose: 'change', json: false, worker: false, onMinority: false, checksData: false },

@@ -1,3 +1,4 @@
+import { writeFile } from 'node:fs/promises';
 import { AgentError } from '../agent/agent-error';
 import { recoveryOf } from '../agent/cluster-deploy';
 import { readInput, requireMember } from '../agent/input';
@@ -18,7 +19,7 @@ import { printPage } from './connect/page';
 import { drill } from './drill';
 import { heldSecrets } from './held-secrets';
 import { printLogs } from './logs';
-import { CliOperation, CommandInput, Operation } from './operation';
+import { CliOperation, CommandInput, DownloadOperation, Operation } from './operation';
 import { formatResult, ResultOf } from './operation-results';
 import { FoundHosts, ReachedGroup } from './reached-group';
 import { GroupRecovery } from './recover';
@@ -115,12 +116,14 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, lock: 
         ),
       );
       IO.print(`${declared.name}: ${taker} has taken a backup`);
-      const warning = await backups.folderWarning(taker);
+      const warning = await backups.folderWarning();
       if (warning !== undefined) IO.print(`${declared.name}: WARNING: ${warning}`);
       return;
     }
     case 'backup-access':
       return answer(operation.command, new Backups(group).access());
+    case 'backup-download':
+      return answer(operation.command, downloadToFile(group, operation));
     case 'backup-record':
       return answer(operation.command, new Backups(group).record(operation));
     case 'backup-delete':
@@ -141,6 +144,12 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, lock: 
       // Only a later release can request another operation.
       operation satisfies never;
   }
+}
+
+async function downloadToFile(group: ReachedGroup, { id, path }: DownloadOperation): Promise<boolean> {
+  const bytes = await new Backups(group).download(group.declared.name, id);
+  if (bytes !== undefined) await writeFile(path, bytes, { mode: 0o600 });
+  return bytes !== undefined;
 }
 
 /** Names the target for the journal. It leaves out the arguments of `cli`, which may hold passwords. */

@@ -24,6 +24,8 @@ interface OperationResults {
   readonly 'recover-plan': RecoveryPlan;
   readonly backups: readonly StoredBackup[];
   readonly 'backup-access': TargetAccess;
+  /** Is false for any other target, which leaves no file. */
+  readonly 'backup-download': boolean;
   readonly 'backup-record': BackupRecord;
   readonly 'restore-preview': Preview;
   readonly 'restore-count': Counts;

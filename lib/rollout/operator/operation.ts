@@ -35,6 +35,7 @@ export type Operation =
       readonly names: readonly string[];
     }
   | { readonly command: 'secrets'; readonly service: string; readonly names: readonly string[] }
+  | DownloadOperation
   | PreviewOperation
   | RestoreOperation
   | { readonly command: 'restart'; readonly host?: string }
@@ -121,6 +122,14 @@ export interface ConnectOperation {
 export interface PageOperation {
   readonly command: 'page';
   readonly user: string;
+}
+
+/** Copies a backup of the group from a folder of its machines to this computer. */
+export interface DownloadOperation {
+  readonly command: 'backup-download';
+  readonly id: string;
+  /** Absolute path of the new file. */
+  readonly path: string;
 }
 
 /** Stages and checks a backup, and changes no data. */

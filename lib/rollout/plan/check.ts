@@ -2,6 +2,7 @@
 import { withCommandPrefix } from '../../core/model/command-prefix';
 import { findAccessProblem } from '../agent/access-problem';
 import { AgentError } from '../agent/agent-error';
+import { compareBackupFolders, findBackupFolder } from '../agent/backup/backup-folder';
 import { recoveryOf } from '../agent/cluster-deploy';
 import { AgentInput, LEAVES_DRIFT_VARIABLE } from '../agent/input';
 import { DeclaredGroup, DeclaredHost } from '../agent/request';
@@ -60,8 +61,33 @@ export async function checkGroup<Host extends DeclaredHost>(
     );
     if (second !== undefined) facts[group.hosts.indexOf(second)] = await ask(second, true);
   }
-  const changes = isChanged || facts.some(isBehind) ? await checkChanges(group, facts, findContainer) : [];
-  return decidePlan(facts, { group, isChanged, recovery: recoveryOf(group) }, changes);
+  const [changes, folderProblem] = await Promise.all([
+    isChanged || facts.some(isBehind) ? checkChanges(group, facts, findContainer) : [],
+    findFolderProblem(group, facts, findContainer),
+  ]);
+  return decidePlan(facts, { group, isChanged, recovery: recoveryOf(group), folderProblem }, changes);
+}
+
+/** Compares the backup folders of the running sidecars that have their declared settings. */
+function findFolderProblem<Host extends DeclaredHost>(
+  group: DeclaredGroup<Host>,
+  facts: readonly HostFacts[],
+  findContainer: FindContainer<Host>,
+): Promise<string | undefined> {
+  const sidecars = group.hosts.flatMap((host, index) =>
+    host.services.flatMap((service) => {
+      const found = facts[index]?.services.find(({ declared }) => declared.name === service.name);
+      const isCurrent = found?.state === 'running' && (found.differing ?? []).length === 0;
+      return isCurrent && findBackupFolder(service) !== undefined ? { host, service } : [];
+    }),
+  );
+  return limitTime(HOST_SECONDS, async () => {
+    const placed = sidecars.map(async ({ host, service }) => ({
+      host: host.name,
+      service: await findContainer(host, service),
+    }));
+    return compareBackupFolders(group, await Promise.all(placed));
+  }).catch(() => undefined);
 }
 
 /** Whether a host is missing a change, e.g. one that the last deploy has rejected. */

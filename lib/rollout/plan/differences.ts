@@ -33,6 +33,8 @@ export interface PlanContext {
   readonly isChanged: boolean;
   /** The commands that start the cluster empty and restore it. */
   readonly recovery: Recovery;
+  /** Says how the backup folder differs between the machines. @default it does not */
+  readonly folderProblem?: string | undefined;
 }
 
 interface Service extends ServiceFacts {
@@ -78,7 +80,12 @@ export function decidePlan(
   };
   // The machine of such a service may have lost Docker or the image.
   const isDown = services.some(({ state }) => state === 'missing' || state === 'stopped');
-  const others = [...differences, ...kept, ...listDifferences({ ...drift, kept: [] })];
+  const others = [
+    ...differences,
+    ...kept,
+    ...listDifferences({ ...drift, kept: [] }),
+    ...(context.folderProblem === undefined ? [] : [context.folderProblem]),
+  ];
   return {
     rollOut: `${data.length + differences.length + drift.revertible.length > 0}`,
     prepare: `${poolSteps || isDown}`,

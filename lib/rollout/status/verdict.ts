@@ -41,6 +41,8 @@ export function verdictOf(
   );
   for (const action of new Set(actions))
     advice.push(`${BACKUP_PROBLEMS[action]}: npx cdktf-brokers backup ${action} ${stack}`);
+  for (const { name, backup } of groups)
+    if (backup?.folderProblem !== undefined) advice.push(`${name}: ${backup.folderProblem}`);
   advice.push(...formatRecoveryAdvice(groups));
   // Commands that change hosts work from the program, so they need this first.
   if (undeclared.length > 0)

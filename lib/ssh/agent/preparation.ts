@@ -20,6 +20,7 @@ import {
 import { RollOutError } from '../../rollout/rules/control';
 import { inParallel } from '../../rollout/rules/targets';
 import { filterSyslog, writeExclusions } from './additions';
+import { backupFolderFindings } from './check/backup-folder-check';
 import { imageTestRuns } from './check/image-test-runs';
 import { machineFindings } from './check/machine-checks';
 import { mountFindings } from './check/mounts-check';
@@ -106,6 +107,7 @@ export class Preparation implements IPreparation {
       }),
       ...servers.flatMap((server) => machineFindings(server, request, servers)),
       ...servers.flatMap((server) => mountFindings(server, state !== undefined)),
+      ...(await backupFolderFindings(request.groups, servers)),
       ...objections.map(({ machine, text, fix }) => ({ ...failure(text, fix), machine, topic: 'data' })),
     );
     return servers;

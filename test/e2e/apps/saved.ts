@@ -11,6 +11,8 @@ export interface SavedSettings extends Place {
   readonly hosts: number;
   /** A folder, or the URL of an S3 service with the bucket `backups`. @default there is no `Backup` */
   readonly target?: string;
+  /** The CA of that service, in PEM format. */
+  readonly authority?: string;
   readonly keep?: number;
   /** Whether the key comes from the variable `backup_key`. @default the key is generated */
   readonly hasKey?: boolean;
@@ -25,12 +27,13 @@ export interface SavedOutputs {
 }
 
 /** Returns the backup target for a folder, or for the bucket `backups` of the S3 service at a URL. */
-export function targetOf(stack: TerraformStack, target: string): brokers.BackupTarget {
+export function targetOf(stack: TerraformStack, target: string, authority?: string): brokers.BackupTarget {
   const variable = (id: string): brokers.Secret => brokers.Secret.fromVariable(stack, id);
   return target.startsWith('/')
     ? brokers.Backup.folder(target)
     : brokers.Backup.s3({
         ...{ endpoint: target, bucket: 'backups', prefix: 'brokers/prod' },
+        ...(authority !== undefined && { authority }),
         ...{ accessKeyId: variable('access_key_id'), secretAccessKey: variable('secret_access_key') },
       });
 }
@@ -43,7 +46,7 @@ export function declare(app: App, settings: SavedSettings): void {
   const cluster = new brokers.ValkeyReplication(stack, 'it', props);
   const user = cluster.addUser('app');
   if (target !== undefined) {
-    const to = targetOf(stack, target);
+    const to = targetOf(stack, target, settings.authority);
     const key = settings.hasKey === true ? { key: brokers.Secret.fromVariable(stack, 'backup_key') } : {};
     new brokers.Backup(stack, 'backup', { of: [cluster], to, every: '1d', keep, ...key });
   }

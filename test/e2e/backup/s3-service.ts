@@ -59,8 +59,9 @@ export class S3Service {
     writeFileSync(join(this.folder, 'tls.pem'), `${cert}${key}`);
   }
 
-  public async start(): Promise<void> {
-    const words = ['serve', 's3', join(this.folder, 'data'), `--addr=${this.address}`];
+  /** @param options further options of `rclone serve s3` */
+  public async start(...options: readonly string[]): Promise<void> {
+    const words = ['serve', 's3', join(this.folder, 'data'), `--addr=${this.address}`, ...options];
     const pem = join(this.folder, 'tls.pem');
     if (this.authority !== '') words.push(`--cert=${pem}`, `--key=${pem}`);
     const keys = { RCLONE_AUTH_KEY: `"${this.accessKeyId},${this.secretAccessKey}"` };

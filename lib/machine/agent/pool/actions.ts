@@ -1,13 +1,14 @@
 import { nameStepMarker, runWithMarkerFiles } from '../../../compatibility/marker-files';
 import { AgentError } from '../../../rollout/agent/agent-error';
-import { readInput, requireMember } from '../../../rollout/agent/input';
+import { checkBackupTarget } from '../../../rollout/agent/backup/target-check';
+import { BACKUP_CHECK_ACTION, readInput, requireMember } from '../../../rollout/agent/input';
 import { fail } from '../../../rollout/agent/process/console';
 import { readRequest } from '../../../rollout/agent/request';
 import { PageRoute, PageTarget } from '../../../rollout/operator/connect/port-forwarding';
 import { operate } from '../../../rollout/operator/operate';
 import { CommandInput, MachineOperation, StatusOperation } from '../../../rollout/operator/operation';
 import { formatResult, formatStatuses } from '../../../rollout/operator/operation-results';
-import { findGroupHosts, lockOf, rollOutGroup } from './group-actions';
+import { findGroupHosts, hostsOf, lockOf, machinesOf, rollOutGroup } from './group-actions';
 import { PoolInput } from './input';
 import { Pool } from './pool';
 import { rebootMachines, updateMachines } from './reboot';
@@ -29,7 +30,10 @@ export interface IPreparation {
 
 /** Reads the request of an action, which is that of a group or of its pool. */
 export function poolRequestOf(action: string | undefined): GroupRequest | PoolRequest {
-  return readRequest(process.env, action === 'roll-out' || action === 'resume') as GroupRequest;
+  return readRequest(
+    process.env,
+    ['roll-out', 'resume', BACKUP_CHECK_ACTION].includes(action ?? ''),
+  ) as GroupRequest;
 }
 
 /** Runs the action that Terraform or a command requests for a pool. */
@@ -45,6 +49,12 @@ export async function actOnPool(
     const { operation } = readInput<CommandInput>();
     if (operation?.command === 'status') return printStatus(pool, request, operation);
     if (action === 'operate') return operateOnGroup(pool, request);
+    if (action === BACKUP_CHECK_ACTION)
+      return checkBackupTarget(
+        request,
+        hostsOf(request, await pool.survey(machinesOf(pool, request))),
+        pool.io,
+      );
     const id = requireMember(input, 'rollOut');
     return runWithMarkerFiles([nameStepMarker(pool.settings, request.name)], () =>
       rollOutGroup(pool, request, state(), id),

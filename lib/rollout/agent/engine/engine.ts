@@ -101,6 +101,9 @@ export abstract class Engine {
     limitSeconds?: number,
   ): Promise<CommandResult>;
 
+  /** Runs `command` as root on the engine's machine. An engine that has all hosts of its groups cannot. */
+  public runOnMachine?(command: readonly string[], limitSeconds: number): Promise<CommandResult>;
+
   /** Like `run`, but no transport truncates the output. It must be ASCII, and hold no secret. */
   public runUntruncated(args: readonly string[]): Promise<CommandResult> {
     return this.run(args);

@@ -69,4 +69,6 @@ export interface BackupStatus {
   readonly problem?: string;
   /** The action of `cdktf-brokers backup` that helps with the problem. @default now */
   readonly action?: 'repair' | 'list';
+  /** Says how the backup folder differs between the machines, with the fix. @default it does not */
+  readonly folderProblem?: string;
 }

@@ -10,7 +10,7 @@ export async function deleteBackups(
   io: RollOutIo,
 ): Promise<void> {
   const backups = new Backups(group);
-  await backups.change('delete', ...ids);
+  await backups.delete(ids);
   await backups.runInAll('look');
   io.print(`${group.declared.name}: deleted ${ids.join(', ')}`);
 }

@@ -1,15 +1,17 @@
 /** Talks to the backup sidecars of a group. */
-import { Command } from '../../../core/model/hosts/service';
 import { GroupBackup, BACKUP_SIDECAR } from '../../../core/model/product/backup';
-import { AgentError } from '../../agent/agent-error';
-import { CommandResult, lastLine } from '../../agent/engine/engine';
+import { AgentError, problemOf } from '../../agent/agent-error';
+import { compareBackupFolders, findMachineFolder } from '../../agent/backup/backup-folder';
+import { lastLine } from '../../agent/engine/engine';
+import { QUERY_IO } from '../../agent/process/console';
+import { downloadBackup } from './backup-download';
+import { distinctListings, hasBackup, Listing, mergeListings } from './separate-repositories';
 import { explainUnknownHosts } from '../../agent/health/host-status';
 import { parseAmounts } from '../../agent/service/server-progress';
 import { describeAmounts } from '../../rules/amounts';
 import { PlacedService, ReachedGroup } from '../reached-group';
+import { answerOf, run } from './sidecar-command';
 
-/** Hundreds of GB may go over a slow link. The sidecar itself gives up on a silent server. */
-export const TRANSFER_SECONDS = 86_400;
 /** Exit code of a backup sidecar whose server leaves the backup to another host. */
 const ANOTHER = 75;
 
@@ -40,6 +42,8 @@ export interface StoredBackup {
   readonly isSuperseded?: boolean;
   /** What the restore after this safety backup took: `ID`, `GROUP/ID` or `file`. */
   readonly precedes?: string;
+  /** The hosts whose backup folder has it. @default all that were asked */
+  readonly hosts?: readonly string[];
 }
 
 /** A backup that was just taken. */
@@ -86,29 +90,56 @@ export class Backups {
     this.declared = backup;
   }
 
-  /** Lists the backups of the cluster `name`, the oldest first. */
+  /** Lists the backups of the cluster `name` in the repositories of all hosts, the oldest first. */
   public async list(name: string): Promise<readonly StoredBackup[]> {
-    return this.listBackupsVia(await this.anySidecar(), name);
+    if (!this.hasFolder) return this.listBackupsVia(await this.anySidecar(), name);
+    const problems: string[] = [];
+    const listings = await this.listEach(name, problems);
+    const asked = listings.map(({ sidecar }) => sidecar.host);
+    const others = this.group.declared.hosts.filter(
+      (host) => !asked.includes(host.name) && host.services.some((each) => each.name === BACKUP_SIDECAR),
+    );
+    if (others.length > 0)
+      QUERY_IO.print(
+        `${name}: WARNING: cannot read the backup folder of ${others.map((host) => host.name).join(', ')}. ` +
+          'If the machines do not share that folder, it has backups that are not listed.',
+      );
+    for (const problem of problems) QUERY_IO.print(`  ${problem}`);
+    return mergeListings(listings);
   }
 
-  /** Warns about hosts whose folder is missing the newest backup of `taker`. Does nothing for a bucket. */
-  public async folderWarning(taker: string): Promise<string | undefined> {
-    const { name, hosts } = this.group.declared;
-    const declared = hosts.flatMap(({ services }) => services).find((each) => each.name === BACKUP_SIDECAR);
-    if (Object.keys(declared?.settings.volumes ?? {}).length === 0) return undefined;
-    const views = await Promise.all(
-      (await this.sidecars()).map(async (sidecar) => ({
-        host: sidecar.host,
-        ids: (await this.listBackupsVia(sidecar, name).catch(() => [])).map(({ id }) => id),
-      })),
+  /** Says how the backup folders of the hosts differ. Returns undefined if they do not, and for a bucket. */
+  public folderWarning(): Promise<string | undefined> {
+    return compareBackupFolders(this.group.declared, this.all());
+  }
+
+  /** Whether the target is a folder on several machines, each of which may have its own repository. */
+  private get hasFolder(): boolean {
+    return this.all().some(({ service }) => findMachineFolder(service) !== undefined);
+  }
+
+  /** Leaves out the sidecars that fail, and adds their errors to `problems`. @throws AgentError if all do */
+  private async listEach(name: string, problems: string[] = []): Promise<readonly Listing[]> {
+    const listings = await Promise.all(
+      (await this.sidecars()).map(async (sidecar) => {
+        try {
+          return [{ sidecar, backups: await this.listBackupsVia(sidecar, name) }];
+        } catch (error) {
+          problems.push(problemOf(error));
+          return [];
+        }
+      }),
     );
-    const newest = views.find(({ host }) => host === taker)?.ids.at(-1);
-    const missing = views.filter(({ ids }) => newest !== undefined && !ids.includes(newest));
-    if (missing.length === 0) return undefined;
-    return (
-      `a restore may fail, because this backup is missing on ${missing.map(({ host }) => host).join(', ')}. ` +
-      'Mount the same share at the backup folder on all machines, or use Backup.s3 (backup.to.kind: s3 in YAML).'
-    );
+    if (problems.length === listings.length) throw new AgentError(problems.sort().join('\n'));
+    return listings.flat();
+  }
+
+  /** Finds a sidecar whose repository has a backup. @throws AgentError when none has */
+  private async findHolder(name: string, id: string, preferred?: string): Promise<PlacedService> {
+    const holders = (await this.listEach(name)).filter((each) => hasBackup(each, id));
+    const holder = holders.find(({ sidecar }) => sidecar.host === preferred) ?? holders[0];
+    if (holder !== undefined) return holder.sidecar;
+    throw new AgentError(`No running host has the backup ${id} of ${name} in its backup folder.`);
   }
 
   private async listBackupsVia(sidecar: PlacedService, name: string): Promise<readonly StoredBackup[]> {
@@ -143,15 +174,32 @@ export class Backups {
     );
   }
 
-  /** Changes the repository from one sidecar while the others wait. @throws AgentError with its reason */
+  /** Changes each repository from one sidecar while the others wait. @throws AgentError with its reason */
   public async change(...args: readonly string[]): Promise<void> {
+    const first = await this.beginChange();
+    const listings = this.hasFolder ? await this.listEach(this.group.declared.name) : [];
+    const sidecars = this.hasFolder ? distinctListings(listings).map(({ sidecar }) => sidecar) : [first];
+    for (const sidecar of sidecars) await answerOf(sidecar, [...this.declared.keeper, ...args]);
+  }
+
+  /** Deletes backups from the repositories that have them. @throws AgentError as `change` does */
+  public async delete(ids: readonly string[]): Promise<void> {
+    if (!this.hasFolder) return this.change('delete', ...ids);
+    await this.beginChange();
+    for (const listing of distinctListings(await this.listEach(this.group.declared.name))) {
+      const held = ids.filter((id) => hasBackup(listing, id));
+      if (held.length > 0) await answerOf(listing.sidecar, [...this.declared.keeper, 'delete', ...held]);
+    }
+  }
+
+  /** Pauses the schedules, and returns a sidecar that can change a repository. */
+  private async beginChange(): Promise<PlacedService> {
     const sidecar = (await this.pauseSchedules()).find(({ cluster }) => cluster !== undefined);
+    if (sidecar !== undefined) return sidecar;
     const { name, stack } = this.group.declared;
-    if (sidecar === undefined)
-      throw new AgentError(
-        `the hosts of ${name} run an earlier release. Deploy first: npx cdktf deploy ${stack}`,
-      );
-    await answerOf(sidecar, [...this.declared.keeper, ...args]);
+    throw new AgentError(
+      `the hosts of ${name} run an earlier release. Deploy first: npx cdktf deploy ${stack}`,
+    );
   }
 
   /** Runs an action in all sidecars that run. One that misses it catches up by its schedule. */
@@ -178,6 +226,19 @@ export class Backups {
     await answerOf(this.copying, [...this.declared.keeper, 'stage', name, id]);
   }
 
+  /**
+   * Copies backup `id` of the cluster `name` from a folder of the machines to this computer.
+   * @param receiver a host that needs no copy if its own sidecar can read the backup
+   * @returns undefined if no copy is needed, and for any other target
+   */
+  public async download(name: string, id: string, receiver?: string): Promise<Buffer | undefined> {
+    if (!this.hasFolder) return undefined;
+    const holder = await this.findHolder(name, id, receiver);
+    if (holder.host === receiver) return undefined;
+    const repository = `${findMachineFolder(holder.service)?.inSidecar}/${name}`;
+    return downloadBackup(holder, { repository, id, file: this.declared.file });
+  }
+
   /** Says how far `take` or `stage` is. Returns an empty string if the sidecar does not say. */
   public async describeProgress(): Promise<string> {
     const { copying } = this;
@@ -200,7 +261,8 @@ export class Backups {
     readonly names: readonly string[];
   }): Promise<BackupRecord> {
     const args = [...this.declared.keeper, 'record', of.group, of.id, ...of.names];
-    return JSON.parse(await answerOf(await this.anySidecar(), args)) as BackupRecord;
+    const sidecar = await (this.hasFolder ? this.findHolder(of.group, of.id) : this.anySidecar());
+    return JSON.parse(await answerOf(sidecar, args)) as BackupRecord;
   }
 
   /** Counts on a server what a backup would save. @param args see `ProductBackup.program` */
@@ -232,15 +294,4 @@ export class Backups {
   private async anySidecar(): Promise<PlacedService> {
     return (await this.sidecars())[0];
   }
-}
-
-function run({ service: { engine, container } }: PlacedService, command: Command): Promise<CommandResult> {
-  return engine.execSecret(container, command, TRANSFER_SECONDS);
-}
-
-/** Runs a command that may move much data, and returns its output. @throws AgentError with its last line */
-export async function answerOf(placed: PlacedService, command: Command): Promise<string> {
-  const { code, stdout, stderr } = await run(placed, command);
-  if (code !== 0) throw new AgentError(`${placed.host}: ${lastLine(stderr) || `exit code ${code}`}`);
-  return stdout.trim();
 }

@@ -14,7 +14,8 @@ import { targetsOf } from '../../rules/targets';
 import { PreviewOperation, RestoreOperation } from '../operation';
 import { PlacedService, ReachedGroup } from '../reached-group';
 import { suppliedFile } from '../supplied-file';
-import { answerOf, Backups, Counts, TRANSFER_SECONDS } from './backups';
+import { Backups, Counts } from './backups';
+import { answerOf, TRANSFER_SECONDS } from './sidecar-command';
 
 /** Exit code of the backup agent of an earlier release for `version`. */
 const UNKNOWN_ACTION = 2;
@@ -174,7 +175,13 @@ export class Restore {
     const give =
       'path' in source
         ? await suppliedFile(source.path).then((bytes) => (each: PlacedService) => this.upload(each, bytes))
-        : ({ host }: PlacedService) => this.backups.stage(host, source.group, source.id);
+        : async (each: PlacedService) => {
+            // A host's own folder may not have the backup.
+            const bytes = await this.backups.download(source.group, source.id, each.host);
+            await (bytes === undefined
+              ? this.backups.stage(each.host, source.group, source.id)
+              : this.upload(each, bytes));
+          };
     for (const receiver of receivers) {
       const isCurrent = await this.isCurrent(receiver);
       const unknown = flags.find((flag) => !isCurrent && NEW_FLAGS.includes(flag));

@@ -1,5 +1,6 @@
 import { addMarkerFile, nameDataMarker } from '../../../compatibility/marker-files';
 import { omitUndefined } from '../../../core/model/options/options';
+import { compareBackupFolders, listSidecars } from '../../agent/backup/backup-folder';
 import { recoveryOf } from '../../agent/cluster-deploy';
 import { parseExpiries } from '../../agent/health/certificate-dates';
 import { groupStatus } from '../../agent/health/drift';
@@ -27,7 +28,11 @@ export async function wholeStatus(
   const { reached } = group.hosts;
   // The data folders matter only if a service is unhealthy, but reading them later would cost a round trip.
   const dataCheck = areBatched(reached) ? checkData(group) : undefined;
-  const [reports] = await Promise.all([group.ask(createQuestionnaire(group)), dataCheck]);
+  const [reports, folderProblem] = await Promise.all([
+    group.ask(createQuestionnaire(group)),
+    compareBackupFolders(declared, listSidecars(reached)),
+    dataCheck,
+  ]);
   const hosts = group.addUnreachable(reports.map(addStopAnswer));
   const isDown = hosts.some(({ problem, isUnknown }) => problem !== undefined && !isUnknown);
   const servers = reports.filter(({ service }) => service.name === declared.commandService);
@@ -43,7 +48,10 @@ export async function wholeStatus(
   // A host that cannot be asked may have taken the newest backup.
   const backup = hosts.some(({ isUnknown }) => isUnknown)
     ? undefined
-    : declared.backup && backupStatusOf(sidecars, Date.now() / 1000);
+    : declared.backup && {
+        ...backupStatusOf(sidecars, Date.now() / 1000),
+        ...omitUndefined({ folderProblem }),
+      };
   const writeAnswers = reports.flatMap(({ status: { host, configuration }, answers }) =>
     answers['writes'] === undefined || configuration === undefined ? [] : { host, ...answers['writes'] },
   );
