@@ -41,6 +41,21 @@ describe('a Monitoring', () => {
     expect(rollOutOf(made().scope)).toEqual(rollOutOf(alone));
   });
 
+  it('names the launcher in alerts and on the overview, when it is deployed from a bundle', () => {
+    vi.stubEnv('BROKERS_BUNDLE', '/srv/bundle/.offline/images');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { monitoring, orders, file, rules } = made();
+    monitoring.watch(orders);
+    expect(rules().map(({ annotations }) => annotations?.next)).toContain(
+      './offline cdktf-brokers status stack',
+    );
+    expect(JSON.parse(file('overview.json'))).toMatchObject({
+      statusCommand: './offline cdktf-brokers status stack',
+    });
+    expect(JSON.parse(file('relay.json'))).toMatchObject({ prefix: './offline' });
+    expect(file('rules.json') + file('overview.json')).not.toContain('npx');
+  });
+
   it('gives each watched host a node exporter, and keeps the names of its data', () => {
     const { scope, monitoring, orders, services } = made();
     const volumes = () => Object.keys(resourcesOf(scope)['docker_volume'] ?? {});

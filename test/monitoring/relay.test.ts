@@ -98,11 +98,11 @@ describe('a message', () => {
   });
 
   it('fits its limit after escaping, and counts what it leaves out', () => {
-    const message = `Message(EN, "firing", [alert("A", "<" * 100, queue=str(n)) for n in range(50)])`;
+    const message = `Message(Sender("prod", "en", prefix="yarn"), "firing", [alert("A", "<" * 100, queue=str(n)) for n in range(50)])`;
     const text = evaluated(`chat_text(${message}, 2048, for_robots)`) as string;
     const shown = text.split('[WARNING]').length - 1;
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(2048);
-    expect(text.split('\n').at(-1)).toBe(`And ${50 - shown} more: npx cdktf-brokers alerts prod`);
+    expect(text.split('\n').at(-1)).toBe(`And ${50 - shown} more: yarn cdktf-brokers alerts prod`);
   });
 });
 

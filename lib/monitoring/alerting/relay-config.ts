@@ -1,3 +1,4 @@
+import { commandPrefix } from '../../core/model/command-prefix';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { LogFormat } from '../../core/model/hosts/log-format';
 import { has, kindOf, LIST } from '../../core/model/options/option-kinds';
@@ -82,8 +83,6 @@ export function relayConfig(
           : placeholder(`${name}-secret`, secret, KEY_FORM),
     };
   });
-  return {
-    text: JSON.stringify({ stack, language, overview, dashboard, logFormat, receivers }, undefined, 2),
-    secrets,
-  };
+  const settings = { stack, language, overview, dashboard, prefix: commandPrefix(), logFormat, receivers };
+  return { text: JSON.stringify(settings, undefined, 2), secrets };
 }

@@ -1,4 +1,5 @@
 /** Describes what the relay needs to serve the overview page. */
+import { commandPrefix } from '../../core/model/command-prefix';
 import { readableFile } from '../../core/model/hosts/server-service';
 import { FileSpec } from '../../core/model/hosts/service';
 import { Panel } from '../../core/model/product/metrics';
@@ -33,7 +34,7 @@ export function overviewFiles(
   wording: AlertWording,
 ): readonly FileSpec[] {
   const command = (name: string, stack = wording.stack): string =>
-    `npx cdktf-brokers ${name} ${shellQuote(stack)}`;
+    `${commandPrefix()} cdktf-brokers ${name} ${shellQuote(stack)}`;
   const settings = {
     stack: wording.stack,
     language: wording.language,

@@ -1,3 +1,4 @@
+import { commandPrefix } from '../../core/model/command-prefix';
 import { omitUndefined } from '../../core/model/options/options';
 import { AlertRule, Series, Texts } from '../../core/model/product/metrics';
 import { addLabelMatcher, seriesOf } from '../../core/model/product/promql';
@@ -106,7 +107,7 @@ function render(view: ClusterView, rule: AlertRule, wording: AlertWording): Rend
     labels: { cluster, product, severity, ...omitUndefined({ role }) },
     annotations: {
       summary: template((role === 'outage' ? OUT_OF_SERVICE[language] : '') + summary[language], cluster),
-      next: ['npx cdktf-brokers', command, ...named, ...args].join(' '),
+      next: [`${commandPrefix()} cdktf-brokers`, command, ...named, ...args].join(' '),
       ...(advice === undefined ? {} : { advice: literal(advice) }),
       ...(isCustom ? {} : { manual: `${literal(manualUrl)}#${name.toLowerCase()}` }),
     },

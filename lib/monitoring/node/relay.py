@@ -49,7 +49,7 @@ class Relay:
                 return
             read = json.loads(text)
             links = read.get("overview", ""), read.get("dashboard", "")
-            self.sender = Sender(read["stack"], read["language"], *links)
+            self.sender = Sender(read["stack"], read["language"], *links, read.get("prefix", "npx"))
             self.log_format = read["logFormat"]
             outboxes = {}
             for entry in read["receivers"]:

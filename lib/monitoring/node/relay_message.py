@@ -29,7 +29,7 @@ WORDS = {
         "seconds": "{} s",
         "next": "Next: {}",
         "overview": "Overview: {}",
-        "more": "And {count} more: npx cdktf-brokers alerts {stack}",
+        "more": "And {count} more: {prefix} cdktf-brokers alerts {stack}",
         "more resolved": "And {count} more",
         "trial": "test message",
         "trial text": "Alerts will arrive here. Nothing is wrong.",
@@ -53,7 +53,7 @@ WORDS = {
         "seconds": "{} 秒",
         "next": "下一步：{}",
         "overview": "总览：{}",
-        "more": "另有 {count} 条：npx cdktf-brokers alerts {stack}",
+        "more": "另有 {count} 条：{prefix} cdktf-brokers alerts {stack}",
         "more resolved": "另有 {count} 条",
         "trial": "测试消息",
         "trial text": "告警将发送到这里。目前没有故障。",
@@ -83,6 +83,8 @@ class Sender:
     language: str
     overview: str = ""
     dashboard: str = ""
+    # Starts a command on the computer that has deployed the stack.
+    prefix: str = "npx"
 
 
 @dataclass(frozen=True)
@@ -135,7 +137,8 @@ class Message:
             if index > 0 and len("\n".join([*longer, *link]).encode()) > most_bytes - LAST_LINE_BYTES:
                 more = self.words["more" if self.status == "firing" else "more resolved"]
                 left_out = len(self.alerts) - index
-                return [*lines, *link, "", more.format(count=left_out, stack=self.sender.stack)]
+                last = more.format(count=left_out, stack=self.sender.stack, prefix=self.sender.prefix)
+                return [*lines, *link, "", last]
             lines = longer
         return [*lines, *link]
 
