@@ -14,7 +14,7 @@ const OTHER_PROGRAM = `node -e 'net.createServer((socket) => socket.destroy()).l
 const TEST_MILLISECONDS = 1_800_000;
 
 let network: MachineNetwork;
-let engine: EngineInVm;
+let engine: EngineInVm | undefined;
 let laptop: Laptop;
 
 const run = (line: string): Promise<string> => succeeding(laptop.run(laptop.repository, line));
@@ -25,13 +25,12 @@ beforeAll(async () => {
   laptop.environment['PATH'] = `${join(laptop.home, 'bin')}:/usr/bin:/bin`;
   // The laptop will have no network, so it gets its packages first.
   await laptop.copy(join(ROOT, 'node_modules'), 'repository/node_modules');
-  await run('npm run build');
   engine = await EngineInVm.start(network, laptop);
   await engine.load(engineImages().rabbitmq, engineImages().proxy);
 });
 
 afterAll(async () => {
-  engine.disconnect();
+  engine?.disconnect();
   await network.remove();
   laptop.remove();
 });

@@ -95,6 +95,17 @@ export class Laptop {
     return { code: child.exitCode ?? 1, output, hasAsked };
   }
 
+  /** Installs OpenTofu, and removes Terraform. */
+  public async switchToOpenTofu(): Promise<void> {
+    type Unpack = (name: string, version: string, directory: string) => Promise<unknown>;
+    const { unpack } = await load<{ unpack: Unpack }>('conda-forge');
+    const folder = join(this.home, 'opentofu');
+    await unpack('opentofu', '1.11', folder);
+    await this.own(folder);
+    symlinkSync(join(folder, 'bin/tofu'), join(this.home, 'bin/tofu'));
+    rmSync(join(this.home, 'bin/terraform'));
+  }
+
   public remove(): void {
     rmSync(this.home, { recursive: true, force: true });
   }

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellQuote } from '../../lib/core/node/container-options';
 import { eventually } from '../../scripts/command';
+import { ROOT } from '../../scripts/load';
 import { MachineNetwork } from '../../simulator/lib';
 import { codeOf, firstCommands, readTutorial, sectionsOf } from '../../test/docs/repository';
 import { CurrentEngine } from '../../test/e2e/engine/current-engine';
@@ -11,6 +12,7 @@ import { Laptop, NEWEST } from './laptop';
 
 const [INSTALL, INIT, DEPLOY] = firstCommands();
 const [UMASK = '', , STATUS = ''] = readTutorial('Deploy');
+const TUTORIAL = join(ROOT, 'docs/tutorial.md');
 const CONNECT = 'npx cdktf-brokers connect rabbitmq --user app';
 
 let network: MachineNetwork;
@@ -23,6 +25,9 @@ beforeAll(async () => {
   [engine, laptop] = await Promise.all([CurrentEngine.start(network, '172.30.81.11'), Laptop.create(NEWEST)]);
   await engine.provideRabbitMq();
   laptop.environment['DOCKER_CONFIG'] = await laptop.copy(engine.configuration, '.docker');
+  await laptop.switchToOpenTofu();
+  const [, name = '', value] = /`export (\w+)=(tofu)`/.exec(readFileSync(TUTORIAL, 'utf8')) ?? [];
+  laptop.environment[name] = value;
   folder = await laptop.folder('empty');
 });
 
@@ -33,7 +38,7 @@ afterAll(async () => {
 });
 
 describe("the README's three commands, in an empty folder", () => {
-  it('meet a user who is not root, the newest Node.js and npm, a current Docker, and no compiler', async () => {
+  it('meet a user who is not root, the newest Node.js and npm, a current Docker, and no Terraform or compiler', async () => {
     const line = `node -p 'process.getuid() + " " + process.version' && npm -v && docker version -f {{.Server.Version}}`;
     const [user, node, npm, docker] = (await succeeding(laptop.run(folder, line))).split(/\s+v?/);
     expect([node, npm].map((version = '') => Number.parseInt(version, 10))).toEqual([
@@ -42,8 +47,8 @@ describe("the README's three commands, in an empty folder", () => {
     ]);
     expect(Number.parseInt(docker ?? '', 10)).toBeGreaterThanOrEqual(28);
     expect(user).toMatch(/^[1-9]/);
-    const compilers = 'for each in cc c++ gcc g++ make python3; do command -v $each; done';
-    expect((await laptop.run(folder, compilers)).output).toBe('');
+    const missing = 'for each in terraform cc c++ gcc g++ make python3; do command -v $each; done';
+    expect((await laptop.run(folder, missing)).output).toBe('');
   });
 
   it('install the package from its git URL', async () => {
