@@ -3,10 +3,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from decision_table import Case
-from fake_node import locate
+from fake_node import Json, locate
 from fake_rocketmq import FakeRocketMq
 
-COVERS = {"rocketmq-watch": "watch"}
+COVERS = {"rocketmq-watch": "watch release"}
 STEP_SECONDS = 6
 
 
@@ -15,6 +15,13 @@ class Watched(FakeRocketMq):
     """Prints after each round of the watcher whether the broker reports a full disk."""
 
     percentages: Sequence[int] = ()
+    # The end of the stop that the master shows, in seconds.
+    stopped_until: int = 0
+
+    def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        if request == "settings":
+            return f"startAcceptSendRequestTimeStamp={self.stopped_until}000".encode()
+        return super().answer(address, request, fields, body)
 
     def list_fakes(self) -> dict[str, object]:
         fakes = {"os.fork": lambda: 0, "shutil.disk_usage": self.measure, "time.time": lambda: self.now}
@@ -32,10 +39,11 @@ class Watched(FakeRocketMq):
             sys.exit(0)
 
 
-def watch(*percentages: int) -> Callable[[], tuple[str, list[str]]]:
+def watch(*percentages: int, stopped_until: int = 15) -> Callable[[], tuple[str, list[str]]]:
     def run() -> tuple[str, list[str]]:
         files = {f"/{each}/rocketmq/broker.conf": "fileReservedTime=48" for each in ("etc", "run")}
-        _, output, effects = Watched(files, percentages=percentages).run("rocketmq-watch")
+        node = Watched(files, percentages=percentages, stopped_until=stopped_until)
+        _, output, effects = node.run("rocketmq-watch")
         return output.strip(), effects
 
     return run
@@ -49,8 +57,13 @@ CASES: list[Case] = [
     ("a disk with room stops nothing", watch(50, 90), ("healthy healthy", [])),
     ("a full disk stops writes until it is at 85%", watch(91, 86), ("full full", stop_until(15, 21))),
     (
-        "the broker is healthy only when its master takes messages again",
+        "a disk with room again ends its own stop",
         watch(91, 50, 50, 50),
+        ("full full healthy healthy", [*stop_until(15), "set startAcceptSendRequestTimeStamp=0 on 1"]),
+    ),
+    (
+        "but not that of another replica",
+        watch(91, 50, 50, 50, stopped_until=24),
         ("full full full healthy", stop_until(15)),
     ),
 ]

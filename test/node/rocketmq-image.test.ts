@@ -9,6 +9,12 @@ function runInImage(...command: readonly string[]): Promise<CommandResult> {
   return run('docker', ['run', ...options, engineImages().rocketmq, ...command]);
 }
 
+async function runJava(file: string): Promise<string> {
+  const source = readFileSync(join(__dirname, file), 'utf8');
+  const script = `printf %s "$1" >/tmp/Main.java && java -cp '/opt/rocketmq/lib/*' /tmp/Main.java`;
+  return (await runInImage('sh', '-c', script, 'sh', source)).output;
+}
+
 it('a proxy starts although its first request times out', async () => {
   const script = readFileSync(join(__dirname, 'rocketmq-slow-name-server.py'), 'utf8');
   const { code, output } = await runInImage('python3', '-c', script);
@@ -17,13 +23,21 @@ it('a proxy starts although its first request times out', async () => {
 });
 
 it("a redelivery of another group's message ends before the offset advances, and blocks no response", async () => {
-  const source = readFileSync(join(__dirname, 'RemoteRedelivery.java'), 'utf8');
-  const script = `printf %s "$1" >/tmp/Main.java && java -cp '/opt/rocketmq/lib/*' /tmp/Main.java`;
-  const { output } = await runInImage('sh', '-c', script, 'sh', source);
+  const output = await runJava('RemoteRedelivery.java');
   expect(output.match(/(?<=^step: ).*/gm), output).toEqual([
     'checkpoint stored',
     'offset may advance',
     'responses arrive',
+  ]);
+});
+
+it('an idle broker sleeps but stores the same', async () => {
+  const output = await runJava('IdleBroker.java');
+  expect(output.match(/(?<=^step: ).*/gm), output).toEqual([
+    '0 slots differ from their file',
+    'transaction recorded',
+    'transaction recorded',
+    'sleeps afterwards',
   ]);
 });
 

@@ -12,6 +12,7 @@ from rocketmq_store import GROUP, LOG, STORE, setting
 
 # Seconds for which one request stops a master's writes. They thus resume if this broker dies.
 LEASE = 15
+STOP = 'startAcceptSendRequestTimeStamp'
 
 def fullness(was_full: bool) -> str:
   """Returns a message if the disk is full by RocketMQ's own limits, and otherwise an empty string."""
@@ -28,25 +29,37 @@ def cut_logs() -> None:
     if path.stat().st_blocks > 20000:
       os.truncate(path, 0)
 
+def release(until: int) -> bool:
+  """Ends this broker's stop early, unless a replica whose disk is still full has renewed it."""
+  with contextlib.suppress(OSError, Trouble):
+    master = remoting.master_of(GROUP)
+    if remoting.parse_settings(remoting.read_settings(master)).get(STOP) == str(until):
+      remoting.configure(master, f'{STOP}=0')
+      return True
+  return False
+
 def watch() -> None:
   """
   Stops the master's writes while this disk is full. RocketMQ lets a slave fill its disk to the last byte.
   A master also ignores its own disk for the first minute.
   """
-  full, renewed = '', -float(LEASE)
+  full, renewed, until = '', -float(LEASE), 0
   while True:
     with contextlib.suppress(OSError):
       record.save()
       cut_logs()
     with contextlib.suppress(OSError):
       full = fullness(bool(full))
+      # Another full replica renews within a third of the lease.
+      if not full and LEASE / 2 < time.monotonic() - renewed < LEASE and release(until):
+        renewed = -float(LEASE)
       # The master rejects messages until the last request has expired, so the disk counts as full until then.
       if full != remoting.text_if_any(FULL) and (full or time.monotonic() - renewed >= LEASE):
         FULL.write_text(full)
     if full and time.monotonic() - renewed > LEASE / 3:
       with contextlib.suppress(OSError, Trouble):
         until = int(time.time() + LEASE) * 1000
-        remoting.configure(remoting.master_of(GROUP), f'startAcceptSendRequestTimeStamp={until}')
+        remoting.configure(remoting.master_of(GROUP), f'{STOP}={until}')
         renewed = time.monotonic()
     time.sleep(1)
 
