@@ -67,7 +67,7 @@ export function brokerGuards(
         ...pythonModule(name),
         needsRollOut: true,
       })),
-      { ...pythonScript('rocketmq-lockouts'), isOptional: true },
+      ...['rocketmq-lockouts', 'rocketmq-stop'].map((name) => ({ ...pythonScript(name), isOptional: true })),
       ...[...USER_MODULES, ...RETENTION_MODULES, 'rocketmq_retention_record'].map(pythonModule),
       ...['rocketmq-settings', 'rocketmq-kept'].map(pythonScript),
     ],

@@ -133,7 +133,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     reservedMemoryMiB: memoryMiB,
     files: logFormat === 'json' ? [...files, readableFile(LOGBACK_PATH, JSON_LOGBACK_XML, 'restart')] : files,
     scripts: [
-      ...['install-files', 'rocketmq-entrypoint', 'rocketmq-health'].map(nodeScript),
+      ...['install-files', 'run-server', 'rocketmq-entrypoint', 'rocketmq-health'].map(nodeScript),
       ...['rocketmq-node', 'rocketmq-prepare'].map(pythonScript),
       pythonModule('rocketmq_remoting'),
       { ...pythonModule('server_progress'), isOptional: true },

@@ -155,7 +155,7 @@ function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
     ],
     scripts: [
       ...server.scripts,
-      ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over'].map(bootScript),
+      ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over', 'run-server'].map(bootScript),
       optionalScript('valkey-aof'),
     ],
     operations: {

@@ -1,7 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
 import { begin, end } from '../../test/e2e/checker/fault';
-import { kill, killAll, pause, stop, Target } from '../../test/e2e/checker/host-faults';
+import {
+  kill,
+  killAll,
+  pause,
+  restartAll,
+  stop,
+  stopTogether,
+  Target,
+} from '../../test/e2e/checker/host-faults';
 import { cutOff } from '../../test/e2e/checker/network-cut';
 import { broken } from '../../test/e2e/checker/report';
 import type { RocketMqSettings } from '../../test/e2e/apps/products';
@@ -28,6 +36,10 @@ let access: RocketMqAccess;
 
 const master = whichever(BROKERS, 'master of');
 const itsHost: Target = async (draw) => (await master(draw)).replace('-broker-a', '');
+const itsServers = async (draw: number): Promise<readonly string[]> => {
+  const host = await itsHost(draw);
+  return SERVERS.filter((name) => name.startsWith(host));
+};
 
 beforeAll(async () => {
   await deployment.mustApply();
@@ -46,11 +58,13 @@ describe('one group of RocketMQ under the checker', () => {
         faults: [
           kill('kill master', master),
           stop('stop master', master),
+          stopTogether('stop the host of the master', itsServers),
           pause('pause master', master, [20, 25]),
           cutOff('cut the host of the master off', itsHost, HOSTS),
           kill('kill leader of the controllers', whichever(NAME_SERVERS, 'leads the controllers')),
           fillDisk('fill disk of the master', master),
           killAll(BROKERS),
+          restartAll(SERVERS),
         ],
         moreFaults: [loseDisk('lose disk of the master', master)],
         whole: () => allServe(SERVERS),
@@ -58,8 +72,8 @@ describe('one group of RocketMQ under the checker', () => {
           lost: { atMost: 0 },
           unhealed: { atMost: 0 },
           waits: {
-            // The controllers detect a missing broker after 10 s. Clients then look up the new master.
-            'stop master': { publishers: { atMost: 30 } },
+            // No consumer waits for the timeout of its long poll, which is 30 s.
+            'kill master': { consumers: { atMost: 20 } },
             // Longer than publishers wait without a fault, which proves that the disk was full.
             'fill disk of the master': { publishers: { atLeast: 5 } },
           },

@@ -3,7 +3,16 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ValkeySettings } from '../../test/e2e/apps/products';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
 import { begin, end, Fault } from '../../test/e2e/checker/fault';
-import { kill, killAll, killTogether, pause, stop, until } from '../../test/e2e/checker/host-faults';
+import {
+  kill,
+  killAll,
+  killTogether,
+  pause,
+  restartAll,
+  stop,
+  stopTogether,
+  until,
+} from '../../test/e2e/checker/host-faults';
 import { cutOff } from '../../test/e2e/checker/network-cut';
 import { Promises } from '../../test/e2e/checker/promises';
 import { broken } from '../../test/e2e/checker/report';
@@ -16,6 +25,7 @@ const PREFIX = 'e2e-check-val';
 /** The default of `downAfterMilliseconds`, and the value that `init` writes. */
 const [DEFAULT_SECONDS, INIT_SECONDS] = [1.5, 5];
 const CUT = 'cut primary off';
+const STOP_HOST = 'stop host of the primary';
 /** The longest time for which a primary accepts writes after its replicas have stopped responding. */
 const SECONDS_ALONE = 4;
 const ALWAYS: Promises = { reordered: { atMost: 0 }, unhealed: { atMost: 0 } };
@@ -29,8 +39,11 @@ let valkey: CheckedValkey;
 /** Adds that clients of the pair write again at most 4.5 s after the sentinels' timeout. */
 function promiseFailover(timeoutSeconds: number): Promises {
   const inTime = { [PAIR_CLIENTS]: { atMost: timeoutSeconds + 4.5 } };
-  const names = ['kill primary', 'stop primary', 'pause primary', 'crash primary', CUT];
-  return { ...ALWAYS, waits: Object.fromEntries(names.map((name) => [name, inTime])) };
+  const names = ['kill primary', 'pause primary', 'crash primary', CUT];
+  // A primary that is stopped hands over, so the timeout does not matter.
+  const atOnce = { [PAIR_CLIENTS]: { atMost: 2.5 } };
+  const stops = { 'stop primary': atOnce, [STOP_HOST]: atOnce };
+  return { ...ALWAYS, waits: { ...Object.fromEntries(names.map((name) => [name, inTime])), ...stops } };
 }
 
 function faults(timeoutSeconds: number): Fault[] {
@@ -40,6 +53,7 @@ function faults(timeoutSeconds: number): Fault[] {
   return [
     killTogether('kill primary', (draw) => primary(draw).then(servicesOf), untilFailover),
     stop('stop primary', serverOn(primary), untilFailover),
+    stopTogether(STOP_HOST, (draw) => primary(draw).then(servicesOf), untilFailover),
     pause('pause primary', serverOn(primary), untilFailover),
     // The HAProxy pair and the clients can still reach the primary and its sentinel.
     cutOff(CUT, primary, hosts),
@@ -47,6 +61,7 @@ function faults(timeoutSeconds: number): Fault[] {
     kill('crash primary', serverOn(primary), [0, 0]),
     killTogether('kill replica', (draw) => replica(draw).then(servicesOf)),
     killAll(hosts.flatMap(servicesOf)),
+    restartAll(hosts.flatMap(servicesOf)),
   ];
 }
 

@@ -7,6 +7,7 @@ from fake_rocketmq import FakeRocketMq
 
 COVERS = {
     "rocketmq-node": "may_stop list_synced assert_writes_go_on hand_over leads",
+    "rocketmq-stop": "find_obstacle hand_over",
     "rocketmq_remoting": "copied_to master_of leader copies elect",
 }
 YES, ALONE, NO_MAJORITY = Ends(0), Ends(75, "of a is in sync"), Ends(75, "lose their majority")
@@ -16,6 +17,25 @@ STOP = "stop writes on 1"
 class Sharing(FakeRocketMq):
     def list_fakes(self) -> dict[str, object]:
         return super().list_fakes() | {"subprocess.call": lambda words: self.effects.append(words[-1])}
+
+
+class Stopping(FakeRocketMq):
+    """Its brokers have seen the epoch 1."""
+
+    def list_fakes(self) -> dict[str, object]:
+        return super().list_fakes() | {"rocketmq_remoting.epochs": lambda _: [(0, 0), (1, 50)]}
+
+
+class Rebooting(Stopping):
+    """Records a pause that comes before any other effect."""
+
+    def sleep(self, seconds: float) -> None:
+        self.effects += [] if self.effects else ["pause"]
+        super().sleep(seconds)
+
+
+def stop(node: type[Stopping] = Stopping, **state: Any) -> Callable[[], Outcome]:
+    return lambda: node(**state).run("rocketmq-stop")
 
 
 def require(name: str, count: int) -> dict[str, str]:
@@ -90,6 +110,19 @@ CASES: list[Case] = [
         lambda: Sharing(host=2).run("rocketmq-node hand-over"),
         Ends(0, "", "share"),
     ),
+    ("a stopped master hands over", stop(), Ends(0, "to mq-2", STOP, "elect 2")),
+    ("to a replica that still runs", stop(down=[2]), Ends(0, "to mq-3", STOP, "elect 3")),
+    ("and that is in sync", stop(down=[2], in_sync=[1, 2]), Ends(1, "of a is in sync")),
+    ("it stops at once if all replicas stop", stop(replicas=2, down=[2]), Ends(1, "of a runs")),
+    ("or the controllers", stop(controllers=2, down=[2]), Ends(1, "no majority")),
+    ("or if they have forgotten its epoch", stop(epoch=0), Ends(1, "know too little")),
+    ("it first lets its host's controller stop", stop(Rebooting), Ends(0, "", "pause", STOP, "elect 2")),
+    (
+        "but no other",
+        stop(Rebooting, host=2, master=2, copied={1: 100}),
+        Ends(0, "", "stop writes on 2", "elect 1"),
+    ),
+    ("a stopped slave does nothing", stop(host=2, down=[3], in_sync=[2]), YES),
     ("the master leads", run("leads"), YES),
     ("a slave does not", run("leads", host=2), Ends(1)),
 ]

@@ -7,10 +7,11 @@
 id() { :; }
 kill() { false; }
 valkey-server() { :; }
-valkey-hand-over() { record "hand over $1"; }
+valkey-hand-over() { record "hand over $*"; }
 valkey-users() { [[ -z ${has_locked_users:-} ]] || record "users $*"; }
 valkey-members() { [[ $1 != misdirected ]] || echo "${misdirected:-}"; }
 valkey-aof() { :; }
+run-server() { "${@:2}"; }
 chown() { :; }
 valkey-trial() { TRIAL=/trial "${@:2}"; }
 

@@ -60,6 +60,12 @@ describeScript(nodeWith([]), 'valkey-node before-stop', [
   ['a replica does nothing', { a: replicaOf('b') }, 0, ''],
 ]);
 
+describeScript(nodeWith([]), 'valkey-node stopping', [
+  ['a primary hands over', HEALTHY, 0, 'hand over a --stopping'],
+  ['a replica does nothing', { a: replicaOf('b'), has_locked_users: 1 }, 0, ''],
+  ['nor does a silent server', {}, 0, ''],
+]);
+
 describeScript(nodeWith([], HEALTHY), 'valkey-node leave', [
   ['a replica becomes the last choice', { args: 'host-c' }, 0, 'c: replica-priority 1000'],
   ['a primary hands over', { args: 'host-a' }, 0, 'a: replica-priority 1000, hand over a'],
@@ -100,6 +106,30 @@ describeScript(nodeWith(['hand-over'], { ...HEALTHY, rounds: 1 }), 'valkey-hand-
   ['promotes nothing without the pause', { failing: PAUSE }, 1, `${PAUSE}, ${RESUME}`],
   ['or while a replica is behind', { c: `slave_repl_offset:8 ${HEALTHY.c}` }, 1, `${PAUSE}, ${RESUME}`],
   ['stays the primary without a successor', {}, 1, `${PAUSE}, failover, failover, failover, ${RESUME}`],
+]);
+
+describeScript(nodeWith(['hand-over'], { ...HEALTHY, rounds: 1 }), 'valkey-hand-over a --stopping', [
+  [
+    'needs no sentinel on its own host',
+    { promotes: 'b', live_sentinels: 'bc' },
+    0,
+    `${PAUSE}, failover, a: replicaof b 6379`,
+  ],
+  ['pauses nothing if the other sentinels stop too', { live_sentinels: 'a' }, 1, '', 'no other sentinel'],
+  ['or if they name another primary', { named_primary: 'b' }, 1, '', 'no other sentinel'],
+  [
+    'takes no writes again after it has asked for a failover',
+    {},
+    1,
+    `${PAUSE}, failover, failover, failover`,
+  ],
+  [
+    'gives up when its sentinel stops',
+    { times_out: 'ping' },
+    1,
+    `${PAUSE}, failover, failover`,
+    'not answer',
+  ],
 ]);
 
 const RECEIVING =

@@ -31,6 +31,7 @@ fi
 # It rejects messages once these buffers reach Java's limit.
 # With these options Netty allocates them from the system, so only written pages count.
 options=(--add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dio.netty.maxDirectMemory=2147483648)
+runner=()
 # A proxy exits if no broker answers.
 # It also needs a certificate, and would take a minute to make one on a busy machine.
 if [[ $ROLE == proxy ]]; then
@@ -59,8 +60,11 @@ else
   steps=()
   if grep -qsx enableControllerInNamesrv=true /run/rocketmq/name-server.conf; then
     steps=(controller)
+    # Several threads of a controller poll each millisecond. This lets the kernel wake them up to 10 ms later.
+    echo 10000000 2>/dev/null >/proc/self/timerslack_ns || true
   elif grep -qsx enableControllerMode=true /run/rocketmq/broker.conf; then
     steps=(elected watch)
+    runner=(/opt/brokers/bin/run-server /opt/brokers/bin/rocketmq-stop)
   elif [[ $ROLE == broker ]]; then
     steps=(fixed watch)
   fi
@@ -81,7 +85,7 @@ export HOME=$data
 cd "$data"
 # A server that rejoined after losing its disk gets the cluster id back.
 [[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
-exec setpriv --reuid=rocketmq --regid=rocketmq --init-groups java \
+exec "${runner[@]}" setpriv --reuid=rocketmq --regid=rocketmq --init-groups java \
   "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" "-XX:MaxDirectMemorySize=${DIRECT_MIB}m" -XX:+ExitOnOutOfMemoryError \
   --add-exports java.base/jdk.internal.ref=ALL-UNNAMED "${options[@]}" \
   -Drocketmq.home.dir=/opt/rocketmq "-Duser.home=$data" -cp '/opt/rocketmq/conf:/opt/rocketmq/lib/*' "$MAIN" "$@"

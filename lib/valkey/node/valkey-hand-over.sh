@@ -1,16 +1,20 @@
 #!/bin/bash
-# valkey-hand-over ADDRESS
+# valkey-hand-over ADDRESS [--stopping]
 # Makes a replica the primary in the place of the server at ADDRESS, and loses no write.
 # SENTINEL FAILOVER alone loses the writes that the old primary accepts until it is demoted.
 # So writes pause first.
+# With --stopping, the server stops afterwards in any case, and this host's sentinel may be stopping too.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 
-readonly previous=$1
+readonly previous=$1 is_stopping=${2:-}
 # The pause outlasts both waits within it, and ends by itself if this script is killed.
-readonly STEP_SECONDS=15 PAUSE_MILLISECONDS=45000
-readonly FOLLOW_SECONDS=600
+readonly PAUSE_MILLISECONDS=45000
+SYNC_SECONDS=120 STEP_SECONDS=15 FOLLOW_SECONDS=600
+[[ -z $is_stopping ]] || SYNC_SECONDS=12 STEP_SECONDS=4 FOLLOW_SECONDS=4
+# The host whose sentinel carries out the failover.
+sentinel=$ADDRESS
 declare -A furthest=()
 
 # await WHAT SECONDS COMMAND...
@@ -18,6 +22,8 @@ await() {
   local deadline=$((SECONDS + $2))
   until "${@:3}"; do
     ((SECONDS < deadline)) || fail "$(name_of "$previous") cannot hand over: $1 after $2 s"
+    [[ -z $is_stopping ]] || ask "$sentinel" "$SENTINEL" ping >/dev/null ||
+      fail "$(name_of "$previous") cannot hand over: the sentinel of $(name_of "$sentinel") does not answer"
     sleep 0.05
   done
 }
@@ -25,7 +31,7 @@ await() {
 # A sentinel reads the priorities of replicas only every 10 s.
 priorities_known() {
   local seen address priority
-  seen=$(view "$ADDRESS" replicas ip problem slave-priority) || return
+  seen=$(view "$sentinel" replicas ip problem slave-priority) || return
   for address in $replicas; do
     priority=$(field slave_priority "$(ask "$address" "$SERVER" info replication)")
     [[ $priority != 0 ]] && grep -qxF "$address none $priority" <<<"$seen" && continue
@@ -42,7 +48,7 @@ caught_up() {
 }
 
 fail_over() {
-  ask "$ADDRESS" "$SENTINEL" sentinel failover "$PRIMARY_NAME" >/dev/null || true
+  ask "$sentinel" "$SENTINEL" sentinel failover "$PRIMARY_NAME" >/dev/null || true
 }
 
 promoted() {
@@ -50,12 +56,12 @@ promoted() {
     [[ $(field role "$(ask "$successor" "$SERVER" info replication)") != master ]] || return 0
   done
   # Asks again each time, since a sentinel may give a failover up.
-  [[ $(view "$ADDRESS" master ip) != "$previous" ]] || fail_over
+  [[ $(view "$sentinel" master ip) != "$previous" ]] || fail_over
   return 1
 }
 
 agreed() {
-  [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$ADDRESS" master problem) == none ]] &&
+  [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$sentinel" master problem) == none ]] &&
     followers "$(ask "$successor" "$SERVER" info replication)" | grep -v "^$previous " >/dev/null
 }
 
@@ -83,15 +89,25 @@ set_down_after() {
   wait
 }
 
+# Takes one on another host, which agrees that this server is the primary.
+choose_sentinel() {
+  for sentinel in $replicas; do
+    [[ $(view "$sentinel" master ip problem) != "$previous none" ]] || return 0
+  done
+  fail "$(name_of "$previous") cannot hand over: no other sentinel watches it"
+}
+
 resume() {
-  ask "$previous" "$SERVER" client unpause >/dev/null || true
+  # A stopping server takes no more writes, since a late promotion would lose them.
+  [[ $is_stopping ]] || ask "$previous" "$SERVER" client unpause >/dev/null || true
   set_down_after "$down_after"
 }
 
 info=$(ask "$previous" "$SERVER" info replication) || fail "$(name_of "$previous") does not answer"
 replicas=$(followers "$info" | cut -d ' ' -f 1)
 [[ -n $replicas ]] || fail "$(name_of "$previous") cannot hand over: no replica follows it"
-await 'the sentinel does not see all replicas in sync' 120 priorities_known
+[[ -z $is_stopping ]] || choose_sentinel
+await 'the sentinel does not see all replicas in sync' "$SYNC_SECONDS" priorities_known
 
 # The pause also holds up the sentinels' pings. A second failover must not compete with this one.
 down_after=$(</etc/valkey/down-after)

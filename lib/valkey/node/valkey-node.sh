@@ -1,6 +1,6 @@
 #!/bin/bash
 # valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
-# valkey-node may-stop | leads | before-stop | describe | leave HOST...
+# valkey-node may-stop | leads | before-stop | stopping | describe | leave HOST...
 # valkey-node fits | lost-by-restart | accept-loss [--confirm]
 # Answers a roll-out for the server or the sentinel of this container. A failure prints one line on standard error.
 set -euo pipefail
@@ -186,7 +186,13 @@ before_stop() {
   run_optional valkey-users share $(followers "$info" | cut -d ' ' -f 1 | grep -xFf <(addresses))
   [[ $(field role "$info") == master ]] || return 0
   for address in $(followers "$info" | cut -d ' ' -f 1); do assert_successor_keeps "$ADDRESS" "$address" 1; done
-  /opt/brokers/bin/valkey-hand-over "$ADDRESS"
+  # With exec, a caller whose time is up waits until the sentinels have their timeout again.
+  exec /opt/brokers/bin/valkey-hand-over "$ADDRESS" "$@"
+}
+
+# Runs when the container is stopped. A deploy has handed over by then, but a reboot has not.
+stopping() {
+  ! leads || before_stop --stopping
 }
 
 # Moves the primary to a host that stays. The sentinels forget the others in the roll-out that follows.
@@ -306,7 +312,7 @@ describe() {
 }
 
 case ${1:-} in
-  ready | leads | before-stop | leave | describe | fits | lost-by-restart | accept-loss) "${1//-/_}" "${@:2}" ;;
+  ready | leads | before-stop | stopping | leave | describe | fits | lost-by-restart | accept-loss) "${1//-/_}" "${@:2}" ;;
   may-stop) "${ROLE}_may_stop" ;;
   *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|describe|fits|lost-by-restart|accept-loss' 64 ;;
 esac

@@ -28,6 +28,15 @@ export function stop(name: string, target: Target, holdSeconds: Fault['holdSecon
   return onHosts(name, holdSeconds, (draw) => target(draw).then((host) => [host]), stopHosts);
 }
 
+/** Stops several containers at the same moment, as the reboot of their machine does. */
+export function stopTogether(
+  name: string,
+  choose: (draw: number) => Promise<readonly string[]>,
+  holdSeconds: Fault['holdSeconds'] = [1, 4],
+): Fault {
+  return onHosts(name, holdSeconds, choose, stopHosts);
+}
+
 /** Pauses a host with its connections still open, for longer than a publisher waits for a confirm. */
 export function pause(name: string, target: Target, holdSeconds: Fault['holdSeconds'] = [6, 12]): Fault {
   return onHosts(

@@ -9,6 +9,7 @@ import { ask } from '../valkey/replication';
 import { cancelSteps } from './cancel';
 import { differingImagesStep } from './differing-images';
 import { imageUpdatesStep } from './image-updates';
+import { plannedStopsStep } from './planned-stops';
 import { rejectedChangeStep } from './rejected-change';
 import { serversMonitoringStep } from './servers-monitoring';
 import { statusCommandsStep } from './status-commands';
@@ -56,6 +57,8 @@ describeLifeCycle(
         }
       },
     );
+
+    plannedStopsStep(life);
 
     statusCommandsStep(life);
 
