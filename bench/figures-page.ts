@@ -112,6 +112,17 @@ export const QUESTIONS: readonly Question[] = [
     beside: ['direct to the brokers', 'without proxies'],
   },
   {
+    what: 'RocketMQ: `status` of three hosts',
+    part: 'Idle RocketMQ',
+    answer: 'status',
+    beside: ['cdktf synth', 'for `cdktf synth`'],
+  },
+  {
+    what: 'RocketMQ: CPU time per second without clients',
+    part: 'Idle RocketMQ',
+    answer: 'CPU time per second',
+  },
+  {
     what: 'Kafka: send with `acks=all`',
     part: 'Kafka',
     answer: 'our cluster',

@@ -1,6 +1,7 @@
 /** Measures the CPU that RabbitMQ's hosts use without any client, with and without monitoring and backups. */
 import { setTimeout } from 'node:timers/promises';
 import { must } from './command';
+import { PRINT_CPU_TIME } from './container-cpu';
 import { Deployment } from './deployment';
 import { sweep } from './engine';
 import { brokerPrograms } from './machine';
@@ -14,9 +15,8 @@ const ROUNDS = 2;
 const ROUND_SECONDS = 120;
 /** The first backup runs during this time. */
 const SETTLING_SECONDS = 60;
-/** Prints the CPU time in milliseconds of the container (cgroups v1 or v2), then of its broker process. */
-const PRINT_TIMES = `cd /sys/fs/cgroup
-cat cpu.stat cpuacct/cpuacct.usage | awk '$1 == "usage_usec" { printf "%.0f\\n", $2 / 1e3 } NF == 1 { printf "%.0f\\n", $1 / 1e6 }'
+/** Prints the CPU time in milliseconds of the container, then of its broker process. */
+const PRINT_TIMES = `${PRINT_CPU_TIME}
 cat /proc/[0-9]*/stat | awk '$2 == "(beam.smp)" && $14 + $15 > most { most = $14 + $15 } END { print 10 * most }'`;
 
 /** CPU time of one host in milliseconds. */

@@ -25,6 +25,7 @@ import { measureProd } from './prod';
 import { measureQueues } from './queues';
 import { Figure, isKept, Part, partAsText } from './report';
 import { measureRocketMq } from './rocketmq';
+import { measureIdleRocketMq } from './rocketmq-idle';
 import { measureServers } from './servers';
 import { measureStatus, measureStatusOnEcs } from './status';
 import { measureSynth } from './synth';
@@ -52,6 +53,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void, size: number)
   idle: measureIdle,
   backup: measureBackup,
   rocketmq: measureRocketMq,
+  'rocketmq-idle': measureIdleRocketMq,
   kafka: measureKafka,
   'full-valkey': (say, size) => measureFull(VALKEY, say, size),
   'full-rabbitmq': (say, size) => measureFull(RABBITMQ, say, size),

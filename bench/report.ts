@@ -4,7 +4,7 @@ import { median } from './statistics';
 /** The values of one quantity, one per run. */
 export interface Measurement {
   readonly what: string;
-  readonly unit: 'ms' | 's' | 'messages/s' | 'bytes' | 'MiB';
+  readonly unit: 'µs' | 'ms' | 's' | 'messages/s' | 'bytes' | 'MiB';
   readonly values: readonly number[];
   /** Whether this is a breakdown of the measurement above it. @default false */
   readonly detail?: boolean;

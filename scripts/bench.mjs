@@ -28,6 +28,7 @@ const PARTS = [
   'idle',
   'backup',
   'rocketmq',
+  'rocketmq-idle',
   'kafka',
 ];
 /** Parts that run only on request. `full` stands for all of them. */
@@ -57,7 +58,8 @@ that does nothing else.
                   boot         machines with the user data of prod, from power-on until all serve (3 min)
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven
-                  rocketmq     RocketMQ through its proxies and directly (8 min)
+                  rocketmq     RocketMQ through its proxies and directly (10 min)
+                  rocketmq-idle  its CPU without clients, and its status against a synth (5 min)
                   monitoring   throughput with and without it, and a scrape of 2,000 queues (12 min); needs Java and Maven
                   idle         the CPU of RabbitMQ without clients, with and without monitoring and backups (7 min)
                   backup       a backup of 100 MB and of 1 GB of Valkey, under a writer (5 min)

@@ -67,6 +67,10 @@ export class Cluster {
     await this.runNode(CDKTF, 'deploy', '--auto-approve', ...skipProviderLock());
   }
 
+  public synth(): Promise<string> {
+    return this.runNode(CDKTF, 'synth');
+  }
+
   public diff(): Promise<string> {
     return this.runNode(CDKTF, 'diff', ...skipProviderLock());
   }

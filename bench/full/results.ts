@@ -9,7 +9,8 @@ export const [ROLLING_CHANGE, BY_SCRIPT] = ['rolling change', 'rolling restart b
 /** How many times as much data the second stage has. */
 export const GROWTH = 10;
 const MAX_QUERY_GROWTH = 3;
-const MAX_SCRIPT_RATIO = 1.25;
+/** The fixed cost of a deploy weighs more when there is little data, or when a restart does not read it. */
+const MAX_SCRIPT_RATIO = { withData: 1.25, otherwise: 1.5 };
 
 /** What one step has measured at one size. */
 export interface Result {
@@ -59,7 +60,7 @@ export function summarise(
     { what: 'failed steps', value: failures.length, bound },
     { what: 'confirmed messages lost', value: sum('lost'), bound },
     { what: 'kills for memory', value: kills.length, bound },
-    ...compareWithScript(results),
+    ...compareWithScript(size, results),
     ...results.filter(({ stage }) => stage === 'full').flatMap((full) => compareSizes(size, full, results)),
   ];
   return {
@@ -86,12 +87,13 @@ function listMeasurements({ name, stage, seconds, peakMiB, waitSeconds }: Result
   return all.filter(({ values }) => values.length > 0);
 }
 
-function compareWithScript(results: readonly Result[]): Figure[] {
+function compareWithScript({ title }: Size, results: readonly Result[]): Figure[] {
   return results.flatMap(({ name, stage, seconds }) => {
     const ours = results.find((each) => each.name === ROLLING_CHANGE && each.stage === stage)?.seconds;
     if (name !== BY_SCRIPT || seconds === undefined || ours === undefined) return [];
     const value = median(ours) / median(seconds);
-    return { what: `${ROLLING_CHANGE} / script, ${stage}`, value, bound: { atMost: MAX_SCRIPT_RATIO } };
+    const atMost = MAX_SCRIPT_RATIO[stage === 'full' && title !== 'RocketMQ' ? 'withData' : 'otherwise'];
+    return { what: `${ROLLING_CHANGE} / script, ${stage}`, value, bound: { atMost } };
   });
 }
 

@@ -4,13 +4,16 @@ import { remotingJob } from '../../test/e2e/rocketmq/remoting-clients';
 import { storedIn } from '../../test/e2e/rocketmq/servers';
 import { rocketMqClient } from '../../test/e2e/traffic/rocketmq';
 import { ITrafficClient } from '../../test/e2e/traffic/traffic';
-import { Cluster } from './cluster';
+import { must } from '../command';
+import { Cluster, retry } from './cluster';
 import { createDiskLoss, createRollingChange, FAILING_HOST } from './operations';
 import { formatScaled, FullProduct, IWorkload, Operation, scale } from './product';
+import { BY_SCRIPT } from './results';
 
 const [MESSAGES, MESSAGE_BYTES, QUEUES] = [1_000_000, 1000, 4];
 const MEMORY_MIB = 2048;
-const NAME_SERVER_PORT = 9876;
+export const NAME_SERVER_PORT = 9876;
+const AWAIT_READY = ['/opt/brokers/bin/rocketmq-node', 'ready', '--wait', '60'];
 
 export const ROCKETMQ: FullProduct = {
   title: 'RocketMQ',
@@ -28,6 +31,7 @@ export const ROCKETMQ: FullProduct = {
   items: MESSAGES,
   describe: (factor) => [
     `Two groups of two brokers have \`memoryMiB: ${MEMORY_MIB}\`. RocketMQ's Java client sends them ${formatScaled(MESSAGES, factor)} numbered messages of 1 kB in batches. Its \`BatchProducer\` is not used, because it cannot stop at a count.`,
+    "For each broker, the script runs `docker restart`, and the broker's health check until it is in sync. A stopped master hands over by itself. The script does not move the masters back.",
     'The lost disk held a broker of each group. While a group leaves, a consumer reads the whole backlog and checks its numbers.',
   ],
   createWorkload: async (cluster) => new RocketMqWorkload(cluster, await cluster.findHosts()),
@@ -48,6 +52,7 @@ class RocketMqWorkload implements IWorkload {
       createRollingChange(cluster, (revision) => ({
         settings: { maxTransferCountOnMessageInMemory: 32 + revision },
       })),
+      { name: BY_SCRIPT, run: () => this.restartByScript() },
       createDiskLoss(cluster, hosts),
       { name: 'leaving group', run: () => this.removeGroup() },
     ];
@@ -74,6 +79,13 @@ class RocketMqWorkload implements IWorkload {
 
   public createTrafficClient(): ITrafficClient {
     return rocketMqClient(this.cluster.readAccess(), 'orders');
+  }
+
+  private async restartByScript(): Promise<void> {
+    for (const server of await this.cluster.listServers()) {
+      await must('docker', ['restart', server]);
+      await retry(() => must('docker', ['exec', server, ...AWAIT_READY]));
+    }
   }
 
   private async removeGroup(): Promise<void> {

@@ -18,7 +18,10 @@ const VALKEY: WaitBounds = {
   faults: {
     'kill primary': 8,
     'crash primary': 8,
-    'stop primary': 8,
+    'stop primary': 6,
+    'stop host of the primary': 8,
+    'restart all': 8,
+    'kill all': 8,
     'pause primary': 8,
     'cut primary off': 8,
     'kill replica': 6,
@@ -42,7 +45,7 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   single: { any: 30, stoppedBy: 'cut off' },
   // A node that Mnesia does not let rejoin is restarted after 45 s.
   'ram-nodes': { any: 90, stoppedBy: 'cut RAM node off' },
-  rocketmq: { any: 160, faults: { 'kill master': 30, 'lose disk of the master': 45 } },
+  rocketmq: { any: 160, faults: { 'kill master': 30, 'stop master': 8, 'lose disk of the master': 45 } },
   'rocketmq-2m-2s': { any: 130, faults: { 'kill master': 50, 'lose disk of the master': 45 } },
   'rocketmq-2m-2s-sync': { any: 160, faults: { 'kill master': 50, 'lose disk of the master': 45 } },
   kafka: {
@@ -79,7 +82,7 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
     faults: { 'kill primary': 30, 'stop primary': 30 },
     stoppedBy: 'cut primary off',
   },
-  'valkey-wait-5s': { any: 13.5 },
+  'valkey-wait-5s': { any: 13.5, faults: { 'stop primary': 6 } },
 };
 
 /**

@@ -1,7 +1,10 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,7 +43,7 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
  * publish NUMBER RUN TOPIC PER_SECOND        tells "sent NUMBER SEQUENCE" and "confirmed NUMBER SEQUENCE"
  * consume NUMBER RUN TOPIC GROUP             tells "delivered NUMBER PUBLISHER SEQUENCE TIMES"
  * finish                                     nothing new is sent
- * load TOPIC THREADS WARM_UP SECONDS         tells "stored N", what was confirmed in those seconds after the others
+ * load ENDPOINTS TOPIC THREADS SECONDS       tells "stored N", what was confirmed in those seconds, and "done"
  * fill TOPIC COUNT BYTES                     stores so many numbered messages
  * drain TOPIC COUNT                          consumes them, and tells "read N" without duplicates
  * send TOPIC                                 tells the status of one message, or "refused: REASON"
@@ -62,6 +65,7 @@ public final class Clients {
     private final AclClientRPCHook credentials;
     private final AtomicBoolean finishing = new AtomicBoolean();
     private final Queue<DefaultMQPushConsumer> consumers = new ConcurrentLinkedQueue<>();
+    private final Map<String, DefaultMQProducer> loaders = new HashMap<>();
 
     private Clients(String[] login) {
         this.endpoints = login[1];
@@ -85,7 +89,7 @@ public final class Clients {
             case "publish" -> start(() -> publish(words[1], words[2], words[3], Integer.parseInt(words[4])));
             case "consume" -> start(() -> consume(words[1], words[2], words[3], words[4]));
             case "finish" -> finishing.set(true);
-            case "load" -> load(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]), Integer.parseInt(words[4]));
+            case "load" -> load(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]));
             case "fill" -> new Backlog(endpoints, credentials, words[1], Integer.parseInt(words[2])).fill(Integer.parseInt(words[3]));
             case "drain" -> tell("read " + new Backlog(endpoints, credentials, words[1], Integer.parseInt(words[2])).drain());
             case "send" -> send(words[1]);
@@ -134,28 +138,35 @@ public final class Clients {
     }
 
     /** Threads that send as fast as it goes, to all queues in turn, each a message at a time. */
-    private void load(String topic, int threads, int warmUpSeconds, int seconds) throws Exception {
-        DefaultMQProducer producer = new DefaultMQProducer("load", credentials);
-        producer.setNamesrvAddr(endpoints);
-        producer.setSendMsgTimeout(SEND_MILLISECONDS);
-        producer.start();
+    private void load(String route, String topic, int threads, int seconds) throws Exception {
+        DefaultMQProducer producer = loaders.get(route);
+        if (producer == null) {
+            producer = new DefaultMQProducer("load", credentials);
+            producer.setNamesrvAddr(URLDecoder.decode(route, StandardCharsets.UTF_8));
+            producer.setInstanceName("load-" + loaders.size());
+            producer.setSendMsgTimeout(SEND_MILLISECONDS);
+            producer.start();
+            loaders.put(route, producer);
+        }
         AtomicLong stored = new AtomicLong();
+        CountDownLatch ended = new CountDownLatch(threads);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         byte[] body = new byte[LOAD_BYTES];
+        DefaultMQProducer sender = producer;
         for (int thread = 0; thread < threads; thread += 1)
             start(() -> {
-                while (!finishing.get()) {
+                while (System.nanoTime() < deadline) {
                     try {
-                        if (producer.send(new Message(topic, body)).getSendStatus() == SendStatus.SEND_OK) stored.incrementAndGet();
+                        if (sender.send(new Message(topic, body)).getSendStatus() == SendStatus.SEND_OK) stored.incrementAndGet();
                     } catch (MQClientException | RemotingException | MQBrokerException problem) {
                         // It is not counted.
                     }
                 }
+                ended.countDown();
             });
-        Thread.sleep(1000L * warmUpSeconds);
-        long before = stored.get();
-        Thread.sleep(1000L * seconds);
-        tell("stored " + (stored.get() - before));
-        finishing.set(true);
+        ended.await();
+        tell("stored " + stored.get());
+        tell("done");
     }
 
     /** Leaves the choice of a queue to the client, which then also sends to a topic that does not exist. */
