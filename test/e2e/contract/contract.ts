@@ -74,9 +74,13 @@ export function describeLifeCycle<Site extends ISite>(
 
     if (IS_SOAK)
       it(
-        `is upgraded from ${PREVIOUS_RELEASE} without a restart, and with nothing lost`,
+        `is upgraded from ${PREVIOUS_RELEASE} with nothing lost, and restarts only for a new image`,
         async () => {
-          expect(await expectUpgrade(life.cluster)).toEqual([]);
+          const { cluster } = life;
+          const restarted = await expectUpgrade(cluster);
+          const changed = cluster.row.newImageOn === undefined ? [] : [...cluster.servers];
+          expect(restarted.filter((name) => cluster.row.newImageOn?.test(name) !== true)).toEqual([]);
+          expect(restarted).toEqual(expect.arrayContaining(changed));
         },
         LIMIT_MILLISECONDS,
       );

@@ -66,6 +66,7 @@ export const ROW: Row = {
     }
   },
   drifted: [/permission of user app on Topic:\* is not declared/, /consumer group orders is missing/],
+  newImageOn: /-\d-(broker-a|name-server|proxy)$/,
   tlsPorts: [8080, 8081],
   client: (login, recovered) => rocketMqClient(login, 'orders', recovered),
   errorOf: (login) => reasonOf(logIn(login)),

@@ -114,6 +114,8 @@ export interface Row {
   readonly driftDegrades?: boolean;
   /** Finds the index of a server that can stop after `drift`, without undoing it. @default the first */
   readonly findSpare?: (deployed: Deployed) => Promise<number>;
+  /** Matches the containers whose image differs from that of the previous release. @default none */
+  readonly newImageOn?: RegExp;
   /** The ports on which each host presents the certificate. */
   readonly tlsPorts: readonly number[];
   /**
