@@ -156,6 +156,7 @@ function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
     scripts: [
       ...server.scripts,
       ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over', 'run-server'].map(bootScript),
+      { ...bootScript('valkey-fits'), needsRollOut: true },
       optionalScript('valkey-aof'),
     ],
     operations: {

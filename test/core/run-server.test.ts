@@ -6,7 +6,7 @@ const SERVER = 'trap "echo stopped; exit 7" TERM; echo started; while :; do slee
 
 /** Runs `server`, and sends `stops` SIGTERMs to the script alone once it has printed something. */
 async function runServer(handOver: string, server: string, stops: number): Promise<object> {
-  const script = nodeScript('run-server').text.replace('LIMIT_SECONDS=30', 'LIMIT_SECONDS=1');
+  const script = nodeScript('run-server').text.replace('timeout 30 /opt/brokers/bin/', 'timeout 1 ');
   const child = spawn('bash', ['-c', script, 'run-server', handOver, 'bash', '-c', `sleep 0.2; ${server}`]);
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));

@@ -9,7 +9,9 @@ export const confWith = (maxmemory: number | string, policy = 'allkeys-lru'): st
 
 export function nodeWith(scripts: readonly string[], facts: ShellFacts = {}): FakeNode {
   return {
-    scripts: ['common', 'rules', 'kept', 'sync', 'acl', 'node', ...scripts].map((name) => `valkey-${name}`),
+    scripts: ['common', 'rules', 'kept', 'sync', 'acl', 'node', 'fits', ...scripts].map(
+      (name) => `valkey-${name}`,
+    ),
     fakes: 'valkey-fakes.sh',
     facts: {
       ROLE: 'server',

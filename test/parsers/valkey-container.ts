@@ -28,9 +28,14 @@ export function useValkeyContainer(
     const variables = Object.entries(HOST).map((pair) => `--env=${pair.join('=')}`);
     const options = ['--init', '--network=none', '--entrypoint=sleep', `--name=${name}`, ...variables];
     await must('docker', 'run', '--detach', ...options, engineImages().valkey, '1800');
-    const installed = ['valkey-common', 'valkey-rules', 'valkey-kept', 'valkey-sync', ...scripts].map(
-      nodeScript,
-    );
+    const installed = [
+      'valkey-common',
+      'valkey-rules',
+      'valkey-kept',
+      'valkey-sync',
+      'valkey-fits',
+      ...scripts,
+    ].map(nodeScript);
     const all = {
       ...Object.fromEntries(installed.map((script) => [`/opt/brokers/bin/${script.name}`, script.text])),
       '/etc/brokers/manifest': '',

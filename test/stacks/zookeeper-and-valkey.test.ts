@@ -109,6 +109,16 @@ describe.each([
   });
 });
 
+it.each([{}, { rollOut: false, hosts: 5, secrets: 'kms', ramRole: 'brokers' }])(
+  "Valkey's user data has its scripts with %j, so that it needs no bucket and boots without a roll-out",
+  (changes) => {
+    // Without the scripts, it has about half of this size.
+    expect(Math.min(...userDataSizes(stackOf('valkey', changes)))).toBeGreaterThan(
+      USER_DATA_LIMIT_BYTES * 0.75,
+    );
+  },
+);
+
 describe('settings', () => {
   it.each([
     ['zookeeper', {}, 'registry.example.com/brokers/zookeeper:3.9'],

@@ -2,25 +2,14 @@
 # run-server HAND_OVER SERVER...
 # Runs a server, and exits with its code. A stop first runs the command HAND_OVER, which gives the server's
 # role to another host. The server gets its SIGTERM afterwards, whether that has succeeded or not.
-# HAND_OVER is a path with its arguments. It must end promptly when all hosts stop at once.
-set -u
-
-# Half of the time after which the engine kills the container.
-readonly LIMIT_SECONDS=30
-read -ra hand_over <<<"$1"
-
-# shellcheck disable=SC2317,SC2329 # a trap runs it
-stop() {
-  trap : TERM
-  {
-    timeout "$LIMIT_SECONDS" "${hand_over[@]}" || echo 'stopping without a complete hand-over' >&2
-    kill -TERM "$server"
-  } &
-}
+# HAND_OVER is the name of a script beside this one, with its arguments. It must end promptly when all hosts
+# stop at once. A name without its folder keeps it out of a machine's user data, so the first roll-out brings it.
+# Its time limit is half of that after which the engine kills the container.
 
 "${@:2}" &
 server=$!
-trap stop TERM
+# shellcheck disable=SC2086 # HAND_OVER has several words
+trap 'trap : TERM; { timeout 30 /opt/brokers/bin/$1; kill -TERM "$server"; } &' TERM
 # Each signal ends a wait.
 until wait "$server"; do
   code=$?

@@ -64,7 +64,7 @@ else
     echo 10000000 2>/dev/null >/proc/self/timerslack_ns || true
   elif grep -qsx enableControllerMode=true /run/rocketmq/broker.conf; then
     steps=(elected watch)
-    runner=(/opt/brokers/bin/run-server /opt/brokers/bin/rocketmq-stop)
+    runner=(/opt/brokers/bin/run-server rocketmq-stop)
   elif [[ $ROLE == broker ]]; then
     steps=(fixed watch)
   fi

@@ -112,4 +112,4 @@ run_optional valkey-aof watch &
 options=("$COPIES/valkey.conf")
 # Valkey's backlog of 511 overflows when all clients reconnect after a failover, and health checks fail.
 grep -qi '^ *tcp-backlog' "$CONF" || options+=(--tcp-backlog 4096)
-exec /opt/brokers/bin/run-server '/opt/brokers/bin/valkey-node stopping' "${as_user[@]}" "$brand-server" "${options[@]}"
+exec /opt/brokers/bin/run-server 'valkey-node stopping' "${as_user[@]}" "$brand-server" "${options[@]}"
