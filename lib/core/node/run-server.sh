@@ -9,9 +9,6 @@
 "${@:2}" &
 server=$!
 # shellcheck disable=SC2086 # HAND_OVER has several words
-trap 'trap : TERM; { timeout 30 /opt/brokers/bin/$1; kill -TERM "$server"; } &' TERM
-# Each signal ends a wait.
-until wait "$server"; do
-  code=$?
-  kill -0 "$server" 2>/dev/null || exit "$code"
-done
+trap '{ timeout 30 /opt/brokers/bin/$1; kill -TERM "$server"; } & trap "" TERM' TERM
+# A stop ends the first wait. Later signals are ignored, because Bash can lose an exit code that arrives with one.
+wait "$server" || wait "$server"
