@@ -10,6 +10,7 @@
 #   upgrade VERSION   exits 0 when VERSION can read its metadata
 import argparse
 import contextlib
+import hashlib
 import os
 import re
 import subprocess
@@ -23,6 +24,8 @@ from kafka_partitions import Partition, some
 from kafka_protocol import Connection, NoAnswer
 from kafka_room import size
 from node_command import NOT_YET, CommandError, is_only_asked, main, until
+
+CHECK_PASSED = Path("/run/brokers/check-passed")
 
 
 def ready(*words: str) -> None:
@@ -170,6 +173,10 @@ def check(folder: str) -> None:
     properties = Path(folder + str(cluster.PROPERTIES))
     if properties.read_bytes() == cluster.PROPERTIES.read_bytes():
         return
+    # A deploy does not repeat the check that its plan has passed.
+    digest = hashlib.sha256(properties.read_bytes()).digest()
+    if CHECK_PASSED.exists() and CHECK_PASSED.read_bytes() == digest:
+        return
     # This tool parses the file as the server does. Exit code 1 is no use: it also covers the disk.
     command = [*cluster.JAVA_TOOL, "kafka.tools.StorageTool", "info", "--config", str(properties)]
     result = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -177,6 +184,9 @@ def check(folder: str) -> None:
         raise CommandError("the configuration check was killed: deploy again, or free memory on the host")
     if reasons := re.findall(r"(?m)^(?:Exception in thread \S+|Caused by:) [\w.$]+: (.*)$", result.stderr):
         raise CommandError(f"Kafka rejects the properties: {reasons[-1]}")
+    with contextlib.suppress(OSError):
+        CHECK_PASSED.touch(0o600)
+        CHECK_PASSED.write_bytes(digest)
 
 
 def upgrade(version: str) -> None:

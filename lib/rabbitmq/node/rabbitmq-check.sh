@@ -41,12 +41,23 @@ while IFS= read -r file; do
   sed -i "s#= *${file#"$1"}\$#= $file#" "$new"/conf.d/*
 done < <(find "$1" -type f)
 
+# A deploy does not repeat the check that its plan has just passed. Community plugins may differ between them.
+passed=/run/brokers/check-passed
+digest=$(cd "$1" && find . -type f | sort | while IFS= read -r file; do
+  echo "$file" && sed "s#$1##g" "$file"
+done | cat - "${0%/*}/rabbitmq_check" | sha256sum)
+[[ ${PLUGINS_FOLDER:-} || $(find $passed -mmin -10 -exec cat {} + 2>/dev/null) != "$digest" ]] || exit 0
+
 status=0
 report=$(ERL_LIBS=${PLUGINS_FOLDER:-$home/plugins} ERL_CRASH_DUMP_SECONDS=0 LIMIT=150 /opt/brokers/bin/rabbitmq-cli \
   escript "${0%/*}/rabbitmq_check" "$new" 2>&1) || status=$?
 case $status in
-  # 127 means that this image does not have escript, or the functions that the check calls.
-  0 | 127) exit 0 ;;
+  0)
+    [[ ${PLUGINS_FOLDER:-} ]] || (umask 077 && echo "$digest" >$passed) 2>/dev/null || true
+    exit 0
+    ;;
+  # This image does not have escript, or the functions that the check calls.
+  127) exit 0 ;;
   3) ;;
   # The agent explains a signal. Erlang's crash report may quote a secret.
   *)

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { Command } from '../../../core/model/hosts/service';
 import { omitUndefined } from '../../../core/model/options/options';
 import { shellQuote } from '../../../core/node/container-options';
-import { nodeScript } from '../../../core/node/script';
+import { nodeScript, pythonScript } from '../../../core/node/script';
 import { CommandResult, lastLine, TIMED_OUT } from '../engine/engine';
 import { digestOfText, findDiffering, listComparable, sumOf, UNAPPLIED_LIST_PATH } from '../files/checksums';
 import { FileCopy } from '../files/copies';
@@ -18,6 +18,9 @@ const MAX_ARGUMENT_BYTES = 80_000;
 /** The usage and the description are only shown, so they must not delay the report of a server that hangs. */
 const DETAIL_SECONDS = 30;
 const MARK = randomUUID();
+const PYTHON_SCRIPT = /^#!.*python3/;
+/** The container may still run the image of an earlier release. */
+const IF_PYTHON_EXISTS = '! command -v python3 >/dev/null || exec python3 -B -c "$0" "$@"; exec "$@"';
 const CONDITIONS = { running: '', healthy: '$is_healthy && ', current: '$is_healthy && $is_current && ' };
 const STARTING = { problem: 'is starting', causes: [{ name: 'starting' }] };
 
@@ -92,9 +95,10 @@ export async function queryStatus(
     'exit 0',
   ].join('\n');
   const limitSeconds = readySeconds + Math.max(ASK_SECONDS, ...all.map((each) => each.limitSeconds));
+  const shell = [...chooseWrapper(files, declared.operations.ready), 'sh', '-c'];
   const whole = await (Buffer.byteLength(script) <= MAX_ARGUMENT_BYTES
-    ? engine.exec(container, ['sh', '-c', script], { limitSeconds })
-    : engine.exec(container, ['sh', '-c', 'eval "$(cat)"'], { limitSeconds, input: script }));
+    ? engine.exec(container, [...shell, script], { limitSeconds })
+    : engine.exec(container, [...shell, 'eval "$(cat)"'], { limitSeconds, input: script }));
   const answers = parseAnswers(whole.stdout);
   const { files: listed, usage, describe: described } = answers;
   const status = {
@@ -118,8 +122,14 @@ function renderCall(...args: readonly string[]): string {
 }
 
 function renderQuestion({ name, command, input, limitSeconds, when }: Question & { name: string }): string {
-  const source = input === undefined ? '' : `${renderCall('printf', '%s', input)} | `;
-  return CONDITIONS[when] + source + renderCall('ask', name, String(limitSeconds), ...command);
+  const call = input === undefined ? ['ask'] : ['ask_with_input', input];
+  return CONDITIONS[when] + renderCall(...call, name, String(limitSeconds), ...command);
+}
+
+/** Returns the wrapper with which a service whose health check is in Python starts that only once. */
+function chooseWrapper(files: readonly FileCopy[], [program]: Command): Command {
+  if (!files.some(({ to, text }) => to === program && PYTHON_SCRIPT.test(text))) return [];
+  return ['sh', '-c', IF_PYTHON_EXISTS, pythonScript('rollout-fork-python').text];
 }
 
 function parseAnswers(output: string): Answers {

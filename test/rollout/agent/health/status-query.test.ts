@@ -15,10 +15,30 @@ const BY_CONDITION: Questions = Object.fromEntries(
   ]),
 );
 
+const FOLDER = mkdtempSync(join(tmpdir(), 'status-query-'));
+afterAll(() => {
+  rmSync(FOLDER, { recursive: true });
+});
+
+function writeScript(name: string, text: string): string {
+  writeFileSync(join(FOLDER, name), `${text}\n`, { mode: 0o755 });
+  return join(FOLDER, name);
+}
+
+/** Both run their arguments. The language of the health check decides how the questions are run. */
+const HEALTH_CHECKS = {
+  shell: writeScript('shell', '#!/bin/sh\nexec "$@"'),
+  Python: writeScript(
+    'python',
+    '#!/usr/bin/env python3\nimport os, sys\nos.execvp(sys.argv[1], sys.argv[1:])',
+  ),
+};
+
 /** Runs the query on this computer. @param ready the shell command of the health check */
-function query(
+function runQuery(
+  program: string,
   ready: string,
-  { paths = [__filename], started = '/', unapplied = MISSING, questions = BY_CONDITION } = {},
+  { paths = [program], started = '/', unapplied = MISSING, questions = BY_CONDITION } = {},
 ): Promise<StatusReply> {
   const exec: Engine['exec'] = (_, command, { input } = {}) => {
     const [program = '', ...args] = command.map((each) =>
@@ -29,8 +49,8 @@ function query(
   };
   const service = AGENT_GROUP.hosts[0]?.services[0];
   assert(service);
-  const declared = { ...service, operations: { ready: ['sh', '-c', ready, 'ready'] } };
-  const files = paths.map((to) => ({ to, text: readFileSync(__filename, 'utf8'), mode: 0o644 }));
+  const declared = { ...service, operations: { ready: [program, 'sh', '-c', ready, 'ready'] } };
+  const files = paths.map((to) => ({ to, text: readFileSync(program, 'utf8'), mode: 0o644 }));
   const engine = Object.assign(new DockerCommand(), { exec });
   return queryStatus({ engine, container: 'app', declared }, files, {
     without: [],
@@ -39,13 +59,15 @@ function query(
   });
 }
 
-describe('the status query of a container', () => {
+describe.each(Object.entries(HEALTH_CHECKS))('the status query with a health check in %s', (_, program) => {
+  const query = runQuery.bind(undefined, program);
+
   it.each([
     { ready: 'true', differing: [], asked: ['running', 'healthy', 'current'] },
     { ready: 'true', differing: [MISSING], asked: ['running', 'healthy'] },
     { ready: 'false', differing: [], asked: ['running'] },
   ])('asks only the questions for $asked', async ({ ready, differing, asked }) => {
-    const { status, answers } = await query(ready, { paths: [__filename, ...differing] });
+    const { status, answers } = await query(ready, { paths: [program, ...differing] });
     expect(status.differing).toEqual(differing);
     expect(status.configuration).toHaveLength(8);
     expect(Object.keys(BY_CONDITION).filter((name) => name in answers)).toEqual(asked);
@@ -101,4 +123,51 @@ describe('the status query of a container', () => {
       current: { code: 0 },
     });
   });
+
+  it.each([
+    ['print("a b"); sys.exit("why")', { code: 1, stdout: 'a b\n', stderr: 'why' }],
+    [
+      'print(sys.argv[1:], os.environ["SET"], end="")',
+      { code: 0, stdout: "['', 'a=b\\n队'] x=y", stderr: '' },
+    ],
+    ['print(repr(sys.stdin.read()), __name__)', { code: 0, stdout: "'' __main__\n" }],
+    [
+      'sys.stderr.write("line\\n" * 30000); sys.exit(75)',
+      { code: 75, stderr: 'line\n'.repeat(30_000).trim() },
+    ],
+    ['1 / 0', { code: 1, stderr: expect.stringMatching(/^Traceback .*ZeroDivisionError/s) as string }],
+    ['import missing_module', { code: 1, stderr: expect.stringContaining('missing_module') as string }],
+    ['os.kill(os.getpid(), 9)', { code: 137 }],
+  ])('returns the result of the Python program %s', async (body, result) => {
+    const text = `import os, sys\n${body}`;
+    const programs = {
+      file: [writeScript('question', `#!/usr/bin/env python3\n${text}`)],
+      inline: ['python3', '-B', '-c', text],
+    };
+    const questions = Object.fromEntries(
+      Object.entries(programs).map(([name, each]) => [
+        name,
+        { command: ['env', 'SET=x=y', ...each, '', 'a=b\n队'], limitSeconds: 9, when: 'running' } as const,
+      ]),
+    );
+    const next = { command: ['sh', '-c', 'echo "${SET:-unset}"'], limitSeconds: 9, when: 'running' } as const;
+    const { answers } = await query('true', { questions: { ...questions, next } });
+    expect(answers).toMatchObject({ file: result, inline: result, next: { code: 0, stdout: 'unset\n' } });
+  });
+
+  it('gives code 127 for a program that an earlier release has not installed', async () => {
+    const missing = { command: [MISSING], limitSeconds: 9, when: 'running' } as const;
+    expect((await query('true', { questions: { missing } })).answers['missing']?.code).toBe(127);
+  });
+});
+
+it('imports the modules of a Python service once for all its questions, which share no state', async () => {
+  writeScript('counted.py', `calls = []\nopen(${JSON.stringify(join(FOLDER, 'imports'))}, "a").write("x")`);
+  const script = '#!/usr/bin/env python3\nimport counted\ncounted.calls.append(1)\nprint(counted.calls)';
+  const question = { command: [writeScript('counting', script)], limitSeconds: 9, when: 'running' } as const;
+  const { answers } = await runQuery(HEALTH_CHECKS.Python, 'true', {
+    questions: { a: question, b: question },
+  });
+  expect([answers['a']?.stdout, answers['b']?.stdout]).toEqual(['[1]\n', '[1]\n']);
+  expect(readFileSync(join(FOLDER, 'imports'), 'utf8')).toBe('x');
 });
