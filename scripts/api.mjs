@@ -12,6 +12,7 @@ const REFERENCE = 'api-reference';
 const HELP = `Usage: npm run api [-- OPTION]
 
 Writes the API reference to ${REFERENCE}/index.html, from the doc comments.
+It leaves out the names that are tagged @deprecated or @hidden.
 Updates the API report, ${REPORT}, which lists every public signature.
 
   --check   only compare the report with the last build
@@ -63,6 +64,16 @@ async function report({ folder, module, tsconfig }, check) {
   );
 }
 
+/** TypeDoc prefers the comment of a declaration to that of its export, which may have the tag. */
+function findDeprecatedExports(context, module) {
+  const checker = context.programs[0].getTypeChecker();
+  const deprecated = checker
+    .getExportsOfModule(context.getSymbolFromReflection(module))
+    .filter((symbol) => symbol.getJsDocTags(checker).some(({ name }) => name === 'deprecated'))
+    .map(({ name }) => name);
+  return (module.children ?? []).filter(({ name }) => deprecated.includes(name));
+}
+
 async function reference({ tsconfig }) {
   const { Application, Comment, CommentTag, Converter, ReflectionKind } = await import('typedoc');
   const typedoc = await Application.bootstrap({
@@ -70,7 +81,7 @@ async function reference({ tsconfig }) {
     entryPoints: [...ENTRIES]
       .sort((a, b) => Number(b.name === 'extend') - Number(a.name === 'extend'))
       .map(({ file }) => file),
-    groupOrder: ['Classes', 'Props', '*', 'References', 'Deprecated'],
+    groupOrder: ['Classes', 'Props', '*', 'References'],
     navigation: { includeGroups: true },
     tsconfig,
     readme: 'none',
@@ -78,7 +89,12 @@ async function reference({ tsconfig }) {
     excludeExternals: true,
     includeVersion: true,
   });
-  typedoc.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
+  typedoc.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
+    const { project } = context;
+    for (const each of Object.values(project.reflections))
+      if (each.isDeclaration() && each.isDeprecated()) project.removeReflection(each);
+    for (const module of project.children)
+      for (const each of findDeprecatedExports(context, module)) project.removeReflection(each);
     const taken = new Set(
       project
         .getReflectionsByKind(ReflectionKind.ConstructorSignature)
@@ -86,10 +102,9 @@ async function reference({ tsconfig }) {
     );
     for (const member of project.children.flatMap(({ children = [] }) => children)) {
       const isProps = taken.has(member.name) && /(Props|Options)$/.test(member.name);
-      const group = member.isDeprecated() ? 'Deprecated' : isProps ? 'Props' : undefined;
-      if (group === undefined) continue;
+      if (!isProps) continue;
       member.comment ??= new Comment();
-      member.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: group }]));
+      member.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: 'Props' }]));
     }
   });
   const project = await typedoc.convert();

@@ -134,16 +134,16 @@ writeFileSync(
 const words = (text: string): readonly string[] => text.trim().split(/\\s+/);
 
 /** Lists the properties that only brokers read. */
-export const OF_BROKERS = ${listed(roles.brokers)};
+export const BROKER_PROPERTIES = ${listed(roles.brokers)};
 
 /** Lists the properties that only controllers read. */
-export const OF_CONTROLLERS = ${listed(roles.controllers)};
+export const CONTROLLER_PROPERTIES = ${listed(roles.controllers)};
 
 /** Lists the properties that each server reads for itself. */
-export const OF_BOTH = ${listed(roles.both)};
+export const SHARED_PROPERTIES = ${listed(roles.both)};
 
 /** Lists the configs of a topic. */
-export const OF_TOPICS = ${listed(newest.topic)};
+export const TOPIC_CONFIG_NAMES = ${listed(newest.topic)};
 
 /** Lists the names that are missing from an earlier series. */
 export const LACKING: Readonly<Record<string, readonly string[]>> = {

@@ -5,7 +5,7 @@ import { MirrorChoice } from '../images/mirrors';
 import { EngineSettings } from '../machine/boot/engine-settings';
 import { HttpTokens, MachineOptions, MachineResourceType } from './instance/machine';
 import { IMachineImage } from './instance/machine-image';
-import { INetwork } from './network/network';
+import { INetwork } from './network/network-interfaces';
 import { Overrides } from './overrides/overrides';
 import { DockerInstallation } from './user-data/docker-installation';
 

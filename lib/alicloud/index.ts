@@ -16,9 +16,8 @@ export {
   /** @deprecated Is internal. */
   linkOf,
 } from './load-balancer/load-balancer-listener';
+export type { INetwork, IVswitch } from './network/network-interfaces';
 export {
-  type INetwork,
-  type IVswitch,
   type NatGatewayOptions,
   Network,
   type NetworkProps,

@@ -1,4 +1,3 @@
-import { CheckedTarget } from '../core/savable';
 import { IResolveContext, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/hosts/host';
@@ -11,6 +10,7 @@ import { dependAtSynth } from '../core/terraform/blocks/late-dependencies';
 import { TerraformData } from '../core/terraform/blocks/terraform-data';
 import { terraformText } from '../core/terraform/expressions/text';
 import { triggerWhile } from '../core/terraform/expressions/trigger';
+import { CheckedTarget } from '../core/savable';
 import { ServicePlace } from '../machine/service-place';
 import { BackupTargetCheck } from '../rollout/delivery/backup-target-check';
 import { ClusterRecord } from '../rollout/delivery/cluster-record';
@@ -139,14 +139,7 @@ export class MachineRollOut extends Construct {
 
   /** See `IPlacedGroup.checkBackupTarget`. */
   public checkBackupTarget(target: CheckedTarget): void {
-    const { agent, spec } = this.props;
-    new BackupTargetCheck(this, {
-      group: spec().name,
-      target,
-      agent,
-      request: this.request,
-      ready: this.ready,
-    });
+    new BackupTargetCheck(this, { ...this.props, target, request: this.request, ready: this.ready });
   }
 
   /**

@@ -1,4 +1,3 @@
-import { CheckedTarget } from '../core/savable';
 import { Network } from '@cdktf/provider-docker/lib/network';
 import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { IResolveContext, ITerraformDependable, Lazy, TerraformProvider, TerraformResource } from 'cdktf';
@@ -19,6 +18,7 @@ import { ForgottenResource } from '../core/terraform/blocks/forgotten-resource';
 import { dependAtSynth } from '../core/terraform/blocks/late-dependencies';
 import { TerraformData } from '../core/terraform/blocks/terraform-data';
 import { preventDestroyIf, RemovalGuard } from '../core/terraform/guards/removal-guard';
+import { CheckedTarget } from '../core/savable';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { BackupTargetCheck } from '../rollout/delivery/backup-target-check';
 import { ClusterRecord } from '../rollout/delivery/cluster-record';
@@ -120,14 +120,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   }
 
   public checkBackupTarget(target: CheckedTarget): void {
-    const { agent, spec } = this.props;
-    new BackupTargetCheck(this, {
-      group: spec().name,
-      target,
-      agent,
-      request: this.request,
-      ready: this.ready,
-    });
+    new BackupTargetCheck(this, { ...this.props, target, request: this.request, ready: this.ready });
   }
 
   public servicesChanged(): void {

@@ -8,7 +8,7 @@ import { assertIdentifiers } from '../core/terraform/names/identifiers';
 import { BuildSpec } from '../images/build-spec';
 import { ImageSelector } from '../images/image-selector';
 import { RECIPES_FOLDER } from '../images/recipes';
-import { Preflight } from './agent/preflight';
+import { Preflight } from './agent/input';
 
 /** A platform's images, each a resource, with the requirements of the services that run it. */
 export class EngineImages {

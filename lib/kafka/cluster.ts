@@ -39,7 +39,7 @@ import {
 } from './members';
 import { kafkaMetrics } from './metrics/declaration';
 import { KafkaMirror, MirrorEnd } from './mirror/mirror';
-import { assertMirror, KafkaMirrorOptions } from './mirror/options';
+import { assertMirror, KafkaMirrorSettings, KafkaSource } from './mirror/options';
 import { chooseMirrorTls } from './mirror/tls';
 import { OPTIONS } from './options.generated';
 import { KAFKA } from './product';
@@ -70,6 +70,12 @@ interface Plan {
   readonly servers: KafkaServers;
   readonly declared: KafkaDeclarations;
   readonly dedicated: ControllerGroup | undefined;
+}
+
+/** Settings of a mirror. */
+export interface KafkaMirrorOptions extends KafkaMirrorSettings {
+  /** A cluster of this library gets a user and a firewall rule for the mirror, which only reads. */
+  readonly from: KafkaCluster | KafkaSource;
 }
 
 /**

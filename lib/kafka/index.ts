@@ -11,6 +11,7 @@ export type { KafkaAclOptions, KafkaOperation } from './declarations/acl';
 export type { KafkaTopicAlarm, KafkaTopicOptions } from './declarations/topic';
 export type { KafkaClientOptions, KafkaQuota, KafkaUser, KafkaUserOptions } from './declarations/user';
 export { KafkaMirror, type KafkaMirrorProps, type MirrorEnd } from './mirror/mirror';
-export type { KafkaMirrorOptions, KafkaSource, KafkaSourceLogin, KafkaSourceTls } from './mirror/options';
+export type { KafkaMirrorOptions } from './cluster';
+export type { KafkaSource, KafkaSourceLogin, KafkaSourceTls } from './mirror/options';
 export type { KafkaConsumeOptions, KafkaProduceOptions, KafkaTopic } from './topic';
 export { KafkaVersion } from './version';

@@ -21,7 +21,7 @@ import { ServerTls } from './config/haproxy-tls';
 import { AmqpListenerOptions, ListenerOptions, TcpListenerOptions } from './listener-options';
 import { OPTIONS } from './options.generated';
 
-/** Servers that a proxy reaches behind a listener. */
+/** Servers that a proxy reaches behind a listener. @hidden */
 export interface ListenerServers {
   readonly connections: Connections;
   readonly ports: readonly Port[];

@@ -53,7 +53,7 @@ const NO_ADDRESS =
   'first host. Set floatingAddress to a free address of the network, or to false (needs TypeScript) and ' +
   'give clients all endpoints(). In YAML, the outputs list them.';
 
-/** What a client needs to know about a listener that uses TLS. */
+/** What a client needs to know about a listener that uses TLS. @hidden */
 export interface TlsForClients extends Pick<
   ServedTls,
   'authority' | 'serverName' | 'wildcard' | 'subjectAltName' | 'clientCertificates'

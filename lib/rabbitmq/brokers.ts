@@ -66,7 +66,7 @@ export interface RabbitMqNode {
   readonly address: string;
 }
 
-/** How many brokers a group has, and whether they form a cluster. */
+/** How many brokers a group has, and whether they form a cluster. @hidden */
 export interface RabbitMqBrokersShape {
   readonly hosts: number;
   /** Maximum number of replicas of a queue. */
@@ -83,6 +83,8 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
   public readonly erlangCookie: ISecret;
   /** Port of AMQP 0-9-1 and 1.0. It uses TLS when the plain ports are closed. */
   public readonly amqpPort: number;
+  /** Is `amqpPort`, under the name that all products have. */
+  public readonly clientPort: number;
   /** Describes TLS for clients. Undefined without the option `tls`. */
   public readonly tls: ServedTls | undefined;
   /** Inter-node ports, which a proxy must not load-balance. */
@@ -124,6 +126,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     this.brokers = this.reserveHosts({ count: shape.hosts, ...ofKind(RABBITMQ.kind) });
     this.#setup = new NodeSetup(this, settings, this.version, this.brokers);
     this.amqpPort = this.#setup.amqpPort;
+    this.clientPort = this.amqpPort;
     this.tls = this.#setup.servedTls;
     this.managementPath = managementPathOf(this.#setup.lines);
     this.#cookieName = settings.tls?.betweenNodes === undefined ? COOKIE_SECRET : COOKIE_OVER_TLS_SECRET;

@@ -10,7 +10,7 @@ import { AddUserOptions } from './declarations/user';
 import { VhostOptions } from './declarations/vhost';
 import { RabbitMqApplication, RabbitMqApplicationOptions } from './handles/application';
 import { Binding, Declarer, GlobalParameter } from './handles/declarer';
-import { Exchange } from './handles/exchange';
+import { Exchange } from './handles/destination';
 import { Queue } from './handles/queue';
 import { User } from './handles/user';
 import { Policy, Vhost } from './handles/vhost';
@@ -22,7 +22,10 @@ import { RabbitMqVersion } from './versions/version';
 
 /* eslint-disable @typescript-eslint/unified-signatures -- see Returned */
 
-/** Hosts whose brokers load declarations: vhosts, users, policies, exchanges, queues and bindings. */
+/**
+ * Hosts whose brokers load declarations: vhosts, users, policies, exchanges, queues and bindings.
+ * @hidden
+ */
 export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
   /** `address:port` of a broker. */
   public abstract readonly endpoint: string;

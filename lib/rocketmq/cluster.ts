@@ -72,6 +72,8 @@ export class RocketMqCluster
 {
   /** Proxy port for gRPC, which RocketMQ 5 clients use. */
   public readonly grpcPort: number = ROCKETMQ_PORTS.grpcProxy;
+  /** Is `grpcPort`, under the name that all products have. */
+  public readonly clientPort: number = ROCKETMQ_PORTS.grpcProxy;
   /**
    * Proxy port for the remoting protocol, which RocketMQ 4 clients also use. Give its listener `balance:
    * 'first'`, because consumers on different proxies get duplicates until the proxies know all consumers.

@@ -57,6 +57,8 @@ export class ValkeyReplication
   public readonly nodes: readonly HostAlias[];
   /** Port of the servers for clients: 6379, or 6380 with `tls`. */
   public readonly port: number;
+  /** Is `port`, under the name that all products have. */
+  public readonly clientPort: number;
   /** Port of the sentinels for clients: 26379, or 26380 with `tls`. */
   public readonly sentinelPort: number;
   /** Name under which clients ask the sentinels for the primary. It is the name of the group. */
@@ -82,6 +84,7 @@ export class ValkeyReplication
     this.addWarnings(relianceWarnings(settings.directives, settings));
     const protocol = settings.tls === undefined ? 'plain' : 'tls';
     this.port = VALKEY_PORTS.server[protocol];
+    this.clientPort = this.port;
     this.sentinelPort = VALKEY_PORTS.sentinel[protocol];
     this.primaryName = this.hostGroupName;
     this.#probePassword = this.secretOrGenerated('probePassword', 'probe-password', props.probePassword);

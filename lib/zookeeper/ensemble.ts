@@ -20,7 +20,8 @@ import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
 import { ZOOKEEPER } from './product';
 import { CHECK, memberService } from './service';
-import { settingsOf, warningsOf, ZooKeeperSettings } from './settings';
+import { settingsOf, ZooKeeperSettings } from './settings';
+import { warningsOf } from './warnings';
 import { userHandle, ZooKeeperUser, ZooKeeperUserOptions } from './user';
 import { ZooKeeperVersion } from './version';
 

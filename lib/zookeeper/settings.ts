@@ -5,15 +5,11 @@ import { renamedOption } from '../core/model/options/renamed-option';
 import { describeValue } from '../core/model/options/unresolved';
 import { assertInteger } from '../core/model/options/values';
 import { CommonSettings } from '../core/server-group';
-import { DEFAULT_MEMORY_MIB, heapWarning, keptWritesWarning } from './config/heap';
-import { unknownNameWarnings } from './config/known-properties';
-import { tickWarnings } from './config/zoo-cfg';
+import { DEFAULT_MEMORY_MIB } from './config/heap';
 import { ZooKeeperEnsembleProps, ZooKeeperTls } from './ensemble-props';
 import { ZooKeeperVersion } from './version';
 
 const MIN_MEMORY_MIB = 256;
-const OPEN_ACCESS =
-  'anonymousClients is true: whoever reaches a member may read and change every znode that no ACL protects';
 
 /** The checked options of an ensemble, with their defaults. */
 export interface ZooKeeperSettings extends CommonSettings<ZooKeeperVersion> {
@@ -44,18 +40,6 @@ export function settingsOf(
   const records = { settings: props.settings, properties: props.properties };
   const properties = givenProperties(problems, records, props.extraLines);
   return { ...common, hosts, anonymousClients, tls, memoryMiB, properties };
-}
-
-/** Lists what may go wrong with `settings`, although they can be deployed. */
-export function warningsOf(settings: ZooKeeperSettings): readonly string[] {
-  const { anonymousClients, memoryMiB, properties } = settings;
-  return [
-    anonymousClients ? OPEN_ACCESS : undefined,
-    heapWarning(memoryMiB, properties),
-    keptWritesWarning(properties),
-    ...tickWarnings(properties),
-    ...unknownNameWarnings(properties),
-  ].filter((warning) => warning !== undefined);
 }
 
 function assertHosts(subject: ErrorSubject, count: number): void {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
-import { StoredBackup } from '../../lib/rollout/operator/backup/backups';
+import { StoredBackup } from '../../lib/rollout/operator/backup/stored-backup';
 import { eventually } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
 import { DataDisk } from '../../simulator/lib';

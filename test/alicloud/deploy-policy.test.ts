@@ -7,7 +7,7 @@ import { deployStatements, unknownTypes } from '../../lib/alicloud/agent/permiss
 import { backupStatements } from '../../lib/alicloud/agent/permissions/machine-statements';
 import { printedPolicies, Statement } from '../../lib/alicloud/agent/permissions/policy-document';
 import { mayAllow } from '../../lib/alicloud/agent/permissions/policy-evaluation';
-import { OF_TYPES } from '../../lib/alicloud/agent/permissions/resource-actions';
+import { ACTIONS_BY_TYPE } from '../../lib/alicloud/agent/permissions/resource-actions';
 import { accountAgents } from '../../lib/command/project/cloud-accounts';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { blocksIn } from '../../lib/rollout/stack/stack-resources';
@@ -68,8 +68,8 @@ function sourcesIn(folder: string, skipped = 'node_modules'): string {
     .join();
 }
 
-const ALL_TYPES = Object.keys(OF_TYPES).map((type) => ({ type, name: 'x', values: {} }));
-const OF_EVERYTHING = deployStatements(ALL_TYPES, [{ needsApi: true, resourceGroups: ['rg-1'] }]);
+const ALL_TYPES = Object.keys(ACTIONS_BY_TYPE).map((type) => ({ type, name: 'x', values: {} }));
+const ALL_STATEMENTS = deployStatements(ALL_TYPES, [{ needsApi: true, resourceGroups: ['rg-1'] }]);
 
 describe('the policy of a deploy', () => {
   it('allows all that prod was recorded to call, and passing the role', () => {
@@ -84,7 +84,7 @@ describe('the policy of a deploy', () => {
     expect(printedPolicies(policy)).toHaveLength(1);
   });
 
-  it.each(Object.keys(OF_TYPES).filter((type) => type !== 'data.alicloud_account'))(
+  it.each(Object.keys(ACTIONS_BY_TYPE).filter((type) => type !== 'data.alicloud_account'))(
     "allows the simulator's calls for %s",
     (type) => {
       const values = { role_name: 'role', ram_role_name: 'role', policy_name: 'policy', bucket: 'bucket' };
@@ -165,7 +165,7 @@ describe('the policy of a deploy', () => {
       ...(source.match(/(?<=')alicloud_\w+(?=')/g) ?? []),
     ];
     expect(modules.length).toBeGreaterThan(40);
-    expect(types.filter((type) => OF_TYPES[type] === undefined)).toEqual([]);
+    expect(types.filter((type) => ACTIONS_BY_TYPE[type] === undefined)).toEqual([]);
   });
 
   it.each([
@@ -182,7 +182,7 @@ describe('the policy of a deploy', () => {
     const called = sourcesIn('lib/alicloud/agent', 'permissions').match(
       /(?<=')(?:Describe|Modify|Run|Get|List|Set|Update|Attach|Detach|Replace|Revoke|Start|Stop|Reboot|Tag|Untag|Create|Delete)[A-Z]\w+(?=')/g,
     );
-    const allowed = OF_EVERYTHING.flatMap(({ Action }) => Action).map((action) => action.replace(/.*:/, ''));
+    const allowed = ALL_STATEMENTS.flatMap(({ Action }) => Action).map((action) => action.replace(/.*:/, ''));
     expect(called?.length).toBeGreaterThan(30);
     // The first needs no permission, and the second is a parameter.
     expect([...new Set(called)].filter((name) => !allowed.includes(name)).sort()).toEqual([
@@ -192,10 +192,10 @@ describe('the policy of a deploy', () => {
   });
 
   it('is split where RAM would reject its length', () => {
-    const printed = printedPolicies(OF_EVERYTHING);
+    const printed = printedPolicies(ALL_STATEMENTS);
     expect(printed.map(({ length }) => length <= 6144)).toEqual([true, true]);
     expect(printed.flatMap((text) => (JSON.parse(text) as { Statement: unknown[] }).Statement)).toEqual(
-      OF_EVERYTHING,
+      ALL_STATEMENTS,
     );
   });
 });

@@ -1,7 +1,7 @@
 import { chooseBackup } from '../../lib/command/backup/backup-choice';
 import { parseAt } from '../../lib/command/backup/backup-time';
 import { backupLines } from '../../lib/command/backup/stored-backups';
-import { StoredBackup } from '../../lib/rollout/operator/backup/backups';
+import { StoredBackup } from '../../lib/rollout/operator/backup/stored-backup';
 
 const NOW = 1000;
 const OTHER = { isOwn: false, cluster: 'b'.repeat(32) };

@@ -23,17 +23,17 @@ const NODE: FakeNode = {
   watched: /set-aside|mnesia\/rabbit@a(?=\/)|rejoining$/,
 };
 const FORGOTTEN = { verdict_b: 'forgotten', verdict_c: 'forgotten' };
-const OF_FIVE = { ...declare('abcde'), ...FORGOTTEN, d: 'data', verdict_d: 'forgotten' };
+const FIVE_NODES = { ...declare('abcde'), ...FORGOTTEN, d: 'data', verdict_d: 'forgotten' };
 const STARTED_EMPTY = { '/run/brokers/cause': 'waiting' };
 
 describeScript(NODE, 'rabbitmq-forgotten check', [
   ['a majority has forgotten the node', FORGOTTEN, 0, '-mnesia/rabbit@a, +rejoining, +set-aside'],
-  ['three of five have', OF_FIVE, 0, '-mnesia/rabbit@a, +rejoining, +set-aside'],
+  ['three of five have', FIVE_NODES, 0, '-mnesia/rabbit@a, +rejoining, +set-aside'],
   ['a member keeps its data', {}, 0, ''],
   ['one node is no majority', { ...FORGOTTEN, c: '' }, 0, ''],
   ['a node that does not know has no say', { ...FORGOTTEN, verdict_c: 'unknown' }, 0, ''],
   ['nor has one that fails', { ...FORGOTTEN, verdict_c: 'Error' }, 0, ''],
-  ['one node disagrees', { ...OF_FIVE, e: 'data' }, 0, ''],
+  ['one node disagrees', { ...FIVE_NODES, e: 'data' }, 0, ''],
 ]);
 
 describeScript(NODE, 'rabbitmq-forgotten stop', [

@@ -181,3 +181,25 @@ describe('a host', () => {
     );
   });
 });
+
+describe('the query for values that a restart would lose', () => {
+  function listLost(result: Partial<CommandResult>): Promise<readonly string[]> | undefined {
+    const hosts = AGENT_GROUP.hosts.map((host) => ({
+      ...host,
+      services: host.services.map((each) => ({
+        ...each,
+        operations: { ready: ['ready'], lostByRestart: ['lost'] },
+      })),
+    }));
+    const engine = running((line) => (line.endsWith(' lost') ? result : undefined));
+    return groupControl(engine, { ...AGENT_GROUP, hosts }).listLostByRestart?.('app-1', 'app');
+  }
+
+  it('fails if the server does not answer, so that it is not restarted', async () => {
+    await expect(listLost({ code: 69, stderr: 'no answer\n' })).rejects.toThrow('no answer');
+  });
+
+  it('finds none in a container of an earlier release, which has no such command', async () => {
+    expect(await listLost({ code: 127, stderr: 'not found\n' })).toEqual([]);
+  });
+});

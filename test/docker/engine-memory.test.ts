@@ -1,7 +1,8 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { DockerPlatform, ValkeyReplication, ZooKeeperEnsemble } from '../../lib';
 import { memoryShortage } from '../../lib/docker/agent/engine-memory';
-import { Preflight, preflight } from '../../lib/docker/agent/preflight';
+import { preflight } from '../../lib/docker/agent/preflight';
+import { Preflight } from '../../lib/docker/agent/input';
 import { FakeEngine } from './fake-engine';
 
 const REQUEST: Preflight = {

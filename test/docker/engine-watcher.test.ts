@@ -9,13 +9,13 @@ const WATCHER: EngineWatcher = {
   watchedLabel: 'watched',
   warning: 'nobody watches',
 };
-const OF_CLIENT = '/run/colima/docker.sock';
+const CLIENT_SOCKET = '/run/colima/docker.sock';
 const USUAL = '/var/run/docker.sock';
 
 /** Returns an engine on which Perl reaches only the socket `working`, and whose watcher is `found`. */
 function engineWith(working: string | undefined, found = ''): FakeEngine {
   const engine: FakeEngine = new FakeEngine((line) => {
-    if (line.startsWith('context ')) return { stdout: `unix://${OF_CLIENT}\n` };
+    if (line.startsWith('context ')) return { stdout: `unix://${CLIENT_SOCKET}\n` };
     if (line.startsWith('exec ')) return { code: mounted(engine).at(-1) === working ? 0 : 1 };
     return line.startsWith('inspect ') ? { stdout: found } : undefined;
   });
@@ -31,9 +31,9 @@ afterEach(() => {
 
 describe('a watchdog', () => {
   it.each([
-    [OF_CLIENT, [OF_CLIENT], []],
-    [USUAL, [OF_CLIENT, USUAL], []],
-    [undefined, [OF_CLIENT, USUAL, 'nothing'], [[WATCHER.warning]]],
+    [CLIENT_SOCKET, [CLIENT_SOCKET], []],
+    [USUAL, [CLIENT_SOCKET, USUAL], []],
+    [undefined, [CLIENT_SOCKET, USUAL, 'nothing'], [[WATCHER.warning]]],
   ])(
     'keeps the socket at which it reaches the engine, %s, or else warns',
     async (working, tried, warnings) => {
@@ -49,20 +49,20 @@ describe('a watchdog', () => {
     ['docker-start-services', '747a3175838be76f'],
     ['docker-keep-forwarders', '76e18331af46ed62'],
   ])('of an earlier release stays, since %s has the same digest', async (script, digest) => {
-    const engine = engineWith(OF_CLIENT, `true ${digest}`);
+    const engine = engineWith(CLIENT_SOCKET, `true ${digest}`);
     await provideWatcher(engine, { ...WATCHER, script });
     expect(mounted(engine)).toEqual([]);
   });
 
   it('is replaced only when its script changes', async () => {
-    const first = engineWith(OF_CLIENT);
+    const first = engineWith(CLIENT_SOCKET);
     await provideWatcher(first, WATCHER);
     const [, digest = ''] = /watcher=(\w+)/.exec(first.with('run').join()) ?? [];
     for (const [script, tried] of [
       [WATCHER.script, []],
-      ['docker-keep-forwarders', [OF_CLIENT]],
+      ['docker-keep-forwarders', [CLIENT_SOCKET]],
     ] as const) {
-      const engine = engineWith(OF_CLIENT, `true ${digest}`);
+      const engine = engineWith(CLIENT_SOCKET, `true ${digest}`);
       await provideWatcher(engine, { ...WATCHER, script });
       expect(mounted(engine)).toEqual(tried);
     }

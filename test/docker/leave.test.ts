@@ -8,7 +8,7 @@ const MEMBERS = ['app-1', 'app-2', 'app-3', 'app-4'];
 const NOTE = /^exec (\S+) sh -c .*echo 'restart app' >>\/run\/brokers\/unapplied/;
 const TAKEN_BACK = /^exec (\S+) sh -c sed -i '\$d' \/run\/brokers\/unapplied/;
 /** Responds to a query for the labels of a service or of an address holder. */
-const [OF_SERVICE, OF_HOLDER] = [{ stdout: 'app\n{}\n' }, { stdout: 'app\n\n' }];
+const [SERVICE_LABELS, HOLDER_LABELS] = [{ stdout: 'app\n{}\n' }, { stdout: 'app\n\n' }];
 
 /**
  * An engine on which all containers but `down` are running. The leave command for `host` returns `answer`.
@@ -17,7 +17,7 @@ function engineWith(host = '', answer: Partial<CommandResult> = {}, down = ''): 
   return new FakeEngine((line) => {
     if (line.startsWith(`exec app-1 env LEAVING=1 leave ${host} `)) return answer;
     if (!line.startsWith('inspect')) return undefined;
-    if (line.includes('.Labels')) return OF_SERVICE;
+    if (line.includes('.Labels')) return SERVICE_LABELS;
     return { stdout: line.endsWith(` ${down}`) ? 'exited 1 0 now\n' : 'running 0 0 now\n' };
   });
 }
@@ -88,7 +88,7 @@ describe('services that are removed from a host', () => {
   const engineAnswering = (answer: Partial<CommandResult>): FakeEngine =>
     new FakeEngine((line) => {
       if (line.startsWith('ps ')) return { stdout: listing };
-      if (line.includes('.Labels')) return line.endsWith(' app-1') ? OF_HOLDER : OF_SERVICE;
+      if (line.includes('.Labels')) return line.endsWith(' app-1') ? HOLDER_LABELS : SERVICE_LABELS;
       if (line.startsWith('inspect')) return { stdout: 'running 0 0 now\n' };
       return line.startsWith('exec') ? answer : undefined;
     });

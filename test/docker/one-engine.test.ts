@@ -60,7 +60,7 @@ afterEach(() => {
 
 describe('provider and agent', () => {
   const USUAL = { provider: [{}], agent: { context: 'default' } };
-  const OF_ROOTLESS = { provider: [{ host: ROOTLESS }], agent: { context: 'rootless' } };
+  const WITH_ROOTLESS = { provider: [{ host: ROOTLESS }], agent: { context: 'rootless' } };
 
   it.each([undefined, '', 'default'])('use the default engine with the context %j', (name) => {
     expect(engines()).toEqual(USUAL);
@@ -70,8 +70,8 @@ describe('provider and agent', () => {
 
   it('follow the current context, also with a provider that names no engine', () => {
     configure(join(home, '.docker'), 'rootless');
-    expect(engines()).toEqual(OF_ROOTLESS);
-    expect(engines({}, {})).toEqual(OF_ROOTLESS);
+    expect(engines()).toEqual(WITH_ROOTLESS);
+    expect(engines({}, {})).toEqual(WITH_ROOTLESS);
   });
 
   it('take the certificates of a context, from the folder that DOCKER_CONFIG names', () => {
@@ -86,7 +86,7 @@ describe('provider and agent', () => {
   it('prefer DOCKER_CONTEXT to the current context, and DOCKER_HOST to both', () => {
     configure(join(home, '.docker'), 'remote');
     vi.stubEnv('DOCKER_CONTEXT', 'rootless');
-    expect(engines()).toEqual(OF_ROOTLESS);
+    expect(engines()).toEqual(WITH_ROOTLESS);
     vi.stubEnv('DOCKER_HOST', ROOTLESS);
     expect(engines()).toEqual(USUAL);
   });

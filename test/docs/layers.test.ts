@@ -74,17 +74,27 @@ describe('the table of layers', () => {
   });
 });
 
-it('the folders of one layer import each other without a cycle', () => {
-  let edges = imports
-    .map(({ from, to }) => ({ from: findFolder(from), to: findFolder(to) }))
-    .filter(({ from, to }) => from !== to);
+/** Lists the imports that are in a cycle, or between two cycles. */
+function findCycles(all: readonly Import[]): readonly string[] {
+  let edges = all;
   // An import is in no cycle if its target imports nothing, or if nothing imports its origin.
   for (let count = Infinity; edges.length < count;) {
     count = edges.length;
     const [origins, targets] = [new Set(edges.map(({ from }) => from)), new Set(edges.map(({ to }) => to))];
     edges = edges.filter(({ from, to }) => origins.has(to) && targets.has(from));
   }
-  expect([...new Set(edges.map(({ from, to }) => `${from} imports ${to}`))]).toEqual([]);
+  return [...new Set(edges.map(({ from, to }) => `${from} imports ${to}`))];
+}
+
+it('the folders of one layer import each other without a cycle', () => {
+  const edges = imports.map(({ from, to }) => ({ from: findFolder(from) ?? '', to: findFolder(to) ?? '' }));
+  expect(findCycles(edges.filter(({ from, to }) => from !== to))).toEqual([]);
+});
+
+it('the files import each other without a cycle, even for types', () => {
+  const toModule = (path: string): string => path.replace(/\.[jt]s$/, '').replace(/\/index$/, '');
+  const edges = imports.map(({ from, to }) => ({ from: toModule(from), to: toModule(to) }));
+  expect(findCycles(edges)).toEqual([]);
 });
 
 it.each([

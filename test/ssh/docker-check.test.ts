@@ -1,4 +1,4 @@
-import { offerIn } from '../../lib/ssh/agent/check/docker-check';
+import { offerIn } from '../../lib/ssh/agent/check/docker-offer';
 import { Finding } from '../../lib/rollout/agent/findings';
 import { FACTS, findingsOf, serverWith } from './server-fixture';
 

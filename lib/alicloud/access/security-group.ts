@@ -16,7 +16,7 @@ import { terraformText } from '../../core/terraform/expressions/text';
 import { guardStack } from '../../core/terraform/guards/guards';
 import { stackNameOf } from '../../core/terraform/names/addresses';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
-import { INetwork } from '../network/network';
+import { INetwork } from '../network/network-interfaces';
 import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';

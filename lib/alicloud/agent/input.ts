@@ -1,13 +1,13 @@
+import { BuildSpec } from '../../images/build-spec';
+import { Mirrors } from '../../images/mirrors';
 import { PoolInput } from '../../machine/agent/pool/input';
 import { PoolMachine } from '../../machine/agent/pool/request';
 import { MachineOrder } from './account/instance-parameters';
 import { AccountRequest, Outline } from './account/request';
 import { ProviderIdentity } from './api/credentials';
-import { ImageHosts } from './images/image-hosts';
-import { ImageUpload } from './images/image-upload';
-import { ReleasedMachine } from './release';
+import { BucketAddress } from './api/oss-api';
+import { ImageChecks } from './images/image-checks';
 import { PlacedMachine } from './request';
-import { DeclaredZone } from './zone-bindings';
 
 /** The input of the ECS agent. */
 export interface EcsInput extends PoolInput {
@@ -58,4 +58,47 @@ export interface EcsInput extends PoolInput {
   readonly previousMachines?: readonly PoolMachine[];
   /** The rules of `firewall`. */
   readonly rules?: { readonly declaredIds: readonly string[]; readonly undeclaredCount: number };
+}
+
+/** The machines of a platform and their images, for the steps that come before any machine changes. */
+export interface ImageHosts extends ImageChecks {
+  readonly region: string;
+  /** Ids of the platform's security groups. */
+  readonly firewalls: readonly string[];
+  /** Names of the declared machines. */
+  readonly machines: readonly string[];
+}
+
+/** Input of the action `upload-images`. */
+export interface ImageUpload extends BucketAddress {
+  /** Account and role that the provider block names. */
+  readonly identity?: ProviderIdentity;
+  /** Folder with the build recipes of the images. */
+  readonly recipes: string;
+  readonly mirrors: Mirrors;
+  /** Digests of the scripts that do not fit into user data. @default none */
+  readonly scripts?: readonly string[];
+  readonly images: readonly {
+    /** The name that the machines know it by. */
+    readonly name: string;
+    readonly order: BuildSpec;
+    readonly architecture: string;
+  }[];
+}
+
+/** A machine that is about to be deleted. */
+export interface ReleasedMachine {
+  readonly host: string;
+  readonly instance: string;
+  /** Id of the security group that all machines of its group are in. */
+  readonly firewall: string;
+  /** Whether Terraform ends a subscription to delete it. */
+  readonly forceDelete?: boolean;
+}
+
+/** A private zone, and the VPCs that the code binds to it. */
+export interface DeclaredZone {
+  readonly id: string;
+  readonly name: string;
+  readonly vpcs: readonly { readonly vpcId: string; readonly regionId: string }[];
 }

@@ -3,7 +3,7 @@ import { groupControlOf } from '../../rollout/agent/group-control';
 import { IO } from '../../rollout/agent/process/console';
 import { RollOutError } from '../../rollout/rules/control';
 import { restartIfCancelled } from '../../rollout/rules/machine-stop';
-import { findBrokenTargets } from '../../rollout/rules/order';
+import { findUnhealthyTargets } from '../../rollout/rules/order';
 import { disrupt } from '../../rollout/rules/safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from '../../rollout/rules/safety-checks';
 import { inParallel, runWithErrorLabel, Target, targetsOf } from '../../rollout/rules/targets';
@@ -12,6 +12,7 @@ import { CloudAssistant } from './api/cloud-assistant';
 import { IEcsApi } from './api/ecs-api';
 import { assertDeletable } from './deletion';
 import { checkPushed } from './images/image-checks';
+import { ReleasedMachine } from './input';
 import { idsOf, instanceLock } from './instance/instance-lock';
 import { findMembers, FoundInstance } from './instance/instance-search';
 import { Machine } from './instance/machine';
@@ -26,16 +27,6 @@ import { hasLeft, isDissolved } from './run-markers';
  * replaced in the same run becomes healthy only in the later roll-out.
  */
 export const OTHERS_SECONDS = 60;
-
-/** A machine that is about to be deleted. */
-export interface ReleasedMachine {
-  readonly host: string;
-  readonly instance: string;
-  /** Id of the security group that all machines of its group are in. */
-  readonly firewall: string;
-  /** Whether Terraform ends a subscription to delete it. */
-  readonly forceDelete?: boolean;
-}
 
 /**
  * Stops a machine's services before Terraform removes any of its resources. A host that is no longer declared
@@ -126,7 +117,7 @@ async function drainAndStop(
   const run = { group: { ...groupControlOf(group, hosts), readyTimeoutSeconds: OTHERS_SECONDS }, io: IO };
   const all = targetsOf(run.group);
   const own = all.filter(({ host }) => host === machine.name);
-  const broken = await findBrokenTargets(run, own);
+  const broken = await findUnhealthyTargets(run, own);
   const others = all.filter((target) => !own.includes(target));
   // The new machine starts with the declared type and settings, before the roll-out can check them.
   for (const service of hosts.find(({ name }) => name === machine.name)?.services ?? [])

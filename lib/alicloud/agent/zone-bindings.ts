@@ -4,15 +4,8 @@ import { readInput, requireMember } from '../../rollout/agent/input';
 import { RollOutIo } from '../../rollout/rules/control';
 import { CloudApi } from './api/cloud-api';
 import { findWorkingCredentials } from './api/credentials';
-import { EcsInput } from './input';
+import { DeclaredZone, EcsInput } from './input';
 import { clearZoneVpcs, listZoneVpcs, markZoneVpcs } from './run-markers';
-
-/** A private zone, and the VPCs that the code binds to it. */
-export interface DeclaredZone {
-  readonly id: string;
-  readonly name: string;
-  readonly vpcs: readonly { readonly vpcId: string; readonly regionId: string }[];
-}
 
 /** See "DescribeZoneInfo" and "BindZoneVpc" in the API reference of PrivateZone. */
 interface ZoneInfo {

@@ -19,7 +19,7 @@ import { markOwn } from '../account/own-resources';
 import { markRejectable } from '../account/purchase-order';
 import { ProviderIdentity } from '../agent/api/credentials';
 import { endpointIn, HONG_KONG, isMainland, publicEndpointFix } from '../agent/api/oss-endpoint';
-import type { ImageUpload } from '../agent/images/image-upload';
+import type { ImageUpload } from '../agent/input';
 import { EcsInput } from '../agent/input';
 import { BOOT_SCRIPTS_FILE, BootScripts, scriptsDigest } from '../agent/instance/boot-scripts';
 import { imageStatements } from '../agent/permissions/machine-statements';

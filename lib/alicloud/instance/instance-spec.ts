@@ -2,7 +2,7 @@ import { ISecurityGroup } from '../../core/connections/connections';
 import { omitUndefined } from '../../core/model/options/options';
 import { DeclaredInstance } from '../agent/instance/instance';
 import { EcsSettings } from '../ecs-platform-props';
-import { IVswitch } from '../network/network';
+import { IVswitch } from '../network/network-interfaces';
 import { Overrides } from '../overrides/overrides';
 import { Disk, SnapshotOptions } from './machine';
 

@@ -10,7 +10,7 @@ import { ResourceArguments } from '../overrides/overrides';
 import { undeclaredRenewal } from './machine-payment';
 
 /** Arguments for the first boot only. A change stops the machine, and a new image wipes its system disk. */
-const OF_FIRST_BOOT = ['image_id', 'user_data'];
+const FIRST_BOOT_ARGUMENTS = ['image_id', 'user_data'];
 
 /** Arguments whose change makes the provider stop or force-reboot all machines; see `alicloud_instance`. */
 const ARGUMENTS_THAT_STOP = [
@@ -71,7 +71,7 @@ export function machineLifecycle(
   const addressed = `machine ${name} keeps address \${self.private_ip} and cannot change to ${address}: ${fix}`;
   return {
     ignoreChanges: [
-      ...OF_FIRST_BOOT,
+      ...FIRST_BOOT_ARGUMENTS,
       ...ARGUMENTS_THAT_REPLACE,
       ...OVERRIDDEN,
       ...undeclaredRenewal(overrides),

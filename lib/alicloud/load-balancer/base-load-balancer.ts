@@ -10,7 +10,7 @@ import { assertOptions, OptionNames } from '../../core/model/options/options';
 import { ServedTls } from '../../core/model/tls/tls';
 import { TerraformData } from '../../core/terraform/blocks/terraform-data';
 import { IngressRegistry } from '../access/ingress-registry';
-import { INetwork } from '../network/network';
+import { INetwork } from '../network/network-interfaces';
 import { applyOverrides, mergedOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';

@@ -18,7 +18,7 @@ import { RemovalGuard } from '../../core/terraform/guards/removal-guard';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
 import { markBillable, claimAddress } from '../account/purchase-order';
 import { assertVswitchAddress } from '../network/cidr';
-import { IVswitch } from '../network/network';
+import { IVswitch } from '../network/network-interfaces';
 import { checkNetworkToken } from '../network/network-condition';
 import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';

@@ -24,7 +24,7 @@ import { warnOfRules } from '../access/undeclared-rules';
 import { markOwn } from '../account/own-resources';
 import { markBillable, claimAddress } from '../account/purchase-order';
 import { assertVswitchAddress } from '../network/cidr';
-import { IVswitch } from '../network/network';
+import { IVswitch } from '../network/network-interfaces';
 import { OPTIONS } from '../options.generated';
 import { applyOverrides, overridesFor } from '../overrides/apply-overrides';
 import { tagsOf } from '../tags';

@@ -18,7 +18,7 @@ import { Overrides } from '../overrides/overrides';
 import { defaultName, resourceName } from '../resource-name';
 import { tagsOf } from '../tags';
 import { assertVswitchAddress } from './cidr';
-import { IVswitch } from './network';
+import { IVswitch } from './network-interfaces';
 
 /** The default quota of attachments. */
 const MAX_ATTACHED_HOSTS = 2;

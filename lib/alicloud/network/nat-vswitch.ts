@@ -17,7 +17,8 @@ import { Address4 } from 'ip-address/dist/ipv4';
 import { overlaps } from '../../core/model/network/addresses';
 import { PurchaseOrder } from '../account/purchase-order';
 import { subnets } from './cidr';
-import type { INetwork, IVswitch } from './network';
+import type { INetwork } from './network-interfaces';
+import type { IVswitch } from './network-interfaces';
 
 const PREFIX_LENGTH = 28;
 /** Each sixteenth of the VPC has one possible range. */

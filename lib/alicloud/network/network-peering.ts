@@ -23,7 +23,8 @@ import { regionOfZone } from '../provider/region';
 import { defaultName, resourceName } from '../resource-name';
 import { tagsOf } from '../tags';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
-import { INetwork, isSameNetwork } from './network';
+import { isSameNetwork } from './network';
+import { INetwork } from './network-interfaces';
 
 /** One of two networks that are connected. */
 export interface PeeredNetwork {

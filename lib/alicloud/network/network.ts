@@ -2,7 +2,6 @@
 import { eipAddress, eipAssociation, natGateway, snatEntry } from '@cdktf/provider-alicloud';
 import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
 import { Vswitch, VswitchConfig } from '@cdktf/provider-alicloud/lib/vswitch';
-import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { ITopologySource, Topology, TopologyArea } from '../../core/model/hosts/topology';
@@ -26,30 +25,7 @@ import { tagsOf } from '../tags';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
 import { assertExistingNetwork, ExistingNetworkProps, NetworkLookup } from './existing-network';
 import { placeNatGateway } from './nat-vswitch';
-
-/** A part of a network in one zone. */
-export interface IVswitch {
-  readonly vswitchId: string;
-  /** e.g. `cn-hangzhou-h`. */
-  readonly zone: string;
-  /** IPv4 network, e.g. `10.0.1.0/24`. */
-  readonly cidr: string;
-  /**
-   * The resource that provides internet access. Hosts that need the internet at boot depend on it.
-   * @default none is created here
-   */
-  readonly egress?: ITerraformDependable;
-}
-
-/** A VPC and its vSwitches. */
-export interface INetwork {
-  readonly vpcId: string;
-  /** IPv4 network, e.g. `10.0.0.0/16`. */
-  readonly cidr: string;
-  readonly vswitches: readonly IVswitch[];
-  /** The table for routes to other networks. Only a `NetworkPeering` needs it. @default not known */
-  readonly routeTableId?: string;
-}
+import { INetwork, IVswitch } from './network-interfaces';
 
 /** A NAT gateway for connections from hosts to the internet. */
 export interface NatGatewayOptions {

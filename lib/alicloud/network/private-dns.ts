@@ -18,7 +18,7 @@ import { Overrides } from '../overrides/overrides';
 import { DNS_TYPES } from '../overrides/resource-types';
 import { regionOfZone } from '../provider/region';
 import { tagsOf } from '../tags';
-import { INetwork } from './network';
+import { INetwork } from './network-interfaces';
 import { createBindingStep } from './zone-bindings';
 
 const LABEL = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?';

@@ -2,7 +2,7 @@ import { TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { findOrigin } from '../../core/connections/token-origin';
 import { hasExpression } from '../../core/model/options/unresolved';
-import { IVswitch } from './network';
+import { IVswitch } from './network-interfaces';
 
 /** A platform's use of one vSwitch. */
 export interface VswitchUse {

@@ -8,7 +8,7 @@ import { assertKnown } from '../../core/model/options/option-tokens';
 import { isUnresolved } from '../../core/model/options/unresolved';
 import { assertInteger } from '../../core/model/options/values';
 import { EcsSettings } from '../ecs-platform-props';
-import { IVswitch } from './network';
+import { IVswitch } from './network-interfaces';
 import { registerVswitch, VswitchUse } from './vswitch-registry';
 
 /** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */

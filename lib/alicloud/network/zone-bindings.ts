@@ -8,7 +8,7 @@ import { ComputedValue } from '../../rollout/delivery/input-template';
 import { EcsInput } from '../agent/input';
 import { providerIdentity } from '../provider/provider-identity';
 import { regionOfZone } from '../provider/region';
-import { INetwork } from './network';
+import { INetwork } from './network-interfaces';
 
 /** Settings of `createBindingStep`. */
 export interface BindingStepProps {

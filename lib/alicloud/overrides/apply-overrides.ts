@@ -14,7 +14,7 @@ import { argumentsOf, ProviderArguments } from './provider-arguments';
 const ARGUMENTS_THAT_STOP = ['cpu_options', 'enable_high_density_mode'];
 
 /** Arguments that the provider sends only at creation, except for which it would plan a change every time. */
-const OF_CREATION = ['spot_duration'];
+const CREATION_ONLY_ARGUMENTS = ['spot_duration'];
 
 const WITH_MACHINE =
   'run npx cdktf-brokers replace HOST for one machine at a time (convert a subscription to pay-as-you-go first)';
@@ -112,7 +112,7 @@ function settingsOf(given: ResourceArguments, known: ProviderArguments): Setting
   return Object.entries(given).flatMap(([name, value]): Setting[] => {
     if (value === undefined) return [];
     const { forceNew = false, block } = known[name] ?? {};
-    const disrupts = forceNew || ARGUMENTS_THAT_STOP.includes(name) || OF_CREATION.includes(name);
+    const disrupts = forceNew || ARGUMENTS_THAT_STOP.includes(name) || CREATION_ONLY_ARGUMENTS.includes(name);
     if (block === undefined || !isRecord(value)) return [{ name, value, disrupts }];
     return settingsOf(value, block).map((inner) => ({
       name,

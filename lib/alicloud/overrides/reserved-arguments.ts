@@ -12,7 +12,7 @@ const ALLOW_FROM = 'use the option allowFrom';
 const SERVERS = "use the option servers, and the listener's targetPort";
 const DISK_OUTLIVES = 'leave it out, since a data disk must outlive its machine';
 
-const OF_ALL: Fixes = { 'id dry_run': LEAVE_OUT_HINT, tags: 'use the option tags' };
+const RESERVED_IN_ALL_RESOURCES: Fixes = { 'id dry_run': LEAVE_OUT_HINT, tags: 'use the option tags' };
 
 const RESERVED_ARGUMENTS: Readonly<Record<string, Fixes>> = {
   alicloud_instance: {
@@ -176,7 +176,7 @@ const META = 'lifecycle count for_each depends_on provisioner connection';
  */
 export function fixForReserved(type: string, path: string): string | undefined {
   const fixes = {
-    ...OF_ALL,
+    ...RESERVED_IN_ALL_RESOURCES,
     [META]: LEAVE_OUT_HINT,
     provider: 'call useProvider',
     ...RESERVED_ARGUMENTS[type],

@@ -2,9 +2,9 @@ import { TerraformDataSource, TerraformResource } from 'cdktf';
 import { BlockArguments, listProviders, readArguments } from '../../core/terraform/providers/providers';
 import { ProviderIdentity } from '../agent/api/credentials';
 
-const OF_PROVIDER = ['profile', 'sharedCredentialsFile', 'ecsRoleName', 'credentialsUri'];
-const OF_ROLE = ['roleArn', 'sessionName', 'sessionExpiration', 'externalId', 'policy'];
-const OF_OIDC = [
+const PROVIDER_ARGUMENTS = ['profile', 'sharedCredentialsFile', 'ecsRoleName', 'credentialsUri'];
+const ROLE_ARGUMENTS = ['roleArn', 'sessionName', 'sessionExpiration', 'externalId', 'policy'];
+const OIDC_ARGUMENTS = [
   'oidcProviderArn',
   'oidcTokenFile',
   'roleArn',
@@ -25,9 +25,9 @@ export function providerIdentity(
   const block = readArguments(own);
   const oidc = block['assume_role_with_oidc'];
   const identity = {
-    ...pickArguments(block['assume_role'], OF_ROLE),
-    ...pickArguments(block, OF_PROVIDER),
-    ...(oidc === undefined ? {} : { assumeRoleWithOidc: pickArguments(oidc, OF_OIDC) }),
+    ...pickArguments(block['assume_role'], ROLE_ARGUMENTS),
+    ...pickArguments(block, PROVIDER_ARGUMENTS),
+    ...(oidc === undefined ? {} : { assumeRoleWithOidc: pickArguments(oidc, OIDC_ARGUMENTS) }),
   };
   return Object.keys(identity).length === 0 ? undefined : identity;
 }

@@ -1,7 +1,7 @@
 /** Chooses the backup that `restore` and `backup verify` use. */
 import { BACKUP_FORMAT } from '../../core/model/product/backup';
 import { isFuture } from '../../rollout/operator/backup/backup-status';
-import { StoredBackup } from '../../rollout/operator/backup/backups';
+import { StoredBackup } from '../../rollout/operator/backup/stored-backup';
 import { UsageError } from '../usage';
 import { BackupSelector, TimeSpan } from './backup-time';
 import { backupLine, clusterOf, timeOf } from './stored-backups';

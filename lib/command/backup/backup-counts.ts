@@ -1,12 +1,13 @@
 /** Compares what a cluster has after a restore with what was recorded with the backup. */
 import { RestoreFlag } from '../../core/model/product/backup';
-import { BackupRecord, Counts } from '../../rollout/operator/backup/backups';
+import { Counts } from '../../rollout/operator/backup/stored-backup';
+import { BackupRecord } from '../../rollout/operator/backup/backups';
 
 /** Where clients were writing during the backup, a count may be lower by this share plus `BUSY_SLACK`. */
 const BUSY_SHARE = 0.1;
 const BUSY_SLACK = 10;
 /** Kafka knows a group only by its offsets. */
-const OF_OFFSETS = 'consumer groups';
+const CONSUMER_GROUPS_COUNT_NAME = 'consumer groups';
 /** Backups store their counts under these names, so the names cannot change. Users see the usual terms. */
 const LABELS: Readonly<Record<string, string>> = {
   'lasting keys': 'keys without an expiry',
@@ -41,7 +42,7 @@ export function comparisonLines({ counts, before, after }: Comparison): readonly
 /** Says what is missing. A cluster may have more than was recorded, such as its own users. */
 export function shortfalls({ counts = {}, wasBusy, after, flags = [] }: Comparison): readonly string[] {
   return Object.entries(counts).flatMap(([what, count]) => {
-    if (what === OF_OFFSETS && flags.includes('no-offsets')) return [];
+    if (what === CONSUMER_GROUPS_COUNT_NAME && flags.includes('no-offsets')) return [];
     const missing = count - (after[what] ?? 0);
     const allowed = wasBusy === true ? Math.min(count * BUSY_SHARE + BUSY_SLACK, count / 2) : 0;
     return missing <= allowed ? [] : `${missing} of ${count} ${labelOf(what)} are missing`;

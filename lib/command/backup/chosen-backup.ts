@@ -1,7 +1,8 @@
 import { Option } from 'commander';
 import { omitUndefined } from '../../core/model/options/options';
 import { isFuture } from '../../rollout/operator/backup/backup-status';
-import { BackupRecord, StoredBackup } from '../../rollout/operator/backup/backups';
+import { BackupRecord } from '../../rollout/operator/backup/backups';
+import { StoredBackup } from '../../rollout/operator/backup/stored-backup';
 import { askAgent, GroupAgent } from '../../rollout/stack/stack-agents';
 import { chooseBackup, BackupQuery } from './backup-choice';
 import { parseAt } from './backup-time';

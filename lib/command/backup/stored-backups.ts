@@ -1,6 +1,6 @@
 /** Asks for the backups of a group, and describes them. */
 import { isFuture } from '../../rollout/operator/backup/backup-status';
-import { Counts, StoredBackup } from '../../rollout/operator/backup/backups';
+import { Counts, StoredBackup } from '../../rollout/operator/backup/stored-backup';
 import { askAgent, GroupAgent } from '../../rollout/stack/stack-agents';
 import { labelOf } from './backup-counts';
 

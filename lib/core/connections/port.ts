@@ -6,7 +6,7 @@ import { assertInteger } from '../model/options/values';
  * A port, a range of ports, or a protocol without ports.
  *
  * The named ports are the defaults. A cluster exposes the ports that it actually uses, e.g.
- * `cluster.amqpPort`.
+ * `cluster.clientPort`.
  */
 export class Port {
   /** AMQP 0-9-1 and 1.0: 5672. */
@@ -31,6 +31,24 @@ export class Port {
   public static readonly management = Port.tcp(15_672);
   /** Metrics for Prometheus: 15692. */
   public static readonly prometheus = Port.tcp(15_692);
+  /** Kafka's listener for clients: 9092. */
+  public static readonly kafka = Port.tcp(9092);
+  /** RocketMQ's proxy, for gRPC clients: 8081. */
+  public static readonly rocketMqGrpc = Port.tcp(8081);
+  /** RocketMQ's proxy, for remoting clients: 8080. */
+  public static readonly rocketMqRemoting = Port.tcp(8080);
+  /** RocketMQ's name server: 9876. */
+  public static readonly rocketMqNameServer = Port.tcp(9876);
+  /** Valkey: 6379. */
+  public static readonly valkey = Port.tcp(6379);
+  /** Valkey over TLS: 6380. */
+  public static readonly valkeyTls = Port.tcp(6380);
+  /** Valkey's sentinel: 26379. */
+  public static readonly sentinel = Port.tcp(26_379);
+  /** Valkey's sentinel over TLS: 26380. */
+  public static readonly sentinelTls = Port.tcp(26_380);
+  /** ZooKeeper's port for clients: 2181. */
+  public static readonly zooKeeper = Port.tcp(2181);
   /** Remote shell: 22. */
   public static readonly ssh = Port.tcp(22);
   /** VRRP, which is IP protocol 112 and has no port numbers. */

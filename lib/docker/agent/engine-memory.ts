@@ -1,10 +1,8 @@
 import { AgentError } from '../../rollout/agent/agent-error';
 import { Engine } from '../../rollout/agent/engine/engine';
 import { listContainersByLabels } from './docker-hosts';
+import { HostMemory } from './input';
 import { STACK_LABEL } from './labels';
-
-/** The memory of each host of a stack on one engine, in MiB, by host name. */
-export type HostMemory = Readonly<Record<string, number>>;
 
 /** Explains why `hosts` do not fit on an engine with `totalMiB`. Returns undefined if they fit. */
 export function memoryShortage(hosts: HostMemory, totalMiB: number): string | undefined {

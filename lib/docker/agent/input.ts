@@ -1,7 +1,8 @@
+import { NeededImage } from '../../core/model/hosts/image-needs';
+import { EngineBuildSpecs } from '../../images/installed-images';
 import { AgentInput } from '../../rollout/agent/input';
-import { BeginInput } from './ownership';
-import { Preflight } from './preflight';
 import { AgentPlatform, AgentPorts, AgentPortsGroup } from './request';
+import { DeclaredNetwork } from './subnets';
 
 /** Set by the command `replace`: the host whose containers a roll-out recreates in any case. */
 export const REPLACED_HOST_VARIABLE = 'BROKERS_REPLACED_HOST';
@@ -18,4 +19,26 @@ export interface DockerInput extends AgentInput {
   readonly ports?: AgentPorts;
   /** The published ports to remove. */
   readonly portsGroup?: AgentPortsGroup;
+}
+
+/** Input of the action `begin`. */
+export interface BeginInput extends AgentPlatform {
+  readonly network: string;
+}
+
+/** The memory of each host of a stack on one engine, in MiB, by host name. */
+export type HostMemory = Readonly<Record<string, number>>;
+/** Input of the action `preflight`. */
+export interface Preflight extends AgentPlatform, DeclaredNetwork, EngineBuildSpecs {
+  readonly images: readonly NeededImage[];
+  /** Whether a missing image is pulled. */
+  readonly pulls: boolean;
+  /** The folder with the build files of the package's images. */
+  readonly recipes?: string;
+  /** Names of the containers that will be created or already exist. */
+  readonly hosts: readonly string[];
+  /** Names of the volumes, likewise. @default none */
+  readonly volumes?: readonly string[];
+  /** The memory of the hosts of all the stack's platforms on this engine. @default none */
+  readonly memory?: HostMemory;
 }

@@ -7,14 +7,10 @@ import { assertOwned } from '../../rollout/agent/deployment-owner';
 import { Engine, engineReason } from '../../rollout/agent/engine/engine';
 import { readInput } from '../../rollout/agent/input';
 import { labelFilters, listContainersByLabels, removeContainers } from './docker-hosts';
+import { BeginInput } from './input';
 import { STATE_LABEL } from './labels';
 import { assertFreeNames } from './preflight';
 import { AgentPlatform } from './request';
-
-/** Input of the action `begin`. */
-export interface BeginInput extends AgentPlatform {
-  readonly network: string;
-}
 
 /**
  * Runs first, and once per state. Anything already on the engine belongs to another state, and is not touched

@@ -1,32 +1,16 @@
-import { NeededImage } from '../../core/model/hosts/image-needs';
-import { EngineBuildSpecs, installImages } from '../../images/installed-images';
+import { installImages } from '../../images/installed-images';
 import { retryPull } from '../../images/pull-retries';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { Engine, engineReason } from '../../rollout/agent/engine/engine';
 import { assertUsable } from '../../rollout/agent/engine/image-check';
 import { inParallel } from '../../rollout/rules/targets';
-import { assertMemory, HostMemory } from './engine-memory';
+import { assertMemory } from './engine-memory';
+import { Preflight } from './input';
 import { STACK_LABEL } from './labels';
-import { AgentPlatform } from './request';
-import { DeclaredNetwork, describeSubnetConflict, listUsedNetworks } from './subnets';
+import { describeSubnetConflict, listUsedNetworks } from './subnets';
 
 /** An image of hundreds of MB may be downloaded over a slow connection. */
 const PULL_SECONDS = 7200;
-
-/** Input of the action `preflight`. */
-export interface Preflight extends AgentPlatform, DeclaredNetwork, EngineBuildSpecs {
-  readonly images: readonly NeededImage[];
-  /** Whether a missing image is pulled. */
-  readonly pulls: boolean;
-  /** The folder with the build files of the package's images. */
-  readonly recipes?: string;
-  /** Names of the containers that will be created or already exist. */
-  readonly hosts: readonly string[];
-  /** Names of the volumes, likewise. @default none */
-  readonly volumes?: readonly string[];
-  /** The memory of the hosts of all the stack's platforms on this engine. @default none */
-  readonly memory?: HostMemory;
-}
 
 /**
  * Checks, before any change, that the engine responds and has enough memory, that the subnet and names are

@@ -21,7 +21,7 @@ const BETWEEN_NODES = section(
   { certificate: NAME_FILE, authority: NAME_FILE },
 );
 
-const OF_EVERY_PRODUCT = {
+const COMMON_TLS_SETTINGS = {
   ...CERTIFICATE_AND_KEY,
   authority: v.optional(explain('PEM file of the CA that signed the certificate.', path)),
   serverName: v.optional(explain('Name or address that clients expect in the certificate.', text)),
@@ -37,13 +37,13 @@ const OF_EVERY_PRODUCT = {
 };
 
 type TlsSettings<Own extends v.ObjectEntries> = v.InferOutput<
-  v.ObjectSchema<typeof OF_EVERY_PRODUCT & Own, undefined>
+  v.ObjectSchema<typeof COMMON_TLS_SETTINGS & Own, undefined>
 >;
 
 /** Describes the setting `tls`. @param own the keys that only one product has */
 export function describeTls<const Own extends v.ObjectEntries>(
   own: Own,
 ): v.OptionalSchema<v.GenericSchema<unknown, TlsSettings<Own>>, undefined> {
-  const all = section({ ...OF_EVERY_PRODUCT, ...own }, { certificate: NAME_FILE });
+  const all = section({ ...COMMON_TLS_SETTINGS, ...own }, { certificate: NAME_FILE });
   return v.optional(explain('Enables TLS for clients. Paths are relative to cdktf.json.', all));
 }

@@ -6,7 +6,7 @@ import { isRecord } from '../schema/values';
 const LEVELS = { dataDiskGiB: 'diskPerformanceLevel', systemDiskGiB: 'systemDiskPerformanceLevel' } as const;
 
 /** The settings of a new VPC, each with its fix for an environment with `vswitches`. */
-const OF_NEW_NETWORK = {
+const NEW_VPC_SETTINGS = {
   zones: 'remove it, since each vSwitch names its zone',
   cidr: 'remove it, since each vSwitch names its CIDR block',
   natGateway:
@@ -22,7 +22,7 @@ export function hasVswitches(values: unknown): values is Readonly<Record<string,
 /** Lists the settings of a new VPC that are given together with `vswitches`. */
 export function listUnusedNetworkSettings(values: unknown): readonly string[] {
   if (!hasVswitches(values)) return [];
-  return Object.entries(OF_NEW_NETWORK)
+  return Object.entries(NEW_VPC_SETTINGS)
     .filter(([name]) => values[name] !== undefined && values[name] !== false)
     .map(([name, fix]) => `${name}: has no effect together with vswitches: ${fix}`);
 }

@@ -6,7 +6,7 @@ import { isRecord } from '../schema/values';
 type Values = Readonly<Record<string, unknown>>;
 
 /** Paths of settings. A star stands for any name. */
-const OF_CLOUD = [
+const CLOUD_ONLY_SETTINGS = [
   ...['region', 'zones', 'cidr', 'zoneSpread', 'natGateway', 'natVswitch', 'dnsZone', 'tags'],
   ...['instanceType', 'proxyInstanceType', 'image', 'os', 'docker', 'cloudInit', 'httpTokens', 'keyPair'],
   ...['rollOut', 'deploymentSet', 'renewSystemDisks', 'mayStop', 'deletionProtection', 'deleteDisks'],
@@ -19,7 +19,7 @@ const OF_CLOUD = [
   ...['clusters.*.slot', 'clusters.*.instanceType', 'clusters.*.dataDiskGiB'],
   ...['monitoring.instanceType', 'monitoring.dataDiskGiB', 'monitoring.cloudMonitor'],
 ];
-const OF_SERVERS = [...Object.keys(SERVER_SETTINGS), 'clusters.*.floatingAddress'];
+const SERVERS_ONLY_SETTINGS = [...Object.keys(SERVER_SETTINGS), 'clusters.*.floatingAddress'];
 
 /** Returns whether settings, which may still be wrong, name `machines`. */
 export function isOfServers(values: unknown): values is Values {
@@ -31,11 +31,11 @@ export function misplacedSettings(values: unknown): readonly string[] {
   const findGivenSettings = (paths: readonly string[]) =>
     paths.flatMap((path) => find(values, path.split('.')));
   if (!isOfServers(values))
-    return findGivenSettings(OF_SERVERS).map(
+    return findGivenSettings(SERVERS_ONLY_SETTINGS).map(
       ([path]) => `${path}: has no effect without machines: list your servers under machines, or remove it`,
     );
   return [
-    ...findGivenSettings(OF_CLOUD).map(
+    ...findGivenSettings(CLOUD_ONLY_SETTINGS).map(
       ([path]) => `${path}: applies only to Alibaba Cloud, and has no effect with machines: remove it`,
     ),
     ...findGivenSettings(['backup.to.kind'])

@@ -30,9 +30,9 @@ import { isOfServers, misplacedSettings, withSlots } from './server-settings';
 import { listTlsProblems } from './tls';
 
 /** Settings that only some products read. */
-const OF_PRODUCTS = [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))];
+const PRODUCT_SETTINGS = [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))];
 /** Settings that describe the one cluster of an environment without `clusters`. */
-export const OF_ONE_CLUSTER = [
+export const SINGLE_CLUSTER_SETTINGS = [
   'architecture',
   'hosts',
   'nodes',
@@ -45,7 +45,7 @@ export const OF_ONE_CLUSTER = [
   'settings',
   'openFiles',
   'readyTimeoutSeconds',
-  ...OF_PRODUCTS,
+  ...PRODUCT_SETTINGS,
 ];
 
 /** Settings that are overridden by environment variables. */
@@ -94,7 +94,9 @@ export function parseSettings(
 /** Takes out the settings of a single cluster that stand beside `clusters`, and describes each. */
 function separateClusterSettings(all: unknown): { values: unknown; besideClusters: readonly string[] } {
   if (!isRecord(all) || all['clusters'] === undefined) return { values: all, besideClusters: [] };
-  const names = Object.keys(all).filter((name) => OF_ONE_CLUSTER.includes(name) && all[name] !== undefined);
+  const names = Object.keys(all).filter(
+    (name) => SINGLE_CLUSTER_SETTINGS.includes(name) && all[name] !== undefined,
+  );
   return {
     values: Object.fromEntries(Object.entries(all).filter(([name]) => !names.includes(name))),
     besideClusters: names.map((name) => describeMisplacedKey(name, all['clusters'])),
@@ -106,7 +108,7 @@ function describeIssue(issue: v.BaseIssue<unknown>): readonly string[] {
   if (issue.expected === 'never' && CLUSTER_SCHEMAS.some(({ entries }) => Object.hasOwn(entries, path)))
     return [`${path}: is a setting of one cluster: write it in an entry of clusters`];
   const [, key] = /^clusters\.[^.]+\.(\w+)$/.exec(path) ?? [];
-  const isShared = SETTING_NAMES.some((name) => name === key && !OF_ONE_CLUSTER.includes(name));
+  const isShared = SETTING_NAMES.some((name) => name === key && !SINGLE_CLUSTER_SETTINGS.includes(name));
   return isShared && issue.expected === 'never'
     ? [`${path}: applies to the whole environment: move it to the top level`]
     : listSchemaProblems([issue]);
@@ -171,7 +173,7 @@ function unusedSettings(values: unknown, { architecture, clusters }: Environment
   if (clusters !== undefined) return [];
   // prod.yaml has the default queue type, and must work with any architecture that is added to it.
   const own = [...productOf(architecture).settings, 'defaultQueueType'];
-  return OF_PRODUCTS.filter((name) => !own.includes(name) && Object.hasOwn(values as object, name)).map(
+  return PRODUCT_SETTINGS.filter((name) => !own.includes(name) && Object.hasOwn(values as object, name)).map(
     (name) => `${name}: has no effect for the architecture ${architecture}: remove it`,
   );
 }

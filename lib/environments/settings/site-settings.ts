@@ -18,7 +18,7 @@ export interface SitesSettings {
 }
 
 /** Settings that must be the same at every site. */
-const OF_ALL_SITES = [
+const SAME_AT_ALL_SITES = [
   'architecture',
   'assumeRole',
   'backend',
@@ -121,7 +121,7 @@ export function parseSitesSettings(
 function ownSettings(source: string, values: unknown): Record<string, unknown> {
   if (!isRecord(values))
     throw new ValidationError(source, 'must be a map of settings, e.g. region: cn-beijing');
-  const shared = OF_ALL_SITES.find((setting) => setting in values);
+  const shared = SAME_AT_ALL_SITES.find((setting) => setting in values);
   if (shared === undefined) return values;
   throw new ValidationError(source, `${shared}: must be the same for all sites: set it at the top level`);
 }

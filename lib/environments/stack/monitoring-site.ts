@@ -4,7 +4,7 @@ import { Address4 } from 'ip-address/dist/ipv4';
 import { CloudMonitorAlarms } from '../../alicloud/cloud-monitor/alarms';
 import { LoadBalancer } from '../../alicloud/load-balancer/load-balancer';
 import { NetworkLoadBalancer } from '../../alicloud/load-balancer/network-load-balancer';
-import { INetwork } from '../../alicloud/network/network';
+import { INetwork } from '../../alicloud/network/network-interfaces';
 import { Peer } from '../../core/connections/peer';
 import { ValidationError } from '../../core/model/errors';
 import { omitUndefined } from '../../core/model/options/options';

@@ -3,7 +3,7 @@
 const splitNames = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** Lists the properties that only brokers read. */
-export const OF_BROKERS = splitNames(`
+export const BROKER_PROPERTIES = splitNames(`
 add.partitions.to.txn.retry.backoff.max.ms add.partitions.to.txn.retry.backoff.ms auto.create.topics.enable
 background.threads broker.rack compression.gzip.level compression.lz4.level compression.type
 compression.zstd.level controlled.shutdown.enable delete.records.purgatory.purge.interval.requests
@@ -84,7 +84,7 @@ transaction.two.phase.commit.enable transactional.id.expiration.ms
 `);
 
 /** Lists the properties that only controllers read. */
-export const OF_CONTROLLERS = splitNames(`
+export const CONTROLLER_PROPERTIES = splitNames(`
 alter.config.policy.class.name auto.leader.rebalance.enable broker.session.timeout.ms
 controller.performance.always.log.threshold.ms controller.performance.sample.period.ms
 create.topic.policy.class.name delegation.token.expiry.check.interval.ms delegation.token.expiry.time.ms
@@ -93,7 +93,7 @@ metadata.max.idle.interval.ms unclean.leader.election.interval.ms
 `);
 
 /** Lists the properties that each server reads for itself. */
-export const OF_BOTH = splitNames(`
+export const SHARED_PROPERTIES = splitNames(`
 advertised.listeners alter.log.dirs.replication.quota.window.num
 alter.log.dirs.replication.quota.window.size.seconds authorizer.class.name broker.heartbeat.interval.ms
 broker.id client.quota.callback.class config.providers connection.failed.authentication.delay.ms
@@ -149,7 +149,7 @@ unclean.leader.election.enable unstable.api.versions.enable unstable.feature.ver
 `);
 
 /** Lists the configs of a topic. */
-export const OF_TOPICS = splitNames(`
+export const TOPIC_CONFIG_NAMES = splitNames(`
 cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level
 delete.retention.ms errors.deadletterqueue.group.enable file.delete.delay.ms flush.messages flush.ms
 follower.replication.throttled.replicas index.interval.bytes internal.segment.bytes

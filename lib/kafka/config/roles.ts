@@ -1,9 +1,9 @@
 import { GivenProperty, quoteProperty, valueOf } from '../../core/config/given-properties';
 import { Problems } from '../../core/model/options/problem-collector';
-import { OF_BROKERS, OF_CONTROLLERS } from './known-properties';
+import { BROKER_PROPERTIES, CONTROLLER_PROPERTIES } from './known-properties';
 
 /** Lists defaults of new topics. Brokers still read them, but the controllers' values count. */
-const OF_NEW_TOPICS = ['num.partitions', 'default.replication.factor', 'min.insync.replicas'];
+const NEW_TOPIC_DEFAULTS = ['num.partitions', 'default.replication.factor', 'min.insync.replicas'];
 /** Brokers offload to remote storage, but the controllers must allow it for a topic. */
 const REMOTE_STORAGE = 'remote.log.storage.system.enable';
 
@@ -26,13 +26,13 @@ export function routeToRoles(problems: Problems, { broker, controller }: RolePro
   return {
     broker: mergeProperties(
       problems,
-      omitProperties(broker, OF_NEW_TOPICS),
-      pickProperties(controller, OF_BROKERS),
+      omitProperties(broker, NEW_TOPIC_DEFAULTS),
+      pickProperties(controller, BROKER_PROPERTIES),
     ),
     controller: mergeProperties(
       problems,
-      omitProperties(controller, OF_BROKERS),
-      pickProperties(broker, [...OF_CONTROLLERS, ...OF_NEW_TOPICS, REMOTE_STORAGE]),
+      omitProperties(controller, BROKER_PROPERTIES),
+      pickProperties(broker, [...CONTROLLER_PROPERTIES, ...NEW_TOPIC_DEFAULTS, REMOTE_STORAGE]),
     ),
   };
 }

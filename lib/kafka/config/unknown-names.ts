@@ -1,16 +1,28 @@
 import { abbreviate } from '../../core/model/text/abbreviated-list';
 import { nearest } from '../../core/model/text/nearest';
 import { KafkaVersion } from '../version';
-import { MISSING_NAMES_BY_SERIES, OF_BOTH, OF_BROKERS, OF_CONTROLLERS, OF_TOPICS } from './known-properties';
+import {
+  MISSING_NAMES_BY_SERIES,
+  SHARED_PROPERTIES,
+  BROKER_PROPERTIES,
+  CONTROLLER_PROPERTIES,
+  TOPIC_CONFIG_NAMES,
+} from './known-properties';
 import { RoleProperties } from './roles';
 
 /** Kafka's authorizer reads these without defining them. */
-const OF_AUTHORIZER = ['super.users', 'allow.everyone.if.no.acl.found'];
-const OF_SERVERS = [...OF_BROKERS, ...OF_CONTROLLERS, ...OF_BOTH, ...OF_AUTHORIZER];
+const AUTHORIZER_PROPERTIES = ['super.users', 'allow.everyone.if.no.acl.found'];
+const SERVER_PROPERTIES = [
+  ...BROKER_PROPERTIES,
+  ...CONTROLLER_PROPERTIES,
+  ...SHARED_PROPERTIES,
+  ...AUTHORIZER_PROPERTIES,
+];
 /** Matches what Kafka passes on to plugins, whatever follows. */
-const OF_PLUGINS = /^(?:config\.providers|metrics\.context|rsm\.config|rlmm\.config)\./;
+const PLUGIN_PREFIX = /^(?:config\.providers|metrics\.context|rsm\.config|rlmm\.config)\./;
 /** Matches the prefix of a property for one of our listeners, and for one of its SASL mechanisms. */
-const OF_LISTENER = /^listener\.name\.(?:inner|controller|clients|forwarded)\.(?:(?:plain|scram-sha-512)\.)?/;
+const LISTENER_PREFIX =
+  /^listener\.name\.(?:inner|controller|clients|forwarded)\.(?:(?:plain|scram-sha-512)\.)?/;
 const MAX_NAMES = 20;
 
 /** Warns about properties that no server reads. A plugin may read them, so they are not rejected. */
@@ -18,9 +30,9 @@ export function unknownPropertiesWarning(
   { broker, controller }: RoleProperties,
   version: KafkaVersion,
 ): string | undefined {
-  const known = filterKnownNames(version, OF_SERVERS);
+  const known = filterKnownNames(version, SERVER_PROPERTIES);
   const unknown = [...new Set([...broker, ...controller].map(({ name }) => name))].filter(
-    (name) => !OF_PLUGINS.test(name) && !known.includes(name.replace(OF_LISTENER, '')),
+    (name) => !PLUGIN_PREFIX.test(name) && !known.includes(name.replace(LISTENER_PREFIX, '')),
   );
   if (unknown.length === 0) return undefined;
   return `${titleOf(version)} ignores ${formatUnknownNames(unknown, known)}: leave out what no plugin reads`;
@@ -32,7 +44,7 @@ export function unknownConfigsWarning(
   names: readonly string[],
   version: KafkaVersion,
 ): string | undefined {
-  const known = filterKnownNames(version, OF_TOPICS);
+  const known = filterKnownNames(version, TOPIC_CONFIG_NAMES);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length === 0) return undefined;
   return `${titleOf(version)} rejects ${formatUnknownNames(unknown, known)} for topic ${topic}: leave it out`;

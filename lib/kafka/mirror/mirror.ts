@@ -18,12 +18,13 @@ import { javaFailures } from '../../core/node/java-failure';
 import { bashProgram } from '../../core/node/program';
 import { nodeScript } from '../../core/node/script';
 import { NO_CLIENTS } from '../../core/operator-spec';
-import type { KafkaCluster } from '../cluster';
 import { renderLog4j2Properties } from '../config/log4j2-properties';
+import { KafkaAclOptions } from '../declarations/acl';
+import { KafkaUser } from '../declarations/user';
 import { KAFKA } from '../product';
 import { heapMiBOf } from '../services';
 import { MIRROR_METRICS } from './metrics';
-import { assertSource, KafkaMirrorOptions, KafkaSource } from './options';
+import { assertSource, KafkaMirrorSettings, KafkaSource } from './options';
 import { renderMirrorProgram } from './program';
 import { Flow, FlowEnd, FOLDER, MirrorSide, ownNamesOf, renderMirrorProperties } from './properties';
 
@@ -41,17 +42,25 @@ const PASSWORD_FORM: SecretForm = {
   rule: 'must consist of printable ASCII characters, without a double quote or a backslash',
 };
 
-/** Holds what a mirror knows of a cluster of this library. */
+/** The members of a `KafkaCluster` that a mirror uses. */
+export interface IMirroredCluster extends Pick<HostGroup, 'connections' | 'ready'> {
+  readonly bootstrapServers: readonly string[];
+  readonly clientPort: number;
+  addUser(name: string): KafkaUser;
+  addAcl(user: string, options: KafkaAclOptions): void;
+}
+
+/** Holds what a mirror knows of a cluster of this library. @hidden */
 export interface MirrorEnd {
-  readonly cluster: KafkaCluster;
+  readonly cluster: IMirroredCluster;
   /** Is read at synth, when it is known which names the brokers' certificate needs. */
   readonly tls: FlowEnd['tls'];
 }
 
-/** Settings that a `KafkaMirror` gets from `addMirror`. */
+/** Settings that a `KafkaMirror` gets from `addMirror`. @hidden */
 export interface KafkaMirrorProps extends Pick<HostGroupProps, 'platform'> {
   readonly clusterName: string;
-  readonly options: KafkaMirrorOptions;
+  readonly options: KafkaMirrorSettings & { readonly from?: unknown };
   readonly source: MirrorEnd | KafkaSource;
   readonly target: MirrorEnd;
   /** The replication factor of the topics that MirrorMaker creates. */

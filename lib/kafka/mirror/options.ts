@@ -4,7 +4,6 @@ import { assertOptions } from '../../core/model/options/options';
 import { describeValue, isUnresolved } from '../../core/model/options/unresolved';
 import { assertInteger, assertOneOf } from '../../core/model/options/values';
 import { assertSecret, ISecret } from '../../core/model/secrets/secret';
-import type { KafkaCluster } from '../cluster';
 import { OPTIONS } from '../options.generated';
 
 const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
@@ -36,10 +35,8 @@ export interface KafkaSource {
   readonly tls?: KafkaSourceTls;
 }
 
-/** Settings of a mirror. */
-export interface KafkaMirrorOptions {
-  /** A cluster of this library gets a user and a firewall rule for the mirror, which only reads. */
-  readonly from: KafkaCluster | KafkaSource;
+/** Settings of a mirror, apart from its source. */
+export interface KafkaMirrorSettings {
   /** Names of topics. One that ends with `*` is a prefix. They keep their names. */
   readonly topics: readonly string[];
   /**
@@ -62,7 +59,7 @@ export interface KafkaMirrorOptions {
 }
 
 /** @throws ValidationError for an unknown option, and for a bad value outside `from` */
-export function assertMirror(subject: ErrorSubject, name: string, options: KafkaMirrorOptions): void {
+export function assertMirror(subject: ErrorSubject, name: string, options: KafkaMirrorSettings): void {
   assertForm(subject, 'the name of a mirror', name, /^(?!target$)[a-z][a-z0-9]*$/, 'old');
   assertOptions(subject, options, OPTIONS.KafkaMirrorOptions);
   const { topics, groups = ['*'], tasks = 1, memoryMiB = 512 } = options;

@@ -1,4 +1,3 @@
-import { CheckedTarget } from '../../core/savable';
 import { IResolveContext, ITerraformDependable, Lazy, LocalExecProvisioner, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { listMarkerConditions, nameStepMarker } from '../../compatibility/marker-files';
@@ -15,6 +14,7 @@ import { dependAtSynth } from '../../core/terraform/blocks/late-dependencies';
 import { TerraformData } from '../../core/terraform/blocks/terraform-data';
 import { triggerWhile } from '../../core/terraform/expressions/trigger';
 import { StackConfirmations } from '../../core/terraform/guards/confirmation';
+import { CheckedTarget } from '../../core/savable';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { BackupTargetCheck } from '../../rollout/delivery/backup-target-check';
 import { ClusterRecord } from '../../rollout/delivery/cluster-record';
@@ -141,14 +141,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
   }
 
   public checkBackupTarget(target: CheckedTarget): void {
-    const { agent, spec } = this.props;
-    new BackupTargetCheck(this, {
-      group: spec().name,
-      target,
-      agent,
-      request: this.request,
-      ready: this.ready,
-    });
+    new BackupTargetCheck(this, { ...this.props, target, request: this.request, ready: this.ready });
   }
 
   public servicesChanged(): void {

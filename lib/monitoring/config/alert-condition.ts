@@ -14,7 +14,7 @@ const HOLD_SECONDS = 60;
 /** A condition that comes and goes must hold for this many times its duration, within the window. */
 const FLAPPING = { times: 3, leastWindowSeconds: 600, windowTimes: 10 };
 /** The labels that `ALERTS` has in addition to those of the condition. */
-const OF_ALERTS = 'alertgroup, alertname, alertstate, cluster, product, role, severity';
+const ADDED_ALERT_LABELS = 'alertgroup, alertname, alertstate, cluster, product, role, severity';
 
 /**
  * Has one series while every target of a cluster has answered for two minutes, and no report has failed.
@@ -33,7 +33,7 @@ export function observedExpression(series: Series): string {
 export function recordedExpression(series: Series, rule: AlertRule): string {
   const { measuredBy } = rule;
   const unmeasured = [
-    `${selectRecentCondition(series, rule, 300)} and ignoring (${OF_ALERTS}) ${selectFiringAlerts(series, rule)}`,
+    `${selectRecentCondition(series, rule, 300)} and ignoring (${ADDED_ALERT_LABELS}) ${selectFiringAlerts(series, rule)}`,
     ...(measuredBy === undefined ? [] : [`on (${measuredBy.labels.join(', ')}) (${measuredBy.expression})`]),
     `on () ${series(CLUSTER_OBSERVED_METRIC)}`,
   ];
@@ -47,7 +47,7 @@ export function alertExpression(series: Series, rule: AlertRule): string {
   const samples = `count_over_time(${series(CONDITION, { alert: name })}[${window}s])`;
   const flapping = `${samples} > ${Math.floor((FLAPPING.times * forSeconds) / INTERVAL_SECONDS)}`;
   const remembered = `${selectFiringAlerts(series, rule)} or max without (alert) (${flapping})`;
-  const held = `${selectRecentCondition(series, rule, HOLD_SECONDS)} and ignoring (${OF_ALERTS}) (${remembered})`;
+  const held = `${selectRecentCondition(series, rule, HOLD_SECONDS)} and ignoring (${ADDED_ALERT_LABELS}) (${remembered})`;
   return `(${condition(series, rule)}) or (${held})`;
 }
 

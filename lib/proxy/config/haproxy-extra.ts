@@ -5,9 +5,9 @@ import { HaproxyConfig, HaproxyListenerConfig } from './haproxy-config';
 import { noPlainSetting, stripQuotes } from './haproxy-validation';
 
 /** Settings that each rendered server has itself, and so never takes from `default-server`. */
-const OF_EACH_SERVER = ['inter', 'rise', 'fall', 'on-marked-down'];
+const PER_SERVER_KEYWORDS = ['inter', 'rise', 'fall', 'on-marked-down'];
 /** Keywords that HAProxy ignores in a section of mode tcp, or accepts only for HTTP. */
-const OF_HTTP = [
+const HTTP_ONLY_KEYWORDS = [
   'capture',
   'compression',
   'cookie',
@@ -27,10 +27,10 @@ const OF_HTTP = [
   'stats',
 ];
 /** Settings of two words that apply to HTTP only. */
-const OF_HTTP_OPTION =
+const HTTP_ONLY_OPTION =
   /^(?:option (?:accept-invalid-.*|forwardfor|forwarded|http-.*|httpclose|originalto)|timeout http-.*)$/;
 /** Settings that each rendered section has itself, and so never takes from `defaults`. */
-const OF_EACH_SECTION = ['mode', 'option httplog', 'option tcplog'];
+const PER_SECTION_KEYWORDS = ['mode', 'option httplog', 'option tcplog'];
 
 /** Returns whether a line sets defaults for the servers after it. */
 export function setsServerDefaults(line: string): boolean {
@@ -71,7 +71,7 @@ export function assertHaproxyExtra(config: HaproxyConfig): void {
 function whyIdleInDefaults(line: string): string | undefined {
   const [first = '', second = ''] = splitArguments(line);
   if (first === 'balance') return 'every listener has its own; use its option balance';
-  const own = OF_EACH_SECTION.find((setting) => setting === first || setting === `${first} ${second}`);
+  const own = PER_SECTION_KEYWORDS.find((setting) => setting === first || setting === `${first} ${second}`);
   return own === undefined ? whyIdleForServers(line) : `every section sets ${own} itself; remove the line`;
 }
 
@@ -81,7 +81,7 @@ function whyIdleInListener(line: string, listener: HaproxyListenerConfig): strin
   if (setsServerDefaults(line) && splitArguments(line).some((word) => word.startsWith('send-proxy'))) {
     return 'the servers would close every connection unless they expect it; use the option proxyProtocol';
   }
-  if (mode === 'tcp' && (OF_HTTP.includes(first) || OF_HTTP_OPTION.test(`${first} ${second}`))) {
+  if (mode === 'tcp' && (HTTP_ONLY_KEYWORDS.includes(first) || HTTP_ONLY_OPTION.test(`${first} ${second}`))) {
     return 'it is for HTTP, and this listener passes TCP through; remove the line';
   }
   const hasOption = (option: string): boolean =>
@@ -98,7 +98,7 @@ function whyIdleInListener(line: string, listener: HaproxyListenerConfig): strin
 
 function whyIdleForServers(line: string): string | undefined {
   if (!setsServerDefaults(line)) return undefined;
-  const own = splitArguments(line).find((word) => OF_EACH_SERVER.includes(word));
+  const own = splitArguments(line).find((word) => PER_SERVER_KEYWORDS.includes(word));
   return own === undefined
     ? undefined
     : `every server sets ${own} itself; use the option check of its listener`;

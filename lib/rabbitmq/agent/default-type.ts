@@ -8,7 +8,7 @@ const MAX_NAMES = 20;
 /** A new vhost is not found. The import explains an unauthorised user. */
 const IGNORED_STATUSES = [401, 404];
 /** MQTT and federation choose the type of their own queues. */
-const OF_PLUGINS = /^(?:mqtt-subscription-|federation: )/;
+const PLUGIN_QUEUE_NAME = /^(?:mqtt-subscription-|federation: )/;
 
 /** A queue as the management API lists it. */
 interface LiveQueue {
@@ -61,6 +61,6 @@ async function findAffectedQueues(vhost: string, next: string, ask: ApiCaller): 
     | undefined;
   return (queues ?? [])
     .filter((queue) => queue.durable && !queue.auto_delete && !queue.exclusive)
-    .filter(({ name, type }) => type === now && !OF_PLUGINS.test(name))
+    .filter(({ name, type }) => type === now && !PLUGIN_QUEUE_NAME.test(name))
     .map(({ name, type }) => `${name} in vhost ${vhost} (${type})`);
 }

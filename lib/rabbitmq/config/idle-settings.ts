@@ -24,7 +24,7 @@ const PLUGINS: readonly (readonly [RegExp, RabbitMqPlugin])[] = [
 const MOVED_RAFT_KEYS = /^raft\.(wal_max_(?:size_bytes|entries|batch_size))$/;
 const FILE_KEY = /\.(?:cacertfile|certfile|keyfile)$/;
 /** Folder of the CA certificates that images include. */
-const OF_IMAGE = '/etc/ssl/';
+const IMAGE_CA_FOLDER = '/etc/ssl/';
 
 /** The facts that decide whether a setting has an effect. */
 export interface SettingsContext {
@@ -51,7 +51,7 @@ export function idleSettings(lines: readonly string[], context: SettingsContext)
     const isMissing =
       FILE_KEY.test(key) &&
       value.startsWith('/') &&
-      !value.startsWith(OF_IMAGE) &&
+      !value.startsWith(IMAGE_CA_FOLDER) &&
       !context.paths.includes(value);
     return isMissing
       ? `${key} names ${value}, which the stack does not install: use addFile (files in YAML), or tls`

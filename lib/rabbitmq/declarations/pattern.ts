@@ -17,7 +17,7 @@ export const MAX_PATTERN_BYTES = 1024;
 /** The one inline option that is read here: it makes PCRE ignore case. */
 const IGNORE_CASE = /^\(\?i\)/;
 /** Inline options, atomic groups, possessive quantifiers, POSIX classes and escapes that only PCRE has. */
-const OF_PCRE = /\(\?[a-zP>#-]|[*+?}]\+|\[\[:|\\[AzZQpPhx]/;
+const PCRE_ONLY_SYNTAX = /\(\?[a-zP>#-]|[*+?}]\+|\[\[:|\\[AzZQpPhx]/;
 /** PCRE rejects more than 250 groups within each other. */
 const MAX_GROUPS = 100;
 /** Letters and digits that mean the same after a backslash in PCRE and in JavaScript. */
@@ -112,7 +112,7 @@ export function isReadable(pattern: string): boolean {
 
 /** Returns whether a pattern has syntax that only a broker can check. */
 export function needsPcre(pattern: string): boolean {
-  return OF_PCRE.test(pattern);
+  return PCRE_ONLY_SYNTAX.test(pattern);
 }
 
 /** Removes a leading `(?i)`. */

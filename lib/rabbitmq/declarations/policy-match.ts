@@ -30,7 +30,7 @@ const MIRRORING_KEYS = [
   'queue-master-locator',
 ];
 const IN_MEMORY = ['max-in-memory-length', 'max-in-memory-bytes'];
-const OF_STREAMS = ['max-age', 'stream-max-segment-size-bytes', 'initial-cluster-size'];
+const STREAM_KEYS = ['max-age', 'stream-max-segment-size-bytes', 'initial-cluster-size'];
 /**
  * Keys that make a broker ignore a whole policy for a type of queue. This holds in each series that does not
  * use the key for that type.
@@ -38,13 +38,13 @@ const OF_STREAMS = ['max-age', 'stream-max-segment-size-bytes', 'initial-cluster
  */
 const UNSUPPORTED_KEYS: Readonly<Record<QueueType, readonly string[]>> = {
   classic: [
-    ...OF_STREAMS,
+    ...STREAM_KEYS,
     'delivery-limit',
     'dead-letter-strategy',
     'target-group-size',
     'queue-leader-locator',
   ],
-  quorum: [...OF_STREAMS, ...MIRRORING_KEYS, 'queue-mode'],
+  quorum: [...STREAM_KEYS, ...MIRRORING_KEYS, 'queue-mode'],
   stream: [
     ...MIRRORING_KEYS,
     ...IN_MEMORY,

@@ -6,14 +6,14 @@ import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
 import { AddUserOptions } from '../declarations/user';
 import { RabbitMqApplication, RabbitMqApplicationOptions } from '../handles/application';
-import { Exchange } from '../handles/exchange';
+import { Exchange } from '../handles/destination';
 import { Queue } from '../handles/queue';
 import { User } from '../handles/user';
 import { AddDefinitionsOptions, Definitions, ImportedDefinitions } from '../import';
 import { Binding, Declarer, GlobalParameter } from '../handles/declarer';
 import { Policy, Vhost } from '../handles/vhost';
 
-/** Declares objects on brokers that run outside this construct. */
+/** Declares objects on brokers that run outside this construct. @hidden */
 export abstract class DeclaringConstruct extends Construct {
   protected abstract readonly declarer: Declarer;
 

@@ -56,6 +56,8 @@ export class ExistingRabbitMqCluster extends DeclaringConstruct implements IExis
   /** The brokers in the given order. */
   public readonly nodes: readonly ExistingNode[];
   public readonly amqpPort: number;
+  /** Is `amqpPort`, under the name that all products have. */
+  public readonly clientPort: number;
   /** Port of the management UI on each node, if it is known. */
   public readonly managementPort: number | undefined;
   /** Path of the management UI, with a slash at both ends. */
@@ -88,6 +90,7 @@ export class ExistingRabbitMqCluster extends DeclaringConstruct implements IExis
     this.version = version;
     this.nodes = existingNodes(this, attributes.nodes);
     this.amqpPort = attributes.amqpPort ?? (tls === undefined ? RABBITMQ_PORTS.amqp : RABBITMQ_PORTS.amqps);
+    this.clientPort = this.amqpPort;
     this.tls = tls === undefined ? undefined : servedTls(this, tls, this.amqpPort);
     const pages = tls === undefined ? RABBITMQ_PORTS.management : MANAGEMENT.tls.port;
     const asksNodes = management !== undefined && management.url === undefined;

@@ -13,7 +13,7 @@ import { importDefinitions, ImportedDefinitions } from '../import/imported-defin
 import { AddDefinitionsOptions } from '../import/options';
 import { OPTIONS } from '../options.generated';
 import { RabbitMqApplication, RabbitMqApplicationOptions } from './application';
-import { Exchange } from './exchange';
+import { Exchange } from './destination';
 import { DeclarationOwner } from './handle';
 import { Queue } from './queue';
 import { User } from './user';

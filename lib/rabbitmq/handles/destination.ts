@@ -3,7 +3,6 @@ import { assertOptions } from '../../core/model/options/options';
 import { DefinitionValues } from '../config/definitions';
 import { Right } from '../declarations/users';
 import { OPTIONS } from '../options.generated';
-import type { Exchange } from './exchange';
 import { DeclarationOwner, Handle } from './handle';
 import { User } from './user';
 
@@ -63,5 +62,28 @@ export abstract class Destination extends Handle {
       `${what} must be in vhost "${this.vhost}", got ${other.kind} "${other.name}" of "${other.vhost}": ` +
         'only a shovel moves messages between vhosts',
     );
+  }
+}
+
+/** A declared or built-in exchange. */
+export class Exchange extends Destination {
+  public readonly kind = 'exchange';
+
+  /**
+   * Lets `user` publish to this exchange, by adding its name to the user's `write` permission. Permissions
+   * match by name, so this also covers a queue of the same name. Removing a grant closes the user's
+   * connections to the vhost.
+   *
+   * RabbitMQ has no permission to publish to a single queue: bind the queue to an exchange, and grant that. A
+   * grant on the default exchange `''` allows publishing to every queue of the vhost.
+   * @throws ValidationError for a user of another cluster, or a name that is known only at apply
+   */
+  public grantProduce(user: User): this {
+    return this.grant(user, 'write');
+  }
+
+  /** @deprecated Use `grantProduce`. */
+  public grantPublish(user: User): this {
+    return this.grantProduce(user);
   }
 }

@@ -4,7 +4,7 @@ import { DeadLetterOptions } from '../declarations/dead-letters';
 import { QueueType } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
 import { Destination } from './destination';
-import { Exchange } from './exchange';
+import { Exchange } from './destination';
 import { User } from './user';
 
 /** A declared queue or stream. */

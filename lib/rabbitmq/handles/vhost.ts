@@ -4,7 +4,7 @@ import { assertKind, omitUndefined } from '../../core/model/options/options';
 import { ExchangeOptions } from '../declarations/exchange';
 import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
-import { Exchange } from './exchange';
+import { Exchange } from './destination';
 import { Handle } from './handle';
 import { Queue } from './queue';
 

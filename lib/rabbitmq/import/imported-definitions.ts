@@ -4,7 +4,7 @@ import { ValidationError } from '../../core/model/errors';
 import { defineKindByMember } from '../../core/model/options/option-kinds';
 import { assertKind, assertOptions } from '../../core/model/options/options';
 import { DEFAULT_VHOST } from '../declarations/vhost';
-import { Exchange } from '../handles/exchange';
+import { Exchange } from '../handles/destination';
 import { DeclarationOwner } from '../handles/handle';
 import { Queue } from '../handles/queue';
 import { User } from '../handles/user';

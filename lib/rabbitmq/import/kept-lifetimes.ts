@@ -16,7 +16,7 @@ import {
 import { MAX_PATTERN_BYTES } from '../declarations/pattern';
 import { OPERATOR_POLICY, operatorPolicies } from '../declarations/policy-entries';
 import { isUnsupported } from '../declarations/policy-match';
-import { whyUnavailable } from './policy';
+import { whyUnavailable } from './unavailable-keys';
 import { PreviousPolicies } from './previous-policies';
 import { Report } from './report';
 

@@ -4,10 +4,10 @@ import { JsonValue } from '../config/definitions';
 import { caseSensitive } from '../declarations/pattern';
 import { policyDefinition, PolicyOptions } from '../declarations/policy';
 import { POLICY_KEYS } from '../declarations/policy-keys';
-import { RabbitMqVersion } from '../versions/version';
 import { filterTable, Table, tableOf, readStringField, asDefinitionValues } from './fields';
 import { Item } from './item';
 import { LEGACY_LOCATORS } from './queue';
+import { whyUnavailable } from './unavailable-keys';
 
 export function importPolicy(item: Item): void {
   const { entry, label, name, vhost, builder, report, lifetimes, enable } = item;
@@ -72,11 +72,4 @@ export function availableKeys({ label, builder, report }: Item, definition: Tabl
   if (Object.keys(kept).length > 0 || Object.keys(definition).length === 0) return kept;
   report.lose(label, 'none of its keys is left');
   return undefined;
-}
-
-/** Returns why a version does not support a policy key, or undefined if it does. */
-export function whyUnavailable(version: RabbitMqVersion, key: string, value: JsonValue): string | undefined {
-  if (key === 'queue-version' && value === 1 && !version.classicQueueVersions.includes(1))
-    return `can only be 2 in RabbitMQ ${version.line}`;
-  return POLICY_KEYS.get(key)?.unavailable?.(version);
 }

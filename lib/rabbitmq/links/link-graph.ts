@@ -1,6 +1,6 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 
-/** Brokers at one end of a link. */
+/** Brokers at one end of a link. @hidden */
 export interface LinkedBrokers {
   /** Graph of the cluster there; absent for one that this app does not know. */
   readonly graph?: LinkGraph;
@@ -8,20 +8,23 @@ export interface LinkedBrokers {
   readonly sockets: readonly string[];
 }
 
-/** A queue or an exchange at one end of a link. */
+/** A queue or an exchange at one end of a link. @hidden */
 export interface Place extends LinkedBrokers {
   readonly vhost: string;
   readonly kind: 'queue' | 'exchange';
   readonly name: string;
 }
 
-/** The source and the destination of a shovel. */
+/** The source and the destination of a shovel. @hidden */
 export interface Route {
   readonly from: Place;
   readonly to: Place;
 }
 
-/** Another cluster of this app, or another vhost, from which a federated exchange has its messages. */
+/**
+ * Another cluster of this app, or another vhost, from which a federated exchange has its messages.
+ * @hidden
+ */
 export interface Source {
   /** The upstream. */
   readonly subject: ErrorSubject;
@@ -33,6 +36,7 @@ export interface Source {
 
 /**
  * The routes by which messages enter and leave a cluster. Clusters are compared by this object's identity.
+ * @hidden
  */
 export interface LinkGraph {
   readonly clusterName: string;

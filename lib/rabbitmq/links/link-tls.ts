@@ -51,7 +51,7 @@ export interface ClusterLinkTls {
   readonly clientCertificate?: TlsOptions;
 }
 
-/** Describes a port that uses TLS, for a link. */
+/** Describes a port that uses TLS, for a link. @hidden */
 export interface OfferedTls extends Pick<
   ServedTls,
   'authority' | 'serverName' | 'wildcard' | 'clientCertificates'

@@ -18,7 +18,7 @@ const LIMITS: readonly Limit[] = [
 /** A proxy chooses delay levels from its own table, and replaces the others in a broker's response. */
 const SAME_ON_BOTH = ['messageDelayLevel', 'regionId', 'traceOn'];
 /** These are not copied, because that could let clients in. */
-const OF_ACCESS = /^(?:authentication|authorization)(?:Whitelist|Strategy|Provider)$/;
+const ACCESS_CONTROL_PROPERTY = /^(?:authentication|authorization)(?:Whitelist|Strategy|Provider)$/;
 
 /** Returns the `proxy` properties, followed by the twins of `broker` properties that they do not set. */
 export function withTwins(
@@ -53,7 +53,7 @@ export function listTwinWarnings(
     );
   });
   const ofAccess = broker
-    .filter(({ name }) => OF_ACCESS.test(name) && valueOf(proxy, name) === undefined)
+    .filter(({ name }) => ACCESS_CONTROL_PROPERTY.test(name) && valueOf(proxy, name) === undefined)
     .map(
       ({ name }) =>
         `${name} applies only to the brokers: for clients of the proxies, set it in proxyProperties too`,

@@ -30,7 +30,7 @@ const PROXY = new KnownProperties('proxyProperties', PROXY_PROPERTIES);
 const RETENTION_HOURS = 48;
 
 /** Properties that name and place one server. The cluster gives each of its servers its own values. */
-const OF_ONE_BROKER: readonly string[] = [
+const PER_BROKER_PROPERTIES: readonly string[] = [
   'brokerClusterName',
   'brokerName',
   'brokerId',
@@ -42,8 +42,12 @@ const OF_ONE_BROKER: readonly string[] = [
   'storePathCommitLog',
 ];
 /** The same for a broker under controllers. */
-const OF_ONE_ELECTED: readonly string[] = ['controllerAddr', 'storePathBrokerIdentity', 'storePathEpochFile'];
-const OF_ONE_PROXY: readonly string[] = ['rocketMQClusterName', 'namesrvAddr'];
+const PER_ELECTED_BROKER_PROPERTIES: readonly string[] = [
+  'controllerAddr',
+  'storePathBrokerIdentity',
+  'storePathEpochFile',
+];
+const PER_PROXY_PROPERTIES: readonly string[] = ['rocketMQClusterName', 'namesrvAddr'];
 /** The ports of the first group. They say nothing about the other groups. */
 const USUAL_PORTS = [`listenPort=${brokerPort(0)}`, `haListenPort=${brokerPort(0) + 1}`];
 
@@ -75,10 +79,13 @@ export function serverSettings(
   const hours = problems.attempt(() => retentionOf(problems, props.retentionHours, broker));
   const facts = { ...layout, authentication, retentionHours: hours ?? RETENTION_HOURS };
   checkBrokerRules(problems, broker, facts);
-  const own = [...OF_ONE_BROKER, ...(layout.replication === 'controllers' ? OF_ONE_ELECTED : [])];
+  const own = [
+    ...PER_BROKER_PROPERTIES,
+    ...(layout.replication === 'controllers' ? PER_ELECTED_BROKER_PROPERTIES : []),
+  ];
   const leftOut = [
     ...broker.filter(({ name }) => own.includes(name)),
-    ...proxy.filter(({ name }) => OF_ONE_PROXY.includes(name)),
+    ...proxy.filter(({ name }) => PER_PROXY_PROPERTIES.includes(name)),
   ];
   const brokerProperties = broker.filter(
     (each) => !leftOut.includes(each) && !USUAL_PORTS.includes(`${each.name}=${each.value.trim()}`),

@@ -13,7 +13,7 @@ const PLAN_TIME = { input: '${plantimestamp()}', lifecycle: { ignoreChanges: ['i
 
 /** What the check needs to know of its group. */
 export interface BackupTargetCheckProps {
-  readonly group: string;
+  readonly spec: () => { readonly name: string };
   readonly target: CheckedTarget;
   readonly agent: AgentProgram;
   readonly request: RequestFile;
@@ -37,10 +37,10 @@ export class BackupTargetCheck extends Construct {
   private readonly group: string;
   private role: string | undefined;
 
-  public constructor(scope: Construct, { group, target, agent, request, ready }: BackupTargetCheckProps) {
+  public constructor(scope: Construct, { spec, target, agent, request, ready }: BackupTargetCheckProps) {
     // The capital letter avoids a clash with the construct ids of hosts.
     super(scope, 'Backup-target');
-    this.group = group;
+    this.group = spec().name;
     const first = new TerraformData(this, 'first-check', { ...PLAN_TIME, dependsOn: [ready] });
     const run = (isSkipped: string): LocalExecProvisioner => {
       const backupCheck = {

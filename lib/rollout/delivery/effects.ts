@@ -16,7 +16,7 @@ export type Effect = (typeof EFFECTS)[keyof typeof EFFECTS];
 
 const BY_STRENGTH: readonly Effect[] = Object.values(EFFECTS);
 
-const OF_SECRET: Readonly<Record<NonNullable<ServiceSecret['onChange']>, Effect>> = {
+const EFFECT_BY_SECRET_CHANGE: Readonly<Record<NonNullable<ServiceSecret['onChange']>, Effect>> = {
   none: EFFECTS.noRestart,
   reload: EFFECTS.noRestart,
   restart: EFFECTS.restart,
@@ -44,7 +44,10 @@ export function secretsByEffect(service: ServiceSpec): ReadonlyMap<Effect, reado
   }
   const sorted = new Map<Effect, ServiceSecret[]>();
   for (const secret of service.secrets) {
-    const effect = pickStrongerEffect(OF_SECRET[secret.onChange ?? 'none'], ofFiles.get(secret.name));
+    const effect = pickStrongerEffect(
+      EFFECT_BY_SECRET_CHANGE[secret.onChange ?? 'none'],
+      ofFiles.get(secret.name),
+    );
     const secrets = sorted.get(effect) ?? [];
     secrets.push(secret);
     sorted.set(effect, secrets);

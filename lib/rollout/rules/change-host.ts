@@ -14,19 +14,18 @@ const EFFECTS: readonly Effect[] = ['none', 'reload', 'restart'];
 interface Step {
   readonly target: TargetWithState;
   readonly effect: Effect | 'replace';
-  readonly due: readonly string[];
+  readonly reasons: readonly string[];
 }
 
-/** A change that has been made and awaits confirmation. */
-export interface Change {
-  /** Services that must be healthy before it is complete. */
+/** What has been done to a host, whose services may not be healthy yet. */
+export interface HostChange {
+  /** The services that must be healthy before the change is complete. */
   readonly services: readonly TargetWithState[];
-  /** Services that then record the change as applied. */
-  readonly noting: readonly TargetWithState[];
-  /** Whether something was stopped for it. */
-  readonly stopped: boolean;
-  /** Why unhealthy services could not reload. That does not hold up the other hosts. @default none */
-  readonly failures?: readonly string[];
+  /** Those of them whose files were installed in their running container. */
+  readonly installed: readonly TargetWithState[];
+  readonly hasStopped: boolean;
+  /** Why unhealthy services could not reload. That does not hold up the other hosts. */
+  readonly failures: readonly string[];
 }
 
 /**
@@ -34,7 +33,7 @@ export interface Change {
  * are healthy.
  * @param all every service of the group
  * @param own the host's services that differ
- * @param counted false for a service that was unhealthy when the run began, and is still to be changed
+ * @param isReliedOn whether a service is expected to be healthy. Safety checks do not wait for the others
  * @param beforeStop is called before the safety checks, if anything must stop
  * @throws RollOutError when a service rejects its change, or must not stop
  */
@@ -43,47 +42,62 @@ export async function changeHost(
   all: readonly TargetWithState[],
   host: string,
   own: readonly TargetWithState[],
-  counted: (target: Target) => boolean,
+  isReliedOn: (target: Target) => boolean,
   beforeStop: () => Promise<void>,
-): Promise<Change> {
+): Promise<HostChange> {
   await haltIfCancelled();
   const steps: Step[] = [];
   for (const target of own) steps.push(await prepare(run, target));
-  const stops = steps.filter(({ effect }) => effect === 'restart' || effect === 'replace');
-  const targets = stops.map(({ target }) => target);
-  if (run.restartsDrained !== true) await assertInService(run, targets);
-  if (stops.length > 0) await beforeStop();
-  const beside = all.filter((target) => target.host === host && isServer(target) && !own.includes(target));
+  const stopping = listStopping(steps);
+  if (run.restartsDrained !== true) await assertInService(run, stopping);
+  if (stopping.length > 0) await beforeStop();
+  const unchanged = all.filter((target) => target.host === host && isServer(target) && !own.includes(target));
   // A setting that differs for several services may be one of their machine, whose restart stops them all.
-  const settings = targets.flatMap(({ state }) => state.settings);
-  const along = beside.filter(({ state }) => state.settings.some((name) => settings.includes(name)));
-  const others = all.filter((target) => target.host !== host && counted(target));
-  await warnOfUnavailable(run, host, [...targets, ...along].filter(counted));
-  await awaitSafetyChecks(run, others, host, [...targets, ...along], counted);
-  const failures = new Map<Step, string>();
-  const apply = async (): Promise<void> => {
-    if (stops.length > 0) await run.group.plannedStops?.begin(host);
-    for (const target of targets) await handOver(run, target, counted(target));
-    for (const step of steps)
-      await withProgress(
-        run.io,
-        `${step.target.label}: still ${step.effect === 'reload' ? 'reloading' : 'restarting'}`,
-        () => act(run, step),
-      ).catch((error: unknown) => {
-        if (stops.length > 0 || counted(step.target) || !(error instanceof RollOutError)) throw error;
-        failures.set(step, error.message);
-      });
-  };
-  await (stops.length > 0 ? disrupt(apply) : apply());
-  const awaited = [...own, ...(own.some(isServer) ? beside : along)];
+  const settings = stopping.flatMap(({ state }) => state.settings);
+  const alsoStopped = unchanged.filter(({ state }) => state.settings.some((name) => settings.includes(name)));
+  const others = all.filter((target) => target.host !== host && isReliedOn(target));
+  await warnOfUnavailable(run, host, [...stopping, ...alsoStopped].filter(isReliedOn));
+  await awaitSafetyChecks(run, others, host, [...stopping, ...alsoStopped], isReliedOn);
+  const apply = (): Promise<ReadonlyMap<Step, string>> => applySteps(run, host, steps, isReliedOn);
+  const failures = await (stopping.length > 0 ? disrupt(apply) : apply());
+  const awaited = [...own, ...(own.some(isServer) ? unchanged : alsoStopped)];
   return {
     services: all.filter((target) => awaited.includes(target)),
-    noting: steps
+    installed: steps
       .filter((step) => step.effect !== 'replace' && !failures.has(step))
       .map(({ target }) => target),
-    stopped: stops.length > 0,
+    hasStopped: stopping.length > 0,
     failures: [...failures.values()],
   };
+}
+
+function listStopping(steps: readonly Step[]): readonly TargetWithState[] {
+  return steps
+    .filter(({ effect }) => effect === 'restart' || effect === 'replace')
+    .map(({ target }) => target);
+}
+
+/** Hands over, then reloads or restarts. Returns the failed reloads of services that are not relied on. */
+async function applySteps(
+  run: Run,
+  host: string,
+  steps: readonly Step[],
+  isReliedOn: (target: Target) => boolean,
+): Promise<ReadonlyMap<Step, string>> {
+  const stopping = listStopping(steps);
+  if (stopping.length > 0) await run.group.plannedStops?.begin(host);
+  for (const target of stopping) await handOver(run, target, isReliedOn(target));
+  const failures = new Map<Step, string>();
+  for (const step of steps)
+    await withProgress(
+      run.io,
+      `${step.target.label}: still ${step.effect === 'reload' ? 'reloading' : 'restarting'}`,
+      () => act(run, step),
+    ).catch((error: unknown) => {
+      if (stopping.length > 0 || isReliedOn(step.target) || !(error instanceof RollOutError)) throw error;
+      failures.set(step, error.message);
+    });
+  return failures;
 }
 
 /** @throws RollOutError if an operator has taken one out of service, which a restart would undo */
@@ -101,25 +115,25 @@ async function assertInService(run: Run, targets: readonly Target[]): Promise<vo
  */
 async function prepare(run: Run, target: TargetWithState): Promise<Step> {
   const { settings } = target.state;
-  if (settings.length > 0) return { target, effect: 'replace', due: settings };
+  if (settings.length > 0) return { target, effect: 'replace', reasons: settings };
   const changes = await askUnlessDown(target, (service) => service.put());
   if (changes === undefined) {
-    await act(run, { target, effect: 'replace', due: ['it was down'] });
-    return { target, effect: 'none', due: [] };
+    await act(run, { target, effect: 'replace', reasons: ['it was down'] });
+    return { target, effect: 'none', reasons: [] };
   }
   const files = pathsOf(changes.filter(({ isRequested }) => !isRequested));
   if (files.length > 0) run.io.print(`${target.label}: changed ${files.join(', ')}`);
   const rank = Math.max(0, ...changes.map(({ effect }) => EFFECTS.indexOf(effect)));
   const effect = EFFECTS[rank] ?? 'none';
-  return { target, effect, due: pathsOf(changes.filter((change) => change.effect === effect)) };
+  return { target, effect, reasons: pathsOf(changes.filter((change) => change.effect === effect)) };
 }
 
 function pathsOf(changes: readonly PutChange[]): readonly string[] {
   return changes.map(({ path }) => path);
 }
 
-async function act(run: Run, { target, effect, due }: Step): Promise<void> {
-  const reason = due.join(', ');
+async function act(run: Run, { target, effect, reasons }: Step): Promise<void> {
+  const reason = reasons.join(', ');
   switch (effect) {
     case 'none':
       return;
@@ -136,6 +150,6 @@ async function act(run: Run, { target, effect, due }: Step): Promise<void> {
       return;
     case 'replace':
       await ask(target, (service) => service.replace());
-      run.io.print(`${target.label}: ${describeReplacement(target.state, due)}`);
+      run.io.print(`${target.label}: ${describeReplacement(target.state, reasons)}`);
   }
 }

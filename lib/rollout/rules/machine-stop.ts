@@ -2,9 +2,9 @@ import { IGroupControl, RollOutIo } from './control';
 import { withProgress } from './progress';
 import { CANCELLATION_SIGNAL, disrupt } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
-import { findBrokenTargets } from './order';
+import { findUnhealthyTargets } from './order';
 import { awaitHealthy } from './readiness';
-import { settle } from './roll-out';
+import { rebalance } from './roll-out';
 import { ask, inParallel, Target, targetsOf } from './targets';
 
 /** A host on a machine that several groups share. */
@@ -30,7 +30,7 @@ export async function withoutMachine(
     await withProgress(io, `${nameHosts(residents)}: still booting`, async () => awaitBoot?.());
     await inParallel(residents, async ({ group }) => {
       await awaitHealthy({ group, io }, targetsOf(group), true);
-      await settle({ group, io });
+      await rebalance({ group, io });
     });
   } finally {
     await inParallel(residents, async ({ group, host }) => group.plannedStops?.end(host));
@@ -49,7 +49,7 @@ export async function drainMachine(
   const parts = await inParallel(residents, async ({ group, host }) => {
     const [run, all] = [{ group, io }, targetsOf(group)];
     const own = all.filter((target) => target.host === host);
-    const broken = await findBrokenTargets(run, own);
+    const broken = await findUnhealthyTargets(run, own);
     const isHealthy = (target: Target): boolean => !broken.includes(target);
     const others = all.filter((target) => target.host !== host);
     await warnOfUnavailable(run, host, own.filter(isHealthy));

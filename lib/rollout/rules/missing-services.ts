@@ -10,7 +10,7 @@ export interface TargetWithState extends Target {
 
 /** The missing services that were created, and the reasons why others could not be. */
 export interface CreationResult {
-  readonly made: readonly TargetWithState[];
+  readonly created: readonly TargetWithState[];
   readonly failures: ReadonlyMap<TargetWithState, string>;
 }
 
@@ -85,7 +85,7 @@ async function stopAndCreate(
     }
     run.io.print(`${target.label}: ${describeCreation(target.state)}`);
   });
-  return { made: missing.filter((found) => !failures.has(found)), failures };
+  return { created: missing.filter((found) => !failures.has(found)), failures };
 }
 
 function describeCreation(state: ServiceState): string {

@@ -4,7 +4,7 @@
  */
 import { IDiskControl, RollOutError } from './control';
 import { mergeEqualErrors } from './equal-errors';
-import { complaintsOf, lines } from './readiness';
+import { awaitAndListProblems, lines } from './readiness';
 import { runWithErrorLabel, Run, inParallel, targetsOf } from './targets';
 
 /** A host that waits. */
@@ -77,12 +77,12 @@ async function admit(run: Run, older: readonly OlderHost[]): Promise<void> {
 
 async function awaitOthers(run: Run, waiting: readonly string[]): Promise<void> {
   const others = targetsOf(run.group).filter(({ host }) => !waiting.includes(host));
-  const complaints = await complaintsOf(run, others, waiting);
+  const problems = await awaitAndListProblems(run, others, waiting);
   const consequence =
     waiting.length === 0 ? '' : `, so the older disks of ${waiting.join(', ')} were not started`;
-  if (complaints.length > 0)
+  if (problems.length > 0)
     throw new RollOutError(
-      lines(`${run.group.name} is not healthy${consequence}:`, mergeEqualErrors(complaints)),
+      lines(`${run.group.name} is not healthy${consequence}:`, mergeEqualErrors(problems)),
     );
 }
 

@@ -8,7 +8,7 @@ const POLL_MILLISECONDS = 500;
 /**
  * Finds the `targets` that are unhealthy themselves. Ignores alarms, and errors from other hosts.
  */
-export async function findBrokenTargets(run: Run, targets: readonly Target[]): Promise<readonly Target[]> {
+export async function findUnhealthyTargets(run: Run, targets: readonly Target[]): Promise<readonly Target[]> {
   const answers = await inParallel(targets, async (target) => {
     const reason = await problemOf(run, target);
     if (reason !== undefined) run.io.print(`${target.label}: unhealthy: ${reason}`);
@@ -52,9 +52,9 @@ export async function nextHost(
   };
   const broken = hosts.filter((host) => severityOf(host) > 0);
   const willing = broken.length > 1 ? await withoutObjections(targets, broken) : [];
-  const open = willing.length > 0 ? willing : hosts;
-  const lowest = Math.min(...open.map(rank));
-  const candidates = open.filter((host) => rank(host) === lowest);
+  const eligible = willing.length > 0 ? willing : hosts;
+  const lowest = Math.min(...eligible.map(rank));
+  const candidates = eligible.filter((host) => rank(host) === lowest);
   const [first = ''] = candidates;
   if (candidates.length === 1) return first;
   for (const host of candidates) {

@@ -28,20 +28,20 @@ interface HealthProblem {
  * @throws RollOutError after the group's timeout, with one line for each unhealthy host
  */
 export async function awaitHealthy(run: Run, targets: readonly Target[], announced: boolean): Promise<void> {
-  const complaints = await complaintsOf(run, targets, [], announced);
-  if (complaints.length > 0) throw notHealthyError(run, complaints);
+  const problems = await awaitAndListProblems(run, targets, [], announced);
+  if (problems.length > 0) throw notHealthyError(run, problems);
 }
 
 /** Builds the error for a group that is not healthy in time. */
-export function notHealthyError(run: Run, complaints: readonly string[]): RollOutError {
-  return new RollOutError(describeTimeout(run, `${run.group.name} is not healthy`, complaints));
+export function notHealthyError(run: Run, problems: readonly string[]): RollOutError {
+  return new RollOutError(describeTimeout(run, `${run.group.name} is not healthy`, problems));
 }
 
 /**
  * Describes a wait for health that has failed, and what helps. Names the option only where it has set that
  * time, and a longer wait can help.
  */
-export function describeTimeout({ group }: Run, heading: string, complaints: readonly string[]): string {
+export function describeTimeout({ group }: Run, heading: string, problems: readonly string[]): string {
   const seconds = group.readyTimeoutSeconds;
   const faults = targetsOf(group).flatMap(({ host, service: { fault } }) =>
     fault === undefined ? [] : { ...fault, causes: fault.causes.map((cause) => ({ host, ...cause })) },
@@ -49,7 +49,7 @@ export function describeTimeout({ group }: Run, heading: string, complaints: rea
   const hasWaited = !faults.some(({ isOutOfService }) => isOutOfService);
   const text = lines(
     hasWaited ? `${heading} after ${seconds} s:` : `${heading}:`,
-    mergeEqualErrors(complaints),
+    mergeEqualErrors(problems),
   );
   if (!canWaitingHelp(faults))
     return [text, ...(group.advise?.(faults.flatMap(({ causes }) => causes)) ?? [])].join('\n');
@@ -67,7 +67,7 @@ export function adviseLongerTimeout(seconds: number): string {
  * @param announced whether the hosts were already reported, so that only delays are printed
  * @returns one sentence for each unhealthy host
  */
-export async function complaintsOf(
+export async function awaitAndListProblems(
   run: Run,
   targets: readonly Target[],
   without: readonly string[],
@@ -87,11 +87,11 @@ export async function complaintsOf(
   const deadline = Deadline.forHealth(run);
   const answers = await inParallel(hostsOf(targets), async (host) => {
     const own = targets.filter((target) => target.host === host);
-    const open = await stillOpen(run, own, without, report, deadline);
-    if (open.length === 0 && !announced) io.print(`${host}: healthy after ${seconds()} s`);
-    return open;
+    const problems = await pollUntilHealthy(run, own, without, report, deadline);
+    if (problems.length === 0 && !announced) io.print(`${host}: healthy after ${seconds()} s`);
+    return problems;
   });
-  return answers.flatMap((open) => (open.length === 0 ? [] : [open.join('; ')]));
+  return answers.flatMap((own) => (own.length === 0 ? [] : [own.join('; ')]));
 }
 
 /**
@@ -100,29 +100,29 @@ export async function complaintsOf(
  * @param report is called for each answer of a service that is not healthy yet
  * @returns one sentence for each unhealthy service
  */
-export async function stillOpen(
+export async function pollUntilHealthy(
   run: Run,
   targets: readonly Target[],
   without: readonly string[],
-  report: (complaint: HealthProblem) => void,
+  report: (problem: HealthProblem) => void,
   deadline = Deadline.forHealth(run),
 ): Promise<readonly string[]> {
   const states = new Map<Target, HealthProblem>();
-  const open = new Set(targets);
+  const awaited = new Set(targets);
   // The reasons of a normal first start read like faults, so they are shown only once it takes long.
   const quietUntil = run.io.now() + (run.group.readyTimeoutSeconds * 1000) / 2;
   const isStarting = ({ service }: Target, problem: HealthProblem | undefined): boolean =>
     run.group.isNew === true && run.io.now() < quietUntil && !problem?.isDown && isPartOfStart(service.fault);
   const poll = async (target: Target): Promise<string | undefined> => {
-    const others = [...without, ...(run.absent ?? [])].filter((host) => host !== target.host);
+    const others = [...without, ...(run.missingHosts ?? [])].filter((host) => host !== target.host);
     const hasQuota = target.service.hasCommandQuota === true;
-    let known: { readonly reason: string; readonly complaint: HealthProblem } | undefined;
+    let known: { readonly reason: string; readonly problem: HealthProblem } | undefined;
     for (let asked = 1; ; asked++) {
       const left = await deadline.findSecondsLeft();
       const last = left <= 0;
       const wait = asked === 1 ? WAIT_SECONDS.first : WAIT_SECONDS.later;
       // The host answers as soon as the service is healthy, so rare commands delay nothing.
-      const neighbours = [...open].filter(({ host }) => host === target.host).length;
+      const neighbours = [...awaited].filter(({ host }) => host === target.host).length;
       const retrySeconds = Math.min(asked === 1 ? wait : neighbours * QUOTA_INTERVAL_SECONDS, left);
       const option = last
         ? { explain: true }
@@ -131,14 +131,14 @@ export async function stillOpen(
       const began = run.io.now();
       const reason = await ask(target, (service) => service.ready(query));
       if (reason === undefined) return undefined;
-      const complaint =
-        hasQuota && known?.reason === reason ? known.complaint : await complaintOf(target, reason);
-      known = { reason, complaint };
-      if (last) return deadline.explain(complaint.sentence);
-      if (target.service.fault?.isOutOfService === true) return complaint.sentence;
-      states.set(target, complaint);
+      const problem =
+        hasQuota && known?.reason === reason ? known.problem : await explainProblem(target, reason);
+      known = { reason, problem };
+      if (last) return deadline.explain(problem.sentence);
+      if (target.service.fault?.isOutOfService === true) return problem.sentence;
+      states.set(target, problem);
       const starting = `${target.host}: starting`;
-      report(isStarting(target, complaint) ? { reason: starting, sentence: starting } : complaint);
+      report(isStarting(target, problem) ? { reason: starting, sentence: starting } : problem);
       // A command that does not reach the host ends early.
       if (hasQuota) await run.io.pause(Math.max(0, began + retrySeconds * 1000 - run.io.now()));
       else await deadline.pause(Math.min(asked * POLL_MILLISECONDS.first, POLL_MILLISECONDS.longest));
@@ -149,7 +149,7 @@ export async function stillOpen(
       withProgress(
         run.io,
         `${target.label}: not ready yet`,
-        () => poll(target).finally(() => open.delete(target)),
+        () => poll(target).finally(() => awaited.delete(target)),
         async () => {
           const problem = states.get(target);
           return isStarting(target, problem)
@@ -162,8 +162,8 @@ export async function stillOpen(
   return answers.filter((answer) => answer !== undefined);
 }
 
-/** Builds a complaint from `reason`, or from why the container is down, which says more. */
-async function complaintOf(target: Target, reason: string): Promise<HealthProblem> {
+/** Explains `reason`, or else why the container is down, which says more. */
+async function explainProblem(target: Target, reason: string): Promise<HealthProblem> {
   const down = await ask(target, (service) => service.whyDown());
   if (down !== undefined) {
     // Some containers are named after their host. Others have the same name on every host.

@@ -1,9 +1,9 @@
 import { IServiceControl, RollOutError } from './control';
 import { assertNoValueIsLost } from './kept-values';
 import { TargetWithState } from './missing-services';
-import { findBrokenTargets } from './order';
+import { findUnhealthyTargets } from './order';
 import { lines } from './readiness';
-import { settle } from './roll-out';
+import { rebalance } from './roll-out';
 import { RollOver } from './roll-over';
 import { adviceOf, areAllUnknown, assertHealthy, startStopped } from './stopped';
 import { Run, Target, hostsOf, isServer, targetsOf } from './targets';
@@ -25,7 +25,7 @@ export interface RestartRequest {
  */
 export async function restartHosts(run: Run, stack: string, only?: string): Promise<void> {
   await restart(run, { shouldRestart: ({ host }) => host === (only ?? host), reason: 'by command', stack });
-  await settle(run);
+  await rebalance(run);
   await assertHealthy(run, stack);
 }
 
@@ -47,12 +47,12 @@ export async function restart(given: Run, { shouldRestart, reason, stack }: Rest
     service: markDueForRestart(target.service, reason),
     state: UNCHANGED_STATE,
   }));
-  const rolled = all.filter(({ label }) => running.has(label));
-  await assertNoValueIsLost(run, rolled);
-  const broken = await findBrokenTargets(run, all);
-  const failing = rolled.filter((found) => broken.includes(found));
-  const healthy = rolled.filter((found) => !broken.includes(found));
-  await new RollOver(run, all, failing, broken).roll([]);
+  const chosen = all.filter(({ label }) => running.has(label));
+  await assertNoValueIsLost(run, chosen);
+  const unhealthy = await findUnhealthyTargets(run, all);
+  const failing = chosen.filter((found) => unhealthy.includes(found));
+  const healthy = chosen.filter((found) => !unhealthy.includes(found));
+  await new RollOver(run, all, failing, unhealthy).roll([]);
   if (down.length > 0) {
     const kept = hostsOf(healthy.filter(isServer)).join(', ');
     const isUnknown = areAllUnknown(run, down);

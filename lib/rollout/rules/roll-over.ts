@@ -1,215 +1,206 @@
-import { Change, changeHost } from './change-host';
+import { changeHost, HostChange } from './change-host';
 import { RollOutError } from './control';
 import { TargetWithState, needsStop } from './missing-services';
 import { nextHost } from './order';
-import { complaintsOf, notHealthyError } from './readiness';
+import { awaitAndListProblems, notHealthyError } from './readiness';
+import { ServiceStates } from './service-states';
 import { Run, Target, ask, hostsOf, isServer, verify } from './targets';
 
 /** Changes the running hosts of a group, one after the other. */
 export class RollOver {
   /** Why unhealthy services could not reload their files. The other hosts were changed all the same. */
   public readonly failures: string[] = [];
-  /** Hosts that are still to be changed. */
-  private readonly open: Set<string>;
-  /** Names of the services that were unhealthy when the run began, without sidecars. */
-  private readonly broken: ReadonlySet<string>;
-  /** Hosts that are not relied on: broken, or changed and not seen healthy since. */
-  private readonly unreliable: Set<string>;
-  /** Changes that are waited for again when no broken host is left to be changed. */
-  private late: Change[] = [];
-  /**
-   * Services that were unhealthy before their change. They are waited for only before something stops, since
-   * the reload of another host may be what they need.
-   */
-  private postponed: TargetWithState[] = [];
-  /** Services that were unhealthy when the run began, while those of their name had no majority. */
-  private readonly stranded: ReadonlySet<string>;
+  private readonly states = new ServiceStates<TargetWithState>();
+  /** The services that record their new files as applied once they are healthy. */
+  private readonly unconfirmed = new Set<TargetWithState>();
+  /** Health checks ignore these hosts, which have not been seen healthy. */
+  private readonly ignoredHosts: Set<string>;
+  /** The services that could not be healthy when the run began, since those of their name had no majority. */
+  private readonly withoutMajority: ReadonlySet<Target>;
 
   /**
    * @param all every service of the group
-   * @param rolled the services that run and differ
-   * @param broken services that are unhealthy themselves
+   * @param changing the services that run and differ
+   * @param unhealthy the running services that are unhealthy themselves
    */
   public constructor(
     private readonly run: Run,
     private readonly all: readonly TargetWithState[],
-    private readonly rolled: readonly TargetWithState[],
-    broken: readonly Target[],
+    private readonly changing: readonly TargetWithState[],
+    unhealthy: readonly Target[],
   ) {
-    this.open = new Set(hostsOf(rolled));
-    this.broken = new Set(broken.filter(isServer).map(({ label }) => label));
-    this.unreliable = new Set(hostsOf(broken.filter(isServer)));
-    this.stranded = findStrandedServices(all, this.broken);
+    const servers = all.filter((target) => isServer(target) && unhealthy.includes(target));
+    const hosts = hostsOf(changing);
+    this.states.set(
+      servers.filter(({ host }) => hosts.includes(host)),
+      'broken',
+    );
+    this.ignoredHosts = new Set(hostsOf(servers));
+    this.withoutMajority = findWithoutMajority(all, servers);
   }
 
   /**
-   * Waits for the services that were just created (`made`), then changes all hosts. Services that were
-   * unhealthy before may still be so afterwards.
+   * Waits for the services that were just created, then changes all hosts. Services that were unhealthy
+   * before may still be so afterwards.
    * @returns whether something was stopped
    * @throws RollOutError at the first host that rejects its change, must not stop, or does not recover in
    * time
    */
-  public async roll(made: readonly TargetWithState[]): Promise<boolean> {
-    let stopped = false;
-    if (!this.rolled.some(needsStop)) this.postponed = made.filter(({ state }) => state.presence === 'down');
-    await this.proceed({
-      services: made.filter((found) => !this.postponed.includes(found)),
-      noting: [],
-      stopped: false,
-    });
-    while (this.open.size > 0) {
-      const host = await nextHost(this.run, this.all, [...this.open], (each) => this.severityOf(each));
+  public async roll(created: readonly TargetWithState[]): Promise<boolean> {
+    await this.awaitCreated(created);
+    const pendingHosts = new Set(hostsOf(this.changing));
+    let hasStopped = false;
+    while (pendingHosts.size > 0) {
+      const host = await nextHost(this.run, this.all, [...pendingHosts], (each) => this.rateSeverity(each));
+      pendingHosts.delete(host);
       try {
         const change = await this.change(host);
-        this.open.delete(host);
-        stopped ||= change.stopped;
-        this.failures.push(...(change.failures ?? []));
-        await this.proceed(change.stopped ? change : await this.postponeUnhealthy(change));
+        hasStopped ||= change.hasStopped;
+        await this.awaitChange(host, change);
       } finally {
         await this.run.group.plannedStops?.end(host);
       }
-      if (!this.hasBroken()) await this.concludeLate();
+      await this.awaitDeferred();
     }
-    return stopped;
+    return hasStopped;
   }
 
-  /** @throws RollOutError that also names the late hosts, which may be the cause */
-  private async change(host: string): Promise<Change> {
-    const own = this.rolled.filter((found) => found.host === host);
+  /** Postpones the services that were down, unless a stop is known to follow. */
+  private async awaitCreated(created: readonly TargetWithState[]): Promise<void> {
+    const postponed = this.changing.some(needsStop)
+      ? []
+      : created.filter(({ state }) => state.presence === 'down');
+    this.states.set(postponed, 'postponed');
+    await this.awaitOrDefer(created.filter((target) => !postponed.includes(target)));
+  }
+
+  /** @throws RollOutError that also names the deferred services, which may be the cause */
+  private async change(host: string): Promise<HostChange> {
+    const own = this.changing.filter((target) => target.host === host);
     // A healthy service still waits for all services of the same name, since they are its replicas.
-    const healthy = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
-    const isLate = ({ label }: Target): boolean =>
-      this.late.some(({ services }) => services.some((each) => each.label === label));
-    const countsForSafetyCheck = (target: Target): boolean =>
-      healthy.includes(target.service.name) ||
-      (!this.isBroken(target) && !(isLate(target) && this.stranded.has(target.label)));
+    const healthyNames = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
+    const isReliedOn = (target: Target): boolean =>
+      healthyNames.includes(target.service.name) || !(this.isBroken(target) || this.awaitsMajority(target));
     if (own.some(needsStop)) await this.awaitPostponed();
     try {
-      return await changeHost(this.run, this.all, host, own, countsForSafetyCheck, () =>
-        this.awaitPostponed(),
-      );
+      return await changeHost(this.run, this.all, host, own, isReliedOn, () => this.awaitPostponed());
     } catch (error) {
       if (!(error instanceof RollOutError)) throw error;
-      const complaints = await this.lateComplaints();
-      if (complaints.length === 0) throw error;
-      throw new RollOutError(`${notHealthyError(this.run, complaints).message}\n${error.message}`);
+      const problems = await this.listProblemsOfDeferred();
+      if (problems.length === 0) throw error;
+      throw new RollOutError(`${notHealthyError(this.run, problems).message}\n${error.message}`);
     }
   }
 
   /**
-   * Returns the part of a change without a stop that must be confirmed before the next host gets it. That
-   * includes a service that has been unhealthy since it got these very files, which may be the cause.
+   * Waits for the services of a changed host. Without a stop, postpones those that were broken, unless they
+   * have been so since they got these very files, which may be the cause.
    */
-  private async postponeUnhealthy(change: Change): Promise<Change> {
-    const isPostponed = (found: TargetWithState): boolean =>
-      this.postponed.includes(found) || (this.broken.has(found.label) && found.state.isUnconfirmed !== true);
-    this.postponed = [...new Set([...this.postponed, ...change.services.filter(isPostponed)])];
-    for (const target of change.noting.filter(isPostponed))
-      await ask(target, (service) => service.markFilesApplied());
-    return {
-      ...change,
-      services: change.services.filter((found) => !isPostponed(found)),
-      noting: change.noting.filter((found) => !isPostponed(found)),
-    };
+  private async awaitChange(
+    host: string,
+    { services, installed, hasStopped, failures }: HostChange,
+  ): Promise<void> {
+    this.failures.push(...failures);
+    const isPostponed = (target: TargetWithState): boolean =>
+      this.states.get(target) === 'postponed' ||
+      (this.isBroken(target) && target.state.isUnconfirmed !== true);
+    const postponed = hasStopped ? [] : services.filter(isPostponed);
+    this.states.set(this.listBroken(host), 'normal');
+    this.states.set(postponed, 'postponed');
+    for (const target of installed) this.unconfirmed.add(target);
+    await this.confirm(postponed);
+    await this.awaitOrDefer(services.filter((target) => !postponed.includes(target)));
   }
 
   private async awaitPostponed(): Promise<void> {
-    const services = this.postponed.splice(0);
-    if (services.length === 0) return;
-    await this.proceed({ services, noting: [], stopped: false });
-    if (!this.hasBroken()) await this.concludeLate();
+    if (!this.states.has('postponed')) return;
+    await this.awaitOrDefer(this.states.take('postponed'));
+    await this.awaitDeferred();
   }
 
-  /** Asks once why the changed services that have not been seen healthy are unhealthy. */
-  private lateComplaints(): Promise<readonly string[]> {
-    const services = this.late.flatMap((change) => change.services);
-    const atOnce = { ...this.run, group: { ...this.run.group, readyTimeoutSeconds: 0 } };
-    return complaintsOf(atOnce, services, [...this.unreliable], true);
+  /** Does nothing while a service is broken. */
+  private async awaitDeferred(): Promise<void> {
+    if (!this.states.has('broken')) await this.awaitHealthy(this.states.take('deferred'));
   }
 
-  /** Concludes a change, but leaves its stranded services for later while broken hosts await their change. */
-  private async proceed(change: Change): Promise<void> {
-    const isLeft = ({ label }: TargetWithState): boolean =>
-      this.stranded.has(label) && (this.hasBroken() || this.late.length > 0);
-    const part = (left: boolean): Change => ({
-      ...change,
-      services: change.services.filter((target) => isLeft(target) === left),
-      noting: change.noting.filter((target) => isLeft(target) === left),
-    });
-    const [now, later] = [part(false), part(true)];
-    await this.awaitChangedServices(now);
-    if (later.services.length === 0) return;
-    this.late.push(later);
-    for (const host of hostsOf(later.services)) this.unreliable.add(host);
-    if (!this.hasBroken()) return;
-    for (const { label } of later.services)
+  /** Waits for `services`, but defers at once those that cannot have a majority yet. */
+  private async awaitOrDefer(services: readonly TargetWithState[]): Promise<void> {
+    const isMajorityPending = this.states.has('broken') || this.states.has('deferred');
+    const deferred = services.filter((target) => isMajorityPending && this.withoutMajority.has(target));
+    await this.awaitHealthy(services.filter((target) => !deferred.includes(target)));
+    this.defer(deferred);
+    if (!this.states.has('broken')) return;
+    for (const { label } of deferred)
       this.run.io.print(
         `${label}: will be checked after the other unhealthy hosts, because no majority is healthy`,
       );
   }
 
   /**
-   * Waits until the changed services are healthy. A timeout is not a failure while broken hosts await their
-   * change.
-   * The services may need those hosts, e.g. for a majority, and broken hosts have nothing to lose.
+   * Waits until `services` are healthy. After a timeout, defers them if others are still broken: they may
+   * need those, and a broken service has nothing to lose by its change.
+   * @throws RollOutError after any other timeout
    */
-  private async awaitChangedServices({ services, noting, stopped }: Change): Promise<void> {
-    const hosts = hostsOf(services);
-    for (const host of hosts) this.unreliable.delete(host);
-    const without = new Set([...this.unreliable, ...hostsOf(this.postponed.filter(isServer))]);
-    const complaints = await complaintsOf(this.run, services, [...without]);
-    if (complaints.length > 0) {
-      if (!this.hasBroken())
-        throw notHealthyError(this.run, [...(await this.lateComplaints()), ...complaints]);
-      this.late.push({ services, noting, stopped });
-      for (const host of hosts) this.unreliable.add(host);
-      return;
-    }
-    await verify(services, 'listeners');
-    for (const target of noting) await ask(target, (service) => service.markFilesApplied());
+  private async awaitHealthy(services: readonly TargetWithState[]): Promise<void> {
+    for (const host of hostsOf(services)) this.ignoredHosts.delete(host);
+    const postponedHosts = hostsOf(this.states.list('postponed').filter(isServer));
+    const without = new Set([...this.ignoredHosts, ...postponedHosts]);
+    const problems = await awaitAndListProblems(this.run, services, [...without]);
+    if (problems.length === 0) {
+      await verify(services, 'listeners');
+      await this.confirm(services);
+    } else if (this.states.has('broken')) this.defer(services);
+    else throw notHealthyError(this.run, [...(await this.listProblemsOfDeferred()), ...problems]);
   }
 
-  private async concludeLate(): Promise<void> {
-    const { late } = this;
-    this.late = [];
-    await this.awaitChangedServices({
-      services: late.flatMap(({ services }) => services),
-      noting: late.flatMap(({ noting }) => noting),
-      stopped: true,
-    });
+  private defer(services: readonly TargetWithState[]): void {
+    this.states.set(services, 'deferred');
+    for (const host of hostsOf(services)) this.ignoredHosts.add(host);
   }
 
-  /** Whether a host is broken and still to be changed. */
-  private hasBroken(): boolean {
-    return this.all.some((target) => this.isBroken(target));
+  /** Has those of `services` that got new files record them as applied. */
+  private async confirm(services: readonly TargetWithState[]): Promise<void> {
+    for (const target of services)
+      if (this.unconfirmed.delete(target)) await ask(target, (service) => service.markFilesApplied());
   }
 
-  /** Whether `target` was unhealthy when the run began, and its host is still to be changed. */
-  private isBroken({ host, label }: Target): boolean {
-    return this.open.has(host) && this.broken.has(label);
+  /** Asks once, without waiting. */
+  private listProblemsOfDeferred(): Promise<readonly string[]> {
+    const atOnce = { ...this.run, group: { ...this.run.group, readyTimeoutSeconds: 0 } };
+    return awaitAndListProblems(atOnce, this.states.list('deferred'), [...this.ignoredHosts], true);
+  }
+
+  private isBroken(target: Target): boolean {
+    return this.states.get(target) === 'broken';
+  }
+
+  private awaitsMajority(target: Target): boolean {
+    return this.states.get(target) === 'deferred' && this.withoutMajority.has(target);
+  }
+
+  private listBroken(host: string): readonly TargetWithState[] {
+    return this.states.list('broken').filter((target) => target.host === host);
   }
 
   /** Rates how broken a host is, for `nextHost`. */
-  private severityOf(host: string): number {
-    const own = this.all.filter((target) => target.host === host);
-    if (!own.some((target) => this.isBroken(target))) return 0;
-    const changed = this.rolled.filter((target) => target.host === host && isServer(target));
-    return changed.every((target) => this.isBroken(target)) ? 2 : 1;
+  private rateSeverity(host: string): number {
+    if (this.listBroken(host).length === 0) return 0;
+    const servers = this.changing.filter((target) => target.host === host && isServer(target));
+    return servers.every((target) => this.isBroken(target)) ? 2 : 1;
   }
 }
 
-/**
- * Returns the labels of the unhealthy services, where at most half of the services of that name are healthy.
- */
-function findStrandedServices(
+/** Finds the services that are not healthy, where at most half of the services of that name are. */
+function findWithoutMajority(
   all: readonly TargetWithState[],
-  broken: ReadonlySet<string>,
-): ReadonlySet<string> {
-  const isHealthy = ({ label, state }: TargetWithState): boolean =>
-    state.presence === 'running' && !broken.has(label);
-  const stranded = all.filter((found) => {
-    const peers = all.filter(({ service }) => service.name === found.service.name);
-    return !isHealthy(found) && 2 * peers.filter(isHealthy).length <= peers.length;
-  });
-  return new Set(stranded.map(({ label }) => label));
+  unhealthy: readonly Target[],
+): ReadonlySet<Target> {
+  const isHealthy = (target: TargetWithState): boolean =>
+    target.state.presence === 'running' && !unhealthy.includes(target);
+  return new Set(
+    all.filter((target) => {
+      const peers = all.filter(({ service }) => service.name === target.service.name);
+      return !isHealthy(target) && 2 * peers.filter(isHealthy).length <= peers.length;
+    }),
+  );
 }

@@ -3,7 +3,7 @@ import { Deadline } from './deadline';
 import { assertCanRejoin } from './expired-certificates';
 import { assertNoValueIsLost } from './kept-values';
 import { withProgress } from './progress';
-import { adviseLongerTimeout, describeTimeout, stillOpen } from './readiness';
+import { adviseLongerTimeout, describeTimeout, pollUntilHealthy } from './readiness';
 import { Run, Target, ask, hostsOf, isServer, targetsOf } from './targets';
 
 /** Minimum time for which `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
@@ -44,17 +44,17 @@ export async function awaitSafetyChecks(
     const ignored = targetsOf(run.group).filter(
       (target) => isServer(target) && !servers.some(({ label }) => label === target.label),
     );
-    const absent = (run.absent ?? []).filter((other) => other !== host);
-    if (servers.length === 0 && absent.length > 0)
+    const missing = (run.missingHosts ?? []).filter((other) => other !== host);
+    if (servers.length === 0 && missing.length > 0)
       throw new RollOutError(
-        `${host}: not stopped, because it is the only healthy host without ${absent.join(', ')}`,
+        `${host}: not stopped, because it is the only healthy host without ${missing.join(', ')}`,
       );
-    const open = await stillOpen(run, servers, hostsOf(ignored), ({ sentence }) => {
+    const problems = await pollUntilHealthy(run, servers, hostsOf(ignored), ({ sentence }) => {
       waits(sentence);
     });
-    if (open.length > 0)
+    if (problems.length > 0)
       throw new RollOutError(
-        describeTimeout(run, `${host}: not stopped, because other hosts are not healthy`, open),
+        describeTimeout(run, `${host}: not stopped, because other hosts are not healthy`, problems),
       );
   }
   const limit = run.group.mayStopTimeoutSeconds ?? Math.max(MAY_STOP_SECONDS, run.group.readyTimeoutSeconds);

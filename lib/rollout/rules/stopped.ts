@@ -2,7 +2,7 @@
 import { RollOutError } from './control';
 import { findOwnProblem } from './order';
 import { withProgress } from './progress';
-import { complaintsOf, lines, notHealthyError } from './readiness';
+import { awaitAndListProblems, lines, notHealthyError } from './readiness';
 import { Run, Target, ask, isServer, inParallel, targetsOf } from './targets';
 
 /** How long to wait for services while other hosts stay down, without which they may never recover. */
@@ -41,11 +41,12 @@ export async function startStopped(
   const { group } = run;
   const away = group.hosts.filter(({ unreachable }) => unreachable !== undefined);
   const left = [...stopped].filter(([target]) => !chosen(target) && isServer(target));
-  const absent = [...away.map(({ name }) => name), ...left.map(([{ host }]) => host)];
+  const missingHosts = [...away.map(({ name }) => name), ...left.map(([{ host }]) => host)];
   const readyTimeoutSeconds = Math.min(group.readyTimeoutSeconds, DEGRADED_SECONDS);
-  const next = absent.length === 0 ? run : { ...run, absent, group: { ...group, readyTimeoutSeconds } };
+  const next =
+    missingHosts.length === 0 ? run : { ...run, missingHosts, group: { ...group, readyTimeoutSeconds } };
   const everyHost = group.hosts.map(({ name }) => name);
-  await complaintsOf(next, started, everyHost, true);
+  await awaitAndListProblems(next, started, everyHost, true);
   const down = [...away.flatMap(({ unreachable }) => unreachable ?? []), ...left.map(sentenceOf)];
   return { started, run: next, down };
 }
@@ -70,8 +71,8 @@ export async function assertHealthy(run: Run, stack: string): Promise<void> {
     );
   const readyTimeoutSeconds = Math.min(run.group.readyTimeoutSeconds, ALARM_SECONDS);
   for (const wait of [run, { ...run, countsAlarms: true, group: { ...run.group, readyTimeoutSeconds } }]) {
-    const complaints = await complaintsOf(wait, all, [], true);
-    if (complaints.length > 0) fail(notHealthyError(wait, complaints).message);
+    const problems = await awaitAndListProblems(wait, all, [], true);
+    if (problems.length > 0) fail(notHealthyError(wait, problems).message);
   }
 }
 

@@ -7,7 +7,7 @@ export interface Run {
   readonly group: IGroupControl;
   readonly io: RollOutIo;
   /** Hosts that are not waited for: unreachable, or their services could not be created. @default none */
-  readonly absent?: readonly string[];
+  readonly missingHosts?: readonly string[];
   /** Whether an alarm makes a host unhealthy. The remaining changes may be what ends it. @default false */
   readonly countsAlarms?: boolean;
   /** Whether a host is restarted even if an operator has taken it out of service. @default false */

@@ -1,7 +1,8 @@
 /** Chooses the commands that help a group, by the names of its causes. Reads no sentence. */
 import { isSidecar } from '../../core/model/hosts/sidecar';
 import { ProductCommands } from '../../core/model/product/operator';
-import { GroupStatus, NextStep, PUBLISHED_PORTS } from '../agent/health/group-status';
+import { GroupStatus, PUBLISHED_PORTS } from '../agent/health/group-status';
+import { NextStep } from '../agent/health/remedy-steps';
 import { HostStatus } from '../agent/health/host-status';
 import { fillInStep } from '../agent/health/remedy-steps';
 import { PlacedCause } from '../rules/control';

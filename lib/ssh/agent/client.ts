@@ -12,7 +12,7 @@ import { startSsh } from './process';
 import { IN_HOME, SshAccess } from './request';
 
 /** The exit code of `ssh` for its own failures. Any other is that of the command. */
-export const OF_SSH = 255;
+export const SSH_FAILURE_CODE = 255;
 const CONNECT_SECONDS = 15;
 /** These take precedence over the user's configuration. */
 const OPTIONS = {
@@ -116,7 +116,7 @@ export class SshClient {
     child.stdout.resume();
     const again = await ended;
     clearTimeout(limit);
-    return this.failure(code, again.code === OF_SSH ? again.stderr : stderr);
+    return this.failure(code, again.code === SSH_FAILURE_CODE ? again.stderr : stderr);
   }
 
   /** Explains why `ssh` exited before its command started. */
@@ -126,7 +126,7 @@ export class SshClient {
     const byHand = ['ssh', ...this.target].map(shellQuote).join(' ');
     const loginFailure = (reason: string, fix: string, cause?: AccessCause): UnreachableMachineError =>
       new UnreachableMachineError(reason, fix, false, cause);
-    if (code !== OF_SSH) {
+    if (code !== SSH_FAILURE_CODE) {
       if (ofSudo === undefined)
         return loginFailure(
           `its login shell does not run commands (${said})`,

@@ -7,7 +7,7 @@ import { UnreachableMachineError } from '../../machine/agent/pool/pool';
 import { seal, SealedData } from '../../machine/agent/sealing';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { CommandResult, LIMIT_SECONDS, TIMED_OUT } from '../../rollout/agent/engine/engine';
-import { OF_SSH, SshClient } from './client';
+import { SSH_FAILURE_CODE, SshClient } from './client';
 import { SshProcess, startSsh } from './process';
 
 const OPEN_SECONDS = 90;
@@ -42,7 +42,7 @@ export class Session {
       const [{ code, stderr }, reason] = await Promise.all([session.ssh.ended, unfit]);
       throw reason
         ? new UnreachableMachineError(reason.join(' '), 'fix this on the machine', false)
-        : await client.diagnose(code ?? OF_SSH, stderr);
+        : await client.diagnose(code ?? SSH_FAILURE_CODE, stderr);
     }
     session.key = Buffer.from(greeting.join(''), 'base64').toString();
     return session;

@@ -10,7 +10,7 @@ import { AgentError } from '../../rollout/agent/agent-error';
 import { CommandResult, LIMIT_SECONDS } from '../../rollout/agent/engine/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { AfterMarker, attachSsh } from './attach';
-import { OF_SSH, SshClient } from './client';
+import { SSH_FAILURE_CODE, SshClient } from './client';
 import { startSsh } from './process';
 import { Session } from './session';
 
@@ -67,7 +67,7 @@ export class SshMachine implements IMachine {
       const source = input();
       source.pipe(child.stdin);
       const { code, stderr } = await ended.finally(() => source.destroy());
-      if (code === null || code === OF_SSH) return undefined;
+      if (code === null || code === SSH_FAILURE_CODE) return undefined;
       if (!stdout.includes(marker)) throw this.client.failure(code, stderr);
       const sliceAfterMarker = (text: string): string => text.split(marker).slice(1).join(marker);
       return { code, stdout: sliceAfterMarker(stdout), stderr: sliceAfterMarker(stderr) };
@@ -87,7 +87,7 @@ export class SshMachine implements IMachine {
       const [{ code, stderr }, error] = await Promise.all([ended, written]);
       if (error?.syscall !== undefined)
         throw new AgentError(`cannot write ${file} (${error.message}): free some space, or set TMPDIR`);
-      if (error !== undefined || code === null || code === OF_SSH) return undefined;
+      if (error !== undefined || code === null || code === SSH_FAILURE_CODE) return undefined;
       return { code, stdout: '', stderr: stderr.split(marker).at(-1) ?? '' };
     });
   }

@@ -1,9 +1,8 @@
 import { secretPlaceholder } from '../../core/model/secrets/secret';
 import { plainPortOf, VALKEY_PORTS, ValkeyRole } from '../ports';
 import type { ReplicationSettings } from '../settings';
+import { HOME } from './data-folder';
 
-/** Where servers and sentinels keep their data, each on a volume of its own. */
-export const HOME = '/var/lib/valkey';
 /** Name of the secret that servers and sentinels use with each other. */
 export const INNER_PASSWORD = 'inner-password';
 /** Stands for that secret in a file. */

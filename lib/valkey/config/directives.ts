@@ -4,7 +4,7 @@ import { kindOf } from '../../core/model/options/option-kinds';
 import { Problems } from '../../core/model/options/problem-collector';
 import { plainPortOf, VALKEY_PORTS } from '../ports';
 import { ValkeyReplicationProps } from '../replication-props';
-import { HOME } from './common-lines';
+import { HOME } from './data-folder';
 
 /** A line of `valkey.conf` that a user has given. */
 export interface Directive {

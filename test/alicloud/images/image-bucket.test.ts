@@ -13,7 +13,7 @@ import { synthWithRequests } from '../../rollout/requests';
 import { ofType, Resources, resourcesOf, stackOf } from '../synthesis';
 
 const UPLOAD = 'terraform_data.ecs/image-archives/upload';
-const OF_UPLOAD = expect.arrayContaining([expect.stringContaining('image-archives_upload')]) as unknown;
+const INCLUDES_UPLOAD = expect.arrayContaining([expect.stringContaining('image-archives_upload')]) as unknown;
 
 function platformIn(
   ...[stack, props]: [Parameters<typeof topology>[0], Partial<EcsPlatformProps>]
@@ -47,7 +47,7 @@ describe('a platform without images', () => {
     });
     const rollOuts = Object.entries(resources).filter(([name]) => name.endsWith('/hosts-serve'));
     const after = [...Object.entries(ofType(resources, 'alicloud_instance')), ...rollOuts];
-    expect(after.map(([, each]) => each['depends_on'])).toEqual(Array(5).fill(OF_UPLOAD));
+    expect(after.map(([, each]) => each['depends_on'])).toEqual(Array(5).fill(INCLUDES_UPLOAD));
     expect(Object.keys(ofType(resources, 'alicloud_ecs_ram_role_attachment'))).toHaveLength(3);
     expect(resources['alicloud_oss_bucket.ecs/image-archives/bucket']).toMatchObject({ force_destroy: true });
   });

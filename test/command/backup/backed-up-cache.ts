@@ -1,6 +1,6 @@
 import { TerraformStack } from 'cdktf';
 import { Backup, ValkeyReplication } from '../../../lib';
-import { StoredBackup } from '../../../lib/rollout/operator/backup/backups';
+import { StoredBackup } from '../../../lib/rollout/operator/backup/stored-backup';
 import { PLATFORMS } from '../../core/terraform/platforms';
 
 /** Declares the cluster `cache` on servers, with a generated backup key. */

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { StoredBackup } from '../../../lib/rollout/operator/backup/backups';
+import { StoredBackup } from '../../../lib/rollout/operator/backup/stored-backup';
 import { must, run } from '../../../scripts/command';
 import { SavedOutputs, SavedSettings } from '../apps/saved';
 import { Deployment } from '../support/deployment';

@@ -6,7 +6,7 @@ import { ImageBuilder } from '../../../lib/images/image-builder';
 import { buildSpecFor, RECIPES_FOLDER } from '../../../lib/images/recipes';
 import { DockerCommand } from '../../../lib/rollout/agent/engine/docker-command';
 import { SidecarState } from '../../../lib/rollout/operator/backup/backup-status';
-import { StoredBackup } from '../../../lib/rollout/operator/backup/backups';
+import { StoredBackup } from '../../../lib/rollout/operator/backup/stored-backup';
 import { CommandResult, must, run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
 

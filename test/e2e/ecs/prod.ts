@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { OF_ONE_CLUSTER } from '../../../lib/environments/settings/settings';
+import { SINGLE_CLUSTER_SETTINGS } from '../../../lib/environments/settings/settings';
 import { resourcesIn } from '../../../lib/rollout/stack/stack-resources';
 import { CommandResult } from '../../../scripts/command';
 import { EngineImages } from '../../../scripts/engine-images';
@@ -96,7 +96,7 @@ export class EcsProd {
   /** Moves the cluster's settings under `clusters`, as `init` writes them. Call it before the first deploy. */
   public useClusters(): void {
     const entries = Object.entries(this.settings);
-    const own = Object.fromEntries(entries.filter(([name]) => OF_ONE_CLUSTER.includes(name)));
+    const own = Object.fromEntries(entries.filter(([name]) => SINGLE_CLUSTER_SETTINGS.includes(name)));
     const rabbitmq = { ...own, product: 'rabbitmq', slot: 1, queues: { orders: {} } };
     this.settings = Object.fromEntries(entries.filter(([name]) => !(name in own)));
     this.change({ clusters: { rabbitmq } });

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { omitUndefined } from '../../../lib/core/model/options/options';
-import { OF_ONE_CLUSTER } from '../../../lib/environments/settings/settings';
+import { SINGLE_CLUSTER_SETTINGS } from '../../../lib/environments/settings/settings';
 import { eventually } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { Machine, MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
@@ -95,7 +95,9 @@ export class ProductMachines {
 
 function moveToClusters(settings: object, product: string, cluster: object): object {
   const select = (isOwn: boolean): object =>
-    Object.fromEntries(Object.entries(settings).filter(([name]) => OF_ONE_CLUSTER.includes(name) === isOwn));
+    Object.fromEntries(
+      Object.entries(settings).filter(([name]) => SINGLE_CLUSTER_SETTINGS.includes(name) === isOwn),
+    );
   const own = { ...select(true), architecture: undefined, product, slot: 1, ...cluster };
   return { ...select(false), clusters: { [product]: own } };
 }

@@ -13,7 +13,7 @@ import { renderYamlReference } from './yaml-reference';
 
 /** No setting is required in a file, because a site or a variable may supply it. */
 const SOME = v.partial(SETTINGS);
-const OF_SERVERS = Object.keys(SERVER_SETTINGS) as (keyof typeof SERVER_SETTINGS)[];
+const SERVER_SETTING_NAMES = Object.keys(SERVER_SETTINGS) as (keyof typeof SERVER_SETTINGS)[];
 const FILE = v.strictObject({
   ...SOME.entries,
   architecture: v.optional(
@@ -26,7 +26,7 @@ const FILE = v.strictObject({
   sites: v.optional(
     explain(
       'Sites of a shovel or a federation, by name. Each has the settings in which it differs from the top level.',
-      v.record(v.string(), v.omit(SOME, ['architecture', 'clusters', 'vswitches', ...OF_SERVERS])),
+      v.record(v.string(), v.omit(SOME, ['architecture', 'clusters', 'vswitches', ...SERVER_SETTING_NAMES])),
     ),
   ),
 });

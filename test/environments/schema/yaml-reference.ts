@@ -2,7 +2,7 @@ import { JsonSchema } from '@valibot/to-json-schema';
 import { PRODUCTS } from '../../../lib/environments/products/adapters';
 import { SERVER_SETTINGS } from '../../../lib/environments/schema/server-schema';
 import { misplacedSettings } from '../../../lib/environments/settings/server-settings';
-import { OF_ONE_CLUSTER } from '../../../lib/environments/settings/settings';
+import { SINGLE_CLUSTER_SETTINGS } from '../../../lib/environments/settings/settings';
 import { Key, listAlternatives, listKeys, toSchema } from './schema-keys';
 
 const INTRODUCTION = `# YAML reference
@@ -109,7 +109,7 @@ function chooseSection({ path }: Key): string {
   const name = path.replace(/\W.*/, '');
   const [product, ...others] = Object.values(PRODUCTS).filter(({ settings }) => settings.includes(name));
   if (product !== undefined && others.length === 0) return `${ONE_CLUSTER}, for \`${product.kind}\``;
-  if (OF_ONE_CLUSTER.includes(name)) return ONE_CLUSTER;
+  if (SINGLE_CLUSTER_SETTINGS.includes(name)) return ONE_CLUSTER;
   if (name in SERVER_SETTINGS) return SERVERS;
   return name === 'sites' || misplacedSettings({ machines: [], [name]: true }).length > 0
     ? CLOUD

@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { OF_ONE_CLUSTER, parseSettings } from '../../../lib/environments/settings/settings';
+import { SINGLE_CLUSTER_SETTINGS, parseSettings } from '../../../lib/environments/settings/settings';
 import { mergeIntoStarter, mergeSettings, renderStarter } from '../../docs/starter-file';
 import { errorOf } from '../../error-of';
 import { build } from '../stack/built-environment';
@@ -27,7 +27,7 @@ it.each([
 });
 
 it("every setting of a single cluster has a place in some product's entry", () => {
-  const placeless = OF_ONE_CLUSTER.filter((name) => name !== 'floatingAddress').filter(
+  const placeless = SINGLE_CLUSTER_SETTINGS.filter((name) => name !== 'floatingAddress').filter(
     (name) => !/under (?:clusters\.|a cluster of )[a-z]/.test(reject(`${name}: 1`)),
   );
   expect(placeless).toEqual([]);

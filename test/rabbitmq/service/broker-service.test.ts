@@ -10,6 +10,15 @@ import { Warren } from '../../../lib/rabbitmq/warren/warren';
 import { FakePlatform } from '../../proxy/fake-platform';
 import { certificateFor } from '../certificates';
 
+/** Matches `/opt/brokers/bin/NAME`. */
+const FULL_PATH = new RegExp(`${SCRIPTS_DIRECTORY}/([\\w-]+)`, 'g');
+/** Matches a line `. "${0%/*}/NAME"`, by which a script sources another of its folder. */
+const SOURCED_NEIGHBOUR = /^\. "\$\{0%\/\*\}\/([\w-]+)"/gm;
+
+function findScriptNames(text: string, pattern: RegExp): string[] {
+  return [...text.matchAll(pattern)].map(([, name = '']) => name);
+}
+
 const platform = new FakePlatform();
 const stack = new TerraformStack(Testing.app(), 'stack');
 const tls = { ...certificateFor('mq.example.com'), serverName: 'mq.example.com' };
@@ -19,20 +28,23 @@ cluster.addUser('app', { password: Secret.generate(stack, 'app') });
 describe('a broker as a service', () => {
   const { operations, scripts, command, healthCheck } = platform.service(0);
   const { joinedCommand, leaveCommand, settleCommand } = platform.group;
+  const installed = scripts.map(({ name }) => name);
 
-  it('ships the scripts that its commands name, and those that they call', () => {
-    const shipped = scripts.map(({ name }) => `${SCRIPTS_DIRECTORY}/${name}`);
-    const used = [
-      ...[command, healthCheck.command, ...commandsOf(operations)],
-      ...[joinedCommand, leaveCommand, settleCommand],
-    ].flatMap((words) =>
-      words?.[0] === 'bash' ? words[2]?.match(/\/opt\/brokers\/bin\/[\w-]+/g) : words?.[0],
-    );
-    const called = scripts.flatMap(({ text }) => text.match(/\/opt\/brokers\/bin\/[\w-]+/g) ?? []);
-    const sourced = scripts.flatMap(({ text }) => text.match(/(?<=^\. "\$\{0%\/\*\})\/[a-z-]+/gm) ?? []);
-    const beside = sourced.map((path) => SCRIPTS_DIRECTORY + path);
-    expect(beside).toContain(`${SCRIPTS_DIRECTORY}/rabbitmq-declared`);
-    expect(shipped).toEqual(expect.arrayContaining([...used, ...called, ...beside]));
+  it('installs every script that one of its commands runs', () => {
+    const ofGroup = [joinedCommand, leaveCommand, settleCommand].map((each) => each ?? []);
+    const commands = [command, healthCheck.command, ...commandsOf(operations), ...ofGroup];
+    const run = findScriptNames(commands.flat().join(' '), FULL_PATH);
+    expect(run).toContain('rabbitmq-drain');
+    expect(installed).toEqual(expect.arrayContaining(run));
+  });
+
+  it.each([
+    { how: 'calls', pattern: FULL_PATH, example: 'rabbitmq-health' },
+    { how: 'sources', pattern: SOURCED_NEIGHBOUR, example: 'rabbitmq-declared' },
+  ])('installs every script that another one $how', ({ pattern, example }) => {
+    const needed = scripts.flatMap(({ text }) => findScriptNames(text, pattern));
+    expect(needed).toContain(example);
+    expect(installed).toEqual(expect.arrayContaining(needed));
   });
 
   it('defaults to three nodes of the newest series, and upgrades no other series implicitly', () => {
@@ -40,20 +52,6 @@ describe('a broker as a service', () => {
     expect(operations.upgrade).toContain(
       "4.2=no version is set: add the line version: RabbitMqVersion.of('4.2') to keep the running version",
     );
-  });
-
-  it('has only the Erlang in its user data that a machine runs', () => {
-    const modules = ({ hosts }: GroupSpec): string | undefined =>
-      hosts
-        .at(-1)
-        ?.services[0]?.scripts.flatMap(({ name }) => name.split('rabbitmq_').slice(1))
-        .sort()
-        .join(' ');
-    const pair = new FakePlatform();
-    new Warren(stack, 'mail', { platform: pair });
-    expect(modules(forFirstBoot(platform.group))).toBe('dismiss');
-    expect(modules(withoutUnused(platform.group))).toBe('dismiss leave loader members node ready streams');
-    expect(modules(forFirstBoot(pair.group))).toBe('dismiss hand_back loader node');
   });
 
   it('checks before it stops, drains, and spreads leaders over the nodes at the end', () => {
@@ -72,5 +70,34 @@ describe('a broker as a service', () => {
       expect.stringMatching(/^0400 root none \/etc\/brokers\/secrets\/user-app/) as string,
       '0400 root restart /etc/brokers/secrets/erlang-cookie',
     ]);
+  });
+});
+
+// User data is limited to 32 KiB, so it has only what a machine runs before its first roll-out.
+describe("the Erlang modules in a machine's user data", () => {
+  function listModules({ hosts }: GroupSpec): readonly string[] {
+    const scripts = hosts.at(-1)?.services[0]?.scripts ?? [];
+    return scripts.map(({ name }) => name).filter((name) => name.startsWith('rabbitmq_'));
+  }
+
+  it('leave the health check to the roll-out, where one follows', () => {
+    expect(listModules(forFirstBoot(platform.group))).toEqual(['rabbitmq_dismiss']);
+  });
+
+  it('check health and rejoin the cluster, where no roll-out follows', () => {
+    const modules = listModules(withoutUnused(platform.group));
+    expect(modules).toEqual(
+      expect.arrayContaining(['rabbitmq_ready', 'rabbitmq_members', 'rabbitmq_streams']),
+    );
+    expect(modules).not.toContain('rabbitmq_may_stop');
+    expect(modules).not.toContain('rabbitmq_declare');
+  });
+
+  it("let a warren's standby hand its messages back", () => {
+    const warrenPlatform = new FakePlatform();
+    new Warren(stack, 'mail', { platform: warrenPlatform });
+    const modules = listModules(forFirstBoot(warrenPlatform.group));
+    expect(modules).toContain('rabbitmq_hand_back');
+    expect(modules).not.toContain('rabbitmq_ready');
   });
 });

@@ -14,7 +14,7 @@ import {
 export const INSTANCE = 'alicloud_instance';
 export const DISK = 'alicloud_ecs_disk';
 
-const OF_ROLE = /^alicloud_(?:ecs_ram_role|ram_role_policy)_attachment$/;
+const ROLE_ATTACHMENT_TYPE = /^alicloud_(?:ecs_ram_role|ram_role_policy)_attachment$/;
 /** The types that Terraform replaces together with a resource of each type. */
 const REPLACED_WITH: Readonly<Record<string, RegExp>> = {
   [INSTANCE]: /_(?:ecs_disk|ecs_ram_role|havip|server)_attachment$/,
@@ -112,7 +112,7 @@ function addDifferences(growth: Change, { request, resources }: ChangeFacts, pre
   const added = subtractNames(next.kinds, previous.kinds);
   const roles = subtractNames(next.roles, previous.roles);
   const isNew = ({ type, name }: StackResource): boolean =>
-    added.includes(kindOf(type, name)) || (roles.length > 0 && OF_ROLE.test(type));
+    added.includes(kindOf(type, name)) || (roles.length > 0 && ROLE_ATTACHMENT_TYPE.test(type));
   const balancers = next.balancers.flatMap((balancer) => {
     const before = previous.balancers.find(
       ({ type, name }) => type === balancer.type && name === balancer.name,

@@ -3,7 +3,7 @@ import { AccessCause, AccessProblem } from '../../../rollout/agent/access-proble
 /** These codes mean a missing permission. Each service has its own. */
 export const ACCESS_DENIED_CODES = /Forbidden|NoPermission|NotAuthorized|AccessDenied/i;
 /** These codes say that an instance is off or gone. */
-const OF_INSTANCE = /^(?:InstanceNot|Instance\.Not|InvalidInstance|IncorrectInstanceStatus)/;
+const INSTANCE_UNAVAILABLE_CODES = /^(?:InstanceNot|Instance\.Not|InvalidInstance|IncorrectInstanceStatus)/;
 /** The first match wins: a disabled key is `Forbidden.AccessKeyDisabled`. */
 const CODES: readonly (readonly [RegExp, AccessCause, string])[] = [
   [/AccessKey|SecurityToken|Signature/i, 'cloud-credentials', 'the credentials are invalid or expired for'],
@@ -23,7 +23,7 @@ const CODES: readonly (readonly [RegExp, AccessCause, string])[] = [
  * @param code empty if there was no response
  */
 export function classifyCloudError(action: string, code: string, message: string): AccessProblem | undefined {
-  if (OF_INSTANCE.test(code)) return undefined;
+  if (INSTANCE_UNAVAILABLE_CODES.test(code)) return undefined;
   // Node.js has codes such as EHOSTUNREACH and CERT_HAS_EXPIRED.
   if (!/[a-z]/.test(code))
     return { cause: 'cloud-unavailable', reason: `cannot reach Alibaba Cloud: ${message}` };

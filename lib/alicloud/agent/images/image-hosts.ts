@@ -1,18 +1,9 @@
 import { omitUndefined } from '../../../core/model/options/options';
 import { ProviderIdentity } from '../api/credentials';
+import { ImageHosts } from '../input';
 import { listInstances } from '../instance/instance-search';
 import { Machine } from '../instance/machine';
 import { logIn } from '../step';
-import { ImageChecks } from './image-checks';
-
-/** The machines of a platform and their images, for the steps that come before any machine changes. */
-export interface ImageHosts extends ImageChecks {
-  readonly region: string;
-  /** Ids of the platform's security groups. */
-  readonly firewalls: readonly string[];
-  /** Names of the declared machines. */
-  readonly machines: readonly string[];
-}
 
 /** Lists the declared machines that already exist and accept commands. */
 export async function listOnlineMachines(

@@ -4,38 +4,20 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { ImageSource } from '../../../core/model/hosts/image-source';
-import { BuildSpec } from '../../../images/build-spec';
 import { ImageBuilder } from '../../../images/image-builder';
-import { Mirrors } from '../../../images/mirrors';
 import { archiveProblem, saveImages } from '../../../images/saved-images';
 import { DockerCommand } from '../../../rollout/agent/engine/docker-command';
 import { Engine } from '../../../rollout/agent/engine/engine';
 import { createTemporaryFolder } from '../../../rollout/agent/process/shutdown';
 import { RollOutIo } from '../../../rollout/rules/control';
-import { findWorkingCredentials, ProviderIdentity } from '../api/credentials';
-import { BucketAddress, ObjectFile, OssApi } from '../api/oss-api';
+import { findWorkingCredentials } from '../api/credentials';
+import { ObjectFile, OssApi } from '../api/oss-api';
 import { BOOT_SCRIPTS_FILE, BootScripts, scriptsKey } from '../instance/boot-scripts';
 import { listRunningSources } from './image-checks';
-import { ImageHosts, listOnlineMachines } from './image-hosts';
+import { listOnlineMachines } from './image-hosts';
+import { ImageHosts, ImageUpload } from '../input';
 
 const PROGRESS_MILLISECONDS = 10_000;
-
-/** Input of the action `upload-images`. */
-export interface ImageUpload extends BucketAddress {
-  /** Account and role that the provider block names. */
-  readonly identity?: ProviderIdentity;
-  /** Folder with the build recipes of the images. */
-  readonly recipes: string;
-  readonly mirrors: Mirrors;
-  /** Digests of the scripts that do not fit into user data. @default none */
-  readonly scripts?: readonly string[];
-  readonly images: readonly {
-    /** The name that the machines know it by. */
-    readonly name: string;
-    readonly order: BuildSpec;
-    readonly architecture: string;
-  }[];
-}
 
 /** Runs an upload with the local Docker engine and the provider's credentials. */
 export async function uploadImages(

@@ -4,7 +4,7 @@ import { AccountRequest } from '../account/request';
 import { hongKongAlias } from '../api/oss-endpoint';
 import { BUCKET_FOLDER } from './machine-statements';
 import { Statement } from './policy-document';
-import { Actions, actions, OF_ARGUMENTS, OF_TYPES, ON_ALL_RESOURCES } from './resource-actions';
+import { Actions, actions, ACTIONS_BY_ARGUMENT, ACTIONS_BY_TYPE, ON_ALL_RESOURCES } from './resource-actions';
 
 /** The actions that the roll-out agent and the commands call. */
 const ROLL_OUT = actions(
@@ -63,7 +63,7 @@ export function usesProvider({ type, values }: StackResource, alias: string | un
 /** Lists the types of Alibaba Cloud whose actions are not known here. */
 export function unknownTypes(blocks: readonly StackResource[]): readonly string[] {
   return sortUnique(
-    blocks.flatMap(({ type }) => (isOfCloud(type) && OF_TYPES[type] === undefined ? [type] : [])),
+    blocks.flatMap(({ type }) => (isOfCloud(type) && ACTIONS_BY_TYPE[type] === undefined ? [type] : [])),
   );
 }
 
@@ -74,9 +74,9 @@ export function neededActions(
 ): Actions {
   const all = [
     ...blocks.flatMap(({ type, values }) => [
-      OF_TYPES[type] ?? [],
+      ACTIONS_BY_TYPE[type] ?? [],
       ...Object.entries(values).map(([name, value]) =>
-        value === 0 ? [] : (OF_ARGUMENTS[`${type}.${name}`] ?? []),
+        value === 0 ? [] : (ACTIONS_BY_ARGUMENT[`${type}.${name}`] ?? []),
       ),
     ]),
     ...platforms.flatMap(({ needsApi, bucket }) => [

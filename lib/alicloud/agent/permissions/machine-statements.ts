@@ -6,7 +6,7 @@ import { Statement } from './policy-document';
 /** The folder in the image bucket that holds everything this package uploads. */
 export const BUCKET_FOLDER = 'cdktf-brokers';
 /** The objects of a restic repository. */
-const OF_REPOSITORY = ['config', 'keys/*', 'index/*', 'snapshots/*', 'data/*', 'locks/*'];
+const REPOSITORY_OBJECTS = ['config', 'keys/*', 'index/*', 'snapshots/*', 'data/*', 'locks/*'];
 const OSS_WRITE_ACTIONS = ['oss:PutObject', 'oss:DeleteObject', 'oss:AbortMultipartUpload', 'oss:ListParts'];
 
 export function imageStatements(bucket: string): readonly Statement[] {
@@ -30,7 +30,7 @@ export function backupStatements(
     {
       Effect: 'Allow',
       Action: ['oss:GetObject'],
-      Resource: OF_REPOSITORY.map((each) => `${folder}/*/${each}`),
+      Resource: REPOSITORY_OBJECTS.map((each) => `${folder}/*/${each}`),
     },
     {
       Effect: 'Allow',

@@ -27,7 +27,7 @@ export const ON_ALL_RESOURCES = [
 ];
 
 /** By the type of a resource, or of a data source after `data.`. */
-export const OF_TYPES: Readonly<Record<string, Actions>> = {
+export const ACTIONS_BY_TYPE: Readonly<Record<string, Actions>> = {
   alicloud_instance: actions(
     'ecs',
     `RunInstances DescribeInstances DescribeInstanceAttribute DescribeInstanceAttachmentAttributes
@@ -230,13 +230,13 @@ export const OF_TYPES: Readonly<Record<string, Actions>> = {
 
 /** Returns the action that deletes a resource of `type`. */
 export function findDeletion(type: string): string | undefined {
-  return OF_TYPES[type]?.later.find((action) =>
+  return ACTIONS_BY_TYPE[type]?.later.find((action) =>
     /:(?:Cancel|Delete|Detach|Release|Remove|Revoke|Unassociate)/.test(action),
   );
 }
 
 /** The further actions of the arguments that only `overrides` sets, by type and argument. */
-export const OF_ARGUMENTS: Readonly<Record<string, Actions>> = {
+export const ACTIONS_BY_ARGUMENT: Readonly<Record<string, Actions>> = {
   'alicloud_instance.instance_charge_type': actions(
     'ecs',
     '',

@@ -16,7 +16,8 @@ import { drainMachine, restartIfCancelled } from '../../../rollout/rules/machine
 import { assertDeletable } from '../deletion';
 import { isKept } from '../instance/system-disk-renewal';
 import { stopMachine } from '../leave';
-import { assertOthersAnswer, OTHERS_SECONDS, ReleasedMachine } from '../release';
+import { assertOthersAnswer, OTHERS_SECONDS } from '../release';
+import { ReleasedMachine } from '../input';
 import { Instances } from './instances';
 
 /**

@@ -1,11 +1,5 @@
 import { omitUndefined } from '../options/options';
-import type { ServiceSpec } from './service';
-
-/**
- * What an image must contain. Each key names one requirement, such as `bash` or `the user kafka`. Its value
- * is a shell command that exits 0 if the image meets it.
- */
-export type ImageNeeds = Readonly<Record<string, string>>;
+import type { ImageNeeds, ServiceSpec } from './service';
 
 /** An image and its requirements. */
 export interface NeededImage {

@@ -1,6 +1,5 @@
 import { NamedSecret } from '../secrets/secret';
 import { SoftwareComponent } from './components';
-import { ImageNeeds } from './image-needs';
 
 /** A program's absolute path and its arguments. No shell interprets them. */
 export type Command = readonly string[];
@@ -339,3 +338,8 @@ export const SCRIPTS_DIRECTORY = '/opt/brokers/bin';
 export const NODE_CERTIFICATE_PATH = '/etc/ssl/brokers/node.pem';
 /** Lists the certificates of a service for the script `certificates`, one a line. */
 export const CERTIFICATE_LIST_PATH = '/etc/brokers/certificates';
+/**
+ * What an image must contain. Each key names one requirement, such as `bash` or `the user kafka`. Its value
+ * is a shell command that exits 0 if the image meets it.
+ */
+export type ImageNeeds = Readonly<Record<string, string>>;

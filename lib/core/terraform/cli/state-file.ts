@@ -2,7 +2,7 @@
 import { KEY_GUARD } from '../guards/guard-names';
 
 /** Matches the name of a secret with a construct id that a `Backup` gives to its own. */
-const OF_BACKUP = /^(.+)_(key|link)_[0-9A-F]{8}$/;
+const BACKUP_SECRET_NAME = /^(.+)_(key|link)_[0-9A-F]{8}$/;
 
 /** A resource as a state file has it. */
 export interface StateResource {
@@ -42,7 +42,7 @@ export function keysIn(resources: readonly StateResource[]): readonly StoredKey[
     resource: String(attributes.input?.value),
     path: String(key).replace(/^[^=]*=| or add that path .*$/g, ''),
   }));
-  const secrets = resources.map(({ name }) => OF_BACKUP.exec(name) ?? []);
+  const secrets = resources.map(({ name }) => BACKUP_SECRET_NAME.exec(name) ?? []);
   const linked = secrets.filter(([, , id]) => id === 'link').map(([, scope]) => scope);
   const others = secrets
     .filter(([, scope, id]) => id === 'key' && linked.includes(scope))

@@ -1,7 +1,8 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { AlibabaCloudProvider } from '../../../alicloud/alibaba-cloud-provider';
-import { INetwork, Network } from '../../../alicloud/network/network';
+import { Network } from '../../../alicloud/network/network';
+import { INetwork } from '../../../alicloud/network/network-interfaces';
 import { NetworkPeering, PeeredNetwork } from '../../../alicloud/network/network-peering';
 import { useProvider } from '../../../alicloud/provider/provider-scope';
 import { RabbitMqCluster } from '../../../rabbitmq/cluster';

@@ -25,7 +25,7 @@ import {
 import { DECLARATIONS, POLICIES } from './declaration-schema';
 
 /** Describes the settings that both an environment and an entry of `clusters` have. */
-const OF_EACH_CLUSTER = {
+const PER_CLUSTER_SETTINGS = {
   defaultQueueType: v.optional(
     explain(
       'Type of a queue that is declared without one. Unless it is set, clients get classic queues, which have one replica.',
@@ -80,7 +80,7 @@ export const RABBITMQ_SETTINGS = {
     explain('Additional quorum queues to declare, e.g. to replace mirrored queues.', texts),
     [],
   ),
-  ...OF_EACH_CLUSTER,
+  ...PER_CLUSTER_SETTINGS,
 };
 
 /** Describes the settings that are props of the construct under the same name. */
@@ -108,7 +108,7 @@ export const RABBITMQ_CLUSTER = section(
     ),
     version,
     ...RABBITMQ_OPTIONS,
-    ...OF_EACH_CLUSTER,
+    ...PER_CLUSTER_SETTINGS,
     tls: describeTls({
       clientAuthority: v.optional(
         explain(

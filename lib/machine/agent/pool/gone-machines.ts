@@ -3,12 +3,19 @@ import { adviseContext, CONFIRMATION_VARIABLES } from '../../../core/model/deplo
 import { shortDigest } from '../../../core/model/text/digest';
 import { listConfirmed } from '../../../rollout/agent/confirmed';
 import { readInput } from '../../../rollout/agent/input';
-import { Pool } from './pool';
 import { DeploymentRecord, PoolMachine } from './request';
+
+/** What a `Pool` tells about its deployment. */
+interface SurveyedPool {
+  readonly settings: { readonly stack: string };
+  survey(): Promise<{
+    readonly reached: readonly { readonly own?: { readonly owner: string } | undefined }[];
+  }>;
+}
 
 /** An entry in the code holds only for one serial number of one state's deployment record. */
 export class GoneMachines {
-  public static async of(pool: Pool, previous: DeploymentRecord | undefined): Promise<GoneMachines> {
+  public static async of(pool: SurveyedPool, previous: DeploymentRecord | undefined): Promise<GoneMachines> {
     // A command does not get the id of the state, so it reads the owner from a machine.
     const owner = readInput().state ?? (await pool.survey()).reached.find(({ own }) => own)?.own?.owner;
     return new GoneMachines(pool.settings.stack, shortDigest(JSON.stringify([owner, previous?.serial])));

@@ -7,7 +7,7 @@ import { assertOpenFiles } from './open-files-check';
 /** Exit codes of `docker run` for an entry point that cannot be executed, or is missing. */
 const NO_ENTRY_POINT = [126, 127];
 /** Exit codes that say nothing about an image, because the engine failed or did not answer. */
-const OF_ENGINE = [125, TIMED_OUT];
+const ENGINE_FAILURE_CODES = [125, TIMED_OUT];
 /** Docker does not flush the files of a new image. A container's root is on the same disk. */
 const FLUSH = 'sync -f / || :';
 
@@ -32,7 +32,7 @@ export async function assertUsable(
   const { code, stdout, stderr } = await run(script, options ?? defaultOptions(openFiles?.count));
   if (openFiles !== undefined && code !== 0 && code !== TIMED_OUT)
     await assertOpenFiles((text, count) => run(text, defaultOptions(count)), openFiles);
-  if (OF_ENGINE.includes(code) && options === undefined) return;
+  if (ENGINE_FAILURE_CODES.includes(code) && options === undefined) return;
   if (code !== 0 && !NO_ENTRY_POINT.includes(code))
     throw new AgentError(`image ${name} does not run on this engine: ${engineReason(stderr)}`);
   const missing = code === 0 ? stdout.split('\n').filter((line) => line !== '') : ['/bin/sh'];

@@ -3,6 +3,7 @@ import { Backlogs } from '../../../core/model/product/backlog';
 import { Cause } from '../../../core/model/product/remedy';
 import { DriftStatus } from './drift-status';
 import { HostStatus } from './host-status';
+import { NextStep } from './remedy-steps';
 
 /** Names the published ports of an engine, which `status` lists like a group. */
 export const PUBLISHED_PORTS = 'published ports';
@@ -42,15 +43,6 @@ export interface GroupStatus extends DriftStatus {
   readonly backup?: BackupStatus;
   /** They change neither the state nor the exit code. @default not asked for, or the product has none */
   readonly backlogs?: Backlogs;
-}
-
-/** A command that helps with a cause. */
-export interface NextStep {
-  /** The name of the cause. */
-  readonly cause: string;
-  /** Says when to run the command, or what it does. */
-  readonly text: string;
-  readonly command: string;
 }
 
 /** The different images that the hosts of a group run for one kind of software. */

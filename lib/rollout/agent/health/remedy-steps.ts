@@ -2,7 +2,6 @@
 import { RemedyStep } from '../../../core/model/product/remedy';
 import { PlacedCause } from '../../rules/control';
 import { DeclaredGroup } from '../request';
-import { NextStep } from './group-status';
 
 /** Lists the product's own advice for `causes`. */
 export function adviseOnCauses(
@@ -33,4 +32,13 @@ export function fillInStep(
     const hosts = new Set(causes.filter((cause) => formatCommand(cause) === command).map(({ host }) => host));
     return { text: fill(text, { cluster, hosts: [...hosts].join(', ') }), command };
   });
+}
+
+/** A command that helps with a cause. */
+export interface NextStep {
+  /** The name of the cause. */
+  readonly cause: string;
+  /** Says when to run the command, or what it does. */
+  readonly text: string;
+  readonly command: string;
 }

@@ -11,40 +11,10 @@ import { parseAmounts } from '../../agent/service/server-progress';
 import { describeAmounts } from '../../rules/amounts';
 import { PlacedService, ReachedGroup } from '../reached-group';
 import { answerOf, run } from './sidecar-command';
+import { Counts, StoredBackup } from './stored-backup';
 
 /** Exit code of a backup sidecar whose server leaves the backup to another host. */
 const ANOTHER = 75;
-
-/** One backup in a repository. */
-export interface StoredBackup {
-  readonly id: string;
-  /** In seconds since 1970. */
-  readonly time: number;
-  readonly bytes: number;
-  /** Whether the cluster that lists it has taken it. */
-  readonly isOwn: boolean;
-  readonly format: string;
-  readonly product: string;
-  /** `schedule`, `command`, `repair`, or `restore` for the safety backup before a restore. */
-  readonly reason: string;
-  /**
-   * Id of the cluster, or `deployment:HASH` for one that had none.
-   * Hosts of an earlier release report neither this nor the following properties.
-   */
-  readonly cluster?: string;
-  readonly stack?: string;
-  /** Whether this Terraform state has deployed that cluster, and so has its passwords. */
-  readonly isOfThisState?: boolean;
-  readonly counts?: Counts;
-  /** Id of an earlier backup of its cluster with more than twice one of its counts. */
-  readonly collapsedFrom?: string;
-  /** Whether its cluster has taken no backup since another cluster restored its data and took over. */
-  readonly isSuperseded?: boolean;
-  /** What the restore after this safety backup took: `ID`, `GROUP/ID` or `file`. */
-  readonly precedes?: string;
-  /** The hosts whose backup folder has it. @default all that were asked */
-  readonly hosts?: readonly string[];
-}
 
 /** A backup that was just taken. */
 export interface TakenBackup {
@@ -52,9 +22,6 @@ export interface TakenBackup {
   /** Is absent on a host of an earlier release, which does not read it back either. */
   readonly id?: string;
 }
-
-/** Counts, keyed by the plural name of what is counted. */
-export type Counts = Readonly<Record<string, number>>;
 
 /** Holds the counts and passwords that a backup sidecar stores beside a backup. */
 export interface BackupRecord {

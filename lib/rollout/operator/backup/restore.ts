@@ -14,7 +14,8 @@ import { targetsOf } from '../../rules/targets';
 import { PreviewOperation, RestoreOperation } from '../operation';
 import { PlacedService, ReachedGroup } from '../reached-group';
 import { suppliedFile } from '../supplied-file';
-import { Backups, Counts } from './backups';
+import { Counts } from './stored-backup';
+import { Backups } from './backups';
 import { answerOf, TRANSFER_SECONDS } from './sidecar-command';
 
 /** Exit code of the backup agent of an earlier release for `version`. */

@@ -1,6 +1,6 @@
 /** Combines the repositories of hosts whose backup folders are not one share. */
 import { PlacedService } from '../reached-group';
-import type { StoredBackup } from './backups';
+import type { StoredBackup } from './stored-backup';
 
 /** The backups that one sidecar has found. */
 export interface Listing {

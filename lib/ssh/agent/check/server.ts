@@ -5,7 +5,8 @@ import { linesBy, ReachedMachine } from '../../../machine/agent/pool/pool';
 import { listPersistentFolders } from '../../../machine/agent/pool/request';
 import { missingImages } from '../images';
 import { SshRequest } from '../request';
-import { DockerOffer, offerIn } from './docker-check';
+import { offerIn } from './docker-offer';
+import { DockerOffer } from './docker-offer';
 import { SettingFacts, settingFactsIn } from './setting-facts';
 
 /** Docker's names of CPU architectures, where the kernel's differ. */
