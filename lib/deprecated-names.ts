@@ -1,6 +1,7 @@
 import { IRabbitMqTarget } from './core/listener-target';
 import * as earlier from './core/model/hosts/container-spec';
-import { RabbitMqBrokers, RabbitMqBrokersShape } from './rabbitmq/brokers';
+import { RabbitMqBrokers } from './rabbitmq/brokers';
+import { RabbitMqBrokersShape } from './rabbitmq/brokers-shape';
 import type { RabbitMqBrokersOptions } from './rabbitmq/brokers-props';
 import type { RabbitMqClusterOptions } from './rabbitmq/cluster-props';
 import type { RabbitMqVersion } from './rabbitmq/versions/version';

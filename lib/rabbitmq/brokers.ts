@@ -18,6 +18,7 @@ import { ClientAccess } from '../core/operator-spec';
 import { withPairs } from '../core/tls/served-certificate';
 import { WatchedGroup } from '../core/watching/watchable';
 import { RabbitMqBrokersOptions } from './brokers-props';
+import { RabbitMqBrokersShape } from './brokers-shape';
 import { loginsIn, writeAmqpOutput } from './commands';
 import { CommunityPlugin } from './community/community-plugin';
 import { CommunityPlugins } from './community/community-plugins';
@@ -64,14 +65,6 @@ export interface RabbitMqNode {
   readonly name: string;
   /** Fixed private IPv4 address. */
   readonly address: string;
-}
-
-/** How many brokers a group has, and whether they form a cluster. @hidden */
-export interface RabbitMqBrokersShape {
-  readonly hosts: number;
-  /** Maximum number of replicas of a queue. */
-  readonly copies: number;
-  readonly metadataStore?: MetadataStore;
 }
 
 /**

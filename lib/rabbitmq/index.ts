@@ -1,6 +1,7 @@
 export type { ShovelAckMode } from './config/static-shovels';
 export type { LogLevel, NodeSettings, ResourceLimit } from './config/rabbitmq-conf';
-export { RabbitMqBrokers, type RabbitMqBrokersShape, type RabbitMqNode } from './brokers';
+export { RabbitMqBrokers, type RabbitMqNode } from './brokers';
+export type { RabbitMqBrokersShape } from './brokers-shape';
 export {
   // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import it
   type AdministratorProps,

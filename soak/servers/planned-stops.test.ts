@@ -47,7 +47,8 @@ describe.each([
     ['killed', (machine: Machine) => machine.execOrThrow(KILL)],
   ])('loses nothing while each server in turn is %s', async (how, end) => {
     await cluster.underTraffic(`${product}, each server ${how}`, async (traffic) => {
-      for (const machine of site.servers.machines) {
+      // RocketMQ's client knows only the proxy of the last server.
+      for (const machine of site.servers.machines.slice(0, product === 'rocketmq' ? -1 : undefined)) {
         await end(machine);
         await traffic.goesOn();
         await start([machine]);

@@ -70,6 +70,7 @@ describe.each([
     await put({
       ...SCRIPT_FILES,
       ...configuration,
+      '/run/brokers/started': '',
     });
     erl = (await must('docker', 'exec', name, 'sh', '-c', 'command -v erl')).trim();
   });
@@ -87,6 +88,15 @@ describe.each([
   it('takes what the broker takes', async () => {
     const lines = 'channel_max = 50\nlog.connection.level = warning\n';
     expect(await check({ [USER_LINES]: lines })).toEqual({ code: 0, output: '' });
+  });
+
+  it('does not repeat a check that the same files have just passed', async () => {
+    const passed = { [USER_LINES]: 'channel_max = 51\n' };
+    expect(await check(passed)).toEqual({ code: 0, output: '' });
+    await put({ [`${BIN}/rabbitmq-cli`]: '#!/bin/sh\necho checked again; exit 3\n' });
+    onTestFinished(() => put(SCRIPT_FILES));
+    expect(await check(passed)).toEqual({ code: 0, output: '' });
+    expect((await check({ [USER_LINES]: 'channel_max = 52\n' })).output).toContain('checked again');
   });
 
   it.each([

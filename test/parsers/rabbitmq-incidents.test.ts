@@ -160,7 +160,15 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
     await broker.evaluate(readFileSync(join(__dirname, 'forgotten_promotion.script'), 'utf8'));
     const read =
       'fun(_) -> atom_to_list(maps:get(membership, element(2, ra:member_overview({second, node()})))) end';
-    expect(await run(['/opt/brokers/bin/rabbitmq-node', 'voters'])).toBe('0 ');
+    const [module, voters] = [
+      '/opt/brokers/bin/rabbitmq_voters',
+      ['/opt/brokers/bin/rabbitmq-node', 'voters'],
+    ];
+    // As in a release of Ra that keeps its state in another form.
+    await run(['sed', '-i', 's/cluster *:=/renamed:=/', module]);
+    expect(await run(voters)).toMatch(/^0 Warning: \S+ does not vote in 1 of its quorum queues/);
+    await run(['sed', '-i', 's/renamed:=/cluster:=/', module]);
+    expect(await run(voters)).toBe('0 ');
     expect(await broker.evaluate(read)).toBe('voter');
   });
 

@@ -69,6 +69,9 @@ export class StandIn {
       // The import is tested on real brokers; see soak/rabbitmq/declared.test.ts.
       [`${BIN}/rabbitmq_declare`]:
         '-module(rabbitmq_declare).\n-export([declare/2]).\ndeclare(_, _) -> ok.\n',
+      // The stand-in exports no functions; see rabbitmq-calls.test.ts.
+      [`${BIN}/rabbitmq_internals`]:
+        '-module(rabbitmq_internals).\n-export([warn_of_missing/0]).\nwarn_of_missing() -> [].\n',
       [`${BIN}/rabbitmq-cli`]: CLI,
       [`${BIN}/rabbitmq-health`]: '#!/bin/bash\n[[ -v ACCEPTS ]] || exec test "$1" = n-1\neval "$ACCEPTS"\n',
       '/etc/brokers/cluster': 'khepri\nrabbit@n-1\nrabbit@n-2\nrabbit@n-3\n',

@@ -174,8 +174,8 @@ def check(folder: str) -> None:
     if properties.read_bytes() == cluster.PROPERTIES.read_bytes():
         return
     # A deploy does not repeat the check that its plan has passed.
-    digest = hashlib.sha256(properties.read_bytes()).digest()
-    if CHECK_PASSED.exists() and CHECK_PASSED.read_bytes() == digest:
+    digest = hashlib.sha256(properties.read_bytes()).hexdigest()
+    if CHECK_PASSED.exists() and CHECK_PASSED.read_text() == digest:
         return
     # This tool parses the file as the server does. Exit code 1 is no use: it also covers the disk.
     command = [*cluster.JAVA_TOOL, "kafka.tools.StorageTool", "info", "--config", str(properties)]
@@ -186,7 +186,7 @@ def check(folder: str) -> None:
         raise CommandError(f"Kafka rejects the properties: {reasons[-1]}")
     with contextlib.suppress(OSError):
         CHECK_PASSED.touch(0o600)
-        CHECK_PASSED.write_bytes(digest)
+        CHECK_PASSED.write_text(digest)
 
 
 def upgrade(version: str) -> None:

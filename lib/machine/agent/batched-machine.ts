@@ -26,10 +26,12 @@ interface Batch {
 export class BatchedMachine implements IMachine {
   public readonly isBatched = true;
   public readonly name: string;
+  public readonly hasCommandQuota: boolean;
   private next: Batch | undefined;
 
   public constructor(private readonly machine: IMachine) {
     this.name = machine.name;
+    this.hasCommandQuota = machine.hasCommandQuota === true;
   }
 
   public runs(): Promise<boolean> {

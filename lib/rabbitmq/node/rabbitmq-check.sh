@@ -45,7 +45,7 @@ done < <(find "$1" -type f)
 passed=/run/brokers/check-passed
 digest=$(cd "$1" && find . -type f | sort | while IFS= read -r file; do
   echo "$file" && sed "s#$1##g" "$file"
-done | cat - "${0%/*}/rabbitmq_check" | sha256sum)
+done | sha256sum)
 [[ ${PLUGINS_FOLDER:-} || $(find $passed -mmin -10 -exec cat {} + 2>/dev/null) != "$digest" ]] || exit 0
 
 status=0

@@ -60,7 +60,8 @@ esac
 
 # The remaining members of each queue must be able to elect a leader. The action itself reports a silent broker.
 case $action in
-  drain | prepare-leave | joined | repair) module=rabbitmq_voters ask 120 voters || true ;;
+  drain | prepare-leave) module=rabbitmq_voters ask 120 voters || true ;;
+  joined | repair) ! module=rabbitmq_voters ask 120 voters || [[ -z $answer ]] || echo "$answer" ;;
 esac
 
 case $action in

@@ -2,6 +2,7 @@
 -module(rabbitmq_joined).
 -export([release_undeclared/2, joined/2]).
 -import(rabbitmq_node, [say/2, host_of/1]).
+-import(rabbitmq_internals, [warn_of_missing/0]).
 -import(rabbitmq_members, [change/2]).
 -import(rabbitmq_streams, [replicate/1]).
 
@@ -14,6 +15,7 @@ release_undeclared([], #{nodes := Nodes}) ->
 
 -spec joined([], rabbitmq_node:context()) -> term().
 joined([], #{store := Store, nodes := Nodes}) ->
+  warn_of_missing(),
   enable_flags(maps:keys(rabbit_feature_flags:list(disabled, stable)) -- [khepri_db]),
   Store =:= khepri andalso is_on_mnesia() andalso move_to_khepri(),
   %% RabbitMQ gives no members to a node that joins later.

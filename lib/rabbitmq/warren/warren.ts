@@ -9,7 +9,8 @@ import { assertOptions, checkedProps, OptionNames } from '../../core/model/optio
 import { Problems } from '../../core/model/options/problem-collector';
 import { renamedOption } from '../../core/model/options/renamed-option';
 import { nodeScript } from '../../core/node/script';
-import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from '../brokers';
+import { RabbitMqBrokers, RabbitMqNode } from '../brokers';
+import { RabbitMqBrokersShape } from '../brokers-shape';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersOptions } from '../brokers-props';
 import { QueueOptions } from '../declarations/queue';
 import { UserOptions } from '../declarations/user';

@@ -78,6 +78,7 @@ function restrictToOwner(machine: IMachine, name: string): IMachine {
   return {
     name: machine.name,
     isBatched: true,
+    hasCommandQuota: machine.hasCommandQuota === true,
     runs: () => machine.runs(),
     exec: (command, options) => machine.exec(`${guard}\n${command}`, options),
   };

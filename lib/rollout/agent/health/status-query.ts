@@ -95,7 +95,9 @@ export async function queryStatus(
     'exit 0',
   ].join('\n');
   const limitSeconds = readySeconds + Math.max(ASK_SECONDS, ...all.map((each) => each.limitSeconds));
-  const shell = [...chooseWrapper(files, declared.operations.ready), 'sh', '-c'];
+  // Cloud Assistant limits the length of a command, and a second one costs more than Python's starts.
+  const wrapper = engine.hasCommandQuota ? [] : chooseWrapper(files, declared.operations.ready);
+  const shell = [...wrapper, 'sh', '-c'];
   const whole = await (Buffer.byteLength(script) <= MAX_ARGUMENT_BYTES
     ? engine.exec(container, [...shell, script], { limitSeconds })
     : engine.exec(container, [...shell, 'eval "$(cat)"'], { limitSeconds, input: script }));

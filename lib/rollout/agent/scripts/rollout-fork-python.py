@@ -98,10 +98,11 @@ def serve() -> None:
     words = read_words(requests)
     for count in words:
         seconds, *command = (next(words) for _ in range(int(count)))
-        variables = {}
+        variables: dict[str, str] = {}
         while command[0] == "env" or "=" in command[0]:
             if (word := command.pop(0)) != "env":
-                variables.update([word.split("=", 1)])
+                name, _, value = word.partition("=")
+                variables[name] = value
         source = read_python(command)
         if source is not None and command[0] != INLINE[0]:
             import_modules(command, source)

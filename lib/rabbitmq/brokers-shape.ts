@@ -1,0 +1,9 @@
+import { MetadataStore } from './versions/version';
+
+/** How many brokers a group has, and whether they form a cluster. @hidden */
+export interface RabbitMqBrokersShape {
+  readonly hosts: number;
+  /** Maximum number of replicas of a queue. */
+  readonly copies: number;
+  readonly metadataStore?: MetadataStore;
+}
