@@ -113,10 +113,24 @@ export const QUESTIONS: readonly Question[] = [
   },
   {
     what: 'RocketMQ: `status` of three hosts',
-    part: 'Idle RocketMQ',
-    answer: 'status',
-    beside: ['cdktf synth', 'for `cdktf synth`'],
+    part: 'Status of each product',
+    answer: 'rocketmq: status',
+    beside: ['rocketmq: cdktf synth', 'for `cdktf synth`'],
   },
+  {
+    what: 'Kafka: `status` of three hosts',
+    part: 'Status of each product',
+    answer: 'kafka: status',
+    beside: ['kafka: cdktf synth', 'for `cdktf synth`'],
+  },
+  ...['RabbitMQ, a tenth', 'RabbitMQ, full', 'Kafka, a tenth', 'RocketMQ, a tenth'].map(
+    (cluster): Question => ({
+      what: `${cluster}: a rolling change`,
+      part: 'Rolling changes',
+      answer: `${cluster}: cdktf deploy`,
+      beside: [`${cluster}: script`, 'with a script'],
+    }),
+  ),
   {
     what: 'RocketMQ: CPU time per second without clients',
     part: 'Idle RocketMQ',

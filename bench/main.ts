@@ -26,8 +26,10 @@ import { measureQueues } from './queues';
 import { Figure, isKept, Part, partAsText } from './report';
 import { measureRocketMq } from './rocketmq';
 import { measureIdleRocketMq } from './rocketmq-idle';
+import { measureRolling } from './rolling';
 import { measureServers } from './servers';
 import { measureStatus, measureStatusOnEcs } from './status';
+import { measureStatusOfProducts } from './status-products';
 import { measureSynth } from './synth';
 import { measureThroughput } from './throughput';
 import { measureUsers } from './users';
@@ -39,6 +41,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void, size: number)
   'host-checks': measureHostChecks,
   diff: measureDiff,
   status: measureStatus,
+  'status-products': measureStatusOfProducts,
   'status-ecs': measureStatusOnEcs,
   queues: measureQueues,
   deploy: measureDeploy,
@@ -55,6 +58,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void, size: number)
   rocketmq: measureRocketMq,
   'rocketmq-idle': measureIdleRocketMq,
   kafka: measureKafka,
+  rolling: measureRolling,
   'full-valkey': (say, size) => measureFull(VALKEY, say, size),
   'full-rabbitmq': (say, size) => measureFull(RABBITMQ, say, size),
   'full-kafka': (say, size) => measureFull(KAFKA, say, size),

@@ -1,17 +1,16 @@
-/** Measures what RocketMQ's starter cluster costs without clients: its CPU, and the time of `status`. */
+/** Measures the CPU that RocketMQ's starter cluster uses without clients. */
 import { setTimeout } from 'node:timers/promises';
 import { remotingJob } from '../test/e2e/rocketmq/remoting-clients';
-import { alternate, timeRounds } from './alternation';
 import { BenchError } from './command';
 import { readCpuTimes } from './container-cpu';
 import { sweep } from './engine';
 import { Cluster } from './full/cluster';
 import { NAME_SERVER_PORT, ROCKETMQ } from './full/rocketmq';
 import { synthPrograms } from './machine';
-import { Part, ratio } from './report';
+import { Part } from './report';
 import { median } from './statistics';
 
-const [CPU_ROUNDS, STATUS_ROUNDS] = [3, 5];
+const CPU_ROUNDS = 3;
 const [SETTLING_SECONDS, ROUND_SECONDS] = [60, 30];
 /** One for each queue of both groups. */
 const TRANSACTIONS = 16;
@@ -30,19 +29,12 @@ export async function measureIdleRocketMq(): Promise<Part> {
     await setTimeout(SETTLING_SECONDS * 1000);
     const rounds: Record<Kind, number>[] = [];
     while (rounds.length < CPU_ROUNDS) rounds.push(await measureCpu());
-    const time = (work: () => Promise<string>) => async () => median(await timeRounds(1, work));
-    const [synth = [], first = [], status = []] = await alternate(STATUS_ROUNDS, [
-      time(() => cluster.synth()),
-      time(() => cluster.runCommand('status')),
-      time(() => cluster.runCommand('status')),
-    ]);
     const all = rounds.map((round) => KINDS.reduce((sum, kind) => sum + round[kind], 0));
     const cores = all.map((milliseconds) => milliseconds / 1000);
     return {
       title: 'Idle RocketMQ',
       method: [
         `The cluster of \`init rocketmq\` commits a few transactions, and then runs without clients. After ${SETTLING_SECONDS} s, each round reads the CPU time of its ten servers from the cgroups, ${ROUND_SECONDS} s apart.`,
-        'Then `status` alternates with `cdktf synth` of a program that is already compiled. The first `status` after it runs that program again, and the second reuses its output.',
       ],
       programs: [...synthPrograms(), 'RocketMQ 5.5.1'],
       measurements: [
@@ -53,13 +45,9 @@ export async function measureIdleRocketMq(): Promise<Part> {
           values: rounds.map((round) => round[what]),
           detail: true,
         })),
-        { what: 'status', unit: 's', values: status },
-        { what: 'first status after a synth', unit: 's', values: first },
-        { what: 'cdktf synth', unit: 's', values: synth },
       ],
       figures: [
         { what: 'RocketMQ: idle cores', value: median(cores), rounds: cores, bound: { atMost: MAX_CORES } },
-        ratio('RocketMQ: status / cdktf synth', status, synth, { atMost: 1 }),
       ],
       remarks: [],
     };

@@ -15,7 +15,8 @@ const ROUNDS = 3;
 const STAGES = [
   ['compiled and synthesised', /Initializing the backend/],
   ['planned', /Plan: \d+ to add/],
-  ['machines checked, image loaded', /terraform_data\.\S*prepar\S+: Creation complete/],
+  ['machines checked, image exported', /: receiving \S+ \(\d+ MB\)/],
+  ['image loaded, tried and saved', /terraform_data\.\S*prepar\S+: Creation complete/],
   ['brokers ready and joined', /terraform_data\.\S*roll-out\S+: Creation complete/],
   ['all', /^done$/],
 ] as const;
@@ -38,7 +39,7 @@ export async function measureServers(say: (line: string) => void): Promise<Part>
     method: [
       'Measures the time to a healthy RabbitMQ cluster on three simulated machines that have Docker but no image. `cdktf deploy` on `SshPlatform` alternates with `bench/ssh-run.sh`, each time on new machines.',
       'The script saves the same image once, loads and runs it on all machines in parallel with the same plugins, and waits until each node listens and sees the others.',
-      'It checks no machine, and installs no unit.',
+      'It checks no machine, saves no archive from which a pruned image can be loaded again, and installs no unit.',
       'Stages are counted from the start of the command.',
     ],
     programs: (await deployPrograms()).filter((program) => !program.startsWith('HAProxy')),

@@ -14,6 +14,7 @@ const PARTS = [
   'host-checks',
   'diff',
   'status',
+  'status-products',
   'status-ecs',
   'queues',
   'deploy',
@@ -32,7 +33,7 @@ const PARTS = [
   'kafka',
 ];
 /** Parts that run only on request. `full` stands for all of them. */
-const FULL = ['full-valkey', 'full-rabbitmq', 'full-kafka', 'full-rocketmq'];
+const FULL = ['full-valkey', 'full-rabbitmq', 'full-kafka', 'full-rocketmq', 'rolling'];
 /** Parts that need no Docker engine. */
 const PROCESSES = ['synth', 'prod'];
 const HELP = `Usage: npm run bench [-- OPTION]
@@ -48,6 +49,7 @@ that does nothing else.
                   host-checks  a plan that asks five hosts: its time on Docker, and its commands on ECS (4 min)
                   diff         an empty cdktf diff against that of a stack with one Docker resource (3 min)
                   status       status of five hosts on Docker (1 min)
+                  status-products  status against a synth, for each product (6 min)
                   status-ecs   the Cloud Assistant commands of one status (2 min)
                   queues       status and a rolling restart with 100 and 1,000 quorum queues (6 min)
                   deploy       cdktf deploy against plain docker run of the same containers (5 min)
@@ -59,14 +61,15 @@ that does nothing else.
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven
                   rocketmq     RocketMQ through its proxies and directly (10 min)
-                  rocketmq-idle  its CPU without clients, and its status against a synth (5 min)
+                  rocketmq-idle  its CPU without clients (4 min)
                   monitoring   throughput with and without it, and a scrape of 2,000 queues (12 min); needs Java and Maven
                   idle         the CPU of RabbitMQ without clients, with and without monitoring and backups (7 min)
                   backup       a backup of 100 MB and of 1 GB of Valkey, under a writer (5 min)
                   kafka        Kafka's deploy, and its throughput against a cluster set up by hand (5 min)
                   full         routine operations on clusters of production size; runs only on request, and needs
                                16 GiB of memory, 40 GB of disk, Java and Maven. For one product:
-                               ${FULL.join(', ')}
+                               ${FULL.slice(0, -1).join(', ')}
+                  rolling      a rolling change of these clusters against a script (25 min); a part of full
   --size FACTOR multiply the sizes of full, e.g. by 0.5 on a small machine
   --write       put the result into docs/figures.md as well
   --help        print this
@@ -83,7 +86,7 @@ async function bench({ only: named = PARTS, size = '1', write }) {
       only.includes(part),
     ),
     // The test images include the RocketMQ and Kafka clients.
-    tests: only.some((part) => /rocketmq|kafka/.test(part)),
+    tests: only.some((part) => /rocketmq|kafka|rolling/.test(part)),
   });
   const { code } = await run(
     process.execPath,

@@ -46,7 +46,7 @@ export class Cluster {
 
   /** @param log receives the output of all commands */
   public constructor(
-    private readonly product: FullProduct,
+    private readonly product: Declaration & Partial<Pick<FullProduct, 'servers'>>,
     public readonly log: (line: string) => void,
   ) {
     this.declaration = product;
@@ -99,7 +99,7 @@ export class Cluster {
     const names = await must('docker', ['ps', '--all', `--filter=name=^${CLUSTER}-`, '--format={{.Names}}']);
     return names
       .split('\n')
-      .filter((name) => this.product.servers.test(name))
+      .filter((name) => this.product.servers?.test(name) ?? true)
       .sort();
   }
 

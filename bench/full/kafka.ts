@@ -7,7 +7,6 @@ import { assertNotInterrupted, BenchError, must } from '../command';
 import { Cluster, retry } from './cluster';
 import { createRollingChange, FAILING_HOST } from './operations';
 import { formatScaled, FullProduct, IWorkload, Operation, scale } from './product';
-import { BY_SCRIPT } from './results';
 
 const [TOPICS, PARTITIONS, MESSAGES, MESSAGE_BYTES] = [20, 2000, 5_000_000, 1000];
 const MEMORY_MIB = 2048;
@@ -35,7 +34,6 @@ export const KAFKA: FullProduct = {
   items: MESSAGES,
   describe: (factor) => [
     `Three brokers have \`memoryMiB: ${MEMORY_MIB}\`. \`ProducerPerformance\` puts ${formatScaled(MESSAGES, factor)} messages of 1 kB into ${TOPICS} declared topics of ${formatScaled(PARTITIONS / TOPICS, factor)} partitions. A tenth is two of these topics.`,
-    'For each broker, the script runs `docker restart`, and `kafka-topics` until no partition is under-replicated. It ends with `kafka-leader-election`.',
     'The fourth broker is added with `rebalance: true`, so it receives three quarters of the partitions, at the default throttle.',
   ],
   createWorkload: (cluster, factor) => Promise.resolve(new KafkaWorkload(cluster, factor)),
@@ -56,7 +54,6 @@ class KafkaWorkload implements IWorkload {
       createRollingChange(cluster, (revision) => ({
         brokerProperties: { 'queued.max.requests': 500 + revision },
       })),
-      { name: BY_SCRIPT, run: () => this.restartByScript() },
       { name: 'killed broker', run: () => this.killBroker() },
       { name: 'added broker', run: () => cluster.deploy({ hosts: 4, rebalance: true }) },
       { name: 'removed broker', run: () => cluster.deploy({ hosts: 3, rebalance: false }) },
@@ -107,13 +104,7 @@ class KafkaWorkload implements IWorkload {
     return kafkaClient({ ...this.login, settings: {} }, 'orders');
   }
 
-  private async killBroker(): Promise<void> {
-    for (const action of ['kill', 'start']) await must('docker', [action, `${FAILING_HOST}-broker`]);
-    await this.cluster.awaitHealthy();
-    await this.awaitReplicas(this.login.servers);
-  }
-
-  private async restartByScript(): Promise<void> {
+  public readonly restartByScript = async (): Promise<void> => {
     const addresses = serversOf(this.login).split(',');
     for (const [index, server] of (await this.cluster.listServers()).entries()) {
       await must('docker', ['restart', server]);
@@ -126,6 +117,12 @@ class KafkaWorkload implements IWorkload {
       '--election-type=preferred',
       '--all-topic-partitions',
     );
+  };
+
+  private async killBroker(): Promise<void> {
+    for (const action of ['kill', 'start']) await must('docker', [action, `${FAILING_HOST}-broker`]);
+    await this.cluster.awaitHealthy();
+    await this.awaitReplicas(this.login.servers);
   }
 
   private awaitReplicas(servers: KafkaLogin['servers']): Promise<void> {

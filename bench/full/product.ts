@@ -19,6 +19,8 @@ export interface Operation {
 /** The data, clients and operations of one deployed cluster. */
 export interface IWorkload {
   readonly operations: readonly Operation[];
+  /** Restarts all brokers as an operator would without this library. */
+  readonly restartByScript?: () => Promise<void>;
   /** Adds data until the cluster holds `share` of the product's size. Returns how many items it must hold. */
   fill(share: number): Promise<number>;
   /** Counts the items of `fill` that still exist. */

@@ -11,7 +11,6 @@ import { Cluster, COMMAND_SECONDS, retry } from './cluster';
 import { createDiskLoss, createRollingChange } from './operations';
 import { formatScaled, FullProduct, IWorkload, Operation, scale } from './product';
 import { CLUSTER, PAIR } from './program';
-import { BY_SCRIPT } from './results';
 
 const QUORUM = { name: 'backlog-quorum', type: 'quorum', queues: 20, messages: 2_000_000, bytes: 1000 };
 const STREAM = { name: 'backlog-stream', type: 'stream', queues: 1, messages: 200_000, bytes: 10_000 };
@@ -43,7 +42,6 @@ export const RABBITMQ: FullProduct = {
   describe: (factor) => [
     `Three brokers have \`memoryMiB: ${MEMORY_MIB}\`. PerfTest ${PERF_TEST_VERSION} puts ${formatScaled(QUORUM.messages, factor)} messages of 1 kB into ${QUORUM.queues} quorum queues, and ${formatScaled(STREAM.messages, factor)} of 10 kB into a stream.`,
     `After the measurement at rest, ${formatScaled(CONNECTIONS, factor)} idle clients connect through a HAProxy pair, and reconnect by themselves.`,
-    'For each broker, the script runs `await_online_quorum_plus_one`, `drain`, `docker restart` and `await_startup`. It ends with `rebalance all`.',
   ],
   createWorkload: async (cluster) =>
     new RabbitMqWorkload(cluster, await cluster.findHosts(), await fetchPerfTest()),
@@ -64,12 +62,6 @@ class RabbitMqWorkload implements IWorkload {
       {
         ...createRollingChange(cluster, (revision) => ({ extraLines: [`channel_max = ${2047 - revision}`] })),
         observe: () => this.describeConnections(),
-      },
-      {
-        name: BY_SCRIPT,
-        // Like the deploy, the script begins with evenly spread connections.
-        prepare: () => this.awaitReplicas().then(() => this.startLoad(this.share)),
-        run: () => this.restartByScript(),
       },
       { ...createDiskLoss(cluster, hosts, () => this.awaitReplicas()), prepare: () => this.awaitReplicas() },
       { name: 'growth to five', run: resize(5) },
@@ -146,6 +138,24 @@ class RabbitMqWorkload implements IWorkload {
     this.connections = [];
   }
 
+  public readonly restartByScript = async (): Promise<void> => {
+    for (const server of await this.cluster.listServers()) {
+      await runTool(server, 'rabbitmq-upgrade', 'await_online_quorum_plus_one');
+      await runTool(server, 'rabbitmq-upgrade', 'drain');
+      await must('docker', ['restart', server]);
+      // The tool fails until the Erlang node is up.
+      await eventually(
+        `${server} starts`,
+        600,
+        async () =>
+          (await run('docker', listToolArguments(server, ['rabbitmqctl', 'await_startup']))).code === 0 ||
+          undefined,
+      );
+      await eventually(`${server} catches up`, 600, async () => (await hasCaughtUp(server)) || undefined);
+    }
+    await runTool(`${CLUSTER}-1`, 'rabbitmq-queues', 'rebalance', 'all');
+  };
+
   private async awaitConnections(): Promise<void> {
     await eventually('all clients connect', 300, () =>
       Promise.resolve(this.connections.every(({ ready }) => ready) || undefined),
@@ -164,27 +174,10 @@ class RabbitMqWorkload implements IWorkload {
   private async awaitReplicas(): Promise<void> {
     for (const server of await this.cluster.listServers()) {
       await retry(async () => {
-        if ((await evaluate(server, HAS_CAUGHT_UP)) !== 'true')
+        if (!(await hasCaughtUp(server)))
           throw new BenchError(`the replicas on ${server} have not caught up`);
       });
     }
-  }
-
-  private async restartByScript(): Promise<void> {
-    for (const server of await this.cluster.listServers()) {
-      await runTool(server, 'rabbitmq-upgrade', 'await_online_quorum_plus_one');
-      await runTool(server, 'rabbitmq-upgrade', 'drain');
-      await must('docker', ['restart', server]);
-      // The tool fails until the Erlang node is up.
-      await eventually(
-        `${server} starts`,
-        600,
-        async () =>
-          (await run('docker', listToolArguments(server, ['rabbitmqctl', 'await_startup']))).code === 0 ||
-          undefined,
-      );
-    }
-    await runTool(`${CLUSTER}-1`, 'rabbitmq-queues', 'rebalance', 'all');
   }
 }
 
@@ -194,6 +187,10 @@ function listToolArguments(server: string, command: readonly string[]): string[]
 
 function runTool(server: string, ...command: readonly string[]): Promise<string> {
   return must('docker', listToolArguments(server, command));
+}
+
+async function hasCaughtUp(server: string): Promise<boolean> {
+  return (await evaluate(server, HAS_CAUGHT_UP)) === 'true';
 }
 
 function evaluate(server: string, expression: string): Promise<string> {

@@ -5,12 +5,10 @@ import type { Stage } from './product';
 
 /** The names of the steps that have a target or a meaning of their own. */
 export const [FILL, AT_REST, STATUS, DIFF] = ['fill', 'at rest', 'status', 'diff'];
-export const [ROLLING_CHANGE, BY_SCRIPT] = ['rolling change', 'rolling restart by a script'];
+export const ROLLING_CHANGE = 'rolling change';
 /** How many times as much data the second stage has. */
 export const GROWTH = 10;
 const MAX_QUERY_GROWTH = 3;
-/** The fixed cost of a deploy weighs more when there is little data, or when a restart does not read it. */
-const MAX_SCRIPT_RATIO = { withData: 1.25, otherwise: 1.5 };
 
 /** What one step has measured at one size. */
 export interface Result {
@@ -60,7 +58,6 @@ export function summarise(
     { what: 'failed steps', value: failures.length, bound },
     { what: 'confirmed messages lost', value: sum('lost'), bound },
     { what: 'kills for memory', value: kills.length, bound },
-    ...compareWithScript(size, results),
     ...results.filter(({ stage }) => stage === 'full').flatMap((full) => compareSizes(size, full, results)),
   ];
   return {
@@ -87,16 +84,6 @@ function listMeasurements({ name, stage, seconds, peakMiB, waitSeconds }: Result
   return all.filter(({ values }) => values.length > 0);
 }
 
-function compareWithScript({ title }: Size, results: readonly Result[]): Figure[] {
-  return results.flatMap(({ name, stage, seconds }) => {
-    const ours = results.find((each) => each.name === ROLLING_CHANGE && each.stage === stage)?.seconds;
-    if (name !== BY_SCRIPT || seconds === undefined || ours === undefined) return [];
-    const value = median(ours) / median(seconds);
-    const atMost = MAX_SCRIPT_RATIO[stage === 'full' && title !== 'RocketMQ' ? 'withData' : 'otherwise'];
-    return { what: `${ROLLING_CHANGE} / script, ${stage}`, value, bound: { atMost } };
-  });
-}
-
 /** Costs per unit come from the difference between the sizes, which leaves out the fixed cost. */
 function compareSizes({ gigabytes, items }: Size, full: Result, results: readonly Result[]): Figure[] {
   const { name } = full;
@@ -106,8 +93,7 @@ function compareSizes({ gigabytes, items }: Size, full: Result, results: readonl
     const addedMiB = (full.peakMiB ?? Number.NaN) - (tenth?.peakMiB ?? Number.NaN);
     return [{ what: 'MiB at rest for each million more', value: addedMiB / ((added * items) / 1e6) }];
   }
-  if ([FILL, BY_SCRIPT].includes(name) || full.seconds === undefined || tenth?.seconds === undefined)
-    return [];
+  if (name === FILL || full.seconds === undefined || tenth?.seconds === undefined) return [];
   const [small, large] = [median(tenth.seconds), median(full.seconds)];
   const growth = { what: `${name}, full / a tenth`, value: large / small };
   if ([STATUS, DIFF].includes(name)) return [{ ...growth, bound: { atMost: MAX_QUERY_GROWTH } }];

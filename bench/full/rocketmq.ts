@@ -8,7 +8,6 @@ import { must } from '../command';
 import { Cluster, retry } from './cluster';
 import { createDiskLoss, createRollingChange, FAILING_HOST } from './operations';
 import { formatScaled, FullProduct, IWorkload, Operation, scale } from './product';
-import { BY_SCRIPT } from './results';
 
 const [MESSAGES, MESSAGE_BYTES, QUEUES] = [1_000_000, 1000, 4];
 const MEMORY_MIB = 2048;
@@ -31,7 +30,6 @@ export const ROCKETMQ: FullProduct = {
   items: MESSAGES,
   describe: (factor) => [
     `Two groups of two brokers have \`memoryMiB: ${MEMORY_MIB}\`. RocketMQ's Java client sends them ${formatScaled(MESSAGES, factor)} numbered messages of 1 kB in batches. Its \`BatchProducer\` is not used, because it cannot stop at a count.`,
-    "For each broker, the script runs `docker restart`, and the broker's health check until it is in sync. A stopped master hands over by itself. The script does not move the masters back.",
     'The lost disk held a broker of each group. While a group leaves, a consumer reads the whole backlog and checks its numbers.',
   ],
   createWorkload: async (cluster) => new RocketMqWorkload(cluster, await cluster.findHosts()),
@@ -52,7 +50,6 @@ class RocketMqWorkload implements IWorkload {
       createRollingChange(cluster, (revision) => ({
         settings: { maxTransferCountOnMessageInMemory: 32 + revision },
       })),
-      { name: BY_SCRIPT, run: () => this.restartByScript() },
       createDiskLoss(cluster, hosts),
       { name: 'leaving group', run: () => this.removeGroup() },
     ];
@@ -81,12 +78,12 @@ class RocketMqWorkload implements IWorkload {
     return rocketMqClient(this.cluster.readAccess(), 'orders');
   }
 
-  private async restartByScript(): Promise<void> {
+  public readonly restartByScript = async (): Promise<void> => {
     for (const server of await this.cluster.listServers()) {
       await must('docker', ['restart', server]);
       await retry(() => must('docker', ['exec', server, ...AWAIT_READY]));
     }
-  }
+  };
 
   private async removeGroup(): Promise<void> {
     const consume = async (): Promise<void> => {

@@ -1,6 +1,6 @@
 import { parseMemoryMiB } from '../../bench/full/memory';
 import { renderProgram } from '../../bench/full/program';
-import { AT_REST, BY_SCRIPT, Result, ROLLING_CHANGE, summarise } from '../../bench/full/results';
+import { AT_REST, Result, summarise } from '../../bench/full/results';
 import { isKept } from '../../bench/report';
 
 const SIZE = { title: 'Kafka', gigabytes: 5, items: 2_000_000 };
@@ -20,12 +20,6 @@ describe('the targets of a full cluster', () => {
   ])('let %s take %d times as long, and no more', (name, times) => {
     expect(listMissed(timed(name, 2, 2 * times))).toEqual([]);
     expect(listMissed(timed(name, 2, 2 * times + 0.1))).toEqual([`Kafka: ${name}, full / a tenth`]);
-  });
-
-  it('compare a rolling change with the script of the same size', () => {
-    expect(listMissed([...timed(ROLLING_CHANGE, 50, 126), ...timed(BY_SCRIPT, 40, 100)])).toEqual([
-      'Kafka: rolling change / script, full',
-    ]);
   });
 
   it('are missed by a failed step, a lost message and a kill for memory', () => {
