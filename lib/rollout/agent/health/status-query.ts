@@ -86,17 +86,18 @@ export async function queryStatus(
     },
     ...questions,
   }).flatMap(([name, question]) => (question === undefined ? [] : { name, ...question }));
+  // Cloud Assistant limits the length of a command, and a second one costs more than Python's starts.
+  const wrapper = engine.hasCommandQuota ? [] : chooseWrapper(files, declared.operations.ready);
   const script = [
     `set -- ${MARK}`,
     nodeScript('rollout-status').text,
+    ...(wrapper.length === 0 ? [] : [nodeScript('rollout-status-forked').text]),
     renderCall('compare_files', digest, ...copies.map(({ to }) => to)),
     renderCall('check_health', peers.join(' '), String(readySeconds), ...ready),
     ...all.map(renderQuestion),
     'exit 0',
   ].join('\n');
   const limitSeconds = readySeconds + Math.max(ASK_SECONDS, ...all.map((each) => each.limitSeconds));
-  // Cloud Assistant limits the length of a command, and a second one costs more than Python's starts.
-  const wrapper = engine.hasCommandQuota ? [] : chooseWrapper(files, declared.operations.ready);
   const shell = [...wrapper, 'sh', '-c'];
   const whole = await (Buffer.byteLength(script) <= MAX_ARGUMENT_BYTES
     ? engine.exec(container, [...shell, script], { limitSeconds })
@@ -124,8 +125,8 @@ function renderCall(...args: readonly string[]): string {
 }
 
 function renderQuestion({ name, command, input, limitSeconds, when }: Question & { name: string }): string {
-  const call = input === undefined ? ['ask'] : ['ask_with_input', input];
-  return CONDITIONS[when] + renderCall(...call, name, String(limitSeconds), ...command);
+  const source = input === undefined ? '' : `${renderCall('printf', '%s', input)} | `;
+  return CONDITIONS[when] + source + renderCall('ask', name, String(limitSeconds), ...command);
 }
 
 /** Returns the wrapper with which a service whose health check is in Python starts that only once. */

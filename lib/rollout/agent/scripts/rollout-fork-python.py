@@ -1,5 +1,5 @@
 """
-Runs the status script, which is given as the arguments, and each command that it sends to descriptor 4.
+Runs the status script in its arguments, and each command that rollout-status-forked.sh sends to descriptor 4.
 A Python command runs in a fork of this process. Starting Python and importing modules takes most of its time.
 
 A request is its length in words, the time limit and the command, each followed by a zero byte.

@@ -15,31 +15,14 @@ finish() {
   return "$2"
 }
 
-# run_forked SECONDS COMMAND...
-# Works as `timeout` does, through rollout-fork-python.py. The command gets no input.
-run_forked() {
-  printf '%s\0' $# "$@" >&4
-  while IFS= read -r line <&5; do
-    case $line in "$REPLY_END "*) return "${line##* }" ;; esac
-    printf '%s\n' "$line" >&2
-  done
-  return 137
-}
-run=${REPLY_END:+run_forked}
-
 # ask NAME SECONDS COMMAND...
 ask() {
   name=$1
   shift
-  errors=$("${run:-timeout}" "$@" 2>&1 >&3 3>&-)
+  errors=$(timeout "$@" 2>&1 >&3 3>&-)
   code=$?
   [ "$code" != 124 ] || errors="${errors:-no answer within $1 s}"
   finish "$name" "$code" "$errors"
-}
-
-# ask_with_input INPUT NAME SECONDS COMMAND...
-ask_with_input() {
-  printf %s "$1" | { shift && run='' && ask "$@"; }
 }
 
 # compare_files DIGEST PATH...
