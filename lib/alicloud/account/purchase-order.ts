@@ -16,6 +16,12 @@ export type PurchaseStage = (typeof STAGES)[number];
 /** A stack has hundreds of these, and a dependency on each would slow every plan. */
 const UNORDERED_TYPES = ['alicloud_security_group_rule', 'alicloud_slb_acl_entry_attachment'];
 
+/**
+ * A record needs no purchase with a classic load balancer, but with a network load balancer it does. Terraform
+ * joins the order in the state with that in the code, so a change between the two would make a cycle.
+ */
+const DNS_RECORD = 'alicloud_pvtz_zone_record';
+
 /** A resource that costs money. */
 export interface Purchase {
   readonly stage: PurchaseStage;
@@ -75,7 +81,11 @@ export class PurchaseOrder {
   /** Makes `step` wait for the cloud resources that need no purchase, and each purchase for `step`. */
   public addFreeResources(step: TerraformResource): void {
     this.rejectable.push(step);
-    dependAtSynth(step, (listUpstream) => this.listWithout([...this.billable.keys()], listUpstream));
+    dependAtSynth(step, (listUpstream) =>
+      this.listWithout([...this.billable.keys()], listUpstream).filter(
+        ({ terraformResourceType: type }) => type !== DNS_RECORD,
+      ),
+    );
   }
 
   private listMachines(): readonly TerraformResource[] {
