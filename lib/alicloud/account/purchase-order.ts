@@ -17,8 +17,8 @@ export type PurchaseStage = (typeof STAGES)[number];
 const UNORDERED_TYPES = ['alicloud_security_group_rule', 'alicloud_slb_acl_entry_attachment'];
 
 /**
- * A record needs no purchase with a classic load balancer, but with a network load balancer it does. Terraform
- * joins the order in the state with that in the code, so a change between the two would make a cycle.
+ * A record needs no purchase with a classic load balancer, but with a network load balancer it does.
+ * Terraform joins the order in the state with that in the code, so switching would make a cycle.
  */
 const DNS_RECORD = 'alicloud_pvtz_zone_record';
 
