@@ -1,4 +1,5 @@
 /** Renders the runs of the fault checker, product by product. */
+import { CUT_SECONDS } from '../../test/e2e/checker/network-cut';
 import { FaultRun, FaultWaits } from './results';
 import { renderTable } from './table';
 
@@ -62,9 +63,9 @@ export const PRODUCTS: readonly ProductRuns[] = [
 const INTRODUCTION = `## Faults
 
 \`npm run check -- --only RUN\` sends numbered messages to a cluster on Docker, and injects one fault after another.
-"Kill" is \`SIGKILL\`, "stop" is a clean stop, and "pause" freezes a process. "Cut off" isolates a host for 130 s. The
+"Kill" is \`SIGKILL\`, "stop" is a clean stop, and "pause" freezes a process. "Cut off" isolates a host for ${CUT_SECONDS} s. The
 checker undoes each fault, and a wait is a client's longest gap between two messages. Each fault occurred only as often
-as the table says, and some runs shared the machine with a second cluster, so small differences are noise.`;
+as the table says, so small differences are noise. A second cluster on the machine can make restarts four times as long.`;
 
 /** @throws Error if a product has no run with default settings */
 export function renderFaults(runs: readonly FaultRun[]): string {
@@ -99,7 +100,7 @@ function renderProduct({ title, note, runs: settings }: ProductRuns, all: readon
         fault,
         String(times),
         formatSeconds(publisherSeconds),
-        ...(consumerSeconds === undefined ? [] : [formatSeconds(consumerSeconds)]),
+        ...(hasConsumers ? [consumerSeconds === undefined ? '' : formatSeconds(consumerSeconds)] : []),
       ]),
     ),
     ...(others.length === 0

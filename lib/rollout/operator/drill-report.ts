@@ -51,5 +51,5 @@ function tallyOf(confirmed: number, read: readonly number[]): Tally {
 }
 
 function formatTally({ confirmed, lost, duplicates }: Tally): string {
-  return `${confirmed} confirmed, ${lost} lost, ${duplicates} duplicates`;
+  return `${confirmed} confirmed, ${lost} lost, ${duplicates} duplicate${duplicates === 1 ? '' : 's'}`;
 }

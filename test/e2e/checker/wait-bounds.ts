@@ -65,7 +65,7 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   },
   'kafka-fast': { any: 15, faults: { 'kill leader': 8, 'pause leader': 12, 'cut leader off': 12 } },
   zookeeper: {
-    any: 25,
+    any: 22,
     faults: {
       'kill leader': 8,
       'stop leader': 8,

@@ -49,7 +49,7 @@ describe('a drill', () => {
 
   it('counts what is missing and what came twice, and no message that was never confirmed', () => {
     expect(report(5, [], 'd1-1 d1-2 d1-2 d1-5 d1-6 ')).toEqual({
-      text: '5 confirmed, 2 lost, 1 duplicates, longest wait 1.2 s',
+      text: '5 confirmed, 2 lost, 1 duplicate, longest wait 1.2 s',
       hasFailed: true,
     });
   });
@@ -59,9 +59,9 @@ describe('a drill', () => {
       report(2, ['delayed', 'unacknowledged'], 'd1-1 d1-2 d1-2:delayed d1-1:delayed d1-1:delayed'),
     ).toEqual({
       text: [
-        '6 confirmed, 2 lost, 1 duplicates, longest wait 1.2 s',
+        '6 confirmed, 2 lost, 1 duplicate, longest wait 1.2 s',
         '  plain: 2 confirmed, 0 lost, 0 duplicates',
-        '  delayed: 2 confirmed, 0 lost, 1 duplicates',
+        '  delayed: 2 confirmed, 0 lost, 1 duplicate',
         '  unacknowledged: 2 confirmed, 2 lost, 0 duplicates',
       ].join('\n'),
       hasFailed: true,
