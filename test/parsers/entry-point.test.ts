@@ -16,6 +16,7 @@ const CAPABILITIES = ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETU
 const SERVER = `#!/bin/bash
 trap 'echo "bye amqp://link:hidden@far"; kill $!; exit 0' TERM
 echo "serves as $(id -un)"
+[[ -z $RUNNING_UNDER_SYSTEMD ]] || echo "replaces its start script"
 sleep infinity &
 wait
 exit 7
@@ -95,6 +96,11 @@ async function stop(): Promise<string> {
 
 afterEach(async () => {
   await must('docker', 'rm', '--force', '--volumes', NAME);
+});
+
+it('starts the broker as the official images do', async () => {
+  await start('rabbitmq-entrypoint', 'serves');
+  await expect.poll(logs).toContain('replaces its start script');
 });
 
 describe('a stop of a broker', () => {

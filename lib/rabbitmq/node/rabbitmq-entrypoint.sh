@@ -82,6 +82,8 @@ fi
 # Skips Debian's wrapper on the path, which loses SIGTERM and hides the log.
 server=/usr/lib/rabbitmq/bin/rabbitmq-server
 [[ -x $server ]] || server=rabbitmq-server
+# Makes the broker replace its start script in every image, as it does in the official ones.
+export RUNNING_UNDER_SYSTEMD=true
 # Crash dumps go to the data volume, since the log folder ends with the container.
 export ERL_CRASH_DUMP=$HOME/erl_crash.dump ERL_CRASH_DUMP_BYTES=100000000
 run=(setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$server")

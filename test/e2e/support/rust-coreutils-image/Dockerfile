@@ -9,5 +9,3 @@ RUN apt-get update \
         ! coreutils --list | grep -qxF "${path##*/}" || coreutils ln -f /usr/bin/coreutils "$path" || exit; \
     done \
     && install --version | grep uutils
-# As in the official image, the broker then replaces its start script.
-ENV RUNNING_UNDER_SYSTEMD=true
