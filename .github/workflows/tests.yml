@@ -73,3 +73,23 @@ jobs:
         if: matrix.run != 'ci' && matrix.run != 'all'
         timeout-minutes: 345
         run: sudo env "PATH=$PATH" CI=true npm run soak -- --shard ${{ matrix.run }}
+
+  # The other tests may run Debian's builds. This job runs what users pull.
+  official-images:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+          package-manager-cache: false
+      - uses: hashicorp/setup-terraform@v3
+        with:
+          terraform_version: '~1.11.0'
+          terraform_wrapper: false
+      - run: npm ci && npm run build
+      # The backups that it removes belong to root.
+      - run: sudo env "PATH=$PATH" node dist/test/e2e/official-images/main.js
