@@ -1,58 +1,31 @@
 // Deploys the TypeScript of the manual's pages on Docker, with all blocks of a page, and uses what they declare.
 import { createClient } from '@redis/client';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection } from 'rabbitmq-client';
-import ts from 'typescript';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { stretched } from '../../scripts/time-limit';
-import { listExamples } from '../../test/docs/examples';
 import { ROOT } from '../../test/docs/repository';
-import type { ManualSettings } from '../../test/e2e/apps/manual';
-import { Deployment } from '../../test/e2e/support/deployment';
+import { PageDeployment, WAIT } from './page-deployment';
 
-const PREFIX = 'e2e-manual';
-const WAIT = { timeout: stretched(120_000), interval: 2000 };
 const PASSWORD = 'the-previous-requirepass';
 
-let deployment: Deployment<ManualSettings>;
+let deployment: PageDeployment;
 
 beforeEach(() => {
-  deployment = new Deployment<ManualSettings>(
-    { prefix: PREFIX, subnet: '172.26.185.0/24', program: '' },
-    'manual',
-  );
+  deployment = new PageDeployment('e2e-manual', '172.26.185.0/24');
   deployment.environment = { TF_VAR_requirepass: PASSWORD, TF_VAR_robot_url: 'http://127.0.0.1:9/robot' };
 });
 
 afterEach(() => deployment.remove());
 
-/** Deploys the first program of a page, which `status` must then find healthy. */
-async function deployPage(name: string, edit = (text: string): string => text): Promise<string> {
-  const path = `docs/${name}.md`;
-  const [example] = listExamples({ path, text: readFileSync(join(ROOT, path), 'utf8') });
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
-  await deployment.outputOf({ program: ts.transpile(edit(example?.text ?? ''), compilerOptions) });
-  return (await deployment.command('status')).output;
-}
-
-const cli = (group: string, ...words: readonly string[]): Promise<string> =>
-  deployment.succeeds('cli', `${PREFIX}-${group}`, '--', ...words);
-
-async function connect(group: string, user: string, ...options: readonly string[]): Promise<string> {
-  return (
-    await deployment.brokers('connect', `${PREFIX}-${group}`, '--user', user, ...options)
-  ).stdout.trim();
-}
-
 it('RabbitMQ: delays, dead-letters, shovels and federates messages', async () => {
-  expect(await deployPage('rabbitmq')).toMatch(
+  expect(await deployment.deployPage('rabbitmq')).toMatch(
     /orders is healthy[^]*far is healthy|far is healthy[^]*orders is/,
   );
   const list = (group: string): Promise<string> =>
-    cli(group, 'rabbitmqctl', 'list_queues', 'name', 'messages');
+    deployment.cli(group, 'rabbitmqctl', 'list_queues', 'name', 'messages');
   await expect.poll(() => list('orders'), WAIT).toContain('federation: events');
-  const connection = new Connection(await connect('orders', 'administrator'));
+  const connection = new Connection(await deployment.connect('orders', 'administrator'));
   const publisher = connection.createPublisher({ confirm: true });
   const sent = { 'wait-10s': 1, audit: 2, billing: 1 };
   for (const [routingKey, count] of Object.entries(sent))
@@ -69,13 +42,13 @@ it('RabbitMQ: delays, dead-letters, shovels and federates messages', async () =>
     await expect.poll(() => list('orders'), WAIT).toMatch(line);
   for (const line of [/^audit\s+2$/m, /^copies\s+3$/m])
     await expect.poll(() => list('far'), WAIT).toMatch(line);
-  expect(await cli('orders', 'rabbitmqctl', 'environment')).toContain('{consumer_timeout,600000}');
+  expect(await deployment.cli('orders', 'rabbitmqctl', 'environment')).toContain('{consumer_timeout,600000}');
 });
 
 it('Kafka: takes a large message, and mirrors all partitions', async () => {
-  expect(await deployPage('kafka')).toContain('kafka is healthy');
+  expect(await deployment.deployPage('kafka')).toContain('kafka is healthy');
   const brokers = `${process.execPath} ${join(ROOT, 'dist/lib/command/main.js')}`;
-  const produce = `${brokers} cli ${PREFIX}-kafka -- kafka-console-producer --topic orders --reader-property parse.key=true`;
+  const produce = `${brokers} cli ${deployment.settings.prefix}-kafka -- kafka-console-producer --topic orders --reader-property parse.key=true`;
   const records = `for n in $(seq 40); do printf '%s\\t%s\\n' $n $n; done; printf 'large\\t%02000000d\\n' 0`;
   const sent = await deployment.run(
     'sh',
@@ -85,25 +58,35 @@ it('Kafka: takes a large message, and mirrors all partitions', async () => {
   expect(sent.code, sent.output).toBe(0);
   const count = async (group: string): Promise<number> =>
     (
-      (await cli(group, 'kafka-get-offsets', '--topic', 'orders')).match(/(?<=^orders:\d:)\d+/gm) ?? []
+      (await deployment.cli(group, 'kafka-get-offsets', '--topic', 'orders')).match(
+        /(?<=^orders:\d:)\d+/gm,
+      ) ?? []
     ).reduce((sum, each) => sum + Number(each), 0);
   expect(await count('kafka')).toBe(41);
   await expect.poll(() => count('far'), WAIT).toBe(41);
 });
 
 it('RocketMQ: has the settings, and one writable group for ordered messages', async () => {
-  expect(await deployPage('rocketmq')).toContain('mq is healthy');
-  const config = await cli('mq', 'mqadmin', 'getBrokerConfig', '-c', `${PREFIX}-mq`);
+  expect(await deployment.deployPage('rocketmq')).toContain('mq is healthy');
+  const config = await deployment.cli(
+    'mq',
+    'mqadmin',
+    'getBrokerConfig',
+    '-c',
+    `${deployment.settings.prefix}-mq`,
+  );
   expect(config).toMatch(/^maxMessageSize\s+=\s+16777216$/m);
   expect(config).toMatch(/^fileReservedTime\s+=\s+72$/m);
-  expect(await cli('mq', 'mqadmin', 'sendMessage', '-t', 'orders', '-p', 'hello')).toContain('SEND_OK');
-  const route = await cli('mq', 'mqadmin', 'topicRoute', '-t', 'steps');
+  expect(await deployment.cli('mq', 'mqadmin', 'sendMessage', '-t', 'orders', '-p', 'hello')).toContain(
+    'SEND_OK',
+  );
+  const route = await deployment.cli('mq', 'mqadmin', 'topicRoute', '-t', 'steps');
   expect(route.match(/"perm":\s*6/g)).toHaveLength(1);
 });
 
 it('Valkey: notifies of an expired key, and admits a client that has only a password', async () => {
-  expect(await deployPage('valkey')).toContain('valkey is healthy');
-  const url = new URL(await connect('valkey', 'shop'));
+  expect(await deployment.deployPage('valkey')).toContain('valkey is healthy');
+  const url = new URL(await deployment.connect('valkey', 'shop'));
   const subscriber = await createClient({ url: url.href }).connect();
   const writer = await createClient({ url: `redis://${url.host}`, password: PASSWORD }).connect();
   const expired: string[] = [];
@@ -117,22 +100,26 @@ it('Valkey: notifies of an expired key, and admits a client that has only a pass
 });
 
 it('ZooKeeper: has the setting', async () => {
-  expect(await deployPage('zookeeper')).toContain('zookeeper is healthy');
+  expect(await deployment.deployPage('zookeeper')).toContain('zookeeper is healthy');
   const ask = 'exec 3<>/dev/tcp/172.26.185.11/2181; echo conf >&3; cat <&3';
   expect((await deployment.run('bash', '-c', ask)).stdout).toContain('maxSessionTimeout=180000');
 });
 
 it('the cluster of init gets a published pair, an MQTT listener, backups and monitoring', async () => {
-  expect(await deployPage('docker')).toContain('front is healthy');
-  expect(await connect('rabbitmq', 'app')).toMatch(/@127\.0\.0\.1:567[23]\//);
-  // The second pair of that page names servers that do not exist.
-  expect(await deployPage('proxies', (text) => text.replace(/^.*'legacy'.*$/m, ''))).toContain(
+  expect(await deployment.deployPage('docker')).toContain('front is healthy');
+  expect(await deployment.connect('rabbitmq', 'app')).toMatch(/@127\.0\.0\.1:567[23]\//);
+  expect(await (await fetch('http://127.0.0.1:15673/')).text()).toContain('RabbitMQ Management');
+  expect(await deployment.succeeds('connect', 'e2e-manual-rabbitmq', '--page')).toMatch(
+    /127\.0\.0\.1:1567[23]/,
+  );
+  // moving.test.ts has the servers for the second pair of that page.
+  expect(await deployment.deployPage('proxies', (text) => text.replace(/^.*'legacy'.*$/m, ''))).toContain(
     'front is healthy',
   );
 
   const folder = join(deployment.directory, 'backups');
   mkdirSync(folder);
-  await deployPage('backup', (text) => text.replace('/mnt/share/backups', folder));
+  await deployment.deployPage('backup', (text) => text.replace('/mnt/share/backups', folder));
   await deployment.succeeds('backup', 'now');
   expect(await deployment.succeeds('backup', 'list')).toMatch(/\b[0-9a-f]{8}\b.*queue/);
 
@@ -141,5 +128,5 @@ it('the cluster of init gets a published pair, an MQTT listener, backups and mon
       'app.synth();',
       `new brokers.Backup(stack, 'backup', { of: [cluster], to: brokers.Backup.folder('${folder}') });`,
     );
-  expect(await deployPage('monitoring', withBackup)).toContain('monitoring is healthy');
+  expect(await deployment.deployPage('monitoring', withBackup)).toContain('monitoring is healthy');
 });

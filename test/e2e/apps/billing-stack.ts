@@ -2,7 +2,7 @@ import { TerraformOutput, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { RabbitMqCluster } from '../../../lib';
 
-/** The example of docs/composition.md#share-a-rabbitmq-cluster. */
+/** An application's stack that declares on a shared cluster, and outputs its user's URI. */
 export class BillingStack extends TerraformStack {
   public constructor(scope: Construct, id: string, cluster: RabbitMqCluster) {
     super(scope, id);

@@ -11,7 +11,7 @@ export interface ManualSettings extends Place {
 }
 
 /**
- * Runs a program of the manual. Only its stack, its network and the names of its groups are replaced, so
+ * Runs a program of the manual. Only its main stack, its network and the names of its groups are replaced, so
  * that it fits beside other tests.
  */
 export function declare(app: cdktf.App, settings: ManualSettings): void {
@@ -21,8 +21,12 @@ export function declare(app: cdktf.App, settings: ManualSettings): void {
       /^(?:\w+Cluster|ValkeyReplication|ZooKeeperEnsemble|HaproxyPair|Monitoring)$/.test(name),
     )
     .map(([name, type]) => [name, prefixNames(type as object, settings.prefix)] as const);
+  const stacks = new Proxy(cdktf.TerraformStack, {
+    construct: (Stack, [, id]: [unknown, string]) => (id === 'messaging' ? stack : new Stack(app, id)),
+  });
   const modules: Readonly<Record<string, object>> = {
-    cdktf: { ...cdktf, App: returning({ synth: () => undefined }), TerraformStack: returning(stack) },
+    constructs: { Construct },
+    cdktf: { ...cdktf, App: returning({ synth: () => undefined }), TerraformStack: stacks },
     'cdktf-brokers': { ...library, ...Object.fromEntries(groups), DockerPlatform: returning(platform) },
   };
   compileFunction(settings.program, ['require', 'exports']).call(undefined, (id: string) => modules[id], {});
