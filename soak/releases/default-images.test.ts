@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/load';
-import { AlicloudProvider, Machine } from '../../simulator/lib';
+import { Machine } from '../../simulator/lib';
 import { backupsOf } from '../../test/e2e/backup/saved';
 import { SmallFolder } from '../../test/e2e/backup/small-folder';
 import { DeployedRow } from '../../test/e2e/contract/deployed-row';
@@ -12,6 +12,7 @@ import { findPushedName, publishRelease } from '../../test/e2e/ecs/release';
 import { MonitoringHost } from '../../test/e2e/monitoring/monitoring-host';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
+import { listContainers, listPurchases, listStarts } from './machine-changes';
 
 /** The last release with other images. */
 const COMMIT = '6828eb98';
@@ -19,8 +20,6 @@ const APP = join(ROOT, 'dist/test/e2e/app.js');
 const SUBNET = '172.26.84.0/24';
 /** The account check of that release rejects an instance type that takes only ESSDs. */
 const WRONG_CHECK = 'disks';
-/** systemd's id of the message that a unit has started. */
-const UNIT_STARTED = '39f53479d3a045ac8e11786248231fbf';
 
 let earlier: EarlierVersion;
 
@@ -34,26 +33,10 @@ afterAll(() => {
 
 /** Runs `work`, and expects that it starts each container of `machines` exactly once. */
 async function expectOneStartEach(machines: readonly Machine[], work: () => Promise<unknown>): Promise<void> {
-  const since = Math.floor(Date.now() / 1000);
+  const since = Date.now();
   await work();
-  for (const machine of machines) {
-    const containers = (await machine.execOrThrow("docker ps --format '{{.Names}}.service'")).split('\n');
-    const started = await machine.execOrThrow(
-      `journalctl --since=@${since} --output=cat --output-fields=UNIT MESSAGE_ID=${UNIT_STARTED}`,
-    );
-    expect(
-      started
-        .split('\n')
-        .filter((unit) => containers.includes(unit))
-        .sort(),
-    ).toEqual(containers.sort());
-  }
-}
-
-function listPurchases({ journal }: AlicloudProvider): readonly string[] {
-  return journal
-    .filter(({ operation, type }) => /create|delete/.test(operation) && /instance|disk/.test(type))
-    .map(({ operation, type }) => `${operation} ${type}`);
+  for (const machine of machines)
+    expect(await listStarts(machine, since)).toEqual(await listContainers(machine));
 }
 
 describe(`an upgrade from ${COMMIT} with the package's images`, { timeout: 2_400_000 }, () => {

@@ -9,11 +9,6 @@ import { listSchemaChanges } from './schema-changes';
 import { listTypeChanges } from './type-changes';
 
 const [REPORT, SCHEMA, FLAGS] = ['cdktf-brokers.api.md', 'environment.schema.json', 'flags.txt'];
-/** The last release rejected the same values for Kafka and RocketMQ, but only at synth. */
-const LIMITS_OF_SYNTH = [
-  'clusters.NAME.memoryMiB: has a new minimum',
-  'clusters.NAME.memoryMiB: has a new maximum',
-];
 
 const read = (...path: readonly string[]): string => readFileSync(join(ROOT, ...path), 'utf8');
 const readReleased = (name: string): string => read('test/golden/last-release', name);
@@ -38,10 +33,7 @@ it('the public types accept and return what they did', () => {
 });
 
 it('the YAML keys accept what they did', () => {
-  expect(listSchemaChanges(JSON.parse(readReleased(SCHEMA)), JSON.parse(read(SCHEMA)))).toEqual([
-    ...LIMITS_OF_SYNTH,
-    ...LIMITS_OF_SYNTH,
-  ]);
+  expect(listSchemaChanges(JSON.parse(readReleased(SCHEMA)), JSON.parse(read(SCHEMA)))).toEqual([]);
 });
 
 it('the commands, their flags and the feature flags are all still there', async () => {

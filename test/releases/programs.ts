@@ -273,9 +273,9 @@ export const PROGRAMS: readonly Program[] = [
   },
   { commits: ['8d32646'], about: 'on machines', text: withAllProducts(onMachines('V4_3')) },
   ...PLATFORMS.map(([about, platform, target]) => ({
-    commits: ['a9ac1bb9', '6828eb98', 'e0c854b0'],
+    commits: ['a9ac1bb9', '6828eb98', 'e0c854b0', '19938ff6'],
     about,
     text: withBackups(platform, target),
   })),
-  { commits: ['6828eb98', 'e0c854b0'], about: 'from its README', text: WITH_DEFAULT_SUBNET },
+  { commits: ['6828eb98', 'e0c854b0', '19938ff6'], about: 'from its README', text: WITH_DEFAULT_SUBNET },
 ];
