@@ -23,9 +23,10 @@ const withFiles = (text: string): string =>
 beforeAll(() => {
   const environment = mergeIntoStarter(readYamlBlock('docs/environments.md', 'Several clusters'));
   const users = [{ name: 'guest', password_hash: '', tags: [] }];
+  const queues = [{ vhost: '/', name: 'invoices', durable: true, auto_delete: false, arguments: {} }];
   mkdirSync(join(project, 'environments'));
   writeFileSync(join(project, 'environments/prod.yaml'), stringify(environment));
-  writeFileSync(join(project, 'definitions.json'), JSON.stringify({ users }));
+  writeFileSync(join(project, 'definitions.json'), JSON.stringify({ users, queues }));
 });
 
 afterAll(() => {

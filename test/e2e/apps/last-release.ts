@@ -46,7 +46,8 @@ const PRODUCTS = {
     const props = { ...common, hosts: 1, memoryMiB: 640, settings: { 'offsets.topic.num.partitions': 3 } };
     const near = new FrugalKafka(stack, 'near', props);
     const far = new FrugalKafka(stack, 'far', { ...props, name: `${common.name}-far` });
-    for (const cluster of [near, far]) cluster.addTopic('orders', { partitions: 3 });
+    // The last release's mirror starts only if the target declares no more partition replicas than it has brokers.
+    for (const cluster of [near, far]) cluster.addTopic('orders', { partitions: 1 });
     far.addMirror('near', { from: near, topics: ['orders'], tasks: 1 });
   },
 } satisfies Record<string, Declare>;
