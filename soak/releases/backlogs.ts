@@ -1,14 +1,12 @@
 /** Leaves data in each product of the app `last-release`, and finds it again. */
-import { join } from 'node:path';
 import { Connection } from 'rabbitmq-client';
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { expect } from 'vitest';
 import { consume, consumerOptionsOf, Login, optionsOf, send } from '../../examples/rocketmq/clients';
-import { ROOT } from '../../scripts/load';
 import { stretched } from '../../scripts/time-limit';
 import type { LastReleaseSettings } from '../../test/e2e/apps/last-release';
+import { ClientProcess, KafkaLogin } from '../../test/e2e/kafka/client-process';
 import { Deployment } from '../../test/e2e/support/deployment';
-import { succeeding } from '../../test/e2e/support/first-project';
 import { SILENT } from '../../test/e2e/traffic/rocketmq';
 
 type Deployed = Deployment<LastReleaseSettings>;
@@ -38,24 +36,20 @@ async function useRabbitMq(
   });
 }
 
-const cli = (deployment: Deployed, suffix: string, ...words: readonly string[]): Promise<string> =>
-  deployment.succeeds('cli', `${deployment.settings.prefix}-it${suffix}`, '--', ...words);
+const runValkeyCli = (deployment: Deployed, ...words: readonly string[]): Promise<string> =>
+  deployment.succeeds('cli', `${deployment.settings.prefix}-it`, '--', 'valkey-cli', ...words);
 
-/** Writes more records to the source, and waits until the target has `total`. */
-async function expectMirrored(deployment: Deployed, total: number): Promise<void> {
-  const brokers = `${process.execPath} ${join(ROOT, 'dist/lib/command/main.js')}`;
-  const produce = `${brokers} cli ${deployment.settings.prefix}-it -- kafka-console-producer --topic orders`;
-  await succeeding(deployment.run('sh', '-c', `seq ${NUMBERS.length} | ${produce}`));
-  const count = async (): Promise<number> => {
-    const records = await cli(
-      deployment,
-      '-far',
-      ...['kafka-console-consumer', '--topic', 'orders', '--from-beginning', '--timeout-ms', '20000'],
-      ...['--isolation-level', 'read_committed'],
-    );
-    return records.match(/^\d+$/gm)?.length ?? 0;
+/** Writes more records to the source, and expects each record of the source once in the target. */
+async function expectMirrored(deployment: Deployed): Promise<void> {
+  const logins = await deployment.outputs<Record<'near' | 'far', KafkaLogin>>();
+  const runJob = (login: KafkaLogin, line: string): Promise<readonly string[]> => {
+    const clients = new ClientProcess(login);
+    return clients.mustDo(...line.split(' ')).finally(() => clients.close());
   };
-  await expect.poll(count, WAIT).toBe(total);
+  await runJob(logins.near, `fill orders ${NUMBERS.length} 100 0 plain`);
+  const records = await runJob(logins.near, 'list orders');
+  expect(records).not.toEqual([]);
+  await expect.poll(() => runJob(logins.far, 'list orders'), WAIT).toEqual(records);
 }
 
 export const BACKLOGS: Readonly<Record<LastReleaseSettings['product'], Backlog>> = {
@@ -74,10 +68,10 @@ export const BACKLOGS: Readonly<Record<LastReleaseSettings['product'], Backlog>>
   },
   valkey: {
     fill: async (deployment) => {
-      await cli(deployment, '', 'valkey-cli', 'RPUSH', 'orders', ...NUMBERS.map(String));
+      await runValkeyCli(deployment, 'RPUSH', 'orders', ...NUMBERS.map(String));
     },
     expectKept: async (deployment) => {
-      const listed = await cli(deployment, '', 'valkey-cli', 'LRANGE', 'orders', '0', '-1');
+      const listed = await runValkeyCli(deployment, 'LRANGE', 'orders', '0', '-1');
       expect(listed.match(/^\d+$/gm)).toEqual(NUMBERS.map(String));
     },
   },
@@ -105,8 +99,5 @@ export const BACKLOGS: Readonly<Record<LastReleaseSettings['product'], Backlog>>
       expect(byGroup(taken)).toEqual(byGroup(NUMBERS));
     },
   },
-  kafka: {
-    fill: (deployment) => expectMirrored(deployment, NUMBERS.length),
-    expectKept: (deployment) => expectMirrored(deployment, 2 * NUMBERS.length),
-  },
+  kafka: { fill: expectMirrored, expectKept: expectMirrored },
 };

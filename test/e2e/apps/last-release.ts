@@ -44,10 +44,15 @@ const PRODUCTS = {
   },
   kafka: (stack, common) => {
     const props = { ...common, hosts: 1, memoryMiB: 640, settings: { 'offsets.topic.num.partitions': 3 } };
-    const near = new FrugalKafka(stack, 'near', props);
-    const far = new FrugalKafka(stack, 'far', { ...props, name: `${common.name}-far` });
+    const near = new FrugalKafka(stack, 'source', props);
+    const far = new FrugalKafka(stack, 'target', { ...props, name: `${common.name}-far` });
     // The last release's mirror starts only if the target declares no more partition replicas than it has brokers.
     for (const cluster of [near, far]) cluster.addTopic('orders', { partitions: 1 });
+    for (const [id, cluster] of Object.entries({ near, far })) {
+      cluster.connections.allowDefaultPortFrom(CLIENTS);
+      const password = cluster.administratorPassword.value;
+      addOutputs(stack, { [id]: { servers: cluster.bootstrapServers, user: 'administrator', password } });
+    }
     far.addMirror('near', { from: near, topics: ['orders'], tasks: 1 });
   },
 } satisfies Record<string, Declare>;
