@@ -10,7 +10,7 @@ import { seriesMismatch, writeContext } from './build-context';
 import { BuildSpec } from './build-spec';
 import { buildDebianBase } from './debian-base';
 import { findSourceToKeep, hasTwoSources, SOURCE_NAMES } from './image-source';
-import { replaceTag } from './image-tag';
+import { nameInMirror, replaceTag } from './image-tag';
 import { Mirrors, withVariables } from './mirrors';
 import { classifyPullFailure, describePullFix, PullFailure } from './pull-failure';
 import { retryPull } from './pull-retries';
@@ -261,8 +261,7 @@ export class ImageBuilder {
     { mayBeOffline = this.isOffline, refreshes = false } = {},
   ): Promise<PullResult> {
     const { registry } = this.mirrors;
-    const path = image.includes('/') ? image : `library/${image}`;
-    const name = registry === undefined ? image : `${registry}/${path}`;
+    const name = nameInMirror(image, registry);
     for (const each of refreshes ? [] : new Set([image, name]))
       if (await this.has(each, target)) return { name: each };
     this.props.print(`pulling ${name}`);

@@ -21,6 +21,11 @@ export function listRecipeKinds(): readonly string[] {
   return readdirSync(RECIPES_FOLDER).filter((kind) => existsSync(join(RECIPES_FOLDER, kind, 'series.json')));
 }
 
+/** Reads the recipes of one kind of software, by series. */
+export function readRecipes(kind: string): Readonly<Record<string, Recipe>> {
+  return JSON.parse(readBuildFile(kind, 'series.json')) as Record<string, Recipe>;
+}
+
 /**
  * Describes the package's own image for `software`.
  *
@@ -87,9 +92,7 @@ function selectSource(subject: ErrorSubject, software: Software, { imageSource }
 
 function readRecipe(subject: ErrorSubject, { kind, version: series }: Software): Recipe {
   const known = listRecipeKinds().includes(kind);
-  const recipes = JSON.parse(known ? readBuildFile(kind, 'series.json') : '{}') as Partial<
-    Record<string, Recipe>
-  >;
+  const recipes = known ? readRecipes(kind) : {};
   const recipe = recipes[series];
   if (recipe !== undefined) return recipe;
   const others = known ? `use ${Object.keys(recipes).join(', ')}, or ` : '';

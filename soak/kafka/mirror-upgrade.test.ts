@@ -1,13 +1,13 @@
 // Upgrades a mirror of release 0.6, which did not compare its source with its target.
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { eventually } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
 import { MirroredSettings } from '../../test/e2e/apps/mirrored-kafka';
-import { ClientProcess, KafkaLogin } from '../../test/e2e/kafka/client-process';
+import { KafkaLogin, runJob } from '../../test/e2e/kafka/client-process';
 import { containers } from '../../test/e2e/support/containers';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { provideImages } from '../../test/e2e/support/test-images';
+import { expectMirrored } from '../support/mirrored-records';
 
 const [PREFIX, APP] = ['e2e-kmu', 'mirrored-kafka'];
 /** The exit code of `status` for healthy hosts that a deploy would change. */
@@ -19,20 +19,11 @@ const deployment = new Deployment<MirroredSettings>(
 );
 let earlier: EarlierVersion;
 
-async function runJob(cluster: 'new' | 'far', line: string): Promise<readonly string[]> {
-  const clients = new ClientProcess((await deployment.outputs<Record<'new' | 'far', KafkaLogin>>())[cluster]);
-  return clients.mustDo(...line.split(' ')).finally(() => clients.close());
-}
+const readLogins = (): Promise<Record<'new' | 'far', KafkaLogin>> => deployment.outputs();
 
-/** Writes more records, and expects each record of the source once in the target. */
 async function expectCopied(): Promise<void> {
-  await runJob('new', 'fill orders 1000 100 0 plain');
-  const records = await runJob('new', 'list orders');
-  expect(records).not.toEqual([]);
-  await eventually('the copies', 120, async () => {
-    expect(await runJob('far', 'list orders')).toEqual(records);
-    return true;
-  });
+  const logins = await readLogins();
+  await expectMirrored(logins.new, logins.far, 1000);
 }
 
 beforeAll(async () => {
@@ -60,7 +51,7 @@ it("is healthy in today's status, which does not disturb it", async () => {
 it('goes on without a duplicate after an interrupted deploy that restarts no broker, and counts its records', async () => {
   const before = await containers(SERVERS);
   await deployment.deployUntil(/far-mirror-near-1\S*: (kill|die)/);
-  await runJob('new', 'fill orders 1000 100 0 plain');
+  await runJob((await readLogins()).new, 'fill orders 1000 100 0 plain');
   await deployment.mustApply();
   expect(await containers(SERVERS)).toEqual(before);
   await expectCopied();

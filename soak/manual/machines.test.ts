@@ -53,8 +53,8 @@ async function deployEntry(project: FirstProject, name: string, changes: object)
   await succeeding(project.cdktf('deploy', 'prod', '--auto-approve'));
   // On a busy machine, a Kafka controller can fall behind for a moment.
   await expect
-    .poll(async () => (await project.brokers('status')).output, WAIT)
-    .toContain(`prod-${name} is healthy`);
+    .poll(() => project.brokers('status'), WAIT)
+    .toMatchObject({ code: 0, output: expect.stringContaining(`prod-${name} is healthy`) as string });
 }
 
 async function readUri(

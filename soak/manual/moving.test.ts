@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection } from 'rabbitmq-client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { must, run } from '../../scripts/command';
-import { startOldCluster } from '../support/old-cluster';
+import { must } from '../../scripts/command';
+import { removeOldCluster, startOldCluster } from '../support/old-cluster';
 import { PageDeployment, readProgram, WAIT } from './page-deployment';
 
 /** Has another prefix, since a deployment removes all that has its own. */
@@ -38,13 +38,8 @@ async function expectMovedInvoices(count: number): Promise<void> {
   await expect.poll(list, WAIT).toMatch(new RegExp(`^invoices\\s+${count}$`, 'm'));
 }
 
-async function removeOldCluster(): Promise<void> {
-  await run('docker', ['rm', '--force', '--volumes', ...HOSTS.map(({ name }) => name)]);
-  await run('docker', ['network', 'rm', OLD]);
-}
-
 beforeAll(async () => {
-  await removeOldCluster();
+  await removeOldCluster(OLD, HOSTS);
   await must('docker', 'network', 'create', '--subnet', '172.26.188.0/24', OLD);
   await startOldCluster(OLD, HOSTS);
   await onOldNode('add_user', 'admin', PASSWORD);
@@ -57,7 +52,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await removeOldCluster();
+  await removeOldCluster(OLD, HOSTS);
   await deployment.remove();
 });
 

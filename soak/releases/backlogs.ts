@@ -5,9 +5,10 @@ import { expect } from 'vitest';
 import { consume, consumerOptionsOf, Login, optionsOf, send } from '../../examples/rocketmq/clients';
 import { stretched } from '../../scripts/time-limit';
 import type { LastReleaseSettings } from '../../test/e2e/apps/last-release';
-import { ClientProcess, KafkaLogin } from '../../test/e2e/kafka/client-process';
+import { KafkaLogin } from '../../test/e2e/kafka/client-process';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { SILENT } from '../../test/e2e/traffic/rocketmq';
+import { expectMirrored } from '../support/mirrored-records';
 
 type Deployed = Deployment<LastReleaseSettings>;
 
@@ -39,17 +40,9 @@ async function useRabbitMq(
 const runValkeyCli = (deployment: Deployed, ...words: readonly string[]): Promise<string> =>
   deployment.succeeds('cli', `${deployment.settings.prefix}-it`, '--', 'valkey-cli', ...words);
 
-/** Writes more records to the source, and expects each record of the source once in the target. */
-async function expectMirrored(deployment: Deployed): Promise<void> {
-  const logins = await deployment.outputs<Record<'near' | 'far', KafkaLogin>>();
-  const runJob = (login: KafkaLogin, line: string): Promise<readonly string[]> => {
-    const clients = new ClientProcess(login);
-    return clients.mustDo(...line.split(' ')).finally(() => clients.close());
-  };
-  await runJob(logins.near, `fill orders ${NUMBERS.length} 100 0 plain`);
-  const records = await runJob(logins.near, 'list orders');
-  expect(records).not.toEqual([]);
-  await expect.poll(() => runJob(logins.far, 'list orders'), WAIT).toEqual(records);
+async function expectCopied(deployment: Deployed): Promise<void> {
+  const { near, far } = await deployment.outputs<Record<'near' | 'far', KafkaLogin>>();
+  await expectMirrored(near, far, NUMBERS.length);
 }
 
 export const BACKLOGS: Readonly<Record<LastReleaseSettings['product'], Backlog>> = {
@@ -99,5 +92,5 @@ export const BACKLOGS: Readonly<Record<LastReleaseSettings['product'], Backlog>>
       expect(byGroup(taken)).toEqual(byGroup(NUMBERS));
     },
   },
-  kafka: { fill: expectMirrored, expectKept: expectMirrored },
+  kafka: { fill: expectCopied, expectKept: expectCopied },
 };

@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Channel, Connection } from 'rabbitmq-client';
-import { eventually, must, run } from '../../scripts/command';
+import { eventually, must } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
 import { stretched } from '../../scripts/time-limit';
 import { Broker } from '../../test/parsers/rabbitmq-broker';
 import type { MoveSettings } from '../../test/e2e/apps/move';
 import { containers } from '../../test/e2e/support/containers';
 import { Deployment } from '../../test/e2e/support/deployment';
-import { startOldCluster } from '../support/old-cluster';
+import { removeOldCluster, startOldCluster } from '../support/old-cluster';
 
 const PREFIX = 'e2e-move';
 const NEW = `${PREFIX}-new-1`;
@@ -113,11 +113,6 @@ async function take(
   return taken;
 }
 
-async function removeOldCluster(): Promise<void> {
-  await run('docker', ['rm', '--force', '--volumes', FIRST.name, SECOND.name]);
-  await run('docker', ['network', 'rm', OLD]);
-}
-
 describe('the move of a cluster from 3.13 to 4.3', () => {
   const deployment = new Deployment<MoveSettings>({ prefix: PREFIX, subnet: '172.27.22.0/24' }, 'move');
   let old: Broker[];
@@ -125,7 +120,7 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
   let started: unknown;
 
   beforeAll(async () => {
-    await removeOldCluster();
+    await removeOldCluster(OLD, [FIRST, SECOND]);
     await must('docker', 'network', 'create', '--subnet', '172.27.21.0/24', OLD);
     old = await startOldCluster(OLD, [FIRST, SECOND]);
     await old[0]?.copy({ '/tmp/grown.json': JSON.stringify(GROWN) });
@@ -139,7 +134,7 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
 
   afterAll(async () => {
     vi.unstubAllEnvs();
-    await removeOldCluster();
+    await removeOldCluster(OLD, [FIRST, SECOND]);
     await deployment.remove();
   });
 
@@ -213,7 +208,7 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
   });
 
   it('ends without the old cluster, and has never restarted the new one', async () => {
-    await removeOldCluster();
+    await removeOldCluster(OLD, [FIRST, SECOND]);
     deployment.change({ old: undefined });
     await deployment.mustApply();
     const left = await must(

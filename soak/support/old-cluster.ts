@@ -38,6 +38,12 @@ export async function startOldCluster(network: string, hosts: readonly OldHost[]
   );
 }
 
+/** Removes the hosts and their network, if they exist. */
+export async function removeOldCluster(network: string, hosts: readonly OldHost[]): Promise<void> {
+  await run('docker', ['rm', '--force', '--volumes', ...hosts.map(({ name }) => name)]);
+  await run('docker', ['network', 'rm', network]);
+}
+
 /** Uses the official image if a registry is reachable. Otherwise builds one, which needs `micromamba`. */
 async function provideOldImage(): Promise<string> {
   if ((await run('docker', ['image', 'inspect', BUILT])).code === 0) return BUILT;

@@ -88,3 +88,9 @@ export class ClientProcess extends JavaProcess {
     for (const setting of Object.entries(settingsOf(login))) this.tell('set', ...setting);
   }
 }
+
+/** Runs one command of `Clients.java` in a process of its own, and returns its lines. */
+export function runJob(login: KafkaLogin, line: string): Promise<readonly string[]> {
+  const clients = new ClientProcess(login);
+  return clients.mustDo(...line.split(' ')).finally(() => clients.close());
+}

@@ -4,11 +4,12 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection } from 'rabbitmq-client';
-import { listRecipeKinds } from '../../../lib/images/recipes';
+import { nameInMirror } from '../../../lib/images/image-tag';
+import { listRecipeKinds, readRecipes } from '../../../lib/images/recipes';
 import { eventually, must, run } from '../../../scripts/command';
 import type { OfficialImagesSettings } from '../apps/official-images';
 import { Deployment } from '../support/deployment';
-import { listPinnedTags, readRecipes } from './pinned-tags';
+import { listPinnedTags } from './pinned-tags';
 
 const SERIES = ['4.3', '4.4'];
 const PREFIX = 'e2e-official';
@@ -17,11 +18,11 @@ const BROKER = `${GROUP}-1`;
 /** Nothing listens there in a build container, so a build fails if it has to compile a program. */
 const NO_GO_MODULES = 'http://127.0.0.1:9';
 
-function nameInRegistry(tag: string): string {
-  const mirror = process.env['BROKERS_REGISTRY_MIRROR'];
-  if (!mirror) return tag;
-  return `${mirror}/${tag.includes('/') ? '' : 'library/'}${tag}`;
-}
+/** An empty variable counts as unset. */
+const MIRROR =
+  process.env['BROKERS_REGISTRY_MIRROR'] === '' ? undefined : process.env['BROKERS_REGISTRY_MIRROR'];
+
+const nameInRegistry = (tag: string): string => nameInMirror(tag, MIRROR);
 
 async function pullAll(): Promise<void> {
   const failures: string[] = [];

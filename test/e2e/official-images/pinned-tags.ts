@@ -1,13 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { Recipe } from '../../../lib/images/build-spec';
-import { listRecipeKinds, RECIPES_FOLDER } from '../../../lib/images/recipes';
-
-/** Reads the recipes of one kind of image, by series. */
-export function readRecipes(kind: string): Readonly<Record<string, Recipe>> {
-  const text = readFileSync(join(RECIPES_FOLDER, kind, 'series.json'), 'utf8');
-  return JSON.parse(text) as Record<string, Recipe>;
-}
+import { listRecipeKinds, readRecipes } from '../../../lib/images/recipes';
 
 /** Lists every image of Docker Hub that a deploy can pull. */
 export function listPinnedTags(): readonly string[] {
