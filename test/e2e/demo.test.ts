@@ -29,8 +29,8 @@ function copyCheckout(): void {
   }
   replace(
     'stacks/app.ts',
-    "'local', { images,",
-    `'local', { images, prefix: '${PREFIX}', subnet: '172.30.95.0/24',`,
+    "new LocalStack(app, 'local', {",
+    `new LocalStack(app, 'local', { prefix: '${PREFIX}', subnet: '172.30.95.0/24',`,
   );
   replace(
     'stacks/app.ts',
