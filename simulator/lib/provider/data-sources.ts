@@ -18,7 +18,8 @@ const IMAGES = [
   { id: 'ubuntu_24_04_x64_20G_alibase_20260615.vhd', os: 'Ubuntu 24.04 64 bit', platform: 'Ubuntu' },
 ];
 
-const READERS: Readonly<Record<string, Reader>> = {
+/** The data sources that are simulated. */
+export const READERS: Readonly<Record<string, Reader>> = {
   alicloud_account: ({ accountId }) => ({ id: accountId }),
   alicloud_caller_identity: ({ accountId }) => ({
     id: accountId,
