@@ -11,7 +11,7 @@ import { resourcesAlone } from './support/resources-alone';
 import { PlannedChange, TerraformFolder } from './support/terraform';
 
 const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
-const PAGE = readFileSync(join(ROOT, 'docs', 'alicloud.md'), 'utf8');
+const PAGE = readFileSync(join(ROOT, 'docs/alicloud.md'), 'utf8');
 const BROKERS = ['prod-rabbitmq-1', 'prod-rabbitmq-2', 'prod-rabbitmq-3'];
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
@@ -185,7 +185,8 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
   ['`image`', rolled('image'), TEXT],
   // Changing the operating system also requires another machine image.
   ['`registryUser`, `docker`, `os`', rolled('registryUser', 'docker', 'os', 'image'), TEXT],
-  ['`kmsKey`', { kmsKey: 'key-hzz1' }, TEXT],
+  ['`kmsKey`, `systemDiskEncrypted`', { kmsKey: 'key-hzz1' }, TEXT],
+  ['`kmsKey`, `systemDiskEncrypted`', { systemDiskEncrypted: false }, TEXT],
   ['`dataDiskGiB`', { dataDiskGiB: 200 }, { ...NOTHING, updated: ['ecs_disk'] }],
   ['`systemDiskGiB`', { systemDiskGiB: 60 }, { ...NOTHING, updated: ['instance'] }],
   [
