@@ -243,13 +243,16 @@ test('a first deploy that was killed goes on after what it had made is imported,
   });
   if (machine === undefined || balancer === undefined) throw new Error('nothing was made');
   for (const { address } of [machine, balancer]) await folder.forget(provider.environment, address);
-  const failed = await folder.apply(provider.environment);
-  expect(failed.output).toContain(`belongs to ${machine.id}`);
-  provider.journal.length = 0;
-  for (const { address, id } of [machine, balancer]) {
+  const failAndImport = async ({ address, id }: typeof machine): Promise<void> => {
+    const { output } = await folder.apply(provider.environment);
+    expect(output).toContain(`belongs to ${id}\n\n  with ${address},`);
     const imported = await folder.import(provider.environment, address, id);
     expect(imported.code, imported.output).toBe(0);
-  }
+  };
+  // The load balancer is bought before the machines, so each fails a deploy of its own.
+  await failAndImport(balancer);
+  provider.journal.length = 0;
+  await failAndImport(machine);
   await apply(prod());
   expect(
     provider.journal.filter(({ operation, interruption }) => operation === 'delete' || interruption),
