@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, run } from '../../scripts/command';
 import { backupsOf, Saved } from '../../test/e2e/backup/saved';
 import { KafkaAdmin, kafkaTool, PartitionState } from '../../test/e2e/kafka/administration';
-import { ClientProcess, FAIL_OVER_SETTINGS } from '../../test/e2e/kafka/client-process';
+import { FAIL_OVER_SETTINGS, runJob } from '../../test/e2e/kafka/client-process';
 import { buildFrugalImage, FEW_PARTITIONS } from '../../test/e2e/kafka/frugal-servers';
 import { commitOffsets, readOffsets } from '../../test/e2e/kafka/group-offsets';
 import { Hosts } from '../../test/e2e/recovery/hosts';
@@ -62,10 +62,8 @@ const tool = async (name: string, line: string): Promise<string> =>
   kafkaTool(await cluster.login('administrator'), name, ...line.split(' '));
 const offsets = async () => readOffsets(await cluster.login('administrator'), 'sales-eu', 'ledger');
 
-/** Runs a job of the test clients as the administrator. */
-async function runJob(line: string): Promise<readonly string[]> {
-  const clients = new ClientProcess(await cluster.login('administrator'));
-  return clients.mustDo(...line.split(' ')).finally(() => clients.close());
+async function runAsAdministrator(line: string): Promise<readonly string[]> {
+  return runJob(await cluster.login('administrator'), line);
 }
 
 async function listPartitions(): Promise<readonly PartitionState[]> {
@@ -76,7 +74,8 @@ async function listPartitions(): Promise<readonly PartitionState[]> {
 /** Lists the records of a declared topic, of one that a client has made, and of one with a single replica. */
 async function listRecords(): Promise<readonly string[]> {
   const records: string[] = [];
-  for (const topic of ['ledger', 'sales-us', 'single']) records.push(...(await runJob(`list ${topic}`)));
+  for (const topic of ['ledger', 'sales-us', 'single'])
+    records.push(...(await runAsAdministrator(`list ${topic}`)));
   return records.sort();
 }
 
@@ -93,9 +92,9 @@ async function resize(hosts: number, rebalance = false): Promise<void> {
 beforeAll(async () => {
   await buildFrugalImage(IMAGE);
   await cluster.deployed();
-  await runJob('fill ledger 200 10000 5 commit');
-  await runJob('fill sales-us 300 10000 0 plain');
-  await runJob('fill single 50 10000 0 plain');
+  await runAsAdministrator('fill ledger 200 10000 5 commit');
+  await runAsAdministrator('fill sales-us 300 10000 0 plain');
+  await runAsAdministrator('fill single 50 10000 0 plain');
   await roundTrip(await cluster.login('shop'), 'sales-eu', { count: 40 });
   await commitOffsets(await cluster.login('administrator'), OFFSETS);
   await cluster.succeeds('backup', 'now');
@@ -127,8 +126,8 @@ describe('one host that grows to three', () => {
     await eventually('new leaders', 60, async () => {
       return (await listPartitions()).every(({ leader }) => leader !== 1) || undefined;
     });
-    await runJob('fill ledger 20 100 0 commit');
-    expect(await runJob('list ledger')).toHaveLength(220);
+    await runAsAdministrator('fill ledger 20 100 0 commit');
+    expect(await runAsAdministrator('list ledger')).toHaveLength(220);
     expect(await offsets()).toEqual(OFFSETS);
     await hosts.start([first]);
     await hosts.recover(180);
@@ -153,16 +152,20 @@ describe('one host that grows to three', () => {
   });
 
   it('limits the size of a message as extraLines says', async () => {
-    await runJob('fill sales-new 1 190000 0 plain');
-    await expect(runJob('fill sales-new 1 210000 0 plain')).rejects.toThrow('RecordTooLargeException');
+    await runAsAdministrator('fill sales-new 1 190000 0 plain');
+    await expect(runAsAdministrator('fill sales-new 1 210000 0 plain')).rejects.toThrow(
+      'RecordTooLargeException',
+    );
   });
 
   it('deletes what is older than the default retention, unless the topic has its own', async () => {
-    await runJob('fill recent 30 100 2 plain');
-    await runJob('fill expired 30 100 4 plain');
-    await expect.poll(() => runJob('list expired'), { timeout: 120_000, interval: 3000 }).toEqual([]);
-    expect(await runJob('list recent')).toHaveLength(30);
-    expect((await runJob('list ledger')).length).toBeGreaterThanOrEqual(200);
+    await runAsAdministrator('fill recent 30 100 2 plain');
+    await runAsAdministrator('fill expired 30 100 4 plain');
+    await expect
+      .poll(() => runAsAdministrator('list expired'), { timeout: 120_000, interval: 3000 })
+      .toEqual([]);
+    expect(await runAsAdministrator('list recent')).toHaveLength(30);
+    expect((await runAsAdministrator('list ledger')).length).toBeGreaterThanOrEqual(200);
   });
 
   it("restores the single host's backup, and skips no message of a deleted topic", async () => {
