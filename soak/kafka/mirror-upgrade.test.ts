@@ -1,7 +1,6 @@
 // Upgrades a mirror of release 0.6, which did not compare its source with its target.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/load';
-import { stretched } from '../../scripts/time-limit';
 import { MirroredSettings } from '../../test/e2e/apps/mirrored-kafka';
 import { KafkaLogin, runJob } from '../../test/e2e/kafka/client-process';
 import { containers } from '../../test/e2e/support/containers';
@@ -24,7 +23,7 @@ const readLogins = (): Promise<Record<'new' | 'far', KafkaLogin>> => deployment.
 
 async function expectCopied(): Promise<void> {
   const logins = await readLogins();
-  await expectMirrored(logins.new, logins.far, { count: 1000, timeout: stretched(120_000) });
+  await expectMirrored(logins.new, logins.far, { count: 1000, seconds: 120 });
 }
 
 beforeAll(async () => {

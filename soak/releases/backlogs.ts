@@ -42,7 +42,7 @@ const runValkeyCli = (deployment: Deployed, ...words: readonly string[]): Promis
 
 async function expectCopied(deployment: Deployed): Promise<void> {
   const { near, far } = await deployment.outputs<Record<'near' | 'far', KafkaLogin>>();
-  await expectMirrored(near, far, { count: NUMBERS.length, timeout: WAIT.timeout });
+  await expectMirrored(near, far, { count: NUMBERS.length, seconds: 240 });
 }
 
 export const BACKLOGS: Readonly<Record<LastReleaseSettings['product'], Backlog>> = {
