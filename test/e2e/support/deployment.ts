@@ -131,7 +131,7 @@ export class Deployment<S extends CommonSettings = Settings> {
 
   /**
    * Deploys as `apply` does, and kills the deploy and all its child processes with SIGKILL as soon as `when`
-   * matches its output or a Docker event of a container or network, e.g. `e2e-rabbitmq-1: destroy` or
+   * matches its output or a Docker event of its containers or network, e.g. `e2e-rabbitmq-1: destroy` or
    * `e2e-rabbitmq-1: exec_start: /opt/brokers/bin/rabbitmq-drain`.
    * @param providerHalts once all of these have matched, the Docker provider is frozen, and stops answering
    * Terraform
@@ -140,7 +140,9 @@ export class Deployment<S extends CommonSettings = Settings> {
   public async deployUntil(when: RegExp, providerHalts?: readonly RegExp[]): Promise<readonly string[]> {
     const failed = await this.prepare();
     if (failed !== undefined) throw new Error(failed.output);
-    const format = '{{.Actor.Attributes.name}}: {{.Action}}';
+    // The engine also reports the events of another test's cluster.
+    const [own, name] = [`${this.settings.prefix}-`, '(index .Actor.Attributes "name")'];
+    const format = `{{if eq (truncate ${name} ${own.length}) "${own}"}}{{${name}}}: {{.Action}}{{end}}`;
     const filters = ['container', 'network'].map((type) => `--filter=type=${type}`);
     const events = spawn('docker', ['events', ...filters, `--format=${format}`], {
       stdio: ['ignore', 'pipe', 'ignore'],
