@@ -101,7 +101,10 @@ export function declareEverydaySteps(life: LifeCycle): void {
     for (const path of ['policies/%2F/limit-jobs', 'queues/%2F/jobs'])
       await tell(...api, 'DELETE', `/api/${path}`);
 
+    // This command is asked for the password, and later steps search the transcript for secrets.
+    const { transcript } = life.cluster;
     const page = await follow('Open the management page');
+    life.cluster.transcript = transcript;
     const [, address, user = '', password = ''] =
       /URL: +\w+:\/\/(.*):.*\nUser: +(.*)\nPassword: (.*)/.exec(page) ?? [];
     expect(await life.cluster.addresses()).toContain(address);
