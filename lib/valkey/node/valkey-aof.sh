@@ -32,13 +32,14 @@ record_state() {
 }
 
 # Asks on one connection, so that an idle server starts no process for it.
+# The client always runs, so it reads the password from its input: `ps e` would show a variable.
 watch() {
   local name value facts=()
   exec 9>/run/brokers/aof-watch.lock
   flock -n 9 || return 0
   for (( ; ; )); do
-    REDISCLI_AUTH=$(</etc/brokers/secrets/inner-password) "$brand-cli" --user inner -p "$SERVER" "${over_tls[@]}" \
-      ${over_tls[@]:+--insecure} -r -1 -i "$WATCH_SECONDS" info persistence 2>/dev/null |
+    "$brand-cli" --user inner --askpass -p "$SERVER" "${over_tls[@]}" ${over_tls[@]:+--insecure} \
+      -r -1 -i "$WATCH_SECONDS" info persistence </etc/brokers/secrets/inner-password 2>/dev/null |
       while IFS=$':\r' read -r name value; do
         case $name in
           loading) facts=("$name=$value") ;;

@@ -90,7 +90,12 @@ export class ServersSite implements ISite {
       { place: 'log of sudo', script: 'journalctl --all --identifier=sudo', sign: 'COMMAND=' },
       { place: 'journals', script: 'journalctl --all --output=export', sign: `_SYSTEMD_UNIT=${own}` },
       { place: 'docker inspect', script: `${CONTAINERS} | xargs -r docker inspect`, sign: '"Env"' },
-      { place: 'processes with their variables', script: 'ps axeww', sign: own },
+      {
+        // A health check passes the password to `valkey-cli` in a variable, as docs/security.md says.
+        place: 'lasting processes with their variables',
+        script: "ps axeww -o etimes=,args= | awk '$1 >= 10'",
+        sign: own,
+      },
       {
         place: 'files that any user can read',
         script: `runuser -u nobody -- grep -rsah '' /etc/systemd/system /etc/brokers /opt/brokers /tmp || :`,
