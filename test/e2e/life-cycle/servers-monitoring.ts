@@ -17,12 +17,13 @@ export function serversMonitoringStep(life: LifeCycle<ServersSite>): void {
       Promise.all(site.servers.machines.map((each) => each.execOrThrow(INSTALLED)));
     const [before, monitoring] = [await listInstalled(), new MonitoringHost(cluster)];
     await cluster.underTraffic('monitoring', () => cluster.outputOf({ isWatched: true }));
+    const listScraped = async (): Promise<unknown> =>
+      (await monitoring.query('up{service=""} == 1')).map(({ labels }) => labels['host']).sort();
+    // The first scrapes are spread over the scrape interval.
+    await expect
+      .poll(listScraped, { timeout: 120_000, interval: 2000 })
+      .toEqual([...cluster.names(1, 2, 3, 'proxy-1'), `${site.place.prefix}-monitoring-1`]);
     await monitoring.calm();
-    const exporters = await monitoring.query('up{service=""} == 1');
-    expect(exporters.map(({ labels }) => labels['host']).sort()).toEqual([
-      ...cluster.names(1, 2, 3, 'proxy-1'),
-      `${site.place.prefix}-monitoring-1`,
-    ]);
     await monitoring.expectHealthyOverview();
     await cluster.expectEmptyPlan();
 
