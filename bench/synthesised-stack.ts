@@ -81,14 +81,12 @@ export class SynthesisedStack {
 
   /** The local commands that run `action` of the agent, in the order of their resources. */
   public agentCommands(action: string): readonly LocalExec[] {
-    return (
-      this.data
-        // The steps that run only once repeat the command of their group's roll-out.
-        .filter(({ triggers_replace: triggers }) => action !== 'roll-out' || triggers !== undefined)
-        .flatMap(({ provisioner = [] }) => provisioner)
-        .map((each) => each['local-exec'])
-        .filter(({ command }) => command.endsWith(` ${action}`))
-    );
+    return this.data
+      // The steps that run only once repeat the command of their group's roll-out.
+      .filter(({ triggers_replace: triggers }) => action !== 'roll-out' || triggers !== undefined)
+      .flatMap(({ provisioner = [] }) => provisioner)
+      .map((each) => each['local-exec'])
+      .filter(({ command }) => command.endsWith(` ${action}`));
   }
 }
 

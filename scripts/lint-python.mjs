@@ -15,6 +15,9 @@ Checks Python files with ruff and with mypy --strict, and installs both from PyP
 
 Exit code: 0 nothing found, 1 something found, 2 wrong usage, 130 interrupted.`;
 
+/** As in ruff.toml. The scripts run on hosts and in images, and Debian 12 has this release. */
+const OLDEST_PYTHON = '3.11';
+
 async function lint({ folder = ROOT }) {
   const { ruff, mypy } = await providePythonLinters();
   const check = ['check', '--no-cache', '--config', join(ROOT, 'ruff.toml'), resolve(folder)];
@@ -24,7 +27,14 @@ async function lint({ folder = ROOT }) {
   if (files.length === 0) return 0;
   const results = [
     await run(ruff, [...check, '--output-format=concise']),
-    await run(mypy, ['--strict', '--cache-dir', join(WORK, 'mypy'), ...files]),
+    await run(mypy, [
+      '--strict',
+      '--python-version',
+      OLDEST_PYTHON,
+      '--cache-dir',
+      join(WORK, 'mypy'),
+      ...files,
+    ]),
   ];
   for (const { stdout, stderr } of results) say(`${stdout}${stderr}`.trimEnd());
   return results.every(({ code }) => code === 0) ? 0 : 1;

@@ -36,25 +36,27 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
           package-manager-cache: false
       # Installs actionlint, OpenTofu, an S3 server, and other releases of RabbitMQ and Node.js.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      # Installs the release in .python-version.
+      - uses: actions/setup-python@v6
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: hashicorp/setup-terraform@v3
         with:
           terraform_version: '~1.11.0'
           # The wrapper adds to the output, which the tests read.
           terraform_wrapper: false
-      - name: Install Maven, venv and the clients that tests run
+      - name: Install Maven and the clients that tests run
         run: |
           sudo apt-get update
-          sudo apt-get install --yes --no-install-recommends amqp-tools maven openssh-client python3-venv
+          sudo apt-get install --yes --no-install-recommends amqp-tools maven openssh-client
       - name: Check that root finds the programs
         run: sudo env "PATH=$PATH" which chromium docker javac keytool micromamba mvn openssl perl script terraform
       - name: Let root read the checkout
@@ -84,7 +86,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
           package-manager-cache: false
       - uses: hashicorp/setup-terraform@v3
         with:

@@ -31,8 +31,8 @@ export const MIRROR = join(SETUP, 'providers');
 const CONFIG = join(SETUP, 'terraformrc');
 const IN_USE = join(SETUP, 'provider-in-use');
 const STAMP = join(MIRROR, 'recipe');
-/** Earlier versions cannot download the newer Go toolchain that the provider requires. */
-const OLDEST_GO = '1.21.0';
+/** As in provider/go.mod. */
+const OLDEST_GO = '1.27.0';
 const PROBE_SECONDS = 180;
 const PATIENCE = { TF_REGISTRY_CLIENT_TIMEOUT: '5', TF_REGISTRY_DISCOVERY_RETRY: '0' };
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };

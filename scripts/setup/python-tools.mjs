@@ -10,9 +10,10 @@ import { hasApt } from './system.mjs';
 
 /** The packages of each environment. Pinned, because another release may report other problems. */
 const ENVIRONMENTS = {
-  checkov: { checkov: '3.3.30' },
+  checkov: { checkov: '3.4.20' },
   'python-lint': { ruff: '0.17.8', mypy: '2.5.0' },
 };
+/** .python-version asks for 3.14, because checkov needs orjson, which has no build for 3.15. */
 const PYTHON = 'python3';
 /** Skips compiling to bytecode, which would take a third of the time, mostly for code that never runs. */
 const PIP_INSTALL = ['-m', 'pip', 'install', '--no-input', '--disable-pip-version-check', '--no-compile'];
@@ -81,7 +82,7 @@ async function makeEnvironment(name) {
   const make = () => run(PYTHON, ['-m', 'venv', join(SETUP, name)], { output: name });
   if (which(PYTHON) !== undefined && (await make()).code === 0) return;
   if (!hasApt()) {
-    throw new SetupError(`Install Python 3.10 or newer with venv and pip, for ${programsOf(name)}.`);
+    throw new SetupError(`Install Python 3.14 with venv and pip, for ${programsOf(name)}.`);
   }
   await installPackages(['python3-venv']);
   if ((await make()).code !== 0) throw new SetupError('python3 -m venv fails: install python3-venv.');

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { SetupError, step } from './report.mjs';
 
-const OLDEST_NODE = '20.9.0';
+const OLDEST_NODE = '26.0.0';
 
 export const isRoot = () => process.getuid?.() === 0;
 
-/** Whether version `have` (`20.11.1`) is `wanted` or newer. */
+/** Whether version `have` (`26.11.1`) is `wanted` or newer. */
 export function isAtLeast(have, wanted) {
   const [a, b] = [have, wanted].map((version) => version.split('.').map(Number));
   const at = b.findIndex((part, i) => part !== (a[i] ?? 0));
@@ -19,7 +19,7 @@ export async function checkSystem() {
     const { node } = process.versions;
     if (!isAtLeast(node, OLDEST_NODE)) {
       throw new SetupError(
-        `Node ${OLDEST_NODE} or newer is needed, this is ${node}: install Node 20 LTS or newer.`,
+        `Node ${OLDEST_NODE} or newer is needed, this is ${node}: install it from nodejs.org.`,
       );
     }
     return `${process.platform}, Node ${node}, ${isRoot() ? 'root' : 'not root'}`;

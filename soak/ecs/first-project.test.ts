@@ -11,13 +11,11 @@ const installed = new EmptyProject([]);
 
 /** Makes the few changes that the simulator needs in a program written by `init`. */
 function simulated(program: string): string {
-  return (
-    program
-      // The computer that runs the test may itself be in that network.
-      .replaceAll('10.0.0.0/16', CIDR)
-      // RabbitMQ keeps as much disk space free as it has memory. A simulated disk has only 8 GiB.
-      .replace('{ platform, version', '$&, memoryMiB: 1024')
-  );
+  return program
+    // The computer that runs the test may itself be in that network.
+    .replaceAll('10.0.0.0/16', CIDR)
+    // RabbitMQ keeps as much disk space free as it has memory. A simulated disk has only 8 GiB.
+    .replace('{ platform, version', '$&, memoryMiB: 1024');
 }
 
 beforeAll(() => installed.install('.'));

@@ -21,7 +21,7 @@ const run = (line: string): Promise<string> => succeeding(laptop.run(laptop.repo
 
 beforeAll(async () => {
   network = await MachineNetwork.create('e2e-in-vm', '172.30.83.0/24');
-  laptop = await Laptop.create({ node: 20, npm: 11 });
+  laptop = await Laptop.create({ node: 26, npm: 11 });
   laptop.environment['PATH'] = `${join(laptop.home, 'bin')}:/usr/bin:/bin`;
   // The laptop will have no network, so it gets its packages first.
   await laptop.copy(join(ROOT, 'node_modules'), 'repository/node_modules');

@@ -23,7 +23,7 @@ function join(one: Socket, other: Socket): void {
 /** Each connection begins with two bytes, which are the number of the port. */
 function serveEngine(): void {
   createServer(HALF_OPEN, (socket) => {
-    socket.once('data', (data) => {
+    socket.once('data', (data: Buffer) => {
       socket.pause().unshift(data.subarray(2));
       join(socket, connect({ host: '127.0.0.1', port: data.readUInt16BE(), ...HALF_OPEN }));
     });

@@ -13,7 +13,7 @@ app.synth();
 `;
 /**
  * The command that `init` ran before it added an npm override. Without install scripts, the CLI has no
- * node-pty on Node.js 24.
+ * node-pty.
  */
 const EARLIER_INSTALL = 'npm install --save-dev --ignore-scripts cdktf-cli@0.21 tsx@4';
 
@@ -43,8 +43,8 @@ async function expectCliToWork(laptop: Laptop, folder: string): Promise<void> {
 
 // readme.test.ts tests the newest Node.js and npm.
 describe("the README's install and init, without a compiler", () => {
-  it('work on Node.js 20 with npm 10, in an empty folder below another project', async () => {
-    const laptop = await laptopWith({ node: 20, npm: 10 });
+  it('work with npm 10, in an empty folder below another project', async () => {
+    const laptop = await laptopWith({ node: 26, npm: 10 });
     const parent = await laptop.folder('parent', { 'package.json': '{ "overrides": { "ms": "2.1.3" } }' });
     const folder = await laptop.folder('parent/empty');
     await succeeding(laptop.run(folder, INSTALL));
@@ -54,8 +54,8 @@ describe("the README's install and init, without a compiler", () => {
     await expectCliToWork(laptop, folder);
   });
 
-  it('work on Node.js 22 with npm 12 by the commands of --no-install, and in the next npm ci', async () => {
-    const laptop = await laptopWith({ node: 22, npm: 12 });
+  it('work with npm 12 by the commands of --no-install, and in the next npm ci', async () => {
+    const laptop = await laptopWith({ node: 26, npm: 12 });
     const folder = await laptop.folder('empty');
     await succeeding(laptop.run(folder, INSTALL));
     const printed = await succeeding(laptop.run(folder, `${INIT} --no-install`));
@@ -66,8 +66,8 @@ describe("the README's install and init, without a compiler", () => {
   });
 });
 
-it("the manual's commands repair a project of an earlier init, on Node.js 24 with npm 10", async () => {
-  const laptop = await laptopWith({ node: 24, npm: 10 });
+it("the manual's commands repair a project of an earlier init, with npm 10", async () => {
+  const laptop = await laptopWith({ node: 26, npm: 10 });
   const folder = await laptop.folder('earlier', {
     'cdktf.json': '{ "language": "typescript", "app": "true", "sendCrashReports": "false" }',
   });

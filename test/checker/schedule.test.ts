@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Fault } from '../e2e/checker/fault';
 import { pick, PlannedFault, schedule } from '../e2e/checker/schedule';
@@ -54,8 +54,8 @@ describe('a schedule of faults', () => {
     ).toBe(true);
   });
 
-  it('has every fault once in each round, within its limits', () => {
-    fc.assert(
+  it('has every fault once in each round, within its limits', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const planned = first(40, seed);
         for (let round = 0; round < 10; round++) {

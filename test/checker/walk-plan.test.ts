@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readOptions } from '../e2e/walk/options';
 import { describeStep, editsProgram, FIRST_PROGRAM, Kind, listKinds, planWalk, Step } from '../e2e/walk/plan';
@@ -30,8 +30,8 @@ describe('the plan of a random walk', () => {
     `);
   });
 
-  it('begins with every kind and every disturbance, and turns TLS on first', () => {
-    fc.assert(
+  it('begins with every kind and every disturbance, and turns TLS on first', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         // Growth and shrinking may each be reverted once.
         const steps = first(KINDS.length + 2, seed);
@@ -43,8 +43,8 @@ describe('the plan of a random walk', () => {
     );
   });
 
-  it('edits one thing in a step, and returns to the previous program if it reverts', () => {
-    fc.assert(
+  it('edits one thing in a step, and returns to the previous program if it reverts', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         let previous = FIRST_PROGRAM;
         for (const { kind, attempted, program, isReverted } of first(40, seed)) {

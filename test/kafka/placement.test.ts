@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 
@@ -68,8 +68,8 @@ describe('the placement of replicas', () => {
     );
   });
 
-  it('uses only the remaining brokers, has the replication factor, and changes nothing the second time', () => {
-    const cases = fc.sample(
+  it('uses only the remaining brokers, has the replication factor, and changes nothing the second time', async () => {
+    const cases = await fc.sample(
       fc.record(
         {
           current: fc.array(fc.shuffledSubarray([1, 2, 3, 4, 5, 6], { minLength: 3, maxLength: 3 }), {
@@ -83,7 +83,7 @@ describe('the placement of replicas', () => {
         },
         { requiredKeys: ['current', 'racks', 'rebalance'] },
       ),
-      300,
+      { numRuns: 300 },
     );
     const results = placed(cases);
     for (const [index, { racks, factor = 3, current, rebalance }] of cases.entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CloudInitDocument, renderCloudInit } from '../../lib/machine/boot/cloud-init';
 import { ContainerUnit, renderContainerUnit } from '../../lib/machine/boot/systemd';
 import { anyCloudInit, parsed, TYPICAL } from '../machine/boot/cloud-inits';
@@ -51,7 +51,7 @@ describe('cloud-init', () => {
   });
 
   it('reads any document as it was meant', async () => {
-    const documents: CloudInitDocument[] = fc.sample(anyCloudInit, 200);
+    const documents: CloudInitDocument[] = await fc.sample(anyCloudInit, { numRuns: 200 });
     const rendered = documents.map((document) => renderCloudInit('test', document));
     await machine.put({ '/var/tmp/documents.json': JSON.stringify(rendered) });
     const read =
@@ -119,21 +119,18 @@ describe('systemd', () => {
       .string({ unit: 'binary', maxLength: 20 })
       .map((text) => text.replace(/\0|\p{Noncharacter_Code_Point}/gu, ''));
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(fc.oneof(word, fc.constantFrom(...hard)), { maxLength: 100 }),
-        async (words) => {
-          const environment = Object.fromEntries(words.map((value, index) => [`NAME_${index}`, value]));
-          const { healthCheck } = SMALL.settings;
-          await start({
-            ...SMALL,
-            settings: { ...SMALL.settings, environment, command: words, healthCheck },
-          });
-          const got = await called('run');
-          const assignments = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-          expect(got.filter((_, index) => got[index - 1] === '--env')).toEqual(assignments);
-          expect(got.slice(got.indexOf(SMALL.settings.image) + 1)).toEqual(words);
-        },
-      ),
+      fc.property(fc.array(fc.oneof(word, fc.constantFrom(...hard)), { maxLength: 100 }), async (words) => {
+        const environment = Object.fromEntries(words.map((value, index) => [`NAME_${index}`, value]));
+        const { healthCheck } = SMALL.settings;
+        await start({
+          ...SMALL,
+          settings: { ...SMALL.settings, environment, command: words, healthCheck },
+        });
+        const got = await called('run');
+        const assignments = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+        expect(got.filter((_, index) => got[index - 1] === '--env')).toEqual(assignments);
+        expect(got.slice(got.indexOf(SMALL.settings.image) + 1)).toEqual(words);
+      }),
       { numRuns: 8, examples: [[hard]] },
     );
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
@@ -66,8 +66,8 @@ describe('the real parsers', () => {
     render: (config: T) => string,
   ): Promise<void> {
     await fc.assert(
-      fc.asyncProperty(fc.integer(), async (seed) => {
-        const configs = fc.sample(any, { seed, numRuns: BATCH });
+      fc.property(fc.integer(), async (seed) => {
+        const configs = await fc.sample(any, { seed, numRuns: BATCH });
         expect(await complaints(parser, configs.map(render))).toEqual([]);
       }),
       { numRuns: 1, endOnFailure: true },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { exactPattern } from '../../lib/core/model/text/regular-expression';
 import { renderAdvancedConfig } from '../../lib/rabbitmq/config/advanced-config';
 import { renderDefinitions } from '../../lib/rabbitmq/config/definitions';
@@ -249,8 +249,10 @@ describe('a real broker', () => {
     });
 
     it('takes any configuration that we render', async () => {
-      const confs = fc.sample(anyRabbitMqConf, 40).map((conf) => renderRabbitMqConf('test', conf));
-      const peers = fc.sample(anyPeerDiscovery, 10).map(renderPeerDiscovery);
+      const confs = (await fc.sample(anyRabbitMqConf, { numRuns: 40 })).map((conf) =>
+        renderRabbitMqConf('test', conf),
+      );
+      const peers = (await fc.sample(anyPeerDiscovery, { numRuns: 10 })).map(renderPeerDiscovery);
       const texts = [...confs, ...peers, renderRabbitMqConf('test', TYPICAL)];
       expect(await complaints(CONFIGURATION, texts)).toEqual([]);
     });
@@ -287,8 +289,7 @@ describe('a real broker', () => {
         fc.array(piece, { minLength: 1, maxLength: 9 }).map((pieces) => pieces.join('')),
         fc.array(piece, { maxLength: 7 }).map((pieces) => `a.b = ${pieces.join('')}`),
       );
-      const lines = fc
-        .sample(anyLine, 700)
+      const lines = (await fc.sample(anyLine, { numRuns: 700 }))
         // A backslash in a key escapes a dot for the broker. No known key has one, so such lines are skipped.
         .filter((line) => line.trim() !== '' && !/^[^=]*\\/.test(line));
       const answers = await ask(
@@ -327,7 +328,7 @@ describe('a real broker', () => {
 
   describe('its regular expressions', () => {
     it('take every pattern that we take', async () => {
-      const taken = [...fc.sample(anyPattern, 30_000), ...DEEP].filter(
+      const taken = [...(await fc.sample(anyPattern, { numRuns: 30_000 })), ...DEEP].filter(
         (pattern) => patternProblem(pattern) === undefined,
       );
       expect(taken.length).toBeGreaterThan(500);
@@ -360,7 +361,7 @@ describe('a real broker', () => {
   describe('its import of definitions', () => {
     it('takes any definitions that we render, and has every queue afterwards', async () => {
       const definitions = new DefinitionsBuilder(VERSION, { nodes: 3, plugins: PLUGINS });
-      fc.sample(anyTopology, 24).forEach((topology, index) => {
+      (await fc.sample(anyTopology, { numRuns: 24 })).forEach((topology, index) => {
         declare(definitions, `v${index}`, topology);
       });
       const document = definitions.toDocument(SECRETS);

@@ -86,7 +86,7 @@ describe('the workflow of the tests', () => {
     /setup-micromamba@/,
     /setup-java@/,
     /apt-get install .*maven/,
-    /apt-get install .*python3-venv/,
+    /setup-python@/,
   ])('runs %s in every job, before the tests', (installer) => {
     const firstConditional = steps.findIndex((step) => step.if !== undefined);
     const common = steps.slice(0, firstConditional).map((step) => step.uses ?? step.run);

@@ -67,18 +67,13 @@ interface ManagerSyntax {
 }
 
 function describeYarn({ root, isPlugAndPlay }: PackageManager, major: number): ManagerSyntax {
-  const resolve = (pattern: string, value: string): Setting => ({
+  const override = {
     file: join(root, 'package.json'),
-    keys: ['resolutions', pattern],
-    value,
-  });
-  const override = resolve(PTY.name, PTY.replacement);
+    keys: ['resolutions', PTY.name],
+    value: PTY.replacement,
+  };
   if (major === 1) {
-    // Yarn 1 would add the newest releases too, and then reject them because they need Node.js 22.
-    const others = Object.entries(JSII).map(([name, version]) =>
-      resolve(`**/@cdktf/cli-core/${name}`, version),
-    );
-    return { add: 'yarn add --ignore-workspace-root-check --production=false', override, others };
+    return { add: 'yarn add --ignore-workspace-root-check --production=false', override, others: [] };
   }
   const declare = (owner: string, name: string, value: string): Setting => ({
     file: join(root, '.yarnrc.yml'),

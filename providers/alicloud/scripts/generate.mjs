@@ -46,9 +46,9 @@ async function generate(directory) {
 /** Compiles the TypeScript in `sources` to `directory`; false when it does not compile. */
 function compile(sources, directory) {
   const options = {
-    target: 'es2022',
-    module: 'node16',
-    moduleResolution: 'node16',
+    target: 'es2025',
+    module: 'nodenext',
+    moduleResolution: 'nodenext',
     strict: true,
     declaration: true,
     skipLibCheck: true,

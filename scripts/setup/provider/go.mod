@@ -2,7 +2,7 @@
 // declares the name of its first home, hence the replacement.
 module provider-build
 
-go 1.25.8
+go 1.27.0
 
 tool github.com/terraform-providers/terraform-provider-docker
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DelayQueue } from '../../../examples/clients/delay-queue';
 import { stretched } from '../../../scripts/time-limit';
@@ -25,8 +25,10 @@ export function killedWorkers(login: () => RedisLogin, replicas: number): void {
       const queue = new DelayQueue(redis, QUEUE, { replicas });
       const options = { batchSize: BATCH_SIZE, leaseMilliseconds: stretched(3000) };
       const point = fc.record({ batches: fc.nat(MOST_BATCHES), percent: fc.nat(99) });
-      const points = fc.sample(fc.noBias(point), PLACES * PHASES.length);
-      const orders = fc.sample(fc.shuffledSubarray([...PHASES], { minLength: PHASES.length }), PLACES);
+      const points = await fc.sample(fc.noBias(point), { numRuns: PLACES * PHASES.length });
+      const orders = await fc.sample(fc.shuffledSubarray([...PHASES], { minLength: PHASES.length }), {
+        numRuns: PLACES,
+      });
       const ids = Array.from({ length: MESSAGES }, (_, index) => `m${index}`);
 
       const workers: ClientProcess[] = [];

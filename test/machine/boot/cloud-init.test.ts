@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import {
   assertUserDataSize,
@@ -31,8 +31,8 @@ describe('renderCloudInit', () => {
     expect(parse(text, { version: '1.1' })).toMatchObject({ write_files: [{ permissions: '0644' }] });
   });
 
-  it('survives a round trip through a YAML 1.1 parser, for any files and commands', () => {
-    fc.assert(
+  it('survives a round trip through a YAML 1.1 parser, for any files and commands', async () => {
+    await fc.assert(
       fc.property(anyCloudInit, (document) => {
         const text = renderCloudInit('app', document);
         expect(parse(text, { version: '1.1' })).toEqual(parsed(document));

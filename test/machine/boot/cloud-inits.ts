@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CloudInitDocument } from '../../../lib/machine/boot/cloud-init';
 
 /** Strings that a YAML writer has to quote, or to leave alone. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EngineSettings, renderEngineSettings } from '../../../lib/machine/boot/engine-settings';
 import { ValidationError } from '../../../lib/core/model/errors';
 
@@ -19,12 +19,12 @@ describe('renderEngineSettings', () => {
     await expect(text).toMatchFileSnapshot('../../golden/engine-settings/every-setting.json');
   });
 
-  it('renders any numbers in their range as JSON', () => {
+  it('renders any numbers in their range as JSON', async () => {
     const settings = fc.record({
       logFileMiB: fc.integer({ min: 1, max: 10_000 }),
       logFiles: fc.integer({ min: 1, max: 100 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(settings, ({ logFileMiB, logFiles }) => {
         expect(JSON.parse(renderEngineSettings('app', { logFileMiB, logFiles }))).toMatchObject({
           'log-opts': { 'max-size': `${logFileMiB}m`, 'max-file': `${logFiles}` },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HaproxyProbe } from '../../../lib/core/model/network/health-check';
 import { HaproxyConfig, HaproxyListenerConfig } from '../../../lib/proxy/config/haproxy-config';
 import { NODE_PORTS } from '../../../lib/rabbitmq/listeners/ports';

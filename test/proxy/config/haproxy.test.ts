@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderHaproxy } from '../../../lib/proxy/config/haproxy';
 import { totalConnections } from '../../../lib/proxy/config/haproxy-config';
 import { ValidationError } from '../../../lib/core/model/errors';
@@ -164,8 +164,8 @@ describe('renderHaproxy', () => {
     expect(text).toContain(`server rabbit-1 ${address}:5672 check`);
   });
 
-  it('renders any valid configuration as printable lines that name each port and server once', () => {
-    fc.assert(
+  it('renders any valid configuration as printable lines that name each port and server once', async () => {
+    await fc.assert(
       fc.property(anyHaproxyConfig, (config) => {
         const text = renderHaproxy(config);
         expect(text).toMatch(/^[\x20-\x7e\n]*$/);

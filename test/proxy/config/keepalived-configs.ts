@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeepalivedConfig } from '../../../lib/proxy/config/keepalived';
 
 /** The first host of a pair. */

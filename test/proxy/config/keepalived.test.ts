@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeepalivedConfig, renderKeepalived } from '../../../lib/proxy/config/keepalived';
 import { ValidationError } from '../../../lib/core/model/errors';
 import { anyKeepalivedConfig, FIRST } from './keepalived-configs';
@@ -38,8 +38,8 @@ describe('renderKeepalived', () => {
     );
   });
 
-  it('renders any valid configuration with balanced blocks', () => {
-    fc.assert(
+  it('renders any valid configuration with balanced blocks', async () => {
+    await fc.assert(
       fc.property(anyKeepalivedConfig, (config) => {
         const text = renderKeepalived(config);
         expect(text).toMatch(/^[\x20-\x7e\n]+$/);

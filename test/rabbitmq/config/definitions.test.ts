@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   countDefinitions,
   definitionsByName,
@@ -22,8 +22,8 @@ describe('renderDefinitions', () => {
     expect(render({ a: 1, b: 2, c: 3 })).toBe(render({ c: 3, b: 2, a: 1 }));
   });
 
-  it('has a name for every item, the same in any order', () => {
-    fc.assert(
+  it('has a name for every item, the same in any order', async () => {
+    await fc.assert(
       fc.property(anyTopology, (topology) => {
         const definitions = builder();
         declare(definitions, 'v', topology);
@@ -76,8 +76,8 @@ describe('renderDefinitions', () => {
     expect(text).toContain('"x-own": "$${c}"');
   });
 
-  it('keeps everything, in its order, for any valid input', () => {
-    fc.assert(
+  it('keeps everything, in its order, for any valid input', async () => {
+    await fc.assert(
       fc.property(anyTopology, (topology) => {
         const definitions = builder();
         declare(definitions, 'v', topology);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderPeerDiscovery, renderRabbitMqConf } from '../../../lib/rabbitmq/config/rabbitmq-conf';
 import { parseSetting, renderExtraConf } from '../../../lib/rabbitmq/config/extra-conf';
 import { errorOf } from '../../error-of';
@@ -145,10 +145,10 @@ describe('renderExtraConf', () => {
     expect(extra('product.name = ${a} %{b}')()).toBe('product.name = ${a} %{b}\n');
   });
 
-  it('reads back any setting that it is given', () => {
+  it('reads back any setting that it is given', async () => {
     const anyKey = fc.stringMatching(/^[a-z]{1,8}(\.[a-z0-9_-]{1,8}){0,3}$/);
     const anyValue = fc.stringMatching(/^[A-Za-z0-9"$%{}().,:;/@\\][A-Za-z0-9 "'$%{}().,:;/@\\=-]{0,20}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(anyKey, anyValue, (key, value) => {
         expect(parseSetting(`${key} = ${value}`)).toEqual({ key, value: value.trim() });
         expect(parseSetting(`  ${key}= '${value.replaceAll("'", '')}' # x`)).toEqual({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseSetting } from '../../../lib/rabbitmq/config/extra-conf';
 import { renderPeerDiscovery, renderRabbitMqConf } from '../../../lib/rabbitmq/config/rabbitmq-conf';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
@@ -76,8 +76,8 @@ describe('renderRabbitMqConf', () => {
     expect(() => renderRabbitMqConf(SUBJECT, { ...TYPICAL, ...change })).toThrow(problem);
   });
 
-  it('sets each key once, for any valid input', () => {
-    fc.assert(
+  it('sets each key once, for any valid input', async () => {
+    await fc.assert(
       fc.property(anyRabbitMqConf, (conf) => {
         const lines = renderRabbitMqConf(SUBJECT, conf).trimEnd().split('\n');
         const keys = lines.map((line) => parseSetting(line)?.key);
@@ -105,8 +105,8 @@ describe('renderPeerDiscovery', () => {
     ]);
   });
 
-  it('gives one setting a line, for any valid input', () => {
-    fc.assert(
+  it('gives one setting a line, for any valid input', async () => {
+    await fc.assert(
       fc.property(anyPeerDiscovery, (discovery) => {
         const lines = renderPeerDiscovery(discovery).trimEnd().split('\n');
         expect(lines.map(parseSetting)).not.toContain(undefined);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PeerDiscovery, RabbitMqConf, ResourceLimit } from '../../../lib/rabbitmq/config/rabbitmq-conf';
 import { DEFAULT_PLUGINS } from '../../../lib/rabbitmq/service/plugins';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';

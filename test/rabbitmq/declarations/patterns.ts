@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Fragments of regular expressions, separated by spaces. */
 const PIECES = String.raw`a z ü . * + ? | ^ $ ( ) (?: (?= (?! (?<= (?<! (?<n> (?> (?i) (?i:

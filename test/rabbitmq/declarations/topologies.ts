@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DefinitionsBuilder } from '../../../lib/rabbitmq/declarations/definitions-builder';
 import { ExchangeOptions } from '../../../lib/rabbitmq/declarations/exchange';
 import { PolicyOptions } from '../../../lib/rabbitmq/declarations/policy';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { permissionDefinitions, UserOptions, userSecretName } from '../../../lib/rabbitmq/declarations/user';
 import { errorOf } from '../../error-of';
 import { ADMINISTRATOR, builder, PASSWORD } from './topologies';
@@ -77,9 +77,9 @@ describe('userSecretName', () => {
     },
   );
 
-  it('can name a file and is different for different users', () => {
+  it('can name a file and is different for different users', async () => {
     const anyUser = fc.oneof(fc.string({ minLength: 1 }), fc.stringMatching(/^[aA_-]{1,4}$/));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(anyUser, { maxLength: 20 }), (users) => {
         const names = users.map(userSecretName);
         expect(new Set(names).size).toBe(users.length);

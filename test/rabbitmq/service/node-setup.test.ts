@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RabbitMqNode } from '../../../lib/rabbitmq/brokers';
 import { parseSetting } from '../../../lib/rabbitmq/config/extra-conf';
 import { SettingLines } from '../../../lib/rabbitmq/config/settings';
@@ -49,10 +49,10 @@ describe('settings', () => {
     });
   });
 
-  it('reach the broker as they were given, or are rejected', () => {
+  it('reach the broker as they were given, or are rejected', async () => {
     const node = { name: 'mq-1', address: '10.0.0.1' };
     const text = fc.string({ unit: fc.constantFrom('a', ' ', '#', "'", '"', '=', '$', 'ü', '\\') });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (value) => {
         fc.pre(!value.includes("'") || !/^[ ']| $|#/.test(value));
         const [line = ''] = new SettingLines('test', RabbitMqVersion.V4_3, { key: value }, []).linesOf(node);

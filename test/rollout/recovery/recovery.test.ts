@@ -1,6 +1,6 @@
 // A failure prints the seed and the shortest sequence of steps that reproduces it. Set BROKERS_TEST_SEED to
 // get other sequences.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Command } from './commands';
 import { Fault, History, Step } from './history';
 import { Shape, SHAPES } from './model';
@@ -62,10 +62,9 @@ describe.each(Object.entries(SHAPES))('a group like %s', (_, shape) => {
   it('keeps its only replica, exits 0 only when healthy, and recovers from any three faults', async () => {
     const holds = (steps: readonly Step[]): Promise<void> => new History(shape).play(steps);
     await expect(
-      fc.assert(fc.asyncProperty(historiesOf(shape), holds), {
+      fc.assert(fc.property(historiesOf(shape), holds), {
         numRuns: RUNS,
         examples,
-        includeErrorInReport: true,
       }),
     ).resolves.toBeUndefined();
   });

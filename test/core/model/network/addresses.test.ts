@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AddressPlan } from '../../../../lib/core/model/network/addresses';
 
 const plan = (cidr = '172.29.0.0/24'): AddressPlan => new AddressPlan('platform', cidr);
@@ -13,9 +13,9 @@ describe('AddressPlan', () => {
     expect(addresses.dynamicRange).toBe('172.29.0.128/25');
   });
 
-  it('moves no other group when one grows', () => {
+  it('moves no other group when one grows', async () => {
     const sizes = fc.constantFrom(1, 3, 5, 7);
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, sizes, (before, after) => {
         const small = plan();
         const large = plan();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   escapePattern,
   exactPattern,
@@ -8,9 +8,9 @@ import {
 import { patternMatches, patternProblem } from '../../../../lib/rabbitmq/declarations/pattern';
 
 describe('a pattern of names', () => {
-  it('matches exactly those names, whatever characters they contain', () => {
+  it('matches exactly those names, whatever characters they contain', async () => {
     const name = fc.string({ unit: 'grapheme-ascii', minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(name, { minLength: 1, maxLength: 3 }), name, (names, other) => {
         const pattern = exactPattern(names);
         expect(patternProblem(pattern)).toBeUndefined();

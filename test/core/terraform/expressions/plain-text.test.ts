@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { terraformText } from '../../../../lib/core/terraform/expressions/text';
 import { isPlain, plain } from './plain-text';
 
 describe('a string in a Terraform configuration', () => {
-  it('is parsed back to the original, whatever it contains', () => {
+  it('is parsed back to the original, whatever it contains', async () => {
     const pieces = fc.constantFrom('$', '%', '{', '}', '"', '\\', '\n', 'a');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces), (made) => {
         const text = made.join('');
         expect(plain(terraformText(text))).toBe(text);

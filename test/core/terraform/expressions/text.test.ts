@@ -1,5 +1,5 @@
 import { App, Lazy, TerraformOutput, TerraformStack, TerraformVariable, Testing } from 'cdktf';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { terraformText } from '../../../../lib/core/terraform/expressions/text';
 import { applied } from '../applied';
 
@@ -9,7 +9,7 @@ function evaluate(expressions: readonly string[]): string[] {
 }
 
 describe('terraformText', () => {
-  it('arrives unchanged, whatever markers it has', () => {
+  it('arrives unchanged, whatever markers it has', async () => {
     const piece = fc.constantFrom(
       '$',
       '{',
@@ -27,7 +27,7 @@ describe('terraformText', () => {
       '<<EOT',
       '表',
     );
-    const texts = fc.sample(
+    const texts = await fc.sample(
       fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join('')),
       { numRuns: 300, seed: 1 },
     );
