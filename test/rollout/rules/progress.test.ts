@@ -74,7 +74,8 @@ describe('progress', () => {
       hosts: [],
       readyTimeoutSeconds: 60,
       resumed: true,
-      joined: take(32),
+      // Ends between two ticks of the progress timer, so that their order does not matter.
+      joined: take(32.5),
       describeProgress: () => Promise.resolve('7 queues'),
       settle: take(20),
     };
