@@ -16,7 +16,7 @@ import { FakeApi } from './fake-api';
 const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export({
   type: 'spki',
   format: 'pem',
-}) as string;
+});
 const STOP = '# systemctl stop';
 const LEAVE = '# systemctl disable --now';
 

@@ -12,7 +12,7 @@ import { TerraformFolder } from '../support/terraform';
 const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export({
   type: 'spki',
   format: 'pem',
-}) as string;
+});
 /** Finds the command within the script that the agent sends. */
 const COMMAND = /^set -- \d+ (.*) (?:plain|sealed)(?: \S+)*\n#!/ms;
 /** Extracts the action, the data folder and the id from a command that reads or writes the cluster id. */
