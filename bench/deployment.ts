@@ -94,11 +94,12 @@ export class Deployment {
  */
 function app(program: string): string {
   const settings = JSON.parse(readFileSync(join(ROOT, 'cdktf.json'), 'utf8')) as { readonly app: string };
-  const end = ' && node dist/stacks/main.js';
+  const node = 'node --disable-warning=DEP0044';
+  const end = ` && ${node} dist/stacks/main.js`;
   if (!settings.app.endsWith(end)) {
     throw new BenchError(
       `app in cdktf.json must end with "${end}", so that the bench can put its own stack there`,
     );
   }
-  return `(cd '${ROOT}' && ${settings.app.slice(0, -end.length)}) && node '${join(ROOT, `dist/bench/${program}.js`)}'`;
+  return `(cd '${ROOT}' && ${settings.app.slice(0, -end.length)}) && ${node} '${join(ROOT, `dist/bench/${program}.js`)}'`;
 }

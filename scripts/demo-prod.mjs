@@ -111,7 +111,7 @@ function assertMemory() {
 /** Uses a separate folder, so that the environments of this checkout and their state are not touched. */
 function writeProject(environment) {
   made(join(FOLDER, 'environments'));
-  const app = `node ${join(ROOT, 'dist/stacks/main.js')}`;
+  const app = `node --disable-warning=DEP0044 ${join(ROOT, 'dist/stacks/main.js')}`;
   const project = { language: 'typescript', app, projectId: 'demo-prod', sendCrashReports: 'false' };
   writeFileSync(
     join(FOLDER, 'cdktf.json'),

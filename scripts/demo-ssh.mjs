@@ -66,7 +66,7 @@ async function provideServers() {
 function writeProject({ logins: machines, sshConfig, network }, environment) {
   const project = {
     language: 'typescript',
-    app: `node "${join(ROOT, 'dist/scripts/demo-ssh-app.js')}"`,
+    app: `node --disable-warning=DEP0044 "${join(ROOT, 'dist/scripts/demo-ssh-app.js')}"`,
     projectId: NETWORK.name,
     sendCrashReports: 'false',
     context: {

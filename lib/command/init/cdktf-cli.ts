@@ -11,7 +11,9 @@ import { describeSetting, readSetting, writeSetting } from './project-settings';
 /** The `cdktf.json` of a project. */
 export const SETTINGS = {
   language: 'typescript',
-  app: 'node --import tsx main.ts',
+  // cdktf 0.21 calls `util.isArray` for an output that is a list or a map, and its CLI prints the
+  // deprecation warning as an error.
+  app: 'node --disable-warning=DEP0044 --import tsx main.ts',
   sendCrashReports: 'false',
   context: { [NAMES_FROM_PATHS]: true, [NO_NEW_PRIVILEGES]: true },
 };
