@@ -38,6 +38,9 @@ class Lagging(FakeRocketMq):
         match request:
             case "topics":
                 return {"topicConfigTable": {"orders": {}}}
+            case "groups":
+                names = ("billing", "a", "b", "c", "all", "CID_RMQ_SYS_TRANS")
+                return {"subscriptionGroupTable": {name: {} for name in names}}
             case "offsets":
                 return {"offsetTable": self.offsets}
             case "bounds":
@@ -70,6 +73,7 @@ CASES: list[Case] = [
         find(offsets={"gone@billing": {}, "orders@all@broadcast": {}, "orders@CID_RMQ_SYS_TRANS": {}}),
         {"largest": []},
     ),
+    ("nor are deleted consumer groups", find(offsets={"orders@gone": {"0": 60}}), {"largest": []}),
     (
         "only the largest are listed",
         find(

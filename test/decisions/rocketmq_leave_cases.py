@@ -21,6 +21,7 @@ class Brokers(FakeRocketMq):
     read_queues: int | None = None
     offsets: Json = field(default_factory=dict)
     offsets_on_b: Json = field(default_factory=dict)
+    deleted_groups: Collection[str] = ()
     delay_offsets: Json = field(default_factory=dict)
     timer_counts: dict[str, int] = field(default_factory=dict)
     in_timer: int = 0
@@ -51,7 +52,9 @@ class Brokers(FakeRocketMq):
             name: {"readQueueNums": self.read_queues or len(ends), "writeQueueNums": len(ends)}
             for name, ends in self.ends.items()
         }
+        groups = {name: {"groupName": name} for name in {"billing", "mail"} - set(self.deleted_groups)}
         answers = {
+            "groups": {"subscriptionGroupTable": groups},
             "settings": self.settings,
             "routes": self.registered and describe_routes(self.registered),
             "topics": {"topicConfigTable": topics},
@@ -169,6 +172,23 @@ CASES: list[Case] = [
         "what is unread on another broker group does not count",
         remove_orders({"billing": READ}, offsets_on_b={"orders@billing": {0: 0}, "other@billing": {0: 0}}),
         LEAVES,
+    ),
+    (
+        "the offsets that a deleted consumer group left behind do not count",
+        remove_orders(
+            {"billing": {0: 0}, "mail": READ}, offsets_on_b={"orders@billing": {}}, deleted_groups=["billing"]
+        ),
+        LEAVES,
+    ),
+    (
+        "nor does what only such a group has read",
+        remove_orders({"billing": READ}, deleted_groups=["billing"]),
+        LEAVES,
+    ),
+    (
+        "what no group has read still counts",
+        remove_orders({"billing": {0: 5, 1: 1}, "mail": {0: 2}}, deleted_groups=["billing", "mail"]),
+        stays("4 of topic orders, which nobody consumes"),
     ),
     ("an empty queue needs no offset", remove(ends={"t": [5, 0]}, offsets={"t@billing": {0: 5}}), LEAVES),
     ("expired messages do not count", remove_orders({"billing": {0: 1}}, first_offset=5), LEAVES),

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 import rocketmq_remoting as remoting
 from rocketmq_remoting import CLUSTER, Told, Trouble
 
-ALL_TOPICS, ALL_OFFSETS, CONSUMER_CONNECTIONS = 21, 43, 203
+ALL_TOPICS, ALL_OFFSETS, ALL_GROUPS, CONSUMER_CONNECTIONS = 21, 43, 201, 203
 CONSUMER_NOT_ONLINE = 206
 CONNECT_SECONDS, ANSWER_SECONDS = 2, 5
 PARALLEL_REQUESTS = 4
@@ -32,10 +32,12 @@ def count_lags(broker: str) -> Lags:
         return dict(remoting.told(broker, code, signed=True, seconds=ANSWER_SECONDS)[name])
 
     existing = read_table(ALL_TOPICS, "topicConfigTable")
+    # The offsets of a deleted group remain on slaves, and return when one becomes the master.
+    groups = read_table(ALL_GROUPS, "subscriptionGroupTable")
     readers = collections.defaultdict(list)
     for key, offsets in read_table(ALL_OFFSETS, "offsetTable").items():
         topic, _, group = key.partition("@")
-        if topic in existing and not UNLISTED_GROUPS.search(group):
+        if topic in existing and group in groups and not UNLISTED_GROUPS.search(group):
             readers[topic].append((group, offsets))
     lags = Lags()
     with ThreadPoolExecutor(PARALLEL_REQUESTS) as pool:

@@ -14,7 +14,7 @@ import rocketmq_remoting as remoting
 from rocketmq_unread import Offsets, count_unread
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
-ALL_TOPICS, ALL_OFFSETS, HIGHEST, LOWEST, TIMED, LEVELS = 21, 43, 30, 31, 61, 45
+ALL_TOPICS, ALL_OFFSETS, ALL_GROUPS, HIGHEST, LOWEST, TIMED, LEVELS = 21, 43, 201, 30, 31, 61, 45
 STAYS = 3
 LEAVING = [word for word in sys.argv[1:] if not word.startswith('--declared=')]
 DECLARED = next((json.loads(word.partition('=')[2]) for word in sys.argv[1:] if word not in LEAVING), CLUSTER['groups'])
@@ -49,6 +49,9 @@ def timed_in(address: str, settings: list[bytes]) -> dict[str, int]:
 def read_offsets(address: str) -> Offsets:
   return remoting.command(address, ALL_OFFSETS, {}).get('offsetTable', {})
 
+def read_groups(address: str) -> set[str]:
+  return set(remoting.command(address, ALL_GROUPS, {})['subscriptionGroupTable'])
+
 def left_in(address, settings, subscriptions):
   """Counts the messages that consumers have yet to get from a broker, by kind."""
   def ask(kind, topic, queue):
@@ -59,7 +62,8 @@ def left_in(address, settings, subscriptions):
     first, end = read_bounds(topic).get(str(queue)) or (ask(LOWEST, topic, queue), ask(HIGHEST, topic, queue))
     return end - max(next_one, first)
   topics = remoting.told(address, ALL_TOPICS, signed=True)['topicConfigTable']
-  left = count_unread(topics, {**subscriptions, **read_offsets(address)}, OWN, behind)
+  groups = read_groups(address) | {key.partition('@')[2] for key in subscriptions}
+  left = count_unread(topics, {**subscriptions, **read_offsets(address)}, groups, OWN, behind)
   left['that wait for a retry or a delay'] = sum(
     behind(WAITING, int(level) - 1, next_one) for level, next_one in remoting.told(address, LEVELS, signed=True).get('offsetTable', {}).items())
   left.update(timed_in(address, settings))
@@ -77,7 +81,9 @@ def read_subscriptions(group: str, staying: dict[str, list[str]]) -> Offsets:
   keys = []
   for other in staying.keys() - {group}:
     try:
-      keys += read_offsets(remoting.master_of(other))
+      master = remoting.master_of(other)
+      groups = read_groups(master)
+      keys += [key for key in read_offsets(master) if key.split('@')[1] in groups]
     except (OSError, Trouble):
       # An interrupted shrink may have stopped a group that leaves too.
       if staying[other]:

@@ -15,7 +15,7 @@ import sys
 import rocketmq_remoting as remoting
 from rocketmq_remoting import CLUSTER, HOST, Trouble
 
-ALL_TOPICS, ALL_OFFSETS = 21, 43
+ALL_TOPICS, ALL_OFFSETS, ALL_GROUPS = 21, 43, 201
 DEAD_LETTERS = "%DLQ%"
 GROUP = os.environ.get("BROKER_GROUP", "")
 # The servers' own groups, and broadcasting groups, in which each client has its own offsets.
@@ -72,10 +72,12 @@ def consumers() -> None:
     lags: collections.Counter[str] = collections.Counter()
     consumed: collections.Counter[str] = collections.Counter()
     readers = collections.defaultdict(list)
+    # The offsets of a deleted group remain on slaves, and return when one becomes the master.
+    groups = remoting.command(own(), ALL_GROUPS, {})["subscriptionGroupTable"]
     for key, offsets in remoting.command(own(), ALL_OFFSETS, {})["offsetTable"].items():
         topic, _, group = key.partition("@")
         readers[topic].append(offsets)
-        if not UNLISTED_GROUPS.search(group):
+        if group in groups and not UNLISTED_GROUPS.search(group):
             lags[group] += unread(topic, offsets)
             consumed[group] += sum(offsets.values())
     dead = dict.fromkeys(lags, 0)

@@ -9,11 +9,14 @@ Offsets = Mapping[str, Mapping[str, int]]
 def count_unread(
     topics: Mapping[str, Mapping[str, int]],
     offsets: Offsets,
+    groups: Collection[str],
     internal: Collection[str],
     count_from: Callable[[str, int, int], int],
 ) -> dict[str, int]:
     """Counts for each consumer group, and for each topic without one.
 
+    groups: the consumer groups that exist. The offsets of a deleted one can remain, and count only for a
+        topic that no existing group consumes
     internal: the servers' own topics besides rmq_sys_*. In those, only a queue with an offset counts
     count_from: returns how many messages a topic has in a queue, from an offset on
     """
@@ -29,11 +32,16 @@ def count_unread(
         return sum(max(count_from(topic, queue, start), 0) for queue, start in starts.items())
 
     unread, consumed = {}, set()
+    of_deleted_groups: dict[str, list[Mapping[str, int]]] = {}
     for key, stored in offsets.items():
         topic, group = key.rsplit("@", 1)
+        if topic in queues and group not in groups:
+            of_deleted_groups.setdefault(topic, []).append(stored)
+            continue
         consumed.add(topic)
         if not topic.startswith("rmq_sys_REVIVE_LOG"):
             unread[f"of topic {topic} for consumer group {group}"] = count(topic, stored)
     for topic in queues.keys() - consumed:
-        unread[f"of topic {topic}, which nobody consumes"] = count(topic, {})
+        counts = [count(topic, stored) for stored in of_deleted_groups.get(topic, [{}])]
+        unread[f"of topic {topic}, which nobody consumes"] = min(counts)
     return unread
