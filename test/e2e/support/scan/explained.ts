@@ -19,10 +19,13 @@ export function explains(
   return rule === finding.rule && resources.test(finding.resource) && lines.test(finding.line);
 }
 
+/** The numbers of checkov's checks that each look for one port that is open to everyone. */
+const PORT_CHECKS = [2, 3, 45, 46, 47, 48, 49, 50, 51, 52, 53, 54, 55, 56, 57];
+
 /** Every finding in a stack of `stacks/prod.ts`, whatever its settings. */
 export const EXPLAINED: readonly ExplainedFinding[] = [
-  ...['CKV_ALI_2', 'CKV_ALI_3'].map((rule) => ({
-    rule,
+  ...PORT_CHECKS.map((number) => ({
+    rule: `CKV_ALI_${number}`,
     resources: /_deny-(tcp|udp)-from-members_/,
     reason:
       'A rule that drops, among the proxies: this one of the scanner takes every rule for one that admits. VRRP can only be opened as all protocols with the ports taken away again.',
