@@ -99,7 +99,7 @@ describeLifeCycle(
 );
 
 function metadataBackupSteps(): void {
-  const queue = { consumerGroup: 'billing', topic: 'own', queueId: 0 };
+  const queue = { consumerGroup: 'audit', topic: 'own', queueId: 0 };
   const mqadmin = (line: string): Promise<string> => {
     const { group } = life.cluster;
     return life.cluster.succeeds('cli', group, '--', 'mqadmin', ...line.replace('CLUSTER', group).split(' '));
@@ -112,7 +112,7 @@ function metadataBackupSteps(): void {
   backupSteps(life, {
     fill: async () => {
       await mqadmin('updateTopic -c CLUSTER -t own -r 2 -w 2 -a +message.type=NORMAL');
-      await mqadmin('updateSubGroup -c CLUSTER -g billing -r 7');
+      await mqadmin('updateSubGroup -c CLUSTER -g audit -r 7');
       await mqadmin('createUser -c CLUSTER -u night -p made-by-hand');
       await mqadmin('createAcl -c CLUSTER -s User:night -r Topic:orders -a Pub,Get -d Allow');
       for (let sent = 0; sent < 2; sent++) expect((await sendTo(await master(), 'own')).code).toBe(0);
@@ -126,7 +126,7 @@ function metadataBackupSteps(): void {
       expect(told).toMatch(
         /users to add: 1\n.*night \(Normal\)\n.*ACLs to add: 1\n.*night Get,Pub on Topic:orders/,
       );
-      expect(told).toMatch(/offsets to rewind: 1\n.*group billing on topic own: by 1,/);
+      expect(told).toMatch(/offsets to rewind: 1\n.*group audit on topic own: by 1,/);
       expect(told).not.toContain('made-by-hand');
       expect(await offset()).toBe('1');
       expect(await restore.undo()).toContain('users removed: 1');
@@ -137,7 +137,7 @@ function metadataBackupSteps(): void {
       expect(JSON.parse(await tableOf(TOPICS))).toMatchObject({
         topicConfigTable: { own: { readQueueNums: 2 } },
       });
-      expect(await tableOf(GROUPS)).toMatch(/"groupName":"billing"[^}]*(?:\{[^}]*\}[^}]*)*"retryMaxTimes":7/);
+      expect(await tableOf(GROUPS)).toMatch(/"groupName":"audit"[^}]*(?:\{[^}]*\}[^}]*)*"retryMaxTimes":7/);
       // The messages are gone, so the saved offset would skip new ones.
       expect(await offset()).toBe('0');
       const login = { ...(await life.cluster.loginOf()), user: 'night', password: 'made-by-hand' };
