@@ -116,7 +116,13 @@ describe('an application with both packages', () => {
   });
 
   it('compiles in a project of `cdktf init`, whose compiler reads no `exports`', async () => {
-    const options = { module: 'commonjs', moduleResolution: 'node10', noEmit: true };
+    // TypeScript 6 deprecates this resolution.
+    const options = {
+      module: 'commonjs',
+      moduleResolution: 'node10',
+      ignoreDeprecations: '6.0',
+      noEmit: true,
+    };
     writeFileSync(join(project.directory, 'init.ts'), APPLICATION);
     await expect(project.compile(options, ['init.ts'], 'tsconfig.init.json')).resolves.toBeUndefined();
   });
