@@ -113,4 +113,6 @@ async function replaceSystemDisk(request: Request): Promise<void> {
   );
 }
 
+// Alibaba Cloud's SDK calls `url.parse`. Node.js warns of that in a bundle, and users cannot change it.
+process.noDeprecation = true;
 runAgentProcess((action) => main(action).catch(printUnknownStatus));
