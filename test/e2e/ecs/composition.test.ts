@@ -71,7 +71,8 @@ async function expectEmptyPlans(...stacks: readonly string[]): Promise<void> {
   for (const stack of stacks) {
     const output = await succeeding(project.cdktf('diff', stack));
     expect(output).toContain('No changes.');
-    expect(output).not.toContain('Warning');
+    // cdktf-cli causes this warning at each start.
+    expect(output.replace('ExperimentalWarning: localStorage', '')).not.toContain('Warning');
   }
 }
 
