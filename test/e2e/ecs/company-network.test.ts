@@ -13,6 +13,7 @@ import { FirstProject, succeeding } from '../support/first-project';
 import { resourcesAlone } from '../support/resources-alone';
 import { TerraformFolder } from '../support/terraform';
 import type { ClientSettings } from './network-client';
+import { listNodeLibraries } from '../support/node-libraries';
 
 const CIDR = '172.26.232.0/22';
 const BALANCER = '172.26.232.10';
@@ -63,6 +64,7 @@ function runClient(address: string, settings: ClientSettings): Promise<CommandRe
   const args = [
     ...['run', '--rm', ...network.labels, `--network=${network.name}`, `--ip=${address}`, '--env=CLIENT'],
     ...[process.execPath, ROOT].map((path) => `--volume=${path}:${path}:ro`),
+    ...listNodeLibraries().map(([from, to]) => `--volume=${from}:${to}:ro`),
     ...['--user=root', `--entrypoint=${process.execPath}`, engineImages().rabbitmq],
     join(ROOT, 'dist/test/e2e/ecs/network-client.js'),
   ];

@@ -7,6 +7,7 @@ import { Machine, MachineNetwork } from '../../../simulator/lib';
 import { Authority } from '../../command/certificates/authority';
 import { ROOT } from '../../docs/repository';
 import { frugalImages, provideImages } from '../support/test-images';
+import { listNodeLibraries } from '../support/node-libraries';
 
 const PORT = 2376;
 const CONTEXT = 'current';
@@ -68,6 +69,8 @@ export class CurrentEngine {
       [join(ROOT, 'dist/test/e2e/engine/many-connections.js'), ''],
     ] as const)
       await must('docker', 'cp', '--follow-link', from, `${this.machine.container}:/opt/${to}`);
+    for (const [from, to] of listNodeLibraries())
+      await must('docker', 'cp', '--follow-link', from, `${this.machine.container}:${to}`);
   }
 
   /**
