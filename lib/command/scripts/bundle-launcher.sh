@@ -8,6 +8,7 @@ own=$PWD/.offline
 
 if ! "$own/bin/node" --version >/dev/null; then
   echo "The bundle's Node.js for $architecture does not run here: write the bundle on a system like this one." >&2
+  echo 'If the error above names libatomic, install the package libatomic1 or libatomic instead.' >&2
   exit 1
 fi
 "$own/bin/node" "$own/update.cjs" "$id" "$stacks" "$@"
