@@ -61,7 +61,8 @@ knows is not deployed. If only the state has it, it is out of service.
 
 Sidecars appear only when they fail. A Valkey server that is out of memory counts as
 unhealthy. Memory excludes the page cache; without cgroup accounting it is the sum of the
-processes.
+processes. Its limit is the container's, or else the memory that the code reserves, once that
+is deployed.
 
 --verbose adds each service's release, start time and files. For RabbitMQ, Kafka and RocketMQ it
 shows the five largest backlogs with their consumers, also with --json. They never change the

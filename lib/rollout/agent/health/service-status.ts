@@ -3,7 +3,7 @@ import { Cause } from '../../../core/model/product/remedy';
 /** How much of a disk or of memory is in use. */
 export interface Usage {
   readonly usedMiB: number;
-  /** Is absent where nothing limits it. */
+  /** Is absent where nothing limits it, or the limit is not known. */
   readonly limitMiB?: number;
 }
 

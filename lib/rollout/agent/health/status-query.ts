@@ -104,14 +104,15 @@ export async function queryStatus(
     : engine.exec(container, [...shell, 'eval "$(cat)"'], { limitSeconds, input: script }));
   const answers = parseAnswers(whole.stdout);
   const { files: listed, usage, describe: described } = answers;
+  const differing = listed?.stdout.startsWith(digest) === false ? findDiffering(copies, listed.stdout) : [];
   const status = {
     ...omitUndefined({
       description: described?.code === 0 ? described.stdout.trim() : undefined,
       configuration: listed?.stdout.slice(0, 8),
       unfinished: parseUnapplied(answers['unapplied'], declared.name),
     }),
-    differing: listed?.stdout.startsWith(digest) === false ? findDiffering(copies, listed.stdout) : [],
-    ...usageIn(usage?.stdout ?? '', declared),
+    differing,
+    ...usageIn(usage?.stdout ?? '', declared, differing.length === 0),
   };
   const [first, ...others] = listChecks(answers, without);
   // A container that ends or hangs halfway is not healthy, whatever it has answered before.
