@@ -15,6 +15,7 @@ import { loginOf, RocketMqAccess, rocketMqClient, SILENT } from '../../test/e2e/
 import { Traffic } from '../../test/e2e/traffic/traffic';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
+import { joinLines } from '../../test/e2e/support/terraform-output';
 
 const PREFIX = 'e2e-mq2';
 const ALL_OFFSETS = 43;
@@ -237,7 +238,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     const refused = await deployment.apply();
     expect(refused.code).not.toBe(0);
     // Messages whose acknowledgement was lost in an earlier fault may also be waiting for a retry.
-    expect(refused.output.replace(/[\s│]+/g, ' ')).toMatch(
+    expect(joinLines(refused.output)).toMatch(
       /cannot remove .*: broker-b takes no more messages, and has (?:[^:]*, )?\d+ of topic orders for consumer group orders: consume them/,
     );
     await traffic.goesOn();

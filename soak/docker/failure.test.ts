@@ -5,6 +5,7 @@ import { must } from '../../scripts/command';
 import { Deployment, Settings } from '../../test/e2e/support/deployment';
 import { engineImages } from '../../scripts/engine-images';
 import { rollOutDeployment } from '../../test/e2e/support/roll-out-deployment';
+import { joinLines } from '../../test/e2e/support/terraform-output';
 import { frugalImages, provideSeries } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-f';
@@ -27,7 +28,7 @@ async function failingDeploy(settings: Partial<Settings>, prepared = prepare(set
   const result = await prepared.apply();
   expect(result.code).not.toBe(0);
   expect(result.output).not.toContain('Apply complete!');
-  return result.output.replace(/[\s│]+/g, ' ');
+  return joinLines(result.output);
 }
 
 /** Destroys `prepared` and expects that none of its resources remain on the engine. */
@@ -125,7 +126,7 @@ describe('a deploy that cannot work fails with a sentence', () => {
     single.change({ version: rabbitmqVersion, images: { rabbitmq, proxy } });
     const refused = await single.apply();
     expect(refused.code).not.toBe(0);
-    expect(refused.output.replace(/[\s│]+/g, ' ')).toMatch(
+    expect(joinLines(refused.output)).toMatch(
       /rabbitmq-1: RabbitMQ 4\.0\.\d+ cannot be upgraded to 4\.3: go to 4\.2 first, enable all stable feature flags there, then to 4\.3/,
     );
     expect(await started()).toBe(before);

@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { must } from '../../scripts/command';
 import { containers } from '../../test/e2e/support/containers';
 import { Deployment, Outputs } from '../../test/e2e/support/deployment';
+import { joinLines } from '../../test/e2e/support/terraform-output';
 import { connect, drain, open, publish } from '../../test/e2e/support/traffic';
 import { frugalImages } from '../../test/e2e/support/test-images';
 
@@ -64,7 +65,7 @@ describe('a stack that runs from another checkout', () => {
     expect(volumes).toHaveLength(1);
     const { code, output } = await second.apply();
     expect(code).not.toBe(0);
-    expect(output.replace(/[\s│]+/g, ' ')).toContain(
+    expect(joinLines(output)).toContain(
       `1 container, 1 network, 1 volume of ${PREFIX}-brokers already exist on this Docker engine, and were not created from this Terraform state`,
     );
     const destroyed = await second.applyDestroy();

@@ -2,6 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { eventually } from '../../scripts/command';
 import { EcsProd } from '../../test/e2e/ecs/prod';
 import { BROKERS } from '../../test/e2e/support/prod-settings';
+import { joinLines } from '../../test/e2e/support/terraform-output';
 import { connect, drain, publish } from '../../test/e2e/support/traffic';
 
 const MESSAGES = 100;
@@ -82,7 +83,7 @@ it('of two machines that Terraform is told to replace at once, the second keeps 
     const before = ids();
     const { code, output } = await prod.replace(SECOND, LAST);
     expect(code).not.toBe(0);
-    expect(output.replace(/[\s│]+/g, ' ')).toContain('keeps its machine: deploy until all hosts are healthy');
+    expect(joinLines(output)).toContain('keeps its machine: deploy until all hosts are healthy');
     await prod.deploy();
     expect(ids().filter((id) => before.includes(id))).toHaveLength(2);
   }));

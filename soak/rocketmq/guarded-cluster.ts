@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect } from 'vitest';
 import { CommandResult, eventually, must, run } from '../../scripts/command';
 import type { GuardedRocketMqSettings } from '../../test/e2e/apps/rocketmq-guarded';
 import { Deployment } from '../../test/e2e/support/deployment';
+import { joinLines } from '../../test/e2e/support/terraform-output';
 import { buildFrugalImage } from '../../test/e2e/rocketmq/frugal-servers';
 import { expectSameLog } from './log';
 import { ask, NODE, request, storedIn, untilAllServe, whichever } from '../../test/e2e/rocketmq/servers';
@@ -168,7 +169,7 @@ export class GuardedCluster {
   public async deploy(changes: Partial<GuardedRocketMqSettings>): Promise<CommandResult> {
     this.deployment.change(changes);
     const result = await this.deployment.apply();
-    return { ...result, output: result.output.replace(/[\s│]+/g, ' ') };
+    return { ...result, output: joinLines(result.output) };
   }
 }
 

@@ -7,6 +7,7 @@ import { Deployment } from '../../test/e2e/support/deployment';
 import { deployedAt } from '../../test/e2e/support/earlier-version';
 import { expectOneAfterTheOther, linesOfHosts } from '../support/rolled-hosts';
 import { expectServed, SteadyTraffic } from '../../test/e2e/support/steady-traffic';
+import { joinLines } from '../../test/e2e/support/terraform-output';
 import { provideSeries } from '../../test/e2e/support/test-images';
 
 /** The last commit in which Terraform managed each container as a resource of its own. */
@@ -43,9 +44,7 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     const traffic = new SteadyTraffic(outputs(), 'orders');
     const { code, output } = await deployment.apply();
     expect(code).not.toBe(0);
-    expect(output.replace(/[\s│]+/g, ' ')).toMatch(
-      /RabbitMQ 4\.0\.\d+ cannot be upgraded to 4\.3: go to 4\.2 first/,
-    );
+    expect(joinLines(output)).toMatch(/RabbitMQ 4\.0\.\d+ cannot be upgraded to 4\.3: go to 4\.2 first/);
     await traffic.goesOn();
     await expectServed('a refused upgrade', traffic);
     expect(await containers()).toEqual(before);

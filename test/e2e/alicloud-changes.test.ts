@@ -9,6 +9,7 @@ import { ProdStack } from '../../stacks/prod';
 import { ROLLED_SETTINGS } from '../stacks/rolled-settings';
 import { resourcesAlone } from './support/resources-alone';
 import { PlannedChange, TerraformFolder } from './support/terraform';
+import { joinLines } from './support/terraform-output';
 
 const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
 const PAGE = readFileSync(join(ROOT, 'docs/alicloud.md'), 'utf8');
@@ -258,7 +259,7 @@ describe('what nobody declares', () => {
     write(changes);
     const { output } = await folder.plan(provider.environment);
     expect(output).not.toContain('Check block assertion known after apply');
-    return [...output.replace(/[\s│]+/g, ' ').matchAll(RULE)].map(([, texts = '']) => texts);
+    return [...joinLines(output).matchAll(RULE)].map(([, texts = '']) => texts);
   };
 
   it('is not looked for in a first deploy, which warns of nothing', () => {

@@ -12,6 +12,7 @@ import { FEWEST } from '../stacks/fewest-settings';
 import { INSTANCE, stack } from './support/alicloud-stack';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
+import { joinLines } from './support/terraform-output';
 
 const GUARD = 'terraform_data.deletionProtection';
 
@@ -74,7 +75,7 @@ async function rejection(configuration: object, ...options: readonly string[]): 
   const result = await folder.apply(provider.environment, ...options);
   expect(result.code, result.output).toBe(1);
   expect(provider.journal).toEqual([]);
-  return result.output.replace(/[\s│]+/g, ' ');
+  return joinLines(result.output);
 }
 
 /**

@@ -12,6 +12,7 @@ import { Deployment, Outputs } from './support/deployment';
 import { brokersOf, LocalCluster } from './support/local-cluster';
 import { ask, membersOf, NodeDescription, statusFor } from './support/management';
 import { stopInOrder } from './support/orderly-stop';
+import { joinLines } from './support/terraform-output';
 import { connect, drain, hold, publish } from './support/traffic';
 import { frugalImages } from './support/test-images';
 
@@ -195,11 +196,11 @@ describe('a configuration that brokers do not take', () => {
     deployment.change({ userLines: ['log.consle.level = info'] });
     const { code, output } = await deployment.apply();
     expect(code).not.toBe(0);
-    expect(output.replace(/[\s│]+/g, ' ')).toContain(
+    expect(joinLines(output)).toContain(
       `${PREFIX}-rabbitmq-1: rabbitmq rejects its configuration: You've tried to set log.consle.level, but there is no ` +
         'setting with that name.',
     );
-    expect(output.replace(/[\s│]+/g, ' ')).toMatch(
+    expect(joinLines(output)).toMatch(
       /\(also on \S+-2, \S+-3\) To see the state .* then run: npx cdktf deploy \S+ /,
     );
     expect(await containers(BROKERS)).toEqual(before);

@@ -7,6 +7,7 @@ import { ROOT } from '../../../scripts/load';
 import { CloudServices } from '../../../simulator/lib';
 import { NeighbourSettings } from '../apps/neighbours';
 import { ScriptedCloud } from './scripted-cloud';
+import { joinLines } from '../support/terraform-output';
 
 const BILLABLE = [
   'instance',
@@ -94,7 +95,7 @@ export class NewAccount {
       if (result.code !== 0) throw new Error(result.output);
     }
     const result = await inStack(...words);
-    return { ...result, output: result.output.replace(/[\s│]+/g, ' ') };
+    return { ...result, output: joinLines(result.output) };
   }
 
   public deploy(): Promise<CommandResult> {

@@ -23,6 +23,7 @@ import { Environments } from '../support/environments';
 import { ask, membersOf, QueueDescription } from '../support/management';
 import { BROKERS, prodSettings } from '../support/prod-settings';
 import { SteadyTraffic } from '../support/steady-traffic';
+import { joinLines } from '../support/terraform-output';
 import { frugalImages } from '../support/test-images';
 
 /** The settings of an environment that the tests read. */
@@ -202,7 +203,7 @@ export class EcsProd {
     this.change(changes);
     const { code, output } = await this.environments.apply('prod');
     expect(code, output).not.toBe(0);
-    return output.replace(/[\s│]+/g, ' ');
+    return joinLines(output);
   }
 
   /** Deploys with Terraform's `-replace` for the machine of each of `hosts`. */

@@ -8,6 +8,7 @@ import { ROOT } from '../../../scripts/load';
 import { AlicloudProvider, CloudMachines, startAlicloudProvider } from '../../../simulator/lib';
 import { IngressSettings } from '../apps/ingress';
 import { TerraformFolder } from '../support/terraform';
+import { joinLines } from '../support/terraform-output';
 
 const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export({
   type: 'spki',
@@ -131,7 +132,7 @@ export class ScriptedCloud {
     this.events = [];
     const { code, output } = await this.folder.apply(this.provider.environment, ...options);
     expect(code, output.slice(-6000)).toBe(expected);
-    return output.replace(/[\s│]+/g, ' ');
+    return joinLines(output);
   }
 
   private eventOf(done: object, values: object): string {

@@ -6,12 +6,13 @@ import type { MovedSettings } from '../apps/moved';
 import { ask } from '../valkey/replication';
 import { Deployment } from './deployment';
 import { succeeding } from './first-project';
+import { joinLines } from './terraform-output';
 
 const ALL = ['hosts', 'cache'];
 
 async function expectFailure(ending: Promise<CommandResult>, text: string): Promise<void> {
   const { code, output } = await ending;
-  expect([code, output.replace(/[\s│]+/g, ' ')]).toEqual([1, expect.stringContaining(text)]);
+  expect([code, joinLines(output)]).toEqual([1, expect.stringContaining(text)]);
 }
 
 /**
