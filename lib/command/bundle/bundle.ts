@@ -157,7 +157,8 @@ function filesOf({ directory }: Stack): ProjectFiles {
 /** Creates a folder in `parent` that is removed when this process exits. Removes those of killed runs. */
 function workFolder(parent: string): string {
   const remove = (name: string): void => {
-    rmSync(join(parent, name), { recursive: true, force: true });
+    // After a signal, docker may still create its file in the folder.
+    rmSync(join(parent, name), { recursive: true, force: true, maxRetries: 5 });
   };
   for (const name of readdirSync(parent))
     if (name.startsWith(DRAFT_PREFIX) && !existsSync(`/proc/${name.slice(DRAFT_PREFIX.length)}`))
