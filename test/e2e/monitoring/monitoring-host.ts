@@ -72,10 +72,13 @@ export class MonitoringHost {
     });
   }
 
-  /** Waits until the overview page calls all clusters healthy. */
+  /**
+   * Waits until the overview page calls all clusters healthy. A safety check that failed during a roll-out is
+   * repeated after two minutes, and its result must then be sent, scraped and evaluated.
+   */
   public async expectHealthyOverview(): Promise<void> {
     await expect
-      .poll(() => this.text(OVERVIEW), { timeout: 120_000, interval: 5000 })
+      .poll(() => this.text(OVERVIEW), { timeout: 180_000, interval: 5000 })
       .toContain('<h1>All clusters are healthy');
   }
 
