@@ -3,17 +3,17 @@
 # bytes. Then prints the use of disks in KiB.
 # $1: a folder on the data disk, or an empty string
 # The rest: variables as NAME=VALUE. Prints "other-sizes" for each that has another value in the container.
+# Each service's status command includes this script, and Cloud Assistant limits the length of a command. Single
+# quotes are avoided, because each level of quoting multiplies them.
 
+root=/sys/fs/cgroup
 # No limit is "max" in cgroup v2, and a number of 19 digits in v1.
-limit=$(cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null | grep -Ex '[0-9]{1,18}')
+limit=$(grep -hsEx "[0-9]{1,18}" $root/memory.max $root/memory/memory.limit_in_bytes)
 # Adds up the processes where the kernel keeps no account of the container.
-used=$(cat /sys/fs/cgroup/memory.stat /sys/fs/cgroup/memory/memory.stat 2>/dev/null |
-  awk '$1 == "anon" || $1 == "total_rss" { print $2 }' | grep . ||
-  cat /proc/[0-9]*/status 2>/dev/null | awk '$1 == "RssAnon:" { sum += $2 } END { printf "%.0f\n", sum * 1024 }')
+used=$(grep -hsE "^(anon|total_rss) " $root/memory.stat $root/memory/memory.stat | cut -d" " -f2 | grep . ||
+  grep -hs ^RssAnon: /proc/[0-9]*/status | awk "{ sum += \$2 } END { printf \"%.0f\", sum * 1024 }")
 echo "memory $used${limit:+ $limit}"
-[ -z "$1" ] || df -Pk "$1" | awk 'NR == 2 { print "disk", $3, $3 + $4 }'
-df -Pk / /etc/brokers | awk 'NR > 1 { printf "system-disk %s %.0f\n", $3, $3 + $4 }'
+[ -z "$1" ] || df -Pk "$1" | awk "NR == 2 { print \"disk\", \$3, \$3 + \$4 }"
+df -Pk / /etc/brokers | awk "NR > 1 { printf \"system-disk %s %.0f\\n\", \$3, \$3 + \$4 }"
 shift
-for variable; do
-  env | grep -Fqx "$variable" || echo other-sizes
-done
+for variable; do env | grep -Fqx "$variable" || echo other-sizes; done
