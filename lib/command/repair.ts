@@ -18,8 +18,8 @@ It also starts stopped services, but restarts nothing that is running. The curre
 be deployed to all hosts. What the stack declares with declareIn or fromAttributes needs its
 Terraform state and variables.
 
-Exit code: 0 all hosts are healthy and match the code apart from such values and users,
-1 something else still differs or is unhealthy, 2 wrong usage.`;
+Exit code: 0 all hosts are healthy, and their declarations match the code apart from such values
+and users, 1 something else still differs or is unhealthy, 2 wrong usage.`;
 
 interface Options {
   readonly user?: string;

@@ -45,6 +45,9 @@ A cluster is also degraded if its members or durability settings differ from the
 monitoring does not check, or if a restart was interrupted. A host whose files differ from the
 code is "not checked" for drift until the next deploy.
 
+It does not compare cloud resources or the settings of containers, such as a memory limit, with
+the code. To see whether all of the code is deployed, run cdktf diff.
+
 It warns 30 days before a certificate or its CA expires. Unlike synth, it also reads one from a
 variable, KMS or OOS, but only if the image has openssl.
 
@@ -144,7 +147,7 @@ Causes of an unknown state:
                      docker command
 
 Exit code:
-  0  all hosts are healthy and match the code
+  0  all hosts are healthy, and their files and declarations match the code
   1  a host is unhealthy or unreachable, some or all writes fail, the state is unknown, a
      cluster is not deployed, or its members or durability settings differ from the code
   2  wrong usage
