@@ -29,11 +29,20 @@ export function executables(): Readonly<Record<'node' | 'terraform', string>> {
   return { node: portableNode(), terraform: portableTerraform() };
 }
 
-function portableNode(): string {
-  // Lists what the loader links, as `ldd` does.
-  const env = { LD_TRACE_LOADED_OBJECTS: '1' };
+/** Lists the paths of the libraries that Node.js needs, and that a minimal system does not have. */
+export function listPackedLibraries(): readonly string[] {
+  return listLinkedLibraries().filter((path) => basename(path).startsWith('libatomic.'));
+}
+
+/** Lists the paths of what the loader links to Node.js, as `ldd` does. */
+function listLinkedLibraries(): readonly string[] {
+  const env = { LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'], LD_TRACE_LOADED_OBJECTS: '1' };
   const { stdout } = spawnSync(process.execPath, ['--version'], { env, encoding: 'utf8' });
-  const unusual = stdout.match(/\S+(?= => )/g)?.find((library) => !USUAL_LIBRARY.test(basename(library)));
+  return stdout.match(/(?<= => ).+(?= \(0x)/g) ?? [];
+}
+
+function portableNode(): string {
+  const unusual = listLinkedLibraries().find((library) => !USUAL_LIBRARY.test(basename(library)));
   if (unusual === undefined) return process.execPath;
   throw new Error(
     `${process.execPath} needs ${unusual}, which another machine may not have. Run this command with Node.js from nodejs.org.`,

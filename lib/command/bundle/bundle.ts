@@ -18,7 +18,7 @@ import { command, UsageError } from '../usage';
 import { ProjectFiles } from './bundle-files';
 import { listLicenseEntries } from './bundle-licenses';
 import { assertNoDownloads, packProviders } from './bundle-providers';
-import { executables, launcherOf } from './bundle-tools';
+import { executables, launcherOf, listPackedLibraries } from './bundle-tools';
 import { LISTS_FOLDER, OWN_FOLDER, placeInBundle } from './bundle-update';
 
 const MORE = `Packs this folder with its node_modules, the stack's images, and this computer's Node.js and
@@ -89,6 +89,7 @@ async function bundle(name: string | undefined, options: Options): Promise<void>
     yield fileEntry(`${OWN_FOLDER}/update.cjs`, join(__dirname, 'bundle-update.js'));
     for (const [program, path] of Object.entries(programs))
       yield fileEntry(`${OWN_FOLDER}/bin/${program}`, path);
+    for (const path of listPackedLibraries()) yield fileEntry(`${OWN_FOLDER}/lib/${basename(path)}`, path);
     yield* listLicenseEntries(programs);
     yield { name: `${OWN_FOLDER}/bin/npx`, content: nodeScript('bundle-npx').text, mode: 0o755 };
   };

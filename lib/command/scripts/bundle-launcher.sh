@@ -6,9 +6,10 @@ id='' architecture='' stacks=''
 CDPATH='' cd -- "$(dirname -- "$0")"
 own=$PWD/.offline
 
+# Every program would prefer the packed libraries to the machine's own, so they are used only where one is missing.
+"$own/bin/node" --version >/dev/null 2>&1 || export LD_LIBRARY_PATH="$own/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
 if ! "$own/bin/node" --version >/dev/null; then
   echo "The bundle's Node.js for $architecture does not run here: write the bundle on a system like this one." >&2
-  echo 'If the error above names libatomic, install the package libatomic1 or libatomic instead.' >&2
   exit 1
 fi
 "$own/bin/node" "$own/update.cjs" "$id" "$stacks" "$@"

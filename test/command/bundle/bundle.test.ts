@@ -7,12 +7,13 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { ProjectFiles } from '../../../lib/command/bundle/bundle-files';
 import { Secret } from '../../../lib/core/secret';
 import { requireExternalProvider } from '../../../lib/core/terraform/providers/external-provider';
@@ -21,6 +22,7 @@ import { BundleStore } from '../../../lib/images/bundle-store';
 import { TRANSFERRED_FILE, TransferredImage } from '../../../lib/images/wanted-image';
 import { CommandResult, eventually, must, run } from '../../../scripts/command';
 import { ROOT } from '../../docs/repository';
+import { listNodeLibraries } from '../../e2e/support/node-libraries';
 
 const root = mkdtempSync(join(tmpdir(), 'bundle-'));
 const [cwd, unpacked] = [join(root, 'project'), join(root, 'there too/mq-bundle')];
@@ -122,6 +124,25 @@ describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
     expect(await must(join(unpacked, 'offline'), 'npx', '--yes', 'cdktf')).toBe(
       `${unpacked}/.offline/bin/node ${unpacked}/.offline/images`,
     );
+  });
+
+  it('has the libraries of Node.js that a minimal system lacks', () => {
+    const isPacked = (path: string): boolean =>
+      readFileSync(join(unpacked, '.offline/lib', basename(path))).equals(readFileSync(path));
+    expect(listNodeLibraries().filter(([path]) => !isPacked(path))).toEqual([]);
+  });
+
+  it('uses those libraries only if Node.js does not start without them', async () => {
+    const node = join(unpacked, '.offline/bin/node');
+    const printSearchPath = (): Promise<string> =>
+      must('env', 'LD_LIBRARY_PATH=/own', join(unpacked, 'offline'), 'printenv', 'LD_LIBRARY_PATH');
+    expect(await printSearchPath()).toBe('/own');
+    renameSync(node, `${node}.real`);
+    onTestFinished(() => {
+      renameSync(`${node}.real`, node);
+    });
+    write(dirname(node), { node: '#!/bin/sh\n[ "$LD_LIBRARY_PATH" != /own ] && exec "$0.real" "$@"' });
+    expect(await printSearchPath()).toBe(`${unpacked}/.offline/lib:/own`);
   });
 
   it("has the NOTICE and Terraform's licence, and not that of another program", () => {
