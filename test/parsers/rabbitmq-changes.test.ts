@@ -1,6 +1,6 @@
 // Compares the checks before a change with what a real broker then does.
 import { Connection } from 'rabbitmq-client';
-import { RabbitMqClusterOptions } from '../../lib';
+import { RabbitMqClusterProps } from '../../lib';
 import { assertRedeclarable } from '../../lib/rabbitmq/agent/default-type';
 import { ApiCaller } from '../../lib/rabbitmq/agent/management-api';
 import { rabbitMqCommands } from '../../lib/rabbitmq/commands';
@@ -52,7 +52,7 @@ async function vet(definitions: object): Promise<string> {
 }
 
 function describeLimits(): void {
-  const check = async (options: Partial<RabbitMqClusterOptions>, machineMiB?: number): Promise<string> => {
+  const check = async (options: Partial<RabbitMqClusterProps>, machineMiB?: number): Promise<string> => {
     const { fits = [] } = placeCluster(options).platform.service(0).operations;
     const { code, stderr } = await broker.exec('env', `MACHINE_MEMORY_MIB=${machineMiB ?? ''}`, ...fits);
     expect(code, stderr).toBe(stderr === '' ? 0 : 1);

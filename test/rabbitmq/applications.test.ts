@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Fn, TerraformStack } from 'cdktf';
-import { HaproxyPair, RabbitMqCluster, RabbitMqClusterOptions, Secret } from '../../lib';
+import { HaproxyPair, RabbitMqCluster, RabbitMqClusterProps, Secret } from '../../lib';
 import { credentialsText } from '../../lib/rollout/operator/connect/connect';
 import { Pairs } from '../command/certificates/pairs';
 import { FakePlatform } from '../proxy/fake-platform';
@@ -46,7 +46,7 @@ describe('the warning about the default queue type', () => {
     expect(warningsOf(cluster)).toMatch(/vhost "\/", "mail" are classic .* add defaultQueueType: 'quorum'/);
   });
 
-  it.each<Partial<RabbitMqClusterOptions>>([
+  it.each<Partial<RabbitMqClusterProps>>([
     { hosts: 1 },
     { defaultQueueType: 'quorum' },
     { defaultQueueType: 'classic' },
@@ -77,7 +77,7 @@ it.each([
 });
 
 describe('the address for stream clients', () => {
-  const fileOf = (options: Partial<RabbitMqClusterOptions>) =>
+  const fileOf = (options: Partial<RabbitMqClusterProps>) =>
     placeCluster({ plugins: ['rabbitmq_stream_management'], ...options })
       .platform.service(1)
       .files.find(({ path }) => path.endsWith('stream.conf'));
@@ -86,7 +86,7 @@ describe('the address for stream clients', () => {
     expect(fileOf({})).toMatchObject({ text: 'stream.advertised_host = 10.0.0.22\n', onChange: 'reload' });
   });
 
-  it.each<Partial<RabbitMqClusterOptions>>([
+  it.each<Partial<RabbitMqClusterProps>>([
     { plugins: [] },
     { settings: { 'stream.advertised_host': 'mq' } },
     { extraLines: ['stream.advertised_host = mq'] },

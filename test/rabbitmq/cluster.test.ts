@@ -3,14 +3,14 @@ import { Secret } from '../../lib/core/secret';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
-import { RabbitMqClusterOptions } from '../../lib/rabbitmq/cluster-props';
+import { RabbitMqClusterProps } from '../../lib/rabbitmq/cluster-props';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { agentService, agentServices, AgentView } from '../docker/agent-view';
 import { platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
 import { shownService } from '../rollout/requests';
 
-function cluster(s: TerraformStack, props: Partial<RabbitMqClusterOptions> = {}): RabbitMqCluster {
+function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
   return new RabbitMqCluster(s, 'orders', {
     platform: platformIn(s),
     version: RabbitMqVersion.V4_3,
@@ -19,7 +19,7 @@ function cluster(s: TerraformStack, props: Partial<RabbitMqClusterOptions> = {})
 }
 
 /** Passes options under names that are deprecated. */
-const previously = (props: object): Partial<RabbitMqClusterOptions> => props;
+const previously = (props: object): Partial<RabbitMqClusterProps> => props;
 
 /** A file of a node as it appears in the diff. */
 function file(resources: Resources, node: string, path: string): string {
@@ -119,7 +119,7 @@ describe('RabbitMqCluster', () => {
   });
 
   it('enables management and Prometheus by default', () => {
-    const plugins = (props: Partial<RabbitMqClusterOptions>): string => {
+    const plugins = (props: Partial<RabbitMqClusterProps>): string => {
       const s = stack();
       cluster(s, props);
       return file(resourcesOf(s), 'orders-1', '/etc/rabbitmq/enabled_plugins');
@@ -248,7 +248,7 @@ describe('RabbitMqCluster', () => {
     expect(() => new HaproxyPair(s, 'pair', { platform, name: 'p'.repeat(60), listeners })).not.toThrow();
   });
 
-  it.each<[string, Partial<RabbitMqClusterOptions>, string]>([
+  it.each<[string, Partial<RabbitMqClusterProps>, string]>([
     [
       'an even number of nodes',
       previously({ nodes: 4 }),
@@ -377,7 +377,7 @@ describe('RabbitMqCluster', () => {
       expect(cluster(stack(), { version: V3_10, ramNodes: [] }).node.metadata).toEqual([]);
     });
 
-    it.each<[Partial<RabbitMqClusterOptions>, string]>([
+    it.each<[Partial<RabbitMqClusterProps>, string]>([
       [{ ramNodes: [4] }, 'ramNodes must be node numbers from 1 to 3, got 4: list only nodes that exist'],
       [{ ramNodes: [0] }, 'ramNodes must be node numbers from 1 to 3, got 0'],
       [{ ramNodes: [1.5] }, 'got 1.5'],

@@ -1,4 +1,4 @@
-import { Peer, RabbitMqCluster, RabbitMqClusterOptions } from '../../lib';
+import { Peer, RabbitMqCluster, RabbitMqClusterProps } from '../../lib';
 import { GroupMetrics } from '../../lib/core/model/product/metrics';
 import { seriesOf } from '../../lib/core/model/product/promql';
 import { JSON_BOOT_FAILURES } from '../../lib/rabbitmq/service/boot-failures';
@@ -10,7 +10,7 @@ function metricsOf(cluster: RabbitMqCluster): GroupMetrics {
   return cluster.exposeMetrics(Peer.ipv4('10.0.0.9'))[0]?.metrics() as GroupMetrics;
 }
 
-function pagesOf(options: Partial<RabbitMqClusterOptions>): readonly object[] {
+function pagesOf(options: Partial<RabbitMqClusterProps>): readonly object[] {
   return metricsOf(placeCluster({ hosts: 1, ...options }).cluster).endpoints;
 }
 

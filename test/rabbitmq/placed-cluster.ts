@@ -1,6 +1,6 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
-import { RabbitMqClusterOptions } from '../../lib/rabbitmq/cluster-props';
+import { RabbitMqClusterProps } from '../../lib/rabbitmq/cluster-props';
 import { Secret } from '../../lib/core/secret';
 import { FakePlatform } from '../proxy/fake-platform';
 
@@ -9,7 +9,7 @@ export const OWN_CONF = '/etc/rabbitmq/conf.d/zz-10-cdktf-brokers.conf';
 export const SECRET = Secret.fromFile(__filename);
 
 /** Creates the cluster `mq` with hosts at 10.0.0.21 to 10.0.0.23, on a platform that only records it. */
-export function placeCluster(options: Partial<RabbitMqClusterOptions> = {}): {
+export function placeCluster(options: Partial<RabbitMqClusterProps> = {}): {
   readonly cluster: RabbitMqCluster;
   readonly platform: FakePlatform;
   /** Ports for clients and operators, by name. */

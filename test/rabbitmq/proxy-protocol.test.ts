@@ -1,7 +1,7 @@
 import { TerraformStack, Testing } from 'cdktf';
-import { DockerPlatform, HaproxyListener, RabbitMqCluster, RabbitMqClusterOptions } from '../../lib';
+import { DockerPlatform, HaproxyListener, RabbitMqCluster, RabbitMqClusterProps } from '../../lib';
 
-type Options = Pick<RabbitMqClusterOptions, 'settings' | 'advanced'>;
+type Options = Pick<RabbitMqClusterProps, 'settings' | 'advanced'>;
 
 /** Returns whether a listener for `targetPort` sends the PROXY protocol to brokers that expect it for AMQP. */
 function sends(targetPort: number, options: Options, asked: { proxyProtocol?: boolean } = {}): boolean {

@@ -57,8 +57,8 @@ function watched(s: Stack, method: 'addAlert' | 'addPanel' | 'addThreshold', opt
 }
 
 export const PRODUCT_CASES: readonly TokenCase[] = [
-  ['RabbitMqClusterOptions', RABBITMQ.RabbitMqClusterOptions, (s, o) => rabbit(s, o)],
-  ['WarrenOptions', RABBITMQ.WarrenOptions, (s, o) => new lib.Warren(s, 'a', { ...on(s), version, ...o })],
+  ['RabbitMqClusterProps', RABBITMQ.RabbitMqClusterProps, (s, o) => rabbit(s, o)],
+  ['WarrenProps', RABBITMQ.WarrenProps, (s, o) => new lib.Warren(s, 'a', { ...on(s), version, ...o })],
   ['RabbitMqAdministrator', RABBITMQ.RabbitMqAdministrator, (s, o) => rabbit(s, { administrator: o })],
   ['RabbitMqTls', RABBITMQ.RabbitMqTls, (s, o) => rabbit(s, tls(s, o))],
   [

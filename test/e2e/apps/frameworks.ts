@@ -1,6 +1,6 @@
 import { App } from 'cdktf';
 import { runInNewContext } from 'node:vm';
-import { HaproxyListener, HaproxyPair, RabbitMqCluster, RabbitMqClusterOptions, Secret } from '../../../lib';
+import { HaproxyListener, HaproxyPair, RabbitMqCluster, RabbitMqClusterProps, Secret } from '../../../lib';
 import { addOutputs, dockerStack, Place } from './stack';
 
 /** Settings that the tests of RabbitMQ's frameworks vary. */
@@ -8,7 +8,7 @@ export interface FrameworkSettings extends Place {
   /** Code from the manual, which sees `cluster`, `stack` and `platform`. */
   readonly snippets: readonly string[];
   /** @default none */
-  readonly props?: Partial<RabbitMqClusterOptions>;
+  readonly props?: Partial<RabbitMqClusterProps>;
 }
 
 /** Declares three brokers with the application `shop`, and a pair unless a snippet declares one. */

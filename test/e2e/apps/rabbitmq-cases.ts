@@ -7,7 +7,7 @@ import {
   PolicyOptions,
   QueueOptions,
   RabbitMqCluster,
-  RabbitMqClusterOptions,
+  RabbitMqClusterProps,
   RabbitMqVersion,
   Warren,
   WarrenStore,
@@ -26,7 +26,7 @@ export interface CaseSettings extends Place {
   readonly series?: string;
   readonly options?: Partial<
     Pick<
-      RabbitMqClusterOptions,
+      RabbitMqClusterProps,
       'hosts' | 'memoryMiB' | 'diskFreeLimit' | 'extraLines' | 'closeListenersInMinority'
     >
   >;

@@ -26,7 +26,7 @@ const listPaths = (product: Product) => listKeys(SCHEMAS.get(product)).map(({ pa
 
 /** Where the options of each type are in an entry of `clusters`. */
 const PLACES: readonly (readonly [Product, path: string, v.ObjectEntries])[] = [
-  ['rabbitmq', '', PLAIN.RabbitMqClusterOptions],
+  ['rabbitmq', '', PLAIN.RabbitMqClusterProps],
   ['rabbitmq', 'vhosts.NAME', PLAIN.VhostOptions],
   ['rabbitmq', 'applicationOptions.NAME', PLAIN.RabbitMqApplicationOptions],
   ['rabbitmq', 'users.NAME', PLAIN.AddUserOptions],
@@ -72,7 +72,7 @@ it.each(PLACES)('%s takes all plain options at "%s"', (product, path, options) =
 it.each([
   [
     'rabbitmq',
-    RABBITMQ.RabbitMqClusterOptions,
+    RABBITMQ.RabbitMqClusterProps,
     ['erlangCookie', 'extraConfiguration', 'nodes', 'versionSetting'],
   ],
   [

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import {
   CommunityPlugin,
   RabbitMqCluster,
-  RabbitMqClusterOptions,
+  RabbitMqClusterProps,
   RabbitMqVersion,
   Warren,
 } from '../../../lib';
@@ -38,7 +38,7 @@ function application(releases = ''): string {
 const laterFile = (releases?: string, codeBytes = 10): string =>
   fileOf(zipOf({ 'later-1.0.0/ebin/later.beam': randomBytes(codeBytes), [APP]: application(releases) }));
 
-function cluster(s: TerraformStack, props: Partial<RabbitMqClusterOptions> = {}): RabbitMqCluster {
+function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
   const platform = props.platform ?? platformIn(s);
   return new RabbitMqCluster(s, 'orders', { platform, version: RabbitMqVersion.V4_3, ...props });
 }

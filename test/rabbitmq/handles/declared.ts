@@ -1,11 +1,11 @@
 import { TerraformStack } from 'cdktf';
-import { RabbitMqCluster, RabbitMqClusterOptions } from '../../../lib';
+import { RabbitMqCluster, RabbitMqClusterProps } from '../../../lib';
 import { DefinitionsDocument } from '../../../lib/rabbitmq/config/definitions';
 import { platformIn, resourcesOf, stack } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
 
 /** Creates the cluster `orders` of one node, in a stack of its own. */
-export function oneNode(options: Partial<RabbitMqClusterOptions> = {}): RabbitMqCluster {
+export function oneNode(options: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
   const scope = stack();
   return new RabbitMqCluster(scope, 'orders', { platform: platformIn(scope), hosts: 1, ...options });
 }

@@ -4,7 +4,7 @@ import { Images } from '../../../lib/core/images';
 import { Secret } from '../../../lib/core/secret';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
-import { RabbitMqClusterOptions } from '../../../lib/rabbitmq/cluster-props';
+import { RabbitMqClusterProps } from '../../../lib/rabbitmq/cluster-props';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { IMAGES, platformIn, resourcesOf, stack } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
@@ -19,7 +19,7 @@ export interface Sites {
   readonly south: RabbitMqCluster;
 }
 
-export function sites(props: Partial<RabbitMqClusterOptions> = {}): Sites {
+export function sites(props: Partial<RabbitMqClusterProps> = {}): Sites {
   const s = stack();
   const platform = platformIn(s);
   const [north, south] = (['north', 'south'] as const).map((name) => {

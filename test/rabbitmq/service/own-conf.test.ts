@@ -1,5 +1,5 @@
 import { TerraformStack, Testing } from 'cdktf';
-import { RabbitMqCluster, RabbitMqClusterOptions, RabbitMqVersion, Warren } from '../../../lib';
+import { RabbitMqCluster, RabbitMqClusterProps, RabbitMqVersion, Warren } from '../../../lib';
 import { WAL_CONF_PATH } from '../../../lib/rabbitmq/service/node-configuration';
 import { platformIn, stack } from '../../docker/fixture';
 import { errorOf } from '../../error-of';
@@ -90,7 +90,7 @@ describe('an existing rabbitmq.conf', () => {
   });
 });
 
-it.each<[Partial<RabbitMqClusterOptions>, string]>([
+it.each<[Partial<RabbitMqClusterProps>, string]>([
   [{ memoryMiB: 1024 }, 'quorum_queue.wal_max_size_bytes = 67108864'],
   [{ memoryMiB: 1024, version: RabbitMqVersion.V4_2 }, 'raft.wal_max_size_bytes = 67108864'],
   [{ memoryMiB: 1024, memoryWatermark: { relative: 0.3 } }, 'quorum_queue.wal_max_size_bytes = 33554432'],

@@ -6,16 +6,16 @@ import { HaproxyPair } from '../../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
-import { HandBack, Warren, WarrenOptions, WarrenStore } from '../../../lib/rabbitmq/warren/warren';
+import { HandBack, Warren, WarrenProps, WarrenStore } from '../../../lib/rabbitmq/warren/warren';
 import { agentRequests, agentService } from '../../docker/agent-view';
 import { platformIn, platformOf, Resources, resourcesOf, stack } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
 
-function warren(s: TerraformStack, props: Partial<WarrenOptions> = {}): Warren {
+function warren(s: TerraformStack, props: Partial<WarrenProps> = {}): Warren {
   return new Warren(s, 'orders', { platform: platformIn(s), version: RabbitMqVersion.V4_3, ...props });
 }
 
-function resources(props: Partial<WarrenOptions> = {}): Resources {
+function resources(props: Partial<WarrenProps> = {}): Resources {
   const s = stack();
   warren(s, props);
   return resourcesOf(s);
@@ -32,7 +32,7 @@ function file(found: Resources, host: string, path: string): string {
 }
 
 /** Lists the AMQP servers in the proxies' configuration. */
-function servers(props: Partial<WarrenOptions>): string[] {
+function servers(props: Partial<WarrenProps>): string[] {
   const s = stack();
   const brokers = warren(s, props);
   new HaproxyPair(s, 'proxy', {
@@ -285,7 +285,7 @@ describe('a Warren rejects', () => {
 });
 
 it('is reached by links through its pair only, unless the store moves', () => {
-  const link = (props: Partial<WarrenOptions>) => () =>
+  const link = (props: Partial<WarrenProps>) => () =>
     LinkEndpoint.cluster(warren(stack(), props), { user: 'administrator' });
   expect(link({})).toThrow(
     'LinkEndpoint.cluster: orders is a Warren with independent stores, so a direct link would also reach the standby: ' +

@@ -8,7 +8,7 @@ import {
   LinkEndpoint,
   mirroredQueues,
   RabbitMqCluster,
-  RabbitMqClusterOptions,
+  RabbitMqClusterProps,
   RabbitMqVersion,
   Secret,
   Warren,
@@ -26,7 +26,7 @@ function cluster(extra: Extra = {}): RabbitMqCluster {
   return new RabbitMqCluster(newStack(), 'rabbit', { ...clusterProps(), ...extra });
 }
 
-function clusterProps(): RabbitMqClusterOptions {
+function clusterProps(): RabbitMqClusterProps {
   return { platform: new FakePlatform(), version: RabbitMqVersion.V4_3, hosts: 1 };
 }
 
@@ -268,7 +268,7 @@ describe('an unknown option', () => {
       public constructor(
         scope: Construct,
         id: string,
-        props: RabbitMqClusterOptions & { readonly team: string },
+        props: RabbitMqClusterProps & { readonly team: string },
       ) {
         super(scope, id, props);
       }
