@@ -1,7 +1,7 @@
 import { SecurityGroup as SecurityGroupResource } from '@cdktf/provider-alicloud/lib/security-group';
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { PreviousRuleName } from '../../compatibility/previous-rule-name';
+import { PreviousRuleName } from '../../migrations/previous-rule-name';
 import { Connections, IConnectable, ISecurityGroup } from '../../core/connections/connections';
 import { Peer } from '../../core/connections/peer';
 import { Port } from '../../core/connections/port';

@@ -10,7 +10,7 @@ import {
   findTruncatedState,
 } from '../../core/terraform/cli/truncated-state';
 import type { ConfigurationFile } from '../../core/terraform/expressions/references';
-import { findUnguardedLoss, readLocalState } from '../../core/terraform/guards/unguarded-state';
+import { findUnguardedLoss, readLocalState } from '../../migrations/unguarded-state';
 import { resolveEngine } from '../../docker/docker-contexts';
 import { keepTerminalOpen } from './terminal';
 

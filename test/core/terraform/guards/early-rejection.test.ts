@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Backup, SshPlatform, ValkeyReplication } from '../../../../lib';
 import { StateResource } from '../../../../lib/core/terraform/cli/state-file';
 import { findRejection } from '../../../../lib/core/terraform/guards/early-rejection';
-import { findUnguardedLoss } from '../../../../lib/core/terraform/guards/unguarded-state';
+import { findUnguardedLoss } from '../../../../lib/migrations/unguarded-state';
 import { logicalId } from '../../../../lib/core/terraform/names/addresses';
 import { ROOT } from '../../../docs/repository';
 

@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import * as brokers from '../../../../lib';
 import { findRejection } from '../../../../lib/core/terraform/guards/early-rejection';
 import { MOVE_GUARD } from '../../../../lib/core/terraform/guards/guard-names';
-import { findUnguardedLoss } from '../../../../lib/core/terraform/guards/unguarded-state';
+import { findUnguardedLoss } from '../../../../lib/migrations/unguarded-state';
 import { resourcesAlone } from '../../../e2e/support/resources-alone';
 import { PLATFORMS } from '../platforms';
 import { Configuration, GuardedState } from './guarded-stack';

@@ -1,10 +1,10 @@
 /** Checks a local state that an earlier release has written, and in which a guard has no instances yet. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { CONFIRMATION_VARIABLES } from '../../model/deployment/confirmation';
-import { instancesIn, keysIn, StateResource } from '../cli/state-file';
-import { ConfigurationFile } from '../expressions/references';
-import { KEY_GUARD, MOVE_GUARD, RENAME_GUARDS } from './guard-names';
+import { CONFIRMATION_VARIABLES } from '../core/model/deployment/confirmation';
+import { instancesIn, keysIn, StateResource } from '../core/terraform/cli/state-file';
+import { ConfigurationFile } from '../core/terraform/expressions/references';
+import { KEY_GUARD, MOVE_GUARD, RENAME_GUARDS } from '../core/terraform/guards/guard-names';
 
 /** Says what the plan would delete that no `moved` block of a guard can name in advance. */
 export function findUnguardedLoss(
