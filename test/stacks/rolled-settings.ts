@@ -3,11 +3,6 @@
  * value than in `environments/prod.yaml`.
  */
 export const ROLLED_SETTINGS = {
-  queues: ['orders'],
-  quorumQueues: ['jobs'],
-  memoryMiB: 2048,
-  heartbeatSeconds: 30,
-  openFiles: 100_000,
   registry: 'registry.example.com/brokers',
   registryUser: 'robot',
   insecureRegistries: ['registry.example.com:5000'],
@@ -18,4 +13,12 @@ export const ROLLED_SETTINGS = {
   os: 'debian-13',
   // The contents of a custom image are unknown.
   image: 'm-bp1brokers',
+} as const;
+
+/** The keys of that kind in the entry of the cluster. */
+export const ROLLED_CLUSTER_SETTINGS = {
+  queues: { jobs: {} },
+  memoryMiB: 2048,
+  heartbeatSeconds: 30,
+  openFiles: 100_000,
 } as const;
