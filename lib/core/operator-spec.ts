@@ -3,7 +3,7 @@ import { frontEndOf } from './front-ends';
 import { GroupSpec, HostAlias } from './model/hosts/host';
 import { AdvertisedAddresses } from './model/network/advertised-addresses';
 import { isUnresolved } from './model/options/unresolved';
-import { ClientOutput, ClientUser, OperatorSpec, WayIn } from './model/product/operator';
+import { ClientOutput, ClientUser, OperatorSpec, ClientEndpoints } from './model/product/operator';
 import { Login } from './model/secrets/login';
 import { ISecret } from './model/secrets/secret';
 import { TlsRoute } from './model/tls/client-tls';
@@ -23,7 +23,7 @@ export const NO_CLIENTS: OperatorSpec = {
 /** Describes for `connect` how a product's clients connect and authenticate. */
 export interface ClientAccess
   extends
-    Pick<WayIn, 'endpoints'>,
+    Pick<ClientEndpoints, 'endpoints'>,
     Pick<OperatorSpec, 'formatEndpoints' | 'outputsAt' | 'page' | 'tls'>,
     ClientOutput {
   /** The separator between endpoints. @default a comma */
@@ -40,7 +40,7 @@ export function wayInTo(
   addresses: AdvertisedAddresses,
   hosts: readonly HostAlias[],
   port: number,
-): WayIn & { readonly hasUnknownFront: boolean } {
+): ClientEndpoints & { readonly hasUnknownFront: boolean } {
   const servers = hosts.map(({ address }) => ({ address, port }));
   const [outer] = [
     ...servers.flatMap((server) => addresses.publishedAt(server) ?? []),
@@ -55,7 +55,7 @@ export function wayInTo(
 }
 
 /** Describes the endpoints, user and password as variables, for a product without formats of its own. */
-export function describeDefaultAccess(plain: WayIn, route: TlsRoute | undefined): ClientAccess {
+export function describeDefaultAccess(plain: ClientEndpoints, route: TlsRoute | undefined): ClientAccess {
   const env = { ENDPOINTS: '{endpoints}', USERNAME: '{user}', PASSWORD: '{password}' };
   if (route === undefined) return { ...plain, texts: { env } };
   const texts = { env: { ...env, TLS: 'true', ...listCaFile('CA_FILE', route.certificate) } };

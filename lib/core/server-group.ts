@@ -22,7 +22,7 @@ import { ClientAccess, describeDefaultAccess, summariseGroup, usersOn, wayInTo }
 import { OPTIONS } from './options.generated';
 import { addPageUrl } from './page-url';
 import { IPlatform } from './platform';
-import { ISavable, Keeping, SavedCluster } from './savable';
+import { ISavable, BackupAttachment, SavedCluster } from './savable';
 import { Secret } from './secret';
 import { CommonSettings, ServerGroupProps } from './server-group-props';
 import { setSummaryEntry } from './summary-entries';
@@ -157,7 +157,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
    * Enables backups on the hosts. Called by `Backup`.
    * @throws ValidationError if the product does not support backups, or for a second `Backup`
    */
-  public keepBackups({ withKeepers, roleAccess, target }: Keeping): void {
+  public keepBackups({ withKeepers, roleAccess, target }: BackupAttachment): void {
     const { kind, title, backup } = this.#product;
     if (backup === undefined)
       throw new ValidationError(this, `${title} does not support backups: remove it from the Backup`);

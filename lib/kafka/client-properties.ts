@@ -1,7 +1,7 @@
 import { Lazy } from 'cdktf';
 import { assertOptions } from '../core/model/options/options';
 import { assertOneOf } from '../core/model/options/values';
-import { ClientTexts } from '../core/model/product/operator';
+import { ClientTemplates } from '../core/model/product/operator';
 import { Login } from '../core/model/secrets/login';
 import { CA_FILE, PresentedCertificate } from '../core/model/tls/client-tls';
 import { jaasLogin } from '../core/terraform/expressions/client-values';
@@ -67,7 +67,7 @@ export function clientProperties(
 }
 
 /** Writes the same properties for `connect`. With `certificate`, they also verify the brokers. */
-export function clientTexts(securityProtocol: string, certificate?: PresentedCertificate): ClientTexts {
+export function clientTexts(securityProtocol: string, certificate?: PresentedCertificate): ClientTemplates {
   const jaas = `${SCRAM_MODULE} required username="{user}" password="{password:quoted}";`;
   const java = propertiesOf('{endpoints}', securityProtocol, {
     ...javaProperties(jaas),

@@ -8,7 +8,7 @@ import { ClientListener } from './config/listeners';
 import { BrokerConfig, renderBrokerProperties, renderControllerProperties } from './config/server-properties';
 import { forwardedPortName, forwardedPortOf, KAFKA_PORTS, KafkaMember } from './members';
 import { withMetrics } from './metrics/jmx-exporter';
-import { heapMiBOf, kafkaService, withCertificates } from './services';
+import { heapMiBOf, kafkaService, withKafkaCertificates } from './services';
 import { KafkaSettings } from './settings';
 
 /** Holds what all servers of a cluster have in common. */
@@ -40,7 +40,7 @@ export function controllerService(
     serverProperties: renderControllerProperties(subject, { ...servers, member }),
     clusterJson: renderClusterJson({ ...servers, listeners: [] }),
   });
-  const served = withCertificates(service, { ...servers, member }, []);
+  const served = withKafkaCertificates(service, { ...servers, member }, []);
   return servers.isWatched === true ? withMetrics(served, 'controller', member.address) : served;
 }
 
@@ -68,7 +68,7 @@ export function brokerService(
     serverProperties: renderBrokerProperties(subject, { ...servers, ...broker, heapMiB }),
     clusterJson: renderClusterJson({ ...servers, listeners }),
   });
-  const served = withCertificates(service, { ...servers, member }, listeners);
+  const served = withKafkaCertificates(service, { ...servers, member }, listeners);
   return servers.isWatched === true ? withMetrics(served, 'broker', member.address) : served;
 }
 

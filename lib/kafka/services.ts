@@ -9,7 +9,12 @@ import { javaFailures } from '../core/node/java-failure';
 import { pythonProgram } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript, sourceOf } from '../core/node/script';
-import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
+import {
+  clientCertificate,
+  interNodeCertificate,
+  ServedCertificate,
+  withCertificates,
+} from '../core/tls/served-certificate';
 import { certificateNames } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
 import { renderLog4j2Properties } from './config/log4j2-properties';
@@ -187,16 +192,16 @@ function listDeclarationScripts(): ServiceSpec['scripts'] {
 }
 
 /** Adds a server's certificates. A broker reloads its client-facing certificate without a restart. */
-export function withCertificates(
+export function withKafkaCertificates(
   server: ServiceSpec,
   { member, settings }: Pick<KafkaService, 'member' | 'settings'>,
   listeners: readonly ClientListener[],
 ): ServiceSpec {
   const { tls } = settings;
-  const certificates: ServedPair[] = [];
+  const certificates: ServedCertificate[] = [];
   if (tls !== undefined && listeners.length > 0) {
     certificates.push({
-      ...clientPair(tls, [member.address]),
+      ...clientCertificate(tls, [member.address]),
       names: certificateNames(listeners),
       path: '/etc/kafka/tls.pem',
       onChange: 'reload',
@@ -207,11 +212,16 @@ export function withCertificates(
   if (tls?.betweenNodes !== undefined) {
     const ports = [listeners.length > 0 ? KAFKA_PORTS.inner : KAFKA_PORTS.controller];
     certificates.push(
-      nodePair(tls.betweenNodes, { ports, onChange: 'restart', traits: ['java'], owner: 'kafka' }),
+      interNodeCertificate(tls.betweenNodes, {
+        ports,
+        onChange: 'restart',
+        traits: ['java'],
+        owner: 'kafka',
+      }),
     );
   }
   if (certificates.length === 0) return server;
-  return withPairs(
+  return withCertificates(
     { ...server, scripts: [...server.scripts, nodeScript('java-pair')] },
     member.address,
     certificates,

@@ -6,7 +6,7 @@ import {
   dateWarningOf,
   firstCertificateOf,
 } from '../core/model/tls/certificate';
-import { ServedPair } from '../core/tls/served-certificate';
+import { ServedCertificate } from '../core/tls/served-certificate';
 import { HaproxyListenerConfig } from './config/haproxy-config';
 import { tlsPaths } from './config/haproxy-tls';
 
@@ -23,8 +23,8 @@ export function endsTls(listeners: readonly HaproxyListenerConfig[]): boolean {
 export function listenerCertificates(
   listeners: readonly HaproxyListenerConfig[],
   address: string,
-): readonly ServedPair[] {
-  return listeners.flatMap(({ name, port, tls }): ServedPair[] => {
+): readonly ServedCertificate[] {
+  return listeners.flatMap(({ name, port, tls }): ServedCertificate[] => {
     if (tls === undefined) return [];
     const { certificate, key, authority, serverName = address } = tls;
     const subject = `listener ${name}`;

@@ -1,5 +1,5 @@
 import { omitUndefined } from '../core/model/options/options';
-import { ClientOutput, OperatorSpec, TlsClientAccess, WayIn } from '../core/model/product/operator';
+import { ClientOutput, OperatorSpec, TlsClientAccess, ClientEndpoints } from '../core/model/product/operator';
 import { PEM } from '../core/model/tls/certificate';
 import { hostIn, includesHost } from '../core/model/tls/certificate-names';
 import { PresentedCertificate, TlsRoute } from '../core/model/tls/client-tls';
@@ -52,7 +52,7 @@ interface Security {
  */
 export function describeClientAccess(
   target: ClientTarget,
-  { isFront, endpoints, hasUnknownFront }: WayIn & { readonly hasUnknownFront: boolean },
+  { isFront, endpoints, hasUnknownFront }: ClientEndpoints & { readonly hasUnknownFront: boolean },
   tlsRoute: TlsRoute | undefined,
 ): ClientAccess {
   const { sentinels } = target;

@@ -7,7 +7,12 @@ import { tcpPort } from '../core/model/network/ports';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { bashProgram } from '../core/node/program';
 import { nodeScript } from '../core/node/script';
-import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
+import {
+  clientCertificate,
+  interNodeCertificate,
+  ServedCertificate,
+  withCertificates,
+} from '../core/tls/served-certificate';
 import { INNER_PASSWORD } from './config/common-lines';
 import { renderLimits } from './config/limits';
 import { failoverTimeoutOf } from './config/sentinel-conf';
@@ -120,20 +125,25 @@ export function valkeyService(
     },
   });
   const whole = isServer ? withHandOver(service, group) : service;
-  return tls === undefined ? whole : withPairs(whole, host.address, pairsOf(role, host, tls));
+  return tls === undefined ? whole : withCertificates(whole, host.address, pairsOf(role, host, tls));
 }
 
-function pairsOf(role: ValkeyRole, { address }: HostAlias, tls: ValkeyTls): readonly ServedPair[] {
+function pairsOf(role: ValkeyRole, { address }: HostAlias, tls: ValkeyTls): readonly ServedCertificate[] {
   // A sentinel has no command that reads a certificate again.
   const onChange = role === 'server' ? 'reload' : 'restart';
   const path = '/etc/valkey/tls.pem';
-  const shown = { ...clientPair(tls, [address]), path, onChange, ports: [VALKEY_PORTS[role].tls] } as const;
+  const shown = {
+    ...clientCertificate(tls, [address]),
+    path,
+    onChange,
+    ports: [VALKEY_PORTS[role].tls],
+  } as const;
   if (tls.betweenNodes === undefined) return [shown];
   // Replicas and sentinels connect to the port of the clients, and get their certificate.
   const authority = [...new Set([tls.betweenNodes.authority, tls.authority ?? []].flat())].join('\n');
   return [
     { ...shown, authority, traits: ['mutual'] },
-    nodePair({ ...tls.betweenNodes, authority }, { onChange, ports: [] }),
+    interNodeCertificate({ ...tls.betweenNodes, authority }, { onChange, ports: [] }),
   ];
 }
 

@@ -1,4 +1,4 @@
-import { ClientOutput, ClientTexts } from '../core/model/product/operator';
+import { ClientOutput, ClientTemplates } from '../core/model/product/operator';
 import { CA_FILE, PresentedCertificate } from '../core/model/tls/client-tls';
 import { listCaFile } from '../core/tls/client-settings';
 import { DIGEST_MODULE } from './user';
@@ -12,7 +12,7 @@ const SERVERS = '// Connect to {endpoints}';
 const JAAS = `Client { ${DIGEST_MODULE} required username="{user}" password="{password:quoted}"; };`;
 
 /** The settings that `connect` prints. For Java, that is a JAAS file. */
-export const CLIENT_TEXTS: ClientTexts = { env: ENV, java: `${SERVERS}\n${JAAS}` };
+export const CLIENT_TEXTS: ClientTemplates = { env: ENV, java: `${SERVERS}\n${JAAS}` };
 
 /** Writes what `connect --tls` prints. A JAAS file cannot set system properties, so a comment has them. */
 export function writeTlsOutput(certificate: PresentedCertificate): ClientOutput {

@@ -9,7 +9,12 @@ import { javaFailures } from '../core/node/java-failure';
 import { pythonProgram } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
-import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-certificate';
+import {
+  clientCertificate,
+  interNodeCertificate,
+  ServedCertificate,
+  withCertificates,
+} from '../core/tls/served-certificate';
 import { heapMiBOf } from './config/heap';
 import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
 import { renderLogbackXml } from './config/logback-xml';
@@ -41,7 +46,7 @@ export interface ZooKeeperServers {
 export function memberService(servers: ZooKeeperServers, id: number, address: string): ServiceSpec {
   const { tls } = servers.settings;
   const service = plainService(servers, id);
-  return tls === undefined ? service : withCertificates(service, address, tls);
+  return tls === undefined ? service : withZooKeeperCertificates(service, address, tls);
 }
 
 function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
@@ -104,19 +109,21 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
 }
 
 /** Gives a member its certificates. It reads the one for clients anew for each connection. */
-function withCertificates(member: ServiceSpec, address: string, tls: ZooKeeperTls): ServiceSpec {
+function withZooKeeperCertificates(member: ServiceSpec, address: string, tls: ZooKeeperTls): ServiceSpec {
   const path = '/etc/zookeeper/tls.pem';
   const reload = [`${SCRIPTS_DIRECTORY}/java-pair`, path, '/run/zookeeper/tls.pem', ZOOKEEPER.kind];
   const { clients, election } = ZOOKEEPER_PORTS;
-  const certificates: ServedPair[] = [
-    { ...clientPair(tls, [address]), path, onChange: 'reload', traits: ['java'], ports: [clients] },
+  const certificates: ServedCertificate[] = [
+    { ...clientCertificate(tls, [address]), path, onChange: 'reload', traits: ['java'], ports: [clients] },
   ];
   if (tls.betweenNodes !== undefined) {
     const served = { ports: [election], owner: ZOOKEEPER.kind };
-    certificates.push(nodePair(tls.betweenNodes, { ...served, onChange: 'restart', traits: ['java'] }));
+    certificates.push(
+      interNodeCertificate(tls.betweenNodes, { ...served, onChange: 'restart', traits: ['java'] }),
+    );
   }
   const scripts = [...member.scripts, nodeScript('java-pair')];
-  return withPairs(
+  return withCertificates(
     { ...member, scripts, operations: { ...member.operations, reload } },
     address,
     certificates,

@@ -4,7 +4,7 @@ import { ServiceSpec } from '../../lib/core/model/hosts/service';
 import { deliveredFiles } from '../../lib/core/node/bundle';
 import { nodeScript } from '../../lib/core/node/script';
 import { Secret } from '../../lib/core/secret';
-import { ServedPair, withPairs } from '../../lib/core/tls/served-certificate';
+import { ServedCertificate, withCertificates } from '../../lib/core/tls/served-certificate';
 import { DockerCommand } from '../../lib/rollout/agent/engine/docker-command';
 import { archiveOf } from '../../lib/rollout/agent/files/copies';
 import { must, run } from '../../scripts/command';
@@ -21,7 +21,7 @@ const BARE = { files: [], secrets: [], scripts: [nodeScript('install-files')], v
 
 /** A certificate and key as strings, and how they are used. */
 interface Given extends Partial<
-  Pick<ServedPair, 'authority' | 'traits' | 'names' | 'wantedNames' | 'ports'>
+  Pick<ServedCertificate, 'authority' | 'traits' | 'names' | 'wantedNames' | 'ports'>
 > {
   readonly cert: string;
   readonly key: string;
@@ -45,7 +45,7 @@ function ofYears(years: readonly [number, number]): Given {
 async function deliver({ cert, key, ...served }: Given, root = ''): Promise<void> {
   const secrets = { certificate: Secret.fromKms('certificate'), key: Secret.fromKms('key') };
   const pair = { option: 'tls', path: PATH, onChange: 'reload', ports: [], ...secrets, ...served } as const;
-  const service = withPairs(BARE as unknown as ServiceSpec, '127.0.0.1', [pair]);
+  const service = withCertificates(BARE as unknown as ServiceSpec, '127.0.0.1', [pair]);
   const copies = [
     ...deliveredFiles({ name: 'app-1', address: '', aliases: [], services: [] }, service).map(
       ({ deliveredTo, text }) => [deliveredTo, text],

@@ -5,7 +5,6 @@ import { Peer } from '../../core/connections/peer';
 import { addStackDependency } from '../../core/connections/stack-cycle';
 import { findOrigin } from '../../core/connections/token-origin';
 import { isListener, Listener } from '../../core/listener';
-import { has } from '../../core/model/options/option-kinds';
 import { assertOptions, OptionNames } from '../../core/model/options/options';
 import { ServedTls } from '../../core/model/tls/tls';
 import { TerraformData } from '../../core/terraform/blocks/terraform-data';
@@ -33,7 +32,7 @@ const WEIGHT = 100;
 const LISTENER_QUOTA = 50;
 
 /** Settings that both kinds of load balancer have. */
-export interface BaseLoadBalancerProps<Given = LoadBalancerListener> {
+export interface BaseLoadBalancerProps {
   readonly network: INetwork;
   /**
    * The machines that the targets' nodes run on, e.g. their `EcsPlatform`. Load balancers do not resolve
@@ -45,7 +44,7 @@ export interface BaseLoadBalancerProps<Given = LoadBalancerListener> {
    *   reaches. Unless the nodes were imported with `securityGroups`, open them to the load balancer yourself.
    */
   readonly servers?: IServers;
-  readonly listeners: readonly Given[];
+  readonly listeners: readonly (LoadBalancerListener | Listener)[];
   /**
    * Networks that may use the listeners, unless a listener sets its own. All others are blocked. An entry
    * that is added to an access list by hand is kept, and `diff` warns about it.
@@ -100,12 +99,13 @@ export interface ServerAttachment {
   readonly dependsOn: ITerraformDependable[];
 }
 
-/** Converts a cluster's `listeners()` in the props to load balancer listeners. Ignores invalid props. */
-export function withOwnListeners<Props extends BaseLoadBalancerProps<LoadBalancerListener | Listener>>(
-  props: Props,
-): Omit<Props, 'listeners'> & BaseLoadBalancerProps {
-  const given: unknown = has(props, 'listeners') ? props.listeners : undefined;
-  if (!Array.isArray(given)) return props as Props & BaseLoadBalancerProps;
+/** Props in which a cluster's `listeners()` have become load balancer listeners. */
+type WithOwnListeners<Props> = Omit<Props, 'listeners'> & {
+  readonly listeners: readonly LoadBalancerListener[];
+};
+
+/** Converts a cluster's `listeners()` in the props to load balancer listeners. */
+function withOwnListeners<Props extends BaseLoadBalancerProps>(props: Props): WithOwnListeners<Props> {
   const listeners = props.listeners.map((each) =>
     isListener(each) ? LoadBalancerListener.from(each) : each,
   );
@@ -115,6 +115,7 @@ export function withOwnListeners<Props extends BaseLoadBalancerProps<LoadBalance
 /** Checks the listeners of a load balancer of either kind, and orders its resources. */
 export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> extends Construct {
   protected readonly name: string;
+  protected readonly props: WithOwnListeners<Props>;
 
   /**
    * @param options names of all props that the subclass takes, to reject misspelt ones
@@ -123,12 +124,14 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   protected constructor(
     scope: Construct,
     id: string,
-    protected readonly props: Props,
-    options: OptionNames<Props> | undefined,
+    given: Props,
+    options: OptionNames<Props>,
     types: { readonly own: readonly string[]; readonly ofListeners: readonly string[] },
   ) {
     super(scope, id);
-    if (options !== undefined) assertOptions(this, props, options);
+    assertOptions(this, given, options);
+    const props = withOwnListeners(given);
+    this.props = props;
     this.name = props.name ?? defaultName(this);
     assertListeners(this, this.name, props.listeners);
     if (props.listeners.length > LISTENER_QUOTA) {

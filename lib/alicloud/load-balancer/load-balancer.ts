@@ -7,7 +7,6 @@ import { SlbServerGroupServerAttachment } from '@cdktf/provider-alicloud/lib/slb
 import { ITerraformDependable } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { Peer } from '../../core/connections/peer';
-import { Listener } from '../../core/listener';
 import { ValidationError } from '../../core/model/errors';
 import { ITopologySource, Topology } from '../../core/model/hosts/topology';
 import { assertKnown } from '../../core/model/options/option-tokens';
@@ -30,7 +29,6 @@ import {
   BaseLoadBalancerProps,
   ListenerResources,
   ServerAttachment,
-  withOwnListeners,
 } from './base-load-balancer';
 import { AllowedNetwork, allowedNetworks } from './listener-checks';
 import { CLASSIC_LISTENER_TYPES } from './listener-resources';
@@ -48,7 +46,7 @@ const BALANCERS = Peer.ipv4(BALANCERS_NETWORK);
 const NOBODY = '192.0.2.1/32';
 
 /** Settings of a `LoadBalancer`. */
-export interface LoadBalancerProps<Given = LoadBalancerListener> extends BaseLoadBalancerProps<Given> {
+export interface LoadBalancerProps extends BaseLoadBalancerProps {
   /** The primary zone, which holds the address. @default the first zone of the network */
   readonly masterZone?: string;
   /**
@@ -83,21 +81,11 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
   private instances: InstancesByAddress | undefined;
 
   /** @throws ValidationError for bad input, e.g. two listeners on one port, or an empty `allowFrom` */
-  public constructor(
-    scope: Construct,
-    id: string,
-    props: LoadBalancerProps<LoadBalancerListener | Listener>,
-  ) {
-    super(
-      scope,
-      id,
-      withOwnListeners(props),
-      checkedProps(OPTIONS.LoadBalancerProps, new.target === LoadBalancer),
-      {
-        own: ['alicloud_slb_load_balancer'],
-        ofListeners: CLASSIC_LISTENER_TYPES,
-      },
-    );
+  public constructor(scope: Construct, id: string, props: LoadBalancerProps) {
+    super(scope, id, props, checkedProps(OPTIONS.LoadBalancerProps, new.target === LoadBalancer), {
+      own: ['alicloud_slb_load_balancer'],
+      ofListeners: CLASSIC_LISTENER_TYPES,
+    });
     const balancer = this.createLoadBalancer();
     applyOverrides(props.overrides, [balancer]);
     this.loadBalancerId = balancer.id;

@@ -11,7 +11,6 @@ import { Construct, IConstruct } from 'constructs';
 import { Connections, IConnectable } from '../../core/connections/connections';
 import { Peer } from '../../core/connections/peer';
 import { Port } from '../../core/connections/port';
-import { Listener } from '../../core/listener';
 import { ValidationError } from '../../core/model/errors';
 import { ITopologySource, Topology } from '../../core/model/hosts/topology';
 import { withTokenFlag } from '../../core/model/options/option-tokens';
@@ -33,7 +32,6 @@ import {
   BaseLoadBalancerProps,
   ListenerResources,
   ServerAttachment,
-  withOwnListeners,
 } from './base-load-balancer';
 import { AllowedNetwork } from './listener-checks';
 import { NETWORK_LISTENER_TYPES } from './listener-resources';
@@ -44,7 +42,7 @@ const MIN_ZONES = 2;
 const DENY_PRIORITY = 99;
 
 /** Settings of a `NetworkLoadBalancer`. */
-export interface NetworkLoadBalancerProps<Given = LoadBalancerListener> extends BaseLoadBalancerProps<Given> {
+export interface NetworkLoadBalancerProps extends BaseLoadBalancerProps {
   /**
    * Zones with an address each, at least two of the network.
    * @default all zones of the network
@@ -81,15 +79,11 @@ export class NetworkLoadBalancer
   private readonly vswitches: readonly IVswitch[];
 
   /** @throws ValidationError for bad input, e.g. a network of one zone, or an empty `allowFrom` */
-  public constructor(
-    scope: Construct,
-    id: string,
-    props: NetworkLoadBalancerProps<LoadBalancerListener | Listener>,
-  ) {
+  public constructor(scope: Construct, id: string, props: NetworkLoadBalancerProps) {
     super(
       scope,
       id,
-      withOwnListeners(props),
+      props,
       checkedProps(
         withTokenFlag(OPTIONS.NetworkLoadBalancerProps, 'preserveClientIp'),
         new.target === NetworkLoadBalancer,

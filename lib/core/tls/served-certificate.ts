@@ -24,10 +24,10 @@ export const NODE_CA_PATH = '/etc/ssl/brokers/node-authority.pem';
  * - `java`: Java must be able to read its key.
  * - `authority`: it is a CA certificate without a key, which verifies clients.
  */
-export type PairTrait = 'client' | 'mutual' | 'java' | 'authority';
+export type CertificateTrait = 'client' | 'mutual' | 'java' | 'authority';
 
 /** A certificate and key that a service presents. They share one file, so a single rename replaces both. */
-export interface ServedPair {
+export interface ServedCertificate {
   /** The option that error messages name, e.g. `tls.betweenNodes`. */
   readonly option: string;
   readonly certificate: string | ISecret;
@@ -44,7 +44,7 @@ export interface ServedPair {
   readonly owner?: string;
   readonly onChange: ChangeEffect;
   /** @default none */
-  readonly traits?: readonly PairTrait[];
+  readonly traits?: readonly CertificateTrait[];
   /** Names and addresses that the certificate must include. @default none */
   readonly names?: readonly string[];
   /** Names and addresses that only cause a warning if they are missing. @default none */
@@ -56,19 +56,19 @@ export interface ServedPair {
 }
 
 /** Describes the certificate for client connections. Without `serverName`, clients expect `addresses`. */
-export function clientPair(
+export function clientCertificate(
   { certificate, key, authority, serverName }: ServerTlsOptions,
   addresses: readonly string[],
-): Pick<ServedPair, 'option' | 'certificate' | 'key' | 'authority' | 'names' | 'wantedNames'> {
+): Pick<ServedCertificate, 'option' | 'certificate' | 'key' | 'authority' | 'names' | 'wantedNames'> {
   const names = serverName === undefined ? { wantedNames: addresses } : { names: [serverName] };
   return { option: 'tls', certificate, key, authority, ...names };
 }
 
 /** Describes the certificate for inter-node traffic. */
-export function nodePair(
+export function interNodeCertificate(
   tls: NodeTls,
-  served: Pick<ServedPair, 'ports' | 'onChange' | 'traits' | 'owner'>,
-): ServedPair {
+  served: Pick<ServedCertificate, 'ports' | 'onChange' | 'traits' | 'owner'>,
+): ServedCertificate {
   return {
     ...tls,
     ...served,
@@ -80,7 +80,11 @@ export function nodePair(
 }
 
 /** Adds certificates, and their check, to the service on the host at `address`. */
-export function withPairs(service: ServiceSpec, address: string, pairs: readonly ServedPair[]): ServiceSpec {
+export function withCertificates(
+  service: ServiceSpec,
+  address: string,
+  pairs: readonly ServedCertificate[],
+): ServiceSpec {
   if (pairs.length === 0) return service;
   // A record outlives the container where the service has a disk.
   const records = service.volumes[0]?.mountPath ?? '/etc/brokers/in-service';
@@ -100,15 +104,15 @@ export function withPairs(service: ServiceSpec, address: string, pairs: readonly
 }
 
 /** Returns the paths of a certificate file and of its CA certificate. */
-export function pathsOf(pair: ServedPair): readonly string[] {
+export function pathsOf(pair: ServedCertificate): readonly string[] {
   return pair.authority === undefined ? [pair.path] : [pair.path, caPathOf(pair)];
 }
 
-function caPathOf({ path, authorityPath }: ServedPair): string {
+function caPathOf({ path, authorityPath }: ServedCertificate): string {
   return authorityPath ?? path.replace(/\.pem$/, '-authority.pem');
 }
 
-function lineOf(pair: ServedPair, address: string, records: string): string {
+function lineOf(pair: ServedCertificate, address: string, records: string): string {
   const { option, path, traits = [], names = [], wantedNames = [], ports, proxiedPorts = [] } = pair;
   return [
     option,
@@ -122,7 +126,7 @@ function lineOf(pair: ServedPair, address: string, records: string): string {
   ].join('|');
 }
 
-function filesOf(pair: ServedPair): readonly FileSpec[] {
+function filesOf(pair: ServedCertificate): readonly FileSpec[] {
   const { certificate, key, authority, path, owner = 'root', onChange, traits = [] } = pair;
   const parts = [
     typeof certificate === 'string'
@@ -141,7 +145,7 @@ function filesOf(pair: ServedPair): readonly FileSpec[] {
 }
 
 /** Finds intermediates in `authority` that are missing from the chain. A client has only the root. */
-function missingIssuers({ certificate, authority }: ServedPair): string[] {
+function missingIssuers({ certificate, authority }: ServedCertificate): string[] {
   const chain = [...knownChainOf(certificate)];
   const given = chain.length;
   const intermediates = knownChainOf(authority ?? '').filter((each) => each.subject !== each.issuer);
@@ -153,7 +157,7 @@ function missingIssuers({ certificate, authority }: ServedPair): string[] {
   return chain.slice(given).map((each) => each.toString().trim());
 }
 
-function secretsOf(pair: ServedPair): ServiceSpec['secrets'] {
+function secretsOf(pair: ServedCertificate): ServiceSpec['secrets'] {
   const { certificate, key } = pair;
   return [
     ...(typeof certificate === 'string'
@@ -163,6 +167,6 @@ function secretsOf(pair: ServedPair): ServiceSpec['secrets'] {
   ];
 }
 
-function nameOf({ secretName }: ServedPair, part: 'certificate' | 'key', secret: ISecret): string {
+function nameOf({ secretName }: ServedCertificate, part: 'certificate' | 'key', secret: ISecret): string {
   return renewableName(secretName?.(part) ?? `tls-${part}`, secret);
 }

@@ -2,25 +2,25 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_FOLDER } from '../../core/folder';
-import { Texts } from '../../core/model/product/metrics';
+import { LocalizedText } from '../../core/model/product/metrics';
 
 /** The page in each language, relative to the package. */
-export const ALERTS_PAGE: Texts = { en: 'docs/alerts.md', zh: 'docs/zh-CN/alerts.md' };
-const FURTHER_READING: Texts = { en: 'In the manual: ', zh: '参见手册：' };
+export const ALERTS_PAGE: LocalizedText = { en: 'docs/alerts.md', zh: 'docs/zh-CN/alerts.md' };
+const FURTHER_READING: LocalizedText = { en: 'In the manual: ', zh: '参见手册：' };
 
 const SECTION = /^### (\w+)\n([^]*?)(?=^#|(?![^]))/gm;
 const LINK = /\[([^\]]+)\]\((?:\.\.\/)?([^)#]*)#?([^)]*)\)/g;
 /** Matches a first sentence that has only the severity and the duration, which an alert shows itself. */
 const SEVERITY = /^(?:(?:Outage|Critical|Warning)(?:, [\w ]+)?\. |(?:服务中断|严重|警告)(?:，[^，。]+)?。)/;
 
-const pages = new Map<keyof Texts, ReadonlyMap<string, string>>();
+const pages = new Map<keyof LocalizedText, ReadonlyMap<string, string>>();
 
 /**
  * Returns an alert's section, followed by the sections that it links to. It has one paragraph on each line,
  * and no markup but backticks.
  * @returns undefined if the manual has no such section
  */
-export function findAdvice(alert: string, language: keyof Texts): string | undefined {
+export function findAdvice(alert: string, language: keyof LocalizedText): string | undefined {
   const sections = pages.get(language) ?? readSections(language);
   pages.set(language, sections);
   const own = sections.get(alert);
@@ -33,7 +33,7 @@ export function findAdvice(alert: string, language: keyof Texts): string | undef
   return [text.replace(LINK, '$1'), ...reading].join('\n');
 }
 
-function readSections(language: keyof Texts): ReadonlyMap<string, string> {
+function readSections(language: keyof LocalizedText): ReadonlyMap<string, string> {
   const path = join(PACKAGE_FOLDER, ALERTS_PAGE[language]);
   // Tools that prune node_modules delete Markdown files. Alerts work without advice.
   const page = existsSync(path) ? readFileSync(path, 'utf8').replaceAll('\r\n', '\n') : '';

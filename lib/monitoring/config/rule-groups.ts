@@ -1,6 +1,6 @@
 import { commandPrefix } from '../../core/model/command-prefix';
 import { omitUndefined } from '../../core/model/options/options';
-import { AlertRule, Series, Texts } from '../../core/model/product/metrics';
+import { AlertRule, Series, LocalizedText } from '../../core/model/product/metrics';
 import { addLabelMatcher, seriesOf } from '../../core/model/product/promql';
 import { shellQuote } from '../../core/node/container-options';
 import { plannedStops } from '../../core/watching/planned-stops';
@@ -11,7 +11,7 @@ import { ClusterView } from './cluster-view';
 import { downServices, hostsUp } from './common-alerts';
 
 /** Where the installed package has the page on alerts, in each language. */
-export const INSTALLED_MANUAL: Texts = {
+export const INSTALLED_MANUAL: LocalizedText = {
   en: `node_modules/cdktf-brokers/${ALERTS_PAGE.en}`,
   zh: `node_modules/cdktf-brokers/${ALERTS_PAGE.zh}`,
 };
@@ -20,7 +20,7 @@ export const INSTALLED_MANUAL: Texts = {
 export interface AlertWording {
   /** Name of the stack, for the command to type next. */
   readonly stack: string;
-  readonly language: keyof Texts;
+  readonly language: keyof LocalizedText;
   /** Address of the page `alerts.md`. */
   readonly manualUrl: string;
 }
@@ -55,7 +55,7 @@ export const HEARTBEAT: RuleGroup = {
   rules: [{ alert: 'Heartbeat', expr: 'vector(1)', labels: { severity: 'none' } }],
 };
 
-const OUT_OF_SERVICE: Texts = { en: '{cluster} is out of service: ', zh: '{cluster} 服务不可用：' };
+const OUT_OF_SERVICE: LocalizedText = { en: '{cluster} is out of service: ', zh: '{cluster} 服务不可用：' };
 
 /** Renders the rules of a cluster. `RollOut` only shows which hosts are stopped on purpose. */
 export function ruleGroup(view: ClusterView, wording: AlertWording): RuleGroup {

@@ -1,7 +1,11 @@
 import { HostAlias } from '../../core/model/hosts/host';
 import { readableFile } from '../../core/model/hosts/server-service';
 import { FileSpec, PortSpec } from '../../core/model/hosts/service';
-import { clientPair, nodePair, ServedPair } from '../../core/tls/served-certificate';
+import {
+  clientCertificate,
+  interNodeCertificate,
+  ServedCertificate,
+} from '../../core/tls/served-certificate';
 import { RabbitMqSetting } from '../config/extra-conf';
 import { renderDistributionEnvironment, renderDistributionOptions, TLS_PATHS } from '../config/tls-conf';
 import { protocolsOf, proxyProtocolKeyOf } from '../listeners/protocols';
@@ -21,12 +25,12 @@ export function pairsOf(
   tls: RabbitMqTls,
   nodes: readonly HostAlias[],
   listening: ListenerInputs,
-): readonly ServedPair[] {
+): readonly ServedCertificate[] {
   const { clientAuthority, betweenNodes } = tls;
   const common = { owner: 'rabbitmq', onChange: 'reload' } as const;
   const names = serverNamesOf(tls, nodes);
-  const pairs: ServedPair[] = [
-    { ...clientPair(tls, []), ...common, ...tlsPortsOf(listening), names, path: TLS_PATHS.server },
+  const pairs: ServedCertificate[] = [
+    { ...clientCertificate(tls, []), ...common, ...tlsPortsOf(listening), names, path: TLS_PATHS.server },
   ];
   if (clientAuthority !== undefined) {
     pairs.push({
@@ -42,7 +46,7 @@ export function pairsOf(
   if (betweenNodes === undefined) return pairs;
   const ports = listening.ports.flatMap(({ name, from }) => (name === 'clustering' ? [from] : []));
   const own = { path: TLS_PATHS.node, names: nodes.map(({ name }) => name) };
-  return [...pairs, { ...nodePair(betweenNodes, { ...common, ports }), ...own }];
+  return [...pairs, { ...interNodeCertificate(betweenNodes, { ...common, ports }), ...own }];
 }
 
 /** Describes the files that make a broker and its tools use TLS for inter-node connections. */
@@ -57,7 +61,7 @@ function tlsPortsOf({
   ports,
   plugins,
   settings,
-}: ListenerInputs): Pick<ServedPair, 'ports' | 'proxiedPorts'> {
+}: ListenerInputs): Pick<ServedCertificate, 'ports' | 'proxiedPorts'> {
   const listeners = protocolsOf(plugins).flatMap((protocol) => {
     const [{ tls }, key] = [protocol, proxyProtocolKeyOf(protocol)];
     const proxied = settings.some((each) => each.key === key && /^(?:true|on)$/.test(each.value));

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { ClientFormat, ClientTexts } from '../../../lib/core/model/product/operator';
+import { ClientFormat, ClientTemplates } from '../../../lib/core/model/product/operator';
 import { clientTexts } from '../../../lib/kafka/client-properties';
 import { writeAmqpOutput } from '../../../lib/rabbitmq/commands';
 import { credentialsText } from '../../../lib/rollout/operator/connect/connect';
@@ -8,7 +8,7 @@ import { withoutSecrets } from '../../../lib/rollout/operator/support';
 
 const PASSWORD = `p@ss "w\\ö' $(id) {user}`;
 
-function login(texts: ClientTexts, format: ClientFormat, password = PASSWORD): string {
+function login(texts: ClientTemplates, format: ClientFormat, password = PASSWORD): string {
   const users = [{ name: 'app', service: '', secret: '', vhost: '/' }];
   const operator = { texts, users, endpoints: ['a:1', 'b:1'], separator: ',', hasUnknownFront: false };
   return credentialsText(operator, { command: 'connect', user: 'app', format }, password);

@@ -46,11 +46,11 @@ export interface ProductBackup {
    *   or on all of them.
    */
   readonly restoresOn: 'live' | 'first' | 'all';
-  readonly trial: TrialCluster;
+  readonly trial: VerificationCluster;
 }
 
 /** The smallest cluster that can restore a product's backup. `backup verify` deploys it. */
-export interface TrialCluster {
+export interface VerificationCluster {
   /** Names of two classes that the package exports. */
   readonly classes: { readonly cluster: string; readonly version: string };
   /** Must be serialisable as JSON. */

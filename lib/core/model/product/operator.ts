@@ -13,11 +13,13 @@ export type ClientFormat = 'uri' | 'env' | 'java' | 'librdkafka' | 'spring' | 's
  * endpoint. Add `:uri` or `:quoted` before the closing brace to encode one of the first three. With
  * `--tls`, `{ca}` is the CA's certificate, if it is known. A setting named `#` is printed as a comment.
  */
-export type ClientTexts = Readonly<Partial<Record<ClientFormat, string | Readonly<Record<string, string>>>>>;
+export type ClientTemplates = Readonly<
+  Partial<Record<ClientFormat, string | Readonly<Record<string, string>>>>
+>;
 
 /** What `connect` prints for one kind of endpoint. */
 export interface ClientOutput {
-  readonly texts: ClientTexts;
+  readonly texts: ClientTemplates;
   /** What a format cannot express. It goes to standard error. @default none */
   readonly notes?: Readonly<Partial<Record<ClientFormat, string>>>;
   /** Whether the texts turn on TLS. If not, `connect` warns where TLS is available. @default false */
@@ -31,7 +33,7 @@ export interface TlsClientAccess extends ClientOutput, TlsRoute, Pick<OperatorSp
 }
 
 /** Where a client connects. */
-export interface WayIn {
+export interface ClientEndpoints {
   /** Each is `address:port`. */
   readonly endpoints: readonly string[];
   /** Whether they belong to a front end or a published port, and not to the hosts. */

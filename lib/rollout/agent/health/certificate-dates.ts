@@ -25,7 +25,7 @@ export interface CertificateExpiry {
   readonly isForClients: boolean;
 }
 
-/** A line of the list that `withPairs` gives a service. */
+/** A line of the list that `withCertificates` gives a service. */
 interface ListedCertificate {
   readonly option: string;
   readonly path: string;
