@@ -8,7 +8,7 @@ const INTERNAL =
   /^BROKERS_(INPUT|KEPT_MACHINE|NEW_SYSTEM_DISK|LEAVES_DRIFT|ONLY_USERS|REPLACED_HOST|VALUE_|BUNDLE|\w+_PORT|PROD_\w+|PROPS)$/;
 
 it('the table of variables has all that the library reads from users', () => {
-  const args = ['grep', '-ohE', 'BROKERS_[A-Z_]+', 'lib', ':!lib/compatibility'];
+  const args = ['grep', '-ohE', 'BROKERS_[A-Z_]+', 'lib'];
   const read = execFileSync('git', args, { cwd: ROOT, encoding: 'utf8' }).trim().split('\n');
   const [, table = ''] = readFileSync(join(ROOT, 'docs/pipelines.md'), 'utf8').split('## Variables');
   expect(new Set(table.match(/BROKERS_[A-Z_]+/g))).toEqual(
