@@ -1,5 +1,4 @@
 /** Measures a `cdktf diff` that finds no change, against that of a stack with one Docker resource. */
-import { PLAN_CHECKS_HOSTS } from '../lib/core/model/deployment/feature-flags';
 import { alternate } from './alternation';
 import { BenchError } from './command';
 import { Deployment } from './deployment';
@@ -13,7 +12,7 @@ const MAX_RATIO = 1.5;
 /** @throws BenchError if a deploy fails, or a diff has changes */
 export async function measureDiff(say: (line: string) => void): Promise<Part> {
   const deployments = Object.entries({
-    'empty diff': new Deployment('local-app', { [PLAN_CHECKS_HOSTS]: true }),
+    'empty diff': new Deployment('local-app'),
     'one Docker network': new Deployment('one-resource-app', { resource: 'network' }),
     'one Docker volume': new Deployment('one-resource-app', { resource: 'volume' }),
   });

@@ -1,4 +1,3 @@
-import { PLAN_CHECKS_HOSTS } from '../lib/core/model/deployment/feature-flags';
 import { engineImages } from '../scripts/engine-images';
 import { MachineNetwork, Registry, startMachineCloud } from '../simulator/lib';
 import { Environments } from '../test/e2e/support/environments';
@@ -20,7 +19,6 @@ export async function countCommands(
       images: [images.rabbitmq, images.proxy],
     });
     environments.write('prod', prodSettings(registry, images, MACHINES.cidr));
-    environments.setContext({ [PLAN_CHECKS_HOSTS]: true });
     const { code, output } = await environments.deploy('prod');
     if (code !== 0) throw new BenchError(`the environment could not be deployed:\n${output}`);
     const before = cloud.provider.executions.length;

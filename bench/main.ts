@@ -15,7 +15,6 @@ import { RABBITMQ } from './full/rabbitmq';
 import { ROCKETMQ } from './full/rocketmq';
 import { VALKEY } from './full/valkey';
 import { measureFull } from './full/scenario';
-import { measureHostChecks } from './host-checks';
 import { measureIdle } from './idle';
 import { measureKafka } from './kafka';
 import { load, machine, quietLoad } from './machine';
@@ -39,7 +38,6 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void, size: number)
   synth: measureSynth,
   prod: measureProd,
   plans: measurePlans,
-  'host-checks': measureHostChecks,
   diff: measureDiff,
   status: measureStatus,
   'status-products': measureStatusOfProducts,

@@ -11,7 +11,6 @@ const PARTS = [
   'synth',
   'prod',
   'plans',
-  'host-checks',
   'diff',
   'status',
   'status-products',
@@ -46,7 +45,6 @@ that does nothing else.
                   synth        the cost of a synth from 3 to 300 nodes (1 min)
                   prod         a synth of environments/prod.yaml; bytes of user data; needs Terraform (1 min)
                   plans        terraform plan with 1,000 and 4,000 queues, and of one queue more (5 min)
-                  host-checks  a plan that asks five hosts: its time on Docker, and its commands on ECS (4 min)
                   diff         an empty cdktf diff against that of a stack with one Docker resource (3 min)
                   status       status of five hosts on Docker (1 min)
                   status-products  status against a synth, for each product (6 min)
@@ -82,9 +80,7 @@ async function bench({ only: named = PARTS, size = '1', write }) {
     engine: only.some((part) => !PROCESSES.includes(part)),
     addresses: true,
     terraform: only.some((part) => part !== 'synth'),
-    simulator: ['host-checks', 'status-ecs', 'demo', 'servers', 'boot', 'day-two'].some((part) =>
-      only.includes(part),
-    ),
+    simulator: ['status-ecs', 'demo', 'servers', 'boot', 'day-two'].some((part) => only.includes(part)),
     // The test images include the RocketMQ and Kafka clients.
     tests: only.some((part) => /rocketmq|kafka|rolling/.test(part)),
   });

@@ -139,10 +139,4 @@ export const QUESTIONS: readonly Question[] = [
     answer: 'first plan, 4,000 queues',
     beside: ['first plan, 1,000 queues', 'for 1,000'],
   },
-  {
-    what: 'RabbitMQ: a plan that asks five hosts on Docker',
-    part: 'Host checks',
-    answer: 'plan that asks the hosts',
-    beside: ['plan without the flag', 'without asking them'],
-  },
 ];

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { SETTINGS } from '../../lib/command/init/cdktf-cli';
-import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { Hosts } from '../../test/e2e/recovery/hosts';
 import { assertNotInterrupted, must } from '../command';
 import { CDKTF, skipProviderLock } from '../deployment';
@@ -50,8 +49,7 @@ export class Cluster {
     public readonly log: (line: string) => void,
   ) {
     this.declaration = product;
-    const context = { ...SETTINGS.context, [PLAN_CHECKS_HOSTS]: true };
-    const settings = { ...SETTINGS, app: 'node main.js', projectId: 'brokers-bench', context };
+    const settings = { ...SETTINGS, app: 'node main.js', projectId: 'brokers-bench' };
     writeFileSync(join(this.directory, 'cdktf.json'), JSON.stringify(settings));
   }
 

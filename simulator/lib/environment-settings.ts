@@ -12,7 +12,6 @@ export interface SimulatedSettings {
   readonly insecureRegistries: readonly string[];
   readonly images: Readonly<Record<'rabbitmq' | 'proxy', string>>;
   readonly imageSource: string;
-  readonly openFiles: number;
 }
 
 /** Returns the settings that make machines pull the engine's images from `registry`. */
@@ -27,8 +26,6 @@ export function simulatedSettings(registry: Registry, { rabbitmq, proxy }: Engin
     images: { rabbitmq: lastPart(rabbitmq), proxy: lastPart(proxy) },
     // For the images that are not named above: Debian's builds need no public registry.
     imageSource: 'debian',
-    // Machines inherit the open file limit of the host's engine, which may be 20,000.
-    openFiles: 16_384,
   };
 }
 

@@ -16,7 +16,6 @@ const SETTINGS = {
   insecureRegistries: ['172.28.255.254:5000'],
   images: { rabbitmq: 'rabbitmq:4.3.5', proxy: 'proxy:3.2' },
   imageSource: 'debian',
-  openFiles: 16_384,
 };
 
 let folder: string;

@@ -45,7 +45,7 @@ afterEach(async () => {
 
 describe('a first deploy that is killed', () => {
   it('leaves nothing that a destroy does not remove, and else is gone on with by the next one', async () => {
-    const prepared = prepare({ nodes: 1 });
+    const prepared = prepare({ hosts: 1 });
     const made = (name: string): RegExp => new RegExp(`${PREFIX}-${name}: create\n`);
     // The network exists on the engine, but is not in the Terraform state. A provider that is frozen before
     // the first start may still have an image or volume to create, and then no container would appear.
@@ -105,7 +105,7 @@ describe('a deploy that cannot work fails with a sentence', () => {
   });
 
   it('when a broker does not start, quoting its reason', async () => {
-    const settings = { nodes: 1, readyTimeoutSeconds: stretched(20), userLines: ['log.consle.level = info'] };
+    const settings = { hosts: 1, readyTimeoutSeconds: stretched(20), userLines: ['log.consle.level = info'] };
     expect(await failingDeploy(settings)).toMatch(
       /rabbitmq is not healthy after \d+ s: container e2e-f-rabbitmq-1 .*: You've tried to set log\.consle\.level, but there is no setting with that name/,
     );
@@ -115,7 +115,7 @@ describe('a deploy that cannot work fails with a sentence', () => {
     const { proxy, rabbitmq, rabbitmqVersion } = engineImages();
     const older = { rabbitmq: await provideSeries('4.0'), proxy };
     const single = rollOutDeployment({
-      ...{ prefix: PREFIX, subnet: SUBNET, nodes: 1, proxies: false },
+      ...{ prefix: PREFIX, subnet: SUBNET, hosts: 1, proxies: false },
       ...{ version: '4.0', images: older },
     });
     deployment = single;

@@ -9,7 +9,7 @@ const BROKER = `${PREFIX}-rabbitmq-1`;
 const deployment = new Deployment({
   prefix: PREFIX,
   subnet: '172.30.77.0/24',
-  nodes: 1,
+  hosts: 1,
   frontEnd: 'none',
   rabbitmqImage: frugalImages().rabbitmq,
 });

@@ -16,7 +16,7 @@ function checkout(): Deployment {
   const made = new Deployment({
     prefix: PREFIX,
     subnet: '172.30.21.0/24',
-    nodes: 1,
+    hosts: 1,
     frontEnd: 'none',
     rabbitmqImage: frugalImages().rabbitmq,
   });

@@ -42,10 +42,13 @@ beforeAll(async () => {
     address: '172.30.127.5',
     images: [images.rabbitmq, images.proxy],
   });
-  const settings = { ...prodSettings(registry, images, CIDR), nodes: 1, ramRole: 'brokers-node' };
+  const behind = (frontEnd: string): object => ({
+    ...prodSettings(registry, images, CIDR, { hosts: 1, frontEnd }),
+    ramRole: 'brokers-node',
+  });
   environments = new Environments(cloud.provider.environment, {
-    kms: { ...settings, secrets: 'kms', cidr: '172.30.112.0/22' },
-    oos: { ...settings, secrets: 'oos', cidr: '172.30.116.0/22', frontEnd: 'nlb', natGateway: true },
+    kms: { ...behind('haproxy-keepalived'), secrets: 'kms', cidr: '172.30.112.0/22' },
+    oos: { ...behind('nlb'), secrets: 'oos', cidr: '172.30.116.0/22', natGateway: true },
   });
 });
 

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../scripts/command';
-import { EcsProd } from '../../test/e2e/ecs/prod';
+import { EcsProd, inCluster } from '../../test/e2e/ecs/prod';
 import { BROKERS } from '../../test/e2e/support/prod-settings';
 import { joinLines } from '../../test/e2e/support/terraform-output';
 import { connect, drain, publish } from '../../test/e2e/support/traffic';
@@ -44,7 +44,7 @@ describe('a machine that never boots', () => {
   it('keeps no queue from the others, and another machine takes over its disk', () =>
     expectHealed(async () => {
       await prod.instances.lose(LAST, 'kept');
-      const said = await deployWithoutBoot(1, { queues: ['orders', 'returns'] });
+      const said = await deployWithoutBoot(1, inCluster({ queues: { orders: {}, returns: {} } }));
       expect(said).toContain(`${LAST}: the Cloud Assistant agent did not respond within 5 s`);
       expect(await prod.membersOf('returns')).toEqual(expect.arrayContaining([FIRST, SECOND]));
       const { code, output } = await prod.replace(LAST);
@@ -54,10 +54,10 @@ describe('a machine that never boots', () => {
 
   it('keeps no queue from a group that grows, and goes when the growth is taken back', () =>
     expectHealed(async () => {
-      const said = await deployWithoutBoot(2, { nodes: 5, queues: ['orders', 'invoices'] });
+      const said = await deployWithoutBoot(2, inCluster({ hosts: 5, queues: { orders: {}, invoices: {} } }));
       expect(said).toContain('prod-rabbitmq-5: the Cloud Assistant agent did not respond');
       expect(await prod.membersOf('invoices')).toEqual(BROKERS);
-      await prod.deploy({ nodes: 3 });
+      await prod.deploy(inCluster({ hosts: 3 }));
       expect(prod.provider.resources('alicloud_instance')).toHaveLength(3);
     }));
 });
@@ -66,7 +66,7 @@ it('a deploy that loses its network after a drain is finished by the next one', 
   expectHealed(async () => {
     const { executions, faults } = prod.provider;
     const before = executions.length;
-    const failing = prod.failingDeploy({ heartbeatSeconds: 61 });
+    const failing = prod.failingDeploy(inCluster({ heartbeatSeconds: 61 }));
     await eventually('a broker is drained', 300, () =>
       Promise.resolve(executions.slice(before).find(({ name }) => name.includes('rabbitmq-drain'))),
     );

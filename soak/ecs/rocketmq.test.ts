@@ -15,7 +15,6 @@ const REFUSED: unknown = expect.stringMatching(/^refused/);
 /** Each goes to a random queue. */
 const SENDS = 24;
 let machines: ProductMachines;
-let outputs: Readonly<Record<string, unknown>>;
 
 beforeAll(async () => {
   const section = sectionsOf('docs/rocketmq.md').get('On Alibaba Cloud') ?? '';
@@ -23,13 +22,15 @@ beforeAll(async () => {
   const { clusters } = parse(example?.text ?? '') as { clusters: { rocketmq: { topics: object } } };
   await buildFrugalImage(IMAGE);
   machines = await ProductMachines.start({
-    architecture: 'rocketmq',
+    product: 'rocketmq',
     frontEnd: 'haproxy-keepalived',
     image: IMAGE,
     cidr: '172.26.56.0/22',
     registryAddress: '172.26.59.5',
-    settings: { memoryMiB: 640, readyTimeoutSeconds: 900, clients: [`${BEHIND_PAIR}/32`] },
+    settings: { clients: [`${BEHIND_PAIR}/32`] },
     cluster: {
+      memoryMiB: 640,
+      readyTimeoutSeconds: 900,
       ...clusters.rocketmq,
       topics: { ...clusters.rocketmq.topics, 'events-direct': {} },
       directClients: [`${DIRECT}/32`],
@@ -37,7 +38,6 @@ beforeAll(async () => {
   });
   const { code, output } = await machines.environments.deploy('prod');
   expect(code, output).toBe(0);
-  outputs = machines.environments.outputs('prod');
 }, LIMIT_MILLISECONDS);
 
 afterAll(async () => {
@@ -48,9 +48,9 @@ afterAll(async () => {
 /** Runs a remoting client of the user `web` at `address`, which connects to an output of the stack. */
 function runClient(address: string, output: string, work: string): Promise<string[]> {
   const login = {
-    endpoint: String(outputs[`rocketmq_${output}`]),
+    endpoint: String(machines.outputs[output]),
     user: 'web',
-    password: String(outputs['rocketmq_user_web_password']),
+    password: String(machines.outputs['user_web_password']),
   };
   return remotingJob(login, work, `name=${machines.network.name},ip=${address}`);
 }

@@ -4,7 +4,6 @@ import { Server } from 'node:http';
 import { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFailed } from 'vitest';
-import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { eventually } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import {
@@ -86,7 +85,6 @@ describe('routine work on shared machines, with the printed policy', () => {
       'routine',
     );
     project.environment = { ...cloud.environment, HOME: project.directory };
-    project.setContext({ [PLAN_CHECKS_HOSTS]: true });
     statements = parsePolicies(await project.succeeds('policy'));
     await project.mustApply();
     const login = await logIn(machine);

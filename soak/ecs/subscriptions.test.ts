@@ -102,7 +102,7 @@ describe('dedicated machines that were bought as subscriptions', () => {
 
   beforeAll(async () => {
     machines = await ProductMachines.start({
-      architecture: 'valkey',
+      product: 'valkey',
       frontEnd: 'none',
       cidr: '172.25.172.0/22',
       registryAddress: '172.25.175.5',

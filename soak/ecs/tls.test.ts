@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Connection } from 'rabbitmq-client';
 import { issueServerCertificate } from '../../lib/command/certificates/issue';
-import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { CommandResult, eventually } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
 import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../simulator/lib';
@@ -61,7 +60,6 @@ beforeAll(async () => {
   settings = { cidr: CIDR, address: ADDRESS, registry: registry.endpoint, image: registry.nameOf(rabbitmq) };
   environments = new Environments(cloud.provider.environment, {});
   environments.use(join(ROOT, 'dist/test/e2e/tls-machines-app.js'));
-  environments.setContext({ [PLAN_CHECKS_HOSTS]: true });
   use('v1');
   const { code, output } = await environments.deploy('tls');
   if (code !== 0) throw new Error(output);

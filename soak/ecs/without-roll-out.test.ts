@@ -11,19 +11,21 @@ import { TerraformFolder } from '../../test/e2e/support/terraform';
 const ABROAD = { name: 'acme-scripts', region: 'cn-hongkong' };
 
 async function started(
-  architecture: ProductMachinesProps['architecture'],
-  settings: object,
+  product: ProductMachinesProps['product'],
+  cluster: object,
+  settings: object = {},
 ): Promise<ProductMachines> {
   const servicesFolder = mkdtempSync(join(tmpdir(), 'services-'));
   const machines = await ProductMachines.start({
     ...{
-      architecture,
+      product,
       frontEnd: 'slb',
       cidr: '172.26.96.0/22',
       registryAddress: '172.26.99.5',
       servicesFolder,
     },
-    settings: { rollOut: false, memoryMiB: 640, ...settings },
+    settings: { rollOut: false, ...settings },
+    cluster: { memoryMiB: 640, ...cluster },
   });
   onTestFinished(async () => {
     await machines.remove();
@@ -54,19 +56,14 @@ it('Kafka starts with scripts from a bucket that the stack creates', async () =>
 });
 
 it('RocketMQ starts with scripts from a bucket in another region', async () => {
-  const machines = await started('rocketmq', {
-    hosts: 2,
-    groups: 1,
-    replication: 'sync',
-    // The smallest cluster fits into the user data, but not with these topics.
-    topics: createHash('shake256', { outputLength: 4000 })
-      .digest('hex')
-      .replace(/.{40}/g, 't$& ')
-      .trim()
-      .split(' '),
-    imageBucket: ABROAD,
-    natGateway: true,
-  });
+  // The smallest cluster fits into the user data, but not with these topics and their groups.
+  const names = createHash('shake256', { outputLength: 4000 }).digest('hex').match(/.{40}/g) ?? [];
+  const topics = Object.fromEntries(names.map((name) => [`t${name}`, {}]));
+  const machines = await started(
+    'rocketmq',
+    { hosts: 2, groups: 1, replication: 'sync', topics, consumerGroups: topics },
+    { imageBucket: ABROAD, natGateway: true },
+  );
   const folder = new TerraformFolder();
   onTestFinished(() => {
     folder.remove();

@@ -79,7 +79,6 @@ async function expectEmptyPreviews(): Promise<void> {
 beforeAll(async () => {
   // The registry has no base for Debian's build.
   await provideBase('forky');
-  deployment.setContext({ 'cdktf-brokers:planChecksHosts': true });
   deployment.change({ registry: await registry.start([FIRST, SECOND]) });
 });
 

@@ -86,15 +86,15 @@ describe(`an upgrade from ${COMMIT} with the package's images`, { timeout: 2_400
     onTestFinished(() => prod.remove());
     await publishRelease(prod, 'rabbitmq:4.3.5');
     // That release has no setting for the image source.
-    prod.change({ images: {}, imageSource: undefined });
-    prod.environments.use(earlier.stacks);
+    const unnamed = { images: {}, imageSource: undefined };
+    prod.useEarlier(earlier.stacks, unnamed);
     const { code, output } = await prod.environments.type(
       `export BROKERS_IGNORE_CHECKS=${WRONG_CHECK}; npx cdktf deploy prod`,
     );
     expect(code, output).toBe(0);
     const [purchases, uptimes] = [listPurchases(prod.provider), await prod.uptimes()];
 
-    prod.environments.use();
+    prod.useCurrent(unnamed);
     expect(await prod.failingDeploy({})).toContain('npx cdktf-brokers images prod --push');
     expect(await prod.uptimes()).toEqual(uptimes);
     await publishRelease(prod, findPushedName());

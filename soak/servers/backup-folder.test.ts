@@ -1,7 +1,6 @@
 // Goes from separate backup folders, deployed by the previous release, to a share that one server then loses.
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { StoredBackup } from '../../lib/rollout/operator/backup/stored-backup';
 import { eventually } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
@@ -48,7 +47,7 @@ beforeAll(async () => {
   site = await ServersSite.start('backup-folder', '172.25.12.0/24', [], { hosts: 1 });
   cluster = await DeployedRow.of('valkey', { ...site.place, backupTo: FOLDER });
   cluster.use(earlier.app, 'contract');
-  cluster.setContext({ [PLAN_CHECKS_HOSTS]: true });
+  cluster.setContext({ 'cdktf-brokers:planChecksHosts': true });
   await cluster.mustApply();
   // The first host has the primary, which takes no backup.
   for (const number of [2, 3]) {

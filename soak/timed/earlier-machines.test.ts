@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { engineImages } from '../../scripts/engine-images';
-import { EcsProd, startedAnew } from '../../test/e2e/ecs/prod';
+import { EcsProd, inCluster, startedAnew } from '../../test/e2e/ecs/prod';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { expectServed } from '../../test/e2e/support/steady-traffic';
 import { provideSeries } from '../../test/e2e/support/test-images';
@@ -20,9 +20,12 @@ it.each([
       await prod.remove();
       earlier.remove();
     });
-    prod.environments.use(earlier.stacks);
     // Environments of f50f43c have neither a timeout nor an image source.
-    prod.change({ deletionProtection: true, readyTimeoutSeconds: undefined, imageSource: undefined });
+    prod.useEarlier(earlier.stacks, {
+      deletionProtection: true,
+      readyTimeoutSeconds: undefined,
+      imageSource: undefined,
+    });
     const { code, output } = await prod.environments.deploy('prod');
     expect(code, output).toBe(0);
     // A deploy of f50f43c ends before its brokers are healthy.
@@ -34,14 +37,14 @@ it.each([
 
     const traffic = prod.traffic();
     await traffic.goesOn();
-    prod.environments.use();
-    await prod.deploy({ version });
+    prod.useCurrent({ deletionProtection: true, ...inCluster({ version }) });
+    await prod.deploy();
     await expectServed(`a deploy over machines of commit ${commit}`, traffic);
     expect(startedAnew(before, await prod.uptimes(), 'machine')).toEqual([]);
     const deleted = provider.journal.slice(operations).filter(({ operation }) => operation === 'delete');
     expect(deleted.filter(({ type }) => /instance|disk|load_balancer|vpc|vswitch/.test(type))).toEqual([]);
     expect(prod.outputs).toMatchObject(outputs);
     await prod.expectNoChanges();
-    expect(await prod.failingDeploy({ nodes: 1 })).toContain('deletionProtection');
+    expect(await prod.failingDeploy(inCluster({ hosts: 1 }))).toContain('deletionProtection');
   },
 );

@@ -13,7 +13,6 @@ let prod: EcsProd;
 
 beforeAll(async () => {
   prod = await EcsProd.start('e2e-operations', '172.30.128.0/20');
-  prod.useClusters();
   prod.provider.faults.add({ kind: 'no-stock', times: 1 });
 });
 
@@ -40,7 +39,7 @@ it.each(OPERATIONS)(
     const traffic = prod.traffic();
     await prod.follow(tasks, kills, async ({ clusters }) => {
       const names = Array.from(
-        { length: clusters?.rabbitmq.hosts ?? 3 },
+        { length: clusters.rabbitmq.hosts ?? 3 },
         (_, index) => `prod-rabbitmq-${index + 1}`,
       );
       expect(await prod.membersOf('orders')).toEqual(names);

@@ -1,5 +1,4 @@
 // Runs the commands in a stack and an account that also hold other things. No broker runs.
-import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -41,10 +40,6 @@ async function contactedBy(project: NewAccount, ...args: readonly string[]): Pro
 }
 
 describe('discard', () => {
-  beforeEach(() => {
-    account.variables = { CDKTF_CONTEXT_JSON: JSON.stringify({ [PLAN_CHECKS_HOSTS]: true }) };
-  });
-
   it.each(['dedicated', 'shared'] as const)(
     "removes %s machines, and leaves the user's resources as they were",
     async (platform) => {

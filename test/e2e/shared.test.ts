@@ -1,6 +1,5 @@
 // Several stacks declare on one cluster. test/parsers/rabbitmq-owners.test.ts has the rules for each object.
 import { readFileSync } from 'node:fs';
-import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { must } from '../../scripts/command';
 import type { SharedSettings, StackName } from './apps/shared';
 import { Deployment } from './support/deployment';
@@ -95,12 +94,6 @@ describe('stacks that share a RabbitMQ cluster', () => {
     expect(await deployment.fails('repair', 'billing')).toContain('Set TF_VAR_password');
     deployment.environment = { TF_VAR_password: 'another' };
     expect(await deployment.fails('repair', 'billing')).toContain('the code is not deployed');
-  });
-
-  it('applies nothing when plans begin to ask the brokers', async () => {
-    deployment.setContext({ [PLAN_CHECKS_HOSTS]: true });
-    for (const stack of ['billing', 'shipping'] as const)
-      expect(await run('deploy', stack)).not.toMatch(/local-exec|Warning: Check/);
   });
 
   it('has a plan that names the drift of a stack with declareIn, and a deploy that reverts it', async () => {

@@ -1,11 +1,8 @@
 import { App } from 'cdktf';
 import { declareShop } from '../../../examples/clients/topology';
 import { Images, RabbitMqCluster, RabbitMqVersion, Secret } from '../../../lib';
-import { RABBITMQ_ARCHITECTURES } from '../../../lib/environments/products/rabbitmq/architectures';
-import {
-  Architecture,
-  declareQueues,
-} from '../../../lib/environments/products/rabbitmq/architectures/architecture';
+import { RABBITMQ_ARCHITECTURES } from '../../../stacks/architectures';
+import { Architecture, declareQueues } from '../../../stacks/architectures/architecture';
 import { localImages } from '../../../stacks/images';
 import { LocalStack } from '../../../stacks/local';
 import { Settings } from '../support/deployment';

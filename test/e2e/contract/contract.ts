@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { PLAN_CHECKS_HOSTS } from '../../../lib/core/model/deployment/feature-flags';
 import { EFFECTS } from '../../../lib/rollout/delivery/effects';
 import { announced } from '../../rollout/announced';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
@@ -53,8 +52,6 @@ export function describeLifeCycle<Site extends ISite>(
       if (IS_SOAK) {
         life.earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { apps: ['contract'] });
         life.cluster.use(life.earlier.app, 'contract');
-      } else {
-        life.cluster.setContext({ [PLAN_CHECKS_HOSTS]: true });
       }
       await commandLines.during(life.cluster.mustApply());
     }, LIMIT_MILLISECONDS);
@@ -231,17 +228,6 @@ function planSteps(life: LifeCycle): void {
     await cluster.mustApply();
     expect(await server.exec('cat', path)).not.toContain('# edited');
     await cluster.expectEmptyPlan();
-  });
-
-  step('restarts nothing when the plan stops asking the hosts, and begins again', async () => {
-    const { site, cluster } = life;
-    const before = await site.restartsOf(cluster.servers);
-    for (const isOn of [false, true]) {
-      cluster.setContext({ [PLAN_CHECKS_HOSTS]: isOn });
-      expect(await cluster.outputOf({}), 'no agent runs').toBe('');
-      await cluster.expectEmptyPlan();
-    }
-    expect(await site.restartsOf(cluster.servers)).toEqual(before);
   });
 }
 

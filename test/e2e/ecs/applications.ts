@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { startCelery, startSpringAmqp } from '../applications/rabbitmq-frameworks';
 import { expectSurvival } from '../applications/running-application';
-import { EcsProd, startedAnew } from './prod';
+import { EcsProd, inCluster, startedAnew } from './prod';
 
 /** Tests of frameworks that declare their own queues on `prod`. */
 export function describeApplications(prod: () => EcsProd): void {
@@ -16,21 +16,24 @@ export function describeApplications(prod: () => EcsProd): void {
 
   describe('applications', () => {
     it('keep running through a deploy that restarts all brokers, and lose no confirmed message', async () => {
-      await prod().deploy({ applications: ['shop'] });
+      await prod().deploy(inCluster({ applications: ['shop'] }));
       const before = await prod().uptimes();
       const applications = [
         await startCelery(await connect('uri')),
         await startSpringAmqp(await connect('spring')),
       ];
-      await expectSurvival(applications, () => prod().deploy({ settings: { channel_max: 512 } }));
+      await expectSurvival(applications, () => prod().deploy(inCluster({ settings: { channel_max: 512 } })));
       expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual(prod().hosts);
     });
 
     it('are not blocked by the disk limit of a larger instance type', async () => {
       const before = await prod().uptimes();
-      const error = await prod().failingDeploy({ instanceType: 'ecs.g8i.2xlarge', memoryMiB: undefined });
+      const error = await prod().failingDeploy({
+        instanceType: 'ecs.g8i.2xlarge',
+        ...inCluster({ memoryMiB: undefined }),
+      });
       expect(error).toContain('diskFreeLimit would rise to 32768 MiB with 32768 MiB of memory');
-      await prod().deploy({ instanceType: 'ecs.g8i.large', memoryMiB: 1024 });
+      await prod().deploy({ instanceType: 'ecs.g8i.large', ...inCluster({ memoryMiB: 1024 }) });
       expect(await prod().uptimes()).toEqual(before);
     });
   });

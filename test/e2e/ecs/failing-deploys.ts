@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { simulatedSettings } from '../../../simulator/lib';
 import { BROKERS } from '../support/prod-settings';
-import { EcsProd, startedAnew } from './prod';
+import { EcsProd, inCluster, startedAnew } from './prod';
 import { publishRelease } from './release';
 
 const RELEASE = 'rabbitmq:4.3.8';
@@ -54,8 +54,7 @@ export function describeFailingDeploys(prod: () => EcsProd): void {
       await onMachine(LAST, dropped('-I'));
       const said = await prod().failingDeploy({
         images: named().images,
-        heartbeatSeconds: 61,
-        readyTimeoutSeconds: 30,
+        ...inCluster({ heartbeatSeconds: 61, readyTimeoutSeconds: 30 }),
       });
       expect(said).toMatch(
         new RegExp(
@@ -70,7 +69,7 @@ export function describeFailingDeploys(prod: () => EcsProd): void {
       const { output } = await prod().environments.status('prod');
       expect(output).toMatch(new RegExp(`${LAST} +unhealthy: its machine is stopped: deploy`));
       // The reboot removes the rules that drop packets.
-      await prod().deploy({ heartbeatSeconds: 60, readyTimeoutSeconds: 600 });
+      await prod().deploy(inCluster({ heartbeatSeconds: 60, readyTimeoutSeconds: 600 }));
       await prod().expectNoChanges();
     });
   });

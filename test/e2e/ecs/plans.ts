@@ -1,15 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, vi } from 'vitest';
-import { PLAN_CHECKS_HOSTS } from '../../../lib/core/model/deployment/feature-flags';
 import { CommandResult } from '../../../scripts/command';
 import { MachineCloud } from '../../../simulator/lib';
 import { agentLines } from '../support/agent-lines';
 
-/** A deployed stack whose plans ask the hosts. It has three RabbitMQ hosts with the queue `orders`. */
+/** A deployed stack that has three RabbitMQ hosts with the queue `orders`. */
 export interface PlannedStack {
   readonly cloud: MachineCloud;
-  readonly project: { setContext(context: object): void; changeComputer(): void };
+  readonly project: { changeComputer(): void };
   readonly stateFile: string;
   /** The name of the RabbitMQ cluster. */
   readonly cluster: string;
@@ -85,18 +84,6 @@ export function describePlans(stack: () => PlannedStack): void {
       await succeed('apply');
       await expectEmptyPlan();
       expect(await listStarts([2, 3])).toEqual(before);
-    });
-
-    it('restarts nothing when its flag is turned off and on', async () => {
-      const before = await listStarts();
-      for (const isOn of [false, true]) {
-        stack().project.setContext({ [PLAN_CHECKS_HOSTS]: isOn });
-        const output = await succeed('apply');
-        expect(agentLines(output)).toEqual([]);
-        expect(output).not.toMatch(HOST_WARNING);
-      }
-      await expectEmptyPlan();
-      expect(await listStarts()).toEqual(before);
     });
 
     it('only warns with read-only credentials', async () => {

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { SINGLE_CLUSTER_SETTINGS } from '../../../lib/environments/settings/settings';
 import { resourcesIn } from '../../../lib/rollout/stack/stack-resources';
 import { CommandResult } from '../../../scripts/command';
 import { EngineImages } from '../../../scripts/engine-images';
@@ -21,14 +20,20 @@ import { agentLines } from '../support/agent-lines';
 import { Outputs } from '../support/deployment';
 import { Environments } from '../support/environments';
 import { ask, membersOf, QueueDescription } from '../support/management';
-import { BROKERS, prodSettings } from '../support/prod-settings';
+import {
+  BROKERS,
+  ProdSettings,
+  prodSettings,
+  sharedSettings,
+  SIMULATED_CLUSTER,
+} from '../support/prod-settings';
 import { SteadyTraffic } from '../support/steady-traffic';
 import { joinLines } from '../support/terraform-output';
 import { frugalImages } from '../support/test-images';
 
-/** The settings of an environment that the tests read. */
-interface Settings {
-  readonly clusters?: { readonly rabbitmq: { readonly hosts?: number } };
+/** Returns a change of the cluster's entry, for `change`, `deploy` and `failingDeploy`. */
+export function inCluster(keys: ProdSettings['clusters']['rabbitmq']): ProdSettings {
+  return { clusters: { rabbitmq: keys } };
 }
 
 /** A point of a deploy at which it is killed. */
@@ -72,35 +77,40 @@ export class EcsProd {
   public readonly provider: AlicloudProvider;
   public readonly instances: BootingInstances;
   public readonly environments: Environments;
-  private settings: Settings;
+  private settings: ProdSettings;
 
   private constructor(
     private readonly network: MachineNetwork,
     public readonly cloud: MachineCloud,
     public readonly registry: Registry,
     public readonly images: EngineImages,
-    cidr: string,
+    private readonly cidr: string,
   ) {
     this.provider = cloud.provider;
     this.instances = cloud.instances;
-    this.settings = { ...prodSettings(registry, images, cidr), frontEnd: 'slb' } as object;
+    this.settings = prodSettings(registry, images, cidr, { frontEnd: 'slb' });
     this.environments = new Environments(cloud.provider.environment, { prod: this.settings });
   }
 
   public get outputs(): Outputs {
-    const outputs = Object.entries(this.environments.outputs('prod'));
-    return Object.fromEntries(
-      outputs.map(([name, value]) => [name.replace(/^rabbitmq_/, ''), value]),
-    ) as unknown as Outputs;
+    return this.environments.outputs('prod') as unknown as Outputs;
   }
 
-  /** Moves the cluster's settings under `clusters`, as `init` writes them. Call it before the first deploy. */
-  public useClusters(): void {
-    const entries = Object.entries(this.settings);
-    const own = Object.fromEntries(entries.filter(([name]) => SINGLE_CLUSTER_SETTINGS.includes(name)));
-    const rabbitmq = { ...own, product: 'rabbitmq', slot: 1, queues: { orders: {} } };
-    this.settings = Object.fromEntries(entries.filter(([name]) => !(name in own)));
-    this.change({ clusters: { rabbitmq } });
+  /**
+   * Uses the app of an earlier release, with the file that its users wrote: one without `clusters`.
+   * @param changes to that file
+   */
+  public useEarlier(app: string, changes: object = {}): void {
+    const shared = sharedSettings(this.registry, this.images, this.cidr);
+    const cluster = { ...SIMULATED_CLUSTER, frontEnd: 'slb', queues: ['orders'] };
+    this.environments.use(app);
+    this.environments.write('prod', { ...shared, ...cluster, ...changes });
+  }
+
+  /** Returns to the current app and its file, after `useEarlier`. */
+  public useCurrent(changes: object = {}): void {
+    this.environments.use();
+    this.change(changes);
   }
 
   public machine(name: string): Machine {
@@ -114,9 +124,11 @@ export class EcsProd {
     this.provider.faults.add({ kind: 'policy', statements: parsePolicies(output) });
   }
 
-  /** Merges `changes` into the settings for the next deploys. */
+  /** Replaces keys of the settings, and of the cluster's entry, for the next deploys. */
   public change(changes: object): void {
-    this.settings = { ...this.settings, ...changes };
+    const { clusters } = changes as Partial<ProdSettings>;
+    const entry = inCluster({ ...this.settings.clusters.rabbitmq, ...clusters?.rabbitmq });
+    this.settings = { ...this.settings, ...changes, ...entry };
     this.environments.write('prod', this.settings);
   }
 
@@ -142,7 +154,7 @@ export class EcsProd {
   public async follow(
     tasks: readonly string[],
     kills: readonly (readonly KillPoint[])[],
-    check: (settings: Settings) => Promise<void>,
+    check: (settings: ProdSettings) => Promise<void>,
   ): Promise<void> {
     const blocks = tasks.flatMap(stepsOf);
     // With several tasks, apply all settings before running any command.

@@ -1,17 +1,15 @@
 import { join } from 'node:path';
-import { PLAN_CHECKS_HOSTS } from '../../../lib/core/model/deployment/feature-flags';
 import { describeApplications } from './applications';
 import { describeFailingDeploys } from './failing-deploys';
 import { describeMachines } from './machines';
 import { describePlans, HOST_WARNING } from './plans';
-import { EcsProd } from './prod';
+import { EcsProd, inCluster } from './prod';
 import { describeRepairs } from './repairs';
 
 let prod: EcsProd;
 
 beforeAll(async () => {
   prod = await EcsProd.start('e2e-ecs', '172.30.32.0/20');
-  prod.environments.setContext({ [PLAN_CHECKS_HOSTS]: true });
 });
 
 afterAll(async () => {
@@ -35,8 +33,8 @@ describePlans(() => ({
   cluster: 'prod-rabbitmq',
   hostCount: 3,
   locate: (number) => ({ machine: `prod-rabbitmq-${number}`, container: 'rabbitmq' }),
-  change: (settings) => {
-    prod.change(settings);
+  change: ({ queues, hosts }) => {
+    prod.change(inCluster({ queues: Object.fromEntries(queues.map((name) => [name, {}])), hosts }));
   },
   diff: () => prod.environments.diff('prod'),
   plan: () => prod.environments.plan('prod'),

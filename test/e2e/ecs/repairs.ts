@@ -3,7 +3,7 @@ import { eventually } from '../../../scripts/command';
 import { BROKERS } from '../support/prod-settings';
 import { expectNoLoss } from '../support/steady-traffic';
 import { connect, drain, publish } from '../support/traffic';
-import { EcsProd, startedAnew } from './prod';
+import { EcsProd, inCluster, startedAnew } from './prod';
 
 const [FIRST = '', , LAST = ''] = BROKERS;
 const UNIT = '/etc/systemd/system/rabbitmq.service';
@@ -81,12 +81,12 @@ export function describeRepairs(prod: () => EcsProd): void {
 
     it('rejects more open files than a machine allows, before anything stops', async () => {
       const before = await prod().uptimes();
-      const output = await prod().failingDeploy({ openFiles: 1_000_000_000 });
+      const output = await prod().failingDeploy(inCluster({ openFiles: 1_000_000_000 }));
       expect(output).toMatch(
         /needs a limit of 1000000000 open files, .* at most (\d+)\. Set openFiles to \1 or less/,
       );
       expect(await prod().uptimes()).toEqual(before);
-      prod().change({ openFiles: 16_384 });
+      prod().change(inCluster({ openFiles: 16_384 }));
     });
 
     it('fails at the first machine with the reason when brokers cannot start, and heals when it is taken back', async () => {
@@ -98,7 +98,7 @@ export function describeRepairs(prod: () => EcsProd): void {
         .execOrThrow(
           `mkdir -p ${UNIT}.d; { echo '[Service]'; echo ExecStart=; ${start}; } >${UNIT}.d/broken.conf`,
         );
-      const output = await prod().failingDeploy({ openFiles: 8192, readyTimeoutSeconds: 30 });
+      const output = await prod().failingDeploy(inCluster({ openFiles: 8192, readyTimeoutSeconds: 30 }));
       expect(output).toMatch(
         /is not healthy after 30 s: prod-rabbitmq-1: rabbitmq\.service [^:]*: docker: Error .*rlimit/,
       );
@@ -112,7 +112,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       expect((await prod().environments.plan('prod')).output).toMatch(/alicloud_ecs_disk\S+ will be created/);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
       await prod().machine(FIRST).execOrThrow(`rm ${UNIT}.d/broken.conf`);
-      await prod().deploy({ openFiles: 16_384, readyTimeoutSeconds: 600 });
+      await prod().deploy(inCluster({ openFiles: 16_384, readyTimeoutSeconds: 600 }));
       await expectNoLoss('a setting taken back', traffic);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
       expect(await prod().membersOf('orders')).toEqual(BROKERS);

@@ -10,22 +10,19 @@ let machines: ProductMachines;
 
 beforeAll(async () => {
   machines = await ProductMachines.start({
-    architecture: 'zookeeper',
+    product: 'zookeeper',
     frontEnd: 'none',
     cidr: '172.26.48.0/22',
     registryAddress: '172.26.51.5',
+    cluster: { users: { app: {} } },
   });
 });
 
 afterAll(() => machines.remove());
 
 function app(): ZooKeeperLogin {
-  const {
-    connect_string: servers,
-    app_name: user,
-    app_password: password,
-  } = machines.environments.outputs('prod');
-  return { servers, user, password } as ZooKeeperLogin;
+  const { connect_string: servers, user_app_password: password } = machines.outputs;
+  return { servers, user: 'app', password } as ZooKeeperLogin;
 }
 
 describe('ZooKeeper on machines', () => {

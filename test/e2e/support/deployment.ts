@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ArchitectureName } from '../../../lib/environments/products/rabbitmq/architectures';
+import { ArchitectureName } from '../../../stacks/architectures';
 import { CommandResult, must, run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
 import { rollOutsAmong, Triggers } from '../../rollout/announced';
@@ -26,7 +26,7 @@ export interface Settings {
   readonly subnet: string;
   readonly architecture?: ArchitectureName;
   readonly frontEnd?: 'haproxy-keepalived' | 'none';
-  readonly nodes?: number;
+  readonly hosts?: number;
   readonly queues?: readonly string[];
   readonly quorumQueues?: readonly string[];
   readonly idleTimeoutSeconds?: number;
@@ -88,7 +88,7 @@ export class Deployment<S extends CommonSettings = Settings> {
     this.change({});
   }
 
-  /** Uses the app in this file for all following commands. */
+  /** Uses the app in this file for all following commands. Another release may need other providers. */
   public use(file: string, ...words: readonly string[]): void {
     this.app = [file, ...words];
     writeFileSync(
@@ -101,15 +101,15 @@ export class Deployment<S extends CommonSettings = Settings> {
         context: this.context,
       }),
     );
+    rmSync(join(this.stack, '.terraform'), { recursive: true, force: true });
   }
 
-  /** Sets the context for all following commands. A feature flag may need another provider. */
+  /** Sets the context for all following commands, e.g. a feature flag of an earlier release. */
   public setContext(context: object): void {
     const [file = '', ...words] = this.app;
     this.context = context;
     this.environment['CDKTF_CONTEXT_JSON'] = JSON.stringify(context);
     this.use(file, ...words);
-    rmSync(join(this.stack, '.terraform'), { recursive: true, force: true });
   }
 
   /** Continues as in a fresh clone on a computer with an empty home folder. Only the state is kept. */

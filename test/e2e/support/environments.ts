@@ -23,6 +23,8 @@ export class Environments {
   public transcript = '';
   private app = APP;
   private context: object = {};
+  /** The environments in which this app has run `terraform init`. Releases need different providers. */
+  private readonly initialised = new Set<string>();
 
   /**
    * @param environment environment variables for `cdktf`, in addition to those of this process
@@ -40,6 +42,7 @@ export class Environments {
   /** Uses the app in this file for all following commands. The default is the app of the current code. */
   public use(app = APP): void {
     this.app = app;
+    this.initialised.clear();
     writeFileSync(
       join(this.directory, 'cdktf.json'),
       JSON.stringify({
@@ -52,7 +55,7 @@ export class Environments {
     );
   }
 
-  /** Sets the context for all following commands. */
+  /** Sets the context for all following commands, e.g. a feature flag of an earlier release. */
   public setContext(context: object): void {
     this.context = context;
     this.environment = { ...this.environment, CDKTF_CONTEXT_JSON: JSON.stringify(context) };
@@ -188,7 +191,14 @@ export class Environments {
     const synthesised = await this.synthesise();
     if (synthesised.code !== 0) return synthesised;
     const stack = join(this.directory, 'cdktf.out/stacks', name);
-    return this.run('terraform', `-chdir=${stack}`, ...args, '-input=false', '-no-color');
+    const terraform = (...words: readonly string[]): Promise<CommandResult> =>
+      this.run('terraform', `-chdir=${stack}`, ...words, '-input=false', '-no-color');
+    if (!this.initialised.has(name)) {
+      const result = await terraform('init');
+      if (result.code !== 0) return result;
+      this.initialised.add(name);
+    }
+    return terraform(...args);
   }
 
   private async run(command: string, ...args: readonly string[]): Promise<CommandResult> {

@@ -1,15 +1,14 @@
 import { basename } from 'node:path';
 import { omitUndefined } from '../../../lib/core/model/options/options';
-import { SINGLE_CLUSTER_SETTINGS } from '../../../lib/environments/settings/settings';
 import { eventually } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { Machine, MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
 import { Environments } from './environments';
-import { prodSettings } from './prod-settings';
+import { sharedSettings, SIMULATED_CLUSTER } from './prod-settings';
 
 /** Chooses the product, and the addresses of its test. */
 export interface ProductMachinesProps {
-  readonly architecture: 'zookeeper' | 'valkey' | 'kafka' | 'rocketmq';
+  readonly product: 'zookeeper' | 'valkey' | 'kafka' | 'rocketmq';
   readonly frontEnd: 'haproxy-keepalived' | 'slb' | 'none';
   /** @default the package's image */
   readonly image?: string;
@@ -22,7 +21,7 @@ export interface ProductMachinesProps {
   readonly servicesFolder?: string;
   /** More settings of the environment. @default none */
   readonly settings?: object;
-  /** Settings of the product's entry in `clusters`. @default the environment has a single cluster */
+  /** More keys of the product's entry in `clusters`. @default none */
   readonly cluster?: object;
 }
 
@@ -30,14 +29,8 @@ export interface ProductMachinesProps {
 export class ProductMachines {
   /** Starts the cloud and a registry with the images. Deploys nothing. */
   public static async start(props: ProductMachinesProps): Promise<ProductMachines> {
-    const {
-      architecture,
-      frontEnd,
-      cidr,
-      registryAddress: address,
-      image = engineImages()[architecture],
-    } = props;
-    const network = await MachineNetwork.create(`e2e-${architecture}-ecs`, cidr);
+    const { product, frontEnd, cidr, registryAddress: address, image = engineImages()[product] } = props;
+    const network = await MachineNetwork.create(`e2e-${product}-ecs`, cidr);
     const cloud = await startMachineCloud(
       network,
       undefined,
@@ -46,31 +39,36 @@ export class ProductMachines {
     const { proxy } = engineImages();
     const images = [image, ...(frontEnd === 'haproxy-keepalived' ? [proxy] : [])];
     const registry = await Registry.start(network, { address, images });
-    const own = { architecture, frontEnd, queues: undefined, memoryMiB: 256, ...props.settings };
+    const entry = { product, slot: 1, frontEnd, ...SIMULATED_CLUSTER, memoryMiB: 256 };
     const prod = {
-      ...prodSettings(registry, engineImages(), cidr),
-      ...own,
-      images: { [architecture]: basename(image), proxy: basename(proxy) },
+      ...sharedSettings(registry, engineImages(), cidr),
+      ...props.settings,
+      images: { [product]: basename(image), proxy: basename(proxy) },
+      clusters: { [product]: { ...entry, ...props.cluster } },
     };
-    const environments = new Environments(cloud.environment, {
-      prod: props.cluster ? moveToClusters(prod, architecture, props.cluster) : prod,
-    });
-    return new ProductMachines(architecture, network, cloud, environments);
+    const environments = new Environments(cloud.environment, { prod });
+    return new ProductMachines(product, network, cloud, environments);
   }
 
   private constructor(
-    private readonly architecture: string,
+    private readonly product: string,
     public readonly network: MachineNetwork,
     public readonly cloud: MachineCloud,
     public readonly environments: Environments,
   ) {}
 
+  /** The cluster's outputs, without the prefix that is its name. */
+  public get outputs(): Record<string, unknown> {
+    const outputs = Object.entries(this.environments.outputs('prod'));
+    return Object.fromEntries(outputs.map(([name, value]) => [name.replace(`${this.product}_`, ''), value]));
+  }
+
   /** Finds the machine whose container `service` is the leader. */
   public leader(service: string): Promise<Machine> {
-    const leads = `docker exec ${service} /opt/brokers/bin/${this.architecture}-node leads`;
+    const leads = `docker exec ${service} /opt/brokers/bin/${this.product}-node leads`;
     return eventually('a leader', 60, async () => {
       for (const number of [1, 2, 3]) {
-        const machine = this.cloud.instances.machine(`prod-${this.architecture}-${number}`);
+        const machine = this.cloud.instances.machine(`prod-${this.product}-${number}`);
         if (machine.isRunning && (await machine.exec(leads)).code === 0) return machine;
       }
       return undefined;
@@ -91,13 +89,4 @@ export class ProductMachines {
     this.environments.remove();
     this.cloud.stop();
   }
-}
-
-function moveToClusters(settings: object, product: string, cluster: object): object {
-  const select = (isOwn: boolean): object =>
-    Object.fromEntries(
-      Object.entries(settings).filter(([name]) => SINGLE_CLUSTER_SETTINGS.includes(name) === isOwn),
-    );
-  const own = { ...select(true), architecture: undefined, product, slot: 1, ...cluster };
-  return { ...select(false), clusters: { [product]: own } };
 }

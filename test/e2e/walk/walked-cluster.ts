@@ -1,9 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  NAMES_FROM_PATHS,
-  NO_NEW_PRIVILEGES,
-  PLAN_CHECKS_HOSTS,
-} from '../../../lib/core/model/deployment/feature-flags';
 import { eventually, must, run } from '../../../scripts/command';
 import { DeployedRow } from '../contract/deployed-row';
 import { Login } from '../contract/row';
@@ -13,7 +8,6 @@ import { FIRST_PROGRAM, GUESTS, Program } from './plan';
 import { RunningCommand } from './running-command';
 import { WalkLog } from './walk-log';
 
-const FLAGS = { [NAMES_FROM_PATHS]: true, [NO_NEW_PRIVILEGES]: true, [PLAN_CHECKS_HOSTS]: true };
 const LOG_LINES = 30;
 
 /** A deploy by one of two programs, or the arguments of `cdktf-brokers`. */
@@ -29,7 +23,6 @@ export class WalkedCluster {
       { prefix: `e2e-walk-${product}`, subnet: part.subnet },
       'walk',
     );
-    deployment.setContext(FLAGS);
     const cluster = new WalkedCluster(deployment, part, log);
     cluster.edit(FIRST_PROGRAM);
     return cluster;
