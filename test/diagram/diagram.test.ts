@@ -18,6 +18,7 @@ import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { createApp } from '../../stacks/app';
 import { service } from '../docker/fixture';
+import { oneCluster } from '../stacks/fewest-settings';
 import { Links, site } from './topologies';
 
 const version = RabbitMqVersion.V4_3;
@@ -25,6 +26,11 @@ const version = RabbitMqVersion.V4_3;
 function diagramOfStack(name: string, variables: NodeJS.ProcessEnv = {}): Diagram {
   const stack = createApp(variables).node.findChild(name);
   return diagramOf(name, topologyOf(stack));
+}
+
+/** The variable that replaces the clusters of prod with one behind `frontEnd`. */
+function behind(frontEnd: string): NodeJS.ProcessEnv {
+  return { BROKERS_PROD_CLUSTERS: JSON.stringify(oneCluster('rabbitmq', { frontEnd }).clusters) };
 }
 
 function draw(build: (stack: TerraformStack) => void): Diagram {
@@ -130,7 +136,7 @@ describe('the diagram of prod', () => {
 
   it('has a network load balancer with its private name', () => {
     const diagram = diagramOfStack('prod', {
-      BROKERS_PROD_FRONT_END: 'nlb',
+      ...behind('nlb'),
       BROKERS_PROD_DNS_ZONE: 'brokers.internal',
     });
     const balancer = 'network load balancer prod';
@@ -139,8 +145,8 @@ describe('the diagram of prod', () => {
   });
 
   it('has a VIP in the zone of its proxies', () => {
-    const diagram = diagramOfStack('prod', { BROKERS_PROD_FRONT_END: 'haproxy-keepalived' });
-    const address = 'virtual IP prod-proxy';
+    const diagram = diagramOfStack('prod', behind('haproxy-keepalived'));
+    const address = 'virtual IP prod-rabbitmq-proxy';
     expect(frameOf(diagram, address)).toBe('cn-hangzhou-h');
     expect(lines(diagram, 'uses')).toEqual([`clients > ${address}`]);
   });

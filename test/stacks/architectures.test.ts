@@ -1,29 +1,17 @@
 import { App, Testing } from 'cdktf';
 import { Images } from '../../lib/core/images';
-import {
-  ARCHITECTURE_NAMES,
-  RABBITMQ_ARCHITECTURES,
-  ArchitectureName,
-} from '../../lib/environments/products/rabbitmq/architectures';
 import { parseSettings } from '../../lib/environments/settings/settings';
+import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { createApp } from '../../stacks/app';
+import { ARCHITECTURE_NAMES, ArchitectureName, RABBITMQ_ARCHITECTURES } from '../../stacks/architectures';
 import { LocalStack, LocalStackProps } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
 import { agentServices } from '../docker/agent-view';
 import { Resources } from '../docker/fixture';
 import { shownService, synthWithRequests } from '../rollout/requests';
+import { NETWORK, oneCluster } from './fewest-settings';
 
 const IMAGES = { rabbitmq: { '3.10': 'rabbitmq:3.10', '4.3': 'rabbitmq:4.3' }, proxy: 'proxy:test' };
-const SETTINGS = {
-  region: 'cn-beijing',
-  zones: ['cn-beijing-h', 'cn-beijing-i', 'cn-beijing-k'],
-  instanceType: 'ecs.g8i.large',
-  image: 'm-1',
-  os: 'debian-12',
-  registry: 'registry.example.com/brokers',
-  frontEnd: 'nlb',
-  clients: ['10.0.0.0/8'],
-};
 
 interface Synthesised {
   readonly resource: Resources;
@@ -36,11 +24,9 @@ function local(architecture: ArchitectureName, props: Partial<LocalStackProps> =
   return JSON.parse(synthWithRequests(stack)) as Synthesised;
 }
 
-function prod(settings: object): string {
-  return Testing.synth(
-    new ProdStack(new App(), 'prod', parseSettings('test', { ...SETTINGS, ...settings })),
-    true,
-  );
+function prod(keys: object, top: object = {}): string {
+  const settings = parseSettings('test', { ...NETWORK, ...oneCluster('rabbitmq', keys), ...top });
+  return Testing.synth(new ProdStack(new App(), 'prod', settings), true);
 }
 
 /** The definitions that the first broker imports. */
@@ -52,10 +38,20 @@ function definitions({ resource }: Synthesised): Record<string, readonly Record<
 const imagesIn = ({ resource }: Synthesised): unknown[] =>
   Object.values(resource['docker_image'] ?? {}).map(({ name }) => name);
 
-/** The hosts of this architecture share a volume, which ECS machines cannot do. */
-const ON_ONE_MACHINE: ArchitectureName = 'warren-moving-store';
-/** The warren needs HAProxy, because a load balancer would send clients to all servers. */
-const FRONT_ENDS: Partial<Record<ArchitectureName, string>> = { warren: 'haproxy-keepalived' };
+const CLASSIC = { defaultQueueType: 'classic', queues: { orders: {} } };
+/** The keys of an entry of `clusters` for each architecture. ECS machines cannot share a moving store. */
+const ENTRIES: Readonly<Record<Exclude<ArchitectureName, 'warren-moving-store'>, object>> = {
+  mirrored: {
+    ...CLASSIC,
+    version: '3.10',
+    policies: { mirrored: { pattern: '^orders$', definition: { 'ha-mode': 'exactly', 'ha-params': 2 } } },
+  },
+  ordinary: CLASSIC,
+  quorum: { defaultQueueType: 'quorum' },
+  'ram-nodes': { ...CLASSIC, version: '3.10', ramNodes: [2] },
+  single: { hosts: 1 },
+  warren: { warren: true, frontEnd: 'haproxy-keepalived' },
+};
 
 describe.each(ARCHITECTURE_NAMES)('the architecture %s', (architecture) => {
   const { version } = RABBITMQ_ARCHITECTURES[architecture];
@@ -70,16 +66,21 @@ describe.each(ARCHITECTURE_NAMES)('the architecture %s', (architecture) => {
   });
 });
 
-it.each(ARCHITECTURE_NAMES.filter((architecture) => architecture !== ON_ONE_MACHINE))(
-  'the architecture %s runs on Alibaba Cloud, on the same series',
-  (architecture) => {
-    const frontEnd = FRONT_ENDS[architecture] ?? SETTINGS.frontEnd;
-    const { version } = RABBITMQ_ARCHITECTURES[architecture];
-    expect(prod({ architecture, frontEnd })).toContain(
-      `registry.example.com/brokers/rabbitmq:${version.line}-`,
-    );
-  },
-);
+it.each([
+  ['mirrored', '3.10', 3, /ha-params\\+": 2/],
+  ['ordinary', '4.3', 3, /x-queue-type\\+": \\+"classic/],
+  ['quorum', '4.3', 3, /default_queue_type\\+": \\+"quorum/],
+  ['ram-nodes', '3.10', 3, /node_type = ram/],
+  ['single', '4.3', 1, /1 host, RabbitMQ/],
+  ['warren', '4.3', 2, /server prod-rabbitmq-2 [^"]*? backup\\n/],
+] as const)('the architecture %s runs on Alibaba Cloud, on %s', (architecture, series, hosts, setting) => {
+  const text = prod(ENTRIES[architecture]);
+  expect(text).toContain(`registry.example.com/brokers/rabbitmq:${series}-`);
+  expect(text.match(/"host_name": "prod-rabbitmq-\d"/g)).toHaveLength(hosts);
+  expect(text).toMatch(setting);
+  const stack = JSON.parse(text) as Synthesised;
+  expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
+});
 
 describe('architectures', () => {
   it('have queues of their own type', () => {
@@ -99,7 +100,7 @@ describe('architectures', () => {
   });
 
   it('take the image that an environment names', () => {
-    expect(prod({ architecture: 'mirrored', images: { rabbitmq: 'mq:3' } })).toContain('/brokers/mq:3');
+    expect(prod(ENTRIES.mirrored, { images: { rabbitmq: 'mq:3' } })).toContain('/brokers/mq:3');
   });
 
   it('mirror to a majority of the nodes', () => {
@@ -157,13 +158,12 @@ describe('architectures', () => {
     expect(() => local('single', { hosts: 3 })).toThrow(
       'hosts of the architecture single must be 1, got 3: leave it out, or choose the architecture quorum',
     );
-    expect(() => prod({ architecture: 'single', nodes: 3 })).toThrow('must be 1, got 3');
   });
 
   it('send clients to one of two brokers in a warren, which a load balancer cannot', () => {
     expect(JSON.stringify(local('warren'))).toMatch(/server rabbitmq-2 [^"]*? backup\\n/);
     expect(() => local('warren', { hosts: 3 })).toThrow('got 3: use RabbitMqCluster with hosts 3');
-    expect(() => prod({ architecture: 'warren' })).toThrow(
+    expect(() => prod({ warren: true })).toThrow(
       'listener amqp: a load balancer uses all of its servers, got prod-rabbitmq-2 as a backup: put a HaproxyPair',
     );
   });
@@ -171,10 +171,7 @@ describe('architectures', () => {
   it('move a store only where both hosts can have it', () => {
     const volumes = Object.values(local('warren-moving-store').resource['docker_volume'] ?? {});
     expect(volumes.map(({ name }) => name)).toContain('rabbitmq-store');
-    expect(() => prod({ architecture: 'warren-moving-store' })).toThrow(
-      'prod/ecs: ECS machines cannot share a disk, got shared volume prod-rabbitmq-store of prod-rabbitmq-1: ' +
-        "let each host keep its own data (a Warren with store 'independent'), or replicate it (a RabbitMqCluster with hosts 3)",
-    );
+    expect(() => prod({ ...ENTRIES.warren, store: 'moving' })).toThrow('store: is not a known setting');
   });
 
   it('name every broker where there are no proxies', () => {
@@ -187,12 +184,6 @@ describe('architectures', () => {
     const images = Images.onEngine({ ...IMAGES, rabbitmq: { '4.3': 'rabbitmq:4.3' } });
     expect(() => local('mirrored', { images })).toThrow(
       "no image for rabbitmq 3.10: add it to images, e.g. { rabbitmq: { '3.10': 'name:tag' } }",
-    );
-  });
-
-  it('are one of those that exist', () => {
-    expect(() => prod({ architecture: 'mirror' })).toThrow(
-      /architecture: must be mirrored, ordinary, .*, warren-moving-store, rocketmq, kafka, zookeeper or valkey/,
     );
   });
 });

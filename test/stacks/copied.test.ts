@@ -2,7 +2,7 @@ import { App, TerraformStack, Testing } from 'cdktf';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import * as environments from '../../lib/environments';
+import { EnvironmentStack } from '../../lib/environments';
 import * as extend from '../../lib/extend';
 import type { localImages } from '../../stacks/images';
 import { LocalStack } from '../../stacks/local';
@@ -10,18 +10,17 @@ import { ProdStack } from '../../stacks/prod';
 import { ShopStack } from '../../stacks/shop';
 import { ROOT } from '../docs/repository';
 import { EVERY_KIND } from './every-kind';
-import { FEWEST } from './fewest-settings';
 import { all, synthesised } from './synthesised';
-
-const { EnvironmentStack, parseSettings } = environments;
 
 it('the files in stacks import only entries of the package, its peers and each other', () => {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { exports: object };
-  const files = readdirSync(join(ROOT, 'stacks'));
+  const files = readdirSync(join(ROOT, 'stacks'), { encoding: 'utf8', recursive: true }).filter((file) =>
+    file.endsWith('.ts'),
+  );
   const allowed = [
     ...Object.keys(exports).map((entry) => join('cdktf-brokers', entry)),
-    ...files.map((file) => `./${file.replace(/\.ts$/, '')}`),
-    ...['cdktf', 'constructs'],
+    'cdktf',
+    'constructs',
   ];
   const imports = files.flatMap((file) =>
     [
@@ -31,7 +30,12 @@ it('the files in stacks import only entries of the package, its peers and each o
     ].map(([, name = '']) => ({ file, name })),
   );
   expect(imports).toContainEqual({ file: 'prod.ts', name: 'cdktf-brokers/alicloud' });
-  expect(imports.filter(({ name }) => !allowed.includes(name) && !name.startsWith('node:'))).toEqual([]);
+  const others = imports.filter(({ file, name }) =>
+    name.startsWith('.')
+      ? !files.includes(join(dirname(file), `${name}.ts`))
+      : !allowed.includes(name) && !name.startsWith('node:'),
+  );
+  expect(others).toEqual([]);
 });
 
 it('a copy of stacks/images.ts needs no other file of the checkout, and selects the images of the package', async () => {
@@ -74,19 +78,6 @@ describe('the program of prod', () => {
         kind,
       ).toEqual([]);
     }
-  });
-
-  it('of an earlier release asks for more only with a value that is not the default', () => {
-    const known = Object.keys(FEWEST) as (keyof typeof FEWEST)[];
-    const asks = (given: object) =>
-      // eslint-disable-next-line @typescript-eslint/no-deprecated -- copies of an earlier program use it
-      environments.asksForMore(parseSettings('test', { ...FEWEST, ...given }), known);
-    expect([{}, { zoneSpread: 3, tags: {} }, { zoneSpread: 2 }, { keyPair: 'ops' }].map(asks)).toEqual([
-      false,
-      false,
-      true,
-      true,
-    ]);
   });
 });
 

@@ -5,10 +5,9 @@ import { join } from 'node:path';
 import { ValidationError } from '../../lib/core/model/errors';
 import { EnvironmentSettings } from '../../lib/environments/schema/settings-schema';
 import { Environment, readEnvironments } from '../../lib/environments/settings/environments';
-import { hostsOf } from '../../lib/environments/settings/host-count';
 import { createApp } from '../../stacks/app';
 import { ProdStack } from '../../stacks/prod';
-import { FEWEST } from './fewest-settings';
+import { FEWEST, oneCluster } from './fewest-settings';
 
 /** Returns the settings of an environment that has a single network. */
 function settingsOf(environment: Environment | undefined): EnvironmentSettings {
@@ -35,11 +34,11 @@ describe('environments', () => {
 
   it('are the files of a folder, in the order of their names', () => {
     settings('prod');
-    settings('dev', { hosts: 1 });
+    settings('dev', { dataDiskGiB: 20 });
     write('README.md', 'not one');
-    expect(readEnvironments(folder, {}).map((found) => [found.name, settingsOf(found).hosts])).toEqual([
-      ['dev', 1],
-      ['prod', undefined],
+    expect(readEnvironments(folder, {}).map((found) => [found.name, settingsOf(found).dataDiskGiB])).toEqual([
+      ['dev', 20],
+      ['prod', 100],
     ]);
   });
 
@@ -58,14 +57,14 @@ describe('environments', () => {
   });
 
   it('are read in Windows encodings, or rejected when the encoding cannot be detected', () => {
-    const text = JSON.stringify({ ...FEWEST, queues: ['Aufträge'] });
-    const queues = (): unknown => settingsOf(readEnvironments(folder, {})[0]).queues;
+    const text = JSON.stringify({ ...FEWEST, tags: { team: 'Aufträge' } });
+    const tags = (): unknown => settingsOf(readEnvironments(folder, {})[0]).tags;
     for (const bytes of [Buffer.from(`\ufeff${text}`, 'utf16le'), Buffer.from(`\ufeff${text}`)]) {
       writeFileSync(join(folder, 'prod.yaml'), bytes);
-      expect(queues()).toEqual(['Aufträge']);
+      expect(tags()).toEqual({ team: 'Aufträge' });
     }
     writeFileSync(join(folder, 'prod.yaml'), Buffer.from(text, 'latin1'));
-    expect(queues).toThrow(/prod\.yaml: is not valid UTF-8: save it with that encoding$/);
+    expect(tags).toThrow(/prod\.yaml: is not valid UTF-8: save it with that encoding$/);
   });
 
   it('need no folder', () => {
@@ -76,48 +75,37 @@ describe('environments', () => {
     settings('prod');
     settings('prod-eu');
     const [prod, europe] = readEnvironments(folder, {
-      BROKERS_PROD_NODES: '5',
+      BROKERS_PROD_CLUSTERS: '{ events: { product: kafka, slot: 2, hosts: 5 } }',
       BROKERS_PROD_INSTANCE_TYPE: 'ecs.r7.large',
       BROKERS_PROD_ZONES: '[cn-beijing-a, cn-beijing-b, cn-beijing-c]',
       BROKERS_PROD_DATA_DISK_GIB: '500',
-      BROKERS_PROD_MEMORY_MIB: '4096',
       BROKERS_PROD_DELETION_PROTECTION: 'false',
-      BROKERS_PROD_EU_NODES: '7',
+      BROKERS_PROD_EU_ZONE_SPREAD: '2',
       BROKERS_OTHER: 'x',
     });
     expect(settingsOf(prod)).toMatchObject({
-      nodes: 5,
       instanceType: 'ecs.r7.large',
       zones: ['cn-beijing-a', 'cn-beijing-b', 'cn-beijing-c'],
       dataDiskGiB: 500,
-      memoryMiB: 4096,
       deletionProtection: false,
     });
-    expect(europe).toMatchObject({ name: 'prod-eu', settings: { nodes: 7, deletionProtection: true } });
-  });
-
-  it.each([
-    ['hosts', 'BROKERS_PROD_NODES'],
-    ['nodes', 'BROKERS_PROD_HOSTS'],
-  ])('replace the setting %s by the variable %s', (setting, variable) => {
-    settings('prod', { [setting]: 3 });
-    const [prod] = readEnvironments(folder, { [variable]: '5' });
-    expect(hostsOf(settingsOf(prod))).toBe(5);
+    expect(settingsOf(prod).clusters).toEqual({ events: { product: 'kafka', slot: 2, hosts: 5 } });
+    expect(europe).toMatchObject({ name: 'prod-eu', settings: { zoneSpread: 2, deletionProtection: true } });
   });
 
   it('report a variable that resembles a setting but matches no environment', () => {
     settings('prod');
     const variables = {
-      BROKERS_STAGING_NODES: '5',
-      BROKERS_prod_NODES: '5',
+      BROKERS_STAGING_DATA_DISK_GIB: '5',
+      BROKERS_prod_DATA_DISK_GIB: '5',
       BROKERS_RABBITMQ_IMAGE: 'x',
       BROKERS_DEPRECATED: '1',
     };
     const heard: string[] = [];
     readEnvironments(folder, variables, (...values) => heard.push(...values));
     expect(heard).toEqual([
-      'BROKERS_STAGING_NODES matches no environment and has no effect: use BROKERS_PROD_NODES',
-      'BROKERS_prod_NODES matches no environment and has no effect: use BROKERS_PROD_NODES',
+      'BROKERS_STAGING_DATA_DISK_GIB matches no environment and has no effect: use BROKERS_PROD_DATA_DISK_GIB',
+      'BROKERS_prod_DATA_DISK_GIB matches no environment and has no effect: use BROKERS_PROD_DATA_DISK_GIB',
     ]);
   });
 
@@ -125,12 +113,16 @@ describe('environments', () => {
     const { region, zones, ...common } = FEWEST;
     const place = { region, zones };
     const sites = { near: place, far: place };
-    write('links.yaml', JSON.stringify({ ...common, architecture: 'shovel', queues: ['orders'], sites }));
-    const [links] = readEnvironments(folder, { BROKERS_LINKS_NODES: '5', BROKERS_LINKS_FAR_HOSTS: '1' });
+    const linked = oneCluster('rabbitmq', { siteLinks: { type: 'shovel', queues: ['orders'] } });
+    write('links.yaml', JSON.stringify({ ...common, ...linked, sites }));
+    const [links] = readEnvironments(folder, {
+      BROKERS_LINKS_DATA_DISK_GIB: '500',
+      BROKERS_LINKS_FAR_DATA_DISK_GIB: '20',
+    });
     if (links === undefined || !('sites' in links)) throw new Error('no environment of several sites');
-    expect([...links.sites.sites].map(([name, site]) => [name, hostsOf(site)])).toEqual([
-      ['near', 5],
-      ['far', 1],
+    expect([...links.sites.sites].map(([name, site]) => [name, site.dataDiskGiB])).toEqual([
+      ['near', 500],
+      ['far', 20],
     ]);
     expect(() => readEnvironments(folder, { BROKERS_LINKS_FAR_NODE: '1' })).toThrow(
       /^BROKERS_LINKS_FAR_NODE: is not a setting of links-far: use BROKERS_LINKS_FAR_ followed by one of REGION, /,
@@ -144,10 +136,11 @@ describe('environments', () => {
       /^BROKERS_PROD_NODE: is not a setting of prod: use BROKERS_PROD_ followed by one of REGION, ZONES, /,
     ],
     [
-      'BROKERS_PROD_NODES',
+      'BROKERS_PROD_ZONE_SPREAD',
       'five',
-      /prod\.yaml: these settings cannot be used:\n {2}nodes, from BROKERS_PROD_NODES: must be a whole number from 1, got "five"$/,
+      /prod\.yaml: these settings cannot be used:\n {2}zoneSpread, from BROKERS_PROD_ZONE_SPREAD: must be a whole number from 1, got "five"$/,
     ],
+    ['BROKERS_PROD_HOSTS', '5', /^BROKERS_PROD_HOSTS: /],
     ['BROKERS_PROD_ZONES', '[cn-beijing-a', /^BROKERS_PROD_ZONES: cannot be read as YAML: /],
   ])('reject the variable %s=%s', (variable, value, message) => {
     settings('prod');
@@ -157,7 +150,11 @@ describe('environments', () => {
 
   it.each([
     ['prod.yaml', 'zones: [', /prod\.yaml: cannot be read as YAML: /],
-    ['prod.yaml', 'nodes: 3\nnodes: 5\n', /prod\.yaml: cannot be read as YAML: Map keys must be unique/],
+    [
+      'prod.yaml',
+      'zoneSpread: 3\nzoneSpread: 2\n',
+      /prod\.yaml: cannot be read as YAML: Map keys must be unique/,
+    ],
     ['prod.yaml', 'clients: [*office]\n', /prod\.yaml: cannot be read as YAML: Unresolved alias/],
     ['prod.yaml', '- a\n', /prod\.yaml: these settings cannot be used:/],
     ['prod.yaml', '', /prod\.yaml: these settings cannot be used:\n {2}region: is missing: name the region/],

@@ -4,9 +4,9 @@ import {
   parseSitesSettings,
   SitesSettings,
 } from '../../lib/environments';
-import { FEWEST, VSWITCHES } from './fewest-settings';
+import { NETWORK, oneCluster, VSWITCHES } from './fewest-settings';
 
-const { frontEnd: _, ...NETWORK } = FEWEST;
+const PAIR = 'haproxy-keepalived';
 const SERVERS = { machines: ['10.0.0.11', '10.0.0.12', '10.0.0.13'], clients: ['10.0.0.0/16'] };
 const BESIDE = { monitoring: {}, backup: { to: { kind: 'folder', path: '/mnt/backups' } } };
 const MANY = {
@@ -25,10 +25,26 @@ const one = (settings: object): EnvironmentSettings => parseSettings('test', set
 
 /** Settings for each way in which an environment is built. */
 export const EVERY_KIND: Readonly<Record<string, EnvironmentSettings | SitesSettings>> = {
-  'a classic load balancer': one({ ...NETWORK, frontEnd: 'slb', queues: ['orders'], quorumQueues: ['jobs'] }),
-  'many settings': one({ ...FEWEST, ...MANY, hosts: 5, secrets: 'kms', ramRole: 'brokers' }),
-  'existing vSwitches': one({ ...FEWEST, zones: undefined, vswitches: VSWITCHES, hosts: 1 }),
-  'another product': one({ ...NETWORK, architecture: 'valkey', frontEnd: 'haproxy-keepalived' }),
+  'a classic load balancer': one({
+    ...NETWORK,
+    ...oneCluster('rabbitmq', { frontEnd: 'slb', queues: { orders: {} } }),
+  }),
+  'plain names': one({ ...NETWORK, ...oneCluster('rabbitmq', { plainNames: true }) }),
+  'a warren': one({ ...NETWORK, ...oneCluster('rabbitmq', { warren: true, frontEnd: PAIR }) }),
+  'many settings': one({
+    ...NETWORK,
+    ...MANY,
+    ...oneCluster('rabbitmq', { hosts: 5 }),
+    secrets: 'kms',
+    ramRole: 'brokers',
+  }),
+  'existing vSwitches': one({
+    ...NETWORK,
+    zones: undefined,
+    vswitches: VSWITCHES,
+    ...oneCluster('rabbitmq', { hosts: 1 }),
+  }),
+  'another product': one({ ...NETWORK, ...oneCluster('valkey', { frontEnd: PAIR }) }),
   'several clusters': one({
     ...NETWORK,
     ...MANY,
@@ -37,13 +53,15 @@ export const EVERY_KIND: Readonly<Record<string, EnvironmentSettings | SitesSett
       carts: { product: 'valkey', slot: 1 },
     },
   }),
-  servers: one({ ...SERVERS, ...BESIDE, frontEnd: 'haproxy-keepalived', memoryMiB: 1024 }),
-  sites: parseSitesSettings('test', {
-    ...FEWEST,
+  servers: one({
+    ...SERVERS,
     ...BESIDE,
-    architecture: 'shovel',
-    queues: ['orders'],
-    hosts: 1,
+    clusters: { orders: { product: 'rabbitmq', frontEnd: PAIR, memoryMiB: 1024 } },
+  }),
+  sites: parseSitesSettings('test', {
+    ...NETWORK,
+    ...BESIDE,
+    ...oneCluster('rabbitmq', { hosts: 1, siteLinks: { type: 'shovel', queues: ['orders'] } }),
     sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } },
   }),
 };

@@ -1,31 +1,32 @@
 import { App, Testing } from 'cdktf';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { parse } from 'yaml';
 import { cacheLastResult } from '../../lib/core/model/cache-last-result';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { ProdStack } from '../../stacks/prod';
-import { ROOT } from '../docs/repository';
-import { ROLLED_SETTINGS } from './rolled-settings';
+import { prodFile } from './prod-file';
+import { ROLLED_CLUSTER_SETTINGS, ROLLED_SETTINGS } from './rolled-settings';
 
 type Values = Readonly<Record<string, unknown>>;
 
 /** Settings that enable everything that a stack can show in its plan. */
 const EVERYTHING = {
-  ...(parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object),
   registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
   natGateway: true,
+  imageBucket: undefined,
   dnsZone: 'brokers.internal',
   ramRole: 'brokers',
   operators: ['10.1.0.0/16'],
-  queues: ['orders'],
   image: 'm-bp1first',
 };
 const FOUR_ZONES = { zones: ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j', 'cn-hangzhou-k'] };
 
+/** Returns the file of prod with all of that, `keys` in its cluster's entry and `top` at its top level. */
+function settingsWith(keys: object = {}, top: object = {}): object {
+  return prodFile(keys, { ...EVERYTHING, ...top });
+}
+
 /** Each argument of each resource, and each local value, by `<type>.<path of the construct> <argument>`. */
 function argumentsOf(settings: object): Values {
-  const stack = new ProdStack(new App(), 'prod', parseSettings('test', { ...EVERYTHING, ...settings }));
+  const stack = new ProdStack(new App(), 'prod', parseSettings('test', settings));
   const synthesised = JSON.parse(Testing.synth(stack, true)) as {
     readonly resource: Readonly<Record<string, Readonly<Record<string, Values>>>>;
     readonly locals: Values;
@@ -103,7 +104,7 @@ describe('two more brokers', () => {
     ['nlb', []],
     ['haproxy-keepalived', filesOf('proxy', [1, 2])],
   ])('change only what depends on them, behind %s', (frontEnd, known) => {
-    const { changed, added } = changes({ frontEnd }, { frontEnd, hosts: 5 });
+    const { changed, added } = changes(settingsWith({ frontEnd }), settingsWith({ frontEnd, hosts: 5 }));
     expect(changed).toEqual([...filesOf('rabbitmq', [1, 2, 3]), ...MEMBERS, ...known].sort());
     expect(added).toEqual(
       expect.arrayContaining(
@@ -142,7 +143,7 @@ describe('another zone at the end', () => {
     ],
     ['haproxy-keepalived', [], []],
   ])('changes only what depends on it, behind %s', (frontEnd, known, rules) => {
-    expect(changes({ frontEnd }, { frontEnd, ...FOUR_ZONES })).toEqual({
+    expect(changes(settingsWith({ frontEnd }), settingsWith({ frontEnd }, FOUR_ZONES))).toEqual({
       changed: [...known].sort(),
       added: [...ADDED, ...rules].sort(),
     });
@@ -150,13 +151,20 @@ describe('another zone at the end', () => {
 });
 
 it('another queue changes one file of the brokers', () => {
-  const { changed, added } = changes({}, { queues: ['orders', 'payments'] });
+  const { changed, added } = changes(settingsWith(), settingsWith({ queues: { orders: {}, payments: {} } }));
   expect({ changed, added }).toEqual({ changed: filesOf('rabbitmq', [1, 2, 3]).sort(), added: [] });
 });
 
 describe('what is on a machine is in the diff as text, and only the roll-out changes it there', () => {
-  it.each(Object.entries(ROLLED_SETTINGS))('%s', (setting, value) => {
-    const { changed, added } = changes({ queues: [] }, { queues: [], [setting]: value });
+  it.each([
+    ...Object.entries(ROLLED_CLUSTER_SETTINGS).map(
+      ([name, value]) => [name, settingsWith({ [name]: value })] as const,
+    ),
+    ...Object.entries(ROLLED_SETTINGS).map(
+      ([name, value]) => [name, settingsWith({}, { [name]: value })] as const,
+    ),
+  ])('%s', (_, settings) => {
+    const { changed, added } = changes(settingsWith(), settings);
     expect(changed).toContain('terraform_data.ecs_prod-rabbitmq_roll-out_hosts-serve triggers_replace');
     // A changed image_id is in Terraform's ignore_changes.
     const running = changed.filter((name) => !/^local\.|_roll-out_| image_id$/.test(name));

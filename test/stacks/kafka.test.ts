@@ -11,18 +11,19 @@ import { createApp } from '../../stacks/app';
 import { KafkaStack } from '../../stacks/kafka';
 import { ProdStack } from '../../stacks/prod';
 import { userDataSizes } from '../alicloud/user-data/user-data-document';
-import { FEWEST } from './fewest-settings';
+import { FEWEST, NETWORK, oneCluster } from './fewest-settings';
 import { all, identitiesOf, openPorts, Synthesised, synthesised } from './synthesised';
 
 const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived', 'none'] as const;
 
-function stackOf(changes: object = {}): ProdStack {
-  const settings = { ...FEWEST, architecture: 'kafka', topics: ['orders'], ...changes };
+function stackOf(keys: object = {}, top: object = {}): ProdStack {
+  const entry = { topics: { orders: {} }, users: { app: {} }, ...keys };
+  const settings = { ...NETWORK, ...oneCluster('kafka', entry), ...top };
   return new ProdStack(new App(), 'log', parseSettings('test', settings));
 }
 
-const prod = (changes: object = {}): Synthesised => synthesised(stackOf(changes));
-const bootstrapOf = ({ output }: Synthesised): string => String(output['bootstrap_servers']?.value);
+const prod = (keys?: object, top?: object): Synthesised => synthesised(stackOf(keys, top));
+const bootstrapOf = ({ output }: Synthesised): string => String(output['kafka_bootstrap_servers']?.value);
 
 /** Lists the addresses that the brokers advertise to clients that connect through a load balancer. */
 function advertised(stack: Synthesised): string[] {
@@ -61,19 +62,24 @@ describe.each(FRONT_ENDS)('Kafka with the front end %s', (frontEnd) => {
   const secrets = frontEnd === 'nlb' ? 'kms' : 'generated';
 
   it(`and secrets ${secrets} is accepted by the provider`, () => {
-    const stack = prod({ frontEnd, secrets, ramRole: 'brokers' });
+    const stack = prod({ frontEnd }, { secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
-    expect(all(stack, 'alicloud_instance').map((machine) => machine['host_name'])).toEqual([
+    expect(
+      all(stack, 'alicloud_instance')
+        .map((machine) => machine['host_name'])
+        .sort(),
+    ).toEqual([
       ...[1, 2, 3].map((number) => `log-kafka-${number}`),
-      ...(frontEnd === 'haproxy-keepalived' ? ['log-proxy-1', 'log-proxy-2'] : []),
+      ...(frontEnd === 'haproxy-keepalived' ? ['log-kafka-proxy-1', 'log-kafka-proxy-2'] : []),
     ]);
-    const password = secrets === 'generated' ? 'app_password' : 'app_password_is_in';
+    const password = secrets === 'generated' ? 'kafka_user_app_password' : 'kafka_user_app_password_is_in';
+    expect(stack.output).toHaveProperty(password);
     expect(stack.output[password]?.sensitive ?? false).toBe(secrets === 'generated');
   });
 
   it('keeps every resource and address when it gets another host', () => {
     const [three = [], four = []] = [3, 4].map((hosts) =>
-      identitiesOf(prod({ frontEnd, hosts, dnsZone: 'log.internal' })),
+      identitiesOf(prod({ frontEnd, hosts }, { dnsZone: 'log.internal' })),
     );
     expect(three.filter((name) => !four.includes(name))).toEqual([]);
     expect(four.filter((name) => !three.includes(name) && !/kafka-4|broker-4|19094/.test(name))).toEqual([]);
@@ -86,7 +92,7 @@ describe('clients of Kafka', () => {
     ['nlb', {}, /^\$\{alicloud_nlb_load_balancer\..*\.dns_name\}$/],
     ['nlb', { dnsZone: 'log.internal' }, /^kafka\.log\.internal$/],
   ])('reach each broker at its own port of %s with %j', (frontEnd, more, host) => {
-    const stack = prod({ frontEnd, ...more });
+    const stack = prod({ frontEnd }, more);
     const servers = bootstrapOf(stack).split(',');
     expect(servers.map((server) => server.split(':'))).toEqual(
       ['19091', '19092', '19093'].map((port): unknown[] => [expect.stringMatching(host), port]),
@@ -112,7 +118,7 @@ describe('clients of Kafka', () => {
   });
 
   it('find the hosts in private DNS without a front end', () => {
-    const records = all(prod({ frontEnd: 'none', dnsZone: 'log.internal' }), 'alicloud_pvtz_zone_record');
+    const records = all(prod({ frontEnd: 'none' }, { dnsZone: 'log.internal' }), 'alicloud_pvtz_zone_record');
     expect(records.map((record) => record['rr'])).toEqual(['log-kafka-1', 'log-kafka-2', 'log-kafka-3']);
   });
 });
@@ -120,8 +126,9 @@ describe('clients of Kafka', () => {
 it.each(['generated', 'kms'])(
   'nine hosts with a hundred topics and secrets %s fit into user data',
   (secrets) => {
-    const topics = Array.from({ length: 100 }, (_, index) => `topic-${index}`);
-    const sizes = userDataSizes(stackOf({ hosts: 9, topics, secrets, ramRole: 'brokers' }));
+    const topics = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`topic-${index}`, {}]));
+    const users = { app: { produce: Object.keys(topics), consume: Object.keys(topics), groups: ['*'] } };
+    const sizes = userDataSizes(stackOf({ hosts: 9, topics, users }, { secrets, ramRole: 'brokers' }));
     expect(sizes).toHaveLength(9);
     expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
   },
@@ -132,37 +139,34 @@ describe('settings of Kafka', () => {
     expect(JSON.stringify(prod({ pauseWhenIsolated: false }))).toMatch(/pauseWhenIsolated\\+": false/);
   });
 
-  it.each([
+  it.each<[keys: object, text: string | RegExp, top?: object]>([
     [{}, 'registry.example.com/brokers/kafka:4.4'],
-    [{ version: '4.3', images: { kafka: 'kafka:4.3.2' } }, 'registry.example.com/brokers/kafka:4.3.2'],
+    [{ version: '4.3' }, 'registry.example.com/brokers/kafka:4.3.2', { images: { kafka: 'kafka:4.3.2' } }],
     [{ metadataVersion: '4.3' }, /metadataVersion[\\": ]+4\.3/],
     [{ rebalance: true }, /rebalance[\\": ]+true/],
     [{ timeouts: 'fast' }, 'broker.session.timeout.ms=2500'],
-    [{ brokerProperties: { 'delete.topic.enable': false } }, 'delete.topic.enable=false'],
-    [{ topicOptions: { orders: { config: { 'retention.ms': -1 } } } }, /retention\.ms[\\": ]+-1/],
+    [{ settings: { 'delete.topic.enable': false } }, 'delete.topic.enable=false'],
+    [{ topics: { orders: { config: { 'retention.ms': -1 } } } }, /retention\.ms[\\": ]+-1/],
     [{ memoryMiB: 3000 }, /HEAP_MIB\W+1500/],
-  ])('%j reach the machines', (changes, text) => {
-    expect(JSON.stringify(prod(changes))).toMatch(text);
+  ])('%j reach the machines', (keys, text, top = {}) => {
+    expect(JSON.stringify(prod(keys, top))).toMatch(text);
   });
 
-  it.each([
-    [{ queues: ['orders'] }, 'queues: has no effect for the architecture kafka: remove it'],
-    [{ topicOptions: { ordres: {} } }, 'topicOptions must be for topics, got ordres'],
-    [{ topicOptions: { orders: { retention: 1 } } }, 'topicOptions.orders.retention: must be partitions,'],
-    [{ architecture: 'rocketmq', timeouts: 'fast' }, 'timeouts: has no effect for the architecture rocketmq'],
-    [{ groups: 2 }, 'groups: has no effect for the architecture kafka: remove it'],
-    [{ architecture: 'rocketmq', rebalance: true }, 'rebalance: has no effect for the architecture rocketmq'],
-    [
-      { architecture: 'rocketmq', frontEnd: 'none' },
-      'got none: only Kafka, ZooKeeper and Valkey run without one',
-    ],
+  it.each<[keys: object, problem: string | RegExp, top?: object]>([
+    [{ queues: { orders: {} } }, 'clusters.kafka.queues: is not a known setting'],
+    [{ users: { app: { produce: ['ordres'] } } }, /users\.app\.produce.*got ordres/],
+    [{ topics: { orders: { retention: 1 } } }, 'topics.orders.retention: is not a known setting'],
+    [{ product: 'rocketmq', timeouts: 'fast' }, 'timeouts: is not a known setting'],
+    [{ groups: 2 }, 'groups: is not a known setting'],
+    [{ product: 'rocketmq', rebalance: true }, 'rebalance: is not a known setting'],
+    [{ product: 'rocketmq', frontEnd: 'none' }, 'got none: only Kafka, ZooKeeper and Valkey run without one'],
     [{ metadataVersion: 4.4 }, 'metadataVersion: must be a string, got 4.4: put it in quotes'],
-    [{ images: { kafka: 'kafka:4.3' } }, "got 4.4 for kafka:4.3: set version to '4.3'"],
-    [{ version: '3.9', images: { kafka: 'kafka:3.9' } }, /got "?3\.9/],
+    [{}, "got 4.4 for kafka:4.3: set version to '4.3'", { images: { kafka: 'kafka:4.3' } }],
+    [{ version: '3.9' }, /got "?3\.9/, { images: { kafka: 'kafka:3.9' } }],
     [{ hosts: 2 }, /hosts must be .*got 2/],
-    [{ topics: ['two words'] }, /got "two words"/],
+    [{ topics: { 'two words': {} } }, /got "two words"/],
     [{ memoryMiB: 8000 }, /log-kafka-1 gives its services \d+ MiB of memory/],
-  ])('%j are rejected', (changes, problem) => {
-    expect(() => prod(changes)).toThrow(problem);
+  ])('%j are rejected', (keys, problem, top = {}) => {
+    expect(() => prod(keys, top)).toThrow(problem);
   });
 });

@@ -1,40 +1,36 @@
-import { App, Testing } from 'cdktf';
+import { App } from 'cdktf';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { USER_DATA_LIMIT_BYTES } from '../../lib/machine/boot/cloud-init';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
 import { userDataSizes } from '../alicloud/user-data/user-data-document';
-import { FEWEST } from './fewest-settings';
+import { NETWORK, oneCluster } from './fewest-settings';
+import { Synthesised, synthesised } from './synthesised';
 
-interface Synthesised {
-  readonly resource: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
-  readonly output: Readonly<Record<string, { readonly value: unknown; readonly sensitive?: boolean }>>;
+function stackOf(keys: object = {}, top: object = {}): ProdStack {
+  const entry = { topics: { orders: {} }, users: { app: {} }, ...keys };
+  const settings = { ...NETWORK, ...oneCluster('rocketmq', entry), ...top };
+  return new ProdStack(new App(), 'mq', parseSettings('test', settings));
 }
 
-function prod(changes: object = {}): Synthesised {
-  const settings = parseSettings('test', {
-    ...FEWEST,
-    architecture: 'rocketmq',
-    topics: ['orders'],
-    ...changes,
-  });
-  return JSON.parse(Testing.synth(new ProdStack(new App(), 'mq', settings), true)) as Synthesised;
-}
+const prod = (keys?: object, top?: object): Synthesised => synthesised(stackOf(keys, top));
 
 const MACHINES = { slb: 3, nlb: 3, 'haproxy-keepalived': 5 } as const;
 
 describe.each(['slb', 'nlb', 'haproxy-keepalived'] as const)('RocketMQ behind %s', (frontEnd) => {
   it.each(['generated', 'kms', 'oos'])('with secrets %s is accepted by the provider', (secrets) => {
-    const stack = prod({ frontEnd, secrets, ramRole: 'brokers' });
+    const stack = prod({ frontEnd }, { secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     const machines = Object.values(stack.resource['alicloud_instance'] ?? {});
     expect(machines).toHaveLength(MACHINES[frontEnd]);
     expect(machines.map((machine) => machine['host_name'])).toEqual(
       expect.arrayContaining(['mq-rocketmq-1', 'mq-rocketmq-2', 'mq-rocketmq-3']),
     );
-    expect(stack.output['grpc_endpoint']?.value).toMatch(/:8081$/);
-    expect(stack.output['remoting_endpoint']?.value).toMatch(/:8080$/);
-    const password = secrets === 'generated' ? 'app_password' : 'app_password_is_in';
+    expect(stack.output['rocketmq_grpc_endpoint']?.value).toMatch(/:8081$/);
+    expect(stack.output['rocketmq_remoting_endpoint']?.value).toMatch(/:8080$/);
+    const password =
+      secrets === 'generated' ? 'rocketmq_user_app_password' : 'rocketmq_user_app_password_is_in';
+    expect(stack.output).toHaveProperty(password);
     expect(stack.output[password]?.sensitive ?? false).toBe(secrets === 'generated');
   });
 });
@@ -42,14 +38,14 @@ describe.each(['slb', 'nlb', 'haproxy-keepalived'] as const)('RocketMQ behind %s
 it('lets clients of the remoting protocol come back to a pair alone, as nobody else reaches the proxies behind it', () => {
   const told = (frontEnd: string): string[] | null =>
     JSON.stringify(prod({ frontEnd })).match(/(?<=remotingAccessAddr[\\": ]+)[\d.]+/g);
-  const pair = prod({ frontEnd: 'haproxy-keepalived' }).output['remoting_endpoint']?.value;
+  const pair = prod({ frontEnd: 'haproxy-keepalived' }).output['rocketmq_remoting_endpoint']?.value;
   expect(new Set(told('haproxy-keepalived'))).toEqual(new Set([String(pair).replace(/:8080$/, '')]));
   expect(new Set(told('slb')).size).toBe(3);
 });
 
 it.each(['nlb', 'haproxy-keepalived'])('moves every use of the remoting port behind %s', (frontEnd) => {
   const stack = prod({ frontEnd, remotingPort: 21_180 });
-  expect(stack.output['remoting_endpoint']?.value).toMatch(/:21180$/);
+  expect(stack.output['rocketmq_remoting_endpoint']?.value).toMatch(/:21180$/);
   expect(JSON.stringify(stack)).not.toMatch(/\b8080\b/);
 });
 
@@ -66,29 +62,25 @@ it('has its groups and its replication as they are set', () => {
     JSON.stringify(stack.resource['terraform_data']).match(/broker-[a-z](?=\.service)/g) ?? [];
   expect(new Set(names(prod()))).toEqual(new Set(['broker-a', 'broker-b']));
   expect(new Set(names(prod({ groups: 3 })))).toEqual(new Set(['broker-a', 'broker-b', 'broker-c']));
-  expect(() => prod({ nodes: 2 })).toThrow("use 3, or replication 'sync' or 'async'");
-  const article = JSON.stringify(prod({ nodes: 2, replication: 'async' }).resource['terraform_data']);
+  expect(() => prod({ hosts: 2 })).toThrow("use 3, or replication 'sync' or 'async'");
+  const article = JSON.stringify(prod({ hosts: 2, replication: 'async' }).resource['terraform_data']);
   expect(article).toContain('brokerRole=ASYNC_MASTER');
 });
 
 it('fits into the user data of its machines with four brokers on each and a hundred topics', () => {
-  const topics = Array.from({ length: 100 }, (_, index) => `topic-${index}`);
-  const stack = new ProdStack(
-    new App(),
-    'mq',
-    parseSettings('test', { ...FEWEST, architecture: 'rocketmq', groups: 6, topics }),
-  );
-  const sizes = userDataSizes(stack);
+  const topics = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`topic-${index}`, {}]));
+  const sizes = userDataSizes(stackOf({ groups: 6, topics, consumerGroups: topics }));
   expect(sizes).toHaveLength(3);
   expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
 });
 
-it.each([{}, { groups: 6 }, { secrets: 'kms', ramRole: 'brokers' }])(
-  'fits into the user data without a roll-out, with %j',
-  (changes) => {
-    expect(prod({ ...changes, rollOut: false }).resource).toHaveProperty('alicloud_instance');
-  },
-);
+it.each([
+  [{}, {}],
+  [{ groups: 6 }, {}],
+  [{}, { secrets: 'kms', ramRole: 'brokers' }],
+])('fits into the user data without a roll-out, with %j and %j', (keys, top) => {
+  expect(prod(keys, { ...top, rollOut: false }).resource).toHaveProperty('alicloud_instance');
+});
 
 it('is rejected where the machine has less memory than its servers are given', () => {
   expect(() => prod({ memoryMiB: 8000, groups: 3 })).toThrow(

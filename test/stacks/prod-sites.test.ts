@@ -1,32 +1,35 @@
 import { App, Testing } from 'cdktf';
-import { parse } from 'yaml';
 import { ValidationError } from '../../lib/core/model/errors';
 import { parseSitesSettings } from '../../lib/environments/settings/site-settings';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
-import { codeOf, sectionsOf } from '../docs/repository';
-import { renderStarter } from '../docs/starter-file';
-import { FEWEST } from './fewest-settings';
+import { mergeIntoStarter, readYamlBlock } from '../docs/starter-file';
+import { NETWORK, oneCluster } from './fewest-settings';
 
-const { region, zones, ...COMMON } = FEWEST;
+const { region, zones, ...COMMON } = NETWORK;
+const ONE_HOST = { rabbitmq: { hosts: 1 } };
 const NORTH = { region, zones, cidr: '10.1.0.0/16' };
 const EAST = {
   region: 'cn-hangzhou',
   zones: ['cn-hangzhou-h', 'cn-hangzhou-i'],
   cidr: '10.2.0.0/16',
-  nodes: 1,
+  clusters: ONE_HOST,
 };
 const SOUTH = {
   region: 'cn-shenzhen',
   zones: ['cn-shenzhen-d', 'cn-shenzhen-e'],
   cidr: '10.3.0.0/16',
-  nodes: 1,
+  clusters: ONE_HOST,
 };
-const SHOVEL = { ...COMMON, architecture: 'shovel', queues: ['orders'], sites: { near: NORTH, far: EAST } };
+
+/** The one cluster that every site runs. */
+const linked = (type: string, queues: readonly string[], keys: object = {}): object =>
+  oneCluster('rabbitmq', { siteLinks: { type, queues }, ...keys });
+
+const SHOVEL = { ...COMMON, ...linked('shovel', ['orders']), sites: { near: NORTH, far: EAST } };
 const FEDERATION = {
   ...COMMON,
-  architecture: 'federation',
-  queues: ['jobs'],
+  ...linked('federation', ['jobs']),
   sites: { north: NORTH, east: EAST, south: SOUTH },
 };
 
@@ -101,16 +104,7 @@ it('a password that nodes fetch is in no stack of several sites', () => {
 });
 
 it('the settings on the page are a shovel from one region to another', () => {
-  const [paragraph = ''] = (sectionsOf('docs/alicloud.md').get('Several regions') ?? '').split(
-    'Under `sites`',
-  );
-  const lines = codeOf(paragraph).flatMap(({ text }) => (text.includes(': ') ? text : []));
-  const { clusters: _, ...starter } = parse(renderStarter()) as Record<string, unknown>;
-  const { stack } = synthesise({
-    ...starter,
-    ...(parse(lines.join('\n')) as object),
-    sites: { near: EAST, far: NORTH },
-  });
+  const { stack } = synthesise(mergeIntoStarter(readYamlBlock('docs/alicloud.md', 'Several regions')));
   expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
   expect(stack.provider.alicloud.map(({ region: at }) => at)).toEqual([
     'cn-hangzhou',
@@ -124,37 +118,49 @@ describe('settings of several sites', () => {
   it('apply to every site that does not override them', () => {
     const { sites } = parseSitesSettings(
       'test',
-      { ...SHOVEL, nodes: 5, dataDiskGiB: 200 },
-      { values: { heartbeatSeconds: 30 }, variables: {} },
-      { far: { values: { nodes: 3 }, variables: {} } },
+      { ...SHOVEL, ...linked('shovel', ['orders'], { hosts: 5, heartbeatSeconds: 30 }), dataDiskGiB: 200 },
+      { values: { systemDiskGiB: 50 }, variables: {} },
+      { far: { values: { systemDiskGiB: 60 }, variables: {} } },
     );
-    expect(sites.get('near')).toMatchObject({ region, nodes: 5, dataDiskGiB: 200, heartbeatSeconds: 30 });
-    expect(sites.get('far')).toMatchObject({ region: 'cn-hangzhou', nodes: 3, dataDiskGiB: 200 });
+    expect(sites.get('near')).toMatchObject({
+      region,
+      dataDiskGiB: 200,
+      systemDiskGiB: 50,
+      clusters: { rabbitmq: { hosts: 5, heartbeatSeconds: 30 } },
+    });
+    expect(sites.get('far')).toMatchObject({
+      region: 'cn-hangzhou',
+      dataDiskGiB: 200,
+      systemDiskGiB: 60,
+      clusters: { rabbitmq: { hosts: 1, heartbeatSeconds: 30 } },
+    });
   });
 
   it.each([
-    [
-      { architecture: 'quorum' },
-      /^test: sites needs a multi-site architecture, got "quorum": set architecture to federation or shovel/,
-    ],
+    [oneCluster(), /siteLinks: is missing/],
     [{ sites: { near: NORTH } }, /sites: must be near, where messages are published, and far, .* got near$/],
     [{ sites: { near: NORTH, south: EAST } }, /sites: must be near, .* got near, south$/],
     [{ sites: {} }, /sites: must be near, .* got none$/],
     [{ sites: { near: 3, far: EAST } }, /^test, site near: must be a map of settings/],
-    [{ queues: [] }, /queues: name at least one queue for the shovel to move/],
+    [linked('shovel', []), /queues: name at least one queue for the shovel to move/],
     [
-      { sites: { near: { ...NORTH, queues: ['x'] }, far: EAST } },
-      /^test, site near: queues: must be the same for all sites/,
+      {
+        sites: {
+          near: { ...NORTH, clusters: { rabbitmq: { siteLinks: { type: 'shovel', queues: ['x'] } } } },
+          far: EAST,
+        },
+      },
+      /^test, site near: .*siteLinks: must be the same for all sites/,
     ],
     [
       { sites: { near: { ...NORTH, node: 3 }, far: EAST } },
       /^test, site near: .*\n {2}node: is not a known setting/,
     ],
-    [{ architecture: 'federation', sites: { north: NORTH } }, /sites: must be two or three, got north$/],
     [
-      { architecture: 'federation', queues: ['a', 'b'] },
-      /queues: name exactly one queue for the sites to share, .* got a, b$/,
+      { ...linked('federation', ['jobs']), sites: { north: NORTH } },
+      /sites: must be two or three, got north$/,
     ],
+    [linked('federation', ['a', 'b']), /queues: name exactly one queue for the sites to share, .* got a, b$/],
   ])('reject %j', (changes, message) => {
     const parse = (): unknown => parseSitesSettings('test', { ...SHOVEL, ...changes });
     expect(parse).toThrow(ValidationError);
@@ -163,16 +169,13 @@ describe('settings of several sites', () => {
 
   it.each([
     [
-      { quorumQueues: ['a'] },
-      {},
-      /quorumQueues: name them in queues, all of which are quorum queues, got a$/,
+      { clusters: { rabbitmq: { siteLinks: { type: 'shovel', queues: ['b'] } } } },
+      /^test, site far: .*siteLinks: must be the same for all sites/,
     ],
-    [{}, { queues: ['b'] }, /^test, site far: queues: must be the same for all sites/],
-    [{}, { secrets: 'kms' }, /^test, site far: secrets: must be the same for all sites/],
-  ])('reject %j with %j for one site', (changes, override, message) => {
+    [{ secrets: 'kms' }, /^test, site far: secrets: must be the same for all sites/],
+  ])('reject %j for one site', (override, message) => {
     const far = { values: override, variables: {} };
-    const parse = (): unknown =>
-      parseSitesSettings('test', { ...SHOVEL, ...changes }, { values: {}, variables: {} }, { far });
+    const parse = (): unknown => parseSitesSettings('test', SHOVEL, { values: {}, variables: {} }, { far });
     expect(parse).toThrow(ValidationError);
     expect(parse).toThrow(message);
   });

@@ -1,22 +1,13 @@
 import { App, Testing } from 'cdktf';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { parse } from 'yaml';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
-import { ROOT } from '../docs/repository';
+import { prodFile } from './prod-file';
+import { Synthesised } from './synthesised';
 
-interface Synthesised {
-  readonly resource: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
-  readonly output: Readonly<Record<string, { readonly value: unknown; readonly sensitive?: boolean }>>;
-}
-
-const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
-
-/** The stack `prod` as the file in this repository describes it, with single settings changed. */
-function prod(changes: object = {}): { readonly text: string; readonly stack: Synthesised } {
-  const settings = parseSettings('test', { ...FILE, ...changes });
+/** The stack `prod` as the file in this repository describes it, with changes in its cluster's entry and at its top level. */
+function prod(keys: object = {}, top: object = {}): { readonly text: string; readonly stack: Synthesised } {
+  const settings = parseSettings('test', prodFile(keys, top));
   const text = Testing.synth(new ProdStack(new App(), 'prod', settings), true);
   return { text, stack: JSON.parse(text) as Synthesised };
 }
@@ -62,18 +53,9 @@ it('prod replicates the queues of clients, and takes applications, plugins and a
   expect(text).toContain('disk_free_limit.absolute = 4096MiB');
 });
 
-it.each([
-  ['quorum', 'quorum'],
-  ['mirrored', undefined],
-  ['rocketmq', undefined],
-])('with the architecture %s from a variable, the default queue type of prod is %s', (architecture, type) => {
-  const chosen = { values: { architecture }, variables: { architecture: 'BROKERS_PROD_ARCHITECTURE' } };
-  expect(parseSettings('test', FILE, chosen).defaultQueueType).toBe(type);
-});
-
 describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
   it.each(SECRETS)('with secrets %s is accepted by the provider', (secrets) => {
-    const { stack } = prod({ frontEnd, secrets, ramRole: 'brokers' });
+    const { stack } = prod({ frontEnd }, { secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     expect(Object.keys(stack.resource['alicloud_instance'] ?? {})).toHaveLength(
       frontEnd === 'haproxy-keepalived' ? 5 : 3,
@@ -82,13 +64,15 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
   });
 
   it('has private names, a role and a remote state where they are asked for', () => {
-    const { text, stack } = prod({
-      frontEnd,
-      dnsZone: 'brokers.internal',
-      assumeRole: 'acs:ram::1234567890123456:role/deploy',
-      providerVersion: '>= 1.289.0, < 1.300.0',
-      backend: { bucket: 'acme-states', lockInstance: 'acme-locks', lockTable: 'locks' },
-    });
+    const { text, stack } = prod(
+      { frontEnd },
+      {
+        dnsZone: 'brokers.internal',
+        assumeRole: 'acs:ram::1234567890123456:role/deploy',
+        providerVersion: '>= 1.289.0, < 1.300.0',
+        backend: { bucket: 'acme-states', lockInstance: 'acme-locks', lockTable: 'locks' },
+      },
+    );
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     expect(stack.output['amqp_endpoint']?.value).toBe('amqp.brokers.internal:5672');
     expect(Object.values(stack.resource['alicloud_pvtz_zone_record'] ?? {}).map(({ rr }) => rr)).toEqual([
@@ -103,18 +87,20 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
   });
 
   it('keeps its state at addresses of a VPC, with credentials that outlast an hour', () => {
-    const { text } = prod({
-      frontEnd,
-      assumeRole: 'acs:ram::1234567890123456:role/deploy',
-      backend: {
-        bucket: 'acme-states',
-        endpoint: 'oss-cn-hangzhou-internal.aliyuncs.com',
-        lockInstance: 'acme-locks',
-        lockTable: 'locks',
-        lockEndpoint: 'https://acme-locks.cn-hangzhou.vpc.tablestore.aliyuncs.com',
-        assumeRole: false,
+    const { text } = prod(
+      { frontEnd },
+      {
+        assumeRole: 'acs:ram::1234567890123456:role/deploy',
+        backend: {
+          bucket: 'acme-states',
+          endpoint: 'oss-cn-hangzhou-internal.aliyuncs.com',
+          lockInstance: 'acme-locks',
+          lockTable: 'locks',
+          lockEndpoint: 'https://acme-locks.cn-hangzhou.vpc.tablestore.aliyuncs.com',
+          assumeRole: false,
+        },
       },
-    });
+    );
     const { terraform } = JSON.parse(text) as { readonly terraform: { readonly backend: object } };
     expect(terraform.backend).toEqual({
       oss: {
@@ -136,7 +122,7 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
   });
 
   it('opens nothing to everyone', () => {
-    const { stack } = prod({ frontEnd, operators: ['10.9.0.0/16'] });
+    const { stack } = prod({ frontEnd }, { operators: ['10.9.0.0/16'] });
     const open = Object.values(stack.resource['alicloud_security_group_rule'] ?? {})
       .filter(({ policy, cidr_ip: cidr }) => policy !== 'drop' && cidr !== undefined)
       .map(({ cidr_ip: cidr, port_range: ports }) => `${String(cidr)} ${String(ports)}`);
@@ -152,7 +138,7 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
 
 describe('prod', () => {
   it('names where a person finds a secret that Terraform does not know, and prints no value', () => {
-    const { text, stack } = prod({ secrets: 'kms', ramRole: 'brokers' });
+    const { text, stack } = prod({}, { secrets: 'kms', ramRole: 'brokers' });
     expect(stack.output['administrator_password']).toBeUndefined();
     expect(stack.output['administrator_password_is_in']?.value).toBe(
       'KMS secret "prod-administrator-password"',
@@ -166,7 +152,10 @@ describe('prod', () => {
   });
 
   it('runs the images that are pushed, under the names that they have then', () => {
-    const { text } = prod({ frontEnd: 'haproxy-keepalived', registry: 'registry.example.com/mq' });
+    const { text } = prod(
+      { frontEnd: 'haproxy-keepalived' },
+      { imageBucket: undefined, registry: 'registry.example.com/mq' },
+    );
     for (const kind of ['rabbitmq', 'proxy'])
       expect(text).toMatch(new RegExp(String.raw`registry.example.com/mq/${kind}:[\d.]+-\w{12}-amd64`));
   });
@@ -179,26 +168,31 @@ describe('prod', () => {
     [
       'a heartbeat above the idle limit',
       { heartbeatSeconds: 900 },
+      {},
       'heartbeatSeconds must be at least 1 and less than the idle timeout of 900 s, got 900',
     ],
-    ['no clients', { clients: [] }, /clients: must name at least one network/],
+    ['no heartbeat', { heartbeatSeconds: 0 }, {}, 'heartbeatSeconds must be at least 1'],
+    ['no clients', {}, { clients: [] }, /clients: must name at least one network/],
     [
       'more zones asked for than there are',
+      {},
       { zones: ['cn-hangzhou-h'] },
       'hosts of prod-rabbitmq are spread over 3 zones, but the network has 1',
     ],
     [
       'a VPC without room for its zones',
+      {},
       { cidr: '10.0.0.0/24' },
       'zone cn-hangzhou-i has no address space, cidr 10.0.0.0/24 holds 1 of /24',
     ],
-    ['an even number of hosts', { hosts: 4 }, /hosts: must be odd/],
+    ['an even number of hosts', { hosts: 4 }, {}, /hosts: must be odd/],
     [
       'zones of another region',
+      {},
       { region: 'cn-beijing' },
       'zones.0: must be a zone of cn-beijing, got cn-hangzhou-h',
     ],
-  ])('rejects %s', (_, changes, message) => {
-    expect(() => prod(changes)).toThrow(message);
+  ])('rejects %s', (_, keys, top, message) => {
+    expect(() => prod(keys, top)).toThrow(message);
   });
 });

@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { parse } from 'yaml';
 import { ValidationError } from '../../lib/core/model/errors';
 import { parseSettings } from '../../lib/environments/settings/settings';
-import { ROOT } from '../docs/repository';
-import { FEWEST } from './fewest-settings';
+import { FEWEST, oneCluster } from './fewest-settings';
+import { PROD_TEXT } from './prod-file';
+
+const entry = (keys: object): object => oneCluster('rabbitmq', keys);
 
 describe('settings', () => {
   it('have a default for whatever can be guessed', () => {
@@ -13,7 +13,6 @@ describe('settings', () => {
       cidr: '10.0.0.0/16',
       zoneSpread: 3,
       natGateway: false,
-      architecture: 'quorum',
       docker: 'mirror',
       httpTokens: 'required',
       rollOut: true,
@@ -22,23 +21,18 @@ describe('settings', () => {
       insecureRegistries: [],
       images: {},
       operators: [],
-      heartbeatSeconds: 60,
-      openFiles: 65_536,
       systemDiskGiB: 40,
       dataDiskGiB: 100,
       secrets: 'generated',
       deletionProtection: true,
       deleteDisks: [],
       tags: {},
-      queues: [],
-      quorumQueues: [],
-      topics: [],
     });
   });
 
   it('report all misspellings at once, with suggestions', () => {
     expect(() =>
-      parseSettings('environments/test.yaml', { ...FEWEST, region: 'Beijing', zones: [], node: 5 }),
+      parseSettings('environments/test.yaml', { ...FEWEST, region: 'Beijing', zones: [], tag: {} }),
     ).toThrow(
       new ValidationError(
         'environments/test.yaml',
@@ -46,7 +40,7 @@ describe('settings', () => {
           'these settings cannot be used:',
           '  region: must look like cn-hangzhou or ap-southeast-1, got "Beijing"',
           '  zones: must name at least one zone, got []',
-          '  node: is not a known setting: did you mean nodes?',
+          '  tag: is not a known setting: did you mean tags?',
         ].join('\n'),
       ),
     );
@@ -70,20 +64,11 @@ describe('settings', () => {
     [{ clients: ['10.0.0.0/8', 'office'] }, 'clients.1: must be a network such as 10.0.0.0/16'],
     [{ clients: [] }, 'clients: must name at least one network'],
     [{ operators: ['everyone'] }, 'operators.0: must be a network'],
-    [{ nodes: 2.5 }, 'nodes: must be a whole number'],
-    [{ nodes: 'three' }, 'nodes: must be a whole number from 1'],
-    [{ nodes: 4 }, 'nodes: must be odd for quorum queues, got 4: use 3 or 5'],
-    [{ hosts: 4 }, 'hosts: must be odd for quorum queues, got 4: use 3 or 5'],
-    [{ hosts: 3, nodes: 5 }, 'nodes: is the deprecated name of hosts, got 5 while hosts is 3: remove nodes'],
-    [{ nodes: 9 }, 'nodes: must be 1, 3, 5 or 7, got 9: use 7'],
-    [
-      { architecture: 'single', nodes: 3 },
-      'nodes: of the architecture single must be 1, got 3: leave it out',
-    ],
-    [
-      { architecture: 'ram-nodes', nodes: 1 },
-      'nodes: of the architecture ram-nodes must be 3, 5 or 7, got 1',
-    ],
+    [entry({ hosts: 2.5 }), 'clusters.rabbitmq.hosts: must be a whole number'],
+    [entry({ hosts: 'three' }), 'clusters.rabbitmq.hosts: must be a whole number from 1'],
+    [entry({ hosts: 4 }), 'clusters.rabbitmq.hosts: must be odd for quorum queues, got 4: use 3 or 5'],
+    [entry({ hosts: 9 }), 'clusters.rabbitmq.hosts: must be 1, 3, 5 or 7, got 9: use 7'],
+    [entry({ nodes: 3 }), 'clusters.rabbitmq.nodes: is not a known setting'],
     [{ zoneSpread: 0 }, 'zoneSpread: must be a whole number from 1'],
     [{ os: 'debian-11' }, 'os: must be debian-12, debian-13, ubuntu-22.04, ubuntu-24.04 or alinux-3'],
     [{ docker: 'podman' }, 'docker: must be mirror, distribution, image or the address of a mirror'],
@@ -103,10 +88,12 @@ describe('settings', () => {
       'registryUser: is for one registry',
     ],
     [{ images: { redis: 'redis:7' } }, 'images.redis: is not a known setting'],
-    [{ frontEnd: 'nginx' }, 'frontEnd: must be slb, nlb, haproxy-keepalived or none'],
-    [{ heartbeatSeconds: 0 }, 'heartbeatSeconds: must be a whole number from 1'],
-    [{ memoryMiB: 64 }, 'memoryMiB: must be a whole number from 256'],
-    [{ openFiles: 1024 }, 'openFiles: must be a whole number from 4096'],
+    [
+      entry({ frontEnd: 'nginx' }),
+      'clusters.rabbitmq.frontEnd: must be slb, nlb, haproxy-keepalived or none',
+    ],
+    [entry({ memoryMiB: 64 }), 'clusters.rabbitmq.memoryMiB: must be a whole number from 256'],
+    [entry({ openFiles: 1000 }), 'clusters.rabbitmq.openFiles: must be a whole number from 1024'],
     [{ systemDiskGiB: 10 }, 'systemDiskGiB: must be 20 to 2048 GiB'],
     [{ systemDiskGiB: 4096 }, 'systemDiskGiB: must be 20 to 2048 GiB'],
     [{ dataDiskGiB: 40_000 }, 'dataDiskGiB: must be 20 to 32768 GiB'],
@@ -122,13 +109,13 @@ describe('settings', () => {
     [{ images: { rabbitmq: '‘mq:4.3’' } }, 'images.rabbitmq: must have straight quotes or no quotes'],
     [{ cloudInit: 24.4 }, 'cloudInit: must be a string, got 24.4: put it in quotes'],
     [{ backend: { bucket: 'state' } }, 'backend.lockInstance: is missing'],
-    [{ topics: ['orders'] }, 'topics: has no effect for the architecture quorum: remove it'],
+    [entry({ topics: { orders: {} } }), 'clusters.rabbitmq.topics: is not a known setting'],
+    [oneCluster('rocketmq', { queues: { orders: {} } }), 'clusters.rocketmq.queues: is not a known setting'],
+    [oneCluster('rocketmq', { groups: 0 }), 'clusters.rocketmq.groups: must be a whole number from 1'],
     [
-      { architecture: 'rocketmq', queues: ['orders'] },
-      'queues: has no effect for the architecture rocketmq: remove it',
+      oneCluster('rocketmq', { replication: 'raft' }),
+      'clusters.rocketmq.replication: must be controllers, sync or async',
     ],
-    [{ architecture: 'rocketmq', groups: 0 }, 'groups: must be a whole number from 1'],
-    [{ architecture: 'rocketmq', replication: 'raft' }, 'replication: must be controllers, sync or async'],
   ];
   it.each(rejected)('reject %j', (change, reason) => {
     expect(() => parseSettings('test', { ...FEWEST, ...change })).toThrow(ValidationError);
@@ -139,7 +126,8 @@ describe('settings', () => {
 });
 
 it('the file of prod names settings, and nothing that only its owner knows is a secret', () => {
-  const text = readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8');
-  expect(parseSettings('prod', parse(text))).toMatchObject({ hosts: 3, architecture: 'quorum' });
-  expect(text).not.toMatch(/password|access_?key|secret_?key/i);
+  expect(parseSettings('prod', parse(PROD_TEXT)).clusters).toMatchObject({
+    rabbitmq: { product: 'rabbitmq', hosts: 3 },
+  });
+  expect(PROD_TEXT).not.toMatch(/password|access_?key|secret_?key/i);
 });

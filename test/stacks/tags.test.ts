@@ -3,7 +3,7 @@ import { parseSettings } from '../../lib/environments/settings/settings';
 import { parseSitesSettings } from '../../lib/environments/settings/site-settings';
 import { blockOf } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
-import { FEWEST } from './fewest-settings';
+import { NETWORK, oneCluster } from './fewest-settings';
 
 const TAGS = { team: 'mq' };
 /** Settings that add further resources to a stack. */
@@ -29,7 +29,7 @@ describe('tags of the settings', () => {
     ['nlb', 18],
     ['haproxy-keepalived', 15],
   ])('are on every resource that takes tags, behind %s', (frontEnd, least) => {
-    const settings = parseSettings('test', { ...FEWEST, ...MORE, frontEnd });
+    const settings = parseSettings('test', { ...NETWORK, ...MORE, ...oneCluster('rabbitmq', { frontEnd }) });
     const { tagged, others } = untagged(new ProdStack(new App(), 'prod', settings));
     expect(others).toEqual([]);
     expect(tagged).toBeGreaterThanOrEqual(least);
@@ -37,10 +37,9 @@ describe('tags of the settings', () => {
 
   it('are on the connections of several sites as well', () => {
     const settings = parseSitesSettings('test', {
-      ...FEWEST,
+      ...NETWORK,
       ...MORE,
-      architecture: 'shovel',
-      queues: ['orders'],
+      ...oneCluster('rabbitmq', { siteLinks: { type: 'shovel', queues: ['orders'] } }),
       sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } },
     });
     const { tagged, others } = untagged(new ProdStack(new App(), 'links', settings));

@@ -9,18 +9,18 @@ import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { createApp } from '../../stacks/app';
 import { ProdStack } from '../../stacks/prod';
 import { userDataSizes } from '../alicloud/user-data/user-data-document';
-import { FEWEST } from './fewest-settings';
+import { FEWEST, NETWORK, oneCluster } from './fewest-settings';
 import { all, identitiesOf, openPorts, Synthesised, synthesised } from './synthesised';
 
 const PAIR = 'haproxy-keepalived';
 
-function stackOf(architecture: string, changes: object = {}): ProdStack {
-  const settings = { ...FEWEST, architecture, frontEnd: 'none', ...changes };
+function stackOf(product: string, keys: object = {}, top: object = {}): ProdStack {
+  const settings = { ...NETWORK, ...oneCluster(product, { users: { app: {} }, ...keys }), ...top };
   return new ProdStack(new App(), 'shop', parseSettings('test', settings));
 }
 
-const prod = (architecture: string, changes?: object): Synthesised =>
-  synthesised(stackOf(architecture, changes));
+const prod = (product: string, keys?: object, top?: object): Synthesised =>
+  synthesised(stackOf(product, keys, top));
 
 const valuesOf = ({ output }: Synthesised): Record<string, unknown> =>
   Object.fromEntries(Object.entries(output).map(([name, { value }]) => [name, value]));
@@ -62,39 +62,41 @@ describe.each([
   ['zookeeper', 'none', ['2181/2181']],
   ['valkey', 'none', ['26379/26379', '6379/6379']],
   ['valkey', PAIR, ['26379/26379', '6379/6379']],
-])('%s with the front end %s', (architecture, frontEnd, ports) => {
+])('%s with the front end %s', (product, frontEnd, ports) => {
   const hosts = [
-    ...[1, 2, 3].map((number) => `shop-${architecture}-${number}`),
-    ...(frontEnd === PAIR ? ['shop-proxy-1', 'shop-proxy-2'] : []),
+    ...[1, 2, 3].map((number) => `shop-${product}-${number}`),
+    ...(frontEnd === PAIR ? ['shop-valkey-proxy-1', 'shop-valkey-proxy-2'] : []),
   ];
 
   it.each(['generated', 'kms'])('and secrets %s is accepted by the provider', (secrets) => {
-    const stack = prod(architecture, { frontEnd, secrets, ramRole: 'brokers' });
+    const stack = prod(product, { frontEnd }, { secrets, ramRole: 'brokers' });
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     const machines = all(stack, 'alicloud_instance').map((machine) => machine['host_name']);
     expect(machines.sort()).toEqual([...hosts].sort());
     const [password, value] =
-      secrets === 'generated' ? ['app_password', '${'] : ['app_password_is_in', 'shop-app-password'];
+      secrets === 'generated'
+        ? [`${product}_user_app_password`, '${']
+        : [`${product}_user_app_password_is_in`, `shop-${product}-user-app-password`];
     expect(stack.output[password]?.value).toContain(value);
     expect(stack.output[password]?.sensitive ?? false).toBe(secrets === 'generated');
   });
 
   it('opens the ports for clients, and no other', () => {
-    expect(openPorts(prod(architecture, { frontEnd }), `shop-${architecture}`).sort()).toEqual(ports);
+    expect(openPorts(prod(product, { frontEnd }), `shop-${product}`).sort()).toEqual(ports);
   });
 
   it('names its hosts in private DNS', () => {
-    const stack = prod(architecture, { frontEnd, dnsZone: 'shop.internal' });
+    const stack = prod(product, { frontEnd }, { dnsZone: 'shop.internal' });
     const names = all(stack, 'alicloud_pvtz_zone_record').map((record) => record['rr']);
     expect(names).toEqual(expect.arrayContaining(hosts.slice(0, 3)));
-    expect(valuesOf(stack)['primary_address']).toBe(
+    expect(valuesOf(stack)['valkey_primary_address']).toBe(
       frontEnd === PAIR ? 'valkey.shop.internal:6379' : undefined,
     );
   });
 
   it('keeps every resource and address when it grows to five hosts', () => {
     const [three = [], five = []] = [3, 5].map((count) =>
-      identitiesOf(prod(architecture, { frontEnd, hosts: count })),
+      identitiesOf(prod(product, { frontEnd, hosts: count })),
     );
     expect(three.filter((name) => !five.includes(name))).toEqual([]);
     expect(five.filter((name) => !three.includes(name) && !/(?:zookeeper|valkey)-[45]/.test(name))).toEqual(
@@ -103,63 +105,70 @@ describe.each([
   });
 
   it.each(['generated', 'kms'])('fits into user data with five hosts and secrets %s', (secrets) => {
-    const sizes = userDataSizes(stackOf(architecture, { frontEnd, hosts: 5, secrets, ramRole: 'brokers' }));
+    const sizes = userDataSizes(stackOf(product, { frontEnd, hosts: 5 }, { secrets, ramRole: 'brokers' }));
     expect(sizes).toHaveLength(hosts.length + 2);
     expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
   });
 });
 
-it.each([{}, { rollOut: false, hosts: 5, secrets: 'kms', ramRole: 'brokers' }])(
-  "Valkey's user data has its scripts with %j, so that it needs no bucket and boots without a roll-out",
-  (changes) => {
+it.each([
+  [{}, {}],
+  [{ hosts: 5 }, { rollOut: false, secrets: 'kms', ramRole: 'brokers' }],
+])(
+  "Valkey's user data has its scripts with %j and %j, so that it needs no bucket and boots without a roll-out",
+  (keys, top) => {
     // Without the scripts, it has about half of this size.
-    expect(Math.min(...userDataSizes(stackOf('valkey', changes)))).toBeGreaterThan(
+    expect(Math.min(...userDataSizes(stackOf('valkey', keys, top)))).toBeGreaterThan(
       USER_DATA_LIMIT_BYTES * 0.75,
     );
   },
 );
 
 describe('settings', () => {
-  it.each([
+  it.each<[product: string, keys: object, text: string | RegExp, top?: object]>([
     ['zookeeper', {}, 'registry.example.com/brokers/zookeeper:3.9'],
     ['zookeeper', { memoryMiB: 3000 }, /HEAP_MIB\W+2250/],
     ['valkey', {}, 'registry.example.com/brokers/valkey:8.1'],
-    ['valkey', { images: { valkey: 'redis:8.0' } }, 'registry.example.com/brokers/redis:8.0'],
-    ['valkey', { secrets: 'kms', ramRole: 'brokers' }, 'shop-probe-password'],
+    ['valkey', {}, 'registry.example.com/brokers/redis:8.0', { images: { valkey: 'redis:8.0' } }],
+    ['valkey', {}, 'shop-valkey-probe-password', { secrets: 'kms', ramRole: 'brokers' }],
     ['valkey', { downAfterMilliseconds: 4000 }, /down-after-milliseconds \S+ 4000/],
     ['valkey', { memoryMiB: 3000 }, 'maxmemory 1500mb'],
     ['valkey', { settings: { 'client-output-buffer-limit': 'replica 1gb 0 0' } }, 'limit replica 1gb 0 0'],
-    ['valkey', {}, /~\* &app:\* \+@connection -@dangerous \+info \+role \+@all -@dangerous \+info \+role\\/],
     [
       'valkey',
-      { appPermissions: { commands: ['+keys'] } },
+      { users: { app: { channels: ['app:*'] } } },
+      /~\* &app:\* \+@connection -@dangerous \+info \+role \+@all -@dangerous \+info \+role\\/,
+    ],
+    [
+      'valkey',
+      { users: { app: { channels: ['app:*'], commands: ['+keys'] } } },
       '&app:* +@connection -@dangerous +info +role +keys',
     ],
-    ['valkey', { appPermissions: { keys: ['shop:*'], channels: ['*'] } }, '~shop:* &[^_]*'],
-  ])('of %s reach the machines: %j', (architecture, changes, text) => {
-    expect(JSON.stringify(prod(architecture, changes))).toMatch(text);
+    ['valkey', { users: { app: { keys: ['shop:*'], channels: ['*'] } } }, '~shop:* &[^_]*'],
+  ])('of %s reach the machines: %j', (product, keys, text, top = {}) => {
+    expect(JSON.stringify(prod(product, keys, top))).toMatch(text);
   });
 
-  it.each([
+  it.each<[product: string, keys: object, problem: string | RegExp, top?: object]>([
     [
       'zookeeper',
       { frontEnd: 'slb' },
       'frontEnd: must be none, got slb: clients of ZooKeeper choose a server',
     ],
     ['zookeeper', { frontEnd: PAIR }, 'frontEnd: must be none, got haproxy-keepalived'],
-    ['zookeeper', { topics: ['a'] }, 'topics: has no effect for the architecture zookeeper: remove it'],
+    ['zookeeper', { topics: { a: {} } }, 'topics: is not a known setting'],
     ['zookeeper', { hosts: 4 }, /hosts must be .*got 4/],
     ['zookeeper', { version: '3.10' }, 'no image for zookeeper 3.10'],
-    ['zookeeper', { version: '3.4', images: { zookeeper: 'zookeeper:3.4' } }, /got "?3\.4/],
+    ['zookeeper', { version: '3.4' }, /got "?3\.4/, { images: { zookeeper: 'zookeeper:3.4' } }],
     ['valkey', { frontEnd: 'nlb' }, 'frontEnd: must be haproxy-keepalived or none, got nlb: a load balancer'],
-    ['valkey', { queues: ['a'] }, 'queues: has no effect for the architecture valkey: remove it'],
+    ['valkey', { queues: { a: {} } }, 'queues: is not a known setting'],
     ['valkey', { downAfterMilliseconds: 5 }, 'must be 500 to 600000 milliseconds, got 5'],
-    ['valkey', { appPermissions: { channel: ['*'] } }, 'did you mean channels?'],
-    ['zookeeper', { appPermissions: { keys: ['*'] } }, 'appPermissions: has no effect'],
+    ['valkey', { users: { app: { channel: ['*'] } } }, 'did you mean channels?'],
+    ['zookeeper', { users: { app: { keys: ['*'] } } }, 'users.app.keys: is not a known setting'],
     ['valkey', { hosts: 2 }, /hosts must be .*got 2/],
-    ['valkey', { images: { valkey: 'valkey:9.0.1' } }, "got 8.1 for valkey:9.0.1: set version to '9.0'"],
+    ['valkey', {}, "got 8.1 for valkey:9.0.1: set version to '9.0'", { images: { valkey: 'valkey:9.0.1' } }],
     ['valkey', { memoryMiB: 9000 }, /shop-valkey-1 gives its services \d+ MiB of memory/],
-  ])('of %s are rejected: %j', (architecture, changes, problem) => {
-    expect(() => prod(architecture, changes)).toThrow(problem);
+  ])('of %s are rejected: %j', (product, keys, problem, top = {}) => {
+    expect(() => prod(product, keys, top)).toThrow(problem);
   });
 });
