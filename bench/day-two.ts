@@ -24,11 +24,15 @@ const LONGEST_WAIT_SECONDS = 5;
 const RESTART = 'three brokers restart';
 const LEAVING = [4, 5].map((number) => `prod-rabbitmq-${number}`);
 
-/** The changes, in order. The last one returns the cluster to its original size. */
-const CHANGES: readonly { readonly what: string; readonly settings: (round: number) => object }[] = [
-  { what: RESTART, settings: (round) => ({ heartbeatSeconds: 30 + round }) },
-  { what: 'three nodes become five', settings: () => ({ nodes: 5, deleteDisks: [] }) },
-  { what: 'five nodes become three', settings: () => ({ nodes: 3, deleteDisks: LEAVING }) },
+/** The changes, in order. The first gets a new heartbeat in each round. The last one returns the cluster to its original size. */
+const CHANGES: readonly {
+  readonly what: string;
+  readonly hosts: number;
+  readonly deleteDisks: readonly string[];
+}[] = [
+  { what: RESTART, hosts: 3, deleteDisks: [] },
+  { what: 'three nodes become five', hosts: 5, deleteDisks: [] },
+  { what: 'five nodes become three', hosts: 3, deleteDisks: LEAVING },
 ];
 
 interface Change {
@@ -48,15 +52,18 @@ export async function measureDayTwo(say: (line: string) => void): Promise<Part> 
   let environments: Environments | undefined;
   try {
     const registry = await Registry.start(network, { address: MACHINES.registry, images: [images.rabbitmq] });
-    let settings: object = { ...prodSettings(registry, images, MACHINES.cidr), frontEnd: 'slb' };
-    environments = new Environments(cloud.provider.environment, { [ENVIRONMENT]: settings });
+    const settingsWith = (keys: object): object =>
+      prodSettings(registry, images, MACHINES.cidr, { frontEnd: 'slb', ...keys });
+    environments = new Environments(cloud.provider.environment, { [ENVIRONMENT]: settingsWith({}) });
     const { code, output } = await environments.deploy(ENVIRONMENT);
     if (code !== 0) throw new BenchError(`the environment could not be deployed:\n${output}`);
     for (let round = 1; round <= ROUNDS; round++) {
-      for (const { what, settings: changed } of CHANGES) {
+      for (const { what, hosts, deleteDisks } of CHANGES) {
         assertNotInterrupted();
-        settings = { ...settings, ...changed(round) };
-        environments.write(ENVIRONMENT, settings);
+        environments.write(ENVIRONMENT, {
+          ...settingsWith({ hosts, heartbeatSeconds: 30 + round }),
+          deleteDisks,
+        });
         const change = await underLoad(environments);
         measured.get(what)?.push(change);
         const wait = change.longestWaitSeconds.toFixed(1);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { AlicloudProvider, startAlicloudProvider } from '../simulator/lib';
 import { withoutCommands } from '../test/e2e/support/resources-alone';
 import { TerraformFolder } from '../test/e2e/support/terraform';
+import { prodFile } from '../test/stacks/prod-file';
 import { BenchError, must } from './command';
 
 const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived'];
@@ -25,9 +26,10 @@ export interface UserDataSizes {
 export async function userDataSizes(program: string, directory: string): Promise<UserDataSizes[]> {
   const sizes: UserDataSizes[] = [];
   for (const frontEnd of FRONT_ENDS) {
+    const { clusters } = prodFile({ frontEnd }) as { readonly clusters: object };
     await must(process.execPath, [program], {
       cwd: directory,
-      env: { BROKERS_PROD_FRONT_END: frontEnd },
+      env: { BROKERS_PROD_CLUSTERS: JSON.stringify(clusters) },
     });
     const text = readFileSync(join(directory, 'cdktf.out/stacks/prod/cdk.tf.json'), 'utf8');
     const configuration = JSON.parse(text) as { readonly terraform: object };

@@ -45,12 +45,17 @@ instanceType: ecs.g8i.large
 image: ubuntu_24_04_x64_20G_alibase_20260828.vhd
 os: ubuntu-24.04
 registry: acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers
-frontEnd: slb
 clients: [10.0.0.0/8]
-queues: [orders]
-memoryMiB: 1024
 deletionProtection: false
-heartbeatSeconds: 60
+clusters:
+  rabbitmq:
+    product: rabbitmq
+    slot: 1
+    plainNames: true
+    frontEnd: slb
+    queues: { orders: {} }
+    memoryMiB: 1024
+    heartbeatSeconds: 60
 `;
 
 async function up() {
@@ -151,8 +156,8 @@ async function deployShortOfOne(simulator, stack) {
 /** Changes a setting that causes a rolling restart of the brokers, while clients publish and consume. */
 async function rollChange(stack, outputs) {
   const before = readFileSync(ENVIRONMENT, 'utf8');
-  const seconds = /^heartbeatSeconds: 30$/m.test(before) ? 60 : 30;
-  writeFileSync(ENVIRONMENT, before.replace(/^heartbeatSeconds: \d+$/m, `heartbeatSeconds: ${seconds}`));
+  const seconds = /^ +heartbeatSeconds: 30$/m.test(before) ? 60 : 30;
+  writeFileSync(ENVIRONMENT, before.replace(/(?<=^ +heartbeatSeconds: )\d+$/m, String(seconds)));
   say(`changing heartbeatSeconds to ${seconds} while messages flow: broker after broker restarts`);
   writeFileSync(MARKER, '');
   const traffic = client(

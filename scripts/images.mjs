@@ -2,17 +2,9 @@
 import { readArguments } from './setup/arguments.mjs';
 import { must, run } from './setup/command.mjs';
 import { provideEngine } from './setup/engine.mjs';
-import { fixedBrokerName, provideImage, pushIfMissing, specOf } from './setup/image-builder.mjs';
-import {
-  OLDER_SERIES,
-  PRODUCTS,
-  provideImages,
-  provideSeries,
-  releaseIn,
-  seriesOf,
-} from './setup/images.mjs';
+import { pushIfMissing, specOf } from './setup/image-builder.mjs';
+import { OLDER_SERIES, PRODUCTS, provideImages, provideSeries, seriesOf } from './setup/images.mjs';
 import { exclusively } from './setup/lock.mjs';
-import { isOnEngine } from './setup/pull.mjs';
 import { runMain, say, step } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
@@ -21,8 +13,8 @@ const VALKEY_SERIES = seriesOf('valkey');
 const HELP = `Usage: npm run images [-- OPTION...]
 
 Puts the images of RabbitMQ and the proxies on the Docker engine, with the builder that a deploy uses. Writes their names
-to .setup/images.json, from where the stacks take them. Also gives each image a short name without the digest of its
-recipe, e.g. cdktf-brokers/proxy:3.2. RabbitMQ is pulled where a registry answers, and built from Debian's packages otherwise.
+to .setup/images.json, from where the stacks take them. RabbitMQ is pulled where a registry answers, and built from
+Debian's packages otherwise.
 
   --build            build the image of RabbitMQ, although a registry may answer
   --pull             pull the official images, and fail where that can't be done
@@ -34,8 +26,8 @@ recipe, e.g. cdktf-brokers/proxy:3.2. RabbitMQ is pulled where a registry answer
   --valkey-series 9.1
                      also the image of Valkey of that release series, ${VALKEY_SERIES.join(' or ')}
   --monitoring       also the images of the monitoring host and of the exporters, which are always built here
-  --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their short names,
-                     and under the names that an environment with \`registry\` pulls, unless the registry has those;
+  --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the names that an environment with
+                     \`registry\` pulls, unless the registry has those; an image that you have named keeps the last part of its name;
                      log in to it before (\`docker login\`), and out after it: Docker keeps the password
   --help             print this
 
@@ -64,30 +56,17 @@ async function provide({
     names[kind] = await provideSeries(kind);
   if (valkeySeries !== undefined)
     names[`valkey ${valkeySeries}`] = await provideSeries('valkey', valkeySeries);
-  for (const [role, image] of Object.entries(names)) names[role] = await withShortName(image, role);
   if (push !== undefined) {
     const registry = push.replace(/\/+$/, '');
     for (const [role, image] of Object.entries(names)) {
       const [kind, line = kind === 'rabbitmq' ? rabbitmqVersion : seriesOf(kind)[0]] = role.split(' ');
-      await pushImage(image, registry);
       // An image that the user has named must not pass for the package's.
-      if (!process.env[`BROKERS_${role.toUpperCase()}_IMAGE`])
-        await pushForDeploys(image, specOf(kind, line), registry);
+      if (process.env[`BROKERS_${role.toUpperCase()}_IMAGE`]) await pushImage(image, registry);
+      else await pushForDeploys(image, specOf(kind, line), registry);
     }
   }
   for (const [role, image] of Object.entries(names)) say(`${role.padEnd(14)}${image}`);
   return 0;
-}
-
-/** Tags an image of the package with the short name that programs of earlier releases use. Resolves to it. */
-async function withShortName(image, role) {
-  const [, kind, series, isBuilt] = /^cdktf-brokers\/(\w+):([\d.]+)-(debian)?[\da-f]{12}$/.exec(image) ?? [];
-  if (kind === undefined) return image;
-  const { official } = specOf(kind, series);
-  if (official !== undefined && !isBuilt && (await isOnEngine(official))) return official;
-  const name = `cdktf-brokers/${kind}:${role === 'rabbitmq' ? await releaseIn(image) : series}`;
-  await must('docker', ['tag', image, name], `The image ${image} could not be named ${name}`);
-  return name;
 }
 
 async function pushImage(image, registry) {
@@ -102,17 +81,11 @@ async function pushImage(image, registry) {
   });
 }
 
-/** Pushes the name that the option `registry` selects, and the RabbitMQ release that `pushedImages` names. */
-async function pushForDeploys(image, { name, kind, version }, registry) {
+/** Pushes the name that the option `registry` selects. */
+async function pushForDeploys(image, { name }, registry) {
   await pushIfMissing(
     (architecture) => `${registry}/${name.split('/').at(-1)}-${architecture}`,
     () => Promise.resolve(image),
-  );
-  if (kind !== 'rabbitmq') return;
-  const fixed = fixedBrokerName(version);
-  await pushIfMissing(
-    () => `${registry}/${fixed}`,
-    () => provideImage(specOf(kind, version, fixed.split(':')[1])),
   );
 }
 

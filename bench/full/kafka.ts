@@ -52,7 +52,7 @@ class KafkaWorkload implements IWorkload {
     this.login = { servers, user, password, settings: TOOL_SETTINGS };
     this.operations = [
       createRollingChange(cluster, (revision) => ({
-        brokerProperties: { 'queued.max.requests': 500 + revision },
+        settings: { 'queued.max.requests': 500 + revision },
       })),
       { name: 'killed broker', run: () => this.killBroker() },
       { name: 'added broker', run: () => cluster.deploy({ hosts: 4, rebalance: true }) },

@@ -60,14 +60,6 @@ export const provideImage = (spec) => withBuilder((each) => each.install(spec));
 export const provideBase = (suite) => withBuilder((each) => each.provideDebian(suite));
 
 /**
- * Returns the name that `pushedImages` has for a RabbitMQ series, e.g. `rabbitmq:4.3.5`.
- * @param {string} series
- * @returns {string}
- */
-export const fixedBrokerName = (series) =>
-  compiled('environments/products/image-names.js').pushedImages(series).rabbitmq;
-
-/**
  * Pushes an image, unless the registry has its name.
  * @param {(architecture: string) => string} nameFor
  * @param {() => Promise<string>} provide

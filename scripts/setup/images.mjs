@@ -115,7 +115,7 @@ async function versionOf(image) {
  * @param {string} image
  * @returns {Promise<string>}
  */
-export function releaseIn(image) {
+function releaseIn(image) {
   return must(
     'docker',
     ['run', '--rm', '--network=none', '--entrypoint=rabbitmqctl', image, 'version'],

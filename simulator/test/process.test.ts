@@ -32,7 +32,7 @@ describe('variables of environments', () => {
   it('give each environment and each site a network of its own, and all of them the images that are here', () => {
     const environments = join(folder, 'environments');
     mkdirSync(environments);
-    writeFileSync(join(environments, 'prod.yaml'), 'nodes: 3\n');
+    writeFileSync(join(environments, 'prod.yaml'), 'region: cn-hangzhou\n');
     writeFileSync(join(environments, 'two-sites.yaml'), 'sites: { near: {}, far: {} }\n');
     const variables = environmentVariables(environments, SETTINGS, '172.28.0.0/16');
     expect(variables).toMatchObject({

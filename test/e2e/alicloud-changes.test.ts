@@ -1,17 +1,16 @@
 import { App } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { ROOT } from '../../scripts/load';
 import { AlicloudProvider, interruptionOf, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
-import { ROLLED_SETTINGS } from '../stacks/rolled-settings';
+import { prodFile } from '../stacks/prod-file';
+import { ROLLED_CLUSTER_SETTINGS, ROLLED_SETTINGS } from '../stacks/rolled-settings';
 import { resourcesAlone } from './support/resources-alone';
 import { PlannedChange, TerraformFolder } from './support/terraform';
 import { joinLines } from './support/terraform-output';
 
-const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
 const PAGE = readFileSync(join(ROOT, 'docs/alicloud.md'), 'utf8');
 const BROKERS = ['prod-rabbitmq-1', 'prod-rabbitmq-2', 'prod-rabbitmq-3'];
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
@@ -62,7 +61,7 @@ afterAll(() => {
 /** Writes the stack `prod` with the given settings overridden. */
 function write(changes: object): void {
   const settings = parseSettings('test', {
-    ...FILE,
+    ...prodFile(),
     registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
     ...changes,
   });
@@ -147,6 +146,12 @@ function rows(): string[] {
   return [...section.matchAll(/^\| (`.*?|[a-z].*?) *\|/gm)].map(([, cell = '']) => cell).slice(1);
 }
 
+/** Returns the setting `clusters` of the file, with `keys` in its entry. */
+function inCluster(keys: object): object {
+  const { clusters } = prodFile(keys) as { readonly clusters: object };
+  return { clusters };
+}
+
 function rolled(...names: readonly (keyof typeof ROLLED_SETTINGS)[]): object {
   return Object.fromEntries(names.map((name) => [name, ROLLED_SETTINGS[name]]));
 }
@@ -155,26 +160,20 @@ function rolled(...names: readonly (keyof typeof ROLLED_SETTINGS)[]): object {
 const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome])[] = [
   [
     '`hosts` raised, `zones` appended',
-    { hosts: 5, zones: [...ZONES, 'cn-hangzhou-k'] },
+    { ...inCluster({ hosts: 5 }), zones: [...ZONES, 'cn-hangzhou-k'] },
     {
       ...TEXT,
       made: ['ecs_disk', 'ecs_disk_attachment', 'instance', 'slb_server_group_server_attachment', 'vswitch'],
     },
   ],
   // test/stacks/growth.test.ts checks that each of these settings shows in the diff.
-  ['`queues`, passwords', rolled('queues', 'quorumQueues'), TEXT],
+  ['`queues`, passwords', inCluster({ queues: ROLLED_CLUSTER_SETTINGS.queues }), TEXT],
   [
     '`memoryMiB`, `heartbeatSeconds`, `openFiles`, `images`, `imageUpdates`, `imageSource`, `registry`, `insecureRegistries`',
-    rolled(
-      'memoryMiB',
-      'heartbeatSeconds',
-      'openFiles',
-      'images',
-      'imageUpdates',
-      'imageSource',
-      'registry',
-      'insecureRegistries',
-    ),
+    {
+      ...inCluster(ROLLED_CLUSTER_SETTINGS),
+      ...rolled('images', 'imageUpdates', 'imageSource', 'registry', 'insecureRegistries'),
+    },
     TEXT,
   ],
   [
@@ -269,7 +268,7 @@ describe('what nobody declares', () => {
 
   it.each<[string, object]>([
     ['other clients', { clients: ['10.1.0.0/16'] }],
-    ['another front end', { frontEnd: 'nlb', deletionProtection: false }],
+    ['another front end', { ...inCluster({ frontEnd: 'nlb' }), deletionProtection: false }],
   ])('is not what the stack itself removes for %s', async (_, changes) => {
     expect(await warnings(changes)).toEqual([]);
   });

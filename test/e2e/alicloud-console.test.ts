@@ -128,12 +128,12 @@ it('buys subscriptions in existing vSwitches once another slot avoids the taken 
   await expectRejection(account.deploy(), /load balancer \S+ needs 10\.0\.0\.10, .* another slot/);
   expect(account.billed).toEqual([]);
 
-  account.configure({ ...settings, slot: 2 });
+  account.configure(settings, { slot: 2 });
   await succeed(account.deploy());
-  account.configure({ ...settings, slot: 2, resourceGroup: 'rg-second' });
+  account.configure({ ...settings, resourceGroup: 'rg-second' }, { slot: 2 });
   await succeed(account.deploy());
   expect(read('ecs_disk', 'resource_group_id')).toEqual(Array(3).fill('rg-second'));
-  account.configure({ ...settings, slot: 2, hosts: 5 });
+  account.configure(settings, { slot: 2, hosts: 5 });
   await expectRejection(account.deploy(), 'prod-rabbitmq-4 needs 10.0.0.34');
   expect([...provider.faults.deniedActions]).toEqual([]);
 });
@@ -160,7 +160,7 @@ it('binds and unbinds the networks of the code, and keeps a VPC from the console
 });
 
 it('keeps the subscriptions of prod, and stops no broker for a machine that it cannot delete', async () => {
-  account.configure({ ...PROD, hosts: 5 });
+  account.configure(PROD, { hosts: 5 });
   await attachPolicy();
   expect(await succeed(account.deploy())).not.toContain('Check block assertion');
   await expectRejection(destroy(), 'first deploy with deletionProtection: false');
@@ -179,8 +179,8 @@ it('keeps the subscriptions of prod, and stops no broker for a machine that it c
     { security_groups: [String(read('instance', 'security_groups')[0]), office], tags: { owner: 'shop' } },
     'rabbitmq-1',
   );
-  const unprotected = { ...PROD, hosts: 5, deletionProtection: false };
-  account.configure(unprotected);
+  const unprotected = { ...PROD, deletionProtection: false };
+  account.configure(unprotected, { hosts: 5 });
   expect(await succeed(account.deploy())).toContain(`does not list: security group ${office}, tag owner.`);
   provider.remove('alicloud_security_group', office);
   expect(listBound()).toEqual(vpcs);
@@ -193,10 +193,10 @@ it('keeps the subscriptions of prod, and stops no broker for a machine that it c
   );
   await expectRejection(destroy(), /5 is a subscription.*5-data is a subscription/);
   expect(await succeed(account.terraform('plan'))).not.toMatch(/(?:hosts-serve|Served)\w+ will be created/);
-  account.configure({ ...unprotected, hosts: 3 });
+  account.configure(unprotected, { hosts: 3 });
   await expectRejection(account.deploy(), reason);
 
-  account.configure(unprotected);
+  account.configure(unprotected, { hosts: 5 });
   change('instance', { instance_charge_type: 'PostPaid' });
   change('ecs_disk', { payment_type: 'PayAsYouGo' });
   await succeed(destroy());

@@ -1,19 +1,16 @@
 import { App, TerraformStack } from 'cdktf';
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { ValkeyReplication } from '../../lib';
 import { AlibabaCloudProvider, MachineImage, Network, SharedEcsPlatform } from '../../lib/alicloud';
 import { importBlocks } from '../../lib/command/state/import-blocks';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { resourcesIn } from '../../lib/rollout/stack/stack-resources';
-import { ROOT } from '../../scripts/load';
 import { startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
+import { prodFile } from '../stacks/prod-file';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
-
-const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as Record<string, unknown>;
 
 interface State {
   readonly resources: readonly {
@@ -33,7 +30,6 @@ function filledIn(blocks: string, { resources }: State): string {
 }
 
 const backup = { to: { kind: 'oss', bucket: 'backups' }, snapshots: {} };
-const { hosts: _, frontEnd: __, defaultQueueType: ___, ...NETWORK } = FILE;
 
 function environment(settings: object): TerraformStack {
   return new ProdStack(new App(), 'prod', parseSettings('test', settings));
@@ -54,11 +50,11 @@ function sharedMachines(): TerraformStack {
 }
 
 const STACKS: Readonly<Record<string, () => TerraformStack>> = {
-  'a classic load balancer and monitoring': () => environment({ ...FILE, backup, monitoring: {} }),
-  'a pair': () => environment({ ...FILE, frontEnd: 'haproxy-keepalived', backup }),
+  'a classic load balancer and monitoring': () => environment(prodFile({}, { backup, monitoring: {} })),
+  'a pair': () => environment(prodFile({ frontEnd: 'haproxy-keepalived' }, { backup })),
   'a network load balancer whose firewall has the name of its cluster, NAT and DNS': () =>
     environment({
-      ...NETWORK,
+      ...prodFile(),
       natGateway: true,
       dnsZone: 'mq.internal',
       clusters: { orders: { product: 'rabbitmq', slot: 1, frontEnd: 'nlb' } },
@@ -110,7 +106,7 @@ describe('the import blocks of a lost state', () => {
 });
 
 it('imports a NAT gateway that has no vSwitch of its own, as in earlier releases', async () => {
-  const settings = { ...FILE, natGateway: true };
+  const settings = prodFile({}, { natGateway: true });
   const { disturbing } = await adopt(environment({ ...settings, natVswitch: false }), environment(settings));
   expect(disturbing).toEqual(['create alicloud_vswitch']);
 });

@@ -148,9 +148,9 @@ describe('a new account', () => {
   });
 
   it.each(Object.entries(REJECTIONS))('buys nothing with %s, and prints the fix', async (_, rejection) => {
-    const { faults = [], settings = {}, variables = {}, says } = rejection;
+    const { faults = [], settings = {}, cluster = {}, variables = {}, says } = rejection;
     for (const fault of faults) account.cloud.provider.faults.add(fault);
-    account.configure(settings);
+    account.configure(settings, cluster);
     account.variables = variables;
     const { code, output } = await account.deploy();
     expect(output).toMatch(says);
@@ -195,21 +195,21 @@ describe('a new account', () => {
       'no quota for a HaVip',
     );
     for (const fault of [...ofShop, ...ofConsole]) faults.add(fault);
-    const settings = { ...PAIR, tags: { stack: 'acme' } };
-    account.configure(settings);
+    const settings = { tags: { stack: 'acme' } };
+    account.configure(settings, PAIR);
     expect([(await account.deploy()).code, account.billed]).toEqual([1, []]);
 
     faults.clear();
     for (const fault of ofShop) faults.add(fault);
     const image = 'ubuntu_24_04_x64_20G_alibase_20261115.vhd';
     const fixed = { ...settings, instanceType: 'ecs.g7.large', diskCategory: 'cloud_auto', image };
-    account.configure(fixed);
+    account.configure(fixed, PAIR);
     await succeeding(account.deploy());
     // The check finds the machines despite the user's own tag, so it does not ask for their stock again.
     faults.add({ kind: 'no-stock' });
     await succeeding(account.brokers('check'));
 
-    account.configure({ ...fixed, deletionProtection: false });
+    account.configure({ ...fixed, deletionProtection: false }, PAIR);
     await succeeding(account.deploy());
     await succeeding(account.terraform('destroy', '-auto-approve'));
     expect(account.cloud.provider.size()).toBe(0);
@@ -239,7 +239,7 @@ describe('a new account', () => {
     provider.faults.add({ kind: 'denied', action: 'vpc:CreateVpc' });
     expect(await succeeding(account.brokers('check'))).toMatch(/warning .* may need vpc:CreateVpc/);
     const before = account.billed;
-    account.configure({ ...settings, hosts: 5 });
+    account.configure(settings, { hosts: 5 });
     expect((await account.deploy()).output).toContain('This deploy has bought nothing');
     expect(account.billed).toEqual(before);
   });

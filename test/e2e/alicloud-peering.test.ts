@@ -10,7 +10,7 @@ import { parseSitesSettings } from '../../lib/environments/settings/site-setting
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
 import { BROKER, platformIn, PROXY } from '../alicloud/ecs-fixture';
-import { FEWEST } from '../stacks/fewest-settings';
+import { NETWORK, oneCluster } from '../stacks/fewest-settings';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
 
@@ -67,10 +67,8 @@ it('two sites of two regions are connected and let each other in, settle, and go
 
 it('two sites with a shovel between them are applied, settle, and go away again', async () => {
   const settings = parseSitesSettings('test', {
-    ...FEWEST,
-    architecture: 'shovel',
-    queues: ['orders'],
-    nodes: 1,
+    ...NETWORK,
+    ...oneCluster('rabbitmq', { hosts: 1, siteLinks: { type: 'shovel', queues: ['orders'] } }),
     deletionProtection: false,
     sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } },
   });

@@ -8,12 +8,13 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
 import { BROKER, platformIn, ZONES } from '../alicloud/ecs-fixture';
-import { FEWEST } from '../stacks/fewest-settings';
+import { NETWORK, oneCluster } from '../stacks/fewest-settings';
 import { INSTANCE, stack } from './support/alicloud-stack';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
 import { joinLines } from './support/terraform-output';
 
+const UNPROTECTED = { deletionProtection: false };
 const GUARD = 'terraform_data.deletionProtection';
 
 let provider: AlicloudProvider;
@@ -36,8 +37,10 @@ afterEach(() => {
   provider.stop();
 });
 
-function prod(changes: object = {}): object {
-  const settings = parseSettings('test', { ...FEWEST, frontEnd: 'slb', ...changes });
+/** @param keys of the cluster's entry @param top settings beside `clusters` */
+function prod(keys: object = {}, top: object = {}, product = 'rabbitmq'): object {
+  const clusters = oneCluster(product, { plainNames: true, frontEnd: 'slb', ...keys });
+  const settings = parseSettings('test', { ...NETWORK, ...clusters, ...top });
   return resourcesAlone(new ProdStack(new App(), 'prod', settings));
 }
 
@@ -130,7 +133,7 @@ describe('deletion protection', () => {
     const settled = await folder.plan(provider.environment);
     expect(settled.code, settled.output).toBe(0);
 
-    const fewer = await rejection(prod({ nodes: 1 }));
+    const fewer = await rejection(prod({ hosts: 1 }));
     expect(fewer).toContain(
       `${GUARD}["ecs/prod-rabbitmq/prod-rabbitmq-3 (machine)"] has lifecycle.prevent_d`,
     );
@@ -138,7 +141,7 @@ describe('deletion protection', () => {
       const other = await rejection(prod({ frontEnd }));
       expect(other).toContain(`${GUARD}["load-balancer (classic load balancer)"] has lifecycle.prevent_d`);
     }
-    expect(await rejection(prod({ cidr: '10.1.0.0/16' }))).toMatch(
+    expect(await rejection(prod({}, { cidr: '10.1.0.0/16' }))).toMatch(
       /alicloud_vswitch\.\S+ has lifecycle\.prevent_d/,
     );
     for (const type of ['instance', 'ecs_disk_attachment', 'slb_load_balancer']) {
@@ -148,22 +151,20 @@ describe('deletion protection', () => {
     }
     // Removing hosts and turning off the protection in one deploy must be rejected: it would detach the disk
     // first, and the cloud would then reject deleting the machine.
-    expect(await rejection(prod({ nodes: 1, deletionProtection: false }))).toContain(
-      'prod-rabbitmq-2 (machine)',
-    );
+    expect(await rejection(prod({ hosts: 1 }, UNPROTECTED))).toContain('prod-rabbitmq-2 (machine)');
 
     provider.journal.length = 0;
-    await apply(prod({ deletionProtection: false }));
+    await apply(prod({}, UNPROTECTED));
     expect(
       provider.journal.map(({ operation, changed }) => [operation, ...changed].join(' ')).sort(),
     ).toEqual(['update delete_protection', ...Array.from({ length: 3 }, () => 'update deletion_protection')]);
-    await apply(prod({ nodes: 1, deletionProtection: false }));
+    await apply(prod({ hosts: 1 }, UNPROTECTED));
     expect(provider.resources('alicloud_instance')).toHaveLength(1);
     expect(provider.resources('alicloud_ecs_disk')).toHaveLength(3);
-    const moved = await rejection(prod({ nodes: 1, deletionProtection: false, cidr: '10.1.0.0/16' }));
+    const moved = await rejection(prod({ hosts: 1 }, { ...UNPROTECTED, cidr: '10.1.0.0/16' }));
     expect(moved).toContain('machine prod-rabbitmq-1 keeps address 10.0.0.11 and cannot change to 10.1.0.11');
-    await apply(prod({ nodes: 1 }));
-    expect(await rejection(prod({ nodes: 1 }), '-destroy')).toContain('has lifecycle.prevent_destroy set');
+    await apply(prod({ hosts: 1 }));
+    expect(await rejection(prod({ hosts: 1 }), '-destroy')).toContain('has lifecycle.prevent_destroy set');
   });
 
   test('would without it be noticed by the cloud when the disk of a broker is gone already', async () => {
@@ -192,7 +193,7 @@ describe('deletion protection', () => {
 });
 
 test('without protection a load balancer of the other kind takes the place and the address, one after the other', async () => {
-  const behind = (frontEnd: string) => prod({ frontEnd, deletionProtection: false });
+  const behind = (frontEnd: string) => prod({ frontEnd }, UNPROTECTED);
   await apply(behind('slb'));
   provider.journal.length = 0;
   await apply(behind('nlb'));
@@ -264,10 +265,10 @@ test('a first deploy that was killed goes on after what it had made is imported,
 });
 
 test('Kafka without a roll-out keeps its machines when it gets a bucket for its scripts', async () => {
-  const kafka = (changes: object): object => prod({ architecture: 'kafka', ...changes });
-  await apply(kafka({ hosts: 1 }));
+  const kafka = (top: object): object => prod({ hosts: 1 }, top, 'kafka');
+  await apply(kafka({}));
   provider.journal.length = 0;
-  await apply(kafka({ hosts: 1, rollOut: false }));
+  await apply(kafka({ rollOut: false }));
   expect(provider.journal.filter(({ operation }) => operation !== 'create')).toEqual([]);
   expect(provider.journal.map(({ type }) => type)).toContain('alicloud_oss_bucket');
 });

@@ -117,7 +117,7 @@ it('starts the machine again if the cloud rejects the disk, and drains it again 
 
 it('does the same for a proxy and for monitoring, which have other services and disks', async () => {
   const { cloud } = account;
-  account.configure({ ...PROD, frontEnd: 'haproxy-keepalived', monitoring: {} });
+  account.configure({ ...PROD, monitoring: {} }, { frontEnd: 'haproxy-keepalived' });
   cloud.provider.faults.clear();
   const deployed = await account.deploy();
   expect(deployed.code, deployed.output).toBe(0);

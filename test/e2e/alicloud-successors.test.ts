@@ -167,7 +167,7 @@ describe('a deployed stack', () => {
     ],
   ])('rejects the change %j with %j', async (change, fault, error) => {
     addFaults(fault);
-    account.configure({ ...SETTINGS, ...change });
+    account.configure(SETTINGS, change);
     expect(await deployInVain()).toContain(error);
   });
 
@@ -181,7 +181,7 @@ describe('a deployed stack', () => {
 
   it('changes from slb to nlb only with the policies of both', async () => {
     addFaults({ kind: 'policy', statements: parsePolicies(await printPolicy()) });
-    account.configure({ ...SETTINGS, frontEnd: 'nlb' });
+    account.configure(SETTINGS, { frontEnd: 'nlb' });
     expect(await deployInVain()).toMatch(/may not call nlb:.* keep the previous policy/);
     // As with the policy of an earlier release, only the dry run can confirm the denial.
     addFaults({ kind: 'denied', action: 'ram:ListPolicyAttachments' });
@@ -251,15 +251,15 @@ describe('a stack without roll-outs, whose NAT gateway is in the vSwitch of mach
   it('grows to the address of the gateway once that is replaced, and keeps its public address', async () => {
     const { provider } = account.cloud;
     const before = provider.resources('alicloud_eip_address');
-    account.configure({ ...settings, hosts: 5 });
+    account.configure(settings, { hosts: 5 });
     expect(await deployInVain()).toContain('prod-rabbitmq-4 needs 10.0.0.14, which the NAT gateway');
     account.configure(settings);
     await deploy(replacing('', 'alicloud_nat_gateway'));
-    account.configure({ ...settings, hosts: 5 });
+    account.configure(settings, { hosts: 5 });
     await deploy();
     expect(listGateways()).toEqual([expect.stringMatching(/^10\.0\.239\./)]);
     expect(provider.resources('alicloud_eip_address')).toEqual(before);
-    account.configure({ ...settings, hosts: 5, natVswitch: false });
+    account.configure({ ...settings, natVswitch: false }, { hosts: 5 });
     expect(await deployInVain()).toContain('the NAT gateway cannot move');
   });
 });

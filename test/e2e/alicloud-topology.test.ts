@@ -5,7 +5,7 @@ import { parseSettings } from '../../lib/environments/settings/settings';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
 import { platformIn, topology } from '../alicloud/ecs-fixture';
-import { FEWEST } from '../stacks/fewest-settings';
+import { NETWORK, oneCluster } from '../stacks/fewest-settings';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
 
@@ -63,7 +63,7 @@ describe('a cluster on ECS', () => {
 
 describe('Kafka on ECS', () => {
   test('gives clients the name of a network load balancer, which only Terraform knows', async () => {
-    const settings = parseSettings('test', { ...FEWEST, architecture: 'kafka', frontEnd: 'nlb' });
+    const settings = parseSettings('test', { ...NETWORK, ...oneCluster('kafka', { frontEnd: 'nlb' }) });
     folder.write(resourcesAlone(new ProdStack(new App(), 'prod', settings)));
     const applied = await folder.apply(provider.environment);
     expect(applied.code, applied.output).toBe(0);
@@ -82,8 +82,8 @@ test.each([
   ['valkey', 'haproxy-keepalived', 5, /primary_address = "10\.0\.\d+\.\d+:6379"/],
 ])(
   '%s on ECS with the front end %s applies, and then plans nothing',
-  async (architecture, frontEnd, machines, output) => {
-    const settings = parseSettings('test', { ...FEWEST, architecture, frontEnd });
+  async (product, frontEnd, machines, output) => {
+    const settings = parseSettings('test', { ...NETWORK, ...oneCluster(product, { frontEnd }) });
     folder.write(resourcesAlone(new ProdStack(new App(), 'prod', settings)));
     const applied = await folder.apply(provider.environment);
     expect(applied.code, applied.output).toBe(0);

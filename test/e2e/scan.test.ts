@@ -1,15 +1,11 @@
 import { App, Testing } from 'cdktf';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { parse } from 'yaml';
 import { parseSettings } from '../../lib/environments/settings/settings';
-import { ROOT } from '../../scripts/load';
 import { ProdStack } from '../../stacks/prod';
+import { prodFile } from '../stacks/prod-file';
 import { scan, ScanResult } from './support/scan/checkov';
 import { EXPLAINED, explains } from './support/scan/explained';
 import { POLICIES } from './support/scan/policies';
 
-const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
 const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived'];
 /** Optional settings that add resources to a stack. */
 const MORE = {
@@ -22,7 +18,6 @@ const MORE = {
   kmsKey: 'key-hzz0123456789abcdef',
   registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
   registryUser: 'puller',
-  queues: ['orders'],
 };
 /** The built-in checkov rules that apply to a resource of these stacks. */
 const OWN_RULES = ['CKV_ALI_2', 'CKV_ALI_3'];
@@ -31,8 +26,8 @@ const OWN_RULES = ['CKV_ALI_2', 'CKV_ALI_3'];
  * Synthesises `prod` without `required_version`, `removed` and `moved`, which checkov 3.3 cannot read in
  * JSON.
  */
-function prod(changes: object): string {
-  const settings = parseSettings('test', { ...FILE, ...changes });
+function prod(keys: object, top: object = {}): string {
+  const settings = parseSettings('test', prodFile(keys, top));
   const synthesised = JSON.parse(Testing.synth(new ProdStack(new App(), 'prod', settings), true)) as {
     readonly terraform: object;
   };
@@ -59,7 +54,7 @@ beforeAll(async () => {
   const stacks = Object.fromEntries(
     FRONT_ENDS.flatMap((frontEnd): [string, string][] => [
       [frontEnd, prod({ frontEnd })],
-      [`${frontEnd}-and-more`, prod({ frontEnd, ...MORE })],
+      [`${frontEnd}-and-more`, prod({ frontEnd, queues: { orders: {} } }, MORE)],
     ]),
   );
   results = await scan({ ...stacks, wrong: wrong() });

@@ -11,7 +11,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pushedImages, registryImages } from '../../lib/environments';
 import { buildSpecFor } from '../../lib/images/recipes';
 import { ROOT } from '../../scripts/load';
 
@@ -93,6 +92,7 @@ describe('images', () => {
   }
 
   const calls = (): string => readFileSync(join(checkout, 'calls'), 'utf8');
+  const listPushed = (): readonly string[] => calls().match(/(?<=^push (?:--quiet )?)[^-\s]\S*$/gm) ?? [];
   const result = (): unknown => JSON.parse(readFileSync(join(checkout, '.setup/images.json'), 'utf8'));
   const nameOf = (kind: string, version: string): string => buildSpecFor('test', { kind, version }).name;
   const [BROKER, PROXY] = [nameOf('rabbitmq', '4.3'), nameOf('proxy', '3.2')];
@@ -110,7 +110,7 @@ describe('images', () => {
     ]);
   });
 
-  it('also get the short names of earlier releases, under which they are pushed too', () => {
+  it('are pushed under the names that an environment with a registry pulls', () => {
     docker('case $* in *example.com*) echo manifest unknown >&2; exit 1 ;; esac');
     const products = ['--kafka', '--rocketmq', '--zookeeper', '--valkey', '--monitoring'];
     const { status, stdout } = call([
@@ -120,13 +120,19 @@ describe('images', () => {
       'registry.example.com/team/',
     ]);
     expect(status).toBe(0);
-    expect(stdout).toMatch(/^exporter +cdktf-brokers\/exporter:1\.11$/m);
-    expect(calls()).toContain(`tag ${PROXY} ${registryImages().proxy}\n`);
-    const hashed = [BROKER, PROXY].map((name) => `${name.replace('cdktf-brokers/', '')}-amd64`);
-    expect(pushedImages('4.3').rabbitmq).toBe('rabbitmq:4.3.5');
-    for (const name of [...Object.values(pushedImages('4.3')), ...hashed])
-      for (const verb of ['push', 'rmi'])
-        expect(calls().replaceAll(' --quiet', '')).toContain(`${verb} registry.example.com/team/${name}\n`);
+    expect(stdout).toContain(`exporter      ${nameOf('exporter', '1.11')}\n`);
+    const pushed = listPushed();
+    expect(pushed).toHaveLength(8);
+    for (const name of [BROKER, PROXY])
+      expect(pushed).toContain(`${name.replace('cdktf-brokers/', 'registry.example.com/team/')}-amd64`);
+    for (const name of pushed) expect(calls()).toContain(`rmi ${name}\n`);
+  });
+
+  it('that the user has named are pushed only under their own names', () => {
+    docker('case $* in *example.com*) echo manifest unknown >&2; exit 1 ;; esac');
+    const variables = { BROKERS_RABBITMQ_IMAGE: 'acme/mq:4.3.1', BROKERS_PROXY_IMAGE: 'acme/front:1' };
+    expect(call(['scripts/images.mjs', '--push', 'registry.example.com/team'], variables).status).toBe(0);
+    expect(listPushed()).toEqual(['registry.example.com/team/mq:4.3.1', 'registry.example.com/team/front:1']);
   });
 
   it('have the base of the proxies that a build by hand has', () => {
@@ -139,7 +145,7 @@ describe('images', () => {
   it('are built although a registry answers when that was asked for, and stay so', () => {
     docker();
     expect(call(['scripts/images.mjs', '--build']).stdout).toMatch(
-      /^rabbitmq +cdktf-brokers\/rabbitmq:4\.3\.99$/m,
+      /^rabbitmq +cdktf-brokers\/rabbitmq:4\.3-debian\w+$/m,
     );
     expect(calls()).toMatch(/^build .*rabbitmq:4\.3-debian\w+ --build-arg=BASE=debian:forky-slim /m);
     const built = result();
@@ -151,8 +157,8 @@ describe('images', () => {
     docker(`case "$*" in *debian:*) ;; *) ${NO_REGISTRY} ;; esac`);
     const { stdout } = call(['scripts/images.mjs', '--series', '4.0', '--valkey-series', '9.1']);
     expect(calls()).toContain(`${nameOf('rabbitmq', '4.0')} --build-arg=BASE=debian:trixie-slim `);
-    expect(stdout).toMatch(
-      /^rabbitmq 4\.0 +cdktf-brokers\/rabbitmq:4\.0\nvalkey 9\.1 +cdktf-brokers\/valkey:9\.1$/m,
+    expect(stdout).toContain(
+      `rabbitmq 4.0  ${nameOf('rabbitmq', '4.0')}\nvalkey 9.1    ${nameOf('valkey', '9.1')}\n`,
     );
   });
 

@@ -93,36 +93,6 @@ describe('cdktf', () => {
       expect(answersFor(args, terminal)).toEqual(expected);
     },
   );
-
-  it('passes the variables of a deploy on to replace', async () => {
-    const { withVariables } = await load<{ withVariables: (...args: object[]) => object }>(
-      'replaced-machine',
-    );
-    const args = ['deploy', 'prod', '--var', 'a=b c', '--var-file=/x.tfvars', '--auto-approve'];
-    expect(withVariables(args, { TF_CLI_ARGS_plan: '-lock-timeout=9s' })).toEqual({
-      TF_CLI_ARGS_plan: "-lock-timeout=9s '-var-file=/x.tfvars' '-var=a=b c'",
-    });
-  });
-
-  it('runs replace once for each machine', async () => {
-    const { replacedHost } = await load<{ replacedHost: (args: string[]) => object }>('replaced-machine');
-    const typed = 'deploy prod --replace mq-2 --auto-approve --replace=mq-3 --replace mq-2';
-    expect(replacedHost(typed.split(' '))).toEqual({
-      args: ['deploy', 'prod', '--auto-approve'],
-      runs: ['mq-2', 'mq-3'].map((host) => ['replace', 'prod', host, '--with-changes', '--yes']),
-    });
-    expect(replacedHost(['diff', 'prod', '--replace=mq-1'])).toMatchObject({
-      runs: [['replace', 'prod', 'mq-1', '--with-changes', '--dry-run']],
-    });
-    expect(replacedHost(['deploy', 'prod'])).toEqual({ args: ['deploy', 'prod'] });
-    const usage = '--replace names a host of one stack';
-    for (const wrong of [
-      'deploy --replace=a',
-      'destroy prod --replace=a',
-      'deploy prod --replace --auto-approve',
-    ])
-      expect(() => replacedHost(wrong.split(' ')), wrong).toThrow(usage);
-  });
 });
 
 it('credentials are given by the names that a state in OSS is read by, where the provider would take them', async () => {

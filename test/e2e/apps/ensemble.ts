@@ -16,7 +16,6 @@ export interface EnsembleSettings
    * Paths of the certificate and its key. Terraform reads both at apply time, so only the nodes check them.
    */
   readonly pair?: { readonly certificate: string; readonly key: string } | undefined;
-  readonly allowPlaintext?: boolean;
   /** @default false: members get the minimum amount of memory */
   readonly defaultMemory?: boolean;
   /** If set, each volume is a tmpfs of this size. */
@@ -24,10 +23,10 @@ export interface EnsembleSettings
 }
 
 export function declare(app: App, all: EnsembleSettings): void {
-  const { prefix, subnet, image, users = [], guestPassword, pair, allowPlaintext, ...rest } = all;
+  const { prefix, subnet, image, users = [], guestPassword, pair, ...rest } = all;
   const { defaultMemory = false, diskMiB, ...settings } = rest;
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine({ zookeeper: image }));
-  const tls = pair && { ...unreadPair(pair), ...omitUndefined({ allowPlaintext }) };
+  const tls = pair && unreadPair(pair);
   const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', {
     platform,
     name: `${prefix}-zookeeper`,

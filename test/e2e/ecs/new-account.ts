@@ -1,10 +1,11 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { CommandResult, run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
 import { CloudServices } from '../../../simulator/lib';
+import { prodFile } from '../../stacks/prod-file';
 import { NeighbourSettings } from '../apps/neighbours';
 import { ScriptedCloud } from './scripted-cloud';
 import { joinLines } from '../support/terraform-output';
@@ -71,10 +72,9 @@ export class NewAccount {
     return BILLABLE.flatMap((type) => this.cloud.provider.resources(`alicloud_${type}`).map(() => type));
   }
 
-  /** Writes the project's own `prod.yaml`, with `changes`. */
-  public configure(changes: object): void {
-    const settings = parse(readFileSync(join(ROOT, 'environments/prod.yaml'), 'utf8')) as object;
-    this.write({ ...settings, ...changes });
+  /** Writes the project's own `prod.yaml`, with `changes` at its top level and `keys` in its cluster's entry. */
+  public configure(changes: object, keys: object = {}): void {
+    this.write(prodFile(keys, changes));
   }
 
   /** Replaces `prod.yaml`. */
