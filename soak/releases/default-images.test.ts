@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/load';
-import { Machine } from '../../simulator/lib';
 import { backupsOf } from '../../test/e2e/backup/saved';
 import { SmallFolder } from '../../test/e2e/backup/small-folder';
 import { DeployedRow } from '../../test/e2e/contract/deployed-row';
@@ -12,7 +11,7 @@ import { findPushedName, publishRelease } from '../../test/e2e/ecs/release';
 import { MonitoringHost } from '../../test/e2e/monitoring/monitoring-host';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { expectNoLoss } from '../../test/e2e/support/steady-traffic';
-import { listContainers, listPurchases, listStarts } from './machine-changes';
+import { expectOneStartEach, listPurchases } from './machine-changes';
 
 /** The last release with other images. */
 const COMMIT = '6828eb98';
@@ -30,14 +29,6 @@ beforeAll(async () => {
 afterAll(() => {
   earlier.remove();
 });
-
-/** Runs `work`, and expects that it starts each container of `machines` exactly once. */
-async function expectOneStartEach(machines: readonly Machine[], work: () => Promise<unknown>): Promise<void> {
-  const since = Date.now();
-  await work();
-  for (const machine of machines)
-    expect(await listStarts(machine, since)).toEqual(await listContainers(machine));
-}
 
 describe(`an upgrade from ${COMMIT} with the package's images`, { timeout: 2_400_000 }, () => {
   it('restarts each sidecar once, and keeps the metrics and the backups', async () => {

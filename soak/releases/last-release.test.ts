@@ -1,4 +1,5 @@
-// Upgrades deployments of the last release that hold a backlog. soak/upgrades has the other products on Docker.
+// Upgrades deployments of the last release that hold a backlog, and had no feature flag. soak/upgrades has all
+// products on Docker, with the flags.
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
@@ -10,12 +11,10 @@ import { startsDuring } from '../../test/e2e/support/containers';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { BACKLOGS } from './backlogs';
-import { listContainers, listPurchases, listStarts } from './machine-changes';
+import { expectOneStartEach, listPurchases } from './machine-changes';
 
 const PROGRAM = 'test/e2e/apps/last-release';
 const LIMIT_MILLISECONDS = 2_400_000;
-/** The containers that the changelog says will restart, by product. */
-const RESTARTED: Partial<Record<LastReleaseSettings['product'], RegExp>> = { rocketmq: /./, kafka: /mirror/ };
 
 let earlier: EarlierVersion;
 
@@ -66,7 +65,7 @@ it.each([
   ['rocketmq', '172.25.200.0/22'],
   ['kafka', '172.25.204.0/22'],
 ] as const)(
-  'keeps the machines and the backlog of %s on ECS, and restarts only what the changelog says',
+  'keeps the machines and the backlog of %s on ECS, and restarts each service once',
   async (product, subnet) => {
     const deployment = new Deployment<LastReleaseSettings>({
       prefix: 'e2e-ecs',
@@ -84,18 +83,13 @@ it.each([
     });
     deployment.environment = { ...cloud.environment, HOME: deployment.directory };
     await deployEarlier(deployment);
-    const [purchases, since] = [listPurchases(cloud.provider), Date.now()];
-    await deployment.mustApply();
+    const purchases = listPurchases(cloud.provider);
+    const machines = cloud.provider
+      .resources('alicloud_instance')
+      .map(({ values }) => cloud.instances.machine(values['instance_name'] as string));
+    expect(machines).toHaveLength(3);
+    await expectOneStartEach(machines, () => deployment.mustApply());
     expect(listPurchases(cloud.provider)).toEqual(purchases);
-    const instances = cloud.provider.resources('alicloud_instance');
-    expect(instances).toHaveLength(3);
-    for (const name of instances.map(({ values }) => values['instance_name'] as string)) {
-      const machine = cloud.instances.machine(name);
-      const expected = (await listContainers(machine)).filter((each) =>
-        RESTARTED[product]?.test(`${name} ${each}`),
-      );
-      expect(await listStarts(machine, since), name).toEqual(expected);
-    }
     await expectSettled(deployment);
   },
   LIMIT_MILLISECONDS,

@@ -1,4 +1,5 @@
 /** Shows what an upgrade did to machines. */
+import { expect } from 'vitest';
 import { AlicloudProvider, Machine } from '../../simulator/lib';
 
 /** systemd's id of the message that a unit has started. */
@@ -10,7 +11,7 @@ export async function listContainers(machine: Machine): Promise<readonly string[
 }
 
 /** Lists a container of the machine once for each start since a time in milliseconds, sorted. */
-export async function listStarts(machine: Machine, since: number): Promise<readonly string[]> {
+async function listStarts(machine: Machine, since: number): Promise<readonly string[]> {
   const containers = await listContainers(machine);
   const units = await machine.execOrThrow(
     `journalctl --since=@${Math.floor(since / 1000)} --output=cat --output-fields=UNIT MESSAGE_ID=${UNIT_STARTED}`,
@@ -20,6 +21,17 @@ export async function listStarts(machine: Machine, since: number): Promise<reado
     .map((unit) => unit.replace(/\.service$/, ''))
     .filter((name) => containers.includes(name))
     .sort();
+}
+
+/** Runs `work`, and expects that it starts each container of `machines` exactly once. */
+export async function expectOneStartEach(
+  machines: readonly Machine[],
+  work: () => Promise<unknown>,
+): Promise<void> {
+  const since = Date.now();
+  await work();
+  for (const machine of machines)
+    expect(await listStarts(machine, since)).toEqual(await listContainers(machine));
 }
 
 /** Lists every creation and deletion of a machine, a disk or a bucket. */

@@ -17,6 +17,7 @@ import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { succeeding } from '../../test/e2e/support/first-project';
 import { installRsyslog, reachesSyslog } from '../../test/e2e/support/syslog';
 import { connect, drain, publish } from '../../test/e2e/support/traffic';
+import { expectOneStartEach, listContainers } from './machine-changes';
 
 /** The last commit without the rsyslog filter. */
 const COMMIT = 'e0c854b0';
@@ -33,16 +34,12 @@ afterAll(() => {
   earlier.remove();
 });
 
-/** Expects that `upgrade` brings the filter and the scripts to the containers that already run. */
+/** Expects that `upgrade` brings the filter and the scripts, and restarts once for no-new-privileges. */
 async function expectUpgradeInPlace(machine: Machine, upgrade: () => Promise<unknown>): Promise<void> {
-  const listContainers = (): Promise<string> =>
-    machine.execOrThrow("docker ps --format '{{.Names}} {{.ID}}'");
-  const before = await listContainers();
-  const [container = ''] = before.split(' ');
+  const [container = ''] = await listContainers(machine);
   await installRsyslog(machine);
   expect(await reachesSyslog(machine, container)).toBe(true);
-  await upgrade();
-  expect(await listContainers()).toBe(before);
+  await expectOneStartEach([machine], upgrade);
   expect(await reachesSyslog(machine, container)).toBe(false);
   const read = (path: string): Promise<string> =>
     machine.execOrThrow(`docker exec ${container} cat /opt/brokers/${path}`);

@@ -8,7 +8,7 @@ import { DataDisk } from '../../simulator/lib';
 import { backupsOf } from '../../test/e2e/backup/saved';
 import { DeployedRow } from '../../test/e2e/contract/deployed-row';
 import { ServersSite } from '../../test/e2e/contract/servers-site';
-import { PREVIOUS_RELEASE } from '../../test/e2e/contract/upgrade';
+import { PREVIOUS_FLAGS, PREVIOUS_RELEASE } from '../../test/e2e/contract/upgrade';
 import { loginOf } from '../../test/e2e/contract/valkey';
 import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 import { ask } from '../../test/e2e/valkey/replication';
@@ -47,7 +47,7 @@ beforeAll(async () => {
   site = await ServersSite.start('backup-folder', '172.25.12.0/24', [], { hosts: 1 });
   cluster = await DeployedRow.of('valkey', { ...site.place, backupTo: FOLDER });
   cluster.use(earlier.app, 'contract');
-  cluster.setContext({ 'cdktf-brokers:planChecksHosts': true });
+  cluster.setContext(PREVIOUS_FLAGS);
   await cluster.mustApply();
   // The first host has the primary, which takes no backup.
   for (const number of [2, 3]) {

@@ -12,6 +12,8 @@ const NO_HAVIP: Fault = { kind: 'quota', type: 'alicloud_vpc_ha_vip', most: 0 };
 interface Rejection {
   readonly faults?: readonly Fault[];
   readonly settings?: object;
+  /** Keys of the cluster's entry. */
+  readonly cluster?: object;
   readonly variables?: Readonly<Record<string, string>>;
   readonly says: RegExp;
 }
@@ -55,12 +57,13 @@ const REJECTIONS: Readonly<Record<string, Rejection>> = {
   'no real-name verification': { faults: [{ kind: 'unverified' }], says: /complete real-name verification/ },
   'no quota for a HaVip': {
     faults: [NO_HAVIP],
-    settings: PAIR,
+    cluster: PAIR,
     says: /FAILED the account may not create a HaVip -> apply for/,
   },
   'a HaVip, and also the question for its quota': {
     faults: [NO_HAVIP, { kind: 'denied', action: 'quotas:GetProductQuota' }],
-    settings: { ...PAIR, ...REGISTRY },
+    settings: REGISTRY,
+    cluster: PAIR,
     says: /not checked GetProductQuota failed.*vpc_privilege_allow_buy_havip_instance.*QuotaExceeded/,
   },
   'the public endpoint of OSS': {

@@ -4,13 +4,16 @@ import { Deployment } from './support/deployment';
 import { deployedAt } from './support/earlier-version';
 import { expectNoLoss, SteadyTraffic } from './support/steady-traffic';
 import { connect, drain, publish } from './support/traffic';
-import { containers } from './support/containers';
+import { startsDuring } from './support/containers';
 import { frugalImages } from './support/test-images';
 
 /** The first commit in which the agent creates the containers. */
 const COMMIT = 'cba69cf';
 /** Declared without a type, as frameworks do. */
 const OWN_QUEUE = { queue: 'own', durable: true };
+const HOSTS = ['proxy-1', 'proxy-2', 'rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3'].map(
+  (host) => `e2e-release-${host}`,
+);
 const deployment = new Deployment({
   prefix: 'e2e-release',
   subnet: '172.30.19.0/24',
@@ -18,29 +21,24 @@ const deployment = new Deployment({
 });
 const outputs = deployedAt(COMMIT, deployment);
 
-async function containerIds(): Promise<readonly string[]> {
-  const hosts = ['rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3', 'proxy-1', 'proxy-2'];
-  return (await containers(hosts.map((host) => `e2e-release-${host}`))).map(({ id }) => id);
-}
-
 describe(`a cluster that commit ${COMMIT} deployed`, () => {
-  it('is taken over while it stays available, with its containers, data, network and secrets', async () => {
+  it('is taken over while it stays available, with its data, network and secrets, and restarts each container once', async () => {
     const connection = connect(outputs());
     await connection.queueDeclare(OWN_QUEUE);
     await publish(connection, OWN_QUEUE.queue, 10);
     await connection.close();
     const traffic = new SteadyTraffic(outputs(), 'orders');
     await traffic.goesOn();
-    const before = await containerIds();
     const said = deployment.transcript.length;
     deployment.use(`${ROOT}/dist/test/e2e/app.js`);
-    await deployment.mustApply();
+    // They get no-new-privileges.
+    const started = await startsDuring(HOSTS, () => deployment.mustApply());
     await traffic.goesOn();
     await expectNoLoss(`a deploy over one of commit ${COMMIT}`, traffic);
     expect(deployment.transcript.slice(said)).not.toMatch(
       /docker_(network|volume)\.\S+: (Creating|Modifying|Destroying)/,
     );
-    expect(await containerIds()).toEqual(before);
+    expect([...started].sort()).toEqual(HOSTS);
     expect(await deployment.outputs()).toEqual(outputs());
   });
 

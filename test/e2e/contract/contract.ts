@@ -13,7 +13,7 @@ import { Product } from './rows';
 import { CommandLines, generatedSecrets, shows, synthesisedText } from './secrets';
 import { containerNames, ISite } from './site';
 import { IS_SOAK, LIMIT_MILLISECONDS, smokeStep, step } from './step';
-import { expectUpgrade, PREVIOUS_RELEASE } from './upgrade';
+import { expectUpgrade, PREVIOUS_FLAGS, PREVIOUS_RELEASE } from './upgrade';
 import { versionsStep } from './versions';
 
 /** The state that the steps share. It is filled in before the first step runs. */
@@ -52,6 +52,7 @@ export function describeLifeCycle<Site extends ISite>(
       if (IS_SOAK) {
         life.earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { apps: ['contract'] });
         life.cluster.use(life.earlier.app, 'contract');
+        life.cluster.setContext(PREVIOUS_FLAGS);
       }
       await commandLines.during(life.cluster.mustApply());
     }, LIMIT_MILLISECONDS);

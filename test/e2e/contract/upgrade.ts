@@ -7,6 +7,13 @@ import { DeployedRow } from './deployed-row';
 
 export const PREVIOUS_RELEASE = '19938ff6';
 
+/** The context that its `init` wrote. With it, containers already have no-new-privileges. */
+export const PREVIOUS_FLAGS = {
+  'cdktf-brokers:namesFromPaths': true,
+  'cdktf-brokers:noNewPrivileges': true,
+  'cdktf-brokers:planChecksHosts': true,
+};
+
 /**
  * Deploys this release over an earlier one on Docker, under traffic.
  * @returns the containers that were restarted
