@@ -101,8 +101,8 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     this.administratorName = name;
     this.administratorPassword = password;
     this.#logins.set(name, { name, password });
-    const { option = 'innerPassword', id: innerId = 'inner-password' } = product.innerSecret ?? {};
-    const innerPassword = this.secretOrGenerated(option, innerId, props.innerPassword);
+    const { innerSecretId = 'inner-password' } = product;
+    const innerPassword = this.secretOrGenerated('innerPassword', innerSecretId, props.innerPassword);
     const { version } = this;
     this.commonSettings = {
       version,

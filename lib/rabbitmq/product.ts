@@ -34,5 +34,5 @@ export const RABBITMQ = {
     trial: { classes: { cluster: 'RabbitMqCluster', version: 'RabbitMqVersion' }, props: { hosts: 1 } },
   }),
   tls: { options: OPTIONS.RabbitMqTls },
-  innerSecret: { option: 'innerPassword', id: 'erlang-cookie' },
+  innerSecretId: 'erlang-cookie',
 } as const satisfies Product<RabbitMqVersion>;

@@ -21,7 +21,7 @@ export function assertRamNodes(
     throw new ValidationError(
       cluster,
       `ramNodes need the metadata store Mnesia, got ${got} with ${metadataStore} of version ${version.toString()}: ` +
-        'remove ramNodes to make every node a disc node (in YAML, choose another architecture)',
+        'remove ramNodes to make every node a disc node',
     );
   }
   const unknown = ramNodes.find((node) => !Number.isInteger(node) || node < 1 || node > nodes);

@@ -24,14 +24,15 @@ const NO_PROPERTY = /^(?:$|[#!])/;
 
 /**
  * Reads the user's properties for one kind of server, and drops identical duplicates.
- * @param records properties by the name of their option
+ * @param option the name of the option that holds `record`, for error messages
  * @param lines lines of a Java properties file
- * @param written escapes a string from `records` for its file; by default for Java properties
+ * @param written escapes a string from `record` for its file; by default for Java properties
  * @throws ValidationError listing every invalid line or entry, and every property with two values
  */
 export function givenProperties(
   within: ErrorSubject | Problems,
-  records: Readonly<Record<string, ServerProperties | undefined>>,
+  option: string,
+  record: ServerProperties = {},
   lines: readonly string[] = [],
   written: (text: string) => string = escapePropertyValue,
 ): readonly GivenProperty[] {
@@ -39,9 +40,7 @@ export function givenProperties(
     const { subject } = collector;
     const all = [
       ...collector.checkEach(lines, (line) => ofLine(subject, line)),
-      ...Object.entries(records).flatMap(([option, record = {}]) =>
-        collector.checkEach(Object.entries(record), (member) => ofMember(subject, option, member, written)),
-      ),
+      ...collector.checkEach(Object.entries(record), (member) => ofMember(subject, option, member, written)),
     ];
     const byName = new Map<string, GivenProperty>();
     for (const property of all.flat()) {

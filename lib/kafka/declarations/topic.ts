@@ -116,7 +116,7 @@ export function topicDeclaration(
   const replicas = replicationFactor ?? limits.replicationFactor;
   assertInteger(subject, `partitions of topic ${name}`, partitions ?? DEFAULT_PARTITIONS, 1, MAX_PARTITIONS);
   assertInteger(subject, `replicationFactor of topic ${name}`, replicas, 1, limits.brokers);
-  const given = givenProperties(subject, { [`config of topic ${name}`]: options.config }, [], String);
+  const given = givenProperties(subject, `config of topic ${name}`, options.config, [], String);
   const config = Object.fromEntries(given.map((each) => [each.name, each.value]));
   const least = config['min.insync.replicas'];
   if (least !== undefined)

@@ -249,7 +249,7 @@ function assertNoPassword(subject: ErrorSubject, what: LineKind, { key, value }:
   const family = FAMILIES.find(({ keys }) => keys.test(key));
   const way =
     family?.way ??
-    `write settings: { '${key}': secret } with the Secret itself (in YAML, { variable: NAME } under clusters)`;
+    `write settings: { '${key}': secret } with the Secret itself (in YAML, { variable: NAME })`;
   const form = isUnresolved(value) ? 'as part of a string' : 'in plain text';
   throw new ValidationError(
     subject,

@@ -1,9 +1,10 @@
 import { ErrorSubject } from '../../core/model/errors';
+import { QueueDefinition } from '../config/definitions';
 import { RabbitMqPlugin } from '../service/plugins';
 import { QueueType } from './vhost';
 
 /** Facts about the cluster, besides its version, that the builder needs. */
-export interface DefinitionsBuilderOptions {
+export interface DefinitionsBuilderOptions extends DeclarationChecks {
   /** Number of nodes: no queue can have more replicas. */
   readonly nodes: number;
   /** Enabled plugins: some add types of exchanges and keys of policies. @default management and Prometheus */
@@ -14,4 +15,12 @@ export interface DefinitionsBuilderOptions {
   readonly defaultQueueType?: QueueType | undefined;
   /** Subject of errors. @default 'definitions' */
   readonly subject?: ErrorSubject;
+}
+
+/** Rules that only some brokers have. Each throws a `ValidationError` for a declaration that breaks it. */
+export interface DeclarationChecks {
+  /** Checks a declared or imported queue. @default none */
+  readonly assertQueue?: (queue: QueueDefinition) => void;
+  /** Checks the name of a declared user. @default none */
+  readonly assertUserName?: (name: string) => void;
 }

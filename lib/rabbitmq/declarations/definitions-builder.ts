@@ -30,7 +30,7 @@ import { assertApplied, assertMirrorable } from './policy-match';
 import { queueDefinition, QueueOptions } from './queue';
 import { declaredAlarm, DeclaredAlarm } from './queue-alarm';
 import { shovelWait } from './shovel-wait';
-import { AddUserOptions } from './user';
+import { UserOptions } from './user';
 import { Users } from './users';
 import {
   brokerQueueType,
@@ -114,7 +114,8 @@ export class DefinitionsBuilder implements Declarations {
    * @param generate generates the password if the options have none
    * @throws ValidationError as `addVhost` does, and for an undeclared vhost
    */
-  public addUser(name: string, options: AddUserOptions, generate?: () => ISecret): void {
+  public addUser(name: string, options: UserOptions, generate?: () => ISecret): void {
+    this.options.assertUserName?.(name);
     this.users.add(name, options, generate);
   }
 
@@ -149,6 +150,7 @@ export class DefinitionsBuilder implements Declarations {
   }
 
   public keepQueue(queue: QueueDefinition): void {
+    this.options.assertQueue?.(queue);
     this.keep('queue', this.queues, queue);
   }
 

@@ -6,5 +6,5 @@ export type { ExactNames, NamePattern } from './pattern';
 export type { PolicyOptions, PolicyScope } from './policy';
 export type { QueueOptions } from './queue';
 export type { QueueAlarm } from './queue-alarm';
-export type { AddUserOptions, PermissionOptions, TopicPermissionOptions, UserOptions, UserTag } from './user';
+export type { PermissionOptions, TopicPermissionOptions, UserOptions, UserTag } from './user';
 export type { QueueType, VhostOptions } from './vhost';

@@ -44,24 +44,18 @@ export interface TopicPermissionOptions {
   readonly read?: string;
 }
 
-/** Settings of a user with a given password. */
-export interface UserOptions {
-  /** Password as a secret. Plain text is rejected. */
-  readonly password: ISecret;
-  /** Roles of the user. @default none: the user cannot log in to the management UI */
-  readonly tags?: readonly (UserTag | (string & {}))[];
-  /** At most one entry per vhost. @default none: the user can do nothing */
-  readonly permissions?: readonly PermissionOptions[];
-}
-
 /** Settings of a user. */
-export interface AddUserOptions extends Omit<UserOptions, 'password'> {
+export interface UserOptions {
   /** Password as a secret. Plain text is rejected. @default a generated one */
   readonly password?: ISecret;
   /** Gives the user no password. It logs in with a client certificate (EXTERNAL). @default false */
   readonly passwordless?: boolean;
   /** At most one entry per exchange. @default none: every routing key is allowed */
   readonly topicPermissions?: readonly TopicPermissionOptions[];
+  /** Roles of the user. @default none: the user cannot log in to the management UI */
+  readonly tags?: readonly (UserTag | (string & {}))[];
+  /** At most one entry per vhost. @default none: the user can do nothing */
+  readonly permissions?: readonly PermissionOptions[];
 }
 
 /** Matches no name: names are not empty. */
@@ -74,8 +68,8 @@ const TOPIC_VARIABLES = /\{(username|vhost|client_id)\}/g;
  * Checks a user and returns its definition.
  * @throws ValidationError for a bad name or tag, `guest`, or a password that is not a secret
  */
-export function userDefinition(subject: ErrorSubject, name: string, options: AddUserOptions): UserDefinition {
-  assertOptions(subject, options, OPTIONS.AddUserOptions);
+export function userDefinition(subject: ErrorSubject, name: string, options: UserOptions): UserDefinition {
+  assertOptions(subject, options, OPTIONS.UserOptions);
   assertUserName(subject, name);
   assertKnownName(subject, 'name', name);
   const { password, passwordless = false } = options;

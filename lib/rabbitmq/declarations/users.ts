@@ -6,7 +6,7 @@ import { add, key } from './declared-items';
 import { assertKnownText } from './entity-name';
 import { MAX_COMPILED_CHARACTERS, needsPcre } from './pattern';
 import {
-  AddUserOptions,
+  UserOptions,
   assertUserName,
   MATCH_NOTHING,
   permissionDefinitions,
@@ -41,7 +41,7 @@ export class Users {
    * @param generate generates the password if the options have none
    * @throws ValidationError for a bad option, a bad or repeated name, or an undeclared vhost
    */
-  public add(name: string, options: AddUserOptions, generate?: () => ISecret): void {
+  public add(name: string, options: UserOptions, generate?: () => ISecret): void {
     const subject = this.subjectOf(name);
     const user = userDefinition(subject, name, options);
     const needsPassword = user.password !== undefined;

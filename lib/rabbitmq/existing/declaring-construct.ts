@@ -4,7 +4,7 @@ import { BindingOptions } from '../declarations/binding';
 import { ExchangeOptions } from '../declarations/exchange';
 import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
-import { AddUserOptions } from '../declarations/user';
+import { UserOptions } from '../declarations/user';
 import { RabbitMqApplication, RabbitMqApplicationOptions } from '../handles/application';
 import { Exchange } from '../handles/destination';
 import { Queue } from '../handles/queue';
@@ -35,7 +35,7 @@ export abstract class DeclaringConstruct extends Construct {
    * Declares a user and its permissions. A user that exists gets this password and these tags.
    * @throws ValidationError for a bad name or option; at synth for the administrator or `management.user`
    */
-  public addUser(name: string, options?: AddUserOptions): User {
+  public addUser(name: string, options?: UserOptions): User {
     return this.declarer.addUser(name, options);
   }
 

@@ -1,4 +1,4 @@
-import { AddUserOptions } from '../declarations/user';
+import { UserOptions } from '../declarations/user';
 import { QueueType, VhostOptions } from '../declarations/vhost';
 import { User } from './user';
 import { Vhost } from './vhost';
@@ -6,7 +6,7 @@ import { Vhost } from './vhost';
 /** Settings of an application's vhost and user. `tags` are the user's, and `removalPolicy` is the vhost's. */
 export interface RabbitMqApplicationOptions
   extends
-    Pick<AddUserOptions, 'password' | 'passwordless' | 'tags'>,
+    Pick<UserOptions, 'password' | 'passwordless' | 'tags'>,
     Pick<VhostOptions, 'description' | 'removalPolicy'> {
   /**
    * Type of a queue that the application or `Vhost.addQueue` declares without one.

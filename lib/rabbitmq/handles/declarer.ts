@@ -6,7 +6,7 @@ import { BindingOptions } from '../declarations/binding';
 import { ExchangeOptions } from '../declarations/exchange';
 import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
-import { AddUserOptions, userSecretName } from '../declarations/user';
+import { UserOptions, userSecretName } from '../declarations/user';
 import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
 import { Definitions } from '../import/definitions';
 import { importDefinitions, ImportedDefinitions } from '../import/imported-definitions';
@@ -45,7 +45,7 @@ export class Declarer {
     throw new ValidationError(definitions.subject('vhost', name), 'is not declared: call addVhost first');
   }
 
-  public addUser(name: string, options: AddUserOptions = {}): User {
+  public addUser(name: string, options: UserOptions = {}): User {
     const generate = (): Secret => Secret.generate(this.owner.brokers, `${userSecretName(name)}-password`);
     this.owner.declare((definitions) => {
       definitions.addUser(name, options, generate);

@@ -28,7 +28,7 @@ export function assertHandBack(
   const reject = (got: string, way: string): void => {
     problems.add(
       `a standby must be able to log in to the active broker to hand messages back, got "${got}": ` +
-        `${way}, or use store 'moving'. In YAML, the architecture quorum has no such limit`,
+        `${way}, or use store 'moving'. A RabbitMqCluster has no such limit (in YAML, remove warren)`,
     );
   };
   if (tls?.only === true) reject('tls.plain: false', 'keep the plain port');

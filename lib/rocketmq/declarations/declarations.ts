@@ -16,7 +16,7 @@ import { RocketMqTopicOptions, TopicDeclaration, topicDeclaration } from './topi
 /** Settings of a user. */
 export interface RocketMqUserOptions {
   /** Password of the user, never as plain text. Without it, one is generated. */
-  readonly password: ISecret;
+  readonly password?: ISecret;
 }
 
 interface User extends Login {

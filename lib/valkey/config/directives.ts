@@ -18,7 +18,7 @@ const NAME = /^[a-z][\w.-]*$/i;
 const REPEATABLE = ['save', 'loadmodule', 'client-output-buffer-limit'];
 /** Directives that the replication depends on or that hold secrets, each with the fix to suggest. */
 const RESERVED_DIRECTIVES: readonly (readonly [RegExp, string])[] = [
-  [/^requirepass$/, "use addUser('default', { password }) (in YAML, a user named default under clusters)"],
+  [/^requirepass$/, "use addUser('default', { password }) (in YAML, a user named default)"],
   [/^(?:user|aclfile)$/, 'use addUser and administrator (users in YAML)'],
   [/^(?:master|primary)(?:auth|user)$/, 'use innerPassword'],
   [/^(?:replicaof|replica-priority|replica-announced)$/, 'the sentinels choose the primary'],
@@ -32,7 +32,7 @@ const RESERVED_DIRECTIVES: readonly (readonly [RegExp, string])[] = [
   [/^(?:daemonize|supervised|logfile|include)$/, 'the container runs the server and keeps its log'],
   [
     /^rename-command$/,
-    'sentinels need the commands, so restrict users with the commands option of addUser (users in YAML, or appPermissions without clusters)',
+    'sentinels need the commands, so restrict users with the commands option of addUser (users in YAML)',
   ],
   [/^cluster-enabled$/, 'a replication has no shards'],
   [/^sentinel$/, 'these lines are for servers, so use downAfterMilliseconds'],

@@ -70,7 +70,7 @@ export const PRODUCT_CASES: readonly TokenCase[] = [
   ['QueueAlarm', RABBITMQ.QueueAlarm, (s, o) => rabbit(s).addQueue('q', { alarm: { backlog: 5, ...o } })],
   ['ExchangeOptions', RABBITMQ.ExchangeOptions, (s, o) => rabbit(s).addExchange('e', o)],
   ['VhostOptions', RABBITMQ.VhostOptions, (s, o) => rabbit(s).addVhost('v', o)],
-  ['AddUserOptions', RABBITMQ.AddUserOptions, (s, o) => rabbit(s).addUser('u', o)],
+  ['UserOptions', RABBITMQ.UserOptions, (s, o) => rabbit(s).addUser('u', o)],
   [
     'RabbitMqApplicationOptions',
     RABBITMQ.RabbitMqApplicationOptions,

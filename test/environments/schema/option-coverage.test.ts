@@ -29,7 +29,7 @@ const PLACES: readonly (readonly [Product, path: string, v.ObjectEntries])[] = [
   ['rabbitmq', '', PLAIN.RabbitMqClusterProps],
   ['rabbitmq', 'vhosts.NAME', PLAIN.VhostOptions],
   ['rabbitmq', 'applicationOptions.NAME', PLAIN.RabbitMqApplicationOptions],
-  ['rabbitmq', 'users.NAME', PLAIN.AddUserOptions],
+  ['rabbitmq', 'users.NAME', PLAIN.UserOptions],
   ['rabbitmq', 'exchanges.NAME', PLAIN.ExchangeOptions],
   ['rabbitmq', 'queues.NAME', PLAIN.QueueOptions],
   ['rabbitmq', 'policies.NAME', PLAIN.PolicyOptions],

@@ -129,7 +129,7 @@ export class AddressPlan {
       throw new ValidationError(
         this.subject,
         `${group} has ${number} hosts, more than the ${MAX_HOSTS_PER_BLOCK} addresses of its block: ` +
-          'set the option addresses (in TypeScript, or under clusters in YAML)',
+          'set the option addresses',
       );
     }
     assertKnown(this.subject, { [`each of the addresses of ${group}`]: fixed });

@@ -61,8 +61,8 @@ export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   readonly administratorOptions?: OptionNames<Partial<Login>>;
   /** @default the product has no TLS, and rejects the option */
   readonly tls?: ProductTls;
-  /** The product's own option and construct id for `innerPassword`. @default none, and `inner-password` */
-  readonly innerSecret?: { readonly option: string; readonly id: string };
+  /** Construct id of a generated `innerPassword`. @default 'inner-password' */
+  readonly innerSecretId?: string;
   /** Throws a `ValidationError` for an invalid user name. @default the product validates names itself */
   readonly assertUserName?: (subject: ErrorSubject, name: string) => void;
 }

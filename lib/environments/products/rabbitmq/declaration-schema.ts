@@ -158,7 +158,7 @@ export const DECLARATIONS = {
   users: byName(
     USERS,
     {
-      ...PLAIN.AddUserOptions,
+      ...PLAIN.UserOptions,
       produce: list(
         'Exchanges that it may publish to. `amq.default` reaches every queue of the vhost `/`; other vhosts need `permissions`.',
       ),

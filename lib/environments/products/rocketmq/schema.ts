@@ -123,7 +123,6 @@ export const ROCKETMQ_CLUSTER = section(
       USERS,
       {
         ...PLAIN.RocketMqUserOptions,
-        password: v.exactOptional(PLAIN.RocketMqUserOptions.password),
         produce: list('Topics that it may send to.'),
         consume: list('Topics that it may receive from.'),
         groups: list('Consumer groups that it may join.'),

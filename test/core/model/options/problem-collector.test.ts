@@ -49,7 +49,7 @@ describe('Problems', () => {
 describe('properties', () => {
   it('are reported in one error, from parsing to rendering', () => {
     const message = messageOf((rejections) => {
-      const given = givenProperties(rejections, { settings: { 'a b': 1, port: 2 } }, [
+      const given = givenProperties(rejections, 'settings', { 'a b': 1, port: 2 }, [
         'oops',
         'x=1',
         'x=2',
@@ -66,7 +66,7 @@ describe('properties', () => {
   });
 
   it('may have hyphens in their names', () => {
-    const given = givenProperties('it', { settings: { 'scram-sha-512.a': 1 } }, ['scram-sha-512.b=2']);
+    const given = givenProperties('it', 'settings', { 'scram-sha-512.a': 1 }, ['scram-sha-512.b=2']);
     expect(renderProperties('it', {}, given)).toBe('scram-sha-512.b=2\nscram-sha-512.a=1\n');
   });
 });

@@ -1,0 +1,20 @@
+/** The option that replaces each deleted one. Ignoring a deleted option could remove hosts or change a secret. */
+const REPLACEMENTS = new Map([
+  ['administratorPassword', 'administrator.password'],
+  ['allowPlaintext', 'plain'],
+  ['brokerProperties', 'settings'],
+  ['certificateAuthority', 'authority'],
+  ['erlangCookie', 'innerPassword'],
+  ['extraBrokerLines', 'extraLines'],
+  ['extraConfiguration', 'extraLines'],
+  ['extraDefaultsLines', 'extraLines.defaults'],
+  ['extraGlobalLines', 'extraLines.global'],
+  ['nodes', 'hosts'],
+  ['properties', 'settings'],
+]);
+
+/** Returns the option among `known` that takes the value of the deleted option `name`, if there is one. */
+export function findReplacement(name: string, known: readonly string[]): string | undefined {
+  const replacement = REPLACEMENTS.get(name);
+  return known.some((option) => option === replacement?.split('.')[0]) ? replacement : undefined;
+}
