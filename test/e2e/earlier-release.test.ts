@@ -38,7 +38,7 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     expect(deployment.transcript.slice(said)).not.toMatch(
       /docker_(network|volume)\.\S+: (Creating|Modifying|Destroying)/,
     );
-    expect([...started].sort()).toEqual(HOSTS);
+    expect(started).toEqual(HOSTS);
     expect(await deployment.outputs()).toEqual(outputs());
   });
 
