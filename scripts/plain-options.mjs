@@ -1,6 +1,6 @@
 // Generates YAML keys from the types and doc comments of the products' options.
 // If a source uses `PLAIN.QueueOptions`, the generated file has a schema for each member of that type that
-// is plain data. Deprecated members, functions and instances of classes are left out.
+// is plain data. Functions and instances of classes are left out.
 import { isInterfaceDeclaration } from '@typescript/native/ast/is';
 import { SymbolFlags, TypeFlags } from '@typescript/native/sync';
 
@@ -39,7 +39,6 @@ export function renderPlainOptions(checker, sources) {
  */
 function renderMembers(checker, type) {
   const lines = checker.getPropertiesOfType(type).flatMap((member) => {
-    if (checker.getJsDocTagsOfSymbol(member).some(({ name }) => name === 'deprecated')) return [];
     const schema = renderType(checker, checker.getTypeOfSymbol(member));
     if (schema === undefined) return [];
     const explained = `is.explain(${JSON.stringify(describe(checker, member))}, ${schema})`;

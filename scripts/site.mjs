@@ -7,7 +7,7 @@ const SITE = 'site';
 const HELP = `Usage: npm run site [-- OPTION]
 
 Writes the manual, its translations and the API reference to ${SITE}/index.html, with one search for all of them.
-The reference leaves out the names that are tagged @deprecated or @hidden. The site needs no server.
+The site needs no server.
 
   --help   print this
 

@@ -80,7 +80,7 @@ export function managementPortOf({ managementPort, tls }: IRabbitMqTarget): numb
   return managementPort ?? (tls?.only === true ? TLS_PORTS.management : Port.management.from);
 }
 
-/** Returns the heartbeat of `target` in seconds, or the documented default. @hidden */
+/** Returns the heartbeat of `target` in seconds, or the documented default. */
 export function heartbeatOf({ heartbeatSeconds = 60 }: IRabbitMqTarget): number {
   return heartbeatSeconds;
 }

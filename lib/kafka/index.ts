@@ -10,7 +10,7 @@ export type {
 export type { KafkaAclOptions, KafkaOperation } from './declarations/acl';
 export type { KafkaTopicAlarm, KafkaTopicOptions } from './declarations/topic';
 export type { KafkaClientOptions, KafkaQuota, KafkaUser, KafkaUserOptions } from './declarations/user';
-export { KafkaMirror, type KafkaMirrorProps, type MirrorEnd } from './mirror/mirror';
+export type { KafkaMirror } from './mirror/mirror';
 export type { KafkaMirrorOptions } from './cluster';
 export type { KafkaSource, KafkaSourceLogin, KafkaSourceTls } from './mirror/options';
 export type { KafkaConsumeOptions, KafkaProduceOptions, KafkaTopic } from './topic';

@@ -21,7 +21,7 @@ import { ServerTls } from './config/haproxy-tls';
 import { AmqpListenerOptions, ListenerOptions, TcpListenerOptions } from './listener-options';
 import { OPTIONS } from './options.generated';
 
-/** Servers that a proxy reaches behind a listener. @hidden */
+/** Servers that a proxy reaches behind a listener. */
 export interface ListenerServers {
   readonly connections: Connections;
   readonly ports: readonly Port[];
@@ -207,21 +207,21 @@ export class HaproxyListener {
   private constructor(
     public readonly name: string,
     private readonly ports: { readonly named: number | undefined; readonly byDefault: number },
-    /** Who needs to reach that port. */
+    /** Who needs to reach that port. @internal */
     public readonly audience: PortSpec['audience'],
-    /** The resource that must be ready before the proxies are deployed. */
+    /** The resource that must be ready before the proxies are deployed. @internal */
     public readonly after: ITerraformDependable | undefined,
-    /** The servers' firewall and the ports to open in it, if the target has connections. */
+    /** The servers' firewall and the ports to open in it, if the target has connections. @internal */
     public readonly servers: ListenerServers | undefined,
     private readonly produce: (port: number) => HaproxyListenerConfig,
     private readonly prepare: () => void = () => undefined,
-    /** Makes the servers wait for the proxies, if they advertise this listener. */
+    /** Makes the servers wait for the proxies, if they advertise this listener. @internal */
     public readonly precede?: IListenerTarget['comeAfter'],
   ) {
     this.port = ports.named ?? ports.byDefault;
   }
 
-  /** Returns a copy that listens on `port`, unless the options have named a port. */
+  /** Returns a copy that listens on `port`, unless the options have named a port. @internal */
   public withDefaultPort(port: number): HaproxyListener {
     const { name, audience, after, produce, prepare, precede } = this;
     const ports = { ...this.ports, byDefault: port };
@@ -233,12 +233,13 @@ export class HaproxyListener {
   /**
    * Configures the brokers for the protocol that the proxy will send. Call it when placing a proxy.
    * @throws ValidationError if the brokers cannot accept that protocol
+   * @internal
    */
   public prepareTarget(): void {
     this.prepare();
   }
 
-  /** Makes the servers that advertise this listener use the proxies' `address`. */
+  /** Makes the servers that advertise this listener use the proxies' `address`. @internal */
   public advertise(address: string): void {
     this.#source?.advertise(address, this.port);
   }
@@ -246,12 +247,13 @@ export class HaproxyListener {
   /**
    * Returns the listener's configuration, with the target's current nodes.
    * @throws ValidationError if a backup node is not one of the target's nodes
+   * @internal
    */
   public config(): HaproxyListenerConfig {
     return this.produce(this.port);
   }
 
-  /** Describes the links from `proxies` to the servers. Backup servers get a link of their own. */
+  /** Describes the links from `proxies` to the servers. Backup servers get a link of their own. @internal */
   public links(proxies: readonly TopologyEnd[]): readonly TopologyLink[] {
     const { servers, check } = this.config();
     const probed = check?.probe !== undefined && 'port' in check.probe ? check.probe.port : undefined;

@@ -1,6 +1,6 @@
-export { HaproxyListener, type ListenerServers } from './haproxy-listener';
-export { heartbeatOf, type IListenerTarget, type IRabbitMqTarget } from '../core/listener-target';
-export { HaproxyPair, type ProxyHost, type TlsForClients } from './haproxy-pair';
+export { HaproxyListener } from './haproxy-listener';
+export type { IListenerTarget, IRabbitMqTarget } from '../core/listener-target';
+export { HaproxyPair, type ProxyHost } from './haproxy-pair';
 export type {
   HaproxyExtraLines,
   HaproxyPairProps,

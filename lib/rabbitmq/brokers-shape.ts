@@ -1,7 +1,7 @@
 import { DeclarationChecks } from './declarations/builder-options';
 import { MetadataStore } from './versions/version';
 
-/** How many brokers a group has, and whether they form a cluster. @hidden */
+/** How many brokers a group has, and whether they form a cluster. */
 export interface RabbitMqBrokersShape {
   readonly hosts: number;
   /** Maximum number of replicas of a queue. */

@@ -53,7 +53,7 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
   public readonly nodes: readonly HostAlias[];
   /** Port for clients, with or without TLS. */
   public readonly clientPort: number = ZOOKEEPER_PORTS.clients;
-  /** Ports that belong to one member, which no listener may balance. */
+  /** Ports that belong to one member, which no listener may balance. @internal */
   public readonly nodePorts: readonly NodePorts[] = [
     { from: ZOOKEEPER_PORTS.quorum, to: ZOOKEEPER_PORTS.quorum, use: 'replication' },
     { from: ZOOKEEPER_PORTS.election, to: ZOOKEEPER_PORTS.founding, use: 'elections' },

@@ -5,7 +5,7 @@ import { Application, Comment, CommentTag, Converter, Renderer } from 'typedoc';
 import { ROOT } from '../setup/paths.mjs';
 import { SetupError } from '../setup/report.mjs';
 import { ENTRIES, writeProject } from './entries.mjs';
-import { tidyReference } from './reference.mjs';
+import { groupProps } from './reference.mjs';
 
 const CHINESE = '中文';
 const REFERENCE = 'API reference';
@@ -63,10 +63,7 @@ export async function buildSite(folder) {
   const parts = readParts();
   const pages = [...parts.keys()];
   const typedoc = await Application.bootstrap({
-    // A name is documented under the first entry that exports it, and the main entry re-exports `extend`.
-    entryPoints: [...ENTRIES]
-      .sort((a, b) => Number(b.name === 'extend') - Number(a.name === 'extend'))
-      .map(({ file }) => file),
+    entryPoints: ENTRIES.map(({ file }) => file),
     tsconfig: writeProject().tsconfig,
     readme: join(ROOT, 'README.md'),
     projectDocuments: pages.map((page) => join(ROOT, page)),
@@ -82,7 +79,7 @@ export async function buildSite(folder) {
     includeVersion: true,
   });
   typedoc.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
-    tidyReference(context);
+    groupProps(context);
     for (const module of context.project.children) {
       module.name = module.name === 'index' ? 'cdktf-brokers' : `cdktf-brokers/${module.name}`;
       module.comment ??= new Comment();

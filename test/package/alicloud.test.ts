@@ -7,14 +7,12 @@ import { below, EmptyProject } from './empty-project';
 const APPLICATION = `
 import { vpc } from '@cdktf/provider-alicloud';
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
-import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
 import { App, TerraformStack } from 'cdktf';
-import { constrainAlicloudProvider, Network } from 'cdktf-brokers/alicloud';
+import { AlibabaCloudProvider, Network } from 'cdktf-brokers/alicloud';
 
 const app = new App();
 const stack = new TerraformStack(app, 'cloud');
-new AlicloudProvider(stack, 'alicloud', { region: 'cn-hangzhou' });
-constrainAlicloudProvider(stack, '>= 1.289.0, < 1.300.0');
+new AlibabaCloudProvider(stack, 'alicloud', { region: 'cn-hangzhou', version: '>= 1.289.0, < 1.300.0' });
 new vpc.Vpc(stack, 'vpc', { cidrBlock: '10.0.0.0/16' });
 new Network(stack, 'network', { cidr: '10.1.0.0/16', zones: ['cn-hangzhou-h'], overrides: { alicloud_vswitch: { description: 'ours' } } });
 const instance: Instance = new Instance(stack, 'instance', { imageId: 'debian', instanceType: 'ecs.g7.large' });

@@ -169,6 +169,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   /**
    * Returns the TLS settings that clients see at a listener, or undefined for a plain one.
    * @throws ValidationError when no listener has that name
+   * @internal
    */
   public listenerTls(listenerName: string): ServedTls | undefined {
     return listenerNamed(this, this.props.listeners, listenerName).tls;

@@ -258,22 +258,22 @@ export class LoadBalancerListener {
     this.assertValid();
   }
 
-  /** Whether the listener leads to an AMQP port of the brokers, with or without TLS. */
+  /** Whether the listener leads to an AMQP port of the brokers, with or without TLS. @internal */
   public get leadsToAmqp(): boolean {
     return this.targetPort === amqpPortOf(this.target) || this.targetPort === this.target.tls?.amqpPort;
   }
 
-  /** Ports that the load balancer reaches on the brokers. */
+  /** Ports that the load balancer reaches on the brokers. @internal */
   public get targetPorts(): readonly Port[] {
     return [...new Set([this.targetPort, this.healthCheck.port])].map((port) => Port.tcp(port));
   }
 
-  /** Makes the server that advertises this listener use the load balancer's `host`. */
+  /** Makes the server that advertises this listener use the load balancer's `host`. @internal */
   public advertise(host: string): void {
     this.#source?.advertise(host);
   }
 
-  /** Returns the URL for clients of a load balancer at `host`, without credentials. */
+  /** Returns the URL for clients of a load balancer at `host`, without credentials. @internal */
   public urlAt(host: string): string {
     const { protocol, port, target, tls } = this;
     const scheme = tls === undefined || protocol === 'tcp' ? protocol : `${protocol}s`;

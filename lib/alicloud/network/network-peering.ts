@@ -122,7 +122,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
     applyOverrides(overrides, this.node.children);
   }
 
-  /** Returns the network that this connects with `network`, if that is one of its two. */
+  /** Returns the network that this connects with `network`, if that is one of its two. @internal */
   public peerOf(network: INetwork): INetwork | undefined {
     const { from, to } = this.props;
     if (isSameNetwork(network, from.network)) return to.network;

@@ -50,14 +50,14 @@ export interface IMirroredCluster extends Pick<HostGroup, 'connections' | 'ready
   addAcl(user: string, options: KafkaAclOptions): void;
 }
 
-/** Holds what a mirror knows of a cluster of this library. @hidden */
+/** Holds what a mirror knows of a cluster of this library. */
 export interface MirrorEnd {
   readonly cluster: IMirroredCluster;
   /** Is read at synth, when it is known which names the brokers' certificate needs. */
   readonly tls: FlowEnd['tls'];
 }
 
-/** Settings that a `KafkaMirror` gets from `addMirror`. @hidden */
+/** Settings that a `KafkaMirror` gets from `addMirror`. */
 export interface KafkaMirrorProps extends Pick<HostGroupProps, 'platform'> {
   readonly clusterName: string;
   readonly options: KafkaMirrorSettings & { readonly from?: unknown };

@@ -71,7 +71,7 @@ export class CommunityPlugin {
     /** Name under which RabbitMQ knows the plugin. */
     public readonly name: string,
     options: CommunityPluginOptions,
-    /** The plugin's file. Undefined for a plugin of the image. */
+    /** The plugin's file. Undefined for a plugin of the image. @internal */
     public readonly archive: PluginArchive | undefined,
   ) {
     assertOptions(subject, options, OPTIONS.CommunityPluginOptions);

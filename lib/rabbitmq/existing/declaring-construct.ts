@@ -13,7 +13,7 @@ import { AddDefinitionsOptions, Definitions, ImportedDefinitions } from '../impo
 import { Binding, Declarer, GlobalParameter } from '../handles/declarer';
 import { Policy, Vhost } from '../handles/vhost';
 
-/** Declares objects on brokers that run outside this construct. @hidden */
+/** Declares objects on brokers that run outside this construct. */
 export abstract class DeclaringConstruct extends Construct {
   protected abstract readonly declarer: Declarer;
 

@@ -21,7 +21,7 @@ import { assertDeliverable, ManagedDeclarations } from './managed-declarations';
 import { PlatformDeploy } from './platform-deploy';
 import { StackDefinitions } from './stack-definitions';
 
-/** The cluster that a stack declares on. @hidden */
+/** The cluster that a stack declares on. */
 export interface SharedCluster extends Construct, IAmqpBrokers {
   readonly clusterName: string;
   readonly administratorName: string;

@@ -58,6 +58,7 @@ export class Definitions {
   private constructor(
     /** Absolute path of the file. */
     public readonly path: string,
+    /** @internal */
     public readonly encoding: Encoding,
     content: Entry,
   ) {
@@ -70,7 +71,7 @@ export class Definitions {
     return typeof version === 'string' ? version : undefined;
   }
 
-  /** Name and default queue type of the vhost whose export this is, if it says so. */
+  /** Name and default queue type of the vhost whose export this is, if it says so. @internal */
   public get exportedVhost(): {
     readonly name: JsonValue | undefined;
     readonly queueType: JsonValue | undefined;
@@ -82,7 +83,7 @@ export class Definitions {
     };
   }
 
-  /** Names of the file's lists that no broker imports. */
+  /** Names of the file's lists that no broker imports. @internal */
   public get unknownSections(): readonly string[] {
     const isUnknown = ([name, value]: [string, unknown]): boolean =>
       Array.isArray(value) && value.length > 0 && !SECTIONS.some((known) => known === name);
@@ -91,7 +92,7 @@ export class Definitions {
       .map(([name]) => name);
   }
 
-  /** Returns the objects of one list as the file has them, with their secrets. */
+  /** Returns the objects of one list as the file has them, with their secrets. @internal */
   public entries(section: Section): readonly Entry[] {
     return (this.#content[section] ?? []) as readonly Entry[];
   }

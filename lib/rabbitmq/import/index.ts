@@ -1,4 +1,3 @@
 export { Definitions } from './definitions';
 export type { ImportedDefinitions } from './imported-definitions';
 export type { AddDefinitionsOptions, NameInVhost, WithoutOptions } from './options';
-export type { LeftOut } from './report';

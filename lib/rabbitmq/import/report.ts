@@ -1,4 +1,4 @@
-/** A part of a definitions file that is not imported. @hidden */
+/** A part of a definitions file that is not imported. */
 export interface LeftOut {
   /** e.g. `ha-mode of policy "ha-all" in vhost "/"`. */
   readonly item: string;

@@ -1,6 +1,6 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 
-/** Brokers at one end of a link. @hidden */
+/** Brokers at one end of a link. */
 export interface LinkedBrokers {
   /** Graph of the cluster there; absent for one that this app does not know. */
   readonly graph?: LinkGraph;
@@ -8,23 +8,20 @@ export interface LinkedBrokers {
   readonly sockets: readonly string[];
 }
 
-/** A queue or an exchange at one end of a link. @hidden */
+/** A queue or an exchange at one end of a link. */
 export interface Place extends LinkedBrokers {
   readonly vhost: string;
   readonly kind: 'queue' | 'exchange';
   readonly name: string;
 }
 
-/** The source and the destination of a shovel. @hidden */
+/** The source and the destination of a shovel. */
 export interface Route {
   readonly from: Place;
   readonly to: Place;
 }
 
-/**
- * Another cluster of this app, or another vhost, from which a federated exchange has its messages.
- * @hidden
- */
+/** Another cluster of this app, or another vhost, from which a federated exchange has its messages. */
 export interface Source {
   /** The upstream. */
   readonly subject: ErrorSubject;
@@ -36,7 +33,6 @@ export interface Source {
 
 /**
  * The routes by which messages enter and leave a cluster. Clusters are compared by this object's identity.
- * @hidden
  */
 export interface LinkGraph {
   readonly clusterName: string;

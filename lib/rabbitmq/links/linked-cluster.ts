@@ -27,6 +27,7 @@ export interface ILinkedCluster extends IReachableCluster {
   readonly administratorPassword: ISecret;
   /** Declarations that links are checked against. */
   readonly declarations: Declarations;
+  /** @internal */
   readonly linkGraph: LinkGraph;
   /** Whether each node has its own messages. It then matters which node a link reaches. @default false */
   readonly independentStores?: boolean;

@@ -17,7 +17,7 @@ import {
 import { StaticShovelConfig } from '../config/static-shovels';
 import { renderEnabledPlugins } from './plugins';
 
-/** Parameters, files and secrets that links add to the nodes of a group. @hidden */
+/** Parameters, files and secrets that links add to the nodes of a group. */
 export interface NodeAdditions {
   /** Settings of plugins. */
   readonly parameters: readonly ParameterDefinition[];

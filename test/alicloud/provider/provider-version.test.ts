@@ -1,6 +1,9 @@
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
 import { App, TerraformStack, Testing } from 'cdktf';
-import { ALICLOUD_PROVIDER_VERSION, constrainAlicloudProvider } from '../../../lib/alicloud';
+import {
+  ALICLOUD_PROVIDER_VERSION,
+  constrainAlicloudProvider,
+} from '../../../lib/alicloud/provider/provider-version';
 import { POLICY_PROVIDER_RELEASE } from '../../../lib/alicloud/agent/permissions/resource-actions';
 import { PROVIDER_CALLS_RELEASE } from '../../../simulator/lib';
 

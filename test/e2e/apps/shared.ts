@@ -1,5 +1,5 @@
 import { App, TerraformStack } from 'cdktf';
-import { DeclaringConstruct, RabbitMqCluster, RabbitMqVersion, Secret } from '../../../lib';
+import { RabbitMqCluster, RabbitMqVersion, Secret } from '../../../lib';
 import { engineImages } from '../../../scripts/engine-images';
 import { dockerStack, Place } from './stack';
 
@@ -28,7 +28,7 @@ export function declare(app: App, settings: SharedSettings): void {
   };
   const declarers: Record<
     StackName,
-    Pick<DeclaringConstruct, 'addQueue' | 'addExchange' | 'addUser' | 'addPolicy'>
+    Pick<RabbitMqCluster, 'addQueue' | 'addExchange' | 'addUser' | 'addPolicy'>
   > = {
     local: cluster,
     billing: cluster.declareIn(stacks.billing),

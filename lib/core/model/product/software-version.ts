@@ -42,7 +42,7 @@ export abstract class SoftwareVersion<Kind extends string = string> {
     return compareSeries(this.line, this.newest) <= 0;
   }
 
-  /** Text of the warning for a series that is not known. */
+  /** Text of the warning for a series that is not known. @internal */
   public get newerSeriesWarning(): string {
     return newerSeriesWarning(this.text, this.newest);
   }
