@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 
 /** The context that stands for `DOCKER_HOST` or the local socket. It has no files. */
-export const DEFAULT_CONTEXT = 'default';
+const DEFAULT_CONTEXT = 'default';
 
 /** An engine that a context names. */
 export interface DockerContext {

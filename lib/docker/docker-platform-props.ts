@@ -19,13 +19,9 @@ export interface DockerPlatformProps extends ImageOptions {
   /**
    * The IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine.
    *
-   * The default follows from `networkName`. Without the context `cdktf-brokers:planChecksHosts`, `cdktf`
-   * commands skip subnets that the engine or this machine's interfaces use. With it, the deploy reports them.
-   * Neither can see the routes of a VPN. Servers store their addresses in their data, so the state records
-   * the choice, and a plan with another subnet is rejected.
-   *
-   * Without that context, a program that you start directly does not ask the engine, so set `subnet` if you
-   * run Terraform yourself.
+   * The default follows from `networkName`. If the engine or an interface of this computer has it, the deploy
+   * stops before any change and names a free one. It cannot see the routes of a VPN. Servers store their
+   * addresses in their data, so the state records the default, and a plan with another one is rejected.
    * @default a /24 of 10.213.0.0/16
    */
   readonly subnet?: string;
@@ -36,11 +32,8 @@ export interface DockerPlatformProps extends ImageOptions {
   /**
    * Name of the Docker network.
    *
-   * Platforms of one stack on one engine need different network names, subnets and cluster names. Without
-   * `namesFromPaths`, reordering the constructs that contain the platforms, or removing the first, would
-   * rename a network. The plan is then rejected, and the error gives the name to set.
-   * @default `<stack>-<construct id>`. With the context `cdktf-brokers:namesFromPaths`, or if another
-   *   platform has that name, `<stack>-<construct path>`
+   * Platforms of one stack on one engine need different network names, subnets and cluster names.
+   * @default `<stack>-<construct path>`
    */
   readonly networkName?: string;
   /**
@@ -63,8 +56,7 @@ export interface DockerPlatformProps extends ImageOptions {
   /**
    * A Docker provider that the stack already has. Its `host` and `context` must not be tokens.
    *
-   * Create it before the platform. A project without feature flags may take `host` or `context` from a
-   * variable. Synth then warns, and the `docker` command must use the same engine.
+   * Create it before the platform.
    * @default the stack's provider for `engine`, or a new one
    */
   readonly provider?: TerraformProvider;

@@ -50,9 +50,8 @@ export class PlacedGroups {
    * @throws ValidationError when it has placed none here
    */
   public of(subject: ErrorSubject, construct: IPublishable): PublishedGroup {
-    for (const [{ ready, connections }, spec] of has(construct, 'ready') ? this.specs : []) {
-      // A subclass may have a `ready` or `connections` of its own.
-      if (construct.ready === ready || construct.connections === connections)
+    for (const [{ ready }, spec] of has(construct, 'ready') ? this.specs : []) {
+      if (construct.ready === ready)
         return { construct, spec, floatingAddress: this.floatingAddresses.get(spec.name) };
     }
     const given = Construct.isConstruct(construct) ? construct.node.path : kindOf(construct);

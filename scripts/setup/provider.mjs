@@ -1,5 +1,5 @@
 // Provides the Terraform providers: from the registry if it is reachable, otherwise from conda-forge.
-// Without either, the Docker provider is built from the Go module proxy, and plans do not ask the hosts.
+// Without either, the Docker provider is built from the Go module proxy.
 import {
   existsSync,
   linkSync,
@@ -16,7 +16,7 @@ import { must, run } from './command.mjs';
 import { hasCondaForge, unpack } from './conda-forge.mjs';
 import { fingerprint } from './fingerprint.mjs';
 import { ROOT, SETUP, WORK, made } from './paths.mjs';
-import { SetupError, say, step } from './report.mjs';
+import { SetupError, step } from './report.mjs';
 import { isAtLeast } from './system.mjs';
 
 /** `packed` is the latest release on conda-forge. */
@@ -44,7 +44,8 @@ const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
 export async function provideProviders({ binary }) {
   if (await registryServes(DOCKER, binary)) {
     forgetOtherBuilds('registry');
-    return (await registryServes(EXTERNAL, binary)) ? {} : disableHostChecks();
+    if (await registryServes(EXTERNAL, binary)) return {};
+    throw missingExternal();
   }
   const architecture = ARCHITECTURES[process.arch];
   if (architecture === undefined) {
@@ -62,26 +63,16 @@ export async function provideProviders({ binary }) {
     HOSTS.every((host) =>
       existsSync(join(MIRROR, host, programPath(EXTERNAL, EXTERNAL.packed, architecture))),
     ) || (await packedProvider(EXTERNAL, architecture));
+  if (!hasExternal) throw missingExternal();
   writeFileSync(CONFIG, cliConfig(MIRROR));
   forgetOtherBuilds(`made ${statSync(STAMP).mtimeMs}`);
-  return {
-    TF_CLI_CONFIG_FILE: CONFIG,
-    BROKERS_SKIP_PROVIDER_LOCK: '1',
-    ...(hasExternal ? {} : disableHostChecks()),
-  };
+  return { TF_CLI_CONFIG_FILE: CONFIG, BROKERS_SKIP_PROVIDER_LOCK: '1' };
 }
 
-/** Returns the environment in which the checkout's stacks do not need the external provider. */
-function disableHostChecks() {
-  say(
-    `${addressOf(EXTERNAL)} is not available, so plans do not ask the hosts: make the Terraform registry reachable, or install micromamba`,
+function missingExternal() {
+  return new SetupError(
+    `Every stack needs the provider ${addressOf(EXTERNAL)}, which is not available: make the Terraform registry reachable, set a mirror (docs/images.md#mirrors), or install micromamba.`,
   );
-  return { BROKERS_NO_EXTERNAL_PROVIDER: '1' };
-}
-
-/** Returns the feature flags for the `cdktf.json` of a demo that runs in `environment`. */
-export function chooseFlags(environment) {
-  return { 'cdktf-brokers:planChecksHosts': environment.BROKERS_NO_EXTERNAL_PROVIDER !== '1' };
 }
 
 /** Returns a CLI configuration that makes Terraform and OpenTofu install only these providers from `mirror`. */

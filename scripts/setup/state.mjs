@@ -1,6 +1,6 @@
 // The Terraform state of a stack.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ROOT } from './paths.mjs';
@@ -19,13 +19,15 @@ export function readState(stack) {
 
 /** Restores the state of `stack` if a killed deploy or a full disk has truncated it. Needs the build. */
 export async function restoreTruncatedState(stack) {
-  const { findTruncatedState, restoreState } = await import(
-    join(ROOT, 'dist/lib/core/terraform/cli/truncated-state.js')
-  );
+  const { findTruncatedState } = await import(join(ROOT, 'dist/lib/core/terraform/cli/truncated-state.js'));
   const found = findTruncatedState(stateFile(stack), join(ROOT, 'cdktf.out/stacks', stack));
-  if (found?.copy !== undefined) say(restoreState(found.path, found.copy));
+  if (found === undefined) return;
   // Without a state, the demo removes what the interrupted run has left.
-  else if (found !== undefined) rmSync(found.path);
+  if (found.copy === undefined) return rmSync(found.path);
+  copyFileSync(found.copy, found.path);
+  // Terraform's errored.tfstate must not be restored a second time.
+  rmSync(found.copy);
+  say(`The state of ${stack} was truncated, and has been restored from ${found.copy}.`);
 }
 
 /**

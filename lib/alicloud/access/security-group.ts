@@ -1,7 +1,6 @@
 import { SecurityGroup as SecurityGroupResource } from '@cdktf/provider-alicloud/lib/security-group';
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { PreviousRuleName } from '../../migrations/previous-rule-name';
 import { Connections, IConnectable, ISecurityGroup } from '../../core/connections/connections';
 import { Peer } from '../../core/connections/peer';
 import { Port } from '../../core/connections/port';
@@ -15,13 +14,15 @@ import { assertInteger } from '../../core/model/options/values';
 import { terraformText } from '../../core/terraform/expressions/text';
 import { guardStack } from '../../core/terraform/guards/guards';
 import { stackNameOf } from '../../core/terraform/names/addresses';
+import { defaultName } from '../../core/terraform/names/default-names';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
+import { PreviousRuleName } from '../../migrations/previous-rule-name';
 import { INetwork } from '../network/network-interfaces';
 import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
-import { defaultName, idPart, networkIdPart } from '../resource-name';
+import { idPart, networkIdPart } from '../resource-name';
 import { tagsOf } from '../tags';
 import { listRules, markAsForeign } from './port-rules';
 import { CLIENT_PRIORITIES, RuleRegistry } from './rule-registry';
@@ -34,7 +35,7 @@ const DESCRIPTION = /^(?!https?:\/\/).{2,256}$/su;
 export interface SecurityGroupProps {
   /** The network of the group's members. */
   readonly network: INetwork;
-  /** @default `<stack>-<construct id>` */
+  /** @default `<stack>-<construct path>` */
   readonly name?: string;
   /** @default none */
   readonly description?: string;

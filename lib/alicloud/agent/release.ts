@@ -62,7 +62,7 @@ export async function release(
   // The machine may have been unreachable while its host was removed from the group.
   if (!isDeclared && hasLeft(group.name, instance)) return stopMachine(machine, { forGood: true });
   // Terraform deletes a replaced machine before the account check asks the registry.
-  if (isDeclared && group.imageChecks) await checkPushed(group.imageChecks, [machine], IO);
+  if (isDeclared) await checkPushed(group.imageChecks, [machine], IO);
   // Terraform releases machines in parallel, and each release must see which others have stopped.
   await instanceLock(assistant, group.name, idsOf(found)).hold(
     { detail: `release ${machine.name}`, isSerial: true },

@@ -31,8 +31,7 @@ export interface MachineAgentGroup extends DeclaredGroup<MachineAgentHost> {
   readonly firewall: string;
   /** Tags by which a command searches for machines that Terraform's state does not have. */
   readonly tags: readonly (readonly [key: string, value: string])[];
-  /** @default none, as in the requests of earlier releases */
-  readonly imageChecks?: ImageChecks;
+  readonly imageChecks: ImageChecks;
   /** Texts of the scripts that the agent runs on machines. */
   readonly scripts: {
     readonly firstBoot: string;

@@ -7,7 +7,6 @@ import { assertOptions, checkedProps } from '../../core/model/options/options';
 import { assertOneOf } from '../../core/model/options/values';
 import { guardStack } from '../../core/terraform/guards/guards';
 import { appIdsOf, pathDigestOf } from '../../core/terraform/names/addresses';
-import { claimName } from '../../core/terraform/names/default-names';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
 import { recordMachineAlarm } from '../../core/watching/machine-alarms';
 import { IngressRegistry } from '../access/ingress-registry';
@@ -18,7 +17,6 @@ import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
-import { defaultName } from '../resource-name';
 import {
   ALARM_RULE,
   AlarmRule,
@@ -44,7 +42,7 @@ export interface CloudMonitorAlarmsProps {
   readonly contacts?: readonly CloudMonitorContact[];
   /** Language of the messages to `contacts`: English or Chinese. @default 'en' */
   readonly language?: 'en' | 'zh';
-  /** Name of the group of `contacts`, unique in the account. @default `<stack>-<construct id>` */
+  /** Name of the group of `contacts`, unique in the account. @default `<stack>-<construct path>` */
   readonly name?: string;
   /** Additional provider arguments for all alarms. @default none */
   readonly overrides?: Overrides<'alicloud_cloud_monitor_service_metric_alarm_rule'>;
@@ -89,7 +87,7 @@ export class CloudMonitorAlarms extends Construct {
       props,
       checkedProps(OPTIONS.CloudMonitorAlarmsProps, new.target === CloudMonitorAlarms),
     );
-    const { contactGroups = [], contacts = [], language = 'en', name = defaultName(this) } = props;
+    const { contactGroups = [], contacts = [], language = 'en' } = props;
     assertOverrides(this, props.overrides, [ALARM_RULE]);
     assertOneOf(this, 'language', language, ['en', 'zh']);
     if (contactGroups.length + contacts.length === 0)
@@ -99,8 +97,7 @@ export class CloudMonitorAlarms extends Construct {
       );
     for (const group of contactGroups) this.#assertGroupName(group);
     this.#props = props;
-    if (contacts.length > 0) claimName(this, 'contact groups', name);
-    const own = contacts.length === 0 ? [] : [createContactGroup(this, name, contacts, language)];
+    const own = contacts.length === 0 ? [] : [createContactGroup(this, props.name, contacts, language)];
     this.#contactGroups = [...contactGroups, ...own];
   }
 

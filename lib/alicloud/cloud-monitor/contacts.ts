@@ -5,6 +5,8 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, omitUndefined } from '../../core/model/options/options';
 import { isUnresolved } from '../../core/model/options/unresolved';
 import { assertSecret, ISecret } from '../../core/model/secrets/secret';
+import { claimName, defaultName } from '../../core/terraform/names/default-names';
+import { findPreviousName, pinContactGroupName } from '../../migrations/previous-default-names';
 import { markOwn } from '../account/own-resources';
 import { PurchaseOrder } from '../account/purchase-order';
 import { OPTIONS } from '../options.generated';
@@ -27,20 +29,26 @@ export interface CloudMonitorContact {
 }
 
 /**
- * Creates the contacts `NAME-1` and so on, and their group `name`.
+ * Creates the contacts `NAME-1` and so on, and their group `NAME`.
+ * @param given the name, unless it is the default
  * @returns the group's name as a token
- * @throws ValidationError for a name that the cloud rejects, and for a contact without a channel
+ * @throws ValidationError for a name that is taken or that the cloud rejects, and for a contact without a channel
  */
 export function createContactGroup(
   scope: Construct,
-  name: string,
+  given: string | undefined,
   contacts: readonly CloudMonitorContact[],
   language: 'en' | 'zh',
 ): string {
+  const name = given ?? defaultName(scope);
+  claimName(scope, 'contact groups', name);
   if (!NAME.test(name)) {
+    const previous = given === undefined ? findPreviousName(scope) : undefined;
+    const keep =
+      previous === undefined ? '' : `. If the contacts are deployed, set name: '${previous}' to keep them`;
     throw new ValidationError(
       scope,
-      `name must have 2 to 36 letters, digits, . _ or -, got "${name}": choose another name`,
+      `name must have 2 to 36 letters, digits, . _ or -, got "${name}": choose another name${keep}`,
     );
   }
   const describe = `Gets the alarms of ${name}`;
@@ -62,6 +70,7 @@ export function createContactGroup(
     describe,
     contacts: made.map(({ id }) => id),
   });
+  if (given === undefined) pinContactGroupName(scope, group);
   // Their names are their ids, which another deployment of the same name may have.
   for (const each of [...made, group]) PurchaseOrder.of(each).addAfterChecks(markOwn(each));
   return group.id;

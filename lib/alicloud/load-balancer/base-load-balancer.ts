@@ -8,12 +8,12 @@ import { isListener, Listener } from '../../core/listener';
 import { assertOptions, OptionNames } from '../../core/model/options/options';
 import { ServedTls } from '../../core/model/tls/tls';
 import { TerraformData } from '../../core/terraform/blocks/terraform-data';
+import { defaultName } from '../../core/terraform/names/default-names';
 import { IngressRegistry } from '../access/ingress-registry';
 import { INetwork } from '../network/network-interfaces';
 import { applyOverrides, mergedOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
-import { defaultName } from '../resource-name';
 import {
   AllowedNetwork,
   allowedNetworks,
@@ -59,7 +59,7 @@ export interface BaseLoadBalancerProps {
   readonly allowFrom: readonly Peer[];
   /** Makes both the cloud and Terraform reject the deletion of the load balancer. @default true */
   readonly deletionProtection?: boolean;
-  /** @default `<stack>-<construct id>` */
+  /** @default `<stack>-<construct path>` */
   readonly name?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;

@@ -8,6 +8,7 @@ import { isUnresolved } from '../../core/model/options/unresolved';
 import { shareDependency } from '../../core/terraform/blocks/dependencies';
 import { guardStack } from '../../core/terraform/guards/guards';
 import { preventDestroyIf } from '../../core/terraform/guards/removal-guard';
+import { defaultName } from '../../core/terraform/names/default-names';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
 import { IngressRegistry } from '../access/ingress-registry';
 import { claimAddress, markRejectable } from '../account/purchase-order';
@@ -15,7 +16,7 @@ import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
-import { defaultName, resourceName } from '../resource-name';
+import { resourceName } from '../resource-name';
 import { tagsOf } from '../tags';
 import { assertVswitchAddress } from './cidr';
 import { IVswitch } from './network-interfaces';
@@ -49,7 +50,7 @@ export interface HaVipProps {
   readonly vswitch: IVswitch;
   /** @default chosen by the cloud at the first apply */
   readonly address?: string;
-  /** @default `<stack>-<construct id>` */
+  /** @default `<stack>-<construct path>` */
   readonly name?: string;
   /** Makes Terraform reject to replace the address. @default false */
   readonly deletionProtection?: boolean;

@@ -37,19 +37,21 @@ export interface NatPlacement {
   readonly ownVswitch: boolean | undefined;
   /** Arguments of the gateway's own vSwitch, without its range. */
   readonly config: VswitchConfig;
+  /** Another name that this vSwitch may have until the deploy renames it. */
+  readonly previousName: string | undefined;
 }
 
 /** Returns the arguments that put a new gateway into its vSwitch, and leave an existing one where it is. */
 export function placeNatGateway(
   scope: Construct,
-  { network, shared, ownVswitch, config }: NatPlacement,
+  { network, shared, ownVswitch, config, previousName }: NatPlacement,
 ): { readonly vswitchId: string; readonly lifecycle: TerraformResourceLifecycle } {
   const { cidr, vswitches } = network;
   const ignoreChanges = ['vswitch_id'];
   const ofZones = vswitches.map((each) => each.cidr);
   const isOwn = ownVswitch ?? listNatRanges(cidr, ofZones).length > 0;
   if (isOwn) {
-    const own = createVswitch(scope, network, config);
+    const own = createVswitch(scope, network, config, previousName);
     PurchaseOrder.of(own).addRejectable(own);
     const replaceTriggeredBy = [`alicloud_vswitch.${own.friendlyUniqueId}.id`];
     return { vswitchId: own.id, lifecycle: { ignoreChanges, replaceTriggeredBy } };
@@ -84,13 +86,21 @@ function listNatRanges(cidr: string, taken: readonly string[]): readonly string[
  *
  * Terraform chooses the range, because a deployed VPC may have vSwitches that the code does not know.
  */
-function createVswitch(scope: Construct, { vpcId, cidr }: INetwork, config: VswitchConfig): Vswitch {
+function createVswitch(
+  scope: Construct,
+  { vpcId, cidr }: INetwork,
+  config: VswitchConfig,
+  previousName: string | undefined,
+): Vswitch {
   const existing = new dataAlicloudVswitches.DataAlicloudVswitches(scope, 'vswitches', { vpcId });
   const length = `min(${PREFIX_LENGTH}, split("/", other.cidr_block)[1])`;
   const startOf = (range: string): string => `cidrhost(format("%s/%d", cidrhost(${range}, 0), ${length}), 0)`;
+  const isOwn = [config.vswitchName, previousName]
+    .flatMap((name) => (name === undefined ? [] : `other.vswitch_name == ${JSON.stringify(name)}`))
+    .join(' || ');
   const isFree =
     `alltrue([for other in data.alicloud_vswitches.${existing.friendlyUniqueId}.vswitches : ` +
-    `other.vswitch_name == ${JSON.stringify(config.vswitchName)} || ${startOf('range')} != ${startOf('other.cidr_block')}])`;
+    `${isOwn} || ${startOf('range')} != ${startOf('other.cidr_block')}])`;
   const produce = (): string =>
     `\${[for range in ${JSON.stringify(listNatRanges(cidr, listDeclaredRanges(scope, vpcId)))} : range if ${isFree}]}`;
   const free = `local.${new TerraformLocal(scope, 'nat-ranges', Lazy.anyValue({ produce })).friendlyUniqueId}`;

@@ -14,13 +14,14 @@ import { assertOptions, checkedProps, omitUndefined } from '../../core/model/opt
 import { isUnresolved } from '../../core/model/options/unresolved';
 import { shareDependency } from '../../core/terraform/blocks/dependencies';
 import { guardStack } from '../../core/terraform/guards/guards';
+import { defaultName } from '../../core/terraform/names/default-names';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
 import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
 import { regionOfZone } from '../provider/region';
-import { defaultName, resourceName } from '../resource-name';
+import { resourceName } from '../resource-name';
 import { tagsOf } from '../tags';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
 import { isSameNetwork } from './network';
@@ -48,7 +49,7 @@ export interface NetworkPeeringProps {
   readonly toAccountId?: string;
   /** Highest bandwidth in Mbit/s between regions, at least 1. @default chosen by the cloud */
   readonly bandwidthMbps?: number;
-  /** @default `<stack>-<construct id>` */
+  /** @default `<stack>-<construct path>` */
   readonly name?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;

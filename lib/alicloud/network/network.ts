@@ -12,7 +12,9 @@ import { isUnresolved } from '../../core/model/options/unresolved';
 import { assertInteger } from '../../core/model/options/values';
 import { guardStack } from '../../core/terraform/guards/guards';
 import { preventDestroyIf } from '../../core/terraform/guards/removal-guard';
+import { defaultName } from '../../core/terraform/names/default-names';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
+import { findPreviousName } from '../../migrations/previous-default-names';
 import { markBillable, PurchaseOrder } from '../account/purchase-order';
 import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';
@@ -20,7 +22,7 @@ import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
 import { NAT_TYPES, NETWORK_TYPES } from '../overrides/resource-types';
 import { regionOfZone } from '../provider/region';
-import { defaultName, resourceName } from '../resource-name';
+import { resourceName } from '../resource-name';
 import { tagsOf } from '../tags';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
 import { assertExistingNetwork, ExistingNetworkProps, NetworkLookup } from './existing-network';
@@ -63,7 +65,7 @@ export interface NetworkProps {
   readonly natGateway?: boolean | NatGatewayOptions;
   /** Makes Terraform reject a plan that deletes or replaces the VPC or its vSwitches. @default false */
   readonly deletionProtection?: boolean;
-  /** @default `<stack>-<construct id>` */
+  /** @default `<stack>-<construct path>` */
   readonly name?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
@@ -266,6 +268,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
         `natGateway.zone must be a zone of the network, got ${zone ?? 'none'}: use ${this.props.zones.join(', ')}`,
       );
     }
+    const previous = this.props.name === undefined ? findPreviousName(this) : undefined;
     return new natGateway.NatGateway(this, 'nat-gateway', {
       vpcId: this.vpcId,
       ...placeNatGateway(this, {
@@ -273,6 +276,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
         shared: vswitch,
         ownVswitch: options.ownVswitch,
         config: this.configureVswitch(vswitch.zone, 'nat'),
+        previousName: previous && `${previous}-nat`,
       }),
       natGatewayName: resourceName(this, this.name, '-nat'),
       natType: 'Enhanced',

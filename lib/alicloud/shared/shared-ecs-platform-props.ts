@@ -44,7 +44,7 @@ export interface SharedEcsPlatformProps
   /**
    * Names the machines `NAME-1`, `NAME-2` and so on, and prefixes the names of units and folders. It cannot
    * be changed.
-   * @default `<stack>-<construct id>`
+   * @default `<stack>-<construct path>`
    */
   readonly name?: string;
   /** Name of a key pair for SSH. A change reboots one machine at a time. @default none */

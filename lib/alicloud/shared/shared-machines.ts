@@ -8,6 +8,7 @@ import { assertOptions } from '../../core/model/options/options';
 import { describeValue } from '../../core/model/options/unresolved';
 import { assertInteger } from '../../core/model/options/values';
 import { TerraformData } from '../../core/terraform/blocks/terraform-data';
+import { terraformText } from '../../core/terraform/expressions/text';
 import { SecurityGroup } from '../access/security-group';
 import { ProviderIdentity } from '../agent/api/credentials';
 import type { ImageUse } from '../agent/images/image-checks';
@@ -148,7 +149,7 @@ export class SharedMachines extends Construct {
   /** Rejects a plan with another name, which would replace all machines and their disks at once. */
   private keepName(): void {
     const { name } = this.props;
-    const errorMessage = `the name of shared machines cannot change, got ${name}: set name to \${self.input} again`;
+    const errorMessage = `the name of shared machines cannot change, got ${name}: set name: '\${self.input}' on ${terraformText(this.node.scope?.node.path ?? '')}`;
     new TerraformData(this, 'name', {
       input: name,
       lifecycle: {

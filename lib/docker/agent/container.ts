@@ -1,5 +1,10 @@
 import { UNPACK_PATH } from '../../core/node/bundle';
-import { ContainerSettings, containerOptions, settingsLabel } from '../../core/node/container-options';
+import {
+  ContainerSettings,
+  containerOptions,
+  settingsLabel,
+  NO_NEW_PRIVILEGES,
+} from '../../core/node/container-options';
 import { LOG_OPTIONS } from '../../core/node/unit-options';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { isProxySetting } from '../../rollout/agent/engine/client-settings';
@@ -79,6 +84,7 @@ async function imageProxies(engine: Engine, image: string): Promise<readonly str
 export function helperOptions(name: string, labels: Readonly<Record<string, string>>): readonly string[] {
   return [
     ...['run', '--detach', '--init', '--restart=unless-stopped', '--pull=never', '--cap-drop=ALL'],
+    `--security-opt=${NO_NEW_PRIVILEGES}`,
     // The stop signal of the official HAProxy image would wait for all clients to disconnect.
     '--stop-signal=SIGTERM',
     ...[`--name=${name}`, '--no-healthcheck', ...LOG_OPTIONS],

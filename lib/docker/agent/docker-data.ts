@@ -1,3 +1,4 @@
+import { NO_NEW_PRIVILEGES } from '../../core/node/container-options';
 import { shProgram } from '../../core/node/program';
 import { Engine } from '../../rollout/agent/engine/engine';
 import {
@@ -33,6 +34,7 @@ export function dockerData(
     const [program = '', ...programArgs] = command;
     return engine.run([
       ...['run', '--rm', '--network=none', '--pull=never', '--user=0', '--no-healthcheck'],
+      `--security-opt=${NO_NEW_PRIVILEGES}`,
       ...[`--volume=${volume}:${data.path}`, `--entrypoint=${program}`, settings.image, ...programArgs],
     ]);
   });

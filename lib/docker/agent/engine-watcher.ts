@@ -26,18 +26,21 @@ export interface EngineWatcher extends Pick<AgentPlatform, 'labels'> {
 }
 
 /**
- * Creates a watchdog container, unless one already runs this script. It mounts the engine's socket and has no
+ * Creates a watchdog container, unless one already runs this script with these options. It mounts the engine's socket and has no
  * network. Without Perl in the image or without the socket, it only sleeps, and the deploy warns.
  */
 export async function provideWatcher(engine: Engine, watcher: EngineWatcher): Promise<void> {
   const { name, image, labels, watchedLabel, warning } = watcher;
   const asking = perlOf('docker-watcher');
   const script = asking + perlOf(watcher.script);
-  const digest = createHash('sha256').update(script).digest('hex').slice(0, 16);
+  const run = [...helperOptions(name, labels), '--network=none'];
+  const digest = createHash('sha256')
+    .update([...run, script].join(' '))
+    .digest('hex')
+    .slice(0, 16);
   const found = await engine.inspect(name, `{{.State.Running}} ${valueOf(WATCHER_LABEL)}`);
   if (found === `true ${digest}`) return;
   const remove = ['rm', '--force', '--volumes', name];
-  const run = [...helperOptions(name, labels), '--network=none'];
   for (const path of await socketsOf(engine)) {
     await engine.run(remove);
     const { code, stdout: id } = await engine.run([

@@ -273,7 +273,7 @@ async function create(
   const { code, stderr } = await engine.run([
     ...helperOptions(name, labels),
     ...[`--network=${ports.network}`, `--ip=${address}`, `--publish=${at}:${innerPort}/tcp`],
-    ...[`--user=${NOBODY}`, '--security-opt=no-new-privileges', '--read-only', '--tmpfs=/tmp:mode=1777'],
+    ...[`--user=${NOBODY}`, '--read-only', '--tmpfs=/tmp:mode=1777'],
     '--sysctl=net.ipv4.ip_unprivileged_port_start=0',
     ...[`--env=CONFIG=${config}`, '--entrypoint=sh', image, '-c', RUN_HAPROXY],
   ]);

@@ -1,3 +1,4 @@
+import { NO_NEW_PRIVILEGES } from '../../core/node/container-options';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { Engine, engineReason } from '../../rollout/agent/engine/engine';
 import { unfinishedName } from './container-name';
@@ -32,6 +33,7 @@ export async function runWithUnfinishedMarker(
   const labels = Object.entries({ ...group.labels, [GROUP_LABEL]: group.name });
   const made = await engine.run([
     ...['create', `--name=${name}`, '--network=none', '--pull=never', '--entrypoint=true'],
+    `--security-opt=${NO_NEW_PRIVILEGES}`,
     ...labels.map(([label, value]) => `--label=${label}=${value}`),
     group.image,
   ]);

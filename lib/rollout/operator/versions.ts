@@ -1,4 +1,5 @@
 /** Collects what `versions` reports about containers. */
+import { NO_NEW_PRIVILEGES } from '../../core/node/container-options';
 import { SoftwareComponent } from '../../core/model/hosts/components';
 import { ImageSource } from '../../core/model/hosts/image-source';
 import { AgentError, problemOf } from '../agent/agent-error';
@@ -12,7 +13,7 @@ import { buildProbe, InstalledSoftware, parseProbe } from './software-probe';
 /** Runs an image without the data and the network of its service. */
 const TEMPORARY_RUN = [
   ...['run', '--rm', '--pull=never', '--network=none', '--read-only', '--cap-drop=ALL'],
-  ...['--user=0', '--no-healthcheck', '--entrypoint='],
+  ...['--user=0', `--security-opt=${NO_NEW_PRIVILEGES}`, '--no-healthcheck', '--entrypoint='],
 ];
 
 /** The image of a service. */

@@ -102,10 +102,6 @@ elif has dockerd || has docker; then
     store=$(image_folder "${engine#* }")
     containers=$(docker ps --no-trunc --format '{{.ID}} {{.Names}}')
     ! docker info --format '{{.SecurityOptions}}' | grep -q name=userns || echo userns-remap
-    # A container may have ended since.
-    echo "$containers" | awk -v prefix="$2." 'index($2, prefix) == 1 { print $2 }' |
-      xargs -r docker inspect --format '{{.Name}} {{index .HostConfig.LogConfig.Config "max-size"}}' 2>/dev/null |
-      awk '$2 !~ /^[0-9]/ { print "unlimited", substr($1, 2) }'
   else
     echo "docker silent $(command -v docker || :)"
   fi

@@ -92,18 +92,18 @@ export async function checkPushed(
 }
 
 /** @throws AgentError if an image that `machine` has fetched has another source than its containers run */
-export async function assertSourcesKept(checks: ImageChecks | undefined, machine: IMachine): Promise<void> {
-  for (const image of checks?.images ?? [])
+export async function assertSourcesKept(checks: ImageChecks, machine: IMachine): Promise<void> {
+  for (const image of checks.images)
     if (listContainers(image, machine).length > 0) await assertSourceKept(image, machine, [machine]);
 }
 
 /** Prints whether each image is the official one or Debian's build, unless `imageSource` has chosen. */
 export async function printSources(
-  checks: ImageChecks | undefined,
+  checks: ImageChecks,
   machines: readonly IMachine[],
   io: Io,
 ): Promise<void> {
-  for (const image of checks?.images.filter(({ keepsSource }) => keepsSource) ?? []) {
+  for (const image of checks.images.filter(({ keepsSource }) => keepsSource)) {
     const machine = machines.find((each) => listContainers(image, each).length > 0);
     const source = machine && (await findSource(image, machine));
     if (source !== undefined) io.print(`${image.kind}: using ${SOURCE_NAMES[source]}, as ${image.name}`);
@@ -111,8 +111,8 @@ export async function printSources(
 }
 
 /** Adds the push command to a failure to pull one of the package's images, e.g. in a first deploy. */
-export function addPushAdvice(checks: ImageChecks | undefined, error: unknown): unknown {
-  if (checks?.registry === undefined || !(error instanceof RollOutError)) return error;
+export function addPushAdvice(checks: ImageChecks, error: unknown): unknown {
+  if (checks.registry === undefined || !(error instanceof RollOutError)) return error;
   if (checks.images.length === 0 || !isImageMissing(error.message)) return error;
   return new AgentError(`${error.message}\n${advisePush(checks.registry)}`);
 }

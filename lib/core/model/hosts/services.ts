@@ -46,6 +46,11 @@ export function assertServices(
       );
     assertMain(subject, host);
     assertPorts(subject, host);
+    if (host.services.some((service) => 'noNewPrivileges' in service))
+      throw new ValidationError(
+        subject,
+        `no service can gain privileges, got noNewPrivileges on ${host.name}: remove it, and do what needs root before the service drops to its user`,
+      );
     for (const { operations } of host.services) {
       assertTimeLimits(subject, operations.limitSeconds);
       for (const { pattern } of operations.failures ?? []) assertFailurePattern(subject, pattern);

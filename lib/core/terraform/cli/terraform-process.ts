@@ -2,6 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { forwardSignal, hasSignals } from '../../signals';
+import { addMirrorAdvice } from '../providers/mirror-advice';
 
 interface RunOptions {
   readonly variables: Readonly<Record<string, string>>;
@@ -38,7 +39,9 @@ export function runTerraform(
         const reason = child.killed
           ? 'timed out'
           : (/^(?:Error|Failed).*/m.exec(stderr)?.[0] ?? `failed with ${error.code}`);
-        reject(new TerraformError(`${name} failed:\n${stderr.trim()}`, `${name}: ${reason}`));
+        reject(
+          new TerraformError(`${name} failed:\n${addMirrorAdvice(stderr.trim())}`, `${name}: ${reason}`),
+        );
       }
     });
     child.stdin?.on('error', () => undefined).end(input);

@@ -1,12 +1,10 @@
 import { Construct } from 'constructs';
+import { PREVIOUS_REMOVAL_GUARD } from '../../../migrations/guards/previous-addresses';
 import { terraformText } from '../expressions/text';
 import { idsOf, instanceOf } from '../names/addresses';
 import { listGuardInstance } from '../names/moves';
 import { Guard } from './guard';
 import { DESTROY_ADVICE, REMOVAL_GUARD as ID } from './guard-names';
-
-/** The id in earlier releases. */
-const PREVIOUS_ID = 'deletion-protection';
 
 /** Something that no plan may remove. */
 interface GuardedItem {
@@ -62,7 +60,7 @@ export class RemovalGuard extends Guard {
         },
       },
       moved: [
-        { from: `terraform_data.${PREVIOUS_ID}`, to: `terraform_data.${this.friendlyUniqueId}` },
+        { from: `terraform_data.${PREVIOUS_REMOVAL_GUARD}`, to: `terraform_data.${this.friendlyUniqueId}` },
         // Moves released names to a block that does not exist, so nothing protects them.
         ...released.map(({ name }) => ({
           from: instanceOf(this.friendlyUniqueId, name),

@@ -4,7 +4,7 @@ import { assertOwned } from '../../../rollout/agent/deployment-owner';
 import { inParallel } from '../../../rollout/rules/targets';
 import { commandLine, execOrThrow, scriptCommand } from '../commands';
 import { GoneMachines } from './gone-machines';
-import { STEPS } from './steps';
+import { UPDATE_MARK } from './steps';
 import { Pool, ReachedMachine } from './pool';
 import { DATA_MARK, DeploymentRecord, homeOf, PoolMachine, PoolRequest } from './request';
 
@@ -91,7 +91,7 @@ export async function claim(
   const { name, dataDirectory } = pool.settings;
   const command = scriptCommand('pool-claim', homeOf(name), `${dataDirectory}/${name}`, DATA_MARK, state);
   await execOrThrow(reached.machine, command, `${reached.login} cannot be claimed`);
-  if (updates !== undefined) await pool.mark(reached, STEPS.update, updates.label);
+  if (updates !== undefined) await pool.mark(reached, UPDATE_MARK, updates.label);
 }
 
 /** Warns about each group that is new to the state, and starts on data from before a destroy or a removal. */

@@ -1,5 +1,5 @@
 import { NeededImage } from '../../../core/model/hosts/image-needs';
-import { shellQuote } from '../../../core/node/container-options';
+import { shellQuote, NO_NEW_PRIVILEGES } from '../../../core/node/container-options';
 import { AgentError } from '../agent-error';
 import { CommandResult, Engine, engineReason, TIMED_OUT } from './engine';
 import { assertOpenFiles } from './open-files-check';
@@ -28,7 +28,16 @@ export async function assertUsable(
     .concat(FLUSH)
     .join('\n');
   const run = (text: string, runOptions: readonly string[]): Promise<CommandResult> =>
-    engine.run(['run', ...runOptions, '--no-healthcheck', '--entrypoint=/bin/sh', name, '-c', text]);
+    engine.run([
+      'run',
+      ...runOptions,
+      `--security-opt=${NO_NEW_PRIVILEGES}`,
+      '--no-healthcheck',
+      '--entrypoint=/bin/sh',
+      name,
+      '-c',
+      text,
+    ]);
   const { code, stdout, stderr } = await run(script, options ?? defaultOptions(openFiles?.count));
   if (openFiles !== undefined && code !== 0 && code !== TIMED_OUT)
     await assertOpenFiles((text, count) => run(text, defaultOptions(count)), openFiles);

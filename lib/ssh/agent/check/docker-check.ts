@@ -32,21 +32,10 @@ export function docker({ facts, offer }: Server): readonly Verdict[] {
   ];
 }
 
-/** Warns about containers that an earlier release started, and about a journal that loses their output. */
-export function logs({ facts: { unlimitedLogs, journal } }: Server): readonly Verdict[] {
-  const hosts = new Set(unlimitedLogs.map((container) => container.split('.')[1]));
-  const restarts = [...hosts].map((host = '') => `npx cdktf-brokers restart ${host}`);
+/** Warns about a journal that loses the output of the containers. */
+export function logs({ facts: { journal } }: Server): readonly Verdict[] {
+  if (journal === undefined) return [];
   const persist = 'set Storage=persistent in /etc/systemd/journald.conf, and restart systemd-journald';
   const loss = journal === 'none' ? 'keeps nothing, so logs shows nothing' : 'is lost at each reboot';
-  return [
-    ...(restarts.length === 0
-      ? []
-      : [
-          warning(
-            `the log limit and the isolation from the Docker client's settings apply to ${unlimitedLogs.join(', ')} only after a restart`,
-            `after the deploy, when it suits you: ${restarts.join('; ')}`,
-          ),
-        ]),
-    ...(journal === undefined ? [] : [warning(`the journal ${loss}`, persist)]),
-  ];
+  return [warning(`the journal ${loss}`, persist)];
 }

@@ -6,8 +6,6 @@ export interface SettingFacts {
   readonly release: string;
   /** Whether Docker has `userns-remap`. */
   readonly remapsUsers: boolean;
-  /** Running containers of the deployment whose log has no size limit. */
-  readonly unlimitedLogs: readonly string[];
   /** `volatile` or `none`. Unset for a journal that survives a reboot. */
   readonly journal: string | undefined;
   /** Programs that reboot the machine by themselves. */
@@ -27,7 +25,6 @@ export function settingFactsIn(text: string): SettingFacts {
   return {
     release: lines('release').join(),
     remapsUsers: lines('userns-remap').length > 0,
-    unlimitedLogs: lines('unlimited').flat().sort(),
     journal: lines('journal').flat()[0],
     rebooters: lines('rebooter').flat(),
     upgraders: lines('upgrader').flat(),
