@@ -1,10 +1,11 @@
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
-import { App, TerraformStack, Testing } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
 import { DockerPlatform, Images, Monitoring, SshPlatform, ValkeyReplication } from '../../lib';
-import { NO_NEW_PRIVILEGES } from '../../lib/core/model/deployment/feature-flags';
-import { containerOptions } from '../../lib/core/node/container-options';
+import { containerOptions, differingSettings } from '../../lib/core/node/container-options';
+import { helperOptions } from '../../lib/docker/agent/container';
 import { DeclaredGroup } from '../../lib/rollout/agent/request';
 import { BROKER, platformIn } from '../alicloud/ecs-fixture';
+import { service } from '../docker/fixture';
 import { readAgentRequest, writeStack } from '../written-stack';
 
 const PLATFORMS = {
@@ -22,25 +23,38 @@ const PLATFORMS = {
 };
 
 describe.each(Object.entries(PLATFORMS))('on %s', (_, createPlatform) => {
-  function declare(app: App, context: object): TerraformStack {
+  function declare(app: App): TerraformStack {
     const stack = new TerraformStack(app, 'shop');
-    for (const [key, value] of Object.entries(context)) stack.node.setContext(key, value);
     const platform = createPlatform(stack);
     const cache = new ValkeyReplication(stack, 'cache', { platform });
     new Monitoring(stack, 'monitoring', { platform }).watch(cache);
     return stack;
   }
 
-  it('the flag gives every container no-new-privileges, also sidecars', () => {
-    const directory = writeStack((app) => declare(app, { [NO_NEW_PRIVILEGES]: true }));
+  it('no service gains privileges, and only a container that could is replaced', () => {
+    const directory = writeStack(declare);
     const { hosts } = readAgentRequest(directory, 'group') as DeclaredGroup;
     const services = hosts.flatMap((host) => host.services);
     expect(services.length).toBeGreaterThan(6);
-    for (const { settings } of services)
+    for (const { settings } of services) {
       expect(containerOptions(settings)).toContainEqual(['--security-opt', 'no-new-privileges']);
+      const [withIt, without] = [true, undefined].map((noNewPrivileges) =>
+        differingSettings(JSON.stringify({ ...settings, noNewPrivileges }), settings),
+      );
+      expect([withIt, without]).toEqual([[], ['noNewPrivileges']]);
+    }
   });
+});
 
-  it('a stack without the flag has no trace of it, so nothing restarts', () => {
-    expect(Testing.synth(declare(new App(), {}), true)).not.toMatch(/no-?new-?privileges/i);
-  });
+it('no helper container gains privileges', () => {
+  expect(helperOptions('holder', {})).toContain('--security-opt=no-new-privileges');
+});
+
+it('a service cannot ask for privileges', () => {
+  const services = [{ ...service(), noNewPrivileges: false }];
+  const platform = PLATFORMS.Docker(new TerraformStack(new App(), 'shop'));
+  const hosts = [{ name: 'app-1', address: '10.0.0.2', aliases: [], services }];
+  expect(() => platform.place(() => ({ name: 'app', hosts, readyTimeoutSeconds: 60 }))).toThrow(
+    'no service can gain privileges, got noNewPrivileges on app-1',
+  );
 });

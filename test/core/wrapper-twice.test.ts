@@ -2,9 +2,7 @@ import { App, TerraformStack, Testing } from 'cdktf';
 import { Construct } from 'constructs';
 import * as brokers from '../../lib';
 import * as alicloud from '../../lib/alicloud';
-import { NAMES_FROM_PATHS } from '../../lib/core/model/deployment/feature-flags';
 import { PLATFORMS } from './platforms';
-import { Configuration, configurationOf, GuardedState } from './terraform/guards/guarded-stack';
 
 const IDS = ['orders', 'billing'];
 /** The arguments that must differ within an account or an engine. */
@@ -18,8 +16,8 @@ const UNIQUE = {
   alicloud_cms_alarm_contact_group: 'alarm_contact_group_name',
 };
 
-function createStack(hasFlag: boolean): TerraformStack {
-  const stack = new TerraformStack(new App({ context: { [NAMES_FROM_PATHS]: hasFlag } }), 'shop');
+function createStack(): TerraformStack {
+  const stack = new TerraformStack(new App(), 'shop');
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
   return stack;
 }
@@ -32,7 +30,7 @@ const wrap = (
 
 describe.each(Object.entries(PLATFORMS))(
   'a wrapper with its own %s platform, used twice',
-  (kind, createPlatform) => {
+  (_, createPlatform) => {
     function declare(stack: TerraformStack, isNamed: boolean): void {
       for (const [number, id] of IDS.entries()) {
         const scope = new Construct(stack, id);
@@ -65,7 +63,7 @@ describe.each(Object.entries(PLATFORMS))(
     }
 
     it('repeats no name that must be unique', () => {
-      const stack = createStack(true);
+      const stack = createStack();
       declare(stack, true);
       const { resource } = JSON.parse(Testing.synth(stack, true)) as {
         resource: Record<string, Record<string, Record<string, string>>>;
@@ -78,35 +76,25 @@ describe.each(Object.entries(PLATFORMS))(
 
     it('asks for the names of its clusters', () => {
       expect(() => {
-        declare(createStack(true), false);
+        declare(createStack(), false);
       }).toThrow('shop/orders/cluster is "cluster" too: set name');
-    });
-
-    // One Docker engine always rejects equal names.
-    if (kind === 'Docker') return;
-    it('only warns of equal names without the feature flag', () => {
-      const stack = createStack(false);
-      declare(stack, false);
-      const { metadata } = stack.node.findChild('billing').node.findChild('cluster').node;
-      expect(JSON.stringify(metadata)).toContain('set name on the one that is not deployed yet');
     });
   },
 );
 
 describe('Docker platforms in wrappers', () => {
-  it.each([
-    [false, ['shop-docker', 'shop-billing-docker']],
-    [true, ['shop-orders-docker', 'shop-billing-docker']],
-  ])('get different networks (feature flag: %s)', (hasFlag, names) => {
-    const stack = createStack(hasFlag);
-    expect(IDS.map((id) => wrap(stack, id).networkName)).toEqual(names);
+  it('get different networks', () => {
+    const stack = createStack();
+    expect(IDS.map((id) => wrap(stack, id).networkName)).toEqual([
+      'shop-orders-docker',
+      'shop-billing-docker',
+    ]);
   });
 
-  it('keep one name on different engines, and after a recorded move', () => {
-    const [stack, moved] = [createStack(false), createStack(true)];
-    brokers.recordMoves(moved, [{ from: 'docker', to: 'orders/docker' }]);
-    const all = [...IDS.map((id) => wrap(stack, id, { engine: `ssh://${id}` })), wrap(moved, 'orders')];
-    expect(all.map(({ networkName }) => networkName)).toEqual(all.map(() => 'shop-docker'));
+  it('keep their name after a recorded move', () => {
+    const stack = createStack();
+    brokers.recordMoves(stack, [{ from: 'docker', to: 'orders/docker' }]);
+    expect(wrap(stack, 'orders').networkName).toBe('shop-docker');
   });
 
   it.each([
@@ -114,7 +102,7 @@ describe('Docker platforms in wrappers', () => {
     [{ subnet: '172.29.0.0/24' }, 'overlaps 172.29.0.0/24 of shop/orders/docker'],
     [{}, 'shop/orders/docker has cache-1 too: set another name than "cache"'],
   ])('reject what would collide on the engine: %j', (props, message) => {
-    const stack = createStack(false);
+    const stack = createStack();
     expect(() => {
       for (const id of IDS) {
         const platform = wrap(stack, id, props);
@@ -122,23 +110,12 @@ describe('Docker platforms in wrappers', () => {
       }
     }).toThrow(message);
   });
+});
 
-  it('make Terraform reject another order, with the name to set', async () => {
-    const records = (ids: readonly string[], props = {}): Configuration => {
-      const { resource } = configurationOf((stack) =>
-        ids.map((id) => wrap(stack, id, { subnet: `172.29.${IDS.indexOf(id)}.0/24`, ...props })),
-      );
-      const entries = Object.entries(resource.terraform_data).filter(([name]) =>
-        name.includes('_preflight_'),
-      );
-      return { resource: { terraform_data: Object.fromEntries(entries) } };
-    };
-    const state = new GuardedState();
-    const [ofEarlierRelease = ''] = Object.keys(records(['orders']).resource.terraform_data);
-    expect(await state.apply({ resource: { terraform_data: { [ofEarlierRelease]: {} } } })).toBe('');
-    expect(await state.apply(records(['billing', 'orders']))).toContain("Set networkName: 'shop-docker'");
-    expect(await state.apply(records(IDS))).toBe('');
-    expect(await state.apply(records(['billing']))).toContain("Set networkName: 'shop-billing-docker'");
-    expect(await state.apply(records(['billing'], { networkName: 'shop-billing-docker' }))).toBe('');
-  });
+it('two contact groups need different names', () => {
+  const stack = createStack();
+  const props = { name: 'ops', contacts: [{ email: 'ops@example.com' }] };
+  expect(() => IDS.map((id) => new alicloud.CloudMonitorAlarms(stack, id, props))).toThrow(
+    'shop/orders is "ops" too: set name',
+  );
 });

@@ -2,6 +2,7 @@ import { App, TerraformStack, Testing } from 'cdktf';
 import { describeSubnetConflict } from '../../lib/docker/agent/subnets';
 import { chooseSubnet } from '../../lib/docker/default-subnet';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
+import { GuardedState, stepsOf } from '../core/terraform/guards/guarded-stack';
 
 const app = new App();
 const FIRST = chooseSubnet(app, 'shop', []);
@@ -12,10 +13,9 @@ describe('the default subnet', () => {
     expect([chooseSubnet(app, 'shop', []), chooseSubnet(app, 'mail', []) === FIRST]).toEqual([FIRST, false]);
   });
 
-  it('avoids one in use, and does not change when that is free again', () => {
+  it('avoids one in use', () => {
     const next = chooseSubnet(app, 'shop', [{ name: 'other', subnet: FIRST.replace('.0/24', '.128/25') }]);
     expect(next).not.toBe(FIRST);
-    expect(chooseSubnet(app, 'shop', [{ name: 'shop', subnet: next }])).toBe(next);
   });
 
   it('that is taken is reported with a free one', () => {
@@ -33,6 +33,20 @@ describe('the default subnet', () => {
     expect(() => chooseSubnet(app, 'shop', [{ subnet: '10.1.2.3/8' }])).toThrow(
       'set subnet to a free network',
     );
+  });
+
+  it('is rejected for a state that has another, with the subnet to set', async () => {
+    const skipped = chooseSubnet(app, 'shop', [{ subnet: FIRST }]);
+    const records = (subnet?: string): object => {
+      const props = { networkName: 'shop', ...(subnet !== undefined && { subnet }) };
+      return stepsOf((stack) => new DockerPlatform(stack, 'docker', props), /_(?:chosenSubnet|preflight)_/);
+    };
+    const state = new GuardedState();
+    expect(
+      await state.apply(JSON.parse(JSON.stringify(records()).replaceAll(FIRST, skipped)) as object),
+    ).toBe('');
+    expect(await state.apply(records())).toContain(`set subnet: '${skipped}'`);
+    expect(await state.apply(records(skipped))).toBe('');
   });
 
   it('avoids that of another platform', () => {

@@ -13,6 +13,7 @@ export const AGENT_SETTINGS: ContainerSettings = {
   healthCheck: service().healthCheck,
   stopTimeoutSeconds: 30,
   memoryMiB: 512,
+  noNewPrivileges: true,
 };
 
 /** Two hosts with one service each. */

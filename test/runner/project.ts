@@ -10,7 +10,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { PLAN_CHECKS_HOSTS } from '../../lib/core/model/deployment/feature-flags';
 import { ROOT } from '../docs/repository';
 
 /** Starts the app as the CDKTF command does, and runs no Terraform. */
@@ -23,20 +22,21 @@ export class TestProject {
   public readonly folder = mkdtempSync(join(tmpdir(), 'brokers-project-'));
 
   /** @param code may use `app`, its `stack` named `shop`, and `brokers` */
-  public constructor(code: string, hasFlag = true) {
+  public constructor(code: string, context: object = {}) {
     onTestFinished(() => {
       rmSync(this.folder, { recursive: true });
     });
     mkdirSync(join(this.folder, 'node_modules'));
     symlinkSync(ROOT, join(this.folder, 'node_modules/cdktf-brokers'));
-    symlinkSync(join(ROOT, 'node_modules/cdktf'), join(this.folder, 'node_modules/cdktf'));
+    for (const name of ['node_modules/cdktf', 'node_modules/constructs'])
+      symlinkSync(join(ROOT, name), join(this.folder, name));
     const settings = {
       language: 'typescript',
       app: 'node app.js',
       projectId: 'test',
       sendCrashReports: 'false',
     };
-    this.write('cdktf.json', JSON.stringify({ ...settings, context: { [PLAN_CHECKS_HOSTS]: hasFlag } }));
+    this.write('cdktf.json', JSON.stringify({ ...settings, context }));
     this.write('cdktf.js', CDKTF);
     this.write(
       'app.js',

@@ -35,7 +35,7 @@ for (const platform of [
 ]) new brokers.ValkeyReplication(stack, 'on-' + platform.node.id, { platform });
 new TerraformStack(app, 'other');`;
 
-it('with the flag, the plan looks at the computer, and the synth of a deploy does not', () => {
+it('the plan looks at the computer, and the synth of a deploy does not', () => {
   const project = new TestProject(SPY + ALL_PLATFORMS);
   const [id, address] = [createHash('sha256').update('rootless').digest('hex'), 'unix:///rootless.sock'];
   project.write('home/.docker/config.json', '{"currentContext":"rootless"}');
@@ -53,9 +53,15 @@ it('with the flag, the plan looks at the computer, and the synth of a deploy doe
   expect(project.query('brokers-plan', {}, 'other').status).toBe(0);
 });
 
-it('without the flag, the synth does', () => {
-  const project = new TestProject(`${SPY} new brokers.DockerPlatform(stack, 'docker');`, false);
-  const { output } = project.run(['cdktf.js', 'deploy']);
-  for (const call of ['/proc/', 'spawnSync docker', 'networkInterfaces', '.docker/config.json'])
-    expect(output).toContain(call);
+it.each([true, false, 'false'])('a flag of an earlier release with the value %j changes nothing', (value) => {
+  const code = `${ALL_PLATFORMS} new brokers.DockerPlatform(new Construct(stack, 'team'), 'docker');`;
+  const synthesise = (context: object): string => {
+    const project = new TestProject(`const { Construct } = require('constructs'); ${code}`, context);
+    const { status, output } = project.run(['cdktf.js', 'deploy', 'shop']);
+    expect([status, output]).toEqual([0, '']);
+    return project.read('cdktf.out/stacks/shop/cdk.tf.json').replaceAll(project.folder, '');
+  };
+  const flags = ['planChecksHosts', 'noNewPrivileges', 'namesFromPaths'];
+  const context = Object.fromEntries(flags.map((flag) => [`cdktf-brokers:${flag}`, value]));
+  expect(synthesise(context)).toBe(synthesise({}));
 });

@@ -12,20 +12,15 @@ function truncate(project: TestProject): TestProject {
 }
 
 it.each([
-  ['cdktf.js diff', false, 'Restore it with: cp'],
-  ['cdktf.js deploy', true, 'Restore it with: cp'],
-  [`${COMMAND} status`, false, 'has no hosts'],
-])('%s, with the flag %s, does not write a truncated state', (line, hasFlag, message) => {
-  const project = truncate(new TestProject(PLATFORM, hasFlag));
+  ['cdktf.js diff', 'Restore it with: cp'],
+  ['cdktf.js deploy', 'Restore it with: cp'],
+  ['cdktf.js destroy', 'Restore it with: cp'],
+  [`${COMMAND} status`, 'has no hosts'],
+])('%s does not write a truncated state', (line, message) => {
+  const project = truncate(new TestProject(PLATFORM));
   const { status, output } = project.run(line.split(' '));
   expect(output).toContain(message);
   expect([status, project.read(STATE)]).toEqual([1, '']);
-});
-
-it('a deploy without the flag restores it, and says so', () => {
-  const project = truncate(new TestProject(PLATFORM, false));
-  expect(project.run(['cdktf.js', 'deploy']).output).toContain('has been restored');
-  expect(project.read(STATE)).toBe(BACKUP);
 });
 
 it('a plan without a new synth rejects it', () => {

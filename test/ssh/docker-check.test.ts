@@ -90,10 +90,3 @@ it('names userns-remap, and how to get rid of it', () => {
   expect(found?.verdict).toBe('FAILED');
   expect(found?.fix).toContain('remove userns-remap from /etc/docker/daemon.json');
 });
-
-it('names the containers whose log has no limit yet, and their restart', () => {
-  const server = serverWith(`${FACTS}\nunlimited shop.cache-1.server\nunlimited shop.cache-1.sentinel`);
-  const found = findingsOf(server).find(({ topic }) => topic === 'logs');
-  expect(found?.text).toContain('shop.cache-1.sentinel, shop.cache-1.server only after a restart');
-  expect(found?.fix).toMatch(/: npx cdktf-brokers restart cache-1$/);
-});

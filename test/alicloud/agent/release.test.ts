@@ -61,6 +61,7 @@ const GROUP: MachineAgentGroup = {
   region: 'cn-hangzhou',
   firewall: 'sg-1',
   tags: [],
+  imageChecks: { images: [] },
   scripts: { firstBoot: '', update: '' },
   leaveCommand: ['leave'],
   hosts: AGENT_GROUP.hosts.map((host) => ({

@@ -55,7 +55,7 @@ describe('a step of shared machines', () => {
         events.push(...(/\w*finished/.exec(command) ?? []));
         return Promise.resolve({ code: 0, stdout: 'tenant own state', stderr: '' });
       });
-      await runStep(new Pool({ ...settings, planChecksHosts: true }, instances, IO), 'set-up', () => {
+      await runStep(new Pool(settings, instances, IO), () => {
         events.push('work');
         return Promise.resolve();
       });

@@ -152,24 +152,25 @@ Next:
     expect(folder.read(overrides)).toContain(REPLACEMENT);
   });
 
-  it.each(['terraform', 'tofu'])('lets plans check the hosts if %s gets the provider', (program) => {
+  it.each(['terraform', 'tofu'])('writes no flag, and no advice if %s gets the providers', (program) => {
     const folder = new Folder(tools(''), [program]);
-    expect(folder.init('--no-install').status).toBe(0);
-    expect(folder.read('infra/cdktf.json')).toContain('"cdktf-brokers:planChecksHosts": true');
+    expect(folder.init('--no-install').stdout).not.toContain('mirror');
+    const { context } = JSON.parse(folder.read('infra/cdktf.json')) as { readonly context: object };
+    expect(Object.keys(context)).toEqual(['cdktf-brokers:providerVersions']);
   });
 
   it.each([
-    ['Terraform is not installed', {}],
+    ['Terraform is not installed', false, {}],
     [
       'no such host',
+      true,
       { 'bin/terraform': `#!/bin/sh\nprintf 'Error: Failed\n\nno such\nhost\n' >&2; [ "$1" = version ]` },
     ],
-  ])('leaves that flag off, and says why: %s', (reason, files) => {
-    const folder = new Folder({ ...tools(''), ...files }, []);
-    const { stdout } = folder.init();
-    expect(stdout).toContain(`hashicorp/external is not available:\n  ${reason}\n`);
-    expect(stdout).toContain(`docker is not pinned:\n  ${reason}\n`);
-    expect(folder.read('infra/cdktf.json')).toContain('"cdktf-brokers:planChecksHosts": false');
+  ])('says that a provider is not available: %s; and how to set a mirror: %s', (reason, advises, files) => {
+    const { stdout } = new Folder({ ...tools(''), ...files }, []).init();
+    for (const name of ['external', 'docker'])
+      expect(stdout).toContain(`${name} is not available, so its version is not pinned:\n  ${reason}\n`);
+    expect(stdout.includes('network_mirror')).toBe(advises);
   });
 
   it.each([

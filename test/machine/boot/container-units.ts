@@ -19,6 +19,7 @@ export const SMALL: ContainerUnit = {
       startPeriodSeconds: 30,
     },
     stopTimeoutSeconds: 15,
+    noNewPrivileges: true,
   },
   entryPoint: '/opt/brokers/unpack',
 };

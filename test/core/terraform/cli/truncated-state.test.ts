@@ -1,19 +1,10 @@
 import { spawn } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   describeTruncatedState,
   findTruncatedState,
-  restoreState,
 } from '../../../../lib/core/terraform/cli/truncated-state';
 
 const BEFORE = '{"serial": 7}';
@@ -38,38 +29,35 @@ function write(text: string): void {
   utimesSync(state, minuteAgo, minuteAgo);
 }
 
-function restore(): readonly string[] {
+function check(): string | undefined {
   const found = findTruncatedState(state, join(folder, 'cdktf.out/stacks/prod'));
-  if (found === undefined) return [];
-  return [found.copy === undefined ? describeTruncatedState(found) : restoreState(state, found.copy)];
+  return found && describeTruncatedState(found);
 }
 
 describe('a state', () => {
-  it.each(['', '{"serial": 8, "resou'])('that was truncated is replaced by its backup: %j', (text) => {
-    write(text);
-    expect(restore()).toEqual([expect.stringMatching(/^terraform\.prod\.tfstate was truncated/)]);
-    expect(readFileSync(state, 'utf8')).toBe(BEFORE);
-    expect(restore()).toEqual([]);
-    expect(readdirSync(folder)).toHaveLength(2);
-  });
+  it.each(['', '{"serial": 8, "resou'])(
+    'that was truncated is to be restored from its backup: %j',
+    (text) => {
+      write(text);
+      expect(check()).toContain(`Restore it with: cp "${state}.backup" "${state}"`);
+      expect(readFileSync(state, 'utf8')).toBe(text);
+    },
+  );
 
-  it('that did not fit on the disk is replaced by what Terraform kept of it', () => {
+  it('that did not fit on the disk is to be restored from what Terraform kept of it', () => {
     write('{"serial": 8, "resou');
-    const beside = join(folder, 'cdktf.out/stacks/prod');
-    mkdirSync(beside, { recursive: true });
+    const errored = join(folder, 'cdktf.out/stacks/prod/errored.tfstate');
+    mkdirSync(dirname(errored), { recursive: true });
     // This file is left from an earlier run, or was created to reserve disk space.
-    writeFileSync(join(beside, 'errored.tfstate'), '{"serial": 0}');
-    expect(restore()).toEqual([expect.stringContaining('was killed')]);
-    write('{"serial": 8, "resou');
-    writeFileSync(join(beside, 'errored.tfstate'), NOW);
-    expect(restore()).toEqual([expect.stringContaining('the disk was full')]);
-    expect(readFileSync(state, 'utf8')).toBe(NOW);
-    expect(readdirSync(beside)).toEqual([]);
+    writeFileSync(errored, '{"serial": 0}');
+    expect(check()).toContain(`cp "${state}.backup"`);
+    writeFileSync(errored, NOW);
+    expect(check()).toContain(`cp "${errored}"`);
   });
 
   it('that is complete is left alone', () => {
     write(NOW);
-    expect(restore()).toEqual([]);
+    expect(check()).toBeUndefined();
     expect(readFileSync(state, 'utf8')).toBe(NOW);
   });
 
@@ -78,26 +66,26 @@ describe('a state', () => {
     rmSync(`${state}.backup`);
     const later = Date.now() / 1000 + 60;
     utimesSync(state, later, later);
-    expect(restore()).toEqual([expect.stringContaining('It has no backup')]);
+    expect(check()).toContain('It has no backup');
   });
 
   it('that Terraform has just created for its lock is left alone', () => {
     writeFileSync(state, '');
     writeFileSync(join(folder, '.terraform.prod.tfstate.lock.info'), '{}');
-    expect(restore()).toEqual([]);
+    expect(check()).toBeUndefined();
   });
 
   it('that was never written and has no backup is left alone', () => {
     write('');
     rmSync(`${state}.backup`);
-    expect(restore()).toEqual([]);
+    expect(check()).toBeUndefined();
     expect(readFileSync(state, 'utf8')).toBe('');
   });
 
   it('that is being written is waited for', () => {
     writeFileSync(state, '');
     spawn('sh', ['-c', `sleep 0.3; printf '%s' '${NOW}' >"$0"`, state]);
-    expect(restore()).toEqual([]);
+    expect(check()).toBeUndefined();
     expect(readFileSync(state, 'utf8')).toBe(NOW);
   });
 });

@@ -2,8 +2,6 @@
 import { App, TerraformStack } from 'cdktf';
 import { Backup, confirm, ValkeyReplication } from '../../../../lib';
 import { Confirmations } from '../../../../lib/core/model/deployment/confirmation';
-import { StateResource } from '../../../../lib/core/terraform/cli/state-file';
-import { findRejection } from '../../../../lib/core/terraform/guards/early-rejection';
 import { RENAME_GUARDS } from '../../../../lib/core/terraform/guards/guard-names';
 import { MoveGuard } from '../../../../lib/core/terraform/guards/move-guard';
 import { synthesised } from '../../../stacks/synthesised';
@@ -21,10 +19,6 @@ function createStack(inCode: Confirmations, app = new App()): TerraformStack {
 function readSteps(stack: TerraformStack): Record<string, Readonly<Record<string, unknown>>> {
   const steps = Object.entries(synthesised(stack).resource['terraform_data'] ?? {});
   return Object.fromEntries(steps.map(([name, block]) => [name.replace(/_[0-9A-F]{8}$/, ''), block]));
-}
-
-function createRecord(name: string, key: string): StateResource {
-  return { mode: 'managed', type: 'terraform_data', name, instances: [{ index_key: key, attributes: {} }] };
 }
 
 afterEach(() => {
@@ -76,8 +70,6 @@ describe.each([
 
   it(`a cluster may take the place of another: ${isAllowed}`, () => {
     const stack = createStack({ new: entries });
-    const state = [createRecord('clusterNames', 'old (old on servers)')];
-    expect(findRejection(stack, state) === undefined).toBe(isAllowed);
     const guard = JSON.stringify(readSteps(stack)[RENAME_GUARDS.cluster.count]);
     const [, allowed] = /\|\| length\(setsubtract\(local.clusterNamesAdded, (.*?)\)\) == 0/.exec(guard) ?? [];
     expect(allowed?.includes('[\\"cache\\"]')).toBe(isAllowed);
@@ -92,14 +84,4 @@ describe.each([
     const { moved = [] } = guard.toTerraform() as { readonly moved?: readonly { readonly from: string }[] };
     expect(moved.some(({ from }) => from.endsWith('["cache"]'))).toBe(!isAllowed);
   });
-});
-
-it('an entry of new that a deploy has used allows nothing more', () => {
-  const state = [
-    createRecord('clusterNames', 'old (old on servers)'),
-    createRecord(RENAME_GUARDS.cluster.confirmed, 'cache@today'),
-  ];
-  expect(findRejection(createStack({ new: ['cache@today'] }), state)).toContain(
-    'removes a cluster and adds cache',
-  );
 });

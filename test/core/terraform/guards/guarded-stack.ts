@@ -25,6 +25,12 @@ export function configurationOf(program: Program, variables: Record<string, stri
   }
 }
 
+/** Synthesises only the `terraform_data` blocks of `program` whose names match, which need no provider. */
+export function stepsOf(program: Program, names: RegExp): Configuration {
+  const blocks = Object.entries(configurationOf(program).resource.terraform_data);
+  return { resource: { terraform_data: Object.fromEntries(blocks.filter(([name]) => names.test(name))) } };
+}
+
 /** A state to which Terraform applies one configuration after another. It is deleted after its test. */
 export class GuardedState {
   public readonly folder = new TerraformFolder();

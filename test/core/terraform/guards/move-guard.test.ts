@@ -1,7 +1,6 @@
 import { App, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import * as brokers from '../../../../lib';
-import { findRejection } from '../../../../lib/core/terraform/guards/early-rejection';
 import { MOVE_GUARD } from '../../../../lib/core/terraform/guards/guard-names';
 import { findUnguardedLoss } from '../../../../lib/migrations/unguarded-state';
 import { resourcesAlone } from '../../../e2e/support/resources-alone';
@@ -84,11 +83,9 @@ it.each([
   [[], ['cache'], 'BROKERS_NEW=cache'],
   [['cache'], ['cache'], undefined],
   [[], ['sessions'], undefined],
-])('the synth or the plan checks a local state, with %j here and %j elsewhere', (own, others, advice) => {
+])('the plan checks a local state, with %j here and %j elsewhere', (own, others, advice) => {
   const instances = [{ index_key: 'old/it (cache on old/servers)', attributes: {} }];
   const state = [{ mode: 'managed', type: 'terraform_data', name: 'clusterNames', instances }];
-  const stack = createBase(own, others);
-  const reasons = [findRejection(stack, state), findUnguardedLoss(stack.toTerraform() as object, state)];
-  for (const reason of reasons)
-    expect(/which stack brokers declares.* (\S+)$/.exec(reason ?? '')?.[1]).toBe(advice);
+  const reason = findUnguardedLoss(createBase(own, others).toTerraform() as object, state);
+  expect(/which stack brokers declares.* (\S+)$/.exec(reason ?? '')?.[1]).toBe(advice);
 });

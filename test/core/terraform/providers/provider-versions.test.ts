@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DockerPlatform, ValkeyReplication } from '../../../../lib';
 import { AlibabaCloudProvider } from '../../../../lib/alicloud';
-import { PLAN_CHECKS_HOSTS } from '../../../../lib/core/model/deployment/feature-flags';
 import { PROVIDER_VERSIONS } from '../../../../lib/core/model/deployment/required-providers';
 import { removeOutdatedEntries } from '../../../../lib/core/terraform/providers/locked-versions';
 import { TerraformSettings } from '../../../../lib/core/terraform/providers/provider-lock';
@@ -15,7 +14,7 @@ function synthesise(versions: unknown): { constraints: object; unpinned: readonl
   onTestFinished(() => {
     rmSync(outdir, { recursive: true });
   });
-  const app = new App({ outdir, context: { [PLAN_CHECKS_HOSTS]: true, [PROVIDER_VERSIONS]: versions } });
+  const app = new App({ outdir, context: { [PROVIDER_VERSIONS]: versions } });
   const stack = new TerraformStack(app, 'shop');
   new ValkeyReplication(stack, 'cache', { platform: new DockerPlatform(stack, 'docker') });
   new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });

@@ -5,7 +5,6 @@ import { DockerPlatform, ZooKeeperEnsemble } from '../../../../lib';
 import { completeIdentity } from '../../../../lib/alicloud/agent/api/unknown-identity';
 import { EcsInput } from '../../../../lib/alicloud/agent/input';
 import { providerIdentity } from '../../../../lib/alicloud/provider/provider-identity';
-import { NAMES_FROM_PATHS, PLAN_CHECKS_HOSTS } from '../../../../lib/core/model/deployment/feature-flags';
 import { requireExternalProvider } from '../../../../lib/core/terraform/providers/external-provider';
 import { requireMember } from '../../../../lib/rollout/agent/input';
 import { UNKNOWN } from '../../../../lib/rollout/agent/request';
@@ -38,26 +37,12 @@ describe("a project's own Docker provider", () => {
     expect(Testing.synth(stack, true)).toContain('"engine": "ssh://mq"');
   });
 
-  describe.each(['host', 'context'])('whose %s is a variable', (name) => {
-    function addPlatform(): DockerPlatform {
-      const { stringValue } = new TerraformVariable(stack, 'engine', {});
-      const provider = new OwnProvider(stack, 'docker', { [name]: stringValue });
-      return new DockerPlatform(stack, 'docker', { provider });
-    }
-
-    it.each([NAMES_FROM_PATHS, PLAN_CHECKS_HOSTS])('is rejected with %s', (flag) => {
-      stack = new TerraformStack(new App({ context: { [flag]: true } }), 'shop');
-      expect(addPlatform).toThrow(`${name} of shop/own must be a plain string`);
-    });
-
-    it("keeps it without a flag, with a warning, and leaves the agent on Docker's current engine", () => {
-      const platform = addPlatform();
-      new ZooKeeperEnsemble(stack, 'zk', { platform });
-      const text = Testing.synth(stack, true);
-      expect(JSON.parse(text)).toHaveProperty('provider.docker', [{ [name]: '${var.engine}' }]);
-      expect(text.match(/var\.engine/g)).toHaveLength(1);
-      expect(JSON.stringify(platform.node.metadata)).toContain('must use the same engine as the provider');
-    });
+  it.each(['host', 'context'])('is rejected if its %s is a variable', (name) => {
+    const { stringValue } = new TerraformVariable(stack, 'engine', {});
+    const provider = new OwnProvider(stack, 'docker', { [name]: stringValue });
+    expect(() => new DockerPlatform(stack, 'docker', { provider })).toThrow(
+      `${name} of shop/own must be a plain string`,
+    );
   });
 
   it('must exist before the platform', () => {

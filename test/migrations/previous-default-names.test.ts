@@ -1,0 +1,38 @@
+/** test/e2e/alicloud-wrappers.test.ts has the cases that need the cloud's provider. */
+import { App, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { DockerPlatform, DockerPlatformProps } from '../../lib';
+import { CloudMonitorAlarms } from '../../lib/alicloud';
+import { Configuration, GuardedState, stepsOf } from '../core/terraform/guards/guarded-stack';
+
+function recordOf(props: DockerPlatformProps = {}): Configuration {
+  const all = { subnet: '172.29.0.0/24', ...props };
+  return stepsOf((stack) => new DockerPlatform(new Construct(stack, 'team'), 'docker', all), /_preflight_/);
+}
+
+describe('a Docker network in a wrapper', () => {
+  it.each([
+    ['without a record of it', {}],
+    ['with a record of it', { input: 'shop-docker' }],
+  ])('is not renamed in a state %s', async (_, record) => {
+    const state = new GuardedState();
+    const [name = ''] = Object.keys(recordOf().resource.terraform_data);
+    expect(await state.apply({ resource: { terraform_data: { [name]: record } } })).toBe('');
+    expect(await state.apply(recordOf())).toContain("Set networkName: 'shop-docker' on that platform");
+    state.folder.write(recordOf({ networkName: 'shop-docker' }));
+    expect(state.folder.plan()).toBe('empty');
+  });
+
+  it('keeps the name of its path', async () => {
+    const state = new GuardedState();
+    expect(await state.apply(recordOf())).toBe('');
+    expect(state.folder.plan()).toBe('empty');
+  });
+});
+
+it('a contact group whose path is too long for a name is told the name that it may have', () => {
+  const wrapper = new Construct(new TerraformStack(new App(), 'shop'), 'messaging-of-the-orders-team');
+  expect(
+    () => new CloudMonitorAlarms(wrapper, 'alarms', { contacts: [{ email: 'ops@example.com' }] }),
+  ).toThrow("If the contacts are deployed, set name: 'shop-alarms' to keep them");
+});
