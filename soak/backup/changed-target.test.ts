@@ -46,9 +46,10 @@ afterAll(async () => {
   earlier.remove();
 });
 
-it('only warns of a target that the previous release has deployed', async () => {
-  expect(await saved.outputOf({})).toMatch(/Warning: \S+ cannot write[^]*x509: .*Set authority/);
-  expect((await saved.plan()).output).toContain('No changes');
+it('fails for a target that the previous release has deployed unchecked', async () => {
+  expect(await saved.errorOf({})).toMatch(
+    /cannot write.*x509: .*Set authority.*The cluster itself is deployed/,
+  );
 });
 
 it('fails for a wrong CA, also when the deploy is repeated', async () => {

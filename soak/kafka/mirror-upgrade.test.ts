@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/load';
 import { MirroredSettings } from '../../test/e2e/apps/mirrored-kafka';
+import { PREVIOUS_FLAGS } from '../../test/e2e/contract/upgrade';
 import { KafkaLogin, runJob } from '../../test/e2e/kafka/client-process';
 import { containers } from '../../test/e2e/support/containers';
 import { Deployment } from '../../test/e2e/support/deployment';
@@ -30,6 +31,7 @@ beforeAll(async () => {
   await provideImages();
   earlier = await EarlierVersion.at('19938ff6', { apps: [APP] });
   deployment.use(earlier.app, APP);
+  deployment.setContext(PREVIOUS_FLAGS);
   await deployment.mustApply();
   await expectCopied();
   deployment.use(`${ROOT}/dist/test/e2e/app.js`, APP);

@@ -51,12 +51,10 @@ afterAll(async () => {
 });
 
 describe('a backup of format 1', () => {
-  it('is restored on hosts that still run that release', async () => {
+  it('is not restored on hosts that still run that release', async () => {
     await swap('later');
-    expect(await saved.type('restore GROUP --yes')).toMatch(
-      /run an earlier release[^]*read it back.* --at \w{8}\n[^]*1 restored, 1 recorded, 1 before/,
-    );
-    expect(await swap('later')).toBe('saved');
+    expect(await saved.refusal('restore GROUP --yes')).toMatch(/deploy first/i);
+    expect(await swap('saved')).toBe('later');
   });
 
   it("is this cluster's after a deploy that restarts each server once for its image, and is verified", async () => {
@@ -69,6 +67,13 @@ describe('a backup of format 1', () => {
       new Set([`${id} true`]),
     );
     expect(await saved.type('backup verify')).toContain('keys without an expiry: 1 restored, 1 recorded');
+  });
+
+  it('is restored after that deploy', async () => {
+    const { id = '' } = (await saved.backups()).find(({ stack }) => stack === undefined) ?? {};
+    await swap('later');
+    expect(await saved.type('restore GROUP --yes --at', id)).toContain('1 restored, 1 recorded, 1 before');
+    expect(await swap('later')).toBe('saved');
   });
 
   it('outlives the repair of a later backup', async () => {

@@ -1,5 +1,3 @@
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { eventually } from '../../scripts/command';
@@ -67,10 +65,10 @@ it('recognises the services of another stack, also stopped ones', async () => {
   await cache.succeeds('restart', 'cache-3');
 });
 
-it('resumes a killed deploy on a computer that has no marker file for it', async () => {
+it('resumes a killed deploy on another computer', async () => {
   front.change({ caches: 0, clients: '10.9.0.0/16' });
   await front.deployUntil(/proxy: created/);
-  rmSync(join(front.directory, '.cache'), { recursive: true });
+  front.changeComputer();
   expect(await front.outputOf({})).toContain('front-2: healthy');
   expect((await front.plan()).output).toContain('No changes.');
 });
@@ -82,7 +80,7 @@ it('closes a port that was removed from the code', async () => {
   expect(await isOpen()).toEqual([false, false, false]);
 });
 
-it('makes a removed unit again once status has seen that, over one connection a machine', async () => {
+it('makes a removed unit again, which status names, over one connection a machine', async () => {
   const logins = async () => (await front.onEach('journalctl | grep -c "Accepted publickey"')).map(Number);
   await front.machine(2).execOrThrow("systemctl stop 'second.*' && rm /etc/systemd/system/second.*");
   expect((await front.brokers('status', '--verbose')).output).toContain(

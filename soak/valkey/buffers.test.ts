@@ -40,6 +40,10 @@ async function expectLiveChange(
 ): Promise<void> {
   valkey.change({ ...settings });
   expect(await startsDuring(valkey.containers(HOSTS), () => valkey.mustApply())).toEqual([]);
+  await expectLimits(total, each);
+}
+
+async function expectLimits(total: string, each: string): Promise<void> {
   for (const answer of await askAll('CONFIG', 'GET', 'maxmemory-clients', 'client-output-buffer-limit')) {
     expect(answer).toContain(`maxmemory-clients,${total}`);
     expect(answer).toContain(`normal ${each} slave 268435456`);

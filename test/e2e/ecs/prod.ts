@@ -198,7 +198,16 @@ export class EcsProd {
     );
     console.log(`killed after ${((performance.now() - started) / 1000).toFixed(1)} s: ${where}`);
     expect(ended.join('\n'), where).toContain('terraform');
-    if (writing) this.environments.cutState('prod');
+    if (writing) await this.truncateAndRestoreState();
+  }
+
+  /** Expects a deploy to reject a truncated state, and runs the command that it prints. */
+  private async truncateAndRestoreState(): Promise<void> {
+    this.environments.cutState('prod');
+    const error = await this.failingDeploy({});
+    const [, command = ''] = /Restore it with: (cp "[^"]+" "[^"]+")/.exec(error) ?? [];
+    expect(command, error).not.toBe('');
+    await this.type(command);
   }
 
   /** Hosts that have a member of a queue or stream. */

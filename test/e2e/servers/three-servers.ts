@@ -20,7 +20,7 @@ export class ThreeServers extends Deployment<ThreeServersSettings> {
     const images = { ...imagesWith(engineImages().valkey), rabbitmq: frugalImages().rabbitmq };
     // No container on the local engine has this prefix, so the cleanup does not remove the machines.
     super({ prefix: 'e2e-elsewhere', platform, images, ...settings }, 'three-servers');
-    // The marker files of one deployment must not reach another on the same machines.
+    // Deployments on the same machines must not share their SSH connections.
     this.environment = { HOME: this.directory };
   }
 
