@@ -110,7 +110,7 @@ async function underLoad(environments: Environments): Promise<Change> {
   const folder = mkdtempSync(join(tmpdir(), 'brokers-bench-'));
   const file = join(folder, 'publishing');
   writeFileSync(file, '');
-  const input = JSON.stringify({ file, outputs: environments.outputs(ENVIRONMENT) });
+  const input = JSON.stringify({ file, outputs: environments.outputs(ENVIRONMENT, 'rabbitmq') });
   const clients = run(process.execPath, [join(ROOT, 'dist/scripts/demo-traffic.js')], { input });
   const started = performance.now();
   const deployed = await environments.apply(ENVIRONMENT);

@@ -9,7 +9,6 @@ import { deployStack, readOutputs } from './setup/demo-stack.mjs';
 import { mayHaveEngine, provideEngine } from './setup/engine.mjs';
 import { exclusively } from './setup/lock.mjs';
 import { ROOT, SETUP, made } from './setup/paths.mjs';
-import { chooseFlags } from './setup/provider.mjs';
 import { SetupError, runMain, say, secondsSince, step } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
@@ -51,7 +50,6 @@ clusters:
   rabbitmq:
     product: rabbitmq
     slot: 1
-    plainNames: true
     frontEnd: slb
     queues: { orders: {} }
     memoryMiB: 1024
@@ -65,7 +63,7 @@ async function up() {
   );
   if (!existsSync(STATE)) assertMemory();
   const environment = await setUp({ simulator: true });
-  writeProject(environment);
+  writeProject();
   const simulator = await commands();
   let isNew = false;
   await step('simulator', async () => {
@@ -77,7 +75,9 @@ async function up() {
   const stack = { name: STACK, project: FOLDER, environment: { ...variables, DEMO_STACK: STACK } };
   if (isNew) await deployShortOfOne(simulator, stack);
   await deploy(stack);
-  const outputs = await readOutputs(stack);
+  const outputs = Object.fromEntries(
+    Object.entries(await readOutputs(stack)).map(([name, value]) => [name.replace(/^rabbitmq_/, ''), value]),
+  );
   await client(
     'demo-client',
     outputs,
@@ -114,14 +114,11 @@ function assertMemory() {
 }
 
 /** Uses a separate folder, so that the environments of this checkout and their state are not touched. */
-function writeProject(environment) {
+function writeProject() {
   made(join(FOLDER, 'environments'));
   const app = `node --disable-warning=DEP0044 ${join(ROOT, 'dist/stacks/main.js')}`;
   const project = { language: 'typescript', app, projectId: 'demo-prod', sendCrashReports: 'false' };
-  writeFileSync(
-    join(FOLDER, 'cdktf.json'),
-    JSON.stringify({ ...project, context: chooseFlags(environment) }),
-  );
+  writeFileSync(join(FOLDER, 'cdktf.json'), JSON.stringify(project));
   if (!existsSync(ENVIRONMENT)) writeFileSync(ENVIRONMENT, SETTINGS);
 }
 

@@ -6,7 +6,6 @@ import { run } from './setup/command.mjs';
 import { deployStack, readOutputs } from './setup/demo-stack.mjs';
 import { mayHaveEngine, provideEngine } from './setup/engine.mjs';
 import { ROOT, SETUP } from './setup/paths.mjs';
-import { chooseFlags } from './setup/provider.mjs';
 import { SetupError, say, secondsSince, step } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
@@ -24,7 +23,7 @@ export async function up() {
   const environment = await setUp({ simulator: true, products: ['valkey'] });
   const servers = await provideServers();
   say(`servers: ${servers.logins.join(', ')}`);
-  writeProject(servers, environment);
+  writeProject(servers);
   const stack = { name: STACK, project: FOLDER, environment };
   await deploy(stack);
   const outputs = await readOutputs(stack);
@@ -63,14 +62,13 @@ async function provideServers() {
   return Servers.start(NETWORK.name, NETWORK.subnet, { folder, ramDisk: false });
 }
 
-function writeProject({ logins: machines, sshConfig, network }, environment) {
+function writeProject({ logins: machines, sshConfig, network }) {
   const project = {
     language: 'typescript',
     app: `node --disable-warning=DEP0044 "${join(ROOT, 'dist/scripts/demo-ssh-app.js')}"`,
     projectId: NETWORK.name,
     sendCrashReports: 'false',
     context: {
-      ...chooseFlags(environment),
       servers: { machines, sshConfig, floatingAddress: network.addressAt(FLOATING_HOST) },
     },
   };

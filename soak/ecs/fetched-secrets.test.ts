@@ -43,7 +43,7 @@ beforeAll(async () => {
     images: [images.rabbitmq, images.proxy],
   });
   const behind = (frontEnd: string): object => ({
-    ...prodSettings(registry, images, CIDR, { hosts: 1, frontEnd }),
+    ...prodSettings(registry, images, CIDR, { hosts: 1, frontEnd, plainNames: true }),
     ramRole: 'brokers-node',
   });
   environments = new Environments(cloud.provider.environment, {

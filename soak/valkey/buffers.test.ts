@@ -64,9 +64,11 @@ beforeAll(async () => {
 afterAll(() => valkey.remove());
 
 describe('the limits of client buffers', () => {
-  it(`reach a deployment of ${COMMIT} without a restart, and no user changes`, async () => {
+  it(`reach a deployment of ${COMMIT} with its one restart for no-new-privileges, and no user changes`, async () => {
     const users = await askAll('ACL', 'LIST');
-    await expectLiveChange({}, '20%', '13421772 1048576 60');
+    const containers = valkey.containers(HOSTS).sort();
+    expect(await startsDuring(containers, () => valkey.mustApply())).toEqual(containers);
+    await expectLimits('20%', '13421772 1048576 60');
     expect(await askAll('ACL', 'LIST')).toEqual(users);
   });
 

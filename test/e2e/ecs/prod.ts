@@ -93,7 +93,7 @@ export class EcsProd {
   }
 
   public get outputs(): Outputs {
-    return this.environments.outputs('prod') as unknown as Outputs;
+    return this.environments.outputs('prod', 'rabbitmq') as unknown as Outputs;
   }
 
   /**
@@ -107,9 +107,10 @@ export class EcsProd {
     this.environments.write('prod', { ...shared, ...cluster, ...changes });
   }
 
-  /** Returns to the current app and its file, after `useEarlier`. */
+  /** Returns to the current app after `useEarlier`, with a file that keeps the deployed names. */
   public useCurrent(changes: object = {}): void {
     this.environments.use();
+    this.change(inCluster({ plainNames: true }));
     this.change(changes);
   }
 

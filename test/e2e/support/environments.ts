@@ -162,12 +162,18 @@ export class Environments {
     return this.run('terraform', `-chdir=${stack}`, 'state', 'rm', ...addresses);
   }
 
-  /** Outputs of a deployed environment, the sensitive ones included. */
-  public outputs(name: string): Record<string, unknown> {
+  /**
+   * Outputs of a deployed environment, the sensitive ones included.
+   * @param cluster an entry of `clusters`, whose outputs then lose their prefix
+   */
+  public outputs(name: string, cluster = ''): Record<string, unknown> {
     const { outputs } = JSON.parse(
       readFileSync(join(this.directory, `terraform.${name}.tfstate`), 'utf8'),
     ) as { outputs: Record<string, { value: unknown }> };
-    return Object.fromEntries(Object.entries(outputs).map(([key, { value }]) => [key, value]));
+    const prefix = new RegExp(`^${cluster}_`);
+    return Object.fromEntries(
+      Object.entries(outputs).map(([key, { value }]) => [key.replace(prefix, ''), value]),
+    );
   }
 
   /** Returns the synthesised `cdk.tf.json` of an environment. */

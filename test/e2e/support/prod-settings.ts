@@ -3,7 +3,7 @@ import { Registry, simulatedSettings } from '../../../simulator/lib';
 
 /** Names of the five instances of `prodSettings`. */
 export const BROKERS = [1, 2, 3].map((number) => `prod-rabbitmq-${number}`);
-export const PROXIES = [1, 2].map((number) => `prod-proxy-${number}`);
+export const PROXIES = [1, 2].map((number) => `prod-rabbitmq-proxy-${number}`);
 
 /** Keys of every cluster on simulated machines. */
 export const SIMULATED_CLUSTER = {
@@ -32,8 +32,7 @@ export function sharedSettings(registry: Registry, images: EngineImages, cidr: s
 }
 
 /**
- * Settings of an environment on simulated machines: three brokers behind two proxies, named as in
- * `environments/prod.yaml`.
+ * Settings of an environment on simulated machines: three brokers behind two proxies.
  * @param keys changes to the cluster's entry
  */
 export function prodSettings(
@@ -45,7 +44,6 @@ export function prodSettings(
   const rabbitmq = {
     product: 'rabbitmq',
     slot: 1,
-    plainNames: true,
     frontEnd: 'haproxy-keepalived',
     queues: { orders: {} },
     ...SIMULATED_CLUSTER,

@@ -59,8 +59,7 @@ export class ProductMachines {
 
   /** The cluster's outputs, without the prefix that is its name. */
   public get outputs(): Record<string, unknown> {
-    const outputs = Object.entries(this.environments.outputs('prod'));
-    return Object.fromEntries(outputs.map(([name, value]) => [name.replace(`${this.product}_`, ''), value]));
+    return this.environments.outputs('prod', this.product);
   }
 
   /** Finds the machine whose container `service` is the leader. */
