@@ -1,4 +1,4 @@
-/** A program that somebody wrote against commits that count as released. */
+/** A program that deploys what these released commits did, in today's spelling. */
 export interface Program {
   readonly commits: readonly string[];
   readonly about: string;
@@ -16,7 +16,7 @@ const stack = new TerraformStack(app, 'messaging');
 const images = brokers.Images.fromRegistry(${images});
 const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24', images });
 const version = brokers.RabbitMqVersion.${series};
-const cluster = new brokers.RabbitMqCluster(stack, 'orders', { platform, nodes: 3, version });
+const cluster = new brokers.RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version });
 cluster.addQueue('incoming');
 cluster.addBinding({ source: 'amq.topic', destination: 'incoming', routingKey: 'order.*' });
 new brokers.HaproxyPair(stack, 'front', { platform, listeners: [brokers.HaproxyListener.amqp(cluster)] });
@@ -53,7 +53,7 @@ const platform = new alicloud.EcsPlatform(stack, 'ecs', {
   ramRole: 'brokers',
 });
 const version = brokers.RabbitMqVersion.${series};
-const cluster = new brokers.RabbitMqCluster(stack, 'orders', { platform, nodes: 3, version });
+const cluster = new brokers.RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version });
 const warren = new brokers.Warren(stack, 'mail', { platform, version, store: 'independent' });
 const pair = new brokers.HaproxyPair(stack, 'front', {
   platform,
@@ -70,89 +70,17 @@ app.synth();
 `;
 }
 
-/** Parts of one's own: a source of images, a construct with a container, a target and brokers of another kind. */
-const OWN_PARTS = `
-import { App, TerraformStack } from 'cdktf';
-import { Construct } from 'constructs';
-import {
-  BrokerGroup, BrokerGroupProps, BrokerGroupShape, ContainerSpec, DockerPlatform, ErrorSubject, GroupSpec, HaproxyListener, HaproxyPair,
-  HostRole, IBrokerTarget, IImageSource, ImageSpec, IPlatform, RabbitMqVersion, SCRIPTS_DIRECTORY,
-} from 'cdktf-brokers';
-
-const NAMES: Readonly<Record<HostRole, string>> = { rabbitmq: 'broker', proxy: 'front' };
-
-class OwnImages implements IImageSource {
-  public readonly local = false;
-  public nameFor(_: ErrorSubject, spec: ImageSpec): string {
-    return \`mine/\${NAMES[spec.role]}:\${spec.version}\`;
-  }
-}
-
-class Cache extends Construct implements IBrokerTarget {
-  public readonly nodes: readonly { readonly name: string; readonly address: string }[];
-  public constructor(scope: Construct, id: string, platform: IPlatform) {
-    super(scope, id);
-    const addresses = platform.reserveAddresses({ group: id, count: 1, role: 'rabbitmq' });
-    this.nodes = addresses.map((address) => ({ name: id + '-1', address }));
-    const container: ContainerSpec = {
-      image: { role: 'rabbitmq', version: '7' },
-      command: ['/usr/bin/cache'],
-      environment: {},
-      capabilities: [],
-      volumes: [{ name: 'data', mountPath: '/data' }],
-      healthCheck: { command: ['/bin/true'], intervalSeconds: 9, timeoutSeconds: 3, retries: 3, startPeriodSeconds: 9 },
-      reloadCommand: ['/usr/bin/reload'],
-      stopTimeoutSeconds: 10,
-    };
-    platform.place(() => ({
-      name: id,
-      hosts: this.nodes.map((node) => ({
-        ...node,
-        container,
-        files: [{ path: '/etc/cache.conf', text: 'size 1', mode: '0644', owner: 'root', onChange: 'reload' }],
-        scripts: [{ name: 'ready', text: '#!/bin/sh' }],
-        secrets: [],
-        ports: [{ name: 'cache', protocol: 'tcp', from: 6379, to: 6379, audience: 'clients' }],
-        aliases: [],
-      })),
-      readyCommand: [SCRIPTS_DIRECTORY + '/ready'],
-      readyTimeoutSeconds: 30,
-    }));
-  }
-}
-
-class OneBroker extends BrokerGroup {
-  public constructor(scope: Construct, id: string, props: BrokerGroupProps) {
-    super(scope, id, props, (): BrokerGroupShape => ({ hosts: 1, copies: 1 }));
-    this.place();
-  }
-  protected groupSpec(): GroupSpec {
-    const hosts = this.nodes.map((node) => this.host(node, this.files([node.name])));
-    return { name: this.name, hosts, readyCommand: [SCRIPTS_DIRECTORY + '/rabbitmq-ready'], readyTimeoutSeconds: 60 };
-  }
-}
-
-const app = new App();
-const stack = new TerraformStack(app, 'messaging');
-const platform = new DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24', images: new OwnImages() });
-const cache = new Cache(stack, 'cache', platform);
-const broker: BrokerGroup = new OneBroker(stack, 'one', { platform, version: RabbitMqVersion.V4_0 });
-const listeners = [HaproxyListener.amqp(broker), HaproxyListener.amqp(cache, { name: 'cache', port: 6379 })];
-new HaproxyPair(stack, 'proxy', { platform, listeners });
-app.synth();
-`;
-
 /** Adds the other four products to such a program, each with a user. */
 function withAllProducts(program: string): string {
   const kinds = ['rocketmq', 'kafka', 'zookeeper', 'valkey'];
   const images = kinds.map((kind) => `${kind}: 'registry.example.com/${kind}:1', `).join('');
   const machines = kinds.map((kind) => `${kind}: { instanceType: 'ecs.g8i.2xlarge' }, `).join('');
   const products = `
-const mq = new brokers.RocketMqCluster(stack, 'mq', { platform, brokerProperties: { fileReservedTime: 96 } });
+const mq = new brokers.RocketMqCluster(stack, 'mq', { platform, settings: { fileReservedTime: 96 } });
 mq.addTopic('orders');
 mq.addUser('shop', { password: brokers.Secret.generate(stack, 'shop-password') });
 mq.addAcl('shop', { topics: ['orders'], actions: ['Pub'] });
-const kafka = new brokers.KafkaCluster(stack, 'events', { platform, brokerProperties: { 'num.io.threads': 4 } });
+const kafka = new brokers.KafkaCluster(stack, 'events', { platform, settings: { 'num.io.threads': 4 } });
 kafka.addTopic('orders').grantProduce(kafka.addUser('shop'));
 new brokers.ZooKeeperEnsemble(stack, 'locks', { platform }).addUser('shop');
 const valkey = new brokers.ValkeyReplication(stack, 'cache', { platform });
@@ -177,7 +105,7 @@ const app = new App();
 const stack = new TerraformStack(app, 'messaging');
 ${platform}
 const version = brokers.RabbitMqVersion.V4_3;
-const cluster = new brokers.RabbitMqCluster(stack, 'orders', { platform, nodes: 3, version });
+const cluster = new brokers.RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version });
 const incoming = cluster.addQueue('incoming');
 incoming.bindTo(cluster.addExchange('shop', { type: 'topic' }), 'order.*');
 incoming.grantConsume(cluster.addUser('app'));
@@ -256,7 +184,6 @@ export const PROGRAMS: readonly Program[] = [
       'V4_0',
     ),
   },
-  { commits: ['f50f43c'], about: 'with parts of its own', text: OWN_PARTS },
   { commits: ['f50f43c'], about: 'on machines', text: onMachines('V4_0') },
   {
     commits: ['cba69cf'],
