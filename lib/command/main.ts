@@ -31,6 +31,11 @@ another deployment, or several deployments on ECS match, they all stop. adopt an
 are meant for a lost state, and only warn about a single match. To work without the state, set
 BROKERS_DEPLOYMENT to the id that the error prints, with commas between several.
 
+Upgrades: if release 0.4.0 or earlier has deployed a stack last, deploy it before you change its
+hosts or backups with a command. Until then, such commands stop and change nothing. Those that
+read still work, and so do cli, adopt, move and discard. A deploy that fails also counts, so you
+can then run recover or admit.
+
 adopt, discard, move and a restore from another cluster write to the state. So do replace,
 rotate and "images --upload", which apply a plan. Terraform's whole output of the last apply,
 without secrets, is in cdktf.out/STACK.apply.log.

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { pause } from '../rollout/agent/engine/engine';
-import { completeDeployCommands } from '../rollout/status/deploy-command';
+import { completeDeployCommands } from '../rollout/stack/deploy-command';
 import { stackStatus } from '../rollout/status/stack-status';
 import { statusText } from '../rollout/status/status-text';
 import { undeclaredGroups } from '../rollout/status/undeclared-groups';
@@ -23,8 +23,7 @@ root cause, the most urgent last. Lines that begin with "warning:" change neithe
 the exit code. One such warning is for a system disk that is at least 90% full.
 
 If a power cut has emptied a secret or configuration file, the service does not start, and this
-command names the file. A deploy delivers it again. Without the feature flag planChecksHosts,
-that deploy must also change the group.
+command names the file. A deploy delivers it again.
 
 Each running host checks whether its clients can write. The cluster is out of service if that
 fails on all hosts, and degraded if only some hosts, queues, partitions or broker groups fail.

@@ -7,7 +7,6 @@ const SERVER: FakeNode = {
   facts: {
     [CONNECTION]: '',
     '/etc/brokers/secrets/backup-link': 'secret',
-    '/run/brokers/courier-2/exists': '',
     '/var/lib/server/data': '',
   },
   watched: /held$/,

@@ -19,7 +19,6 @@ function nodeWith(...scripts: string[]): FakeNode {
       [`${HOME}/.erlang.cookie`]: '',
       '/dev/tcp/127.0.0.1/4369': '',
       '/etc/rabbitmq/definitions.json': '{}',
-      '/opt/brokers/bin/rabbitmq_alone': '',
       '/opt/brokers/bin/rabbitmq_dismiss': 'dismiss',
       '/opt/brokers/bin/rabbitmq_loader': 'load',
       '/opt/brokers/bin/rabbitmq_minority': '',

@@ -150,6 +150,7 @@ export function requestOf({
   const list = '/etc/brokers/manifest';
   const service = (name: string): DeclaredService => ({
     name,
+    software: { kind: 'test', version: '1' },
     settings: {
       image: IMAGE,
       command: ['/opt/brokers/bin/start'],

@@ -3,7 +3,7 @@
 # Manages the backups of this host's cluster. A failure prints one sentence on standard error.
 #   serve             takes a backup whenever one is due and no other host does
 #   yield             waits for the end of a backup, begins none of its own for two minutes, and removes
-#                     stale locks. Prints {"cluster": ID}, where earlier releases print nothing
+#                     stale locks. Prints {"cluster": ID}
 #   take REASON [SOURCE]   takes one now, and prints its id. Exits 75 when its server leaves that to another
 #                     host. SOURCE is what a restore is about to bring
 #   list GROUP        prints a line of JSON for each backup of GROUP, the oldest first

@@ -8,6 +8,7 @@ import { TerraformState } from '../../core/terraform/cli/terraform-state';
 import { Block, ConfigurationFile, References } from '../../core/terraform/expressions/references';
 import { LEAVES_DRIFT_VARIABLE } from '../../rollout/agent/input';
 import { ONLY_USERS_VARIABLE } from '../../rollout/agent/only-users';
+import { assertDeployedInCurrentFormat } from '../../rollout/stack/earlier-format';
 import { applyWithProgress } from '../apply/apply';
 import { findConstructPath, spellType } from '../apply/resource-names';
 import { confirm } from '../confirm';
@@ -58,7 +59,8 @@ export class ResourceReplacement {
    * Finds out what an ordinary deploy would do.
    * @param stack from `Project.forDeploy`
    * @param assertPossible throws for an obstacle that deploying the pending changes would not remove
-   * @throws Error if it has pending changes that `options` do not allow, or the state is missing an address
+   * @throws Error if it has pending changes that `options` do not allow, or the state is missing an address or
+   *   has an earlier format
    */
   public static async begin(
     stack: Stack,
@@ -67,6 +69,7 @@ export class ResourceReplacement {
     assertPossible?: (plan: readonly ResourceChange[]) => void,
   ): Promise<ResourceReplacement> {
     const { name, directory } = stack;
+    await assertDeployedInCurrentFormat(directory);
     console.log(`${name}: checking for pending changes`);
     assertWholeState(directory);
     const terraform = await Terraform.initialise(

@@ -35,8 +35,7 @@ def plan_broker() -> None:
             print("accept-loss\nStarts without its lost data.")
         for extent in sorted(set(losses.losses.values())):
             print(f"Loses {extent} of {', '.join(losses.lost(extent))}.")
-    # The watcher of an earlier release would pause the broker again.
-    elif hasattr(cluster, "NO_PAUSE") and cluster.PAUSED.exists():
+    elif cluster.PAUSED.exists():
         print("alone")
         print("Resumes the paused broker, for consumers that assign themselves the partitions that it leads.")
         print("Messages that it accepts with acks=1 or acks=0 may be lost when the other brokers return.")

@@ -29,8 +29,6 @@ plan_survivor() {
   local majority
   if [[ ! -e $unfinished ]] || ((${#holders[@]} > 0)); then
     ((${#silent[@]} > 0 && 2 * (${#holders[@]} + 1) <= ${#nodes[@]})) || return 0
-    [[ -e $bin/rabbitmq_alone ]] ||
-      fail 'was deployed by an earlier release, which cannot keep returning hosts out. Replace the machines first.'
     majority=$($bin/rabbitmq-node alone has-majority "${holders[@]}")
     [[ $majority == false ]] || return 0
     ((${#holders[@]} == 0)) ||

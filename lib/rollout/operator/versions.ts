@@ -59,7 +59,7 @@ export async function listGroupVersions(
     service: name,
     engine,
     container,
-    components: own.software?.components ?? [],
+    components: own.software.components ?? [],
   }));
   const all = [
     ...hosts.gone.map(({ host, service, problem = 'is unreachable' }) => ({ host, service, problem })),

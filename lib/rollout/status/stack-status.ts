@@ -3,7 +3,7 @@ import { GroupStatus } from '../agent/health/group-status';
 import { DeclaredGroup } from '../agent/request';
 import { StatusOptions } from '../operator/operation';
 import { askAgent, GroupAgent, groupAgents } from '../stack/stack-agents';
-import { completeDeployCommands } from './deploy-command';
+import { completeDeployCommands } from '../stack/deploy-command';
 import { askForStatuses } from './group-statuses';
 import { chooseNextSteps, ProductAdvice } from './next-steps';
 import { markUndeployed } from './undeployed-groups';

@@ -1,13 +1,9 @@
 import { TerraformOutput, TerraformStack, TerraformVariable, Testing } from 'cdktf';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { EcsInput } from '../../../lib/alicloud/agent/input';
 import { INPUT_VARIABLE, PLAN_ACTION } from '../../../lib/rollout/agent/input';
 import { ComputedValue, renderInput } from '../../../lib/rollout/delivery/input-template';
-import { MANIFEST } from '../../../lib/rollout/stack/manifest';
-import { askAgent, groupAgents } from '../../../lib/rollout/stack/stack-agents';
 import { parseSynthesisedInput } from '../../../lib/rollout/stack/synthesised-input';
 import { applied } from '../../core/terraform/applied';
 
@@ -50,22 +46,5 @@ describe('the input of an agent', () => {
     const args = ['-p', program, resolve('dist/lib/rollout/agent/input.js'), PLAN_ACTION];
     const input = JSON.stringify({ input: JSON.stringify({ request: LITERAL }) });
     expect(execFileSync(process.execPath, args, { input, encoding: 'utf8' })).toBe(`${LITERAL}\n`);
-  });
-
-  it('is passed as separate variables to the deployed agent of an earlier release', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'deployed-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
-    const environment = { BROKERS_REQUEST: 'request.json' };
-    const entry = { kind: 'group', resource: 'mq', program: 'agent.js', action: 'operate', environment };
-    writeFileSync(join(folder, MANIFEST), JSON.stringify([entry]));
-    writeFileSync(join(folder, 'request.json'), '{}');
-    const names = ['REQUEST', 'OPERATION', 'STATE_IDS'].map((name) => `process.env.BROKERS_${name}`);
-    writeFileSync(join(folder, 'agent.js'), `console.log(JSON.stringify([${names.join()}]))`);
-    const answers = groupAgents(folder).map((agent) => askAgent(agent, { command: 'status' }));
-    expect(await Promise.all(answers)).toEqual([
-      ['request.json', '{"command":"status"}', expect.stringContaining('"purpose":"read"')],
-    ]);
   });
 });

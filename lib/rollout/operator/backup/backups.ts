@@ -19,8 +19,7 @@ const ANOTHER = 75;
 /** A backup that was just taken. */
 export interface TakenBackup {
   readonly host: string;
-  /** Is absent on a host of an earlier release, which does not read it back either. */
-  readonly id?: string;
+  readonly id: string;
 }
 
 /** Holds the counts and passwords that a backup sidecar stores beside a backup. */
@@ -122,9 +121,9 @@ export class Backups {
    */
   public async take(reason: 'command' | 'restore' | 'repair', precedes?: string): Promise<TakenBackup> {
     const sidecars = await this.pauseSchedules();
+    const source = precedes === undefined ? [] : [precedes];
     const reasons: string[] = [];
     for (const sidecar of [...sidecars].sort((one, other) => Number(!one.cluster) - Number(!other.cluster))) {
-      const source = precedes === undefined || sidecar.cluster === undefined ? [] : [precedes];
       this.copying = sidecar;
       const { code, stdout, stderr } = await run(sidecar, [
         ...this.declared.keeper,
@@ -132,7 +131,7 @@ export class Backups {
         reason,
         ...source,
       ]);
-      if (code === 0) return { host: sidecar.host, ...(stdout.trim() === '' ? {} : { id: stdout.trim() }) };
+      if (code === 0) return { host: sidecar.host, id: stdout.trim() };
       if (code !== ANOTHER) throw new AgentError(`${sidecar.host}: ${lastLine(stderr)}`);
       reasons.push(`  ${sidecar.host}: ${lastLine(stderr)}`);
     }
@@ -143,30 +142,22 @@ export class Backups {
 
   /** Changes each repository from one sidecar while the others wait. @throws AgentError with its reason */
   public async change(...args: readonly string[]): Promise<void> {
-    const first = await this.beginChange();
+    await this.pauseSchedules();
     const listings = this.hasFolder ? await this.listEach(this.group.declared.name) : [];
-    const sidecars = this.hasFolder ? distinctListings(listings).map(({ sidecar }) => sidecar) : [first];
+    const sidecars = this.hasFolder
+      ? distinctListings(listings).map(({ sidecar }) => sidecar)
+      : [await this.anySidecar()];
     for (const sidecar of sidecars) await answerOf(sidecar, [...this.declared.keeper, ...args]);
   }
 
   /** Deletes backups from the repositories that have them. @throws AgentError as `change` does */
   public async delete(ids: readonly string[]): Promise<void> {
     if (!this.hasFolder) return this.change('delete', ...ids);
-    await this.beginChange();
+    await this.pauseSchedules();
     for (const listing of distinctListings(await this.listEach(this.group.declared.name))) {
       const held = ids.filter((id) => hasBackup(listing, id));
       if (held.length > 0) await answerOf(listing.sidecar, [...this.declared.keeper, 'delete', ...held]);
     }
-  }
-
-  /** Pauses the schedules, and returns a sidecar that can change a repository. */
-  private async beginChange(): Promise<PlacedService> {
-    const sidecar = (await this.pauseSchedules()).find(({ cluster }) => cluster !== undefined);
-    if (sidecar !== undefined) return sidecar;
-    const { name, stack } = this.group.declared;
-    throw new AgentError(
-      `the hosts of ${name} run an earlier release. Deploy first: npx cdktf deploy ${stack}`,
-    );
   }
 
   /** Runs an action in all sidecars that run. One that misses it catches up by its schedule. */
@@ -176,12 +167,12 @@ export class Backups {
     );
   }
 
-  /** Pauses the schedule. `cluster` is empty where the id is unknown, and absent for an earlier release. */
-  private async pauseSchedules(): Promise<readonly (PlacedService & { readonly cluster?: string })[]> {
+  /** Pauses the schedule. `cluster` is empty where the id is unknown. */
+  private async pauseSchedules(): Promise<readonly (PlacedService & { readonly cluster: string })[]> {
     return Promise.all(
       (await this.sidecars()).map(async (sidecar) => {
         const answer = await answerOf(sidecar, [...this.declared.keeper, 'yield']);
-        return { ...sidecar, ...(JSON.parse(answer || '{}') as { readonly cluster?: string }) };
+        return { ...sidecar, ...(JSON.parse(answer) as { readonly cluster: string }) };
       }),
     );
   }

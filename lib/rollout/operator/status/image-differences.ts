@@ -25,7 +25,7 @@ export function listRunningImages(
 ): readonly RunningImage[] {
   return services.flatMap(({ host, service: { name, engine, declared } }) => {
     const image = statuses.find((each) => each.host === host && each.service === name)?.image;
-    const { kind = name, version = '' } = declared.software ?? {};
+    const { kind, version } = declared.software;
     return image === undefined ? [] : { host, kind, version, engine, ...image };
   });
 }

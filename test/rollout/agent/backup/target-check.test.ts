@@ -3,11 +3,7 @@ import { checkBackupTarget } from '../../../../lib/rollout/agent/backup/target-c
 import { IO } from '../../operator/stub-group';
 
 /** Resolves to the printed lines. @param errors by host */
-async function check(
-  errors: Readonly<Record<string, string>>,
-  isFirst = true,
-  origin = 'new',
-): Promise<string> {
+async function check(errors: Readonly<Record<string, string>>): Promise<string> {
   const hosts = ['mq-1', 'mq-2', 'mq-3'].map((name) => {
     const requireAnswer = (): Promise<string> =>
       name in errors ? Promise.reject(new AgentError(errors[name])) : Promise.resolve('');
@@ -15,11 +11,7 @@ async function check(
   });
   const lines: string[] = [];
   const io = { ...IO, print: (line: string) => void lines.push(line) };
-  await checkBackupTarget({ name: 'mq', stack: 'prod' }, hosts as never, io, {
-    isSkipped: false,
-    isFirst,
-    origin,
-  });
+  await checkBackupTarget({ name: 'mq', stack: 'prod' }, hosts as never, io);
   return lines.join('\n');
 }
 
@@ -32,10 +24,5 @@ describe('the check of a backup target', () => {
     await expect(check({ 'mq-2': 'denied', 'mq-3': 'full' })).rejects.toThrow(
       '  mq-2: denied\n  mq-3: full\n',
     );
-  });
-
-  it('only warns in the first deploy after an upgrade', async () => {
-    expect(await check({ 'mq-1': 'down' }, true, 'upgraded')).toMatch(/^Warning: [^]*mq-1: down$/);
-    await expect(check({ 'mq-1': 'down' }, false, 'upgraded')).rejects.toThrow('mq-1: down');
   });
 });

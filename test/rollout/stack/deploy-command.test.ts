@@ -1,7 +1,7 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { join } from 'node:path';
 import { DockerPlatform, ZooKeeperEnsemble } from '../../../lib';
-import { completeDeployCommands } from '../../../lib/rollout/status/deploy-command';
+import { completeDeployCommands } from '../../../lib/rollout/stack/deploy-command';
 
 it('names the stack in each deploy command, and lets cdktf skip the stacks that it uses', () => {
   const app = Testing.app();

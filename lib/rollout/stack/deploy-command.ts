@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { ANY_PREFIX } from '../../core/model/command-prefix';
 import { DEPLOY_ALONE } from '../agent/input';
-import { manifestIn } from '../stack/manifest';
+import { manifestIn } from './manifest';
 
 const DEPLOY = new RegExp(String.raw`${ANY_PREFIX} cdktf deploy( \S+|)`, 'g');
 
