@@ -1,39 +1,54 @@
 # yaml-language-server: $schema=../environment.schema.json
-# Holds the values of stacks/prod.ts: `npx cdktf deploy prod`. docs/environments.md explains the settings.
-# A variable overrides one for a run, e.g. BROKERS_PROD_HOSTS=5. Another environment is another file in this folder.
-#
-# This buys three machines, 420 GiB of ESSD and a load balancer: roughly ¥1,900 a month.
-# `npx cdktf-brokers check prod` checks the account, and prints today's price.
-# The cheapest test, at roughly ¥340 a month: hosts: 1, instanceType: ecs.e-c1m2.large, systemDiskGiB: 20,
-# dataDiskGiB: 20, deploymentSet: false, deletionProtection: false.
+# All keys are in docs/yaml-reference.md of the package cdktf-brokers.
+
 region: cn-hangzhou
-# Add zones at the end: the n-th zone has the n-th subnet.
 zones: [cn-hangzhou-h, cn-hangzhou-i, cn-hangzhou-j]
-# Choose the VPC's range before the first deploy, or name existing vswitches. See docs/network.md.
+# Choose cidr before the first deploy. It must not overlap a network that you will connect to this VPC.
+# See docs/network.md, which also shows how to use existing vswitches instead of zones and cidr.
 cidr: 10.0.0.0/16
 
-hosts: 3
+# OSS rejects uploads to the Chinese mainland from accounts that activated it since 20 March 2025. So the images
+# go through a bucket in Hong Kong and a NAT gateway, which adds about CNY 185 a month, plus traffic.
+# With an older account, or a region outside the mainland, you may delete imageBucket and natGateway.
+imageBucket: { region: cn-hongkong }
+natGateway: true
+
 instanceType: ecs.g8i.large
 image: ubuntu_24_04_x64_20G_alibase_20260828.vhd
 os: ubuntu-24.04
+# dataDiskGiB: 200
+# billing: { method: subscription, months: 1 }
 
-# The deploy builds the images on this machine's Docker, and transfers them through an OSS bucket.
-# Machines pull them instead if you name a registry, filled by `npx cdktf-brokers images prod --push REGISTRY`.
-# registry: acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers
-# OSS rejects uploads to the Chinese mainland from accounts that activated it since 20 March 2025. Such an account
-# needs these two lines, which add a bucket in Hong Kong and a NAT gateway, for about ¥185 a month plus traffic:
-# imageBucket: { region: cn-hongkong }
-# natGateway: true
+# Networks from which applications may connect. Change this too if you change cidr.
+clients: [10.0.0.0/16]
+# Networks that may open management pages and dashboards.
+# operators: [10.9.0.0/24]
 
-# Replicates the queues that clients declare, so that they survive the restart of a host.
-defaultQueueType: quorum
-# Each application gets its own vhost and user: `npx cdktf-brokers connect prod prod-rabbitmq --user shop`.
-# applications: [shop]
+# If no registry is reachable, a deploy stops instead of using Debian testing. See docs/images.md.
+imageSource: official
+# Downloads images and packages from mirrors in China.
+# mirrors: china
 
-frontEnd: slb
-# Networks that may connect to AMQP, and networks that may open the management pages.
-clients: [10.0.0.0/8]
-operators: []
+clusters:
+  rabbitmq:
+    product: rabbitmq
+    hosts: 3
+    # The slot determines the IP addresses. Give each cluster its own, and never change it.
+    slot: 1
+    frontEnd: slb
+    version: '4.3'
+    # Quorum queues are replicated, so the queues that clients declare survive the restart of a host.
+    defaultQueueType: quorum
+    # Each application gets a vhost and a user of its name, and declares its own queues.
+    applications: [app]
+    # Or declare queues in the vhost /, and users with limited permissions.
+    # queues: { orders: { deliveryLimit: 5 } }
+    # users: { worker: { produce: [amq.default], consume: [orders] } }
+    # To encrypt connections, add tls. See docs/environments.md.
 
-tags:
-  environment: prod
+# Dashboards, alerts and backups. See docs/environments.md.
+# monitoring: {}
+# backup: { to: { kind: oss, bucket: acme-backups } }
+
+# Keeps the Terraform state, which has the passwords, in OSS instead of the project folder.
+# backend: { bucket: acme-state, lockInstance: acme-locks, lockTable: terraform }

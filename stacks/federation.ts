@@ -1,5 +1,5 @@
 import { RabbitMqCluster } from 'cdktf-brokers';
-import { createFederatedSites } from 'cdktf-brokers/environments';
+import { addFederationLinks } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
 import { SitesStack, SitesStackProps } from './sites';
 
@@ -20,12 +20,8 @@ export class FederationStack extends SitesStack {
   public constructor(scope: Construct, id: string, props: FederationStackProps) {
     super(scope, id, props);
     const { sites = ['north', 'south', 'west'], reconnectDelaySeconds = 5 } = props;
-    this.sites = createFederatedSites(this, {
-      sites: Object.fromEntries(sites.map((name) => [name, this.site(name)])),
-      exchange: 'events',
-      queue: 'jobs',
-      reconnectDelaySeconds,
-    });
-    for (const [name, cluster] of this.sites) this.describe(name, cluster);
+    this.sites = new Map(sites.map((name) => [name, this.addSite(name)]));
+    const clusters = Object.fromEntries(this.sites);
+    addFederationLinks(this, { clusters, exchange: 'events', queue: 'jobs', reconnectDelaySeconds });
   }
 }

@@ -1,9 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { IImageSource, Images } from 'cdktf-brokers';
-import { pushedImages, registryImages, SeriesImages } from 'cdktf-brokers/environments';
-
-export { pushedImages, registryImages, type SeriesImages };
 
 /** The folder of the project, seen from `stacks` or `dist/stacks`. */
 const ROOT = existsSync(join(__dirname, '..', 'package.json'))
@@ -16,8 +13,8 @@ interface NamedImages {
   readonly proxy: string;
   /** Release series of the image `rabbitmq`. */
   readonly rabbitmqVersion: string;
-  /** Has the package's images by kind and release series. An earlier release wrote none. */
-  readonly bySeries?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The package's images by kind and release series. */
+  readonly bySeries: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
 /**
@@ -26,11 +23,9 @@ interface NamedImages {
 export function localImages(): IImageSource {
   const file = join(ROOT, '.setup', 'images.json');
   if (!existsSync(file)) return Images.fromRegistry({});
-  const valkey = { '8.1': 'cdktf-brokers/valkey:8.1', '9.1': 'cdktf-brokers/valkey:9.1' };
-  const defaults = { ...registryImages(), valkey };
   const { rabbitmq, proxy, rabbitmqVersion, bySeries } = JSON.parse(
     readFileSync(file, 'utf8'),
   ) as NamedImages;
-  const brokers = { ...(bySeries?.['rabbitmq'] ?? defaults.rabbitmq), [rabbitmqVersion]: rabbitmq };
-  return Images.onEngine({ ...defaults, ...bySeries, rabbitmq: brokers, proxy });
+  const brokers = { ...bySeries['rabbitmq'], [rabbitmqVersion]: rabbitmq };
+  return Images.onEngine({ ...bySeries, rabbitmq: brokers, proxy });
 }

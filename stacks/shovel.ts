@@ -1,4 +1,5 @@
-import { createShovelSites, ShovelSites } from 'cdktf-brokers/environments';
+import { RabbitMqCluster } from 'cdktf-brokers';
+import { addShovelLinks } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
 import { SitesStack, SitesStackProps } from './sites';
 
@@ -12,19 +13,12 @@ export interface ShovelStackProps extends SitesStackProps {
 
 /** Two clusters: messages published at the near one are moved to the queues of the far one. */
 export class ShovelStack extends SitesStack {
-  public readonly sites: ShovelSites;
+  public readonly sites: Readonly<Record<'near' | 'far', RabbitMqCluster>>;
 
   public constructor(scope: Construct, id: string, props: ShovelStackProps) {
     super(scope, id, props);
     const { queues = ['orders'], staticQueues = [], reconnectDelaySeconds = 5 } = props;
-    this.sites = createShovelSites(this, {
-      near: this.site('near'),
-      far: this.site('far'),
-      queues,
-      staticQueues,
-      reconnectDelaySeconds,
-    });
-    this.describe('near', this.sites.near);
-    this.describe('far', this.sites.far);
+    this.sites = { near: this.addSite('near'), far: this.addSite('far') };
+    addShovelLinks(this, { ...this.sites, queues, staticQueues, reconnectDelaySeconds });
   }
 }

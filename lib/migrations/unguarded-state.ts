@@ -1,6 +1,4 @@
 /** Checks a local state that an earlier release has written, and in which a guard has no instances yet. */
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { CONFIRMATION_VARIABLES } from '../core/model/deployment/confirmation';
 import { instancesIn, keysIn, StateResource } from '../core/terraform/cli/state-file';
 import { ConfigurationFile } from '../core/terraform/expressions/references';
@@ -36,22 +34,8 @@ export function findUnguardedLoss(
 }
 
 /** Lists the names of the deployed clusters. */
-export function listClusterNames(state: readonly StateResource[]): readonly string[] {
+function listClusterNames(state: readonly StateResource[]): readonly string[] {
   return instancesIn(state, RENAME_GUARDS.cluster.names).flatMap(
     ({ index_key: key }) => / \(([\w-]+)(?: on .*)?\)$/.exec(String(key))?.[1] ?? [],
   );
-}
-
-/** Returns nothing for a state that is elsewhere or cannot be read, since the guards decide in any case. */
-export function readLocalState(folder: string): readonly StateResource[] {
-  const read = (path: string): unknown => JSON.parse(readFileSync(resolve(folder, path), 'utf8'));
-  try {
-    const { terraform } = read('cdk.tf.json') as {
-      readonly terraform: { readonly backend?: { readonly local?: { readonly path?: string } } };
-    };
-    const path = terraform.backend?.local?.path;
-    return path === undefined ? [] : ((read(path) as { resources?: StateResource[] }).resources ?? []);
-  } catch {
-    return [];
-  }
 }

@@ -1,5 +1,6 @@
 /** Checks of settings that several products' adapters share. */
 import { SoftwareVersion } from '../../core/model/product/software-version';
+import { ClusterSettings } from '../schema/cluster-schema';
 import { EnvironmentSettings } from '../schema/settings-schema';
 import { ProductKind } from './product-adapter';
 
@@ -54,7 +55,8 @@ export function reportUndeclaredNames(
 /** Compares `version` with the tag of the image. A mismatch would otherwise show only on the machines. */
 export function taggedImageProblems(
   { kind, line }: SoftwareVersion<ProductKind>,
-  { version = line, images }: EnvironmentSettings,
+  { version = line }: Pick<ClusterSettings, 'version'>,
+  { images }: EnvironmentSettings,
 ): readonly string[] {
   const given = images[kind] ?? '';
   const [, tagged] = new RegExp(`(?:^|/)${kind}:(\\d+\\.\\d+)[^/]*$`).exec(given) ?? [];

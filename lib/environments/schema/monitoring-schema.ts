@@ -24,10 +24,6 @@ const secret = v.optional(
   v.never('is a secret: remove it, and set the Terraform variable that the deploy asks for'),
 );
 const authority = v.optional(explain("PEM file of the CA that signed the server's certificate.", path));
-const AUTHORITY = {
-  authority,
-  certificateAuthority: v.optional(explain('Deprecated: use `authority`.', path)),
-};
 const severity = v.optional(
   explain(
     'Minimum severity of the alerts that it receives; warning when absent.',
@@ -63,7 +59,7 @@ const RECEIVER = v.variant(
       mention,
       url: secret,
     }),
-    section({ kind: v.pipe(v.literal('webhook'), v.description(KIND)), ...AUTHORITY, severity, url: secret }),
+    section({ kind: v.pipe(v.literal('webhook'), v.description(KIND)), authority, severity, url: secret }),
     section(
       {
         kind: v.pipe(v.literal('email'), v.description(KIND)),
@@ -80,7 +76,7 @@ const RECEIVER = v.variant(
             oneOf('starttls', 'implicit', 'none'),
           ),
         ),
-        ...AUTHORITY,
+        authority,
         from: explain("The sender's address.", text),
         to: explain('Addresses that get the alerts.', texts),
         username: v.optional(explain('User name for the SMTP server. The password is a secret.', text)),

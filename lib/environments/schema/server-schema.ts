@@ -34,6 +34,14 @@ export const addresses = v.optional(
   ),
 );
 
+/** Describes the setting of a cluster whose HAProxy pair runs on existing servers. */
+export const floatingAddress = v.optional(
+  explain(
+    'Virtual IP of the HAProxy pair: a free address in the network of the `machines`. Without it, an endpoint lists both proxies.',
+    address,
+  ),
+);
+
 /** Describes the settings that only an environment on existing servers has. */
 export const SERVER_SETTINGS = {
   machines: v.optional(
@@ -71,12 +79,6 @@ export const SERVER_SETTINGS = {
     explain(
       'First of four ports for exporters and backups on the `machines`, by group, e.g. prod-orders.',
       v.record(text, wholeNumber(1, 65_535), 'must be ports by name'),
-    ),
-  ),
-  floatingAddress: v.optional(
-    explain(
-      'Virtual IP of the HAProxy pair: a free address in the network of the `machines`. Without it, an endpoint lists both proxies.',
-      address,
     ),
   ),
 };

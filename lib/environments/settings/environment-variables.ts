@@ -14,7 +14,7 @@ const OTHERS = ['proxy', ...Object.keys(PRODUCTS)].map((kind) => `BROKERS_${kind
 
 /**
  * Reads the variables of one environment or site.
- * @param scopes all environments and sites. BROKERS_PROD_EU_HOSTS belongs to prod-eu if that exists
+ * @param scopes all environments and sites. BROKERS_PROD_EU_REGION belongs to prod-eu if that exists
  * @throws ValidationError for a variable that names no setting, or whose value is not YAML
  */
 export function overridesOf(
@@ -33,7 +33,7 @@ export function overridesOf(
     if (setting === undefined) {
       throw new ValidationError(
         variable,
-        `is not a setting of ${scope}: use ${prefix} followed by one of ${[...SETTINGS.keys()].join(', ')}`,
+        `is not a top-level setting of ${scope}: write the settings of a cluster in the file, or use ${prefix} followed by one of ${[...SETTINGS.keys()].join(', ')}`,
       );
     }
     values[setting] = readYaml(variable, text);

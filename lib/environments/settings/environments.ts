@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ValidationError } from '../../core/model/errors';
+import { convertEnvironmentFile } from '../../migrations/environment-file';
 import { EnvironmentSettings } from '../schema/settings-schema';
 import { overridesOf, strayVariables } from './environment-variables';
 import { describeLookalikes } from './lookalikes';
@@ -48,6 +49,14 @@ export function readEnvironments(
     const text = readText(path, source);
     const lookalikes = describeLookalikes(text);
     const values = addCause(source, lookalikes, () => readYaml(source, text)) ?? {};
+    const converted = convertEnvironmentFile(text);
+    if (converted !== undefined) {
+      throw new ValidationError(
+        source,
+        'has no clusters. Replace the text of the file with the following, which describes the same deployment:' +
+          `\n\n${converted}`,
+      );
+    }
     return { name, source, values, lookalikes };
   });
   const scopes = read.flatMap(({ name, values }) => [

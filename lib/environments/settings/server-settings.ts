@@ -11,7 +11,7 @@ const CLOUD_ONLY_SETTINGS = [
   ...['instanceType', 'proxyInstanceType', 'image', 'os', 'docker', 'cloudInit', 'httpTokens', 'keyPair'],
   ...['rollOut', 'deploymentSet', 'renewSystemDisks', 'mayStop', 'deletionProtection', 'deleteDisks'],
   ...['systemDiskGiB', 'dataDiskGiB', 'kmsKey', 'secrets', 'ramRole', 'registryUser', 'insecureRegistries'],
-  ...['diskCategory', 'slot', ...Object.keys(ACCOUNT_SETTINGS)],
+  ...['diskCategory', ...Object.keys(ACCOUNT_SETTINGS)],
   ...['ramRole', 'diskPerformanceLevel', 'securityGroups', 'billing', 'overrides'].map(
     (key) => `clusters.*.${key}`,
   ),

@@ -1,12 +1,16 @@
 import { omitUndefined } from '../../core/model/options/options';
 import { ServerTlsOptions } from '../../core/model/tls/tls';
 import { Secret } from '../../core/secret';
+import { ClusterSettings } from '../schema/cluster-schema';
 import { EnvironmentSettings } from '../schema/settings-schema';
 import { fetchedSecret } from '../stack/secrets';
 import { existingFile, readText } from './text-file';
 
 /** Lists the private keys that are neither in a file nor fetched by the nodes. */
-export function listTlsProblems({ tls, secrets, machines }: EnvironmentSettings): readonly string[] {
+export function listTlsProblems(
+  { tls }: ClusterSettings,
+  { secrets, machines }: EnvironmentSettings,
+): readonly string[] {
   if (secrets !== 'generated') return [];
   const fetched = machines === undefined ? ', or set secrets to kms or oos' : '';
   return Object.entries({ tls, 'tls.betweenNodes': tls?.betweenNodes })
@@ -20,12 +24,13 @@ export function listTlsProblems({ tls, secrets, machines }: EnvironmentSettings)
  * @param path of the setting `tls`, for messages
  */
 export function readTls(
+  { tls }: ClusterSettings,
   settings: EnvironmentSettings,
   secretPrefix: string,
   path: string,
 ): ServerTlsOptions | undefined {
-  if (settings.tls === undefined) return undefined;
-  const { certificate, key, authority, serverName, plain, betweenNodes } = settings.tls;
+  if (tls === undefined) return undefined;
+  const { certificate, key, authority, serverName, plain, betweenNodes } = tls;
   const read = (setting: string, file: string): string =>
     readText(existingFile(`${path}.${setting}`, file), file);
   const findKey = (setting: string, file: string | undefined, secret: string): Secret =>

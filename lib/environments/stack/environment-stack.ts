@@ -3,31 +3,38 @@ import { Construct } from 'constructs';
 import { AlibabaCloudProvider } from '../../alicloud/alibaba-cloud-provider';
 import { EcsPlatform } from '../../alicloud/ecs-platform';
 import { Network } from '../../alicloud/network/network';
-import { INetwork } from '../../alicloud/network/network-interfaces';
 import { ValidationError } from '../../core/model/errors';
 import { ServerGroup } from '../../core/server-group';
 import { SshPlatform } from '../../ssh/ssh-platform';
-import { addLinkedSites } from '../products/rabbitmq/linked-sites';
+import { addLinkedSites } from '../products/rabbitmq/links/linked-sites';
 import { EnvironmentSettings } from '../schema/settings-schema';
 import { joinWithOr } from '../schema/values';
 import { Environment } from '../settings/environments';
 import { SitesSettings } from '../settings/site-settings';
 import { addBackup } from './backup-site';
 import { addClusters } from './clusters';
+import { DEFAULT_CONSTRUCTS } from './constructs';
 import { ecsPlatformProps, existingNetworkProps, NetworkNames, networkProps } from './ecs-props';
 import { EcsSite } from './ecs-site';
-import { PLAIN_FRONT_ENDS } from './front-ends';
 import { addMonitoring } from './monitoring-site';
 import { keepState, providerProps } from './provider';
 import { ServerSite, sshPlatformProps } from './server-site';
-
-type StackOf<Settings> = new (scope: Construct, id: string, settings: Settings) => TerraformStack;
 
 /** Deploys the clusters that an environment describes, on Alibaba Cloud ECS or on its `machines`. */
 export class EnvironmentStack extends TerraformStack {
   public constructor(scope: Construct, id: string, settings: EnvironmentSettings | SitesSettings) {
     super(scope, id);
-    buildEnvironment(this, settings);
+    if ('sites' in settings) {
+      addLinkedSites(this, settings, onEcs);
+      return;
+    }
+    const isInCloud = settings.machines === undefined;
+    if (isInCloud) new AlibabaCloudProvider(this, 'alicloud', providerProps(settings));
+    keepState(this, settings);
+    const site = isInCloud ? onEcs(this, settings, { name: id }) : onServers(this, settings);
+    addClusters(this, site);
+    addBackup(this, site);
+    addMonitoring(this, site);
   }
 }
 
@@ -35,7 +42,7 @@ export class EnvironmentStack extends TerraformStack {
 export interface IEnvironmentClusters {
   /**
    * Returns the construct of a cluster, so that a program can add what YAML does not have, such as links.
-   * @param name its key under `clusters` or `sites`. Without those, the product, e.g. `rabbitmq`
+   * @param name its key under `clusters` or `sites`
    * @param type its class, e.g. `RabbitMqCluster`
    * @throws ValidationError if the environment has no such cluster
    */
@@ -54,25 +61,22 @@ export interface IEnvironmentClusters {
  *
  * With `tls.serverName`, the outputs with endpoints keep their addresses, and the output
  * `CLUSTER_tls_server_name` has the name to verify.
- * @param Stack replaces `EnvironmentStack` for an environment of one network
- * @param SitesStack replaces it for an environment with `sites`
+ * @param Stack builds the stack in the place of `EnvironmentStack`
  * @throws ValidationError with the environment's file, for settings that a construct rejects
  */
 export function addEnvironment(
   scope: Construct,
   environment: Environment,
-  Stack: StackOf<EnvironmentSettings> = EnvironmentStack,
-  SitesStack: StackOf<SitesSettings> = EnvironmentStack,
+  Stack: new (
+    scope: Construct,
+    id: string,
+    settings: EnvironmentSettings | SitesSettings,
+  ) => TerraformStack = EnvironmentStack,
 ): TerraformStack & IEnvironmentClusters {
   const { name, source } = environment;
   try {
-    const stack =
-      'sites' in environment
-        ? new SitesStack(scope, name, environment.sites)
-        : new Stack(scope, name, environment.settings);
-    // A user's own class keeps its member of that name.
-    const { findCluster = createClusterFinder(stack, source) } = stack as Partial<IEnvironmentClusters>;
-    return Object.assign(stack, { findCluster });
+    const stack = new Stack(scope, name, 'sites' in environment ? environment.sites : environment.settings);
+    return Object.assign(stack, { findCluster: createClusterFinder(stack, source) });
   } catch (error) {
     throw error instanceof ValidationError ? new ValidationError(source, error.message) : error;
   }
@@ -89,32 +93,17 @@ function createClusterFinder(stack: TerraformStack, source: string): IEnvironmen
   };
 }
 
-/** Builds an environment in an empty stack. The stack's id is the prefix of all cloud resource names. */
-export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSettings | SitesSettings): void {
-  if ('sites' in settings) {
-    addLinkedSites(stack, settings, onEcs);
-    return;
-  }
-  const isInCloud = settings.machines === undefined;
-  if (isInCloud) new AlibabaCloudProvider(stack, 'alicloud', providerProps(settings));
-  keepState(stack, settings);
-  const site = isInCloud ? onEcs(stack, settings, { name: stack.node.id }) : onServers(stack, settings);
-  addClusters(stack, site);
-  addBackup(stack, site);
-  addMonitoring(stack, site);
-}
-
-function onEcs(scope: Construct, settings: EnvironmentSettings, names: NetworkNames): EcsSite<INetwork> {
+function onEcs(scope: Construct, settings: EnvironmentSettings, names: NetworkNames): EcsSite {
   const network =
     settings.vswitches === undefined
       ? new Network(scope, 'network', networkProps(settings, names))
       : Network.fromVswitches(scope, 'network', existingNetworkProps(settings));
   const platform = new EcsPlatform(scope, 'ecs', { network, ...ecsPlatformProps(scope, settings, names) });
-  return EcsSite.of(scope, settings, names, { network, platform, frontEnds: PLAIN_FRONT_ENDS });
+  return EcsSite.of(scope, settings, names, { network, platform, constructs: DEFAULT_CONSTRUCTS });
 }
 
 function onServers(stack: TerraformStack, settings: EnvironmentSettings): ServerSite {
   // The id is capitalised so that it cannot clash with a cluster, whose name is in lower case.
   const platform = new SshPlatform(stack, 'Servers', sshPlatformProps(settings));
-  return ServerSite.of(stack, settings, { platform, frontEnds: PLAIN_FRONT_ENDS });
+  return ServerSite.of(stack, settings, { platform, constructs: DEFAULT_CONSTRUCTS });
 }

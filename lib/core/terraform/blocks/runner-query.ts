@@ -9,7 +9,7 @@ import { allowProviderMirrors } from '../providers/provider-lock';
 import { oncePer } from '../synth/synth-hook';
 
 /** The actions of the agent in `lib/runner`. */
-export type RunnerAction = 'plan' | 'docker-engine' | 'cloud-credentials';
+export type RunnerAction = 'plan' | 'docker-engine' | 'cloud-credentials' | 'plain-names';
 
 const agentOf = oncePer((stack: TerraformStack) => {
   requireExternalProvider(stack);

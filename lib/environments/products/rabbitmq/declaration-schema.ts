@@ -53,19 +53,17 @@ const POLICY = section(
   { pattern: "write a regular expression, e.g. '^orders'", definition: 'write e.g. { max-length: 100000 }' },
 );
 
-export const POLICIES = v.optional(
-  explain(
-    'Policies by name. A change needs no restart.',
-    v.record(text, POLICY, 'must be a map of policies by name'),
-  ),
-);
-
-/** Describes the declarations that only an entry of `clusters` has. */
 export const DECLARATIONS = {
   definitions: v.optional(
     explain(
       'Imports a file from `rabbitmqctl export_definitions`. Write its path relative to cdktf.json, or a map with options. Terraform reads its passwords, so keep the file.',
       either(path, section({ file: explain('Path of the file.', path), ...PLAIN.AddDefinitionsOptions })),
+    ),
+  ),
+  policies: v.optional(
+    explain(
+      'Policies by name. A change needs no restart.',
+      v.record(text, POLICY, 'must be a map of policies by name'),
     ),
   ),
   vhosts: byName('Vhosts by name.', PLAIN.VhostOptions),

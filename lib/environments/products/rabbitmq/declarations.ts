@@ -11,6 +11,7 @@ import { Definitions } from '../../../rabbitmq/import/definitions';
 import { RabbitMqPlugin } from '../../../rabbitmq/service/plugins';
 import { existingFile } from '../../settings/text-file';
 import { readSecretVariable } from '../../stack/secrets';
+import { ClusterPlace } from '../../stack/clusters';
 import { Site } from '../../stack/site';
 import { listVhostReferences } from './checks';
 import { RabbitMqClusterSettings } from './schema';
@@ -19,9 +20,14 @@ type ByName<Key extends keyof RabbitMqClusterSettings> = NonNullable<RabbitMqClu
 type UserSettings = ByName<'users'>[string];
 
 /** Declares everything that an entry of `clusters` lists, each object after those that it refers to. */
-export function addDeclarations(site: Site, cluster: RabbitMqCluster, own: RabbitMqClusterSettings): void {
+export function addDeclarations(
+  { site, path }: ClusterPlace,
+  cluster: RabbitMqBrokers,
+  own: RabbitMqClusterSettings,
+): void {
   const { vhosts = {}, applications = [], applicationOptions, policies = {} } = own;
-  addPlugins(cluster, own.plugins ?? []);
+  // `addPlugin` rejects an unknown name.
+  for (const plugin of own.plugins ?? []) cluster.addPlugin(plugin as RabbitMqPlugin);
   for (const [name, options] of Object.entries(vhosts)) cluster.addVhost(name, options);
   // The other applications follow the users, because the order of the users shows in the diff.
   const used = new Set(listVhostReferences({ ...own, policies: {} }).map(({ vhost }) => vhost));
@@ -30,7 +36,7 @@ export function addDeclarations(site: Site, cluster: RabbitMqCluster, own: Rabbi
   // An import may refer to these exchanges and queues, and others may be in the vhosts that it adds.
   const declared = new Set([DEFAULT_VHOST, ...Object.keys(vhosts), ...early]);
   addExchangesAndQueues(cluster, own, (vhost) => declared.has(vhost));
-  importDefinitions(cluster, own);
+  importDefinitions(cluster, own, path);
   addExchangesAndQueues(cluster, own, (vhost) => !declared.has(vhost));
   addBindings(cluster, own);
   for (const [name, user] of Object.entries(own.users ?? {})) {
@@ -47,22 +53,20 @@ export function addDeclarations(site: Site, cluster: RabbitMqCluster, own: Rabbi
     applications.filter((name) => !used.has(name)),
     applicationOptions,
   );
-  addPolicies(cluster, policies);
-  for (const [name, options] of Object.entries(own.shovels ?? {})) cluster.addShovel(name, options);
-  for (const [name, options] of Object.entries(own.staticShovels ?? {}))
-    cluster.addStaticShovel(name, options);
+  for (const [key, { name = key, pattern, definition, ...options }] of Object.entries(policies))
+    cluster.addPolicy(name, { pattern, definition, ...omitUndefined(options) });
+  if (cluster instanceof RabbitMqCluster) {
+    for (const [name, options] of Object.entries(own.shovels ?? {})) cluster.addShovel(name, options);
+    for (const [name, options] of Object.entries(own.staticShovels ?? {}))
+      cluster.addStaticShovel(name, options);
+  }
   for (const [name, value] of Object.entries(own.globalParameters ?? {}))
     cluster.addGlobalParameter(name, value);
-  for (const [path, { secret, ...options }] of Object.entries(own.files ?? {}))
-    cluster.addFile(path, { ...options, ...(secret && { secret: readSecretVariable(cluster, secret) }) });
+  for (const [file, { secret, ...options }] of Object.entries(own.files ?? {}))
+    cluster.addFile(file, { ...options, ...(secret && { secret: readSecretVariable(cluster, secret) }) });
 }
 
-export function addPlugins(brokers: RabbitMqBrokers, plugins: readonly string[]): void {
-  // `addPlugin` rejects an unknown name.
-  for (const plugin of plugins) brokers.addPlugin(plugin as RabbitMqPlugin);
-}
-
-export function addApplications(
+function addApplications(
   site: Site,
   brokers: RabbitMqBrokers,
   names: readonly string[],
@@ -73,11 +77,6 @@ export function addApplications(
     const { password: _password, ...options } = given;
     addUser(site, name, given, (login) => brokers.addApplication(name, { ...login, ...options }).user);
   }
-}
-
-export function addPolicies(brokers: RabbitMqBrokers, policies: ByName<'policies'>): void {
-  for (const [key, { name = key, pattern, definition, ...options }] of Object.entries(policies))
-    brokers.addPolicy(name, { pattern, definition, ...omitUndefined(options) });
 }
 
 function addUser(
@@ -92,7 +91,7 @@ function addUser(
 }
 
 function addExchangesAndQueues(
-  cluster: RabbitMqCluster,
+  cluster: RabbitMqBrokers,
   { exchanges = {}, queues = {} }: RabbitMqClusterSettings,
   isSelected: (vhost: string) => boolean,
 ): void {
@@ -102,15 +101,18 @@ function addExchangesAndQueues(
     if (isSelected(options.vhost ?? DEFAULT_VHOST)) cluster.addQueue(name, omitUndefined(options));
 }
 
-function importDefinitions(cluster: RabbitMqCluster, { definitions }: RabbitMqClusterSettings): void {
+function importDefinitions(
+  cluster: RabbitMqBrokers,
+  { definitions }: RabbitMqClusterSettings,
+  path: string,
+): void {
   if (definitions === undefined) return;
   const { file, ...options } = typeof definitions === 'string' ? { file: definitions } : definitions;
-  const path = existingFile(`clusters.${cluster.node.id}.definitions`, file);
-  cluster.addDefinitions(Definitions.fromFile(path), options);
+  cluster.addDefinitions(Definitions.fromFile(existingFile(`${path}.definitions`, file)), options);
 }
 
 function addBindings(
-  cluster: RabbitMqCluster,
+  cluster: RabbitMqBrokers,
   { exchanges = {}, queues = {}, bindings: others = [] }: RabbitMqClusterSettings,
 ): void {
   for (const [key, { name: destination = key, vhost = DEFAULT_VHOST, bindings = {} }] of Object.entries(
@@ -155,7 +157,7 @@ function listPermissions(
 
 /** Every vhost has these exchanges, and `produce` means those of the default one. */
 function warnOfBuiltInExchanges(
-  cluster: RabbitMqCluster,
+  cluster: RabbitMqBrokers,
   { queues = {} }: RabbitMqClusterSettings,
   name: string,
   { produce = [] }: UserSettings,

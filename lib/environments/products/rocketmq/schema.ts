@@ -29,38 +29,6 @@ import {
 /** The construct has the same limits, but other names for these keys. */
 const MEMORY = wholeNumber(128, 1024 * 1024);
 
-/** Describes the settings of an environment that only RocketMQ reads. */
-export const ROCKETMQ_SETTINGS = {
-  groups: v.optional(
-    explain(
-      'Number of broker groups, over which topics are spread; 2 when absent. A single host gets 1.',
-      wholeNumber(1),
-    ),
-  ),
-  replication: v.optional(
-    explain(
-      "Whether RocketMQ's masters are elected by controllers, or are fixed and replicate synchronously or asynchronously; controllers when absent.",
-      oneOf('controllers', 'sync', 'async'),
-    ),
-  ),
-  retentionHours: v.optional(
-    explain('Hours for which RocketMQ keeps messages; 48 for a new cluster when absent.', wholeNumber(1)),
-  ),
-  proxyMemoryMiB: v.optional(
-    explain(
-      "Memory of RocketMQ's own proxy, not of HAProxy; 512 when absent. `memoryMiB` is that of a broker.",
-      MEMORY,
-    ),
-  ),
-  nameServerMemoryMiB: v.optional(explain('Memory of a RocketMQ name server; 256 when absent.', MEMORY)),
-  remotingPort: v.optional(
-    explain(
-      "The port of RocketMQ's proxies for remoting clients; 8080 when absent.",
-      wholeNumber(1024, 65_535),
-    ),
-  ),
-};
-
 /** Describes the settings that are props of the construct under the same name. */
 export const ROCKETMQ_OPTIONS = selectPassedOptions(PLAIN.RocketMqClusterProps, 'topics');
 
@@ -72,7 +40,34 @@ export const ROCKETMQ_CLUSTER = section(
     memoryMiB: v.optional(explain('Memory of a broker.', MEMORY)),
     version,
     ...ROCKETMQ_OPTIONS,
-    ...ROCKETMQ_SETTINGS,
+    groups: v.optional(
+      explain(
+        'Number of broker groups, over which topics are spread; 2 when absent. A single host gets 1.',
+        wholeNumber(1),
+      ),
+    ),
+    replication: v.optional(
+      explain(
+        "Whether RocketMQ's masters are elected by controllers, or are fixed and replicate synchronously or asynchronously; controllers when absent.",
+        oneOf('controllers', 'sync', 'async'),
+      ),
+    ),
+    retentionHours: v.optional(
+      explain('Hours for which RocketMQ keeps messages; 48 for a new cluster when absent.', wholeNumber(1)),
+    ),
+    proxyMemoryMiB: v.optional(
+      explain(
+        "Memory of RocketMQ's own proxy, not of HAProxy; 512 when absent. `memoryMiB` is that of a broker.",
+        MEMORY,
+      ),
+    ),
+    nameServerMemoryMiB: v.optional(explain('Memory of a RocketMQ name server; 256 when absent.', MEMORY)),
+    remotingPort: v.optional(
+      explain(
+        "The port of RocketMQ's proxies for remoting clients; 8080 when absent.",
+        wholeNumber(1024, 65_535),
+      ),
+    ),
     directClients: v.optional(
       explain(
         'Networks that may also reach the name servers and brokers, through the output `name_servers`. Name servers have no authentication. Remoting clients need this for transactions, and before 4.9.5 for everything.',

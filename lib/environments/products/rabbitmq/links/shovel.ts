@@ -3,14 +3,14 @@ import { Secret } from '../../../../core/secret';
 import { RabbitMqCluster } from '../../../../rabbitmq/cluster';
 import { LinkEndpoint } from '../../../../rabbitmq/links/link-endpoint';
 import { ShovelOptions } from '../../../../rabbitmq/links/shovel';
-import { LINK_USER, SITE_VERSION, SiteProps } from './site';
+import { LINK_USER } from './link-user';
 
-/** Settings of two sites with shovels between them. */
-export interface ShovelSitesProps {
+/** Settings of the shovels between two sites. */
+export interface ShovelLinksOptions {
   /** Where messages are published. */
-  readonly near: SiteProps;
+  readonly near: RabbitMqCluster;
   /** Where they are consumed. */
-  readonly far: SiteProps;
+  readonly far: RabbitMqCluster;
   /** Queues whose messages a dynamic shovel moves to the queue of the same name at the far site. */
   readonly queues: readonly string[];
   /** Queues whose messages a static shovel moves. @default none */
@@ -21,21 +21,10 @@ export interface ShovelSitesProps {
   readonly linkPassword?: Secret;
 }
 
-/** Two clusters. The near one keeps each confirmed message until the far one has confirmed it too. */
-export interface ShovelSites {
-  readonly near: RabbitMqCluster;
-  readonly far: RabbitMqCluster;
-}
-
-/** The two clusters, under the construct ids `near` and `far`. @throws ValidationError for bad settings */
-export function createShovelSites(scope: Construct, props: ShovelSitesProps): ShovelSites {
-  const [near, far] = [props.near, props.far].map(
-    (site, index) =>
-      new RabbitMqCluster(scope, index === 0 ? 'near' : 'far', { version: SITE_VERSION, ...site }),
-  );
-  if (near === undefined || far === undefined) throw new Error('two sites');
-  const { linkPassword = Secret.generate(scope, 'link-password') } = props;
-  const { queues, staticQueues = [], reconnectDelaySeconds = 5 } = props;
+/** Links two clusters. The near one keeps each confirmed message until the far one has confirmed it too. */
+export function addShovelLinks(scope: Construct, options: ShovelLinksOptions): void {
+  const { near, far, queues, staticQueues = [], reconnectDelaySeconds = 5 } = options;
+  const { linkPassword = Secret.generate(scope, 'link-password') } = options;
   // A shovel sends to queues through the default exchange, and asks whether they exist.
   far.addUser(LINK_USER, {
     password: linkPassword,
@@ -53,5 +42,4 @@ export function createShovelSites(scope: Construct, props: ShovelSitesProps): Sh
   });
   for (const queue of queues) near.addShovel(queue, shovel(queue));
   for (const queue of staticQueues) near.addStaticShovel(queue, shovel(queue));
-  return { near, far };
 }

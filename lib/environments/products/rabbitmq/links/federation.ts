@@ -4,12 +4,12 @@ import { escapePattern } from '../../../../core/model/text/regular-expression';
 import { Secret } from '../../../../core/secret';
 import { RabbitMqCluster } from '../../../../rabbitmq/cluster';
 import { LinkEndpoint } from '../../../../rabbitmq/links/link-endpoint';
-import { LINK_USER, SITE_VERSION, SiteProps } from './site';
+import { LINK_USER } from './link-user';
 
 /** Settings of sites that federate with each other. */
-export interface FederatedSitesProps {
-  /** Two or three, each with the construct id of its cluster. */
-  readonly sites: Readonly<Record<string, SiteProps>>;
+export interface FederationLinksOptions {
+  /** Two or three, by the name of their site. Federation needs a different `name` for each. */
+  readonly clusters: Readonly<Record<string, RabbitMqCluster>>;
   /** Topic exchange whose messages reach all sites, and the queue at each site that gets them all. */
   readonly exchange: string;
   /** Queue that is federated across the sites: a message goes to the site that has a consumer for it. */
@@ -21,37 +21,32 @@ export interface FederatedSitesProps {
 }
 
 /**
- * Creates one cluster per site. Each fetches from all others, so one hop is enough.
+ * Federates clusters. Each fetches from all others, so one hop is enough.
  * Clients use the cluster of their own site, even while links are down.
  * @throws ValidationError for a number of sites other than two or three
  */
-export function createFederatedSites(
-  scope: Construct,
-  { sites, exchange, queue, linkPassword, reconnectDelaySeconds = 5 }: FederatedSitesProps,
-): ReadonlyMap<string, RabbitMqCluster> {
-  assertSites(scope, Object.keys(sites).length);
-  const clusters = new Map(
-    Object.entries(sites).map(([id, site]) => {
-      const cluster = new RabbitMqCluster(scope, id, { version: SITE_VERSION, ...site });
-      cluster.addExchange(exchange, { type: 'topic' });
-      cluster.addQueue(exchange);
-      cluster.addBinding({ source: exchange, destination: exchange, routingKey: '#' });
-      // Each broken link counts as a delivery, which must not drop the message.
-      cluster.addQueue(queue, { deliveryLimit: -1 });
-      // Lets a link use its own queue and exchanges at its upstream, and read the sources of its messages.
-      cluster.addUser(LINK_USER, {
-        password: linkPassword ?? Secret.generate(scope, `${id}-link-password`),
-        permissions: [
-          {
-            configure: '^federation: ',
-            write: '^federation: ',
-            read: `^(federation: .*|${escapePattern(exchange)}|${escapePattern(queue)})$`,
-          },
-        ],
-      });
-      return [id, cluster] as const;
-    }),
-  );
+export function addFederationLinks(scope: Construct, options: FederationLinksOptions): void {
+  const { exchange, queue, linkPassword, reconnectDelaySeconds = 5 } = options;
+  const clusters = new Map(Object.entries(options.clusters));
+  assertSites(scope, clusters.size);
+  for (const [id, cluster] of clusters) {
+    cluster.addExchange(exchange, { type: 'topic' });
+    cluster.addQueue(exchange);
+    cluster.addBinding({ source: exchange, destination: exchange, routingKey: '#' });
+    // Each broken link counts as a delivery, which must not drop the message.
+    cluster.addQueue(queue, { deliveryLimit: -1 });
+    // Lets a link use its own queue and exchanges at its upstream, and read the sources of its messages.
+    cluster.addUser(LINK_USER, {
+      password: linkPassword ?? Secret.generate(scope, `${id}-link-password`),
+      permissions: [
+        {
+          configure: '^federation: ',
+          write: '^federation: ',
+          read: `^(federation: .*|${escapePattern(exchange)}|${escapePattern(queue)})$`,
+        },
+      ],
+    });
+  }
   for (const [id, cluster] of clusters) {
     for (const [other, upstream] of clusters) {
       if (other === id) continue;
@@ -75,7 +70,6 @@ export function createFederatedSites(
       definition,
     });
   }
-  return clusters;
 }
 
 function assertSites(subject: ErrorSubject, count: number): void {
