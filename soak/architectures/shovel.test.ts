@@ -46,7 +46,7 @@ const deployment = new Deployment<SitesSettings>(
     kind: 'shovel',
     staticQueues: ['invoices'],
     // Gives the shovels other nodes to fail over to.
-    nodes: { near: 3 },
+    hosts: { near: 3 },
   },
   'sites',
 );

@@ -62,6 +62,8 @@ afterAll(() => {
 function write(changes: object): void {
   const settings = parseSettings('test', {
     ...prodFile(),
+    imageBucket: undefined,
+    natGateway: undefined,
     registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
     ...changes,
   });

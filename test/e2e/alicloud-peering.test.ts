@@ -4,9 +4,9 @@ import { AlibabaCloudProvider } from '../../lib/alicloud/alibaba-cloud-provider'
 import { Network } from '../../lib/alicloud/network/network';
 import { NetworkPeering } from '../../lib/alicloud/network/network-peering';
 import { useProvider } from '../../lib/alicloud/provider/provider-scope';
-import { createFederatedSites } from '../../lib/environments/products/rabbitmq/architectures/federation';
-import { SiteProps } from '../../lib/environments/products/rabbitmq/architectures/site';
+import { addFederationLinks } from '../../lib/environments';
 import { parseSitesSettings } from '../../lib/environments/settings/site-settings';
+import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
 import { BROKER, platformIn, PROXY } from '../alicloud/ecs-fixture';
@@ -36,13 +36,14 @@ it('two sites of two regions are connected and let each other in, settle, and go
   const far = new Network(north, 'network', { cidr: '10.2.0.0/16', zones: ['cn-beijing-h'] });
   new NetworkPeering(stack, 'peering', { from: { network: near }, to: { network: far, provider: other } });
   const machines = { rabbitmq: { ...BROKER, zoneSpread: 1 }, proxy: PROXY };
-  const site = (scope: Construct, name: string, network: Network): SiteProps => ({
-    platform: platformIn(scope, { network, machines, deletionProtection: false }),
-    name,
-    hosts: 1,
-  });
-  createFederatedSites(stack, {
-    sites: { one: site(stack, 'one', near), two: site(north, 'two', far) },
+  const site = (scope: Construct, name: string, network: Network): RabbitMqCluster =>
+    new RabbitMqCluster(scope, name, {
+      platform: platformIn(scope, { network, machines, deletionProtection: false }),
+      name,
+      hosts: 1,
+    });
+  addFederationLinks(stack, {
+    clusters: { one: site(stack, 'one', near), two: site(north, 'two', far) },
     exchange: 'events',
     queue: 'jobs',
   });

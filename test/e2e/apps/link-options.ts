@@ -1,5 +1,5 @@
 import { LinkEndpoint, RabbitMqCluster } from '../../../lib';
-import { ShovelSites } from '../../../lib/environments';
+import type { ShovelStack } from '../../../stacks/shovel';
 
 const REGIONS = ['north', 'south', 'west'];
 
@@ -13,7 +13,7 @@ export function addPlacedQueues(cluster: RabbitMqCluster): void {
 }
 
 /** Declares the queues and exchanges that `addLinks` connects. */
-export function addLinkEnds({ near, far }: ShovelSites): void {
+export function addLinkEnds({ near, far }: ShovelStack['sites']): void {
   near.addQueue('receipts', { deliveryLimit: -1 });
   near.addQueue('returned');
   near.addExchange('audit', { type: 'topic' });
@@ -31,12 +31,12 @@ export function addLinkEnds({ near, far }: ShovelSites): void {
     far.addQueue(`${name}-inbox`).bindTo(far.addExchange(name, { type: 'fanout' }));
 }
 
-export function addLinks(sites: ShovelSites): void {
+export function addLinks(sites: ShovelStack['sites']): void {
   addStaticShovels(sites);
   addUpstreams(sites);
 }
 
-function addStaticShovels({ near, far }: ShovelSites): void {
+function addStaticShovels({ near, far }: ShovelStack['sites']): void {
   const { password } = far.addUser('partner', {
     permissions: [
       { vhost: 'eu', write: { names: ['billing', 'amq.default', 'audited'] }, read: { names: ['returns'] } },
@@ -64,7 +64,7 @@ function addStaticShovels({ near, far }: ShovelSites): void {
 }
 
 /** Each upstream is another node, and has its own limit on what it keeps. */
-function addUpstreams({ near, far }: ShovelSites): void {
+function addUpstreams({ near, far }: ShovelStack['sites']): void {
   const { password } = near.addUser('fetcher', {
     permissions: REGIONS.map((vhost) => ({
       vhost,

@@ -1,8 +1,7 @@
 import { App } from 'cdktf';
 import { declareShop } from '../../../examples/clients/topology';
-import { Images, RabbitMqCluster, RabbitMqVersion, Secret } from '../../../lib';
-import { RABBITMQ_ARCHITECTURES } from '../../../stacks/architectures';
-import { Architecture, declareQueues } from '../../../stacks/architectures/architecture';
+import { Images, RabbitMqVersion, Secret } from '../../../lib';
+import { Architecture, RABBITMQ_ARCHITECTURES } from '../../../stacks/architectures';
 import { localImages } from '../../../stacks/images';
 import { LocalStack } from '../../../stacks/local';
 import { Settings } from '../support/deployment';
@@ -15,13 +14,11 @@ export function declare(app: App, all: Settings): void {
   if (rabbitmqVersion !== undefined) {
     // The bundled stacks take the RabbitMQ version from their architecture. Override it, as a user's own
     // stack would, to name the release series that wrote the data.
-    const create: Architecture['create'] = (scope, id, { queues, quorumQueues = [], ...props }) => {
-      const version = RabbitMqVersion.of(rabbitmqVersion);
-      const cluster = new RabbitMqCluster(scope, id, { ...props, version });
-      declareQueues(cluster, { queues, quorumQueues }, { type: 'quorum' });
-      return cluster;
-    };
-    Object.assign(RABBITMQ_ARCHITECTURES, { quorum: { ...RABBITMQ_ARCHITECTURES.quorum, create } });
+    const { quorum } = RABBITMQ_ARCHITECTURES;
+    const version = RabbitMqVersion.of(rabbitmqVersion);
+    const create: Architecture['create'] = (scope, id, props) =>
+      quorum.create(scope, id, { ...props, version });
+    Object.assign(RABBITMQ_ARCHITECTURES, { quorum: { version, create } });
   }
 
   const images = localImages();

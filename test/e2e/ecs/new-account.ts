@@ -19,6 +19,8 @@ const BILLABLE = [
   'eip_address',
   'pvtz_zone',
 ];
+/** Unsets the keys of `prod.yaml` that tests set themselves where they are about them. */
+const DEFAULTS = { imageBucket: undefined, natGateway: undefined, imageSource: undefined };
 const ENVIRONMENTS = `const { App } = require('cdktf');
 const { addEnvironment, readEnvironments, runApp } = require(${JSON.stringify(join(ROOT, 'dist/lib/environments'))});
 runApp(() => {
@@ -74,7 +76,7 @@ export class NewAccount {
 
   /** Writes the project's own `prod.yaml`, with `changes` at its top level and `keys` in its cluster's entry. */
   public configure(changes: object, keys: object = {}): void {
-    this.write(prodFile(keys, changes));
+    this.write(prodFile(keys, { ...DEFAULTS, ...changes }));
   }
 
   /** Replaces `prod.yaml`. */

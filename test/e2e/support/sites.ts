@@ -14,7 +14,7 @@ export interface SitesSettings {
   readonly staticQueues?: readonly string[];
   readonly sites?: readonly string[];
   /** Number of brokers, by site name. @default 1 each */
-  readonly nodes?: Readonly<Record<string, number>>;
+  readonly hosts?: Readonly<Record<string, number>>;
   readonly reconnectDelaySeconds?: number;
   /** Adds the queues of `test/e2e/apps/link-options.ts` to the shovels' sites, or its links too. */
   readonly options?: 'queues' | 'links';
