@@ -139,7 +139,7 @@ export function withDeclarations(
     scripts: [
       ...broker.scripts,
       ...['kafka-group', 'kafka-broker'].map(nodeScript),
-      ...['kafka-replicas', 'kafka-settings', 'kafka-lost-by-restart'].map(pythonScript),
+      ...['kafka-replicas', 'kafka-settings', 'kafka-lost-by-restart', 'kafka-migrate'].map(pythonScript),
       ...['kafka_placement', 'kafka_move_record', 'kafka_moves'].map(pythonModule),
       ...listDeclarationScripts(),
       { name: END_WAIT, text: sourceOf(END_WAIT), isOptional: true },

@@ -25,7 +25,7 @@ import { RocketMqVersion } from './version';
 /** Where each server has its data. */
 export const DATA_DIRECTORY = '/var/lib/rocketmq';
 /** The program that applies the declarations to the brokers. */
-export const APPLY_DECLARATIONS_SCRIPT = `${SCRIPTS_DIRECTORY}/rocketmq-joined`;
+const APPLY_DECLARATIONS_SCRIPT = `${SCRIPTS_DIRECTORY}/rocketmq-joined`;
 /** The commands that act on a whole cluster. */
 export const GROUP_COMMANDS = {
   commandService: 'name-server',

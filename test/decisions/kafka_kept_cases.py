@@ -7,6 +7,7 @@ from fake_node import Ends, Json, Outcome, create_error, ignore
 from kafka_removal_cases import HOURS, MS, UNCHANGED, Configured, mark_deployed, topic
 
 COVERS = {
+    "kafka-migrate": "start_records",
     "kafka-declare": "read_brokers check apply_degraded",
     "kafka-lost-by-restart": "*",
     "kafka_deployed": "*",
@@ -88,7 +89,7 @@ CASES: list[Case] = [
     ("so is a lowered retention", after("apply", SIX, topic_config={RETENTION: "1"}), SHORTENED),
     ("a changed value in the code applies", after("apply", FIVE, SIX, **RAISED), SHORTENED),
     ("also one that the code had earlier", after("apply", SIX, FIVE, SIX, **RAISED), SHORTENED),
-    ("and in the deploy that upgrades", after("apply", FIVE, SIX, first="remember", **RAISED), SHORTENED),
+    ("and in the deploy that upgrades", after("apply", FIVE, SIX, first="migrate", **RAISED), SHORTENED),
     ("not if the last value is unknown", after("apply", FIVE, SIX, first="check", **RAISED), Ends(0)),
     (
         "drift has both values and both fixes",

@@ -12,7 +12,8 @@ COVERS = {
     "kafka_lockout_rules": "*",
     "kafka_user_record": "*",
     "kafka_users": "find_changed_passwords select limit_to is_unchanged keep_restrictions "
-    "describe_restrictions compare deploy remember",
+    "describe_restrictions compare deploy",
+    "kafka-migrate": "record_users",
     "drift_lines": "print_locked read_only_users",
 }
 TOPIC, GROUP, LITERAL, PREFIXED, ALL, READ, WRITE, DENY, ALLOW = 2, 3, 3, 4, 2, 3, 4, 2, 3
@@ -88,7 +89,7 @@ class Secured(FakeKafka):
         files = {f"/etc/brokers/secrets/{name}": value for name, value in values.items() if value}
         self.files = files | {"/etc/kafka/declared.json": json.dumps(DECLARED | {"users": users})}
         self.effects = []
-        return self.run(f"kafka-declare {action}")
+        return self.run("kafka-migrate records" if action == "migrate" else f"kafka-declare {action}")
 
 
 def read_secret(name: str) -> str:
@@ -127,7 +128,7 @@ def interrupt_and_revert() -> Outcome:
     cluster = change_by_hand(APP, failing_request="AlterClientQuotas")
     cluster.deploy("apply", APP | {"quota": {RATE: 9}}, app="second")
     cluster.failing_request = ""
-    cluster.deploy("remember", APP, app="second")
+    cluster.deploy("migrate", APP, app="second")
     return cluster.deploy("apply", APP, app="second")
 
 
@@ -259,7 +260,7 @@ CASES: list[Case] = [
             "locked\tapp\twas deleted\nlocked\tother\twas deleted\n",
         ),
     ),
-    ("an upgrade keeps a lockout", lambda: upgrade("remember", "apply", **DELETED), NOTHING),
+    ("an upgrade keeps a lockout", lambda: upgrade("migrate", "apply", **DELETED), NOTHING),
     (
         "without fingerprints, a user is missing",
         lambda: upgrade("drift", **DELETED),
@@ -268,7 +269,7 @@ CASES: list[Case] = [
     ("or has a password to revert", lambda: upgrade("drift", **CHANGED), Ends(0, "password\tuser app")),
     (
         "an upgrade still creates a user that was never deployed",
-        lambda: upgrade("remember", "apply", removed="cdktf-brokers.declared", **DELETED),
+        lambda: upgrade("migrate", "apply", removed="cdktf-brokers.declared", **DELETED),
         Ends(0, "created user app", "password of app"),
     ),
     ("the output stays short", lock_out_many, "locked\tu49\twas deleted, and 3 more users were locked out"),

@@ -8,7 +8,8 @@ from fake_kafka import DECLARED, TOPIC, FakeKafka
 from fake_node import Ends, Json, Outcome, create_error
 
 COVERS = {
-    "kafka-declare": "apply remember",
+    "kafka-declare": "apply",
+    "kafka-migrate": "record_objects",
     "kafka-settings": "changed alter outdated",
     "kafka_overrides": "read_layers revert is_operation",
     "kafka_topics": "changes problems request_config retire",
@@ -96,7 +97,7 @@ class Configured(FakeKafka):
 
     def deploy(self, declared: Json, action: str = "apply") -> Outcome:
         self.files = {**self.files, "/etc/kafka/declared.json": json.dumps(DECLARED | declared)}
-        return self.run(f"kafka-declare {action}")
+        return self.run("kafka-migrate records" if action == "migrate" else f"kafka-declare {action}")
 
 
 def deploy(*versions: Json, first: str = "apply", last: str = "apply", **state: Any) -> Callable[[], Outcome]:
@@ -152,7 +153,7 @@ CASES: list[Case] = [
     ("only once, although a client creates it again", deploy(DELETED, {}, {}), Ends(0, "", "delete orders")),
     ("not while it is declared", deploy(DELETED, DELETED), UNCHANGED),
     ("nor after the policy was removed", deploy(DELETED, topic(), {}), KEPT),
-    ("nor by the first deploy after an upgrade", deploy(DELETED, {}, first="remember"), KEPT),
+    ("nor by the first deploy after an upgrade", deploy(DELETED, {}, first="migrate"), KEPT),
     (
         "a deletion that Kafka forbids fails",
         deploy(DELETED, {}, may_delete=False),
@@ -209,7 +210,7 @@ CASES: list[Case] = [
         deploy(
             LONG,
             topic() | {"properties": DAY},
-            first="remember",
+            first="migrate",
             last="check",
             down=[2, 3],
             topic_config=FOREVER,

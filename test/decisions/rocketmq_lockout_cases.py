@@ -11,6 +11,7 @@ COVERS = {
     "rocketmq_declared_users": "*",
     "rocketmq_inner_user": "*",
     "rocketmq-lockouts": "*",
+    "rocketmq-migrate": "record_users start_records",
 }
 CREATE_USER, UPDATE_USER = 3001, 3002
 HOSTS, SECRET = (1, 2), "/etc/brokers/secrets/app"
@@ -272,28 +273,28 @@ CASES: list[Case] = [
     ("but applies their changes in the code", after(ONLY_OTHER, deploy(declare(log_="Pub"))), {STRIPPED}),
     (
         "an upgrade keeps an earlier lockout",
-        after(delete(), drop_fingerprints, deploy(EARLIER, "remember"), deploy()),
+        after(delete(), drop_fingerprints, deploy(EARLIER, "migrate"), deploy()),
         {"missing"},
     ),
     (
         "a host that is upgraded late records nothing",
-        after(deploy(declare(log_="Pub")), empty_disk(2), deploy(EARLIER, "remember"), deploy()),
+        after(deploy(declare(log_="Pub")), empty_disk(2), deploy(EARLIER, "migrate"), deploy()),
         {WHOLE},
     ),
     (
         "nor does a killed deploy",
-        after(delete(), drop_fingerprints, deploy(action="remember"), deploy()),
+        after(delete(), drop_fingerprints, deploy(action="migrate"), deploy()),
         {WHOLE},
     ),
     (
         "nor a user that no deploy has reached",
-        after(deploy(TOPIC), deploy(EARLIER, "remember"), deploy()),
+        after(deploy(TOPIC), deploy(EARLIER, "migrate"), deploy()),
         {WHOLE},
     ),
     (
         "nor a cluster whose first deploy has failed",
         after(
-            empty_disk(1, 2), lambda cluster: cluster.stored.clear(), deploy(EARLIER, "remember"), deploy()
+            empty_disk(1, 2), lambda cluster: cluster.stored.clear(), deploy(EARLIER, "migrate"), deploy()
         ),
         {WHOLE},
     ),

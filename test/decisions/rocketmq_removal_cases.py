@@ -7,7 +7,7 @@ from decision_table import Case
 from fake_node import Ends, Json, Outcome, locate
 from fake_rocketmq import FakeRocketMq, address_of
 
-COVERS = {"rocketmq_ledger": "read remove remember", "ledger": "farewell left"}
+COVERS = {"rocketmq_ledger": "read remove", "rocketmq-migrate": "record_objects", "ledger": "farewell left"}
 DECLARED, PREVIOUS = "/etc/rocketmq/declared.json", "/var/lib/rocketmq/former-declared.json"
 OWN_PASSWORD = "/var/lib/rocketmq/inner-password"
 SECRETS = {
@@ -50,7 +50,7 @@ class Broker(FakeRocketMq):
     def deploy(self, declared: Json, action: str = "") -> Outcome:
         self.files = {**SECRETS, **self.files, DECLARED: render(declared)}
         self.now = 0
-        return self.run(f"rocketmq-joined {action}")
+        return self.run("rocketmq-migrate" if action == "migrate" else f"rocketmq-joined {action}")
 
 
 def render(declared: Json) -> str:
@@ -67,7 +67,7 @@ def deploy(*versions: Json) -> Callable[[], Outcome]:
 
 def remove_after_upgrade() -> Outcome:
     broker = Broker({"/var/lib/rocketmq/": ""})
-    broker.deploy(DELETED | USER, "remember")
+    broker.deploy(DELETED | USER, "migrate")
     broker.users[address_of(1)]["app"] = {"username": "app", "password": "", "userType": "", "userStatus": ""}
     assert locate(PREVIOUS).read_text() == ""
     return broker.deploy({})

@@ -150,7 +150,7 @@ export function requestOf({
   const list = '/etc/brokers/manifest';
   const service = (name: string): DeclaredService => ({
     name,
-    software: { kind: 'test', version: '1' },
+    software: { kind: 'test', version: '1', components: [] },
     settings: {
       image: IMAGE,
       command: ['/opt/brokers/bin/start'],
@@ -165,6 +165,7 @@ export function requestOf({
         startPeriodSeconds: 5,
       },
       stopTimeoutSeconds: 5,
+      noNewPrivileges: true,
       ...settings,
     },
     files: [

@@ -1,20 +1,20 @@
 // Our Erlang code calls internal functions of RabbitMQ and Ra, which any release may rename.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { sourceOf } from '../../lib/core/node/script';
 import { must } from '../../scripts/command';
 import { ROOT } from '../docs/repository';
 import { provideSeries } from '../e2e/support/test-images';
 import { listCalls } from './erlang-calls';
-
-const FOLDER = join(ROOT, 'lib/rabbitmq/node');
+import { RABBITMQ_SOURCES } from './rabbitmq-sources';
 
 /** A shell script escapes the quotes of the Erlang code in it. */
 function readErlang(name: string): string {
-  const text = readFileSync(join(FOLDER, name), 'utf8');
+  const text = sourceOf(name);
   return name.endsWith('.sh') ? text.replaceAll('\\"', '"') : text;
 }
 
-const CALLS = [...new Set(readdirSync(FOLDER).flatMap((name) => listCalls(readErlang(name))))].sort();
+const CALLS = [...new Set(RABBITMQ_SOURCES.flatMap((name) => listCalls(readErlang(name))))].sort();
 const SERIES = JSON.parse(readFileSync(join(ROOT, 'images/rabbitmq/series.json'), 'utf8')) as Record<
   string,
   { readonly debian?: string }
@@ -98,7 +98,7 @@ it('finds direct, remote and embedded calls with their arity', () => {
 
 describe.each(BUILT_SERIES)('the image of RabbitMQ %s', (series) => {
   it('has the functions that our code calls', async () => {
-    const own = readdirSync(FOLDER).map((name) => name.replace('.erl', ':'));
+    const own = RABBITMQ_SOURCES.map((name) => name.replace('.erl', ':'));
     const calls = CALLS.filter((call) => !own.some((prefix) => call.startsWith(prefix)));
     const terms = calls.map((call) => `{${call.replace(/[:/]/g, ',')}}`).join(',');
     const missing = await evaluate(

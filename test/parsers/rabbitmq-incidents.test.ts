@@ -1,7 +1,7 @@
 /** Runs the commands of a deploy against one broker that has an alarm, is drained, or has an expired certificate. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command, DELIVERY_DIRECTORY } from '../../lib/core/model/hosts/service';
+import { Command } from '../../lib/core/model/hosts/service';
 import { rabbitMqCommands } from '../../lib/rabbitmq/commands';
 import { DEFINITIONS_PATH, NodeSettings, renderRabbitMqConf } from '../../lib/rabbitmq/config/rabbitmq-conf';
 import { TLS_PATHS } from '../../lib/rabbitmq/config/tls-conf';
@@ -77,18 +77,17 @@ describe('a broker of release 0.5.0 under a disk alarm', () => {
     start({
       '/etc/rabbitmq/enabled_plugins': '[].',
       [OWN_CONF]: conf,
-      [DELIVERY_DIRECTORY + OWN_CONF]: conf,
-      '/etc/brokers/manifest': `0644 root restart ${OWN_CONF}\n`,
     }),
   );
   afterAll(() => broker.remove());
 
-  it("gets today's files before the deploy compares them", async () => {
+  it('reports the first aid that its upgrade would lose, although it has no file for its limits', async () => {
     expect(await run(operations.remember)).toMatch(/^0 /);
-    expect(await run(operations.remember)).toMatch(/^0 /);
-    expect(await run(['/opt/brokers/bin/install-files'])).toBe('0 ');
-    for (const [path, text] of Object.entries(render(FULL_DISK)).filter(([name]) => name.includes('zz-1')))
-      expect(await run(['cat', path])).toBe(`0 ${text}`);
+    expect(await listLost(FULL_DISK)).toBe('0 ');
+    await runTool('rabbitmqctl set_disk_free_limit 100MiB');
+    const lost = await listLost(FULL_DISK);
+    expect(lost).toContain('kept\tdiskFreeLimit of mq-1\t100 MiB\t9000000 MiB\t');
+    await runTool(lost.split('\t')[5] ?? '');
   });
 
   it('is ready only for a roll-out', async () => {

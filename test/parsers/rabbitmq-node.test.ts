@@ -1,6 +1,5 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { sourceOf } from '../../lib/core/node/script';
+import { RABBITMQ_SOURCES } from './rabbitmq-sources';
 import { BIN, Situation, StandIn, Told } from './rabbitmq-stand-in';
 
 const standIn = new StandIn();
@@ -28,8 +27,9 @@ const DOWN = '(is_running, _) -> false';
 
 describe('the modules', () => {
   it('compile without a warning, with a type for every function', async () => {
-    const files = readdirSync(join(__dirname, '../../lib/rabbitmq/node'));
-    await standIn.put(Object.fromEntries(files.map((file) => [`/source/${file}`, sourceOf(file)])));
+    await standIn.put(
+      Object.fromEntries(RABBITMQ_SOURCES.map((file) => [`/source/${file}`, sourceOf(file)])),
+    );
     const strict = '-Werror +warn_missing_spec_all +warn_unused_import +warn_export_vars +strong_validation';
     expect(await standIn.shell(`erlc ${strict} /source/*.erl`)).toMatchObject(FINE);
   });

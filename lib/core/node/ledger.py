@@ -30,8 +30,7 @@ class Entry(NamedTuple):
             return f"deleted {what}"
         return (
             f"{what} was removed from the code, but is kept: "
-            "to delete it, deploy it with removalPolicy: 'delete', and remove it again "
-            "(needs TypeScript, unless YAML declares it under clusters)"
+            "to delete it, deploy it with removalPolicy: 'delete', and remove it again"
         )
 
 

@@ -5,7 +5,7 @@ set -euo pipefail
 
 if [[ $1 == remember ]]; then
   /opt/brokers/bin/kafka-settings remember
-  exec /opt/brokers/bin/kafka-declare remember
+  exec /opt/brokers/bin/kafka-migrate records
 fi
 # The cluster's joined command applies the users.
 [[ -z ${ONLY_USERS:-} ]] || exit 0

@@ -9,7 +9,6 @@
 #              with ONLY_USERS, restores only these users
 #   degraded HOST...   applies users and configs without these hosts; creates and deletes no topic
 #   drift      prints how the cluster differs from the declarations
-#   remember   starts the record of managed objects for a cluster that an earlier release deployed
 import contextlib
 import json
 from pathlib import Path
@@ -24,7 +23,7 @@ import kafka_overrides
 import kafka_topics
 import kafka_users
 import ledger
-from kafka_deployed import COMPLETE, Deployed
+from kafka_deployed import Deployed
 from kafka_last_start import properties_in
 from kafka_overrides import BrokerConfigs
 from kafka_partitions import some
@@ -214,17 +213,4 @@ def drift() -> None:
     drift_lines.print_kept(kept)
 
 
-def remember() -> None:
-    """If the broker is down, a retained topic gets no notice, and each longer retention is kept."""
-    with contextlib.suppress(CommandError):
-        broker = cluster.connect_to_own()
-        acls = kafka_acls.existing_acls(broker)
-        kafka_users.remember(broker, DECLARED, acls)
-        if not kafka_acls.ledger_in(acls):
-            kept = {entry._replace(policy=ledger.RETAIN) for entry in ENTRIES}
-            kafka_acls.create(broker, kafka_acls.marks_of(kept))
-        if COMPLETE not in (deployed := Deployed(broker)).marks:
-            deployed.record(broker, DECLARED)
-
-
-main({"check": check, "apply": apply, "degraded": apply_degraded, "drift": drift, "remember": remember})
+main({"check": check, "apply": apply, "degraded": apply_degraded, "drift": drift})

@@ -31,6 +31,6 @@ def add(broker: Connection, fingerprints: Mapping[str, Fingerprint]) -> None:
 
 
 def keep_only(broker: Connection, acls: set[Acl], names: set[str]) -> None:
-    """Deletes the fingerprints of all other users. Starts the record, so that `remember` leaves it alone."""
+    """Deletes the fingerprints of all other users. Starts the record, which `kafka-migrate` then keeps."""
     kafka_acls.create(broker, {STARTED} - acls)
     kafka_acls.delete(broker, [format_mark(*each) for each in list_marks(acls) if each[0] not in names])

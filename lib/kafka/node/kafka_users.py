@@ -287,12 +287,3 @@ def restore(broker: Connection, declared: Message, names: Collection[str]) -> No
     record.add(broker, {each["name"]: fingerprint_of(each) for each in users.declared})
     for each in users.declared:
         print("applied the password and permissions of user", each["name"])
-
-
-def remember(broker: Connection, declared: Message, existing: set[Acl]) -> None:
-    """Records the users that an earlier release has deployed from the installed files."""
-    if record.STARTED in existing:
-        return
-    deployed = [each for each in declared["users"] if mark_of(f"User:{each['name']}") in existing]
-    record.add(broker, {each["name"]: fingerprint_of(each) for each in deployed if has_secret(each)})
-    kafka_acls.create(broker, [record.STARTED])

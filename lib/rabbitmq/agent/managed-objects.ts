@@ -1,4 +1,5 @@
 /** Records on the brokers which objects a stack manages, and removes those that no stack declares. */
+import { removeFromSharedRecord, SHARED_RECORD } from '../../migrations/shared-rabbitmq-record';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { RollOutIo } from '../../rollout/rules/control';
 import { DefinitionsDocument } from '../config/definitions';
@@ -21,7 +22,7 @@ import {
   GlobalParameters,
   mapOwners,
   parseRecords,
-  SHARED_RECORD,
+  STACK_RECORD_PREFIX,
   StackRecord,
 } from './records';
 import { UserRecord } from './user-record';
@@ -228,14 +229,14 @@ export class ManagedObjects {
 
   private async write(entries: readonly Entry[]): Promise<void> {
     if (this.declared.length + this.dropped.length > 0)
-      await this.put(`${SHARED_RECORD}_${this.own.owner}`, { stack: this.own.stack, entries });
+      await this.put(STACK_RECORD_PREFIX + this.own.owner, { stack: this.own.stack, entries });
   }
 
   /** A parallel deploy may undo this. That does no harm, since a stack's own record takes precedence. */
   private async leaveSharedRecord(): Promise<void> {
-    const text = (this.parameters.get(SHARED_RECORD) ?? '{}') as string;
-    const { [this.own.owner]: own, ...rest } = JSON.parse(text) as Record<string, unknown>;
-    if (own !== undefined) await this.put(SHARED_RECORD, rest);
+    const text = this.parameters.get(SHARED_RECORD) as string | undefined;
+    const rest = removeFromSharedRecord(text, this.own.owner);
+    if (rest !== undefined) await this.put(SHARED_RECORD, rest);
   }
 
   private async put(name: string, record: object): Promise<void> {

@@ -1,10 +1,11 @@
 /** Reads the records of managed objects of all stacks. rabbitmq_owners.erl lists them. */
+import { parseSharedRecord, SHARED_RECORD } from '../../migrations/shared-rabbitmq-record';
 import { Entry, findName, keyOf, Kind, toEntry } from './entries';
 import { decodeTerm } from './erlang-binary';
 import { OtherStacks } from './request';
 
-/** The record that all stacks of earlier releases share. Its name also begins those of single stacks. */
-export const SHARED_RECORD = 'cdktf_brokers_managed';
+/** Begins the name of the record of a stack that uses the management API. Its id follows. */
+export const STACK_RECORD_PREFIX = 'cdktf_brokers_managed_';
 const CLUSTER_RECORD = 'cdktf_brokers_declared';
 
 /** The values of a broker's global parameters, by name. */
@@ -66,14 +67,19 @@ export function mapOwners(records: readonly StackRecord[]): ReadonlyMap<string, 
 function parseRecord(name: string, parameters: GlobalParameters): readonly StackRecord[] {
   const value = parameters.get(name) as string;
   if (name === SHARED_RECORD) {
-    return Object.entries(JSON.parse(value) as Record<string, Entry[]>)
-      .filter(([owner]) => !parameters.has(`${name}_${owner}`))
+    return Object.entries(parseSharedRecord(value) as Record<string, Entry[]>)
+      .filter(([owner]) => !parameters.has(STACK_RECORD_PREFIX + owner))
       .map(([owner, entries]) => ({ owner, who: `another stack (record ${name})`, entries }));
   }
-  if (name.startsWith(`${SHARED_RECORD}_`)) {
+  if (name.startsWith(STACK_RECORD_PREFIX)) {
     const { stack, entries = [] } = JSON.parse(value) as { stack: string; entries?: Entry[] };
     return [
-      { owner: name.slice(SHARED_RECORD.length + 1), stack, who: `stack ${stack} (record ${name})`, entries },
+      {
+        owner: name.slice(STACK_RECORD_PREFIX.length),
+        stack,
+        who: `stack ${stack} (record ${name})`,
+        entries,
+      },
     ];
   }
   if (!name.startsWith(CLUSTER_RECORD)) return [];

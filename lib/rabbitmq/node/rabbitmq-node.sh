@@ -18,9 +18,7 @@
 #   repair                    declares, revokes permissions that were given by hand, and restores members
 #   vet FILE                  exits 3 when these definitions are impossible, or would implicitly lose messages
 #   vet_plan FILE             the same, without the values that a plan does not know
-#   ledger                    starts the record of managed objects; see `rabbitmq-remember`
-#   deployed                  records the policies that an earlier release has deployed
-#   user_record               records its users
+#   migrate RECORD            starts a record that an earlier release has not kept; see `rabbitmq-migrate`
 #   stack ACTION FILE         applies the definitions of another stack; see `rabbitmq-stack`
 #   joined                    declares, then completes a change of members or an upgrade
 #   rejoin                    restores the queue replicas of a node that had lost its data

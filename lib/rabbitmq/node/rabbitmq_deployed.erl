@@ -3,10 +3,10 @@
 %% Each policy has a global parameter of its own. So it can move between stacks, and parallel deploys lose no
 %% update. agent/deployed-policies.ts uses the same parameters.
 -module(rabbitmq_deployed).
--export([deployed/2, is_taken/1, has_imported/0, is_unfinished/0, mark_import/1, is_policy/1, list_policies/1,
-  read_policies/3, write_policies/1, forget_policies/1]).
+-export([is_taken/1, has_imported/0, is_unfinished/0, mark_import/1, is_policy/1, list_policies/1,
+  read_policy/1, read_policies/3, write_policies/1, forget_policies/1]).
 -export_type([fields/0, policies/0]).
--import(rabbitmq_items, [declared/1, plain/1, part/2]).
+-import(rabbitmq_items, [plain/1, part/2]).
 
 -define(ACTOR, <<"cdktf-brokers">>).
 %% The global parameter with the digest of the last whole import. `BROKER_PARAMETERS` reserves the name.
@@ -16,13 +16,6 @@
 -type fields() :: #{binary() => term()}.
 %% Policies and operator policies.
 -type policies() :: #{rabbitmq_items:id() => fields()}.
-
-%% Records the policies that an earlier release has deployed, before a deploy replaces their file.
--spec deployed([], rabbitmq_node:context()) -> term().
-deployed([], _) ->
-  {Text, Definitions} = rabbitmq_items:read("/etc/rabbitmq/definitions.json"),
-  is_taken(Text) andalso
-    write_policies(maps:filter(fun(Id, _) -> read(Id) =:= none end, list_policies(declared(Definitions)))).
 
 %% Returns whether the last import has applied this file.
 -spec is_taken(binary()) -> boolean().
@@ -58,7 +51,7 @@ list_policies(Items) ->
 -spec read_policies(rabbitmq_items:items(), rabbitmq_items:items(), rabbitmq_ledger:ledger()) -> policies().
 read_policies(Declared, Live, Ledger) ->
   maps:map(fun(Id, InCode) ->
-    case read(Id) of
+    case read_policy(Id) of
       #{} = Fields when is_map_key(Id, Ledger); is_map_key(Id, Live) -> Fields;
       none when is_map_key(Id, Ledger) -> InCode;
       _ -> #{}
@@ -68,14 +61,14 @@ read_policies(Declared, Live, Ledger) ->
 -spec write_policies(policies()) -> term().
 write_policies(Policies) ->
   [set(parameter(Id), iolist_to_binary(rabbit_json:encode(Fields)))
-    || {Id, Fields} <- maps:to_list(Policies), read(Id) /= Fields].
+    || {Id, Fields} <- maps:to_list(Policies), read_policy(Id) /= Fields].
 
 -spec forget_policies([rabbitmq_items:id()]) -> term().
 forget_policies(Ids) ->
-  [rabbit_runtime_parameters:clear_global(parameter(Id), ?ACTOR) || Id <- Ids, is_policy(Id), read(Id) =/= none].
+  [rabbit_runtime_parameters:clear_global(parameter(Id), ?ACTOR) || Id <- Ids, is_policy(Id), read_policy(Id) =/= none].
 
--spec read(rabbitmq_items:id()) -> fields() | none.
-read(Id) ->
+-spec read_policy(rabbitmq_items:id()) -> fields() | none.
+read_policy(Id) ->
   Value = rabbit_runtime_parameters:value_global(parameter(Id)),
   try #{} = rabbit_json:decode(Value) catch error:_ -> none end.
 

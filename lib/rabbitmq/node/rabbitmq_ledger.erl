@@ -4,21 +4,17 @@
 %% An object is recorded before it is created. Its record is removed only once all hosts are healthy. A deploy
 %% that is interrupted, or that misses a host, therefore loses track of nothing.
 -module(rabbitmq_ledger).
--export([ledger/2, read/1, write/2, extend/2, entries/1, digest/2, left/2, handed_over/2, pending/2]).
+-export([read/1, stored/1, write/2, extend/2, entries/1, digest/2, left/2, handed_over/2, pending/2]).
 -export_type([ledger/0]).
 -import(rabbitmq_items, [declared/1, is_fixed/1]).
 -import(rabbitmq_owners, [parameter/1, decode/1, others/1, planned/1]).
 
 -define(ACTOR, <<"cdktf-brokers">>).
-%% Holds the definitions of a release that kept no record; see `rabbitmq-remember`.
+%% Holds the definitions of a release that kept no record; see `rabbitmq-migrate`.
 -define(PREVIOUS, "/var/lib/rabbitmq/former-definitions.json").
 
 %% Holds for each item its removal policy, and a digest of what cannot change or of a password; see also `pending`.
 -type ledger() :: #{rabbitmq_items:id() => {retain | delete, non_neg_integer() | pending}}.
-
-%% Starts the record of a cluster that has none.
--spec ledger([], rabbitmq_node:context()) -> term().
-ledger([], _) -> stored(#{}) =:= none andalso write(#{}, read(#{})).
 
 %% Reads the record of the stack that has these definitions.
 -spec read(rabbitmq_items:definitions()) -> ledger().

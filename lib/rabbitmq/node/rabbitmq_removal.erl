@@ -84,5 +84,4 @@ holds_messages({Kind, _}) -> Kind =:= <<"vhosts">> orelse is_fixed(Kind).
 removal_message({Id, delete}) -> [case holds_messages(Id) of true -> "deleted "; false -> "removed " end, label(Id)];
 removal_message({Id, retain}) ->
   [label(Id), " was removed from the code, but is kept: "
-    "to delete it, deploy it with removalPolicy: 'delete', and remove it again "
-    "(needs TypeScript, unless YAML declares it under clusters)"].
+    "to delete it, deploy it with removalPolicy: 'delete', and remove it again"].

@@ -2,7 +2,8 @@
 %%
 %% The record is a global parameter, so a cluster that starts empty has none, and a restore leaves it out.
 -module(rabbitmq_user_record).
--export([user_record/2, read/2, forget_changed/3, record/3, compare/4, has_password/2, list_users/1, owner_of/1]).
+-export([read/2, read_stored/1, write/2, forget_changed/3, record/3, compare/4, has_password/2,
+  list_users/1, owner_of/1]).
 -export_type([deployed/0, user/0]).
 -import(rabbitmq_items, [declared/1, differing/2]).
 -import(rabbitmq_ledger, [digest/2]).
@@ -19,13 +20,6 @@
 -type deployed() :: #{binary() => entry()}.
 %% A user in the code. `login` has its password. Another stack declares only permissions for the administrator.
 -type user() :: #{items := rabbitmq_items:items(), login := map() | none, is_administrator := boolean()}.
-
-%% Records the users that an earlier release has deployed, before a deploy replaces their file.
--spec user_record([], rabbitmq_node:context()) -> term().
-user_record([], _) ->
-  {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
-  read_stored(Definitions) =:= none andalso is_taken(Text) andalso
-    write(Definitions, read(Definitions, rabbitmq_items:live())).
 
 %% Returns the name of the user that an item gives access to.
 -spec owner_of(rabbitmq_items:id()) -> binary() | none.

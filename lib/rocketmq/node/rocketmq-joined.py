@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# rocketmq-joined [degraded HOST...|drift|remember]
+# rocketmq-joined [degraded HOST...|drift]
 # Completes a cluster once all its servers run. Creates users, rules, topics and consumer groups on every
 # broker, and removes what has left the code. Spreads the masters over the hosts, and sends a message through
 # each group. Reverts the servers' members and durability settings.
@@ -7,7 +7,6 @@
 #   degraded   applies users, rules, the retention, and the settings of existing topics and groups to the running brokers,
 #              and reverts the manual changes that cut a broker off from the other servers
 #   drift      only prints how the brokers differ from the declarations
-#   remember   starts the ledger of a cluster that an earlier release has deployed
 import json, os, re, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -300,11 +299,5 @@ def drift():
   for line in locked:
     print(line)
 
-def remember() -> None:
-  rocketmq_ledger.remember()
-  # Only the declarations of earlier releases lack this key.
-  if 'durability' not in DECLARED:
-    declared_users.remember(USERS)
-
-ACTIONS = {'': complete, 'degraded': apply_degraded, 'drift': drift, 'remember': remember}
+ACTIONS = {'': complete, 'degraded': apply_degraded, 'drift': drift}
 remoting.main(ACTIONS[''.join(sys.argv[1:2])])

@@ -4,18 +4,16 @@ Each broker has its own users, and a proxy may ask any of them. So a user that i
 counts as locked out, and the others are made to follow.
 """
 
-import contextlib
 from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import rocketmq_fingerprints as fingerprints
-import rocketmq_ledger
 import rocketmq_remoting as remoting
 import rocketmq_users
 from drift_lines import format_locked, read_only_users
 from rocketmq_access import Access, Rules, describe_differences, describe_lockout, intersect
 from rocketmq_fingerprints import BrokerUsers, Deployed
-from rocketmq_remoting import Told, Trouble
+from rocketmq_remoting import Told
 
 
 def read_declared(user: Told) -> Access:
@@ -86,21 +84,3 @@ def provide(addresses: Collection[str], users: list[Told], names: Collection[str
         brokers = list(pool.map(fingerprints.read, addresses))
         wanted = dict(choose_access(users, brokers))
         return True in list(pool.map(lambda broker: provide_on(broker, wanted, names), brokers))
-
-
-def remember(users: list[Told]) -> None:
-    """Stores the fingerprints of the users that an earlier release has deployed. Never fails."""
-    brokers = []
-    for address in remoting.brokers():
-        with contextlib.suppress(OSError, Trouble):
-            # A broker gets this topic only after its users.
-            if remoting.topic_on(address, remoting.PROBE):
-                brokers.append(fingerprints.read(address))
-    if any(broker.deployed for broker in brokers):
-        return
-    with contextlib.suppress(OSError, Trouble):
-        entered = rocketmq_ledger.read([broker.address for broker in brokers])
-        names = {entry.name for entry in entered if entry.kind == "user"}
-        deployed = [Deployed.of(user["name"], read_declared(user)) for user in users if user["name"] in names]
-        for broker in brokers:
-            fingerprints.store(broker.address, deployed)

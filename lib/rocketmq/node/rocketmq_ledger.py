@@ -2,10 +2,8 @@
 # Keeps the record of managed objects on every broker, and deletes what was removed from the code.
 # The entries are deny rules of a user whose password nobody knows.
 # Brokers require authentication for these rules, and copy them to a new disk. A name server does neither.
-import contextlib
 import json
 import secrets
-import shutil
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -14,13 +12,13 @@ import rocketmq_remoting as remoting
 import rocketmq_users as users
 from ledger import DELETE, RETAIN, Entry
 from rocketmq_access import Rules
-from rocketmq_remoting import CLUSTER, Told, Trouble, command
+from rocketmq_remoting import CLUSTER, Told, command
 
 OWNER = 'cdktf-brokers-ledger'
 # The kinds of entries that describe no managed object.
 RETENTION, FINGERPRINT, EMPTIED = 'retention', 'fingerprint', 'emptied'
 DECLARED = Path('/etc/rocketmq/declared.json')
-# The declarations of a release that kept no such record. Emptied once the brokers have stored them.
+# The declarations of a release that kept no such record; see `rocketmq-migrate`.
 PREVIOUS = Path('/var/lib/rocketmq/former-declared.json')
 DELETE_GROUP, DELETE_TOPIC, DELETE_ROUTE = 207, 215, 216
 
@@ -83,15 +81,3 @@ def remove(entry: Entry, declared: set[Entry]) -> None:
   for address in CLUSTER['nameServers'].values():
     for name in names:
       remoting.told(address, DELETE_ROUTE, {'topic': name, 'clusterName': CLUSTER['name']})
-
-def remember() -> None:
-  """Never fails, since the deploy may be the one that fixes a broker or a full disk."""
-  with contextlib.suppress(OSError):
-    if not PREVIOUS.exists():
-      Path(shutil.copy(DECLARED, PREVIOUS.with_suffix('.new'))).replace(PREVIOUS)
-  for address in remoting.brokers() if remoting.text_if_any(PREVIOUS) else []:
-    with contextlib.suppress(OSError, Trouble):
-      if not entries_on(address):
-        enter(address, read([]))
-      PREVIOUS.write_text('')
-      return
