@@ -58,12 +58,6 @@ describe('a group of hosts', () => {
     ]);
   });
 
-  it('lets a subclass assign ready, as a field does that is compiled for ES2021', () => {
-    const product = new Product({ platform: new Platform() });
-    expect(product.ready).toEqual({ fqn: 'serves' });
-    expect(Object.assign(product, { ready: { fqn: 'own' } }).ready).toEqual({ fqn: 'own' });
-  });
-
   it('rejects a platform that reserves too few addresses', () => {
     expect(() => new Product({ platform: new Platform() }, 4)).toThrow('must reserve 4 addresses, got 3');
   });

@@ -175,11 +175,19 @@ describe('a secret that a machine fetches', () => {
     const options = {
       region: 'cn-hangzhou',
       endpoint: 'kst-1.cryptoservice.kms.aliyuncs.com:443',
-      certificateAuthority: '-----BEGIN CERTIFICATE-----\nMII\n-----END CERTIFICATE-----\n',
     };
-    expect(Secret.fromKms('x', options).reference).toMatchObject(options);
-    const unknown = { endpoint: token, certificateAuthority: token, field: token };
-    expect(Secret.fromKms(token, unknown).reference).toMatchObject({ name: token, ...unknown });
+    const authority = '-----BEGIN CERTIFICATE-----\nMII\n-----END CERTIFICATE-----\n';
+    // Hosts and states read the option authority under this name.
+    expect(Secret.fromKms('x', { ...options, authority }).reference).toMatchObject({
+      ...options,
+      certificateAuthority: authority,
+    });
+    const unknown = { endpoint: token, field: token };
+    expect(Secret.fromKms(token, { ...unknown, authority: token }).reference).toMatchObject({
+      name: token,
+      ...unknown,
+      certificateAuthority: token,
+    });
   });
 });
 

@@ -1,27 +1,12 @@
 import { declareShop } from '../../examples/clients/topology';
 import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
-import { DefinitionsBuilder } from '../../lib/rabbitmq/declarations/definitions-builder';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
-import { ADMINISTRATOR } from '../rabbitmq/declarations/topologies';
+import { documentOf, oneNode } from '../rabbitmq/handles/declared';
 
 function shop(version: RabbitMqVersion): DefinitionsDocument {
-  const definitions = new DefinitionsBuilder(version, { nodes: 3 });
-  declareShop({
-    version,
-    addExchange: (name, options) => {
-      definitions.addExchange(name, options);
-    },
-    addQueue: (name, options) => {
-      definitions.addQueue(name, options);
-    },
-    addPolicy: (name, options) => {
-      definitions.addPolicy(name, options);
-    },
-    addBinding: (options) => {
-      definitions.addBinding(options);
-    },
-  });
-  return definitions.toDocument(ADMINISTRATOR);
+  const cluster = oneNode({ version, hosts: 3 });
+  declareShop(cluster);
+  return documentOf(cluster);
 }
 
 const { V3_10, V3_11, V3_12, V4_0, V4_3 } = RabbitMqVersion;

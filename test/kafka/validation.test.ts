@@ -32,10 +32,10 @@ describe('a KafkaCluster rejects', () => {
     [{ extraLines: ['listeners=PLAINTEXT://:9092'] }, 'use tls, sendClientsTo or published ports'],
     [{ timeouts: 'slow' }, 'timeouts must be one of tolerant, fast, got "slow"'],
     [{ administrator: { saslPlain: true } }, 'saslPlain needs tls'],
-    [{ brokerProperties: { 'min.insync.replicas': 1 } }, 'set it in the config of a topic'],
-    [{ brokerProperties: { 'auto.create.topics.enable': true } }, 'use topics'],
+    [{ settings: { 'min.insync.replicas': 1 } }, 'set it in the config of a topic'],
+    [{ settings: { 'auto.create.topics.enable': true } }, 'use topics'],
     [{ controllerProperties: { 'unclean.leader.election.enable': true } }, 'must not contradict'],
-    [{ brokerProperties: { 'log.retention.hours': '1\nsuper.users=User:x' } }, 'control characters'],
+    [{ settings: { 'log.retention.hours': '1\nsuper.users=User:x' } }, 'control characters'],
   ])('the option %j', (props, message) => {
     const told = rejection(props);
     expect(told).toContain(message);

@@ -9,7 +9,7 @@ import {
   RabbitMqCluster,
   ValkeyReplication,
 } from '../../lib';
-import { ProductMetrics } from '../../lib/extend';
+import { AlertRole, ProductMetrics } from '../../lib/extend';
 import { RenderedRule, ruleGroup } from '../../lib/monitoring/config/rule-groups';
 import { WatchList } from '../../lib/monitoring/watch-list';
 import { agentServices } from '../docker/agent-view';
@@ -167,10 +167,11 @@ describe('a Monitoring', () => {
     expect(() => resourcesOf(scope)).toThrow(
       'watch accepts only clusters that this host can reach, got stack/cache in another network',
     );
-    const remote = new DockerPlatform(scope, 'remote', { subnet: '172.29.2.0/24', engine: 'ssh://remote' });
+    const shop = new TerraformStack(App.of(scope), 'shop');
+    const remote = new DockerPlatform(shop, 'remote', { subnet: '172.29.2.0/24', engine: 'ssh://remote' });
     expect(() => {
-      monitoring.watch(new ValkeyReplication(scope, 'twin', { platform: remote, name: 'orders' }));
-    }).toThrow('Watched clusters must have different names, got orders for stack/orders and stack/twin');
+      monitoring.watch(new ValkeyReplication(shop, 'twin', { platform: remote, name: 'orders' }));
+    }).toThrow('Watched clusters must have different names, got orders for stack/orders and shop/twin');
   });
 });
 
@@ -216,20 +217,23 @@ describe('custom thresholds, alerts and panels', () => {
     }).toThrow(message);
   });
 
-  it('may come from a subclass that has the role clients, and passes no thresholds on', () => {
+  it('may come from a subclass that passes no thresholds on, and need a known role', () => {
+    let role: AlertRole = 'impact';
     class Extended extends RabbitMqCluster {
       protected override productMetrics(): ProductMetrics {
         const metrics = super.productMetrics();
         const own = { ...ALERT, summary: { en: '', zh: '' }, forSeconds: 0, next: 'status' };
         return {
           ...metrics,
-          alerts: (series) => [...metrics.alerts(series), { ...own, severity: 'critical', role: 'clients' }],
+          alerts: (series) => [...metrics.alerts(series), { ...own, severity: 'critical', role }],
         };
       }
     }
     const { scope, platform, monitoring, rules } = made();
     monitoring.watch(new Extended(scope, 'extended', { platform }));
     expect(rules().find(({ alert }) => alert === 'Channels')?.labels).toMatchObject({ role: 'impact' });
+    role = 'clients' as AlertRole;
+    expect(rules).toThrow(/alert Channels: role must be .*impact.*, got "?clients/);
   });
 
   it('are rejected for a threshold of another product, and before watch', () => {

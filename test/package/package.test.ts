@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -21,6 +21,12 @@ const TOP_FILES = [
   'environment.schema.json',
   'package.json',
 ];
+/** The examples that use this package. The others are clients, which need libraries of their own. */
+const EXAMPLE_STACKS = below(join(ROOT, 'examples')).filter(
+  (path) =>
+    path.endsWith('.ts') &&
+    readFileSync(join(ROOT, 'examples', path), 'utf8').includes("from 'cdktf-brokers"),
+);
 
 const project = new EmptyProject();
 const installed = project.installed('cdktf-brokers');
@@ -129,22 +135,28 @@ describe('an application in another project', () => {
     );
   });
 
-  it.each([
-    ['proxy', 'HaproxyPair'],
-    ['rabbitmq', 'RabbitMqCluster'],
-    ['rocketmq', 'RocketMqCluster'],
-    ['kafka', 'KafkaCluster'],
-    ['zookeeper', 'ZooKeeperEnsemble'],
-    ['valkey', 'ValkeyReplication'],
-  ])('gets from the entry %s the %s of the main entry', (entry, name) => {
-    const program = `import { ${name} } from 'cdktf-brokers/${entry}';
-      import * as all from 'cdktf-brokers';
-      console.log(JSON.stringify([${name} === all.${name}, ${name}.prototype instanceof all.HostGroup]));`;
+  it('gets classes from the main entry that extend those of the entry extend', () => {
+    const program = `import { KafkaCluster } from 'cdktf-brokers';
+      import { ServerGroup } from 'cdktf-brokers/extend';
+      console.log(KafkaCluster.prototype instanceof ServerGroup);`;
     const output = execFileSync(process.execPath, ['--input-type=module', '--eval', program], {
       cwd: project.directory,
       encoding: 'utf8',
     });
-    expect(JSON.parse(output)).toEqual([true, true]);
+    expect(output).toBe('true\n');
+  });
+
+  it('compiles the stacks that people copy, which must not use an internal member', async () => {
+    const files = ['stacks/prod.ts', ...EXAMPLE_STACKS.map((path) => `examples/${path}`)];
+    for (const path of ['stacks/prod.ts', 'examples'])
+      cpSync(join(ROOT, path), join(project.directory, path), { recursive: true });
+    const options = {
+      module: 'node16',
+      noEmit: true,
+      types: ['node'],
+      typeRoots: [join(ROOT, 'node_modules', '@types')],
+    };
+    await expect(project.compile(options, files, 'tsconfig.copied.json')).resolves.toBeUndefined();
   });
 
   it('compiles for a bundler as well', async () => {

@@ -16,13 +16,10 @@ const HAPROXY = '/etc/haproxy/haproxy.cfg';
 const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 
 describe('HaproxyPair', () => {
-  it('accepts extra lines under their previous names, unless both names differ', () => {
-    const [global, defaults] = [['spread-checks 5'], ['option dontlog-normal']];
-    const previous = { extraGlobalLines: global, extraDefaultsLines: defaults };
-    const text = (props: object): string => placePair(props).platform.file(0, HAPROXY);
-    expect(text(previous)).toBe(text({ extraLines: { global, defaults } }));
-    expect(() => text({ ...previous, extraLines: { global: [] } })).toThrow(
-      'extraGlobalLines is the deprecated name of extraLines.global',
+  it('adds extra lines to their sections', () => {
+    const extraLines = { global: ['spread-checks 5'], defaults: ['option dontlog-normal'] };
+    expect(placePair({ extraLines }).platform.file(0, HAPROXY)).toMatch(
+      /^global\n.*spread-checks 5\n.*^defaults\n.*option dontlog-normal\n/ms,
     );
   });
 

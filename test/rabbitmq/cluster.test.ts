@@ -18,9 +18,6 @@ function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): 
   });
 }
 
-/** Passes options under names that are deprecated. */
-const previously = (props: object): Partial<RabbitMqClusterProps> => props;
-
 /** A file of a node as it appears in the diff. */
 function file(resources: Resources, node: string, path: string): string {
   const { files } = shownService(resources['terraform_data'], node) as {
@@ -222,14 +219,6 @@ describe('RabbitMqCluster', () => {
     expect(after.map(({ delivered }) => delivered)).not.toEqual(before.map(({ delivered }) => delivered));
   });
 
-  it('renders the same under the deprecated names of its options', () => {
-    const lines = ['channel_max = 9'];
-    const [former, present] = [stack(), stack()];
-    cluster(former, previously({ nodes: 5, extraConfiguration: lines }));
-    cluster(present, { hosts: 5, extraLines: lines });
-    expect(Testing.synth(present, true)).toBe(Testing.synth(former, true));
-  });
-
   it('renders the same bytes twice', () => {
     const synthesise = (): string => {
       const s = stack();
@@ -249,22 +238,7 @@ describe('RabbitMqCluster', () => {
   });
 
   it.each<[string, Partial<RabbitMqClusterProps>, string]>([
-    [
-      'an even number of nodes',
-      previously({ nodes: 4 }),
-      'nodes must be odd for quorum queues, got 4: use 3 or 5',
-    ],
     ['an even number of hosts', { hosts: 4 }, 'hosts must be odd for quorum queues, got 4: use 3 or 5'],
-    [
-      'two sizes',
-      previously({ hosts: 3, nodes: 5 }),
-      'nodes is the deprecated name of hosts, got both with different values',
-    ],
-    [
-      'two lists of extra lines',
-      previously({ extraLines: [], extraConfiguration: ['channel_max = 9'] }),
-      'extraConfiguration is the deprecated name of extraLines, got both with different values',
-    ],
     ['no nodes', { hosts: 0 }, 'hosts must be 1, 3, 5 or 7, got 0: use 1'],
     ['too many nodes', { hosts: 9 }, 'hosts must be 1, 3, 5 or 7, got 9: use 7'],
     ['half a node', { hosts: 1.5 }, 'hosts must be 1, 3, 5 or 7, got 1.5: use 1 or 3'],

@@ -1,6 +1,5 @@
 import { TerraformStack } from 'cdktf';
 import { Images } from '../../lib/core/images';
-import { ISecret } from '../../lib/core/model/secrets/secret';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { RocketMqClusterProps } from '../../lib/rocketmq/cluster-props';
@@ -8,10 +7,7 @@ import { agentService } from '../docker/agent-view';
 import { resourcesOf, stack } from '../docker/fixture';
 
 /** Creates the cluster `mq` on Docker. */
-export function clusterOf(
-  props: Partial<RocketMqClusterProps<string | ISecret>> = {},
-  scope = stack(),
-): RocketMqCluster {
+export function clusterOf(props: Partial<RocketMqClusterProps> = {}, scope = stack()): RocketMqCluster {
   const images = Images.onEngine({
     rocketmq: 'rocketmq:test',
     exporter: 'exporter:test',

@@ -31,7 +31,7 @@ interface Made {
   readonly spec: () => GroupSpec;
 }
 
-function made(props: Partial<RocketMqClusterProps<string | Secret>> = {}): Made {
+function made(props: Partial<RocketMqClusterProps> = {}): Made {
   const stack = new TerraformStack(new App(), 'stack');
   const images = Images.onEngine({ rocketmq: 'rocketmq:test' });
   const platform = new KeepingPlatform(stack, 'docker', { subnet: '172.29.0.0/24', images });

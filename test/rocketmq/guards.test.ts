@@ -47,7 +47,7 @@ describe('a real broker.conf', () => {
 });
 
 it('warns about a property that only the other server reads', () => {
-  const props = { brokerProperties: { maxDelayTimeMills: 1 }, proxyProperties: { timerMaxDelaySec: 1 } };
+  const props = { settings: { maxDelayTimeMills: 1 }, proxyProperties: { timerMaxDelaySec: 1 } };
   expect(warningsOf(clusterOf(props))).toEqual([
     expect.stringContaining('these settings: maxDelayTimeMills (one of proxyProperties)'),
     expect.stringContaining('these proxyProperties: timerMaxDelaySec (one of settings)'),

@@ -56,13 +56,12 @@ describe('the address where clients reach a host', () => {
 describe('the options that all products have', () => {
   const lines = ['maxMessageSize=2097152'];
 
-  it('give the same stack as their previous names', () => {
-    const now = resourcesOf(cluster((password) => ({ administrator: { password }, extraLines: lines })));
-    expect(JSON.stringify(now)).toContain(lines[0]);
-    expect(JSON.stringify(now)).toContain('terraform_data.own.');
-    expect(
-      resourcesOf(cluster((password) => ({ administratorPassword: password, extraBrokerLines: lines }))),
-    ).toEqual(now);
+  it('reach the stack', () => {
+    const resources = resourcesOf(
+      cluster((password) => ({ administrator: { password }, extraLines: lines })),
+    );
+    expect(JSON.stringify(resources)).toContain(lines[0]);
+    expect(JSON.stringify(resources)).toContain('terraform_data.own.');
   });
 
   it('name the administrator', () => {
@@ -70,11 +69,5 @@ describe('the options that all products have', () => {
     expect(json(scope, 'mq-1', 'name-server', 'declared.json')).toMatchObject({
       users: [{ name: 'operator', kind: 'Super' }],
     });
-  });
-
-  it('are rejected beside a previous name with another value', () => {
-    expect(() => cluster(() => ({ extraLines: lines, extraBrokerLines: [] }))).toThrow(
-      'extraBrokerLines is the deprecated name of extraLines',
-    );
   });
 });

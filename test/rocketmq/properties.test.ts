@@ -33,7 +33,7 @@ describe('the lines of a broker.conf', () => {
       'autoCreateTopicEnable=false',
       'autoCreateTopicEnable = false',
     ];
-    const same = { brokerProperties: { fileReservedTime: 48 }, proxyProperties: { grpcServerPort: 8081 } };
+    const same = { settings: { fileReservedTime: 48 }, proxyProperties: { grpcServerPort: 8081 } };
     expect(synthesised({ extraLines, ...same })).toEqual(synthesised({ retentionHours: 48 }));
   });
 
@@ -91,7 +91,7 @@ describe('records of properties', () => {
 
 it.each<[object, string]>([
   [{ extraLines: ['enableDLegerCommitLog=true'] }, 'extra line must not turn on DLedger'],
-  [{ replication: 'sync', brokerProperties: { enableDLegerCommitLog: true } }, 'must not turn on DLedger'],
+  [{ replication: 'sync', settings: { enableDLegerCommitLog: true } }, 'must not turn on DLedger'],
   [{ replication: 'sync', extraLines: ['enableControllerMode=true'] }, "use replication 'controllers'"],
   [{ replication: 'async', extraLines: ['brokerRole=SYNC_MASTER'] }, "use replication 'sync'"],
   [{ authentication: false, extraLines: ['aclEnable=true'] }, 'must not contradict authentication: false'],
@@ -105,16 +105,16 @@ it.each<[object, string]>([
   ],
   [{ extraLines: ['# a\nb=1'] }, 'must not contain control characters'],
   [{ extraLines: [1] }, 'extra line must be a string, got 1'],
-  [{ extraLines: ['a=1'], brokerProperties: { a: 2 } }, 'one value, got "a=1" and "a=2": keep one'],
-  [{ brokerProperties: { listenPort: 1 } }, 'brokerProperties must not contradict "listenPort=10911"'],
+  [{ extraLines: ['a=1'], settings: { a: 2 } }, 'one value, got "a=1" and "a=2": keep one'],
+  [{ settings: { listenPort: 1 } }, 'settings must not contradict "listenPort=10911"'],
   [{ proxyProperties: { grpcServerPort: 1 } }, 'proxyProperties must not contradict "grpcServerPort=8081"'],
-  [{ brokerProperties: ['a=1'] }, 'brokerProperties must be an object'],
-  [{ brokerProperties: { 'a=1': true } }, 'a name in brokerProperties must be letters'],
-  [{ brokerProperties: { a: 'x\nb=1' } }, 'brokerProperties.a must not contain control characters'],
-  [{ brokerProperties: { a: '@@secret:inner-password@@' } }, 'reserved marker'],
-  [{ brokerProperties: { a: null } }, 'must be a string, a number, true or false, got null'],
-  [{ brokerProperties: { a: Number.NaN } }, 'got NaN: pass it as a string'],
-  [{ brokerProperties: { a: Token.asNumber({}) } }, 'got a Terraform expression'],
+  [{ settings: ['a=1'] }, 'settings must be an object'],
+  [{ settings: { 'a=1': true } }, 'a name in settings must be letters'],
+  [{ settings: { a: 'x\nb=1' } }, 'settings.a must not contain control characters'],
+  [{ settings: { a: '@@secret:inner-password@@' } }, 'reserved marker'],
+  [{ settings: { a: null } }, 'must be a string, a number, true or false, got null'],
+  [{ settings: { a: Number.NaN } }, 'got NaN: pass it as a string'],
+  [{ settings: { a: Token.asNumber({}) } }, 'got a Terraform expression'],
   [{ topics: ['orders'] }, 'topics must be one of declared, made-by-clients'],
   [{ authentication: 'false' }, 'authentication must be true or false'],
 ])('rejects %j', (props, message) => {

@@ -1,6 +1,5 @@
 import { Fn } from 'cdktf';
 import { ServiceSpec } from '../../lib/core/model/hosts/service';
-import { ISecret } from '../../lib/core/model/secrets/secret';
 import { Secret } from '../../lib/core/secret';
 import { EFFECTS, effectOfFile } from '../../lib/rollout/delivery/effects';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
@@ -37,8 +36,7 @@ it('a proxy may restart when TLS is added, but not for a renewal', () => {
 
 describe('a certificate and key that synth can read', () => {
   const { certificate, key } = certificateFor('mq.example.com');
-  const made = (tls: Partial<RocketMqTls<string | ISecret>>) =>
-    clusterOf({ tls: { certificate, key, ...tls } });
+  const made = (tls: Partial<RocketMqTls>) => clusterOf({ tls: { certificate, key, ...tls } });
 
   it('passes serverName to the proxies, if there is one', () => {
     const listOf = (cluster: RocketMqCluster) => deliveredTo(cluster, 'proxy', '/etc/brokers/certificates');
@@ -46,9 +44,13 @@ describe('a certificate and key that synth can read', () => {
     expect(listOf(made({}))).not.toContain('mq.example.com');
   });
 
-  it.each<[Partial<RocketMqTls<string | ISecret>>, string]>([
+  it.each<[Partial<RocketMqTls>, string]>([
     [{ serverName: 'other.example.com' }, 'must name other.example.com, got DNS:mq.example.com'],
     [{ serverName: 'mq.example.com:8081' }, 'tls.serverName must be one name or address'],
+    [
+      { certificate: `${certificate}-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n` },
+      'tls.certificate must not contain a private key',
+    ],
     [{ key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
   ])('is rejected when it is wrong (%#)', (wrong, message) => {
     expect(errorOf(() => made(wrong))).toContain(message);
@@ -58,11 +60,11 @@ describe('a certificate and key that synth can read', () => {
     expect(warningsOf(made({ certificate: `\uFEFF${certificate.replaceAll('\n', '\r\n')}` }))).toEqual([]);
   });
 
-  it('may be what an earlier release accepted: expired, and with a key, which is left out', () => {
+  it('may be expired, with a warning', () => {
     const authority = new Authority('own');
     const old = authority.issue('mq', 'DNS:mq', [2020, 2021]);
     authority.remove();
-    const cluster = made({ certificate: old.cert + old.key, key: Secret.of(Fn.file('key.pem')) });
+    const cluster = made({ certificate: old.cert, key: Secret.of(Fn.file('key.pem')) });
     expect(warningsOf(cluster)).toEqual([expect.stringContaining('tls.certificate expired on')]);
     expect(fileOf(cluster, 'proxy', 'tls.pem')).toBe(`${old.cert.trim()}\n@@secret-key:proxy-tls-key@@\n`);
   });

@@ -61,7 +61,7 @@ describe('LinkEndpoint', () => {
 it('a link with TLS goes to 5671 and has the certificates beside it', () => {
   const of = sites();
   const password = Secret.generate(of.stack, 'p');
-  const tls = { certificateAuthority: CERTIFICATE };
+  const tls = { authority: CERTIFICATE };
   of.north.addShovel('s', {
     source: { queue: 'orders' },
     destination: {

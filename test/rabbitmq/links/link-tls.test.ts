@@ -100,11 +100,7 @@ describe('a link to a cluster with TLS', () => {
       { clientCertificate: { certificate: 'link.pem', key: password } },
       'tls.clientCertificate.certificate must be PEM certificates',
     ],
-    [
-      {},
-      { certificateAuthority: `${OTHER}-----BEGIN PRIVATE KEY-----` },
-      'tls.authority must hold certificates only',
-    ],
+    [{}, { authority: `${OTHER}-----BEGIN PRIVATE KEY-----` }, 'tls.authority must hold certificates only'],
   ])('is rejected, case %#', (served, tls, message) => {
     const options = { user: 'link', ...(tls && { tls: tls as ClusterLinkTls }) };
     expect(() => LinkEndpoint.cluster(brokers(served), options)).toThrow(`LinkEndpoint.cluster: ${message}`);

@@ -49,10 +49,6 @@ describe('RabbitMqVersion', () => {
     expect(capabilities(V4_4)).toEqual(capabilities(V4_3));
   });
 
-  it('keeps NEWEST at 4.3, so that an update of the package upgrades no cluster', () => {
-    expect(Reflect.get(RabbitMqVersion, 'NEWEST')).toBe(V4_3);
-  });
-
   it('compares by numbers', () => {
     expect(V3_11.isAtLeast(3, 9)).toBe(true);
     expect(V3_11.isAtLeast(3, 11)).toBe(true);

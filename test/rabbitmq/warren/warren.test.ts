@@ -4,6 +4,7 @@ import { Secret } from '../../../lib/core/secret';
 import { HaproxyListener } from '../../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
+import { DefinitionsDocument } from '../../../lib/rabbitmq/config/definitions';
 import { LinkEndpoint } from '../../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { HandBack, Warren, WarrenProps, WarrenStore } from '../../../lib/rabbitmq/warren/warren';
@@ -132,12 +133,34 @@ describe('a Warren with independent stores', () => {
     );
   });
 
-  it('rejects a stream, of which each broker would have a part', () => {
-    expect(() => {
-      warren(stack()).addQueue('log', { type: 'stream' });
-    }).toThrow(
-      /stack\/orders: a stream would be split over two independent stores, got "log": use store 'moving'/,
+  it.each<[string, (brokers: Warren) => unknown]>([
+    ['addQueue', (brokers) => brokers.addQueue('log', { type: 'stream' })],
+    ["a vhost's handle", (brokers) => brokers.addVhost('shop').addQueue('log', { type: 'stream' })],
+  ])('rejects a stream from %s, of which each broker would have a part', (_, declare) => {
+    expect(() => declare(warren(stack()))).toThrow(
+      'stack/orders: a stream would be split over two independent stores, got "log": ' +
+        "use store 'moving' or a RabbitMqCluster (in YAML, remove warren)",
     );
+  });
+
+  it('returns handles, whose bindings and permissions reach both brokers', () => {
+    const s = stack();
+    const brokers = warren(s);
+    const user = brokers.addUser('app');
+    brokers
+      .addQueue('incoming')
+      .bindTo(brokers.addExchange('shop').grantProduce(user), 'order')
+      .grantConsume(user);
+    const found = resourcesOf(s);
+    for (const host of ['orders-1', 'orders-2']) {
+      const { bindings, permissions } = JSON.parse(
+        file(found, host, '/etc/rabbitmq/definitions.json'),
+      ) as DefinitionsDocument;
+      expect(bindings).toMatchObject([{ source: 'shop', destination: 'incoming', routing_key: 'order' }]);
+      expect(permissions.filter((each) => each.user === 'app')).toMatchObject([
+        { read: '^incoming$', write: '^shop$' },
+      ]);
+    }
   });
 
   it.each<[string, readonly string[], boolean]>([
@@ -167,6 +190,7 @@ describe('a Warren with independent stores', () => {
     expect(() => {
       brokers.addUser('hand-back', { password });
     }).toThrow(/user "hand-back" is reserved for the hand-back: choose another name/);
+    expect(() => brokers.addApplication('hand-back')).toThrow('user "hand-back" is reserved');
     expect(() => warren(stack(), { administrator: { name: 'hand-back' } })).toThrow(
       /administrator\.name must not be "hand-back"/,
     );

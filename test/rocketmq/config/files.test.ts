@@ -24,7 +24,7 @@ const PROXY: RocketMqProxyConfig = {
 };
 
 function lines(...extra: string[]): readonly GivenProperty[] {
-  return givenProperties(SUBJECT, {}, extra);
+  return givenProperties(SUBJECT, 'settings', {}, extra);
 }
 
 describe('the configuration of RocketMQ', () => {

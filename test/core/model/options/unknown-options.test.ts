@@ -43,7 +43,7 @@ const probed = { ...brokers(1), managementPort: 15_672 };
 
 const CASES: readonly Misspelt[] = [
   ['a cluster', cluster, 'memoryMb', 'memoryMiB'],
-  ['a setting of nodes', cluster, 'extraConfigurations', 'extraConfiguration'],
+  ['a setting of nodes', cluster, 'extraLine', 'extraLines'],
   ['an administrator', (extra) => cluster({ administrator: extra }), 'nam', 'administrator.name'],
   [
     'a limit',
@@ -177,7 +177,7 @@ const CASES: readonly Misspelt[] = [
   [
     'the TLS of a link',
     (extra) => {
-      const tls = { certificateAuthority: '-----BEGIN CERTIFICATE-----', ...extra };
+      const tls = { authority: '-----BEGIN CERTIFICATE-----', ...extra };
       return LinkEndpoint.address('mq', { user: 'app', password: password(), tls });
     },
     'servername',
@@ -276,6 +276,12 @@ describe('an unknown option', () => {
     const orders = new Orders(newStack(), 'rabbit', { ...clusterProps(), team: 'orders' });
     expect(orders).toBeInstanceOf(RabbitMqBrokers);
     expect(orders.nodes).toHaveLength(1);
+  });
+
+  it('does not keep a subclass from having the types of the known options checked', () => {
+    class Orders extends RabbitMqCluster {}
+    const props = { ...clusterProps(), team: 'orders', ramNodes: 3 as never };
+    expect(() => new Orders(newStack(), 'rabbit', props)).toThrow('ramNodes must be a list, got 3');
   });
 
   it('does not compile in a list of option names, and neither does a list with one missing', () => {

@@ -277,6 +277,7 @@ describe('a value of the wrong type, from a program without type checking', () =
       (site) => site.rabbitmq({ version: '4.3' }),
       'version must be a RabbitMqVersion, e.g. RabbitMqVersion.V4_3, got a string',
     ],
+    ['null for a name', (site) => site.rabbitmq({ name: null }), 'name must be a string, got null'],
     [
       'null for a text that would be rendered',
       (site) => site.proxies({ statistics: { user: null } }),
@@ -296,22 +297,6 @@ describe('a value of the wrong type, from a program without type checking', () =
     ],
   ])('reports the expected type for %s', (_, run, message) => {
     expect(() => run(new Site())).toThrow(message);
-  });
-
-  it('may be null for the strings that earlier releases treated as unset', () => {
-    const synthesised = (none: null | undefined): string => {
-      const site = new Site({ networkName: none });
-      const cluster = site.rabbitmq({ name: none, administrator: { name: none } });
-      const vhost = none as never;
-      cluster.addQueue('q', { vhost });
-      cluster.addBinding({ ...BINDING, vhost });
-      cluster.addUser('u', { password: site.password, permissions: [{ vhost, read: '.*' }] });
-      const listeners = [HaproxyListener.amqp(cluster, { name: none as never })];
-      const props = { platform: site.platform, listeners, name: none, floatingAddress: none };
-      new HaproxyPair(site.stack, 'front', props as never);
-      return Testing.synth(site.stack, true);
-    };
-    expect(synthesised(null)).toBe(synthesised(undefined));
   });
 
   it('may have a name that every object has', () => {
