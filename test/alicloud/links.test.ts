@@ -5,9 +5,8 @@ import { Network } from '../../lib/alicloud/network/network';
 import { NetworkPeering } from '../../lib/alicloud/network/network-peering';
 import { useProvider } from '../../lib/alicloud/provider/provider-scope';
 import { Secret } from '../../lib/core/secret';
-import { createFederatedSites } from '../../lib/environments/products/rabbitmq/architectures/federation';
-import { createShovelSites } from '../../lib/environments/products/rabbitmq/architectures/shovel';
-import { SITE_VERSION } from '../../lib/environments/products/rabbitmq/architectures/site';
+import { addFederationLinks } from '../../lib/environments/products/rabbitmq/links/federation';
+import { addShovelLinks } from '../../lib/environments/products/rabbitmq/links/shovel';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { preparedApp } from '../prepared-app';
@@ -46,9 +45,9 @@ describe('links between two regions', () => {
   it('let the nodes of a shovel into the far site, by their addresses', () => {
     const resources = resourcesOf((stack) => {
       const { here, there } = regions(stack);
-      createShovelSites(stack, {
-        near: { platform: here, name: 'near' },
-        far: { platform: there, name: 'far' },
+      addShovelLinks(stack, {
+        near: new RabbitMqCluster(stack, 'near', { platform: here }),
+        far: new RabbitMqCluster(stack, 'far', { platform: there }),
         queues: ['orders'],
       });
     });
@@ -69,10 +68,10 @@ describe('links between two regions', () => {
   it('let federated sites into each other', () => {
     const resources = resourcesOf((stack) => {
       const { here, there } = regions(stack);
-      createFederatedSites(stack, {
-        sites: {
-          one: { platform: here, name: 'one', hosts: 1 },
-          two: { platform: there, name: 'two', hosts: 1 },
+      addFederationLinks(stack, {
+        clusters: {
+          one: new RabbitMqCluster(stack, 'one', { platform: here, hosts: 1 }),
+          two: new RabbitMqCluster(stack, 'two', { platform: there, hosts: 1 }),
         },
         exchange: 'events',
         queue: 'jobs',
@@ -87,8 +86,8 @@ describe('links between two regions', () => {
   it('are for two or three sites that fetch from all others', () => {
     resourcesOf((stack) => {
       const { here } = regions(stack);
-      const sites = { one: { platform: here, name: 'one', nodes: 1 } };
-      expect(() => createFederatedSites(stack, { sites, exchange: 'events', queue: 'jobs' })).toThrow(
+      const clusters = { one: new RabbitMqCluster(stack, 'one', { platform: here, hosts: 1 }) };
+      expect(() => addFederationLinks(stack, { clusters, exchange: 'events', queue: 'jobs' })).toThrow(
         'sites must be two or three, got 1',
       );
     });
@@ -99,7 +98,7 @@ describe('links between two regions', () => {
       const { here, there } = regions(stack);
       const { cluster, pair } = topology(stack, there, 1);
       cluster.addQueue('orders');
-      const near = new RabbitMqCluster(stack, 'near', { platform: here, hosts: 1, version: SITE_VERSION });
+      const near = new RabbitMqCluster(stack, 'near', { platform: here, hosts: 1 });
       near.addQueue('orders');
       const endpoint = LinkEndpoint.pair(pair, 'amqp', cluster, { user: cluster.administratorName });
       near.addShovel('orders', { source: { queue: 'orders' }, destination: { endpoint, queue: 'orders' } });
@@ -126,7 +125,6 @@ function linkedStacks(password: (far: TerraformStack) => Secret): App {
       platform,
       name: id,
       hosts: 1,
-      version: SITE_VERSION,
     });
     cluster.addQueue('orders');
     return { stack, cluster };

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { ProdStack } from '../../stacks/prod';
-import { FEWEST } from '../stacks/fewest-settings';
+import { NETWORK, oneCluster } from '../stacks/fewest-settings';
 import { platformIn } from './ecs-fixture';
 import { stackOf } from './synthesis';
 
@@ -21,26 +21,27 @@ function outcome(stack: TerraformStack): { readonly bundles: number; readonly ha
 describe('a machine without a roll-out', () => {
   const outcomeOf = (settings: object) =>
     outcome(
-      new ProdStack(new App(), 'prod', parseSettings('test', { ...FEWEST, rollOut: false, ...settings })),
+      new ProdStack(new App(), 'prod', parseSettings('test', { ...NETWORK, rollOut: false, ...settings })),
     );
   const KMS = { secrets: 'kms', ramRole: 'brokers' };
 
   it.each(
     [
-      { architecture: 'quorum' },
-      { architecture: 'zookeeper', frontEnd: 'none' },
-      { architecture: 'valkey', frontEnd: 'haproxy-keepalived' },
+      oneCluster('rabbitmq'),
+      oneCluster('zookeeper'),
+      oneCluster('valkey', { frontEnd: 'haproxy-keepalived' }),
     ].flatMap((each) => [each, { ...each, ...KMS }]),
   )('has all in its user data with %j', (settings) => {
     expect(outcomeOf(settings)).toEqual({ bundles: 0, hasRole: 'ramRole' in settings });
   });
 
-  it.each(
-    [{ architecture: 'rocketmq' }, { architecture: 'kafka' }].flatMap((each) => [each, { ...each, ...KMS }]),
-  )('downloads its scripts from a bucket with %j', (settings) => {
-    const { bundles, hasRole } = outcomeOf(settings);
-    expect([bundles > 0, hasRole]).toEqual([true, true]);
-  });
+  it.each([oneCluster('rocketmq'), oneCluster('kafka')].flatMap((each) => [each, { ...each, ...KMS }]))(
+    'downloads its scripts from a bucket with %j',
+    (settings) => {
+      const { bundles, hasRole } = outcomeOf(settings);
+      expect([bundles > 0, hasRole]).toEqual([true, true]);
+    },
+  );
 
   it('has the same size estimate, however many tokens the process has created', () => {
     const noise = createHash('shake256', { outputLength: 40_000 }).update('noise').digest('hex');

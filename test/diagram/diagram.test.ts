@@ -126,9 +126,9 @@ describe('the diagram of prod', () => {
     expect(written(diagram, 'prod-rabbitmq-2')).toEqual(
       expect.arrayContaining(['10.0.1.12, ecs.g8i.large', 'disk 100 GiB: /var/lib/rabbitmq']),
     );
-    const balancer = 'classic load balancer prod';
+    const balancer = 'classic load balancer prod-rabbitmq';
     expect(lines(diagram, 'uses')).toEqual([`clients > ${balancer}`, `operators > ${balancer}`]);
-    expect(written(diagram, 'clients')).toEqual(['clients', '10.0.0.0/8', '5672 amqp']);
+    expect(written(diagram, 'clients')).toEqual(['clients', '10.0.0.0/16', '5672 amqp']);
     expect(written(diagram, 'operators')).toEqual(['operators', '10.9.0.0/24', '15672 management']);
     expect(lines(diagram, 'serves')).toEqual([1, 2, 3].map((node) => `${balancer} > prod-rabbitmq-${node}`));
     expect(frameOf(diagram, balancer)).toBe('prod');
@@ -139,8 +139,8 @@ describe('the diagram of prod', () => {
       ...behind('nlb'),
       BROKERS_PROD_DNS_ZONE: 'brokers.internal',
     });
-    const balancer = 'network load balancer prod';
-    expect(written(diagram, balancer)).toContain('amqp.brokers.internal');
+    const balancer = 'network load balancer prod-rabbitmq';
+    expect(written(diagram, balancer)).toContain('rabbitmq.brokers.internal');
     expect(lines(diagram, 'uses')).toEqual([`clients > ${balancer}`]);
   });
 

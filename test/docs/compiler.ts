@@ -1,8 +1,16 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { ROOT } from './repository';
 
 const PATH = join(ROOT, 'stacks', 'snippet.ts');
+const { exports: ENTRIES } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
+  exports: object;
+};
+/** Only the entries of the package, so that an import from any other folder fails. */
+const PATHS = Object.fromEntries(
+  Object.keys(ENTRIES).map((entry) => [join('cdktf-brokers', entry), [join(ROOT, 'lib', entry, 'index.ts')]]),
+);
 const parsed = new Map<string, ts.SourceFile | undefined>();
 
 /** Returns the compiler's errors for `text`, with the package's name mapped to the source. */
@@ -22,7 +30,7 @@ export function compile(text: string): { readonly line: string; readonly message
       tsBuildInfoFile: null,
       types: ['node'],
       noUnusedLocals: false,
-      paths: { 'cdktf-brokers': ['./lib/index.ts'], 'cdktf-brokers/*': ['./lib/*/index.ts'] },
+      paths: PATHS,
     },
     ROOT,
   );

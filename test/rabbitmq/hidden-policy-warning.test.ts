@@ -15,7 +15,7 @@ import {
 import { EnvironmentStack, parseSettings, parseSitesSettings } from '../../lib/environments';
 import { errorOf } from '../error-of';
 import { LINEAR_LIMIT } from '../linear-limit';
-import { FEWEST } from '../stacks/fewest-settings';
+import { NETWORK, oneCluster } from '../stacks/fewest-settings';
 
 const MIRRORING = { 'ha-mode': 'exactly', 'ha-params': 2, 'ha-sync-mode': 'automatic' };
 const MIRRORING_KEYS = '"ha-mode": "exactly", "ha-params": 2, "ha-sync-mode": "automatic"';
@@ -43,21 +43,30 @@ function warnAbout(mirrored: Partial<PolicyOptions>, limit: Partial<PolicyOption
 }
 
 describe.each([
-  ['mirrored', { ...FEWEST, architecture: 'mirrored' }, '"ha-mode": "exactly", "ha-params": 2', 1],
+  [
+    'mirrored',
+    { version: '3.10', queues: { orders: { type: 'classic' } } },
+    { mirrored: { pattern: '^(?!amq\\.)', applyTo: 'queues', definition: MIRRORING } },
+    {},
+    '"ha-mode": "exactly", "ha-params": 2',
+    1,
+  ],
   [
     'federated-queue',
-    {
-      ...FEWEST,
-      architecture: 'federation',
-      sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } },
-    },
+    { siteLinks: { type: 'federation', queues: ['orders'] } },
+    {},
+    { sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } } },
     '"federation-upstream-set": "sites"',
     2,
   ],
-])('a YAML policy beside the policy %s of an architecture', (hidden, base, keys, clusters) => {
+])('a YAML policy beside the policy %s', (hidden, entry, policies, top, keys, clusters) => {
   const build = (priority: number, more: object = {}): TerraformStack => {
     const limit = { pattern: '^orders', applyTo: 'queues', definition: { ...LIMIT, ...more }, priority };
-    const values = { ...base, queues: ['orders'], policies: { limit } };
+    const values = {
+      ...NETWORK,
+      ...top,
+      ...oneCluster('rabbitmq', { ...entry, policies: { ...policies, limit } }),
+    };
     const settings =
       'sites' in values ? parseSitesSettings('prod.yaml', values) : parseSettings('prod.yaml', values);
     return new EnvironmentStack(new App(), 'prod', settings);

@@ -20,7 +20,7 @@ const ARCHITECTURES: readonly [architecture: string, stack: string, hosts: numbe
   ['RocketMQ with two masters and two slaves', 'rocketmq-2m-2s', [2, 2], /brokerRole=ASYNC_MASTER/],
   ['RocketMQ with elected masters', 'rocketmq', [3, 2], /enableControllerMode=true/],
   ['Kafka', 'kafka', [3], /process\.roles=controller/],
-  ['ZooKeeper', 'zookeeper', [3], /server\.3=/],
+  ['ZooKeeper', 'zookeeper', [3], /syncLimit=/],
   ['Valkey with sentinels', 'valkey', [3, 2], /sentinel monitor/],
 ];
 

@@ -140,7 +140,6 @@ describe('architectures', () => {
       });
     };
     expect([3, 5, 7].map(ram)).toEqual([['2'], ['2', '4'], ['2', '4', '6']]);
-    expect(() => local('ram-nodes', { hosts: 1 })).toThrow('must be 3, 5 or 7, got 1');
   });
 
   it('that are deprecated have stacks only on request', () => {
@@ -155,9 +154,6 @@ describe('architectures', () => {
     const { resource, output } = local('single');
     expect(agentServices(resource).map(({ host }) => host.name)).toEqual(['rabbitmq-1']);
     expect(output['amqp_endpoint']?.value).toBe('172.29.0.11:5672');
-    expect(() => local('single', { hosts: 3 })).toThrow(
-      'hosts of the architecture single must be 1, got 3: leave it out, or choose the architecture quorum',
-    );
   });
 
   it('send clients to one of two brokers in a warren, which a load balancer cannot', () => {

@@ -66,13 +66,19 @@ describe('the program of prod', () => {
     });
     const edited = readFileSync(join(ROOT, 'stacks', 'prod.ts'), 'utf8')
       .replace('// Add your own resources here.', "new Construct(this, 'own');")
-      .replaceAll(/'(ecs|Servers|load-balancer|proxy)'/g, "'own-$1'");
+      .replaceAll(/'(ecs|Servers)'/g, "'own-$1'")
+      .replaceAll('(scope, id, props),', '(scope, `own-${id}`, props),');
     writeFileSync(copy, edited);
     symlinkSync(join(ROOT, 'node_modules'), join(dirname(copy), 'node_modules'));
     const { ProdStack: Edited } = (await import(copy)) as { ProdStack: typeof ProdStack };
     for (const [kind, settings] of Object.entries(EVERY_KIND)) {
       const ids = new Edited(new App(), 'prod', settings).node.findAll().map(({ node }) => node.id);
-      const own = ['own', /^own-(ecs|Servers)$/, /^own-(load-balancer|proxy)$/];
+      const own = [
+        'own',
+        /^own-(ecs|Servers)$/,
+        /^own-(load-balancer|proxy)$/,
+        /^own-(rabbitmq|valkey|orders|near)$/,
+      ];
       expect(
         own.filter((id) => !ids.some((each) => each.match(id)?.[0] === each)),
         kind,

@@ -125,7 +125,7 @@ describe('environments', () => {
       ['far', 20],
     ]);
     expect(() => readEnvironments(folder, { BROKERS_LINKS_FAR_NODE: '1' })).toThrow(
-      /^BROKERS_LINKS_FAR_NODE: is not a setting of links-far: use BROKERS_LINKS_FAR_ followed by one of REGION, /,
+      /^BROKERS_LINKS_FAR_NODE: is not a top-level setting of links-far: .* use BROKERS_LINKS_FAR_ followed by one of REGION, /,
     );
   });
 
@@ -133,14 +133,14 @@ describe('environments', () => {
     [
       'BROKERS_PROD_NODE',
       '5',
-      /^BROKERS_PROD_NODE: is not a setting of prod: use BROKERS_PROD_ followed by one of REGION, ZONES, /,
+      /^BROKERS_PROD_NODE: is not a top-level setting of prod: .* use BROKERS_PROD_ followed by one of REGION, ZONES, /,
     ],
     [
       'BROKERS_PROD_ZONE_SPREAD',
       'five',
       /prod\.yaml: these settings cannot be used:\n {2}zoneSpread, from BROKERS_PROD_ZONE_SPREAD: must be a whole number from 1, got "five"$/,
     ],
-    ['BROKERS_PROD_HOSTS', '5', /^BROKERS_PROD_HOSTS: /],
+    ['BROKERS_PROD_HOSTS', '5', /^BROKERS_PROD_HOSTS: .* write the settings of a cluster in the file/],
     ['BROKERS_PROD_ZONES', '[cn-beijing-a', /^BROKERS_PROD_ZONES: cannot be read as YAML: /],
   ])('reject the variable %s=%s', (variable, value, message) => {
     settings('prod');

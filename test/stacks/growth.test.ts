@@ -69,12 +69,15 @@ function changes(before: object, after: object): { readonly changed: string[]; r
 }
 
 /**
- * Lists the bundles for new machines and the text in the diff. The user data of a running machine is ignored.
+ * Lists the bundles for new machines, the text in the diff, and what a plan compares with the hosts.
+ * The user data of a running machine is ignored.
  */
 function filesOf(group: string, hosts: readonly number[]): string[] {
   return [
     ...hosts.map((number) => `local.ecs_prod-${group}_prod-${group}-${number}-user-data_opt-brokers-bundle`),
     `terraform_data.ecs_prod-${group}_roll-out_hosts-serve triggers_replace`,
+    `local.ecs_prod-${group}_roll-out_Plan_input`,
+    `terraform_data.ecs_prod-${group}_roll-out_Plan_last-change triggers_replace`,
   ];
 }
 
@@ -102,7 +105,7 @@ describe('two more brokers', () => {
   it.each([
     ['slb', []],
     ['nlb', []],
-    ['haproxy-keepalived', filesOf('proxy', [1, 2])],
+    ['haproxy-keepalived', filesOf('rabbitmq-proxy', [1, 2])],
   ])('change only what depends on them, behind %s', (frontEnd, known) => {
     const { changed, added } = changes(settingsWith({ frontEnd }), settingsWith({ frontEnd, hosts: 5 }));
     expect(changed).toEqual([...filesOf('rabbitmq', [1, 2, 3]), ...MEMBERS, ...known].sort());
@@ -126,7 +129,7 @@ describe('another zone at the end', () => {
     [
       'nlb',
       [
-        'alicloud_nlb_load_balancer.load-balancer zone_mappings',
+        'alicloud_nlb_load_balancer.rabbitmq-front_load-balancer zone_mappings',
         // These arguments list the declared firewall rules.
         ...[1, 2, 3].map(
           (host) =>
@@ -151,7 +154,7 @@ describe('another zone at the end', () => {
 });
 
 it('another queue changes one file of the brokers', () => {
-  const { changed, added } = changes(settingsWith(), settingsWith({ queues: { orders: {}, payments: {} } }));
+  const { changed, added } = changes(settingsWith(), settingsWith({ queues: { orders: {} } }));
   expect({ changed, added }).toEqual({ changed: filesOf('rabbitmq', [1, 2, 3]).sort(), added: [] });
 });
 

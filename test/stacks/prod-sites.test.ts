@@ -140,7 +140,7 @@ describe('settings of several sites', () => {
     [oneCluster(), /siteLinks: is missing/],
     [{ sites: { near: NORTH } }, /sites: must be near, where messages are published, and far, .* got near$/],
     [{ sites: { near: NORTH, south: EAST } }, /sites: must be near, .* got near, south$/],
-    [{ sites: {} }, /sites: must be near, .* got none$/],
+    [{ sites: {} }, /sites: must be two or three, got none$/],
     [{ sites: { near: 3, far: EAST } }, /^test, site near: must be a map of settings/],
     [linked('shovel', []), /queues: name at least one queue for the shovel to move/],
     [
@@ -150,7 +150,7 @@ describe('settings of several sites', () => {
           far: EAST,
         },
       },
-      /^test, site near: .*siteLinks: must be the same for all sites/,
+      /siteLinks: must be the same for all sites/,
     ],
     [
       { sites: { near: { ...NORTH, node: 3 }, far: EAST } },
@@ -170,7 +170,7 @@ describe('settings of several sites', () => {
   it.each([
     [
       { clusters: { rabbitmq: { siteLinks: { type: 'shovel', queues: ['b'] } } } },
-      /^test, site far: .*siteLinks: must be the same for all sites/,
+      /siteLinks: must be the same for all sites/,
     ],
     [{ secrets: 'kms' }, /^test, site far: secrets: must be the same for all sites/],
   ])('reject %j for one site', (override, message) => {

@@ -25,7 +25,7 @@ it("a load balancer of prod has addresses outside the machines' range, so that t
   expect(Object.values(resource['alicloud_slb_load_balancer'] ?? {})).toMatchObject([
     { address: '10.0.0.10' },
   ]);
-  expect(output['amqp_endpoint']?.value).toBe('10.0.0.10:5672');
+  expect(output['rabbitmq_amqp_endpoint']?.value).toBe('10.0.0.10:5672');
   const [layer4] = Object.values(
     prod({ frontEnd: 'nlb' }).stack.resource['alicloud_nlb_load_balancer'] ?? {},
   );
@@ -48,7 +48,7 @@ it('prod replicates the queues of clients, and takes applications, plugins and a
     plugins: ['rabbitmq_shovel'],
     diskFreeLimit: { absoluteMiB: 4096 },
   });
-  expect(stack.output['user_shop_password']?.sensitive).toBe(true);
+  expect(stack.output['rabbitmq_user_shop_password']?.sensitive).toBe(true);
   expect(text).toContain('rabbitmq_shovel');
   expect(text).toContain('disk_free_limit.absolute = 4096MiB');
 });
@@ -60,7 +60,7 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
     expect(Object.keys(stack.resource['alicloud_instance'] ?? {})).toHaveLength(
       frontEnd === 'haproxy-keepalived' ? 5 : 3,
     );
-    expect(stack.output['amqp_endpoint']?.value).toMatch(AMQP_ENDPOINTS[frontEnd]);
+    expect(stack.output['rabbitmq_amqp_endpoint']?.value).toMatch(AMQP_ENDPOINTS[frontEnd]);
   });
 
   it('has private names, a role and a remote state where they are asked for', () => {
@@ -74,9 +74,9 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
       },
     );
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
-    expect(stack.output['amqp_endpoint']?.value).toBe('amqp.brokers.internal:5672');
+    expect(stack.output['rabbitmq_amqp_endpoint']?.value).toBe('rabbitmq.brokers.internal:5672');
     expect(Object.values(stack.resource['alicloud_pvtz_zone_record'] ?? {}).map(({ rr }) => rr)).toEqual([
-      'amqp',
+      'rabbitmq',
       'prod-rabbitmq-1',
       'prod-rabbitmq-2',
       'prod-rabbitmq-3',
@@ -139,16 +139,16 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
 describe('prod', () => {
   it('names where a person finds a secret that Terraform does not know, and prints no value', () => {
     const { text, stack } = prod({}, { secrets: 'kms', ramRole: 'brokers' });
-    expect(stack.output['administrator_password']).toBeUndefined();
-    expect(stack.output['administrator_password_is_in']?.value).toBe(
-      'KMS secret "prod-administrator-password"',
+    expect(stack.output['rabbitmq_administrator_password']).toBeUndefined();
+    expect(stack.output['rabbitmq_administrator_password_is_in']?.value).toBe(
+      'KMS secret "prod-rabbitmq-administrator-password"',
     );
     expect(prod().text).toContain('sensitive(');
     expect(text).not.toContain('sensitive(');
   });
 
   it('marks the password as sensitive where Terraform knows it', () => {
-    expect(prod().stack.output['administrator_password']).toMatchObject({ sensitive: true });
+    expect(prod().stack.output['rabbitmq_administrator_password']).toMatchObject({ sensitive: true });
   });
 
   it('runs the images that are pushed, under the names that they have then', () => {

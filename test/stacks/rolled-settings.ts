@@ -17,7 +17,7 @@ export const ROLLED_SETTINGS = {
 
 /** The keys of that kind in the entry of the cluster. */
 export const ROLLED_CLUSTER_SETTINGS = {
-  queues: { orders: {}, jobs: {} },
+  queues: { orders: {} },
   memoryMiB: 2048,
   heartbeatSeconds: 30,
   openFiles: 100_000,
