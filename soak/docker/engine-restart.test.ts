@@ -55,10 +55,14 @@ describe('services that share the address of a host', () => {
       labels,
       hosts: AGENT_GROUP.hosts.map((host) => ({
         ...host,
-        services: SERVICES.map((name) => ({
-          ...{ name, files: [], scripts: [], secrets: [], operations: { ready: ['true'] } },
-          settings: { ...AGENT_SETTINGS, image },
-        })),
+        services: host.services.flatMap((service) =>
+          SERVICES.map((name) => ({
+            ...service,
+            name,
+            operations: { ready: ['true'] },
+            settings: { ...AGENT_SETTINGS, image },
+          })),
+        ),
       })),
     };
     await engine.require(['network', 'create', '--subnet=172.29.0.0/24', group.network], 'no network');
