@@ -76,10 +76,10 @@ describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     expect(stack.output['rabbitmq_amqp_endpoint']?.value).toBe('rabbitmq.brokers.internal:5672');
     expect(Object.values(stack.resource['alicloud_pvtz_zone_record'] ?? {}).map(({ rr }) => rr)).toEqual([
-      'rabbitmq',
       'prod-rabbitmq-1',
       'prod-rabbitmq-2',
       'prod-rabbitmq-3',
+      'rabbitmq',
     ]);
     expect(text).toContain('acs:ram::1234567890123456:role/deploy');
     expect(text).toContain('"version": ">= 1.289.0, < 1.300.0"');
