@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as brokers from '../../lib';
 import { verificationOf } from '../../lib/command/backup/product-verification';
-import { buildEnvironment, parseSettings } from '../../lib/environments';
+import { EnvironmentStack, parseSettings } from '../../lib/environments';
 import { synthWithRequests } from '../rollout/requests';
 
 type Create = (stack: TerraformStack, props: Pick<brokers.ServerGroupProps, 'platform'>) => unknown;
@@ -61,12 +61,11 @@ it.each([
   ['zookeeper', 'maxClientCnxns'],
   ['valkey', 'databases'],
 ])('an environment with a cluster of %s takes settings', (product, key) => {
-  const stack = new TerraformStack(new App(), 'test');
   const machines = ['ops@10.0.0.1', 'ops@10.0.0.2', 'ops@10.0.0.3'];
   const front = ['rabbitmq', 'rocketmq'].includes(product) ? { frontEnd: 'haproxy-keepalived' } : {};
-  const clusters = { mq: { product, slot: 1, ...front, settings: { [key]: 77 } } };
+  const clusters = { mq: { product, ...front, settings: { [key]: 77 } } };
   const values = { machines, clients: ['10.0.0.0/8'], clusters };
-  buildEnvironment(stack, parseSettings('test.yaml', values));
+  const stack = new EnvironmentStack(new App(), 'test', parseSettings('test.yaml', values));
   expect(textOf(stack)).toMatch(new RegExp(`${key}[ =]+77`));
 });
 

@@ -64,9 +64,11 @@ export class DeclaredApi {
   public constructsOf(entry: string): readonly (readonly [name: string, options: string])[] {
     return [...this.exportsOf(entry)].flatMap(([name, symbol]) => {
       const [signature] = this.checker.getTypeOfSymbol(symbol).getConstructSignatures();
-      const [scope, , options] = signature?.declaration?.parameters ?? [];
+      const declaration = signature?.declaration;
+      if (declaration === undefined || !ts.isConstructorDeclaration(declaration)) return [];
+      const [scope, , options] = declaration.parameters;
       if (scope?.type?.getText() !== 'Construct' || options?.type === undefined) return [];
-      return isPublic(options.parent) ? [[name, options.type.getText()] as const] : [];
+      return isPublic(declaration) ? [[name, options.type.getText()] as const] : [];
     });
   }
 }

@@ -71,7 +71,7 @@ it.each<[string, string, (extra: Extra) => unknown]>([
     'tls.',
     (tls) => {
       const cluster = create(brokers.RabbitMqCluster, {
-        tls: certificateFor('mq'),
+        tls: { ...certificateFor('mq'), serverName: 'mq' },
       }) as brokers.RabbitMqCluster;
       return brokers.LinkEndpoint.cluster(cluster, { ...login, tls });
     },
