@@ -194,7 +194,7 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
   [
     '`clients`, `operators`, `tags`, `natGateway`, `dnsZone`, `ramRole`, `httpTokens`, `deletionProtection`',
     {
-      clients: ['10.0.0.0/8', '192.168.0.0/16'],
+      clients: ['10.0.0.0/16', '192.168.0.0/16'],
       operators: ['10.9.0.0/16'],
       tags: { environment: 'prod', team: 'mq' },
       natGateway: true,

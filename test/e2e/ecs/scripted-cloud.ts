@@ -3,6 +3,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect } from 'vitest';
+import { LOCK_FILE } from '../../../lib/core/terraform/providers/locked-versions';
 import { run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
 import { AlicloudProvider, CloudMachines, startAlicloudProvider } from '../../../simulator/lib';
@@ -121,7 +122,9 @@ export class ScriptedCloud {
     writeFileSync(join(directory, 'settings.json'), JSON.stringify(settings));
     const synth = await run(process.execPath, [this.app, 'ingress'], { cwd: directory });
     expect(synth.code, synth.output).toBe(0);
-    cpSync(join(directory, 'cdktf.out/stacks/local'), directory, { recursive: true });
+    // The synth's lock file has no versions, unlike the one that terraform init has written here.
+    const filter = (path: string): boolean => !path.endsWith(LOCK_FILE);
+    cpSync(join(directory, 'cdktf.out/stacks/local'), directory, { recursive: true, filter });
     const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
       resource: { alicloud_instance: Record<string, { instance_name: string }> };
     };
