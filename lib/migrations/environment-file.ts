@@ -88,8 +88,6 @@ export function convertEnvironmentFile(text: string): string | undefined {
     product,
     ...(sites === undefined && { plainNames: true }),
     ...(machines === undefined && { slot: 1 }),
-    // An entry has no default for this limit, and a change would restart the servers.
-    openFiles: 65_536,
     ...moveKeys(old),
     // Only RabbitMQ has this key, but the other products ignored it.
     ...(product !== 'rabbitmq' && { defaultQueueType: undefined }),

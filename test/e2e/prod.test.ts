@@ -1,15 +1,23 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { ROOT } from '../../scripts/load';
 import { describeBoot } from '../../simulator/lib';
 import { USER_DATA_BUDGET_BYTES } from '../alicloud/user-data/user-data-budget';
 import { EcsProd } from './ecs/prod';
-import { BROKERS } from './support/prod-settings';
+import { BROKERS, sharedSettings } from './support/prod-settings';
 import { connect, drain, publish } from './support/traffic';
 
+const CIDR = '172.28.208.0/20';
 const MESSAGES = 100;
 
 let prod: EcsProd;
 
 beforeAll(async () => {
-  prod = await EcsProd.start('e2e-prod', '172.28.208.0/20');
+  prod = await EcsProd.start('e2e-prod', CIDR);
+  const file = parse(readFileSync(join(ROOT, 'environments/prod.yaml'), 'utf8')) as object;
+  prod.change({ ...file, ...sharedSettings(prod.registry, prod.images, CIDR) });
+  await prod.attachPolicy();
 });
 
 afterAll(async () => {
@@ -17,7 +25,7 @@ afterAll(async () => {
 });
 
 // ecs/rabbitmq.test.ts continues from here, with faults and repairs.
-describe('an environment', () => {
+describe("the checkout's environment", () => {
   it('is healthy when its deploy ends, and has no changes after it', async () => {
     const { environments, instances } = prod;
     const started = performance.now();
