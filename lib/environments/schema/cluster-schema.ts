@@ -21,6 +21,9 @@ const CLUSTER = v.variant('product', CLUSTER_SCHEMAS, `must name the product ${P
 /** The checked settings of one entry of `clusters`. Unset options have the product's default. */
 export type ClusterSettings = v.InferOutput<typeof CLUSTER>;
 
+/** Lists the keys that an entry of any product may have. */
+export const CLUSTER_SETTING_NAMES = CLUSTER_SCHEMAS.flatMap(({ entries }) => Object.keys(entries));
+
 /** Describes the setting `clusters`. */
 export const CLUSTERS: v.GenericSchema<unknown, Record<string, ClusterSettings>> = v.pipe(
   v.record(clusterName, CLUSTER, 'must be a map of clusters by name'),

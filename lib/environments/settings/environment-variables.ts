@@ -1,6 +1,7 @@
 import { ValidationError } from '../../core/model/errors';
 import { nearest } from '../../core/model/text/nearest';
 import { PRODUCTS } from '../products/adapters';
+import { CLUSTER_SETTING_NAMES } from '../schema/cluster-schema';
 import { SETTING_NAMES } from '../schema/settings-schema';
 import { VariableSettings } from './settings';
 import { readYaml } from './yaml-text';
@@ -30,16 +31,21 @@ export function overridesOf(
     if (!variable.startsWith(prefix) || text === undefined) continue;
     if (others.some((other) => variable.startsWith(other))) continue;
     const setting = SETTINGS.get(variable.slice(prefix.length));
-    if (setting === undefined) {
-      throw new ValidationError(
-        variable,
-        `is not a top-level setting of ${scope}: write the settings of a cluster in the file, or use ${prefix} followed by one of ${[...SETTINGS.keys()].join(', ')}`,
-      );
-    }
+    if (setting === undefined) throw new ValidationError(variable, describeUnknownVariable(scope, variable));
     values[setting] = readYaml(variable, text);
     chosen[setting] = variable;
   }
   return { values, variables: chosen };
+}
+
+function describeUnknownVariable(scope: string, variable: string): string {
+  const prefix = prefixOf(scope);
+  const key = CLUSTER_SETTING_NAMES.find((name) => variable === `${prefix}${toUpperSnakeCase(name)}`);
+  const fix =
+    key === undefined
+      ? `write the settings of a cluster in the file, or use ${prefix} followed by one of ${[...SETTINGS.keys()].join(', ')}`
+      : `write ${key} in an entry of clusters, in the file or in ${prefix}CLUSTERS`;
+  return `is not a top-level setting of ${scope}: ${fix}`;
 }
 
 /** Returns a warning for each variable that looks like a setting, but matches no environment or site. */

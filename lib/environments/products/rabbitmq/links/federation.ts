@@ -4,7 +4,7 @@ import { escapePattern } from '../../../../core/model/text/regular-expression';
 import { Secret } from '../../../../core/secret';
 import { RabbitMqCluster } from '../../../../rabbitmq/cluster';
 import { LinkEndpoint } from '../../../../rabbitmq/links/link-endpoint';
-import { LINK_USER } from './link-user';
+import { LINK_USER } from './linked-names';
 
 /** Settings of sites that federate with each other. */
 export interface FederationLinksOptions {

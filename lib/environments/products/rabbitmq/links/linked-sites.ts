@@ -20,10 +20,8 @@ import { fetchedSecret } from '../../../stack/secrets';
 import { rabbitMqProps, serveRabbitMq } from '../adapter';
 import { RabbitMqClusterSettings } from '../schema';
 import { addFederationLinks } from './federation';
+import { FEDERATED_EXCHANGE } from './linked-names';
 import { addShovelLinks } from './shovel';
-
-/** Topic exchange of a federation, whose messages reach all sites. */
-const EXCHANGE = 'events';
 
 interface Site {
   readonly name: string;
@@ -36,8 +34,8 @@ interface Site {
 export type PlaceSite = (scope: Construct, settings: EnvironmentSettings, names: NetworkNames) => EcsSite;
 
 /** Adds clusters in several regions, with links between them over peerings of their networks. */
-export function addLinkedSites(stack: TerraformStack, settings: SitesSettings, place: PlaceSite): void {
-  const sites = [...settings.sites].map(([name, each]) => createSite(stack, name, each, place));
+export function addLinkedSites(stack: TerraformStack, settings: SitesSettings, placeSite: PlaceSite): void {
+  const sites = [...settings.sites].map(([name, each]) => createSite(stack, name, each, placeSite));
   connect(stack, sites);
   const [first] = settings.sites.values();
   if (first === undefined) return;
@@ -66,7 +64,7 @@ function createSite(
   stack: TerraformStack,
   name: string,
   settings: EnvironmentSettings,
-  place: PlaceSite,
+  placeSite: PlaceSite,
 ): Site {
   const provider = new AlibabaCloudProvider(stack, `alicloud-${name}`, {
     ...providerProps(settings),
@@ -74,7 +72,7 @@ function createSite(
   });
   const scope = new Construct(stack, `${name}-site`);
   useProvider(scope, provider);
-  const ecs = place(scope, settings, { name: `${stack.node.id}-${name}`, idPrefix: `${name}_` });
+  const ecs = placeSite(scope, settings, { name: `${stack.node.id}-${name}`, idPrefix: `${name}_` });
   return { name, scope, provider, ecs };
 }
 
@@ -102,6 +100,6 @@ function link(
 ): void {
   const { near, far } = clusters;
   if (type === 'federation')
-    addFederationLinks(stack, { clusters, exchange: EXCHANGE, queue: queues[0] ?? '', ...login });
+    addFederationLinks(stack, { clusters, exchange: FEDERATED_EXCHANGE, queue: queues[0] ?? '', ...login });
   else if (near && far) addShovelLinks(stack, { near, far, queues, ...login });
 }

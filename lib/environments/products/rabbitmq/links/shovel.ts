@@ -3,7 +3,7 @@ import { Secret } from '../../../../core/secret';
 import { RabbitMqCluster } from '../../../../rabbitmq/cluster';
 import { LinkEndpoint } from '../../../../rabbitmq/links/link-endpoint';
 import { ShovelOptions } from '../../../../rabbitmq/links/shovel';
-import { LINK_USER } from './link-user';
+import { LINK_USER } from './linked-names';
 
 /** Settings of the shovels between two sites. */
 export interface ShovelLinksOptions {
