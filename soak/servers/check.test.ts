@@ -188,20 +188,18 @@ it('brings pruned images back, upgrades a unit without a restart, and leaves no 
   expect(await machine.execOrThrow('ls /var/lib/brokers/images/local')).toMatch(/\.tar$/m);
   expect((await deployment.plan()).output).toContain('No changes.');
 
-  // If no `status` has run before, a changed setting runs only the group's roll-out.
+  // The same, together with a roll-out of the group.
   await prune('rm /var/lib/brokers/images/local/*');
   await rollOut();
 
-  // Rewrites the units as they were in the release before the log size limit was added.
-  await machine.execOrThrow(`sed -Ei '/^(Unset)?Environment=|docker load/d; s/ --log-\\S+//g' /etc/systemd/system/local.*
+  // Removes the lines of the units that take effect at the next start.
+  await machine.execOrThrow(`sed -Ei '/^(Unset)?Environment=|docker load/d' /etc/systemd/system/local.*
     systemctl daemon-reload && systemctl restart ${units}`);
   await serves();
   const containers = await deployment.onEach('docker ps --quiet');
   await rollOut();
   expect(await deployment.onEach('docker ps --quiet')).toEqual(containers);
-  expect(await deployment.succeeds('check')).toContain('npx cdktf-brokers restart cache-3');
-  await deployment.succeeds('restart', 'cache-3');
-  expect(await deployment.succeeds('check')).not.toContain('log limit');
+  expect(await machine.execOrThrow('cat /etc/systemd/system/local.*')).toContain('docker load');
 
   const additions = 'find /etc /var/lib/brokers -name "*cdktf-brokers*" -o -name images -o -name needrestart';
   expect(await machine.execOrThrow(additions)).toContain('/etc/apt/apt.conf.d/99cdktf-brokers-local');

@@ -132,10 +132,10 @@ describe('a new account', () => {
   });
 
   it.each([
-    ['kms', /"kms:GetSecretValue".*"acs:kms:\*:\*:secret\/prod-erlang-cookie"/],
+    ['kms', /"kms:GetSecretValue".*"acs:kms:\*:\*:secret\/prod-rabbitmq-erlang-cookie"/],
     [
       'oos',
-      /secret\/oos\/prod-erlang-cookie".*"oos:GetSecretParameter".*:secretparameter\/prod-erlang-cookie"/s,
+      /secret\/oos\/prod-rabbitmq-erlang-cookie".*"oos:GetSecretParameter".*:secretparameter\/prod-rabbitmq-erlang-cookie"/s,
     ],
   ])("gets a policy that lets the machines' role read secrets from %s", async (secrets, statements) => {
     account.configure({ secrets, ramRole: 'brokers', ramPolicies: false });

@@ -123,5 +123,5 @@ it('does the same for a proxy and for monitoring, which have other services and 
   expect(deployed.code, deployed.output).toBe(0);
   const statements = parsePolicies((await account.brokers('policy')).stdout);
   cloud.provider.faults.add({ kind: 'policy', statements });
-  for (const host of ['prod-proxy-1', 'prod-monitoring-1']) await replace(host);
+  for (const host of ['prod-rabbitmq-proxy-1', 'prod-monitoring-1']) await replace(host);
 });
