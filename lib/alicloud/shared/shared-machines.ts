@@ -8,7 +8,6 @@ import { assertOptions } from '../../core/model/options/options';
 import { describeValue } from '../../core/model/options/unresolved';
 import { assertInteger } from '../../core/model/options/values';
 import { TerraformData } from '../../core/terraform/blocks/terraform-data';
-import { terraformText } from '../../core/terraform/expressions/text';
 import { SecurityGroup } from '../access/security-group';
 import { ProviderIdentity } from '../agent/api/credentials';
 import type { ImageUse } from '../agent/images/image-checks';
@@ -149,7 +148,7 @@ export class SharedMachines extends Construct {
   /** Rejects a plan with another name, which would replace all machines and their disks at once. */
   private keepName(): void {
     const { name } = this.props;
-    const errorMessage = `the name of shared machines cannot change, got ${name}: set name: '\${self.input}' on ${terraformText(this.node.scope?.node.path ?? '')}`;
+    const errorMessage = `the name of shared machines cannot change, got ${name}: set name: '\${self.input}' on the platform`;
     new TerraformData(this, 'name', {
       input: name,
       lifecycle: {

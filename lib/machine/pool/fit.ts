@@ -37,6 +37,6 @@ export function memoryProblems(
   if (given <= hasMiB) return [];
   const shares = hosts.map(({ name, services }) => `${name} ${memoryOf(services)}`).join(', ');
   return [
-    `hosts must fit the ${hasMiB} MiB of ${address}, got ${given} (${shares}): lower memoryMiB, or choose other machines with addresses (in YAML without clusters, change machines)`,
+    `hosts must fit the ${hasMiB} MiB of ${address}, got ${given} (${shares}): lower memoryMiB, or choose other machines with addresses`,
   ];
 }

@@ -28,16 +28,7 @@ export async function assertUsable(
     .concat(FLUSH)
     .join('\n');
   const run = (text: string, runOptions: readonly string[]): Promise<CommandResult> =>
-    engine.run([
-      'run',
-      ...runOptions,
-      `--security-opt=${NO_NEW_PRIVILEGES}`,
-      '--no-healthcheck',
-      '--entrypoint=/bin/sh',
-      name,
-      '-c',
-      text,
-    ]);
+    engine.run(['run', ...runOptions, '--no-healthcheck', '--entrypoint=/bin/sh', name, '-c', text]);
   const { code, stdout, stderr } = await run(script, options ?? defaultOptions(openFiles?.count));
   if (openFiles !== undefined && code !== 0 && code !== TIMED_OUT)
     await assertOpenFiles((text, count) => run(text, defaultOptions(count)), openFiles);
@@ -54,5 +45,12 @@ export async function assertUsable(
 
 function defaultOptions(openFiles: number | undefined): readonly string[] {
   const limit = openFiles === undefined ? [] : [`--ulimit=nofile=${openFiles}:${openFiles}`];
-  return ['--rm', '--network=none', '--pull=never', '--user=0', ...limit];
+  return [
+    '--rm',
+    '--network=none',
+    '--pull=never',
+    '--user=0',
+    `--security-opt=${NO_NEW_PRIVILEGES}`,
+    ...limit,
+  ];
 }

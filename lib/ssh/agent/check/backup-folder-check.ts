@@ -6,14 +6,14 @@ import { ReachedMachine } from '../../../machine/agent/pool/pool';
 import { DeclaredPoolGroup, servicesAt } from '../../../machine/agent/pool/request';
 import { SHARE_FIX } from '../../../rollout/agent/backup/backup-folder';
 import { lastLine } from '../../../rollout/agent/engine/engine';
-import { failure, Finding, notChecked, ok, Verdict, warning } from '../../../rollout/agent/findings';
+import { Finding, notChecked, ok, Verdict, warning } from '../../../rollout/agent/findings';
 
 /** A share whose server is down does not answer. */
 const LIMIT = { limitSeconds: 20 };
 
 type Server = Pick<ReachedMachine, 'machine' | 'login' | 'address'>;
 
-/** Fails for separate folders, and only warns of a share that is down. Leaves no file behind. */
+/** Only warns, because a cluster whose share is not mounted must still be able to deploy. Leaves no file. */
 export async function backupFolderFindings(
   groups: readonly DeclaredPoolGroup[],
   servers: readonly Server[],
@@ -51,7 +51,7 @@ async function checkFolder(folder: string, servers: readonly Server[]): Promise<
     if (code !== 0) return notChecked(`${folder} cannot be read: ${lastLine(stderr)}`, 'check its mount');
     const others = present.filter(({ name }) => !stdout.includes(name)).map(({ login }) => login);
     if (others.length > 0)
-      return failure(`the backup folder ${folder} is not the same as on ${others.join(', ')}`, SHARE_FIX);
+      return warning(`the backup folder ${folder} is not the same as on ${others.join(', ')}`, SHARE_FIX);
     return present.length === files.length
       ? ok(`the servers share the backup folder ${folder}`)
       : notChecked(`whether all servers share ${folder}`, 'let all of them write to it');

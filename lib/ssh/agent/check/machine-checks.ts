@@ -232,8 +232,7 @@ const memory: Check = (server, { groups }) => {
     server,
   );
   const text = `its hosts get ${own} of ${totalMiB} MiB${others === 0 ? '' : `, and other stacks get ${others}`}`;
-  const fix =
-    'lower memoryMiB, or choose other machines with addresses (in YAML without clusters, change machines)';
+  const fix = 'lower memoryMiB, or choose other machines with addresses';
   if (own + others > totalMiB) return [failure(text, fix)];
   const isTight = own - memoryOf(listDeployedGroups(server), server) > availableMiB;
   if (isTight) return [warning(`${text}, and only ${availableMiB} are available`, fix)];
