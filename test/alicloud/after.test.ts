@@ -36,7 +36,7 @@ function dependenciesOf(stack: TerraformStack, type: string): unknown[] {
 
 it('machines depend on another stack as a whole, because Terraform cannot depend on its resources', () => {
   const { first, second, cluster } = stacks();
-  const options = { platform: platformIn(second), nodes: 1, version: RabbitMqVersion.V4_3 };
+  const options = { platform: platformIn(second), hosts: 1, version: RabbitMqVersion.V4_3 };
   new RabbitMqCluster(second, 'rabbitmq', { ...options, after: [cluster.ready] });
   expect(dependenciesOf(second, 'alicloud_instance').join()).not.toContain('hosts-serve');
   expect(second.dependsOn(first)).toBe(true);

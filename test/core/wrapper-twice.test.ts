@@ -100,7 +100,7 @@ describe('Docker platforms in wrappers', () => {
   it.each([
     [{ networkName: 'mq' }, 'shop/orders/docker has "mq" too: set another networkName'],
     [{ subnet: '172.29.0.0/24' }, 'overlaps 172.29.0.0/24 of shop/orders/docker'],
-    [{}, 'shop/orders/docker has cache-1 too: set another name than "cache"'],
+    [{}, 'shop/orders-cache is "cache" too: set name'],
   ])('reject what would collide on the engine: %j', (props, message) => {
     const stack = createStack();
     expect(() => {

@@ -146,7 +146,6 @@ describe('the resources of a group', () => {
     );
     const environment = onlyEnd('container-removal', 'remove-platform');
     expect(parseSynthesisedInput<DockerInput>(environment).platform).toEqual({
-      context: 'default',
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
     });
   });
@@ -160,7 +159,6 @@ describe('the resources of a group', () => {
     const environment = onlyEnd('declared-groups', 'remove-others');
     const input = parseSynthesisedInput<DockerInput>(environment);
     expect({ ...input.platform, groups: input.groups }).toEqual({
-      context: 'default',
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
       groups: ['one', 'two'],
     });

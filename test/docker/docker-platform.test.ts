@@ -49,6 +49,7 @@ describe('DockerPlatform', () => {
       '--stop-timeout=30',
       '--cap-drop=ALL',
       '--cap-add=CHOWN',
+      '--security-opt=no-new-privileges',
       '--ulimit=nofile=2048:2048',
       '--memory=512m',
       '--memory-swap=512m',

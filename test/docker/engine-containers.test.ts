@@ -33,7 +33,7 @@ function write(found: readonly Found[]): void {
   });
 }
 
-/** As synthesised, except for the data source, whose provider needs an engine. */
+/** As synthesised, except for the data sources, whose providers need an engine. */
 function trigger(): string {
   const s = stack();
   platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
@@ -44,7 +44,9 @@ function trigger(): string {
   };
   const containersOf = `data.docker_containers.${source}.containers`;
   expect(containers).toContain(containersOf);
-  return containers.replaceAll(containersOf, 'local.found');
+  return containers
+    .replaceAll(containersOf, 'local.found')
+    .replace(/data\.external\.\S+\.rollOut/, '"false"');
 }
 
 describe('a container that is missing at plan time', () => {

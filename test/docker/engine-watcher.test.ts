@@ -45,16 +45,13 @@ describe('a watchdog', () => {
     },
   );
 
-  it.each([
-    ['docker-start-services', '747a3175838be76f'],
-    ['docker-keep-forwarders', '76e18331af46ed62'],
-  ])('of an earlier release stays, since %s has the same digest', async (script, digest) => {
-    const engine = engineWith(CLIENT_SOCKET, `true ${digest}`);
-    await provideWatcher(engine, { ...WATCHER, script });
-    expect(mounted(engine)).toEqual([]);
+  it('that can gain privileges is replaced, although it runs the same script', async () => {
+    const engine = engineWith(CLIENT_SOCKET, 'true 747a3175838be76f');
+    await provideWatcher(engine, { ...WATCHER, script: 'docker-start-services' });
+    expect(engine.with('run')).toEqual([expect.stringContaining('--security-opt=no-new-privileges')]);
   });
 
-  it('is replaced only when its script changes', async () => {
+  it('is otherwise replaced only when its script changes', async () => {
     const first = engineWith(CLIENT_SOCKET);
     await provideWatcher(first, WATCHER);
     const [, digest = ''] = /watcher=(\w+)/.exec(first.with('run').join()) ?? [];

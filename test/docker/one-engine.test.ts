@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Images } from '../../lib/core/images';
 import { AgentGroup } from '../../lib/docker/agent/request';
+import { resolveEngine } from '../../lib/docker/docker-contexts';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { DockerPlatformProps } from '../../lib/docker/docker-platform-props';
 import { groupAgents } from '../../lib/rollout/stack/stack-agents';
@@ -29,7 +30,10 @@ function configure(folder: string, currentContext?: string): void {
   writeFileSync(join(folder, 'config.json'), JSON.stringify({ currentContext }));
 }
 
-/** Synthesises a platform, and returns the engines that its provider and its agent connect to. */
+/**
+ * Returns the engines that a platform's provider and agent have in a plan. An agent without one follows the
+ * current context, as the `docker` command does.
+ */
 function engines(props: Pick<DockerPlatformProps, 'engine'> = {}, own?: DockerProviderConfig): object {
   const of = stack();
   const given = own === undefined ? {} : { provider: new DockerProvider(of, 'own', own) };
@@ -40,11 +44,23 @@ function engines(props: Pick<DockerPlatformProps, 'engine'> = {}, own?: DockerPr
     ...given,
   }).place(() => group(host('app-1')));
   const folder = join(Testing.fullSynth(of), 'stacks', of.node.id);
-  const { provider } = JSON.parse(readFileSync(join(folder, 'cdk.tf.json'), 'utf8')) as {
-    provider: { docker: object[] };
+  const { provider, data } = JSON.parse(readFileSync(join(folder, 'cdk.tf.json'), 'utf8')) as {
+    provider: { docker: Record<string, string>[] };
+    data: { external: Record<string, { program: string[] }> };
+  };
+  const query = Object.values(data.external).find(({ program }) => program[2] === 'docker-engine');
+  const found: Record<string, unknown> = {
+    ...(query && resolveEngine('DockerPlatform', query.program[3], process.env)),
+  };
+  const evaluate = ([name, value]: [string, string]): [string, unknown] => {
+    const [, member] = /^\$\{lookup\(data\.external\.[\w-]+\.result, "(\w+)", null\)\}$/.exec(value) ?? [];
+    return [name, member === undefined ? value : found[member]];
   };
   const [{ engine, context } = {}] = groupAgents(folder).map(({ request }) => request as AgentGroup);
-  return { provider: provider.docker, agent: { engine, context } };
+  return {
+    provider: provider.docker.map((each) => Object.fromEntries(Object.entries(each).map(evaluate))),
+    agent: { engine, context },
+  };
 }
 
 beforeEach(() => {
@@ -59,8 +75,8 @@ afterEach(() => {
 });
 
 describe('provider and agent', () => {
-  const USUAL = { provider: [{}], agent: { context: 'default' } };
-  const WITH_ROOTLESS = { provider: [{ host: ROOTLESS }], agent: { context: 'rootless' } };
+  const USUAL = { provider: [{}], agent: {} };
+  const WITH_ROOTLESS = { provider: [{ host: ROOTLESS }], agent: {} };
 
   it.each([undefined, '', 'default'])('use the default engine with the context %j', (name) => {
     expect(engines()).toEqual(USUAL);
@@ -79,7 +95,7 @@ describe('provider and agent', () => {
     vi.stubEnv('DOCKER_CONFIG', join(home, 'other'));
     expect(engines()).toEqual({
       provider: [{ host: REMOTE, cert_path: join(home, 'other/contexts/tls', idOf('remote'), 'docker') }],
-      agent: { context: 'remote' },
+      agent: {},
     });
   });
 

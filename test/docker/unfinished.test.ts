@@ -10,8 +10,8 @@ describe('the marker container of a roll-out', () => {
     const engine = new FakeEngine(() => undefined);
     await runRollOutWithMarker(engine, AGENT_GROUP, () => {
       expect(engine.asked).toEqual([
-        `create --name=${MARK} --network=none --pull=never --entrypoint=true --label=cdktf-brokers.stack=stack ` +
-          '--label=cdktf-brokers.group=app sha256:1',
+        `create --name=${MARK} --network=none --pull=never --entrypoint=true --security-opt=no-new-privileges ` +
+          '--label=cdktf-brokers.stack=stack --label=cdktf-brokers.group=app sha256:1',
       ]);
       return done();
     });

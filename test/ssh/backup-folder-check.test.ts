@@ -25,12 +25,12 @@ describe('the check of the backup folder', () => {
     expect(await check([share, share])).toEqual(['ok: the servers share it', 'ok: the servers share it']);
   });
 
-  it('fails for a server without the mount', async () => {
+  it('warns of a server without the mount', async () => {
     const share = createFolder();
     expect(await check([createFolder(), share, share])).toEqual([
-      'FAILED: it is not the same as on server-2, server-3',
-      'FAILED: it is not the same as on server-1',
-      'FAILED: it is not the same as on server-1',
+      'warning: it is not the same as on server-2, server-3',
+      'warning: it is not the same as on server-1',
+      'warning: it is not the same as on server-1',
     ]);
   });
 

@@ -15,7 +15,8 @@ it('tests an image with the network and limits of its unit, and without its fold
   expect(testRunsOf(['bash', 4096])[0]?.options.join(' ')).toBe(
     '--rm --init --network host --pull never --hostname app-1 --security-opt label=disable ' +
       '--log-driver=json-file --log-opt=max-size=10m --log-opt=max-file=3 --user 0 --cap-drop ALL ' +
-      '--cap-add CHOWN --cap-add SETUID --ulimit nofile=4096:4096 --memory 2048m --memory-swap 2048m',
+      '--cap-add CHOWN --cap-add SETUID --security-opt no-new-privileges ' +
+      '--ulimit nofile=4096:4096 --memory 2048m --memory-swap 2048m',
   );
 });
 

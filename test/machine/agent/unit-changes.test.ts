@@ -1,7 +1,6 @@
 import { findMovedDataFolder, unitChanges } from '../../../lib/machine/agent/unit-changes';
 import { ContainerUnit, renderContainerUnit } from '../../../lib/machine/boot/systemd';
 import { ContainerSettings } from '../../../lib/core/node/container-options';
-import { LOG_OPTIONS } from '../../../lib/core/node/unit-options';
 import { FULL } from '../boot/container-units';
 
 function changes(
@@ -43,23 +42,16 @@ describe('a unit of an earlier release, which has no label,', () => {
     expect(changes(earlier, {})).toEqual([]);
   });
 
-  it('keeps its container when it comes to name root as its user', () => {
-    const unit = renderContainerUnit(FULL);
-    expect(unit).toContain(' --user 0 ');
-    expect(unitChanges(unit.replace(' --user 0', ''), unit, FULL.settings)).toEqual([]);
-  });
-
   it('distinguishes a new image from other changes', () => {
     expect(changes(earlier, { memoryMiB: 512 })).toEqual(['unit']);
     expect(changes(earlier, { image: FULL.settings.image.slice(0, -2) })).toEqual(['image']);
   });
 });
 
-it('keeps the container of a unit that gets a log limit, an isolated client and a way to restore its image', () => {
+it('keeps the container of a unit that gets an isolated client and a way to restore its image', () => {
   const before = renderContainerUnit(FULL).replace(/^(?:Unset)?Environment=.*\n/gm, '');
   const after = renderContainerUnit({
     ...FULL,
-    options: LOG_OPTIONS,
     restoreImage: ['/bin/restore', 'app:1'],
   });
   expect(after).toContain('\nExecStartPre=-/bin/restore app:1\n');

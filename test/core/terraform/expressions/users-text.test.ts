@@ -17,7 +17,7 @@ import { FEWEST } from '../../../stacks/fewest-settings';
 
 const CODE = '${file(path.cwd)}';
 const ZONE = 'cn-hangzhou-h';
-const ONE = { nodes: 1, version: RabbitMqVersion.V4_3 };
+const ONE = { hosts: 1, version: RabbitMqVersion.V4_3 };
 
 /** Returns a string for a program, either unchanged or with a Terraform expression appended. */
 type Text = <Usual extends string>(usual: Usual) => Usual;

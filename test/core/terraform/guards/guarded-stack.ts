@@ -12,14 +12,32 @@ export interface Configuration {
 /** Declares the constructs of a stack. */
 export type Program = (stack: TerraformStack) => unknown;
 
+/** Synthesises `stack` without its commands. The fixed answers of `external` data sources become locals. */
+export function withoutProviders(stack: TerraformStack): Configuration {
+  const text = JSON.stringify(resourcesAlone(stack)).replace(/data\.external\.([\w-]+)\.result/g, 'local.$1');
+  const {
+    terraform: _,
+    data,
+    ...configuration
+  } = JSON.parse(text) as Configuration & {
+    readonly terraform: object;
+    readonly data?: { readonly external: Record<string, { readonly program: readonly [string, string] }> };
+  };
+  const answers = Object.entries(data?.external ?? {}).map(
+    ([name, { program }]) => [name, JSON.parse(program[1]) as unknown] as const,
+  );
+  const all = { ...configuration, locals: { ...configuration.locals, ...Object.fromEntries(answers) } };
+  // Terraform rejects an empty `resource`.
+  return JSON.parse(JSON.stringify(all).replace('"resource":{},', '')) as Configuration;
+}
+
 /** Synthesises `program` with these variables, without the commands that reach hosts. */
 export function configurationOf(program: Program, variables: Record<string, string> = {}): Configuration {
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
   try {
     const stack = new TerraformStack(new App(), 'shop');
     program(stack);
-    const { terraform: _, ...configuration } = resourcesAlone(stack) as Configuration & { terraform: object };
-    return configuration;
+    return withoutProviders(stack);
   } finally {
     vi.unstubAllEnvs();
   }
@@ -28,7 +46,13 @@ export function configurationOf(program: Program, variables: Record<string, stri
 /** Synthesises only the `terraform_data` blocks of `program` whose names match, which need no provider. */
 export function stepsOf(program: Program, names: RegExp): Configuration {
   const blocks = Object.entries(configurationOf(program).resource.terraform_data);
-  return { resource: { terraform_data: Object.fromEntries(blocks.filter(([name]) => names.test(name))) } };
+  const steps = blocks
+    .filter(([name]) => names.test(name))
+    .map(([name, block]: [string, { depends_on?: string[] }]): [string, object] => [
+      name,
+      { ...block, depends_on: block.depends_on?.filter((each) => names.test(each)) },
+    ]);
+  return { resource: { terraform_data: Object.fromEntries(steps) } };
 }
 
 /** A state to which Terraform applies one configuration after another. It is deleted after its test. */

@@ -3,9 +3,8 @@ import { Construct } from 'constructs';
 import * as brokers from '../../../../lib';
 import { MOVE_GUARD } from '../../../../lib/core/terraform/guards/guard-names';
 import { findUnguardedLoss } from '../../../../lib/migrations/unguarded-state';
-import { resourcesAlone } from '../../../e2e/support/resources-alone';
 import { PLATFORMS } from '../platforms';
-import { Configuration, GuardedState } from './guarded-stack';
+import { Configuration, GuardedState, withoutProviders } from './guarded-stack';
 
 /** Returns the stack `base` of an app. A stack without clusters has no construct of the library. */
 function createBase(own: readonly string[], others: readonly string[], wrapper = 'Default'): TerraformStack {
@@ -24,10 +23,7 @@ function createBase(own: readonly string[], others: readonly string[], wrapper =
 }
 
 function synthesise(...args: Parameters<typeof createBase>): Configuration {
-  const { terraform: _, ...rest } = resourcesAlone(createBase(...args)) as Configuration & {
-    terraform: object;
-  };
-  return rest;
+  return withoutProviders(createBase(...args));
 }
 
 afterEach(() => {

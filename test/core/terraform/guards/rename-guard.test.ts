@@ -1,9 +1,8 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { Construct } from 'constructs';
 import * as brokers from '../../../../lib';
-import { withoutCommands } from '../../../e2e/support/resources-alone';
 import { PLATFORMS } from '../platforms';
-import { Configuration, configurationOf, GuardedState, Program } from './guarded-stack';
+import { Configuration, configurationOf, GuardedState, Program, withoutProviders } from './guarded-stack';
 
 /** Keeps only the guards, which need no provider. */
 function guardsOf(program: Program, variables: Record<string, string> = {}): object {
@@ -66,8 +65,8 @@ describe('a rename', () => {
       new brokers.ValkeyReplication(stack, 'cache', { platform: PLATFORMS.SSH(stack, id) });
       const whole = JSON.parse(Testing.synth(stack, true)) as Configuration;
       const { poolPlatforms } = whole.resource.terraform_data;
-      const blocks = { ...withoutCommands(whole).resource.terraform_data, poolPlatforms };
-      return { locals: whole.locals, resource: { terraform_data: blocks } };
+      const { locals, resource } = withoutProviders(stack);
+      return { locals, resource: { terraform_data: { ...resource.terraform_data, poolPlatforms } } };
     };
     const state = new GuardedState();
     expect(await state.apply(named('servers'))).toBe('');

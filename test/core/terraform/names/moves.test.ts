@@ -73,13 +73,14 @@ describe.each(Object.entries(PLATFORMS))('on %s', (name, create) => {
     if (name.includes('ECS')) brokers.recordMoves(stack, [{ from: 'network', to: 'network' }], options);
     declareAll(stack, create, createWrapper(stack, options));
     const text = JSON.stringify(resourcesAlone(stack));
-    // The names of marker files are in conditions, which are false for both.
-    const parse = (json: string): unknown => JSON.parse(json.replace(/due\/data-\w+/g, 'marker'));
     expect(text).toContain(' from stack shop');
-    // Error messages name the stack that needs a confirmation.
-    expect(
-      parse(text.replace(' from stack shop', '').replaceAll('confirm\\":{\\"brokers', 'confirm\\":{\\"shop')),
-    ).toEqual(parse(JSON.stringify(resourcesAlone(createUnmoved()))));
+    // Error messages name the stack for a confirmation or a command.
+    const renamed = text
+      .replace(' from stack shop', '')
+      .replace(/(confirm\\":\{\\"|status )brokers/g, '$1shop');
+    // A request has the stack's name for the same reason, and its file is named by its digest.
+    const parse = (json: string): unknown => JSON.parse(json.replace(/(requests\/\w+)-\w+/g, '$1'));
+    expect(parse(renamed)).toEqual(parse(JSON.stringify(resourcesAlone(createUnmoved()))));
   });
 });
 

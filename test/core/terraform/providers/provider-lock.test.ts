@@ -55,8 +55,8 @@ describe('the lock file of a stack', () => {
     app.synth();
     const locks = ['local', 'cloud'].map((name) => join(outdir, 'stacks', name, '.terraform.lock.hcl'));
     expect(locks.map((path) => mentioned(readFileSync(path, 'utf8')))).toEqual([
-      ['registry.terraform.io/kreuzwerker/docker'],
-      ['registry.terraform.io/aliyun/alicloud'],
+      ['registry.terraform.io/kreuzwerker/docker', 'registry.terraform.io/hashicorp/external'],
+      ['registry.terraform.io/aliyun/alicloud', 'registry.terraform.io/hashicorp/external'],
     ]);
     vi.stubEnv('TF_CLI_ARGS_init', '').stubEnv('TF_CLI_CONFIG_FILE', '/dev/null');
     app.synth();
