@@ -12,6 +12,8 @@ import { TerraformFolder } from './support/terraform';
 import { joinLines } from './support/terraform-output';
 
 const APP = 'test/e2e/apps/wrapped';
+/** Every cloud resource but the alarm rules, which 0.3.0 has for each host instead of each machine. */
+const KEPT = /^alicloud_(?!cloud_monitor_service_metric_alarm_rule)/;
 
 async function startCloud(): Promise<{ folder: TerraformFolder; environment: NodeJS.ProcessEnv }> {
   const [provider, folder] = [await startAlicloudProvider(), new TerraformFolder()];
@@ -31,7 +33,7 @@ describe('constructs in a wrapper', () => {
     ['the first release with shared machines', 'a9ac1bb9'],
     ['the previous release', PREVIOUS_RELEASE],
   ])(
-    'that %s has deployed keep every cloud resource, once the plan has the names it asks for',
+    'that %s has deployed keep their cloud resources, once the plan has the names it asks for',
     async (_, commit) => {
       const earlier = await EarlierVersion.at(commit, { onEngine: false, program: `${APP}.ts` });
       onTestFinished(() => {
@@ -54,7 +56,7 @@ describe('constructs in a wrapper', () => {
 
       folder.write(parse(synthesise({ names: { shared: 'prod-shared', alarms: 'prod-alarms' } })));
       const deleted = (await folder.plannedChanges(environment)).filter(
-        ({ address, change }) => address.startsWith('alicloud_') && change.actions.includes('delete'),
+        ({ address, change }) => KEPT.test(address) && change.actions.includes('delete'),
       );
       expect(deleted.map(({ address }) => address)).toEqual([]);
       expect(await folder.apply(environment)).toMatchObject({ code: 0 });
