@@ -1,6 +1,7 @@
 /** Runs `repair --user`. */
 import { DriftStatus } from '../rollout/agent/health/drift-status';
 import { ONLY_USERS_VARIABLE } from '../rollout/agent/only-users';
+import { assertDeployedInCurrentFormat } from '../rollout/stack/earlier-format';
 import { AgentCall, groupAgents, runAgent } from '../rollout/stack/stack-agents';
 import { statusOfEach } from '../rollout/status/stack-status';
 import { compareDeclarations, prepareDeclarations } from './project/declarations';
@@ -19,6 +20,8 @@ interface ComparedCluster extends DriftStatus {
  * @throws Error unless exactly one cluster reports that user
  */
 export async function restoreUser(stack: Stack, user: string, cluster?: string): Promise<number> {
+  // Hosts of an earlier format report no locked-out user.
+  await assertDeployedInCurrentFormat(stack.directory);
   const compared = await compareClusters(stack, (name) => name === (cluster ?? name));
   if (compared.length === 0 && cluster !== undefined)
     throw new UsageError(`Stack ${stack.name} declares no users on a cluster with the name ${cluster}.`);

@@ -79,7 +79,7 @@ describe('on a state without a record of its format', () => {
     expect(code).toBe(1);
   });
 
-  it.each(['status', 'logs carts-1', 'connect carts --user shop', 'cli carts', 'backup list'])(
+  it.each(['status', 'logs carts-1', 'connect carts --user shop', 'cli carts -- valkey-cli ping', 'backup list'])(
     '%s asks the hosts',
     async (line) => {
       const { output } = await command(line);

@@ -12,7 +12,8 @@ import {
 } from '../../lib/alicloud';
 import { Images } from '../../lib/core/images';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { environmentImages, parseSettings } from '../../lib/environments';
+import { parseSettings } from '../../lib/environments/settings/settings';
+import { environmentImages } from '../../lib/environments/stack/images';
 import { buildSpecFor } from '../../lib/images/recipes';
 import { SshPlatform } from '../../lib/ssh/ssh-platform';
 import { ValkeyReplication, ValkeyVersion } from '../../lib/valkey';
@@ -56,7 +57,7 @@ beforeAll(() => {
   const servers = new TerraformStack(app, 'servers');
   const machines = [11, 12, 13].map((last) => `ops@10.0.0.${last}`);
   const settings = parseSettings('test', {
-    architecture: 'valkey',
+    clusters: { valkey: { product: 'valkey' } },
     machines,
     clients: ['10.0.0.0/16'],
     registry: 'vpc.example.com/brokers',

@@ -15,7 +15,9 @@ import { parseSettings } from '../../../lib/environments/settings/settings';
 import { ProdStack } from '../../../stacks/prod';
 import { ROOT } from '../../docs/repository';
 
-const FILE = parse(readFileSync(join(ROOT, 'environments/prod.yaml'), 'utf8')) as object;
+const FILE = parse(readFileSync(join(ROOT, 'environments/prod.yaml'), 'utf8')) as {
+  readonly clusters: { readonly rabbitmq: object };
+};
 
 function createStack(changes: object = {}): TerraformStack {
   return new ProdStack(
@@ -75,7 +77,8 @@ it.each(['slb', 'nlb', 'haproxy-keepalived'])(
   'discard leaves nothing of an environment with %s',
   (frontEnd) => {
     const backup = { to: { kind: 'oss', bucket: 'backups' }, snapshots: {} };
-    const { foreign, needed } = decide(createStack({ frontEnd, backup, monitoring: {} }));
+    const clusters = { rabbitmq: { ...FILE.clusters.rabbitmq, frontEnd } };
+    const { foreign, needed } = decide(createStack({ clusters, backup, monitoring: {} }));
     expect([...foreign, ...needed.keys()].map(addressOf)).toEqual([]);
   },
 );

@@ -74,7 +74,6 @@ function fetchFrom(
 const at = <T extends SecretReference>(reference: T): T => ({
   ...reference,
   endpoint: services.endpoint,
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- the name that hosts read
   certificateAuthority: services.certificate,
 });
 const kms = (name: string, options: object = {}): SecretReference => at({ store: 'kms', name, ...options });
