@@ -5,6 +5,7 @@ import { ENVIRONMENT_PROGRAM, renderEnvironment } from '../../../lib/command/ini
 import { STARTERS } from '../../../lib/command/init/product-starters';
 import { EnvironmentStack, parseSettings } from '../../../lib/environments';
 import { problemsOf } from '../../docs/compiler';
+import { PROD_TEXT } from '../../stacks/prod-file';
 import { Synthesised, synthesised } from '../../stacks/synthesised';
 
 const MACHINES = ['ops@10.0.0.11', { login: 'true', address: '10.0.0.12' }, 'ops@10.0.0.13:2222'];
@@ -12,7 +13,12 @@ const FILES = Object.entries(STARTERS).flatMap(([kind, starter]) =>
   (['alicloud', 'ssh'] as const).map((platform) => ({
     kind,
     platform,
-    text: renderEnvironment(kind, starter, { platform, machines: MACHINES, isInChina: false }, 'schema.json'),
+    text: renderEnvironment(
+      kind,
+      starter,
+      { platform, machines: MACHINES, isInChina: false },
+      '../environment.schema.json',
+    ),
   })),
 );
 
@@ -24,6 +30,12 @@ function build(text: string): Synthesised {
 
 it('the program of init --yaml compiles', () => {
   expect(problemsOf(ENVIRONMENT_PROGRAM)).toEqual([]);
+});
+
+it("the checkout's environments/prod.yaml is what init rabbitmq --yaml writes", () => {
+  const { text = '' } =
+    FILES.find(({ kind, platform }) => kind === 'rabbitmq' && platform === 'alicloud') ?? {};
+  expect(PROD_TEXT).toBe(text);
 });
 
 describe.each(FILES)('the environment of init $kind --yaml on $platform', ({ kind, platform, text }) => {

@@ -1,8 +1,6 @@
-import { FEWEST } from '../../stacks/fewest-settings';
+import { NETWORK } from '../../stacks/fewest-settings';
 import { all } from '../../stacks/synthesised';
 import { build, readMachines } from '../stack/built-environment';
-
-const { frontEnd: _, ...NETWORK } = FEWEST;
 
 function listAddresses(mirrors: object): Record<string, unknown> {
   const clusters = {

@@ -4,11 +4,10 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { issueServerCertificate } from '../../../lib/command/certificates/issue';
 import { errorOf } from '../../error-of';
-import { FEWEST } from '../../stacks/fewest-settings';
+import { NETWORK } from '../../stacks/fewest-settings';
 import { openPorts } from '../../stacks/synthesised';
 import { build, listWarnings, readMachines, stackOf } from '../stack/built-environment';
 
-const { frontEnd: _, ...NETWORK } = FEWEST;
 const PRODUCTS = ['rabbitmq', 'rocketmq', 'kafka', 'zookeeper', 'valkey'];
 const folder = mkdtempSync(join(tmpdir(), 'passed-options-'));
 
@@ -195,12 +194,6 @@ it.each([
   ],
 ])('%s rejects %s', (product, keys, message) => {
   expect(errorOf(() => stackOf(describeCluster(product, keys)))).toContain(message);
-});
-
-it('says where an option belongs in an environment without clusters', () => {
-  expect(() => stackOf({ ...FEWEST, architecture: 'rocketmq', copies: 3 })).toThrow(
-    'copies: is a setting of one cluster: write it in an entry of clusters',
-  );
 });
 
 describe('an existing password', () => {

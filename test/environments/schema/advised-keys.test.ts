@@ -6,15 +6,10 @@ import { EnvironmentStack, parseSettings } from '../../../lib/environments';
 import { errorOf } from '../../error-of';
 
 const SERVERS = { machines: ['10.0.0.11', '10.0.0.12', '10.0.0.13'], clients: ['10.0.0.0/16'] };
-const PAIR = { frontEnd: 'haproxy-keepalived' };
-const FORMS = {
-  'under clusters': (product: string, keys: object) => ({ clusters: { a: { product, ...PAIR, ...keys } } }),
-  'at the top level': (product: string, keys: object) => ({
-    architecture: product === 'rabbitmq' ? 'quorum' : product,
-    ...PAIR,
-    ...keys,
-  }),
-};
+
+function describeCluster(product: string, keys: object): object {
+  return { clusters: { a: { product, frontEnd: 'haproxy-keepalived', ...keys } } };
+}
 
 /** Returns what the hosts get, without quotes, escapes and spaces. */
 function render(settings: object): string {
@@ -31,7 +26,7 @@ function render(settings: object): string {
     .replace(/["\\ ]/g, '');
 }
 
-describe.each(Object.entries(FORMS))('a key that errors and alerts advise, %s,', (_, form) => {
+describe('a key that errors and alerts advise', () => {
   it.each([
     ['heartbeat', 31, { heartbeatSeconds: 31 }],
     ['net_ticktime', 21, { netTickTimeSeconds: 21 }],
@@ -39,14 +34,16 @@ describe.each(Object.entries(FORMS))('a key that errors and alerts advise, %s,',
     ['vm_memory_high_watermark.relative', 0.7, { memoryWatermark: { relative: 0.7 } }],
     ['vm_memory_high_watermark.absolute', '900MiB', { memoryWatermark: { absoluteMiB: 900 } }],
   ])("sets RabbitMQ's %s", (name, value, keys) => {
-    expect(errorOf(() => render(form('rabbitmq', { settings: { [name]: value } })))).toContain(
+    expect(errorOf(() => render(describeCluster('rabbitmq', { settings: { [name]: value } })))).toContain(
       Object.keys(keys)[0],
     );
-    expect(render(form('rabbitmq', keys))).toContain(`${name}=${value}`);
+    expect(render(describeCluster('rabbitmq', keys))).toContain(`${name}=${value}`);
   });
 
   it('rejects a watermark that is a bare number', () => {
-    expect(() => render(form('rabbitmq', { memoryWatermark: 0.7 }))).toThrow('e.g. { relative: 0.7 }');
+    expect(() => render(describeCluster('rabbitmq', { memoryWatermark: 0.7 }))).toThrow(
+      'e.g. { relative: 0.7 }',
+    );
   });
 
   it.each([
@@ -54,9 +51,9 @@ describe.each(Object.entries(FORMS))('a key that errors and alerts advise, %s,',
     ['rocketmq', 'proxyMemoryMiB'],
     ['rocketmq', 'nameServerMemoryMiB'],
   ])('gives %s its %s', (product, key) => {
-    expect(render(form(product, { [key]: 777 }))).toMatch(/memoryMiB:777/i);
+    expect(render(describeCluster(product, { [key]: 777 }))).toMatch(/memoryMiB:777/i);
     for (const name of [key, 'memoryMiB'])
-      expect(() => render(form(product, { [name]: 64 }))).toThrow(`${name}: must be`);
+      expect(() => render(describeCluster(product, { [name]: 64 }))).toThrow(`${name}: must be`);
   });
 });
 
@@ -69,7 +66,7 @@ it.each([
   ['x-stream-filter-size-bytes', 'filterSizeBytes', 32, 'stream'],
 ])('a queue gets %s from the advised key %s', (argument, key, value, type) => {
   const declare = (queue: object) =>
-    render(FORMS['under clusters']('rabbitmq', { queues: { jobs: { type, ...queue } } }));
+    render(describeCluster('rabbitmq', { queues: { jobs: { type, ...queue } } }));
   expect(() => declare({ arguments: { [argument]: value } })).toThrow(`use ${key}`);
   expect(declare({ [key]: value })).toContain(`${argument}:${value}`);
 });

@@ -1,47 +1,58 @@
-import { toJsonSchema } from '@valibot/to-json-schema';
-import { readFileSync } from 'node:fs';
+import { JsonSchema, toJsonSchema } from '@valibot/to-json-schema';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { ARCHITECTURES } from '../../../lib/environments/products/schemas';
 import { SERVER_SETTINGS } from '../../../lib/environments/schema/server-schema';
 import { SETTINGS } from '../../../lib/environments/schema/settings-schema';
-import { explain } from '../../../lib/environments/schema/values';
-import { SITES_ARCHITECTURES } from '../../../lib/environments/settings/site-settings';
+import { SAME_AT_ALL_SITES } from '../../../lib/environments/settings/site-settings';
 import { ROOT } from '../../docs/repository';
-import { listKeys } from './schema-keys';
+import { listAlternatives, listKeys, toSchema } from './schema-keys';
 import { renderYamlReference } from './yaml-reference';
 
 /** No setting is required in a file, because a site or a variable may supply it. */
-const SOME = v.partial(SETTINGS);
-const SERVER_SETTING_NAMES = Object.keys(SERVER_SETTINGS) as (keyof typeof SERVER_SETTINGS)[];
-const FILE = v.strictObject({
-  ...SOME.entries,
-  architecture: v.optional(
-    explain(
-      'A RabbitMQ architecture, or another product. `shovel` and `federation` need `sites`.',
-      v.picklist([...ARCHITECTURES, ...SITES_ARCHITECTURES]),
-    ),
-    'quorum',
-  ),
-  sites: v.optional(
-    explain(
-      'Sites of a shovel or a federation, by name. Each has the settings in which it differs from the top level.',
-      v.record(v.string(), v.omit(SOME, ['architecture', 'clusters', 'vswitches', ...SERVER_SETTING_NAMES])),
-    ),
-  ),
+const NETWORK = toJsonSchema(v.partial(SETTINGS), {
+  // JSON Schema cannot express check functions. They still run when a file is read.
+  ignoreActions: ['check'],
+  // A cluster on `machines` has no slot.
+  overrideSchema: ({ jsonSchema }) =>
+    jsonSchema.required && { ...jsonSchema, required: jsonSchema.required.filter((name) => name !== 'slot') },
 });
+const [RABBITMQ = {}] = listAlternatives(
+  toSchema(toSchema(NETWORK.properties?.['clusters']).additionalProperties),
+);
+
+/** Describes a map that may have any key of `schema`, which is at `pointer`, apart from `excluded`. */
+function referToKeys(schema: JsonSchema, pointer: string, excluded: readonly string[]): JsonSchema {
+  const names = Object.keys(schema.properties ?? {}).filter((name) => !excluded.includes(name));
+  const properties = Object.fromEntries(
+    names.map((name) => [name, { $ref: `${pointer}/properties/${name}` }]),
+  );
+  return { type: 'object', properties, additionalProperties: false };
+}
+
+const SITE = referToKeys(NETWORK, '#', [...SAME_AT_ALL_SITES, 'vswitches', ...Object.keys(SERVER_SETTINGS)]);
+const SITE_CLUSTERS: JsonSchema = {
+  description: 'Keys in which the cluster of this site differs from the entry at the top level.',
+  type: 'object',
+  properties: {
+    rabbitmq: referToKeys(RABBITMQ, '#/properties/clusters/additionalProperties/oneOf/0', [
+      'floatingAddress',
+      'plainNames',
+      'warren',
+      'handBack',
+      'siteLinks',
+    ]),
+  },
+  additionalProperties: false,
+};
+const SITES: JsonSchema = {
+  description:
+    'Regions or networks, by name, that each run the cluster `rabbitmq` with its `siteLinks`. Each has the keys in which it differs from the top level, those of the cluster under `clusters.rabbitmq`.',
+  type: 'object',
+  additionalProperties: { ...SITE, properties: { ...SITE.properties, clusters: SITE_CLUSTERS } },
+};
 
 describe('the JSON Schema of environments', () => {
-  // JSON Schema cannot express check functions. They still run when a file is read.
-  const schema = toJsonSchema(FILE, {
-    ignoreActions: ['check'],
-    // A cluster on `machines` has no slot.
-    overrideSchema: ({ jsonSchema }) =>
-      jsonSchema.required && {
-        ...jsonSchema,
-        required: jsonSchema.required.filter((name) => name !== 'slot'),
-      },
-  });
+  const schema = { ...NETWORK, properties: { ...NETWORK.properties, sites: SITES } };
 
   it('is up to date: `npx vitest run test/environments --update` writes it', async () => {
     await expect(`${JSON.stringify(schema, undefined, 2)}\n`).toMatchFileSnapshot(
@@ -59,7 +70,7 @@ describe('the JSON Schema of environments', () => {
   });
 
   it('describes every key, at any depth', () => {
-    const keys = listKeys(schema);
+    const keys = listKeys(NETWORK);
     expect(keys.map(({ path }) => path)).toEqual(
       expect.arrayContaining([
         'region',
@@ -71,8 +82,18 @@ describe('the JSON Schema of environments', () => {
     expect(keys.filter((key) => !key.schema.description).map(({ path }) => path)).toEqual([]);
   });
 
-  it('is named by prod', () => {
-    const text = readFileSync(join(ROOT, 'environments/prod.yaml'), 'utf8');
-    expect(text).toMatch(/^# yaml-language-server: \$schema=\.\.\/environment\.schema\.json\n/);
+  it('lets a site set some keys of the cluster, and requires none', () => {
+    const keys = listKeys(SITES, 'sites');
+    expect(keys.map(({ path }) => path)).toEqual(
+      expect.arrayContaining(['sites.NAME.region', 'sites.NAME.clusters.rabbitmq.queues']),
+    );
+    expect(keys.filter(({ parent }) => parent.required !== undefined)).toEqual([]);
+    const resolve = (pointer: string): unknown =>
+      pointer
+        .split('/')
+        .slice(1)
+        .reduce<unknown>((part, name) => Reflect.get(toSchema(part), name), schema);
+    const pointers = keys.flatMap((key) => key.schema.$ref ?? []);
+    expect(pointers.filter((pointer) => resolve(pointer) === undefined)).toEqual([]);
   });
 });

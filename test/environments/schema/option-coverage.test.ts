@@ -15,7 +15,7 @@ import { OPTIONS as RABBITMQ } from '../../../lib/rabbitmq/options.generated';
 import { OPTIONS as ROCKETMQ } from '../../../lib/rocketmq/options.generated';
 import { OPTIONS as VALKEY } from '../../../lib/valkey/options.generated';
 import { OPTIONS as ZOOKEEPER } from '../../../lib/zookeeper/options.generated';
-import { listSchemaChanges } from '../../releases/schema-changes';
+import { listSchemaDifferences } from './schema-differences';
 import { listAlternatives, listKeys } from './schema-keys';
 
 type Product = (typeof CLUSTER_SCHEMAS)[number]['entries']['product']['literal'];
@@ -53,37 +53,31 @@ const OTHER_IN_YAML = [
   /^versionSetting: /,
   // `topicCreation`.
   /^topics(?:\.NAME\.NAME)?: /,
+  // `controllerMemoryMiB`, `proxyMemoryMiB` and `nameServerMemoryMiB`.
+  /^memoryMiB: does not accept "object"$/,
   // The path of a file.
   /^tls\.(?:betweenNodes\.)?(?:key|certificate)[.:]/,
   // YAML checks ranges and forms itself.
-  /: has a new (?:minimum|maximum|pattern|format)$/,
+  /: has a tighter (?:minimum|maximum|pattern|format)$/,
   /^memoryWatermark\./,
-  /: no longer accepts "number"$/,
+  /: does not accept "number"$/,
 ];
 
 it.each(PLACES)('%s takes all plain options at "%s"', (product, path, options) => {
   const entry = SCHEMAS.get(product);
   const member = listKeys(entry).find((key) => `${key.path}.NAME` === path)?.schema.additionalProperties;
   const [schema] = listAlternatives(path === '' ? { ...entry } : { ...(member as object) });
-  const differences = listSchemaChanges(convert(v.strictObject(options)), { ...schema, required: [] });
+  const differences = listSchemaDifferences(convert(v.strictObject(options)), { ...schema, required: [] });
   expect(differences.filter((each) => !OTHER_IN_YAML.some((known) => known.test(each)))).toEqual([]);
 });
 
 it.each([
-  [
-    'rabbitmq',
-    RABBITMQ.RabbitMqClusterProps,
-    ['erlangCookie', 'extraConfiguration', 'nodes', 'versionSetting'],
-  ],
-  [
-    'rocketmq',
-    ROCKETMQ.RocketMqClusterProps,
-    ['administratorPassword', 'brokerProperties', 'extraBrokerLines'],
-  ],
-  ['kafka', KAFKA.KafkaClusterProps, ['brokerProperties']],
-  ['zookeeper', ZOOKEEPER.ZooKeeperEnsembleProps, ['properties']],
+  ['rabbitmq', RABBITMQ.RabbitMqClusterProps, ['versionSetting']],
+  ['rocketmq', ROCKETMQ.RocketMqClusterProps, []],
+  ['kafka', KAFKA.KafkaClusterProps, []],
+  ['zookeeper', ZOOKEEPER.ZooKeeperEnsembleProps, []],
   ['valkey', VALKEY.ValkeyReplicationProps, []],
-] as const)('%s has a key for every prop, apart from constructs and old names', (product, props, others) => {
+] as const)('%s has a key for every prop, apart from constructs', (product, props, others) => {
   const paths = listPaths(product);
   expect(
     Object.keys(props)

@@ -1,8 +1,6 @@
 import { JsonSchema } from '@valibot/to-json-schema';
-import { PRODUCTS } from '../../../lib/environments/products/adapters';
 import { SERVER_SETTINGS } from '../../../lib/environments/schema/server-schema';
 import { misplacedSettings } from '../../../lib/environments/settings/server-settings';
-import { SINGLE_CLUSTER_SETTINGS } from '../../../lib/environments/settings/settings';
 import { Key, listAlternatives, listKeys, toSchema } from './schema-keys';
 
 const INTRODUCTION = `# YAML reference
@@ -11,7 +9,7 @@ This page explains the keys of an [environment](environments.md). It is generate
 which your editor shows the same descriptions.
 
 Choices may be written in any letter case, and numbers and booleans in quotes, except in \`overrides\`. Always quote \`version\`. Where no default
-is given, the key is unset or the construct's default applies. With \`machines\`, only \`clients\` is required at the top
+is given, the key is unset or the construct's default applies. With \`machines\`, only \`clients\` and \`clusters\` are required at the top
 level, and clusters have no \`slot\`. A nested key that is marked as required is needed only if you
 use its parent. A product may have tighter limits than a range shows. NAME is a name of your choice, and \`[]\` is an item of a list.
 \`{ variable: NAME }\` takes a [secret](environments.md#secrets) from a Terraform variable.`;
@@ -23,7 +21,6 @@ const MAX_CHOICES = 7;
 const ALL_PLATFORMS = 'Top level';
 const CLOUD = 'Top level, on Alibaba Cloud';
 const SERVERS = 'Top level, on your own servers';
-const ONE_CLUSTER = 'Top level, without `clusters`';
 
 function listTypes(schema: JsonSchema): string[] {
   return listAlternatives(schema).flatMap((each) => {
@@ -107,9 +104,6 @@ function renderSection(title: string, keys: readonly Key[]): string {
 /** Chooses the section of a top-level key by the rules that reject it where it has no effect. */
 function chooseSection({ path }: Key): string {
   const name = path.replace(/\W.*/, '');
-  const [product, ...others] = Object.values(PRODUCTS).filter(({ settings }) => settings.includes(name));
-  if (product !== undefined && others.length === 0) return `${ONE_CLUSTER}, for \`${product.kind}\``;
-  if (SINGLE_CLUSTER_SETTINGS.includes(name)) return ONE_CLUSTER;
   if (name in SERVER_SETTINGS) return SERVERS;
   return name === 'sites' || misplacedSettings({ machines: [], [name]: true }).length > 0
     ? CLOUD
@@ -118,8 +112,7 @@ function chooseSection({ path }: Key): string {
 
 function renderTopLevel(file: JsonSchema): string[] {
   const keys = listKeys(file).filter(({ path }) => !/^(?:clusters|monitoring|backup|sites)\./.test(path));
-  const titles = new Set([ALL_PLATFORMS, CLOUD, SERVERS, ONE_CLUSTER, ...keys.map(chooseSection)]);
-  return [...titles].map((title) =>
+  return [ALL_PLATFORMS, CLOUD, SERVERS].map((title) =>
     renderSection(
       title,
       keys.filter((key) => chooseSection(key) === title),

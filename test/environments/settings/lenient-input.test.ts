@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { normaliseValue } from '../../../lib/environments/schema/normalise-value';
 import { SETTINGS } from '../../../lib/environments/schema/settings-schema';
 import { parseSettings } from '../../../lib/environments/settings/settings';
-import { isOfSites, parseSitesSettings } from '../../../lib/environments/settings/site-settings';
+import { parseSitesSettings } from '../../../lib/environments/settings/site-settings';
 
 const CLOUD = {
   region: 'cn-hangzhou',
@@ -38,33 +38,25 @@ describe('settings with one possible meaning', () => {
   });
 
   it('are accepted at the top level', () => {
-    const typed = {
-      architecture: 'Kafka',
-      frontEnd: 'None',
-      hosts: '5',
-      docker: 'Image',
-      natGateway: 'false',
-    };
-    expect(parse(typed)).toEqual(
-      parse({ architecture: 'kafka', frontEnd: 'none', hosts: 5, docker: 'image' }),
+    const clusters = { a: { product: 'kafka', slot: 1 } };
+    expect(parse({ clusters, zoneSpread: '2', docker: 'Image', natGateway: 'false' })).toEqual(
+      parse({ clusters, zoneSpread: 2, docker: 'image' }),
     );
   });
 
   it('are accepted for several sites', () => {
-    const values = {
+    const siteLinks = { type: 'Shovel', queues: ['q'] };
+    const { links, sites } = parseSitesSettings('prod.yaml', {
       ...CLOUD,
-      frontEnd: 'slb',
-      architecture: 'Shovel',
-      queues: ['q'],
-      sites: { near: { hosts: '3' }, far: {} },
-    };
-    expect(isOfSites({ architecture: 'Shovel' })).toBe(true);
-    expect(parseSitesSettings('prod.yaml', values).architecture).toBe('shovel');
+      clusters: { rabbitmq: { product: 'RabbitMQ', slot: 1, frontEnd: 'slb', siteLinks } },
+      sites: { near: { clusters: { rabbitmq: { hosts: '3' } } }, far: {} },
+    });
+    expect([links.type, sites.get('near')?.clusters['rabbitmq']?.hosts]).toEqual(['shovel', 3]);
   });
 
   it('keep names, and the values of settings by the product, as they are', () => {
     const own = { settings: { a: '3', b: 'true' }, topics: { Orders: { config: { c: '010' } } } };
-    expect(withCluster(own).clusters?.['a']).toMatchObject(own);
+    expect(withCluster(own).clusters['a']).toMatchObject(own);
   });
 
   it.each([

@@ -40,3 +40,12 @@ export function listWarnings(values: unknown): readonly string[] {
     .flatMap(({ node }) => node.metadata)
     .flatMap(({ type, data }) => (type === '@cdktf/warn' ? String(data) : []));
 }
+
+/** Returns the JSON of what a plan shows of a group on ECS, without quotes, escapes and spaces. */
+export function readRollOut({ resource }: Synthesised, group: string): string {
+  const [, rollOut] =
+    Object.entries(resource['terraform_data'] ?? {}).find(([id]) =>
+      id.includes(`ecs_${group}_roll-out_hosts-serve`),
+    ) ?? [];
+  return JSON.stringify(rollOut).replace(/\\+n|["\\\s]/g, '');
+}

@@ -1,9 +1,7 @@
 import { App } from 'cdktf';
 import { EnvironmentStack, parseSettings } from '../../../lib/environments';
-import { FEWEST } from '../../stacks/fewest-settings';
+import { FEWEST, NETWORK } from '../../stacks/fewest-settings';
 import { all, Synthesised, synthesised } from '../../stacks/synthesised';
-
-const { frontEnd: _, ...NETWORK } = FEWEST;
 
 function built(values: object): Synthesised {
   return synthesised(new EnvironmentStack(new App(), 'prod', parseSettings('prod.yaml', values)));

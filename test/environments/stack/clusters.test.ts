@@ -3,13 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { issueServerCertificate } from '../../../lib/command/certificates/issue';
-import { parseSettings, parseSitesSettings } from '../../../lib/environments';
+import { parseSettings } from '../../../lib/environments';
 import { mergeIntoStarter, readYamlBlock } from '../../docs/starter-file';
-import { FEWEST } from '../../stacks/fewest-settings';
+import { NETWORK } from '../../stacks/fewest-settings';
 import { all, openPorts, synthesised } from '../../stacks/synthesised';
 import { build, readMachines, stackOf } from './built-environment';
 
-const { frontEnd: _, ...NETWORK } = FEWEST;
 const folder = mkdtempSync(join(tmpdir(), 'clusters-'));
 
 afterAll(() => {
@@ -175,14 +174,5 @@ describe('the reader', () => {
     expect(() => parseSettings('prod.yaml', { ...NETWORK, clusters: parse(clusters) as unknown })).toThrow(
       message,
     );
-  });
-
-  it('rejects the settings of one cluster, and sites, beside clusters', () => {
-    const values = { ...FEWEST, clusters: { a: { product: 'kafka', slot: 1 } } };
-    expect(() => parseSettings('prod.yaml', values)).toThrow(
-      'frontEnd: has no effect together with clusters',
-    );
-    const sites = { ...values, architecture: 'shovel', sites: { near: {}, far: {} } };
-    expect(() => parseSitesSettings('prod.yaml', sites)).toThrow('clusters cannot be combined with sites');
   });
 });

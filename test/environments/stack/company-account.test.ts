@@ -1,18 +1,17 @@
 import { App, TerraformOutput } from 'cdktf';
 import { parse } from 'yaml';
 import { argumentsOf } from '../../../lib/alicloud/overrides/provider-arguments';
-import { EnvironmentStack, networkProps, parseSettings, parseSitesSettings } from '../../../lib/environments';
-import { FEWEST, VSWITCHES } from '../../stacks/fewest-settings';
+import { EnvironmentStack, parseSettings, parseSitesSettings } from '../../../lib/environments';
+import { NETWORK, oneCluster, VSWITCHES } from '../../stacks/fewest-settings';
 import { all, Synthesised, synthesised } from '../../stacks/synthesised';
 import { build, readMachines, stackOf } from './built-environment';
 
-const { frontEnd: _, zones: __, ...MACHINES } = FEWEST;
+const { zones: _, ...MACHINES } = NETWORK;
 const EXISTING = { ...MACHINES, vswitches: VSWITCHES };
-const ONE = { ...FEWEST, hosts: 1 };
+const ONE = { ...NETWORK, ...oneCluster('rabbitmq', { hosts: 1 }) };
 const SITES = {
-  ...ONE,
-  architecture: 'shovel',
-  queues: ['orders'],
+  ...NETWORK,
+  ...oneCluster('rabbitmq', { hosts: 1, siteLinks: { type: 'shovel', queues: ['orders'] } }),
   sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } },
 };
 
@@ -116,11 +115,13 @@ it('puts the new networks of sites into the resource group, and outputs their id
 });
 
 it.each([
-  [1, ['10.0.0.21', '10.0.0.22', '10.0.0.11']],
-  [4, ['10.0.0.81', '10.0.0.82', '10.0.0.71']],
-])('gives a single cluster the addresses of slot %i', (slot, addresses) => {
-  const json = synthesised(stackOf({ ...ONE, frontEnd: 'haproxy-keepalived', slot }));
-  expect(Object.values(readMachines(json, 'private_ip'))).toEqual(addresses);
+  [1, ['10.0.0.11', '10.0.0.21', '10.0.0.22']],
+  [4, ['10.0.0.71', '10.0.0.81', '10.0.0.82']],
+])('gives a cluster and its pair the addresses of slot %i', (slot, addresses) => {
+  const json = synthesised(
+    stackOf({ ...NETWORK, ...oneCluster('rabbitmq', { hosts: 1, frontEnd: 'haproxy-keepalived', slot }) }),
+  );
+  expect(Object.values(readMachines(json, 'private_ip')).sort()).toEqual(addresses);
 });
 
 it.each(['vpc_id', 'vpc'])("keeps the program's own output vpc_id with the construct id %s", (id) => {
@@ -137,11 +138,6 @@ it('warns about overrides of resources that it does not create', () => {
   expect(notes.join().match(/overrides\.\w+ has no effect/g)).toEqual([
     'overrides.alicloud_slb_listener has no effect',
   ]);
-});
-
-it('does not let a program of an earlier release create a VPC in place of vswitches', () => {
-  const settings = parseSettings('prod.yaml', { ...EXISTING, frontEnd: 'slb' });
-  expect(() => networkProps(settings, { name: 'prod' })).toThrow('Network.fromVswitches');
 });
 
 describe('the reader', () => {
@@ -180,7 +176,7 @@ describe('the reader', () => {
       `${CLUSTER} billing: { method: pay-as-you-go, autoRenew: true } } }`,
       'clusters.a.billing.autoRenew: has no',
     ],
-    ['slot: 2', 'slot: has no effect together with clusters'],
+    ['slot: 2', 'slot: is a setting of one cluster'],
     ['machines: [10.0.0.1]', 'vswitches: applies only to Alibaba Cloud'],
   ])('rejects %s', (change, message) => {
     const values = {

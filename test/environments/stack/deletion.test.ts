@@ -2,7 +2,7 @@ import { App } from 'cdktf';
 import { EnvironmentStack, parseSettings } from '../../../lib/environments';
 import { groupAgents } from '../../../lib/rollout/stack/stack-agents';
 import { readProtection } from '../../core/terraform/guards/protection';
-import { FEWEST } from '../../stacks/fewest-settings';
+import { FEWEST, oneCluster } from '../../stacks/fewest-settings';
 import { all, synthesised } from '../../stacks/synthesised';
 import { writeStack } from '../../written-stack';
 
@@ -64,7 +64,13 @@ it.each([
   (snapshots, monitoring, days, metricDays) => {
     const backup = { to: { kind: 'oss', bucket: 'acme' }, snapshots };
     const stack = synthesised(
-      createStack({ ...FEWEST, registry: undefined, architecture: 'single', backup, monitoring }),
+      createStack({
+        ...FEWEST,
+        registry: undefined,
+        ...oneCluster('rabbitmq', { hosts: 1 }),
+        backup,
+        monitoring,
+      }),
     );
     expect(all(stack, 'alicloud_ecs_auto_snapshot_policy')).toMatchObject([{ retention_days: days }]);
     expect(/-retentionPeriod=(\d+)d/.exec(JSON.stringify(stack))?.[1]).toBe(String(metricDays));

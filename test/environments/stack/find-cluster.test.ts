@@ -1,20 +1,17 @@
-import { App, TerraformStack, Testing } from 'cdktf';
-import { Construct } from 'constructs';
+import { App, Testing } from 'cdktf';
 import { KafkaCluster, LinkEndpoint, RabbitMqCluster } from '../../../lib';
 import {
   addEnvironment,
-  buildEnvironment,
   Environment,
-  EnvironmentSettings,
+  EnvironmentStack,
   parseSettings,
   parseSitesSettings,
 } from '../../../lib/environments';
-import { FEWEST } from '../../stacks/fewest-settings';
+import { NETWORK, oneCluster } from '../../stacks/fewest-settings';
 import { synthesised } from '../../stacks/synthesised';
 import { readMachines } from './built-environment';
 
-const { frontEnd, ...NETWORK } = FEWEST;
-const rabbitMq = { product: 'rabbitmq', frontEnd, queues: { jobs: null } };
+const rabbitMq = { product: 'rabbitmq', frontEnd: 'nlb', queues: { jobs: null } };
 const CLUSTERS = {
   orders: { ...rabbitMq, slot: 1 },
   archive: { ...rabbitMq, slot: 2, users: { link: { produce: ['amq.default'], consume: ['jobs'] } } },
@@ -49,22 +46,22 @@ it.each(['order', 'events', 'network'])(
   },
 );
 
-it('finds a single cluster by its product, and that of a site by its name', () => {
+it('finds a cluster with plainNames by its key, and that of a site by the name of the site', () => {
   const sites = { near: { cidr: '10.1.0.0/16' }, far: {} };
-  const linked = parseSitesSettings('prod.yaml', { ...FEWEST, architecture: 'shovel', queues: ['a'], sites });
+  const linked = parseSitesSettings('prod.yaml', {
+    ...NETWORK,
+    ...oneCluster('rabbitmq', { siteLinks: { type: 'shovel', queues: ['a'] } }),
+    sites,
+  });
+  const plain = describeProd({ ...NETWORK, ...oneCluster('rabbitmq', { plainNames: true }) });
   expect([
-    addEnvironment(new App(), describeProd(FEWEST)).findCluster('rabbitmq', RabbitMqCluster).clusterName,
+    addEnvironment(new App(), plain).findCluster('rabbitmq', RabbitMqCluster).clusterName,
     addEnvironment(new App(), { ...PROD, sites: linked }).findCluster('far', RabbitMqCluster).clusterName,
   ]).toEqual(['prod-rabbitmq', 'prod-far-rabbitmq']);
 });
 
 it("returns an instance of the user's own class", () => {
-  class OwnStack extends TerraformStack {
-    public constructor(scope: Construct, id: string, settings: EnvironmentSettings) {
-      super(scope, id);
-      buildEnvironment(this, settings);
-    }
-  }
+  class OwnStack extends EnvironmentStack {}
   const stack = addEnvironment(new App(), SEVERAL, OwnStack);
   expect(stack).toBeInstanceOf(OwnStack);
   expect(stack.findCluster('events', KafkaCluster).nodes).toHaveLength(3);

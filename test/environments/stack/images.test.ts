@@ -2,12 +2,11 @@ import { App } from 'cdktf';
 import { parseSettings } from '../../../lib/environments';
 import { buildSpecFor } from '../../../lib/images/recipes';
 import { ProdStack } from '../../../stacks/prod';
-import { FEWEST } from '../../stacks/fewest-settings';
+import { NETWORK } from '../../stacks/fewest-settings';
 import { Synthesised, synthesised } from '../../stacks/synthesised';
 
 const registry = 'registry.example.com/mq';
 const SERVERS = {
-  floatingAddress: '10.0.0.100',
   machines: [11, 12, 13].map((last) => `ops@10.0.0.${last}`),
   clients: ['10.0.0.0/16'],
 };
@@ -17,22 +16,20 @@ function build(settings: object): Synthesised {
 }
 
 describe.each([
-  ['on ECS', { ...FEWEST, registry: undefined }],
-  ['with machines', SERVERS],
-])('the images of an environment %s', (_, base) => {
-  const expectImages = (settings: object, ...names: readonly string[]): void => {
-    const text = JSON.stringify(build({ ...base, frontEnd: 'haproxy-keepalived', ...settings }));
+  ['on ECS', { ...NETWORK, registry: undefined }, { slot: 1 }],
+  ['with machines', SERVERS, { floatingAddress: '10.0.0.100' }],
+])('the images of an environment %s', (_, base, place) => {
+  const expectImages = (keys: object, settings: object, ...names: readonly string[]): void => {
+    const mq = { product: 'rabbitmq', frontEnd: 'haproxy-keepalived', ...place, ...keys };
+    const text = JSON.stringify(build({ ...base, ...settings, clusters: { mq } }));
     expect(names.filter((name) => !text.includes(name))).toEqual([]);
   };
 
   it('have the hash of their recipe in a registry', () => {
     const { name } = buildSpecFor('test', { kind: 'rocketmq', version: '5.5' });
     expectImages(
-      {
-        architecture: 'rocketmq',
-        version: '5.5.1',
-        registry,
-      },
+      { product: 'rocketmq', version: '5.5.1' },
+      { registry },
       name.replace('cdktf-brokers', registry),
     );
   });
@@ -40,15 +37,16 @@ describe.each([
   it('follow imageUpdates, imageSource and a patch release', () => {
     const options = { imageUpdates: '2027-01', imageSource: 'official' } as const;
     const { name } = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3', release: '4.3.9' }, options);
-    expectImages({ ...options, version: '4.3.9' }, name);
+    expectImages({ version: '4.3.9' }, options, name);
   });
 
   it("are the package's unless they are named, with or without a registry", () => {
     const common = { version: '4.3.9' };
     const rabbitmq = `${registry}/rabbitmq:4.3.9`;
-    expectImages({ ...common, images: { rabbitmq } }, rabbitmq, 'cdktf-brokers/proxy:3.2-');
+    expectImages(common, { images: { rabbitmq } }, rabbitmq, 'cdktf-brokers/proxy:3.2-');
     expectImages(
-      { ...common, registry, images: { rabbitmq: 'rabbitmq:4.3.9' } },
+      common,
+      { registry, images: { rabbitmq: 'rabbitmq:4.3.9' } },
       rabbitmq,
       `${registry}/proxy:3.2-`,
     );

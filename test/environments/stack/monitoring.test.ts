@@ -1,35 +1,22 @@
-import { App, TerraformStack } from 'cdktf';
+import { App } from 'cdktf';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { EnvironmentStack, parseSettings, parseSitesSettings } from '../../../lib/environments';
+import { EnvironmentStack, parseSitesSettings } from '../../../lib/environments';
 import { codeOf, sectionsOf } from '../../docs/repository';
 import { certificateFor } from '../../rabbitmq/certificates';
-import { FEWEST } from '../../stacks/fewest-settings';
+import { NETWORK, oneCluster } from '../../stacks/fewest-settings';
 import { all, identitiesOf, Synthesised, synthesised } from '../../stacks/synthesised';
+import { readRollOut, stackOf } from './built-environment';
 
-const { frontEnd: _, ...NETWORK } = FEWEST;
-const SMALL = { ...FEWEST, architecture: 'single' };
+const SMALL = { ...NETWORK, ...oneCluster('rabbitmq', { hosts: 1 }) };
 const RULE = 'alicloud_cloud_monitor_service_metric_alarm_rule';
 
 type Built = Synthesised & { readonly variable?: Readonly<Record<string, unknown>> };
 
-function stackOf(values: unknown): TerraformStack {
-  return new EnvironmentStack(new App(), 'prod', parseSettings('prod.yaml', values));
-}
-
 function built(values: unknown): Built {
   return synthesised(stackOf(values));
-}
-
-/** Returns the JSON of what a plan shows of a group, without quotes, escapes and spaces. */
-function shown({ resource }: Synthesised, group: string): string {
-  const [, rollOut] =
-    Object.entries(resource['terraform_data'] ?? {}).find(([id]) =>
-      id.includes(`ecs_${group}_roll-out_hosts-serve`),
-    ) ?? [];
-  return JSON.stringify(rollOut).replace(/\\+n|["\\\s]/g, '');
 }
 
 function admitted({ resource }: Synthesised, ports: string): string[] {
@@ -59,8 +46,8 @@ describe("the monitoring of the manual's example", () => {
   });
 
   it('has the threshold and the mention', () => {
-    expect(shown(json, 'prod-monitoring')).toContain('>=500');
-    expect(shown(json, 'prod-monitoring')).toContain('mention:[all]');
+    expect(readRollOut(json, 'prod-monitoring')).toContain('>=500');
+    expect(readRollOut(json, 'prod-monitoring')).toContain('mention:[all]');
   });
 
   it('needs the cluster of a threshold', () => {
@@ -84,7 +71,7 @@ describe("the monitoring of the manual's example", () => {
     'brokers/monitoring:1.',
     'brokers/exporter:1.',
   ])('has %s', (text) => {
-    expect(shown(json, 'prod-monitoring')).toContain(text);
+    expect(readRollOut(json, 'prod-monitoring')).toContain(text);
   });
 
   it('has an alarm of CloudMonitor for each machine and load balancer', () => {
@@ -99,9 +86,12 @@ describe("the monitoring of the manual's example", () => {
 describe('monitoring', () => {
   it('keeps its address beside any front end', () => {
     for (const frontEnd of ['slb', 'haproxy-keepalived'])
-      expect(admitted(built({ ...SMALL, frontEnd, monitoring: {} }), '9100/9100')).toContain(
-        'prod-rabbitmq from 10.0.0.9/32',
-      );
+      expect(
+        admitted(
+          built({ ...NETWORK, ...oneCluster('rabbitmq', { hosts: 1, frontEnd }), monitoring: {} }),
+          '9100/9100',
+        ),
+      ).toContain('prod-rabbitmq from 10.0.0.9/32');
   });
 
   it('has its machines fetch the secrets where the others do', () => {
@@ -112,13 +102,14 @@ describe('monitoring', () => {
       monitoring: { notify: { ops: { kind: 'slack' } } },
     });
     expect(json.variable).toBeUndefined();
-    expect(shown(json, 'prod-monitoring')).toContain('prod-monitoring-notify-ops-url');
+    expect(readRollOut(json, 'prod-monitoring')).toContain('prod-monitoring-notify-ops-url');
   });
 
   it('has a host at each site', () => {
     const sites = { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } };
     const monitoring = { heartbeat: true, cloudMonitor: { contactGroups: ['ops'] } };
-    const values = { ...FEWEST, architecture: 'shovel', hosts: 1, queues: ['orders'], sites, monitoring };
+    const siteLinks = { type: 'shovel', queues: ['orders'] };
+    const values = { ...NETWORK, ...oneCluster('rabbitmq', { hosts: 1, siteLinks }), sites, monitoring };
     const json: Built = synthesised(
       new EnvironmentStack(new App(), 'prod', parseSitesSettings('prod.yaml', values)),
     );
@@ -162,7 +153,7 @@ describe('monitoring', () => {
     });
     writeFileSync(join(folder, 'ca.pem'), certificateFor('ops.example.com').authority);
     const json = built({ ...SMALL, monitoring: settings(join(folder, 'ca.pem')) });
-    expect(shown(json, 'prod-monitoring')).toContain(`kind:${kind},authority:-----BEGINCERTIFICATE`);
+    expect(readRollOut(json, 'prod-monitoring')).toContain(`kind:${kind},authority:-----BEGINCERTIFICATE`);
   });
 });
 
@@ -170,7 +161,7 @@ describe('bad settings of monitoring', () => {
   const URL = 'https://robot.example.com/send?access_token=hidden';
   const errorOf = (values: object): string => {
     try {
-      return `none for ${stackOf({ ...NETWORK, ...('clusters' in values ? {} : SMALL), ...values }).node.id}`;
+      return `none for ${stackOf({ ...SMALL, ...values }).node.id}`;
     } catch (error) {
       return String(error);
     }
@@ -241,30 +232,30 @@ describe('clusters of the other products', () => {
   const json = built({ ...values, logFormat: 'json' });
 
   it.each([1111, 2222, 3333])('have the threshold %d of an alarm', (threshold) => {
-    expect(shown(json, 'prod-monitoring')).toContain(`>=${threshold}`);
+    expect(readRollOut(json, 'prod-monitoring')).toContain(`>=${threshold}`);
   });
 
   it("all take the environment's logFormat, and so does a pair", () => {
     const text = built(values);
     const groups = [...Object.keys(clusters), 'carts-proxy'].map((name) => `prod-${name}`);
-    expect(groups.filter((group) => shown(json, group) === shown(text, group))).toEqual([]);
+    expect(groups.filter((group) => readRollOut(json, group) === readRollOut(text, group))).toEqual([]);
   });
 });
 
 describe('logFormat', () => {
   const JSON_LOG = 'log.console.formatter=json';
 
-  it('reaches the one cluster, and the monitoring host', () => {
+  it('reaches a cluster, and the monitoring host', () => {
     const json = built({ ...SMALL, logFormat: 'json', monitoring: {} });
-    expect(shown(json, 'prod-rabbitmq')).toContain(JSON_LOG);
-    expect(shown(json, 'prod-monitoring')).toContain('-loggerFormat=json');
+    expect(readRollOut(json, 'prod-rabbitmq')).toContain(JSON_LOG);
+    expect(readRollOut(json, 'prod-monitoring')).toContain('-loggerFormat=json');
   });
 
   it("of a cluster wins over the environment's", () => {
     const cluster = { product: 'rabbitmq', hosts: 1, frontEnd: 'slb' };
     const clusters = { one: { ...cluster, slot: 1 }, two: { ...cluster, slot: 2, logFormat: 'text' } };
     const json = built({ ...NETWORK, logFormat: 'json', clusters });
-    expect(['prod-one', 'prod-two'].map((group) => shown(json, group).includes(JSON_LOG))).toEqual([
+    expect(['prod-one', 'prod-two'].map((group) => readRollOut(json, group).includes(JSON_LOG))).toEqual([
       true,
       false,
     ]);

@@ -10,7 +10,11 @@ import { FEWEST } from '../../stacks/fewest-settings';
 import { Synthesised, synthesised } from '../../stacks/synthesised';
 
 const ADDRESSES = [11, 12, 13, 14, 15, 16].map((last) => `10.0.0.${last}`);
-const SERVERS = { machines: ADDRESSES.map((address) => `ops@${address}`), clients: ['10.0.0.0/16'] };
+const SERVERS = {
+  machines: ADDRESSES.map((address) => `ops@${address}`),
+  clients: ['10.0.0.0/16'],
+  clusters: { locks: { product: 'zookeeper' } },
+};
 const PAIR = { frontEnd: 'haproxy-keepalived' };
 
 function built(settings: object): Synthesised {
@@ -32,18 +36,18 @@ describe('an environment with machines', () => {
     expect(stack.output['monitoring_url']?.value).toContain('10.0.0.13');
   });
 
-  it.each(['quorum', 'warren', 'single', 'rocketmq', 'kafka', 'valkey'])(
-    'runs %s alone behind a pair',
-    (architecture) => {
-      const { output } = built({
-        architecture,
-        ...PAIR,
-        floatingAddress: '10.0.0.100',
-        operators: ['10.9.0.0/24'],
-      });
-      expect(output['statistics_url']?.value).toContain('10.0.0.100');
-    },
-  );
+  it.each([
+    { product: 'rabbitmq' },
+    { product: 'rabbitmq', warren: true },
+    { product: 'rabbitmq', hosts: 1 },
+    { product: 'rocketmq' },
+    { product: 'kafka' },
+    { product: 'valkey' },
+  ])('runs %j alone behind a pair', (keys) => {
+    const mq = { ...keys, ...PAIR, floatingAddress: '10.0.0.100' };
+    const { output } = built({ clusters: { mq }, operators: ['10.9.0.0/24'] });
+    expect(output['mq_statistics_url']?.value).toContain('10.0.0.100');
+  });
 
   it('runs all products with their pairs, whatever their order', () => {
     const clusters = Object.entries({
@@ -65,8 +69,14 @@ describe('an environment with machines', () => {
     [{ clusters: { a: { product: 'valkey', slot: 1 } } }, 'clusters.a.slot: applies only to Alibaba Cloud'],
     [{ monitoring: { cloudMonitor: {} } }, 'monitoring.cloudMonitor: applies only to Alibaba Cloud'],
     [{ backup: { to: { kind: 'oss', bucket: 'acme' } } }, 'must be s3 or folder with machines'],
-    [{ frontEnd: 'slb' }, 'frontEnd: must be haproxy-keepalived, got slb'],
-    [{ architecture: 'valkey', floatingAddress: '10.0.0.9' }, 'floatingAddress: needs the frontEnd'],
+    [
+      { clusters: { a: { product: 'rabbitmq', frontEnd: 'slb' } } },
+      'clusters.a.frontEnd: must be haproxy-keepalived, got slb',
+    ],
+    [
+      { clusters: { a: { product: 'valkey', floatingAddress: '10.0.0.9' } } },
+      'clusters.a.floatingAddress: needs the frontEnd',
+    ],
     [{ machines: 3 }, 'machines: must be a list of SSH destinations'],
     [{ machines: [] }, 'machines: must name at least one'],
     [{ ...FEWEST, machines: undefined, openPorts: true }, 'openPorts: has no effect without machines'],
@@ -81,7 +91,7 @@ describe('an environment with machines', () => {
   });
 
   it('has no sites', () => {
-    const settings = { ...SERVERS, architecture: 'shovel', sites: { near: {}, far: {} } };
+    const settings = { ...SERVERS, sites: { near: {}, far: {} } };
     expect(() => parseSitesSettings('prod.yaml', settings)).toThrow('sites works only on Alibaba Cloud');
   });
 });
@@ -92,12 +102,7 @@ it.each([
   [{ removalPolicy: 'delete' }, 0],
 ] as const)('a destroy with %j leaves the data on %i servers', async (policy, withData) => {
   const left = await destroyPool(
-    (app) =>
-      new ProdStack(
-        app,
-        'prod',
-        parseSettings('prod.yaml', { ...SERVERS, architecture: 'zookeeper', ...policy }),
-      ),
+    (app) => new ProdStack(app, 'prod', parseSettings('prod.yaml', { ...SERVERS, ...policy })),
   );
   expect(left).toEqual({ withPrograms: 0, withData });
 });
