@@ -80,6 +80,8 @@ export const TYPESCRIPT_MESSAGES = [
   'what Definitions.fromFile(path) returns',
   'names must be known at synth',
   'secrets must have a value in a container',
+  'which would delete its volumes',
+  'of one stack need different names',
   // These describe something, and advise nothing.
   'has no Backup, and',
   'declareIn',
