@@ -12,7 +12,7 @@ export interface DocumentationDiagram {
   /** Name of its file without `.svg`. */
   readonly name: string;
   readonly stack: string;
-  /** As in the process environment, e.g. `BROKERS_PROD_HOSTS`; those of the process don't count. @default none */
+  /** As in the process environment, e.g. `BROKERS_PROD_CIDR`; those of the process don't count. @default none */
   readonly variables?: Readonly<Record<string, string>>;
 }
 

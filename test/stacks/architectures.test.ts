@@ -160,7 +160,7 @@ describe('architectures', () => {
     expect(JSON.stringify(local('warren'))).toMatch(/server rabbitmq-2 [^"]*? backup\\n/);
     expect(() => local('warren', { hosts: 3 })).toThrow('got 3: use RabbitMqCluster with hosts 3');
     expect(() => prod({ warren: true })).toThrow(
-      'listener amqp: a load balancer uses all of its servers, got prod-rabbitmq-2 as a backup: put a HaproxyPair',
+      'frontEnd: must be haproxy-keepalived for a warren, got nlb',
     );
   });
 
