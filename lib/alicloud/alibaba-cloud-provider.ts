@@ -45,7 +45,10 @@ export interface AlibabaCloudProviderProps {
   readonly accountId?: string;
   /** For a stack of several regions: pass the provider to the constructs of its region. @default none */
   readonly alias?: string;
-  /** Releases that the stack may use, in Terraform's syntax. @default from the tested release to the next major */
+  /**
+   * Releases that the stack may use, in Terraform's syntax.
+   * @default the tested release, and later ones of its major version
+   */
   readonly version?: string;
 }
 

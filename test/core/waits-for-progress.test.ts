@@ -1,6 +1,5 @@
 import { App, TerraformStack } from 'cdktf';
 import * as brokers from '../../lib';
-import { GroupSpec } from '../../lib/core/model/hosts/host';
 
 it.each([
   [{}, true],
@@ -14,7 +13,7 @@ it.each([
   new brokers.RocketMqCluster(stack, 'trades', props);
   new brokers.ValkeyReplication(stack, 'cache', props);
   new brokers.ZooKeeperEnsemble(stack, 'locks', props);
-  const groups = place.mock.calls.map(([spec]) => spec() as GroupSpec);
+  const groups = place.mock.calls.map(([spec]) => spec());
   expect(groups.map(({ waitsForProgress }) => waitsForProgress)).toEqual(Array(6).fill(isExpected));
   for (const { hosts } of groups)
     expect(hosts[0]?.services.some(({ operations }) => operations.progress !== undefined)).toBe(true);

@@ -197,7 +197,7 @@ describe('an application in another project', () => {
 
   it('has an agent beside the stack that runs without any package', async () => {
     const stack = await project.synthesise('app.cjs', 'messaging');
-    const agent = below(stack).find((path) => path.endsWith('/main.js'));
+    const agent = below(stack).find((path) => path.endsWith('/main.js') && !path.includes('brokers-runner'));
     const alone = join(project.directory, 'alone');
     mkdirSync(alone);
     await expect(

@@ -1,4 +1,4 @@
-/** The option that replaces each deleted one. Ignoring a deleted option could remove hosts or change a secret. */
+/** The replacement of each deleted option. Ignoring one could remove hosts or change a secret. */
 const REPLACEMENTS = new Map([
   ['administratorPassword', 'administrator.password'],
   ['allowPlaintext', 'plain'],

@@ -4,12 +4,12 @@ import * as brokers from '../../../../lib';
 import { certificateFor } from '../../../rabbitmq/certificates';
 import { Extra } from './misspelt';
 
-type Group = new (scope: Construct, id: string, props: never) => Construct;
+type Group<Made = Construct> = new (scope: Construct, id: string, props: never) => Made;
 
 const password = brokers.Secret.fromKms('password');
 const login = { user: 'app', password };
 
-function create(Class: Group, extra: Extra): Construct {
+function create<Made>(Class: Group<Made>, extra: Extra): Made {
   const stack = new TerraformStack(new App(), 'stack');
   const platform = new brokers.DockerPlatform(stack, 'docker');
   return new Class(stack, 'it', { platform, ...extra } as never);
@@ -72,7 +72,7 @@ it.each<[string, string, (extra: Extra) => unknown]>([
     (tls) => {
       const cluster = create(brokers.RabbitMqCluster, {
         tls: { ...certificateFor('mq'), serverName: 'mq' },
-      }) as brokers.RabbitMqCluster;
+      });
       return brokers.LinkEndpoint.cluster(cluster, { ...login, tls });
     },
   ],
