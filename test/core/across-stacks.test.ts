@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import * as brokers from '../../lib';
 import { TerraformData } from '../../lib/core/terraform/blocks/terraform-data';
 import { withoutCommands } from '../e2e/support/resources-alone';
-import { GuardedState } from './terraform/guards/guarded-stack';
+import { GuardedState, withoutExternal } from './terraform/guards/guarded-stack';
 import { PLATFORMS } from './terraform/platforms';
 
 interface Configuration {
@@ -36,7 +36,10 @@ function read({ node }: TerraformStack): Configuration {
 async function applyBoth(): Promise<GuardedState> {
   app.synth();
   const [first, second] = [new GuardedState(), new GuardedState()];
-  expect([await first.apply(read(base)), await second.apply(read(shop))]).toEqual(['', '']);
+  expect([
+    await first.apply(withoutExternal(read(base))),
+    await second.apply(withoutExternal(read(shop))),
+  ]).toEqual(['', '']);
   return second;
 }
 

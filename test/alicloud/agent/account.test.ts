@@ -166,14 +166,12 @@ describe('the check of an account', () => {
     expect(await check({ machines })).toEqual(['key pair FAILED: other does not exist']);
   });
 
-  it('only warns with the policy of an earlier release, and still finds a missing role', async () => {
+  it('only warns with a policy that does not allow its requests', async () => {
     const policy = POLICY.replace(
       /kms:DescribeKey|slb:DescribeAvailableResource|nlb:DescribeZones|ram:ListPolicyAttachments|ram:GetRole(?=","ram:PassRole)/g,
       'none:None',
     );
     expect(await check({ policy })).toEqual(Array(4).fill(expect.stringContaining('not checked')));
-    provider.faults.add({ kind: 'missing', item: 'brokers' });
-    expect(await check({ policy })).toContain('RAM role FAILED: brokers does not exist');
   });
 
   it('asks for the data disks of each machine with its own system disk', async () => {

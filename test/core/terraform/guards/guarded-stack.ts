@@ -12,23 +12,34 @@ export interface Configuration {
 /** Declares the constructs of a stack. */
 export type Program = (stack: TerraformStack) => unknown;
 
-/** Synthesises `stack` without its commands. The fixed answers of `external` data sources become locals. */
-export function withoutProviders(stack: TerraformStack): Configuration {
-  const text = JSON.stringify(resourcesAlone(stack)).replace(/data\.external\.([\w-]+)\.result/g, 'local.$1');
-  const {
-    terraform: _,
-    data,
-    ...configuration
-  } = JSON.parse(text) as Configuration & {
-    readonly terraform: object;
-    readonly data?: { readonly external: Record<string, { readonly program: readonly [string, string] }> };
-  };
-  const answers = Object.entries(data?.external ?? {}).map(
-    ([name, { program }]) => [name, JSON.parse(program[1]) as unknown] as const,
+interface Synthesised extends Configuration {
+  readonly terraform: { readonly required_providers?: object };
+  readonly data?: { readonly external?: Readonly<Record<string, { readonly program: readonly string[] }>> };
+}
+
+/** Turns the `external` data sources of `withoutCommands` into locals, so that their provider is not needed. */
+export function withoutExternal(configuration: object): Synthesised {
+  const text = JSON.stringify(configuration).replace(/data\.external\.([\w-]+)\.result/g, 'local.$1');
+  const parsed = JSON.parse(text) as Synthesised;
+  const { external = {}, ...data } = parsed.data ?? {};
+  const answers = Object.entries(external).map(
+    ([name, { program }]) => [name, JSON.parse(program[1] ?? '') as unknown] as const,
   );
-  const all = { ...configuration, locals: { ...configuration.locals, ...Object.fromEntries(answers) } };
-  // Terraform rejects an empty `resource`.
-  return JSON.parse(JSON.stringify(all).replace('"resource":{},', '')) as Configuration;
+  const blocks = {
+    ...parsed,
+    terraform: { ...parsed.terraform, required_providers: undefined },
+    locals: { ...parsed.locals, ...Object.fromEntries(answers) },
+    data,
+  };
+  // Terraform rejects an empty `resource` or `data`.
+  const used = Object.entries(blocks).filter(([, each]) => Object.keys(each).length > 0);
+  return Object.fromEntries(used) as unknown as Synthesised;
+}
+
+/** Synthesises `stack` without its commands, its backend and the `external` provider. */
+export function withoutProviders(stack: TerraformStack): Configuration {
+  const { terraform: _, ...configuration } = withoutExternal(resourcesAlone(stack));
+  return configuration;
 }
 
 /** Synthesises `program` with these variables, without the commands that reach hosts. */
