@@ -99,6 +99,10 @@ describe('the check of a backup target', () => {
     const cluster = new brokers.ValkeyReplication(stack, 'mq', { platform: PLATFORMS.docker(stack) });
     new brokers.Backup(other, 'backup', { of: [cluster], to: brokers.Backup.folder('/mnt/share') });
     stack.prepareStack();
-    expect(JSON.stringify(stack.toTerraform())).toMatch(/try\(data\.terraform_remote_state\S+origin/);
+    other.prepareStack();
+    const checks = [stack, other].map((each) =>
+      JSON.stringify(each.toTerraform()).includes('check-backup-target'),
+    );
+    expect(checks).toEqual([true, false]);
   });
 });

@@ -79,14 +79,17 @@ describe('on a state without a record of its format', () => {
     expect(code).toBe(1);
   });
 
-  it.each(['status', 'logs carts-1', 'connect carts --user shop', 'cli carts -- valkey-cli ping', 'backup list'])(
-    '%s asks the hosts',
-    async (line) => {
-      const { output } = await command(line);
-      expect(output).toMatch(AGENT_STARTED);
-      expect(output).not.toContain('earlier format');
-    },
-  );
+  it.each([
+    'status',
+    'logs carts-1',
+    'connect carts --user shop',
+    'cli carts -- valkey-cli ping',
+    'backup list',
+  ])('%s asks the hosts', async (line) => {
+    const { output } = await command(line);
+    expect(output).toMatch(AGENT_STARTED);
+    expect(output).not.toContain('earlier format');
+  });
 });
 
 describe('restart', () => {

@@ -59,8 +59,8 @@ export class ResourceReplacement {
    * Finds out what an ordinary deploy would do.
    * @param stack from `Project.forDeploy`
    * @param assertPossible throws for an obstacle that deploying the pending changes would not remove
-   * @throws Error if it has pending changes that `options` do not allow, or the state is missing an address or
-   *   has an earlier format
+   * @throws Error if it has pending changes that `options` do not allow, or the state is missing an address
+   *   or has an earlier format
    */
   public static async begin(
     stack: Stack,

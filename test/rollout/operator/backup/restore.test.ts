@@ -29,14 +29,11 @@ it.each([
   expect(commands.flatMap((each) => /^\w+ (take|stage|check|restore)/.exec(each)?.[1] ?? [])).toEqual(steps);
 });
 
-it.each(['sidecar take', 'sidecar stage', 'product check', 'agent version'])(
-  'a restore ends if %s fails',
-  async (step) => {
-    const { group, commands } = stubGroup({ [step]: FAILS });
-    await expect(new Restore(group, IO).run(OPERATION)).rejects.toThrow('Nothing was overwritten');
-    expect(commands.join()).not.toContain('product restore');
-  },
-);
+it.each(['sidecar take', 'sidecar stage', 'product check'])('a restore ends if %s fails', async (step) => {
+  const { group, commands } = stubGroup({ [step]: FAILS });
+  await expect(new Restore(group, IO).run(OPERATION)).rejects.toThrow('Nothing was overwritten');
+  expect(commands.join()).not.toContain('product restore');
+});
 
 it('a restore passes its flags to the product', async () => {
   const { group, commands } = stubGroup();
@@ -45,11 +42,10 @@ it('a restore passes its flags to the product', async () => {
   expect(commands).toContainEqual(expect.stringMatching(/^product restore file \d+ without-logs$/));
 });
 
-it('a restore rejects --no-offsets for a release that would overwrite the offsets', async () => {
-  const { group } = stubGroup({ 'agent version': { code: 2 } });
-  await expect(new Restore(group, IO).run({ ...OPERATION, flags: ['no-offsets'] })).rejects.toThrow(
-    'runs a release without --no-offsets',
-  );
+it('a restore ends at its preview on a host that a failed upgrade has left, which ignores --no-offsets', async () => {
+  const { group } = stubGroup({ 'product preview': { code: 2 } });
+  const preview = new Restore(group, IO).preview({ ...OPERATION, flags: ['no-offsets'] });
+  await expect(preview).rejects.toThrow('Nothing was overwritten');
 });
 
 it('a restore does not take two failed checksums for the same file', async () => {
