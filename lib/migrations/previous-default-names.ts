@@ -44,7 +44,7 @@ export function pinContactGroupName(alarms: Construct, group: TerraformResource)
   ]);
 }
 
-/** Rejects a plan in which the expression `deployed` is not `name`. The error has its value between two texts. */
+/** Rejects a plan in which the expression `deployed` is not `name`. `texts` enclose its value. */
 function requireName(
   resource: TerraformResource,
   deployed: string,

@@ -1,8 +1,8 @@
 /** test/e2e/alicloud-wrappers.test.ts has the cases that need the cloud's provider. */
-import { App, TerraformStack } from 'cdktf';
+import { App, TerraformStack, Testing } from 'cdktf';
 import { Construct } from 'constructs';
 import { DockerPlatform, DockerPlatformProps } from '../../lib';
-import { CloudMonitorAlarms } from '../../lib/alicloud';
+import { AlibabaCloudProvider, CloudMonitorAlarms, Network } from '../../lib/alicloud';
 import { Configuration, GuardedState, stepsOf } from '../core/terraform/guards/guarded-stack';
 
 function recordOf(props: DockerPlatformProps = {}): Configuration {
@@ -35,4 +35,13 @@ it('a contact group whose path is too long for a name is told the name that it m
   expect(
     () => new CloudMonitorAlarms(wrapper, 'alarms', { contacts: [{ email: 'ops@example.com' }] }),
   ).toThrow("If the contacts are deployed, set name: 'shop-alarms' to keep them");
+});
+
+it("the range of a NAT gateway's vSwitch does not count as taken while that has its previous name", () => {
+  const stack = new TerraformStack(new App(), 'shop');
+  new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
+  const props = { cidr: '10.0.0.0/16', zones: ['cn-hangzhou-h'], natGateway: true };
+  new Network(new Construct(stack, 'team'), 'network', props);
+  const own = Testing.synth(stack, true).match(/(?<=other\.vswitch_name == \\")[\w-]+/g);
+  expect(own).toEqual(['shop-team-network-nat', 'shop-network-nat']);
 });

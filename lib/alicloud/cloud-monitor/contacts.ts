@@ -32,7 +32,7 @@ export interface CloudMonitorContact {
  * Creates the contacts `NAME-1` and so on, and their group `NAME`.
  * @param given the name, unless it is the default
  * @returns the group's name as a token
- * @throws ValidationError for a name that is taken or that the cloud rejects, and for a contact without a channel
+ * @throws ValidationError for a name that is taken or invalid, and for a contact without a channel
  */
 export function createContactGroup(
   scope: Construct,

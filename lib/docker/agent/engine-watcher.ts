@@ -26,8 +26,9 @@ export interface EngineWatcher extends Pick<AgentPlatform, 'labels'> {
 }
 
 /**
- * Creates a watchdog container, unless one already runs this script with these options. It mounts the engine's socket and has no
- * network. Without Perl in the image or without the socket, it only sleeps, and the deploy warns.
+ * Creates a watchdog container, unless one already runs this script with these options. It mounts the
+ * engine's socket and has no network. Without Perl in the image or without the socket, it only sleeps, and
+ * the deploy warns.
  */
 export async function provideWatcher(engine: Engine, watcher: EngineWatcher): Promise<void> {
   const { name, image, labels, watchedLabel, warning } = watcher;

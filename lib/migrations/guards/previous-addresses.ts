@@ -1,4 +1,4 @@
-/** Where states of earlier formats have what the guards protect. The guards write `moved` blocks from there. */
+/** The addresses in states of earlier formats from which the guards write `moved` blocks. */
 import { CONFIRMATION_VARIABLES } from '../../core/model/deployment/confirmation';
 
 /** The block of the `RemovalGuard` in format 2. */

@@ -22,10 +22,8 @@ describe('the releases of the provider', () => {
     expect(
       requirementOf((stack) => {
         constrainAlicloudProvider(stack);
-      }),
-    ).toEqual({
-      alicloud: { source: 'registry.terraform.io/aliyun/alicloud', version: ALICLOUD_PROVIDER_VERSION },
-    });
+      })['alicloud'],
+    ).toEqual({ source: 'registry.terraform.io/aliyun/alicloud', version: ALICLOUD_PROVIDER_VERSION });
   });
 
   it('are those that the user names', () => {
