@@ -30,6 +30,7 @@ export const AGENT_GROUP: AgentGroup = {
     services: [
       {
         name: 'app',
+        software: { kind: 'app', version: '1' },
         settings: AGENT_SETTINGS,
         files: [],
         scripts: [],

@@ -67,9 +67,9 @@ export interface SharedCluster extends Construct, IAmqpBrokers {
  * declared until a deploy changes that stack's declarations.
  *
  * **Drift.** `status STACK` compares the declarations with the brokers, passwords included, and `repair
- * STACK` reverts the differences. Both need the stack's state and variables. With the feature flag
- * `cdktf-brokers:planChecksHosts`, each plan also asks a broker, and only warns if none answers. Terraform
- * stores that query in the state, so a plan compares no password and no value with a Terraform expression.
+ * STACK` reverts the differences. Both need the stack's state and variables. Each plan also asks a
+ * broker, and only warns if none answers. Terraform stores that query in the state, so a plan compares no
+ * password and no value with a Terraform expression.
  * While the code has changes that are not deployed, it names only missing objects and kept values. A queue or
  * exchange that was recreated with other settings is reported until you delete it or declare it as it is.
  *

@@ -7,7 +7,7 @@ import {
 import { POLICY_PROVIDER_RELEASE } from '../../../lib/alicloud/agent/permissions/resource-actions';
 import { PROVIDER_CALLS_RELEASE } from '../../../simulator/lib';
 
-function requirementOf(constrain: (stack: TerraformStack) => void): unknown {
+function requirementOf(constrain: (stack: TerraformStack) => void): Record<string, unknown> {
   const stack = new TerraformStack(new App(), 'stack');
   new AlicloudProvider(stack, 'alicloud', { region: 'cn-hangzhou' });
   constrain(stack);
