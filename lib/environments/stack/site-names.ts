@@ -1,4 +1,4 @@
-import { NamedCluster } from '../settings/cluster-settings';
+import { NamedCluster } from '../settings/named-clusters';
 
 /** Identifies one cluster and its front end. */
 export interface SiteNames {

@@ -14,7 +14,12 @@ it.each([
   "a cluster's readyTimeoutSeconds %i gives its pair %i s and monitoring %i s",
   (own, ofPair, ofMonitoring) => {
     const clusters = { one: { ...CLUSTER, slot: 1 }, two: { ...CLUSTER, slot: 2, readyTimeoutSeconds: own } };
-    const settings = parseSettings('prod.yaml', { ...NETWORK, clusters, monitoring: {} });
+    const settings = parseSettings('prod.yaml', {
+      ...NETWORK,
+      registry: undefined,
+      clusters,
+      monitoring: {},
+    });
     const agents = groupAgents(writeStack((app) => new EnvironmentStack(app, 'prod', settings)));
     const waits = agents.map(({ request: group }) => [group.name, group.readyTimeoutSeconds]);
     expect(Object.fromEntries(waits)).toMatchObject({

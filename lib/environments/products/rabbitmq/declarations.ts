@@ -11,7 +11,7 @@ import { Definitions } from '../../../rabbitmq/import/definitions';
 import { RabbitMqPlugin } from '../../../rabbitmq/service/plugins';
 import { existingFile } from '../../settings/text-file';
 import { readSecretVariable } from '../../stack/secrets';
-import { ClusterPlace } from '../../stack/clusters';
+import { ClusterPlace } from '../../stack/cluster-place';
 import { Site } from '../../stack/site';
 import { listVhostReferences } from './checks';
 import { RabbitMqClusterSettings } from './schema';

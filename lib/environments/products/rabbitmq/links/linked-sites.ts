@@ -7,7 +7,7 @@ import { omitUndefined } from '../../../../core/model/options/options';
 import { Secret } from '../../../../core/secret';
 import { RabbitMqCluster } from '../../../../rabbitmq/cluster';
 import { EnvironmentSettings } from '../../../schema/settings-schema';
-import { clustersOf } from '../../../settings/cluster-settings';
+import { clustersOf } from '../../../settings/named-clusters';
 import { SitesSettings } from '../../../settings/site-settings';
 import { addBackup } from '../../../stack/backup-site';
 import { outputAdministrator, placeCluster } from '../../../stack/clusters';
