@@ -87,9 +87,9 @@ describe('links between two regions', () => {
     resourcesOf((stack) => {
       const { here } = regions(stack);
       const clusters = { one: new RabbitMqCluster(stack, 'one', { platform: here, hosts: 1 }) };
-      expect(() => addFederationLinks(stack, { clusters, exchange: 'events', queue: 'jobs' })).toThrow(
-        'sites must be two or three, got 1',
-      );
+      expect(() => {
+        addFederationLinks(stack, { clusters, exchange: 'events', queue: 'jobs' });
+      }).toThrow('sites must be two or three, got 1');
     });
   });
 

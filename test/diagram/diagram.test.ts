@@ -28,11 +28,6 @@ function diagramOfStack(name: string, variables: NodeJS.ProcessEnv = {}): Diagra
   return diagramOf(name, topologyOf(stack));
 }
 
-/** The variable that replaces the clusters of prod with one behind `frontEnd`. */
-function behind(frontEnd: string): NodeJS.ProcessEnv {
-  return { BROKERS_PROD_CLUSTERS: JSON.stringify(oneCluster('rabbitmq', { frontEnd }).clusters) };
-}
-
 function draw(build: (stack: TerraformStack) => void): Diagram {
   const stack = new TerraformStack(new App(), 'stack');
   build(stack);
@@ -114,6 +109,8 @@ describe('the diagram of local', () => {
 });
 
 describe('the diagram of prod', () => {
+  const behind = (frontEnd: string): string => JSON.stringify(oneCluster('rabbitmq', { frontEnd }).clusters);
+
   it('has zones with their hosts and disks, and a load balancer with its allowed clients', () => {
     const diagram = diagramOfStack('prod', { BROKERS_PROD_OPERATORS: '[10.9.0.0/24]' });
     expect(diagram.areas.map(({ name }) => name)).toEqual([
@@ -136,7 +133,7 @@ describe('the diagram of prod', () => {
 
   it('has a network load balancer with its private name', () => {
     const diagram = diagramOfStack('prod', {
-      ...behind('nlb'),
+      BROKERS_PROD_CLUSTERS: behind('nlb'),
       BROKERS_PROD_DNS_ZONE: 'brokers.internal',
     });
     const balancer = 'network load balancer prod-rabbitmq';
@@ -145,7 +142,7 @@ describe('the diagram of prod', () => {
   });
 
   it('has a VIP in the zone of its proxies', () => {
-    const diagram = diagramOfStack('prod', behind('haproxy-keepalived'));
+    const diagram = diagramOfStack('prod', { BROKERS_PROD_CLUSTERS: behind('haproxy-keepalived') });
     const address = 'virtual IP prod-rabbitmq-proxy';
     expect(frameOf(diagram, address)).toBe('cn-hangzhou-h');
     expect(lines(diagram, 'uses')).toEqual([`clients > ${address}`]);

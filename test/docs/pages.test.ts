@@ -72,8 +72,11 @@ describe('a page', () => {
     },
   );
 
+  // The changelog also names the variables that were removed.
+  const manual = pages().filter(({ path }) => path !== 'CHANGELOG.md');
+
   it.each(
-    having(pages(), ({ text }) =>
+    having(manual, ({ text }) =>
       codeOf(text).flatMap((code) => [...code.text.matchAll(/\b(BROKERS_[A-Z_]*[A-Z])\b(?:=(\S+))?/g)]),
     ),
   )('names only variables that something reads: $path', ({ found }) => {

@@ -63,7 +63,6 @@ export const TYPESCRIPT_MESSAGES = [
   'the front end must be a HaproxyPair',
   'a plugin must be a name',
   'has one active and one standby broker',
-  'has nothing to hand back',
   'firewall supports only addresses',
   'set servers to its EcsPlatform',
   'must have email, phone or dingTalkUrl',

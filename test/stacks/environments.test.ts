@@ -140,7 +140,7 @@ describe('environments', () => {
       'five',
       /prod\.yaml: these settings cannot be used:\n {2}zoneSpread, from BROKERS_PROD_ZONE_SPREAD: must be a whole number from 1, got "five"$/,
     ],
-    ['BROKERS_PROD_HOSTS', '5', /^BROKERS_PROD_HOSTS: .* write the settings of a cluster in the file/],
+    ['BROKERS_PROD_HOSTS', '5', /^BROKERS_PROD_HOSTS: .* write hosts in an entry of clusters/],
     ['BROKERS_PROD_ZONES', '[cn-beijing-a', /^BROKERS_PROD_ZONES: cannot be read as YAML: /],
   ])('reject the variable %s=%s', (variable, value, message) => {
     settings('prod');
