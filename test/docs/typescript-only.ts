@@ -80,6 +80,7 @@ export const TYPESCRIPT_MESSAGES = [
   'names must be known at synth',
   'secrets must have a value in a container',
   'which would delete its volumes',
+  'ECS machines cannot share a disk',
   'of one stack need different names',
   // These describe something, and advise nothing.
   'has no Backup, and',
