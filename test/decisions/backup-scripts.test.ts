@@ -7,6 +7,7 @@ const SERVER: FakeNode = {
   facts: {
     [CONNECTION]: '',
     '/etc/brokers/secrets/backup-link': 'secret',
+    '/run/brokers/unapplied': '',
     '/var/lib/server/data': '',
   },
   watched: /held$/,

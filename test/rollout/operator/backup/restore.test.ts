@@ -44,7 +44,11 @@ it('a restore passes its flags to the product', async () => {
 
 it('a restore ends at its preview on a host that a failed upgrade has left, which ignores --no-offsets', async () => {
   const { group } = stubGroup({ 'product preview': { code: 2 } });
-  const preview = new Restore(group, IO).preview({ ...OPERATION, flags: ['no-offsets'] });
+  const preview = new Restore(group, IO).preview({
+    source: OPERATION.source,
+    command: 'restore-preview',
+    flags: ['no-offsets'],
+  });
   await expect(preview).rejects.toThrow('Nothing was overwritten');
 });
 
