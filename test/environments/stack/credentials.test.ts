@@ -1,12 +1,11 @@
 import { App, TerraformStack } from 'cdktf';
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AlibabaCloudProvider } from '../../../lib/alicloud';
 import { describeMissingCredentials } from '../../../lib/alicloud/agent/api/credential-variables';
 import { needsCredentials } from '../../../lib/alicloud/provider/missing-credentials';
-import { ROOT } from '../../docs/repository';
+import { runApp } from '../../../lib/environments';
+import { createTestFolder } from '../../written-stack';
 
 describe('a stack on Alibaba Cloud', () => {
   const stack = new TerraformStack(new App(), 'prod');
@@ -35,35 +34,20 @@ describe('a stack on Alibaba Cloud', () => {
   });
 });
 
-describe('an app without credentials', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'credentials-'));
-  writeFileSync(
-    join(folder, 'app.js'),
-    `const load = require('node:module').createRequire(${JSON.stringify(join(ROOT, 'package.json'))});
-    load('cdktf-brokers/environments').runApp(() => {
-      const { App, TerraformStack } = load('cdktf');
-      const app = new App();
-      new TerraformStack(app, 'local');
-      new (load('cdktf-brokers/alicloud').AlibabaCloudProvider)(new TerraformStack(app, 'prod'), 'p', { region: 'cn-beijing' });
-      return app;
-    });`,
-  );
-  // Starts the app through a shell, as cdktf does.
-  writeFileSync(
-    join(folder, 'cdktf'),
-    `process.exitCode = require('node:child_process').spawnSync('"${process.execPath}" app.js; exit $?', { shell: true, stdio: 'inherit' }).status;`,
-  );
-  afterAll(() => {
-    rmSync(folder, { recursive: true });
+it('runApp makes only the plan of a stack on Alibaba Cloud ask for credentials', () => {
+  const folder = createTestFolder();
+  vi.stubEnv('CDKTF_OUTDIR', folder);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
   });
-
-  it.each([
-    ['diff prod', 1],
-    ['deploy local', 0],
-    ['synth prod', 0],
-  ])('ends cdktf %s with %d', (command, code) => {
-    const options = { cwd: folder, env: { CDKTF_CONTEXT_JSON: '{}' }, encoding: 'utf8' } as const;
-    const { status, stderr } = spawnSync(process.execPath, ['cdktf', ...command.split(' ')], options);
-    expect([status, stderr.startsWith('prod: no Alibaba Cloud credentials')]).toEqual([code, code === 1]);
+  runApp(() => {
+    const app = new App();
+    new TerraformStack(app, 'local');
+    new AlibabaCloudProvider(new TerraformStack(app, 'prod'), 'alicloud', { region: 'cn-beijing' });
+    return app;
   });
+  const asking = ['local', 'prod'].filter((name) =>
+    readFileSync(join(folder, 'stacks', name, 'cdk.tf.json'), 'utf8').includes('cloud-credentials'),
+  );
+  expect(asking).toEqual(['prod']);
 });
