@@ -30,7 +30,7 @@ export function defineMoveSteps(deployment: Deployment<MovedSettings>): void {
   const deployAll = (): Promise<CommandResult> => deployment.cdktf('deploy', '*', '--auto-approve');
   const move = (): Promise<CommandResult> => deployment.brokers('move', 'local', 'brokers', '--yes');
 
-  /** A deploy is rejected at synth, and a diff in the plan. */
+  /** Expects both a deploy and a diff to print `reason`. */
   async function expectRejection(stack: string, reason: string): Promise<void> {
     await expectFailure(deployAll(), reason);
     await expectFailure(deployment.cdktf('diff', stack), reason);
