@@ -6,9 +6,6 @@ import { Machine, MachineProps } from './machine';
 import { MachineNetwork } from './network';
 import { firewallScript } from './security-rules';
 
-/** Size of every data disk, regardless of the requested size. Unwritten blocks take no space. */
-const DISK_MIB = 8192;
-
 /** An instance as it was requested from the simulated cloud. */
 export interface Instance {
   readonly id: string;
@@ -127,7 +124,9 @@ export class InstanceMachines {
   protected disk(id: string): Promise<DataDisk> {
     const known =
       this.disks.get(id) ??
-      this.findDisk(id).then((found) => found ?? DataDisk.create(this.network, serialOf(id), DISK_MIB));
+      this.findDisk(id).then(
+        (found) => found ?? DataDisk.create(this.network, serialOf(id), this.sizeMiBOf(id)),
+      );
     this.disks.set(id, known);
     return known;
   }
@@ -137,6 +136,12 @@ export class InstanceMachines {
     const disk = (await this.disks.get(id)) ?? (await this.findDisk(id));
     this.disks.delete(id);
     await disk?.remove();
+  }
+
+  /** RabbitMQ blocks publishers on a disk that is smaller than its memory. Unwritten blocks take no space. */
+  private sizeMiBOf(diskId: string): number {
+    const disk = this.provider.resources('alicloud_ecs_disk').find(({ id }) => id === diskId);
+    return 1024 * Number(disk?.values['size']);
   }
 
   private findDisk(id: string): Promise<DataDisk | undefined> {
