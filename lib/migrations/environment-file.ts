@@ -71,8 +71,8 @@ const ARCHITECTURES: Readonly<Record<string, (old: Values) => Values>> = {
 };
 
 /**
- * Returns the text of the file with `clusters`, for the same resources, names and secrets. The other keys keep
- * their comments. Returns nothing for a file that has `clusters`, or that no release has accepted.
+ * Returns the text of the file with `clusters`, for the same resources, names and secrets. The other keys
+ * keep their comments. Returns nothing for a file that has `clusters`, or that no release has accepted.
  * @param text valid YAML
  */
 export function convertEnvironmentFile(text: string): string | undefined {

@@ -17,7 +17,7 @@ function createSite() {
   const stack = new TerraformStack(new App(), 'local');
   const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24' });
   const place = vi.spyOn(platform, 'place');
-  const listGroups = (): GroupSpec[] => place.mock.calls.map(([spec]) => spec() as GroupSpec);
+  const listGroups = (): GroupSpec[] => place.mock.calls.map(([spec]) => spec());
   const readJson = (path: string): unknown => {
     const files = listServices(listGroups()).flatMap((service) => service.files);
     return JSON.parse(files.find((file) => file.path === path)?.text ?? '');

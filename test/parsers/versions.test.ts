@@ -66,7 +66,7 @@ it.each([
 ])('finds the releases in the image of %s, running or stopped, and writes nothing', async (kind, names) => {
   const declared = groupAgents(join(outdir, 'stacks/all'))
     .flatMap(({ request }) => request.hosts[0]?.services ?? [])
-    .flatMap(({ software }) => (software?.kind === kind ? software : []));
+    .flatMap(({ software }) => (software.kind === kind ? software : []));
   const components = declared.flatMap((each) => each.components ?? []);
   const image = await provideSeries(declared[0]?.version ?? '', kind);
   await start(image);

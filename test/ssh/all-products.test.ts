@@ -3,7 +3,6 @@ import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as brokers from '../../lib';
-import { GroupSpec } from '../../lib/core/model/hosts/host';
 import { ServiceSpec } from '../../lib/core/model/hosts/service';
 import { topologyOf } from '../../lib/diagram';
 import { diagramOf } from '../../lib/diagram/diagram';
@@ -20,8 +19,7 @@ function site(openPorts = true) {
   const platform = new brokers.SshPlatform(stack, 'servers', { machines, openPorts });
   const place = vi.spyOn(platform, 'place');
   const servicesOf = (host: string): readonly ServiceSpec[] =>
-    place.mock.calls.flatMap(([spec]) => (spec() as GroupSpec).hosts).find(({ name }) => name === host)
-      ?.services ?? [];
+    place.mock.calls.flatMap(([spec]) => spec().hosts).find(({ name }) => name === host)?.services ?? [];
   const fileOf = (host: string, name: string): string | undefined =>
     servicesOf(host)
       .flatMap(({ files }) => files)

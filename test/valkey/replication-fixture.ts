@@ -11,7 +11,7 @@ class KeepingPlatform extends DockerPlatform {
   public readonly specs: (() => GroupSpec)[] = [];
 
   public override place(...args: Parameters<DockerPlatform['place']>): IPlacedGroup {
-    this.specs.push(args[0] as () => GroupSpec);
+    this.specs.push(args[0]);
     return super.place(...args);
   }
 }
