@@ -1,4 +1,4 @@
-import { App, TerraformStack, Testing } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
 import { Images } from '../../../lib/core/images';
 import { NamedSecret } from '../../../lib/core/model/secrets/secret';
 import { PASSWORD_FORM, PRIVATE_KEY_FORM, SecretForm } from '../../../lib/core/model/secrets/secret-form';
@@ -16,6 +16,7 @@ import { SecretConditions } from '../../../lib/rollout/delivery/secrets';
 import { platformIn } from '../../alicloud/ecs-fixture';
 import { resourcesOf } from '../../alicloud/synthesis';
 import { TerraformFolder } from '../../core/terraform/folder';
+import { withoutProviders } from '../../core/terraform/guards/guarded-stack';
 import { errorOf } from '../../error-of';
 import { certificateFor } from '../../rabbitmq/certificates';
 
@@ -34,7 +35,7 @@ function synthesised(secretsIn: (stack: TerraformStack) => readonly NamedSecret[
   const checked = new TerraformData(stack, 'checked', {});
   const secrets = secretsIn(stack);
   new SecretConditions(stack, 'conditions', checked, () => secrets);
-  return JSON.parse(Testing.synth(stack, true)) as Synthesised;
+  return withoutProviders(stack);
 }
 
 /** Returns the variable names of those `values` that a plan rejects. */
@@ -169,6 +170,7 @@ describe('values of secrets in a plan', () => {
       { name: 'generated', secret: Secret.generate(stack, 'generated') },
       { name: 'fetched', secret: Secret.fromKms('fetched') },
     ]);
-    expect([locals, resource.terraform_data['checked']]).toEqual([undefined, {}]);
+    // Every stack has that one, which stands for its runner.
+    expect([Object.keys(locals ?? {}), resource.terraform_data['checked']]).toEqual([['brokers-plan'], {}]);
   });
 });
