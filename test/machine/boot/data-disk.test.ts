@@ -7,8 +7,8 @@ const SCRIPT = readFileSync(join(__dirname, '../../../lib/machine/boot/host-data
 const STUBS = `
 blkid() {
   case $* in
-    *LABEL*) echo "$LABEL" ;;
-    *-L*) echo "$COPY" ;;
+    *' LABEL '*) echo "$LABEL" ;;
+    *' -L '*) echo "$COPY" ;;
     *) return "$PROBE" ;;
   esac
 }
