@@ -43,8 +43,8 @@ only status, alerts, logs, connect and support run. After a bundle of 0.6.0 or b
 file that differs needs that step.
 
 All packages must be inside the project, and app in cdktf.json may use node and npx, but not
-npm. The provider hashicorp/external is packed if the stack needs it. A stack with a remote
-module or any other provider cannot be bundled, so use SshPlatform (machines in YAML).
+npm. The provider hashicorp/external is packed too. A stack with a remote module or any other
+provider cannot be bundled, so use SshPlatform (machines in YAML).
 ./${LAUNCHER} installs providers only from the bundle.`;
 const ARCHITECTURES = ['amd64', 'arm64'];
 const DRAFT_PREFIX = '.unfinished-bundle-';

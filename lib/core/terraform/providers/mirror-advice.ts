@@ -1,3 +1,5 @@
+export const MIRROR_MANUAL = 'node_modules/cdktf-brokers/docs/images.md#mirrors';
+
 /** What to do about a provider that Terraform cannot download. */
 export const MIRROR_ADVICE = `Make the provider's registry reachable, or set a mirror in ~/.terraformrc:
 
@@ -5,7 +7,7 @@ export const MIRROR_ADVICE = `Make the provider's registry reachable, or set a m
     network_mirror { url = "https://MIRROR/" }
   }
 
-For the mirrors in China, and for a local folder, see node_modules/cdktf-brokers/docs/images.md#mirrors`;
+For the mirrors in China, and for a local folder, see ${MIRROR_MANUAL}`;
 
 /** Appends the advice to the error output of `terraform init`, if it could not get a provider. */
 export function addMirrorAdvice(output: string): string {

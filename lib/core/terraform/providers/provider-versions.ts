@@ -8,6 +8,7 @@ import { Annotations, TerraformStack } from 'cdktf';
 import { PROVIDER_VERSIONS, REQUIRED_PROVIDERS } from '../../model/deployment/required-providers';
 import { ValidationError } from '../../model/errors';
 import { hookSynth, oncePer, wrapMethod } from '../synth/synth-hook';
+import { MIRROR_MANUAL } from './mirror-advice';
 import { listProviders } from './providers';
 
 const EXACT = /^\d+\.\d+\.\d+$/;
@@ -31,7 +32,8 @@ export const pinProviders = oncePer((stack: TerraformStack): void => {
       if (versions.has(name) || listProviders(stack, name).length === 0) continue;
       Annotations.of(stack).addWarning(
         `Another computer may get another version of the provider ${name}. Add its version to ` +
-          `"${PROVIDER_VERSIONS}" in cdktf.json. See ${MANUAL}`,
+          `"${PROVIDER_VERSIONS}" in cdktf.json. See ${MANUAL}\n` +
+          `If Terraform cannot download it, set a mirror. See ${MIRROR_MANUAL}`,
       );
     }
   });
