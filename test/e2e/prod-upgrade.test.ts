@@ -23,15 +23,6 @@ function pathOf(file: string): string {
 beforeAll(async () => {
   earlier = await EarlierVersion.at(RELEASE);
   prod = await EcsProd.start('e2e-prod-upgrade', '172.28.224.0/20');
-  prod.environments.setContext({ 'cdktf-brokers:planChecksHosts': true });
-  prod.useEarlier(earlier.stacks, { hosts: 3, defaultQueueType: 'quorum' });
-  const deployed = await prod.environments.deploy('prod');
-  expect(deployed.code, deployed.output).toBe(0);
-  before = { outputs: prod.outputs, uptimes: await prod.uptimes() };
-  const connection = connect(before.outputs);
-  expect((await publish(connection, 'orders', MESSAGES)).confirmed).toHaveLength(MESSAGES);
-  await connection.close();
-  prod.environments.use();
 });
 
 afterAll(async () => {
@@ -40,7 +31,19 @@ afterAll(async () => {
 });
 
 describe('an environment that 0.7.0 deployed from a file without clusters', () => {
+  it('has a backlog', async () => {
+    prod.environments.setContext({ 'cdktf-brokers:planChecksHosts': true });
+    prod.useEarlier(earlier.stacks, { hosts: 3, defaultQueueType: 'quorum' });
+    const { code, output } = await prod.environments.deploy('prod');
+    expect(code, output).toBe(0);
+    before = { outputs: prod.outputs, uptimes: await prod.uptimes() };
+    const connection = connect(before.outputs);
+    expect((await publish(connection, 'orders', MESSAGES)).confirmed).toHaveLength(MESSAGES);
+    await connection.close();
+  });
+
   it('is refused with the text to paste', async () => {
+    prod.environments.use();
     const { code, output } = await prod.environments.deploy('prod');
     expect(code, output).not.toBe(0);
     [converted = ''] = /(?<=has no clusters\..*\n\n)(?:.+\n)+/.exec(stripVTControlCharacters(output)) ?? [];

@@ -24,11 +24,12 @@ export interface Published {
  * another machine.
  */
 export function connect(outputs: Access): Connection {
-  const connection = open(outputs);
-  // `close` would wait for publishers and consumers that the failed test will never stop.
+  // Comes first, since it throws outside a test. `close` would wait for publishers and consumers that the
+  // failed test will never stop.
   onTestFailed(() => {
     connection.unsafeDestroy();
   });
+  const connection = open(outputs);
   return connection;
 }
 

@@ -38,7 +38,7 @@ export const EXPLAINED: readonly ExplainedFinding[] = [
       'Machines read over the internal endpoint of their region, which acceleration does not serve.',
     CKV_ALI_12:
       'Access logs need a second bucket, which the account chooses. `imageBucket` names a bucket that has them.',
-  }).map(([rule, reason]) => ({ rule, resources: /_image-archives_bucket_/, reason })),
+  }).map(([rule, reason]) => ({ rule, resources: /_image-archives_bucket-cn-hongkong_/, reason })),
   {
     rule: 'CKV_SECRET_6',
     lines: /^ *"[\w/-]*(secrets": "[0-9a-f]{12}|password": "KMS secret \\"[\w-]+\\")",?$/,
