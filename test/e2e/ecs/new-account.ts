@@ -67,6 +67,8 @@ export class NewAccount {
   public useNeighbours(settings: NeighbourSettings): void {
     const app = JSON.stringify(join(ROOT, 'dist/test/e2e/apps/neighbours.js'));
     writeFileSync(join(this.folder, 'main.cjs'), `require(${app}).synthesise(${JSON.stringify(settings)});`);
+    const project = { app: 'node main.cjs', terraformModules: ['./reports'] };
+    writeFileSync(join(this.folder, 'cdktf.json'), JSON.stringify(project));
   }
 
   /** Lists the types of the resources that cost money. */

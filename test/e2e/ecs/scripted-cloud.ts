@@ -173,7 +173,8 @@ export class ScriptedCloud {
     const [, command] = COMMAND.exec(script) ?? [];
     if (command === undefined) return KEY;
     const event = `${host}: ${command}`;
-    this.events.push(event);
+    // A plan's inspection changes nothing, and has the name of every script.
+    if (!command.startsWith("'# machine-inspect\n")) this.events.push(event);
     const rejection = this.errorOf(event);
     const fails = rejection !== undefined;
     const batch = listBatch(readArguments(`set -- ${command}`)[0] ?? '')
