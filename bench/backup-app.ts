@@ -6,7 +6,11 @@ import { PREFIX, SUBNET } from './names';
 
 const app = new App();
 const stack = new TerraformStack(app, 'local');
-const platform = new DockerPlatform(stack, 'docker', { subnet: SUBNET, networkName: `${PREFIX}network` });
+const platform = new DockerPlatform(stack, 'docker', {
+  subnet: SUBNET,
+  networkName: `${PREFIX}network`,
+  removalPolicy: 'delete',
+});
 const cache = new ValkeyReplication(stack, 'cache', {
   ...{ platform, name: `${PREFIX}cache`, memoryMiB: 4096, downAfterMilliseconds: 30_000 },
   // A rewrite of the append-only file would fork the primary in the middle of a measurement.

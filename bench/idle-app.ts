@@ -6,7 +6,11 @@ import { PREFIX, SUBNET } from './names';
 
 const app = new App();
 const stack = new TerraformStack(app, 'local');
-const platform = new DockerPlatform(stack, 'docker', { subnet: SUBNET, networkName: `${PREFIX}network` });
+const platform = new DockerPlatform(stack, 'docker', {
+  subnet: SUBNET,
+  networkName: `${PREFIX}network`,
+  removalPolicy: 'delete',
+});
 const cluster = (id: string): RabbitMqCluster => {
   const made = new RabbitMqCluster(stack, id, { platform, name: PREFIX + id });
   made.addQueue('orders');

@@ -25,6 +25,7 @@ export class MonitoringStack extends TerraformStack {
     super(scope, id);
     const platform = new DockerPlatform(this, 'docker', {
       networkName: `${prefix}brokers`,
+      removalPolicy: 'delete',
       ...(subnet === undefined ? {} : { subnet }),
     });
 

@@ -38,7 +38,12 @@ export abstract class ProductStack extends TerraformStack {
   protected place<Props extends ProductStackProps>(kind: string, props: Props): Placed<Props> {
     const { images, subnet, prefix = '', ...settings } = props;
     const name = `${prefix}${kind}`;
-    const platform = new DockerPlatform(this, 'docker', { subnet, images, networkName: name });
+    const platform = new DockerPlatform(this, 'docker', {
+      subnet,
+      images,
+      networkName: name,
+      removalPolicy: 'delete',
+    });
     return { platform, name, ...settings };
   }
 

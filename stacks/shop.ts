@@ -13,7 +13,7 @@ export class ShopStack extends TerraformStack {
     super(scope, id);
 
     // Network: groups get their addresses in the order of this file, so add new ones at the end.
-    const platform = new DockerPlatform(this, 'docker', { subnet, networkName: id });
+    const platform = new DockerPlatform(this, 'docker', { subnet, networkName: id, removalPolicy: 'delete' });
 
     // Orders wait in a quorum queue.
     const rabbitmq = new RabbitMqCluster(this, 'rabbitmq', {

@@ -33,7 +33,7 @@ export function renderProgram({ kind, props, lines, endpoint }: Declaration): st
     "const images = load('./dist/stacks/images').localImages();",
     'const app = new App();',
     "const stack = new TerraformStack(app, 'local');",
-    `const platform = new brokers.DockerPlatform(stack, 'docker', { images, subnet: '${SUBNET}', networkName: '${CLUSTER}' });`,
+    `const platform = new brokers.DockerPlatform(stack, 'docker', { images, subnet: '${SUBNET}', networkName: '${CLUSTER}', removalPolicy: 'delete' });`,
     starter.replace(options, `${options}, ...${JSON.stringify({ name: CLUSTER, ...props })}`),
     ...lines,
     'const addresses = cluster.nodes.map(({ address }) => address);',

@@ -27,7 +27,12 @@ export class OrderServiceStack extends TerraformStack {
     { images, subnet, name = 'orders', hosts = 3 }: OrderServiceProps,
   ) {
     super(scope, id);
-    const platform = new DockerPlatform(this, 'docker', { images, subnet, networkName: `${name}-network` });
+    const platform = new DockerPlatform(this, 'docker', {
+      images,
+      subnet,
+      networkName: `${name}-network`,
+      removalPolicy: 'delete',
+    });
     this.cluster = new RabbitMqCluster(this, `${name}-rabbitmq`, {
       platform,
       hosts,

@@ -2,6 +2,7 @@ import { TerraformProvider } from 'cdktf';
 import { IImageSource } from '../core/images';
 import { defineKindByMember } from '../core/model/options/option-kinds';
 import { OptionNames } from '../core/model/options/options';
+import { RemovalPolicy } from '../core/model/product/removal-policy';
 import { ImageOptions } from '../images/image-options';
 import { MirrorChoice } from '../images/mirrors';
 import { OPTIONS } from './options.generated';
@@ -66,6 +67,8 @@ export interface DockerPlatformProps extends ImageOptions {
    * @default false
    */
   readonly deletionProtection?: boolean;
+  /** With `delete`, volumes are deleted with their host, their cluster or the stack. @default 'retain' */
+  readonly removalPolicy?: RemovalPolicy;
 }
 
 /** The option names of `DockerPlatformProps`, so that misspelt ones are rejected. */

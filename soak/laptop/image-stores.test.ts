@@ -241,7 +241,7 @@ describe('on the image of the proxy', () => {
         const app = new App();
         const stack = new TerraformStack(app, 'local');
         const images = brokers.Images.onEngine({ proxy: '${PREFIX}/own-proxy:3.2', zookeeper: 'missing:3.9' });
-        const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.243.0/24', images });
+        const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.243.0/24', images, removalPolicy: 'delete' });
         ${constructs};
         app.synth();`,
       );

@@ -37,7 +37,7 @@ function declare(images: Readonly<Record<string, string>>, text: string): void {
     const app = new App();
     const stack = new TerraformStack(app, 'local');
     const images = brokers.Images.fromRegistry(${JSON.stringify(images)});
-    const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '${SUBNET}', images, networkName: '${PREFIX}-network' });
+    const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '${SUBNET}', images, networkName: '${PREFIX}-network', removalPolicy: 'delete' });
     const name = '${PREFIX}-group';
     ${text};
     app.synth();`,

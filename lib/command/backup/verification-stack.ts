@@ -53,7 +53,11 @@ export function synthesiseVerification(
   };
   const secrets = { key: secretOf('key', access.key), link: Secret.generate(stack, 'link') };
   const subnet = chooseSubnet(stack, name, usedNetworks({}));
-  const props = { ...backup.trial.props, platform: new DockerPlatform(stack, 'docker', { subnet }), name };
+  const props = {
+    ...backup.trial.props,
+    platform: new DockerPlatform(stack, 'docker', { subnet, removalPolicy: 'delete' }),
+    name,
+  };
   verificationOf(backup)
     .create(stack, 'trial', props, backup.series)
     .keepBackups({

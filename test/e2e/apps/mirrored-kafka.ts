@@ -15,7 +15,11 @@ export interface MirroredSettings extends Place {
 
 export function declare(app: App, { prefix, subnet, old, hasLogin, hasSecond }: MirroredSettings): void {
   const stack = new TerraformStack(app, 'local');
-  const platform = new DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
+  const platform = new DockerPlatform(stack, 'docker', {
+    subnet,
+    networkName: `${prefix}-network`,
+    removalPolicy: 'delete',
+  });
   const clusterOf = (id: string, host: number): FrugalKafka => {
     const addresses = [subnet.replace(/0\/24$/, String(host))];
     const settings = { 'offsets.topic.num.partitions': 3 };

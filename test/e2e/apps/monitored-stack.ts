@@ -23,7 +23,11 @@ export function monitoredStack(
   { prefix, subnet, isWatched = true }: MonitoredPlace,
 ): MonitoredStack {
   const stack = new TerraformStack(app, 'local');
-  const platform = new DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
+  const platform = new DockerPlatform(stack, 'docker', {
+    subnet,
+    networkName: `${prefix}-network`,
+    removalPolicy: 'delete',
+  });
   const watch: MonitoredStack['watch'] = (groups, props = {}) => {
     if (!isWatched) return undefined;
     const monitoring = new Monitoring(stack, 'monitoring', {

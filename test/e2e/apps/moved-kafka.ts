@@ -23,7 +23,11 @@ export interface MovedSettings extends Place {
 export function declare(app: App, given: MovedSettings): void {
   const { prefix, subnet, tls, topics, mirrored, readyTimeoutSeconds = 300 } = given;
   const stack = new TerraformStack(app, 'local');
-  const platform = new DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
+  const platform = new DockerPlatform(stack, 'docker', {
+    subnet,
+    networkName: `${prefix}-network`,
+    removalPolicy: 'delete',
+  });
   const settings = {
     'offsets.topic.num.partitions': 3,
     'transaction.state.log.num.partitions': 2,

@@ -46,7 +46,11 @@ function createPlatform(base: TerraformStack, scope: Construct, settings: MovedS
   const { platform, prefix, subnet } = settings;
   if (typeof platform === 'object') return new brokers.SshPlatform(scope, 'hosts', platform);
   if (platform === 'docker')
-    return new brokers.DockerPlatform(scope, 'hosts', { subnet, networkName: `${prefix}-network` });
+    return new brokers.DockerPlatform(scope, 'hosts', {
+      subnet,
+      networkName: `${prefix}-network`,
+      removalPolicy: 'delete',
+    });
   for (const stack of new Set([base, TerraformStack.of(scope)]))
     new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
   const common = {

@@ -19,6 +19,7 @@ export function declare(
   const platform = new brokers.DockerPlatform(stack, 'docker', {
     subnet,
     networkName: `${prefix}-network`,
+    removalPolicy: 'delete',
     imageSource: 'official',
   });
   const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', {

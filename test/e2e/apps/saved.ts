@@ -41,7 +41,11 @@ export function targetOf(stack: TerraformStack, target: string, authority?: stri
 export function declare(app: App, settings: SavedSettings): void {
   const { prefix, subnet, name, hosts, target, keep = 28 } = settings;
   const stack = new TerraformStack(app, 'local');
-  const platform = new brokers.DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
+  const platform = new brokers.DockerPlatform(stack, 'docker', {
+    subnet,
+    networkName: `${prefix}-network`,
+    removalPolicy: 'delete',
+  });
   const props = { platform, name: `${prefix}-${name}`, hosts, downAfterMilliseconds: 5000 };
   const cluster = new brokers.ValkeyReplication(stack, 'it', props);
   const user = cluster.addUser('app');

@@ -23,6 +23,7 @@ export function dockerStack(
     subnet,
     ...(images && { images }),
     networkName: `${prefix}-${network}`,
+    removalPolicy: 'delete',
   });
   return { stack, platform };
 }

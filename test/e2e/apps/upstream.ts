@@ -16,6 +16,7 @@ export function declare(app: App, settings: UpstreamSettings): void {
   const platform = new DockerPlatform(stack, 'docker', {
     ...options,
     networkName: `${prefix}-network`,
+    removalPolicy: 'delete',
     mirrors: { registry },
   });
   const password = Secret.generate(stack, 'administrator');
