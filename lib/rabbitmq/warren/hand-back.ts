@@ -10,12 +10,9 @@ export const HAND_BACK_USER = 'hand-back';
 /** Plugins that a standby needs to move messages. */
 export const PLUGINS_OF_HAND_BACK = ['rabbitmq_shovel'] as const;
 
-const INTERNAL = ['internal', 'rabbit_auth_backend_internal'];
-const CACHE = ['cache', 'rabbit_auth_backend_cache'];
-
 /**
  * Checks that the configuration lets a standby log in to the active broker.
- * Rejects lines that disable internal users, password authentication or plain AMQP connections.
+ * Rejects lines that disable password authentication or plain AMQP connections.
  */
 export function assertHandBack(
   problems: Problems,
@@ -23,8 +20,6 @@ export function assertHandBack(
   { amqpPort, tls }: { readonly amqpPort: number; readonly tls: ServedTls | undefined },
 ): void {
   const settings = settingsOf(lines);
-  const values = (key: RegExp): string[] =>
-    [...settings].filter(([name]) => key.test(name)).map(([, value]) => value);
   const reject = (got: string, way: string): void => {
     problems.add(
       `a standby must be able to log in to the active broker to hand messages back, got "${got}": ` +
@@ -36,27 +31,10 @@ export function assertHandBack(
   if (settings.get('proxy_protocol') === 'true') {
     reject('proxy_protocol = true', 'leave the line out');
   }
-  const mechanisms = values(/^auth_mechanisms\.\d+$/);
+  const mechanisms = [...settings]
+    .filter(([key]) => /^auth_mechanisms\.\d+$/.test(key))
+    .map(([, name]) => name);
   if (mechanisms.length > 0 && !mechanisms.some((name) => ['PLAIN', 'AMQPLAIN'].includes(name))) {
     reject(`auth_mechanisms ${mechanisms.join(', ')}`, 'add PLAIN');
   }
-  const backends = values(/^auth_backends\.\d+(?:\.auth[nz])?$/);
-  if (backends.length > 0 && !knowsInternalUsers(settings)) {
-    reject(`auth_backends ${[...new Set(backends)].join(', ')}`, 'add one that is internal');
-  }
-}
-
-/** Returns whether one backend both authenticates and authorises RabbitMQ's internal users. */
-function knowsInternalUsers(settings: ReadonlyMap<string, string>): boolean {
-  const cached = settings.get('auth_cache.cached_backend') ?? 'internal';
-  const known = INTERNAL.includes(cached) ? [...INTERNAL, ...CACHE] : INTERNAL;
-  const numbers = [...settings.keys()].map((key) => /^auth_backends\.(\d+)/.exec(key)?.[1]);
-  return numbers.some(
-    (number) =>
-      number !== undefined &&
-      ['authn', 'authz'].every((part) => {
-        const key = `auth_backends.${number}`;
-        return known.includes(settings.get(`${key}.${part}`) ?? settings.get(key) ?? '');
-      }),
-  );
 }

@@ -166,16 +166,7 @@ describe('a Warren with independent stores', () => {
   it.each<[string, readonly string[], boolean]>([
     ['proxy_protocol = true', ['proxy_protocol = true'], false],
     ['auth_mechanisms EXTERNAL', ['auth_mechanisms.1 = EXTERNAL'], false],
-    ['auth_backends ldap', ['auth_backends.1 = ldap'], false],
-    [
-      'auth_backends ldap, internal',
-      ['auth_backends.1.authn = ldap', 'auth_backends.1.authz = internal'],
-      false,
-    ],
-    ['auth_backends cache', ['auth_backends.1 = cache', 'auth_cache.cached_backend = http'], false],
     ['', ['auth_mechanisms.1 = EXTERNAL', 'auth_mechanisms.2 = PLAIN', 'proxy_protocol = false'], true],
-    ['', ['auth_backends.1 = ldap', 'auth_backends.2 = internal'], true],
-    ['', ['auth_backends.1 = cache'], true],
   ])('a hand-back logs in as a user of RabbitMQ itself: %s %j, taken: %s', (got, extraLines, taken) => {
     const make = (store: WarrenStore) => () => warren(stack(), { store, extraLines });
     if (taken) expect(make('independent')).not.toThrow();
