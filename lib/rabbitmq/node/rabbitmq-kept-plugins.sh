@@ -5,12 +5,13 @@
 #   record     records such plugins on the data volume, before `enabled_plugins` is replaced
 #   remember   also saves the declared plugins, before a deploy delivers others
 #   enable     adds the recorded plugins to `enabled_plugins`. Its copy tells a plan that this is no edit.
+#              Also adds federation while a deploy removes it, so that its links can end first.
 #
 # Never fails: the broker must also start with a full disk.
 set -uo pipefail
 
 enabled=/etc/rabbitmq/enabled_plugins kept=/var/lib/rabbitmq/kept-plugins
-delivered=/etc/brokers/delivered$enabled
+delivered=/etc/brokers/delivered$enabled previous=/var/lib/rabbitmq/previous-plugins
 
 # Prints the plugins for links that the file $1 enables, also through one of their extensions.
 list_link_plugins() {
@@ -32,7 +33,10 @@ record() {
 
 enable() {
   local plugins
-  plugins=$(list_link_plugins $kept)
+  plugins=$({
+    list_link_plugins $kept
+    list_link_plugins $previous | grep federation | grep -vxFf <(list_link_plugins $delivered)
+  } | sort -u)
   [[ $plugins ]] || return 0
   printf '[%s].\n' "$({ grep -oE '\w+' $delivered; echo "$plugins"; } | paste -sd ,)" | write $enabled.kept &&
     write $enabled <$enabled.kept
@@ -42,7 +46,7 @@ case $1 in
   record) record ;;
   remember)
     record
-    write /var/lib/rabbitmq/previous-plugins <$delivered
+    write $previous <$delivered
     ;;
   enable) enable ;;
 esac 2>/dev/null

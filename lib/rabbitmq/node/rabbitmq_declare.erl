@@ -5,7 +5,7 @@
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
 -module(rabbitmq_declare).
 -export([declare/2, repair/2, restore/2, apply_file/2, rotate/2, apply_users/4, import_items/2, begin_import/4,
-  end_import/5, conclude/3]).
+  end_import/5, conclude/3, drain_ending/3]).
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
 -import(rabbitmq_ledger, [entries/1, left/2, handed_over/2, pending/2]).
@@ -18,6 +18,8 @@
     forget_policies/1]).
 -import(rabbitmq_kept, [keep/3]).
 -import(rabbitmq_kept_plugins, [disable_unused/1]).
+-import(rabbitmq_links, [list_ending/3, drain_links/1, delete_queues/1]).
+-import(rabbitmq_link_queues, [await_downstreams/1]).
 -import(rabbitmq_user_record, [compare/4, list_users/1, owner_of/1]).
 -import(rabbitmq_locked, [find_locks/3, with_locks/2, list_unlocked/3, list_restrictions/3]).
 -import(rabbitmq_only_users, [select_access/3, select_links/3]).
@@ -64,7 +66,11 @@ conclude(Action, Definitions, {Live, Left}) ->
   [fail(2, "~ts is not deleted, because the record ~ts of another stack cannot be read: deploy that stack, "
       "or remove the record with rabbitmqctl clear_global_parameter", [label(Id), Record])
     || Record <- list_unreadable(), {Id, delete} <- Left, holds_messages(Id)],
-  [remove({Id, Live}) || {Id, delete} <- Left, holds_messages(Id)],
+  Deleted = [Id || {Id, delete} <- Left, holds_messages(Id)],
+  Links = [Link || Deleted =/= [], Link <- list_ending(#{}, Deleted, live())],
+  drain_links(Links),
+  [remove({Id, Live}) || Id <- Deleted],
+  delete_queues(Links),
   tell([removal_message(Each) || {Id, Policy} = Each <- Left, Policy =:= delete orelse maps:is_key(Id, Live)]),
   Ledger = rabbitmq_ledger:read(Definitions),
   tell([[label(Id), " is kept for ", Who] || {Id, Who} <- handed_over(Ledger, Definitions)]),
@@ -94,7 +100,20 @@ end_import(Definitions, Wanted, Live, Left, Record) ->
   rabbitmq_user_record:record(Definitions, all, Record),
   write_policies(maps:merge(list_policies(Declared), maps:from_list([{Id, #{}} || {Id, _} <- Left, is_policy(Id)]))),
   [disconnect(Id) || Id <- narrowed(Wanted, Live)],
-  [remove({Id, Live}) || {Id, delete} <- Left, not holds_messages(Id)].
+  %% The links of other clusters need their users to end, and may wait for ours in turn.
+  {Access, Others} = lists:partition(fun({Kind, _}) -> Kind =:= <<"users">> orelse Kind =:= <<"permissions">> end,
+    list_revoked(Left)),
+  [remove({Id, Live}) || Id <- Others],
+  delete_queues(list_ending(Wanted, Others, Live)),
+  await_downstreams(Access),
+  [remove({Id, Live}) || Id <- Access].
+
+%% Empties the queues of the federation links that an import and `end_import` will end.
+-spec drain_ending(rabbitmq_items:items(), rabbitmq_items:items(), list()) -> ok.
+drain_ending(Wanted, Live, Left) -> drain_links(list_ending(Wanted, list_revoked(Left), Live)).
+
+-spec list_revoked(list()) -> [rabbitmq_items:id()].
+list_revoked(Left) -> [Id || {Id, delete} <- Left, not holds_messages(Id)].
 
 %% Imports a file that the cluster has not applied yet. Otherwise imports only what differs, and prints that.
 %% Then removes what was removed from the code and holds no messages.
@@ -115,6 +134,7 @@ apply_file(Scope, #{nodes := Nodes} = Context) ->
   Left = left(Ledger, Definitions),
   (IsTaken andalso Due ++ Left =:= []) orelse assert_possible(Definitions, Live, Ledger),
   Due =:= [] orelse tell(overwritten(Applied, Live)),
+  drain_ending(Wanted, Live, Left),
   begin_import(Definitions, Live, Ledger, Record),
   (IsTaken andalso Due =:= []) orelse begin
     mark_import(unfinished),

@@ -1,10 +1,13 @@
 %% Keeps a plugin that was enabled by hand while a shovel or a federation upstream uses it.
+%% Keeps federation, even if it was removed from the code, until the links from and to this cluster have ended.
 %% rabbitmq-kept-plugins.sh does so for a start of the container, and describes the files.
 -module(rabbitmq_kept_plugins).
--export([keep_plugins/0, disable_unused/1, describe_plugins/1]).
+-export([keep_plugins/0, disable_unused/1, describe_plugins/1, removes_federation/1]).
 -import(rabbitmq_node, [host_of/1]).
 -import(rabbitmq_items, [label/1, join_fields/1]).
 -import(rabbitmq_kept, [quote/1]).
+-import(rabbitmq_links, [delete_command/2]).
+-import(rabbitmq_link_queues, [list_served/0, delete_abandoned/1, describe_abandoned/0]).
 
 -define(ENABLED, "/etc/rabbitmq/enabled_plugins").
 -define(DELIVERED, "/etc/brokers/delivered" ?ENABLED).
@@ -14,28 +17,47 @@
 -define(COMPONENTS,
   #{rabbitmq_shovel => <<"shovel">>, rabbitmq_federation => <<"federation-upstream">>,
     rabbitmq_exchange_federation => <<"federation-upstream">>, rabbitmq_queue_federation => <<"federation-upstream">>}).
+%% The plugins that the upstream of a federated exchange needs.
+-define(OF_UPSTREAMS, [rabbitmq_federation, rabbitmq_exchange_federation]).
 -define(MAX_LINKS, 5).
 
 %% Adds the kept plugins to `enabled_plugins`, which a delivery has replaced.
 %% A broker that is not running cannot list its links, and keeps what it has kept before.
 -spec keep_plugins() -> term().
 keep_plugins() ->
-  Kept = case rabbit:is_running() of true -> element(1, decide(node())); false -> read_kept(node()) end,
+  Kept = case rabbit:is_running() andalso decide(node()) of
+    {Used, Unused} -> Used ++ (Unused -- [rabbitmq_shovel]);
+    false -> read_kept(node())
+  end,
   Kept =:= [] orelse write_enabled(node(), Kept),
   record(node(), Kept).
 
-%% Disables the plugins whose last link is gone. Returns a line for each.
+%% Deletes what removed links have left, and disables the plugins whose last link is gone. Returns a line for each.
 -spec disable_unused([node()]) -> [unicode:chardata()].
 disable_unused(Nodes) ->
-  lists:flatmap(fun(Node) ->
+  Deleted = delete_abandoned(has_federation(?PREVIOUS) andalso not has_federation(?DELIVERED)),
+  Disabled = lists:flatmap(fun(Node) ->
     {Kept, Unused} = decide(Node),
     Unused =:= [] orelse begin
       write_enabled(Node, Kept),
       {ok, _, _} = call(Node, rabbit_plugins, ensure, [?ENABLED])
     end,
     record(Node, Kept),
+    call(Node, file, delete, [?PREVIOUS]),
     [["disabled plugin ", atom_to_list(Plugin), " on ", host_of(Node)] || Plugin <- Unused]
-  end, list_running(Nodes)).
+  end, list_running(Nodes)),
+  %% A link may have connected again just before its plugin was disabled.
+  Deleted ++ Disabled ++ [Line || Disabled =/= [], Line <- delete_abandoned(false)].
+
+%% Returns whether the `enabled_plugins` in `Folder` removes federation from the code.
+-spec removes_federation(string()) -> boolean().
+removes_federation(Folder) ->
+  Path = Folder ++ "/enabled_plugins",
+  filelib:is_file(Path) andalso has_federation(?DELIVERED) andalso not has_federation(Path).
+
+-spec has_federation(string()) -> boolean().
+has_federation(Path) ->
+  [Text || {ok, Text} <- [file:read_file(Path)], re:run(Text, "rabbitmq_(exchange_)?federation(?!_common)") =/= nomatch] =/= [].
 
 %% Returns a `kept` line for each link that keeps a plugin, and a sentence for each unused plugin.
 -spec describe_plugins([node()]) -> [unicode:chardata()].
@@ -43,11 +65,15 @@ describe_plugins(Nodes) ->
   Found = [{Node, decide(Node)} || Node <- list_running(Nodes)],
   [describe_link(atom_to_list(Plugin), Link)
     || Plugin <- lists:usort(lists:append([Kept || {_, {Kept, _}} <- Found])),
-       Link <- lists:sublist(list_links(Plugin), ?MAX_LINKS)] ++
+       Link <- lists:sublist(list_links(Plugin) ++ list_downstreams(Plugin), ?MAX_LINKS)] ++
+  describe_abandoned() ++
   [["plugin ", atom_to_list(Plugin), " on ", host_of(Node), " is not declared"]
     || {Node, {_, Unused}} <- Found, Plugin <- Unused].
 
--spec describe_link(string(), map()) -> unicode:chardata().
+-spec describe_link(string(), map() | {binary(), binary()}) -> unicode:chardata().
+describe_link(Plugin, {Vhost, Queue}) ->
+  join_fields(["kept", ["plugin ", Plugin, " (used by the link with queue \"", Queue, "\" in vhost ", Vhost, ")"], "enabled",
+    "disabled", ["addPlugin('", Plugin, "')"], delete_command(Vhost, Queue), "stop the publishers of its exchange"]);
 describe_link(Plugin, #{<<"component">> := Component, <<"vhost">> := Vhost, <<"name">> := Name} = Link) ->
   Arguments = [["--vhost=", Vhost]] ++ ["--" || <<"-", _/binary>> <- [Name]] ++ [Component, Name],
   join_fields(["kept", ["plugin ", Plugin, " (used by ", label({<<"parameters">>, Link}), ")"], "enabled", "disabled",
@@ -63,8 +89,9 @@ decide(Node) ->
   Parts = [Part || lists:member(rabbitmq_federation, Undeclared),
     Part <- [rabbitmq_exchange_federation, rabbitmq_queue_federation]],
   ByHand = subtract(Node, Undeclared, ?PREVIOUS, []),
-  lists:partition(fun(Plugin) -> lists:member(Plugin, ByHand) andalso list_links(Plugin) =/= [] end,
-    lists:sort(Undeclared -- Parts)).
+  lists:partition(fun(Plugin) ->
+    lists:member(Plugin, ByHand) andalso list_links(Plugin) =/= [] orelse list_downstreams(Plugin) =/= []
+  end, lists:sort(Undeclared -- Parts)).
 
 %% Removes the plugins that the file `Path` enables, or `Default` if it cannot be read.
 -spec subtract(node(), [atom()], string(), [atom()]) -> [atom()].
@@ -82,6 +109,9 @@ list_links(Plugin) ->
   lists:sort([rabbitmq_items:plain([Pair || {Key, _} = Pair <- Parameter, Key =/= value])
     || Parameter <- rabbit_runtime_parameters:list_component(maps:get(Plugin, ?COMPONENTS))]).
 
+-spec list_downstreams(atom()) -> [{binary(), binary()}].
+list_downstreams(Plugin) -> [Queue || lists:member(Plugin, ?OF_UPSTREAMS), Queue <- list_served()].
+
 %% The file belongs to root, but its folder to the broker.
 -spec write_enabled(node(), [atom()]) -> ok.
 write_enabled(Node, Kept) ->
@@ -96,8 +126,7 @@ write_enabled(Node, Kept) ->
 %% Ignores a full disk, which must not fail a deploy.
 -spec record(node(), [atom()]) -> term().
 record(Node, Kept) ->
-  read_kept(Node) =:= Kept orelse call(Node, file, write_file, [?KEPT, [[atom_to_list(Each), "\n"] || Each <- Kept]]),
-  call(Node, file, delete, [?PREVIOUS]).
+  read_kept(Node) =:= Kept orelse call(Node, file, write_file, [?KEPT, [[atom_to_list(Each), "\n"] || Each <- Kept]]).
 
 -spec read_kept(node()) -> [atom()].
 read_kept(Node) ->

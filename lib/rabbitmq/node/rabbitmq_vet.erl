@@ -1,12 +1,14 @@
 %% Rejects definitions that the broker would take without doing what they say, or that would lose messages.
 -module(rabbitmq_vet).
--export([vet/2, assert_possible/3, overwritten/2, stuck/2]).
+-export([vet/2, assert_possible/3, assert_links_removable/3, overwritten/2, stuck/2]).
 -import(rabbitmq_node, [fail/3]).
 -import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, label/1, show/1]).
 -import(rabbitmq_ledger, [entries/1, left/2]).
 -import(rabbitmq_owners, [staying/1, with_other_stacks/2]).
 -import(rabbitmq_deployed, [is_policy/1]).
 -import(rabbitmq_kept, [keep/3]).
+-import(rabbitmq_kept_plugins, [removes_federation/1]).
+-import(rabbitmq_link_queues, [assert_removable/4]).
 -import(rabbitmq_default_type, [assert_redeclarable/1]).
 
 -define(MOST_TOLD, 5).
@@ -20,8 +22,18 @@
 -spec vet([string()], rabbitmq_node:context()) -> term().
 vet([Path], Context) ->
   Definitions = with_other_stacks(element(2, rabbitmq_items:read(Path)), Context),
-  rabbit:is_running() andalso
-    assert_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(Definitions)).
+  rabbit:is_running() andalso begin
+    Live = rabbitmq_items:live(),
+    assert_possible(Definitions, Live, rabbitmq_ledger:read(Definitions)),
+    assert_links_removable(Definitions, Live, Path)
+  end.
+
+%% Runs only before a roll-out. Its restarts fill the queues of links for a while.
+-spec assert_links_removable(rabbitmq_items:definitions(), rabbitmq_items:items(), Path :: string()) -> ok.
+assert_links_removable(Definitions, Live, Path) ->
+  Ledger = rabbitmq_ledger:read(Definitions),
+  assert_removable(declared(element(1, keep(Definitions, Live, Ledger))), [Id || {Id, delete} <- left(Ledger, Definitions)],
+    Live, removes_federation(filename:dirname(Path))).
 
 %% Lets a difference pass that an earlier deploy has left, so that it blocks no other change.
 -spec assert_possible(rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger()) -> term().

@@ -4,7 +4,7 @@
 -import(rabbitmq_items, [declared/1]).
 -import(rabbitmq_owners, [with_other_stacks/2]).
 -import(rabbitmq_deployed, [is_policy/1]).
--import(rabbitmq_vet, [assert_possible/3]).
+-import(rabbitmq_vet, [assert_possible/3, assert_links_removable/3]).
 
 %% See `UNKNOWN` in rollout/agent/request.ts. The second form is that of a password in a URI.
 -define(UNKNOWN, [<<"(known after apply)">>, <<"%28known%20after%20apply%29">>]).
@@ -13,8 +13,12 @@
 -spec vet_plan([string()], rabbitmq_node:context()) -> term().
 vet_plan([Path], Context) ->
   Definitions = with_other_stacks(element(2, rabbitmq_items:read(Path)), Context),
-  rabbit:is_running() andalso
-    assert_known_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(Definitions)).
+  rabbit:is_running() andalso begin
+    Live = rabbitmq_items:live(),
+    assert_known_possible(Definitions, Live, rabbitmq_ledger:read(Definitions)),
+    has_unknown(maps:with([<<"parameters">>, <<"policies">>], Definitions)) orelse
+      assert_links_removable(Definitions, Live, Path)
+  end.
 
 %% Leaves out the items with unknown values. One such policy may apply to any queue, so no policy is checked then.
 -spec assert_known_possible(rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger()) -> term().
