@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { ROOT } from '../docs/repository';
+import { ROOT } from '../../scripts/load';
 
 /** The text of `environments/prod.yaml`. */
 export const PROD_TEXT = readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8');
