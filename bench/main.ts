@@ -23,6 +23,7 @@ import { measureNewcomer } from './newcomer';
 import { measurePlans } from './plans';
 import { measureProd } from './prod';
 import { measureQueues } from './queues';
+import { measureRedelivery } from './redelivery';
 import { Figure, isKept, Part, partAsText } from './report';
 import { measureRocketMq } from './rocketmq';
 import { measureIdleRocketMq } from './rocketmq-idle';
@@ -43,6 +44,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void, size: number)
   'status-products': measureStatusOfProducts,
   'status-ecs': measureStatusOnEcs,
   queues: measureQueues,
+  redelivery: measureRedelivery,
   deploy: measureDeploy,
   users: measureUsers,
   newcomer: measureNewcomer,

@@ -16,6 +16,7 @@ const PARTS = [
   'status-products',
   'status-ecs',
   'queues',
+  'redelivery',
   'deploy',
   'users',
   'newcomer',
@@ -50,6 +51,7 @@ that does nothing else.
                   status-products  status against a synth, for each product (6 min)
                   status-ecs   the Cloud Assistant commands of one status (2 min)
                   queues       status and a rolling restart with 100 and 1,000 quorum queues (6 min)
+                  redelivery   the disk space of a message that returns for ever, in three RabbitMQ series (8 min)
                   deploy       cdktf deploy against plain docker run of the same containers (5 min)
                   users        a first deploy with 10,000 users against one with 1,000 (6 min)
                   newcomer     an install, and the first cluster without a registry (5 min)

@@ -38,7 +38,24 @@ is a median. A difference is "within the noise" if either median lies in the ran
 all replicas have caught up. Memory is the peak of the largest server, without the page cache.`,
     full.map((each) => `- ${nameOf(each)}: ${each.method[0]}`).join('\n'),
     renderTable(['Step', 'Time', 'Longest publisher wait', 'Memory'], full.flatMap(listSteps)),
+    ...benchmarks.filter(({ title }) => title === 'Redelivery').flatMap(renderRedelivery),
   ].join('\n\n');
+}
+
+function renderRedelivery(benchmark: Benchmark): readonly string[] {
+  const loops = benchmark.measurements.flatMap(({ what }) => /^.*(?=: grown$)/.exec(what) ?? []);
+  const rows = loops.map((loop) => {
+    const cells = ['per redelivery', 'per hour', 'afterwards'].map((column) => {
+      const summary = findSummary(benchmark, `${loop}: ${column}`);
+      return summary && format(summary);
+    });
+    return [loop, cells[0] ?? '', cells[1] ?? 'Does not grow', cells[2] ?? ''];
+  });
+  return [
+    '## A message that keeps returning',
+    `${benchmark.method.join(' ')} The benchmark is ${nameOf(benchmark)}.`,
+    renderTable(['RabbitMQ, and what the consumer does', 'Per redelivery', 'Per hour', 'Afterwards'], rows),
+  ];
 }
 
 function answer({ what, answer: name, beside }: Question, benchmark: Benchmark): readonly string[] {
