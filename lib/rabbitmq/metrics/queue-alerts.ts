@@ -59,7 +59,8 @@ export function queueAlerts(
         zh: '虚拟主机 {vhost} 的队列 {queue} 中有 {value} 条消息，但没有消费者',
       },
     },
-    unroutableAlert(series),
+    ...stuckAlerts(series),
+    ...dropAlerts(series),
   ];
 }
 
@@ -81,20 +82,64 @@ function withoutConsumer(series: Series, exempt: readonly Selection[], limits: r
   return `(${waiting.join(' or ')}) and ${consumers} == 0`;
 }
 
-function unroutableAlert(series: Series): AlertRule {
-  const dropped = series('rabbitmq_global_messages_unroutable_dropped_total');
-  return {
-    name: 'UnroutableMessages',
-    expression: `round(sum(increase(${dropped}[5m]))) > 0`,
-    measuredBy: defineMeasurement(dropped),
+function stuckAlerts(series: Series): readonly AlertRule[] {
+  const returns = series('brokers_rabbitmq_queue_message_returns');
+  const common = { severity: 'warning', next: 'status' } as const;
+  return [
+    {
+      ...common,
+      name: 'QueueRedeliveryLoop',
+      // A dead letter that people have viewed many times keeps its count, but is in no loop.
+      expression: `max by (vhost, queue) (${returns} and changes(${returns}[1h]) > 0)`,
+      measuredBy: defineMeasurement(series('brokers_rabbitmq_queues_with_message_returns')),
+      forSeconds: 30,
+      summary: {
+        en: 'Queue {queue} in vhost {vhost} has a message that was returned {value} times',
+        zh: '虚拟主机 {vhost} 的队列 {queue} 中有一条消息已被退回 {value} 次',
+      },
+    },
+    {
+      ...common,
+      name: 'QueueDeadLettersStuck',
+      expression: `max by (vhost, queue) (${series('brokers_rabbitmq_queue_waiting_dead_letters')})`,
+      measuredBy: defineMeasurement(series('brokers_rabbitmq_queues_with_waiting_dead_letters')),
+      // After a failover of the target, a queue sends its dead letters again within three minutes.
+      forSeconds: 300,
+      summary: {
+        en: 'Queue {queue} in vhost {vhost} holds {value} dead letters that no queue accepts',
+        zh: '虚拟主机 {vhost} 的队列 {queue} 中有 {value} 条死信没有队列接收',
+      },
+    },
+  ];
+}
+
+function dropAlerts(series: Series): readonly AlertRule[] {
+  const whileRising = (counter: string): Omit<AlertRule, 'name' | 'summary'> => ({
+    expression: `round(sum(increase(${counter}[5m]))) > 0`,
+    measuredBy: defineMeasurement(counter),
     forSeconds: 0,
     severity: 'warning',
-    summary: {
-      en: '{value} messages matched no binding in the last five minutes, and were dropped',
-      zh: '最近五分钟有 {value} 条消息没有匹配任何绑定，已被丢弃',
-    },
     next: 'status',
-  };
+  });
+  const atLimit = 'rabbitmq_global_messages_dead_lettered_delivery_limit_total';
+  return [
+    {
+      ...whileRising(series('rabbitmq_global_messages_unroutable_dropped_total')),
+      name: 'UnroutableMessages',
+      summary: {
+        en: '{value} messages matched no binding in the last five minutes, and were dropped',
+        zh: '最近五分钟有 {value} 条消息没有匹配任何绑定，已被丢弃',
+      },
+    },
+    {
+      ...whileRising(series(atLimit, { dead_letter_strategy: 'disabled' })),
+      name: 'DeliveryLimitDrops',
+      summary: {
+        en: '{value} messages reached a delivery limit in the last five minutes, and were dropped',
+        zh: '最近五分钟有 {value} 条消息达到投递次数限制，已被丢弃',
+      },
+    },
+  ];
 }
 
 /** Joins all queues of a vhost that share a threshold, so that one comparison covers them. */

@@ -2,7 +2,7 @@
 # Prints this node's warnings for `status`.
 set -euo pipefail
 
-# A broker that is down has other errors, and one of an earlier release has no such action.
-LIMIT=20 /opt/brokers/bin/rabbitmq-node link-queues 2>/dev/null || true
-folder=/var/lib/rabbitmq/set-aside
+folder=/var/lib/rabbitmq/set-aside bin=/opt/brokers/bin
 [[ ! -d $folder ]] || echo "keeps its data from before a recovery or its removal from the cluster in $folder. Delete that folder to free the space."
+# A broker that does not answer has other errors, and one of an earlier release has no such actions.
+{ $bin/rabbitmq-health && LIMIT=10 $bin/rabbitmq-node stuck && LIMIT=15 $bin/rabbitmq-node link-queues; } 2>/dev/null || true

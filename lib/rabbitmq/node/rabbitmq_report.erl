@@ -1,5 +1,4 @@
 %% Prints metrics that RabbitMQ does not export, exports only in some series, or exports at a high cost.
-%% Reads tables and counters, and sends no message to a queue.
 -module(rabbitmq_report).
 -export([report/2]).
 -import(rabbitmq_node, [say/2]).
@@ -11,16 +10,25 @@
 -type view() :: #{atom() | pid() => atom()}.
 
 -spec report([], rabbitmq_node:context()) -> term().
-report([], #{nodes := Declared}) ->
+report([], #{nodes := Declared, load := Load}) ->
   Queues = [Queue || Queue <- rabbit_amqqueue:list(), amqqueue:is_durable(Queue)],
   Leaders = [Pid || Queue <- Queues, Pid <- [amqqueue:get_pid(Queue)], is_pid(Pid)],
   Views = maps:from_list([{Node, view(Node, Leaders)} || Node <- [node() | nodes()]]),
   Peers = (Declared -- [node() | nodes()]) ++ partitions(),
   say("brokers_rabbitmq_unreachable_peers ~b", [length(lists:usort(Peers))]),
   say("brokers_rabbitmq_connected_nodes ~b", [length(Declared -- Peers)]),
-  [name("stream", Queue) || Queue <- Queues, amqqueue:get_type(Queue) =:= rabbit_stream_queue],
+  [name("stream", Queue, 1) || Queue <- Queues, amqqueue:get_type(Queue) =:= rabbit_stream_queue],
   tell("without_leader", [Queue || Queue <- Queues, not is_led(Queue, amqqueue:get_pid(Queue), Views)]),
-  tell("stalled", stalled(Queues, maps:get(node(), Views))).
+  tell("stalled", stalled(Queues, maps:get(node(), Views))),
+  %% User data has no room for that module, so it comes with the first roll-out.
+  filelib:is_file("/opt/brokers/bin/rabbitmq_stuck") andalso report_stuck(Load).
+
+-spec report_stuck(fun((node(), string()) -> term())) -> term().
+report_stuck(Load) ->
+  Load(node(), "rabbitmq_stuck"),
+  #{returning := Returning, dead_letters := DeadLetters} = rabbitmq_stuck:find(),
+  rank("message_returns", Returning),
+  rank("waiting_dead_letters", DeadLetters).
 
 %% Mnesia keeps nodes apart after they are connected again.
 -spec partitions() -> [node()].
@@ -75,12 +83,17 @@ indexes(Queue, Name) ->
 tell(Trouble, Queues) ->
   Sorted = lists:sort([{amqqueue:get_name(Queue), Queue} || Queue <- Queues]),
   say("brokers_rabbitmq_queues_~s ~b", [Trouble, length(Sorted)]),
-  [name("queue_" ++ Trouble, Queue) || {_, Queue} <- lists:sublist(Sorted, ?NAMED)].
+  [name("queue_" ++ Trouble, Queue, 1) || {_, Queue} <- lists:sublist(Sorted, ?NAMED)].
 
--spec name(string(), rabbitmq_node:queue()) -> ok.
-name(Metric, Queue) ->
+-spec rank(string(), [{integer(), rabbitmq_node:queue()}]) -> term().
+rank(Metric, Ranking) ->
+  say("brokers_rabbitmq_queues_with_~s ~b", [Metric, length(Ranking)]),
+  [name("queue_" ++ Metric, Queue, Value) || {Value, Queue} <- lists:sublist(Ranking, ?NAMED)].
+
+-spec name(string(), rabbitmq_node:queue(), integer()) -> ok.
+name(Metric, Queue, Value) ->
   {_, Vhost, _, Name} = amqqueue:get_name(Queue),
-  say("brokers_rabbitmq_~s{vhost=\"~ts\",queue=\"~ts\"} 1", [Metric, label(Vhost), label(Name)]).
+  say("brokers_rabbitmq_~s{vhost=\"~ts\",queue=\"~ts\"} ~b", [Metric, label(Vhost), label(Name), Value]).
 
 %% Clients may name a queue with any bytes, and one bad line would void the whole report.
 -spec label(binary()) -> unicode:chardata().

@@ -19,6 +19,10 @@ const ODD = String.raw`a"} or {b=\.*|${'$'}x %{y} 订单`;
 const connected = (host: number): string => on(host, 'brokers_rabbitmq_connected_nodes');
 const consumers = (queue: string): string => messages(queue).replace('_messages', '_consumers');
 const DROPPED = on(1, 'rabbitmq_global_messages_unroutable_dropped_total');
+const RETURNS = on(1, 'brokers_rabbitmq_queue_message_returns', JOBS);
+const DEAD_LETTERS = on(1, 'brokers_rabbitmq_queue_waiting_dead_letters', JOBS);
+const atLimit = (strategy: string): string =>
+  on(1, 'rabbitmq_global_messages_dead_lettered_delivery_limit_total', `,dead_letter_strategy="${strategy}"`);
 const UP = { [on(1, 'up')]: 1, [on(2, 'up')]: 1, [on(3, 'up')]: 1 };
 const waiting = (queue: string) => ({ [messages(queue)]: 1, [consumers(queue)]: 0 });
 const CUT_OFF = { [connected(1)]: 1, [connected(2)]: 2, [connected(3)]: 2 };
@@ -63,6 +67,26 @@ export const CASES: RuleCases = {
       },
     ],
     UnroutableMessages: { healthy: { [DROPPED]: 0 }, faulty: { [DROPPED]: '0+1x120' } },
+    DeliveryLimitDrops: {
+      healthy: { [atLimit('disabled')]: 0, [atLimit('at_least_once')]: '0+1x120' },
+      faulty: { [atLimit('disabled')]: '0+1x120' },
+    },
+    QueueRedeliveryLoop: [
+      {
+        healthy: { [on(1, 'brokers_rabbitmq_queues_with_message_returns')]: 0 },
+        faulty: { [RETURNS]: '20+1x120' },
+      },
+      // A message that nobody takes any more, and a consumer that crashes four times an hour.
+      { healthy: { [RETURNS]: 25 }, faulty: { [RETURNS]: '20x29 21x90' } },
+    ],
+    QueueDeadLettersStuck: [
+      {
+        healthy: { [on(1, 'brokers_rabbitmq_queues_with_waiting_dead_letters')]: 0 },
+        faulty: { [DEAD_LETTERS]: 3 },
+      },
+      // They wait for three minutes after a failover.
+      { healthy: { [DEAD_LETTERS]: '_x102 3x18' }, faulty: { [DEAD_LETTERS]: 3 } },
+    ],
     MemoryAlarm: { healthy: { [MEMORY]: 0 }, faulty: { [MEMORY]: 1 } },
     DiskAlarm: { healthy: { [DISK]: 0 }, faulty: { [DISK]: 1 } },
     NetworkPartition: [

@@ -38,7 +38,8 @@ export function createQuestionnaire({ declared, hosts, services }: ReachedGroup)
       ...(isServer && {
         // The command contains the whole check, so it also works on the hosts of earlier releases.
         writes: ask(operator?.takesWrites, 'running'),
-        warnings: ask(operator?.warnings, 'healthy'),
+        // A warning may name the cause of an alarm.
+        warnings: ask(operator?.warnings, 'running'),
       }),
       ...(isFirst && { imageWarnings: ask(operator?.imageWarnings, 'running') }),
       ...(service.name === BACKUP_SIDECAR && {

@@ -23,7 +23,7 @@ export async function collectWarnings(
       })),
     ),
     ...(await listSingleReplicas(declared, healthy)),
-    ...healthy.flatMap(({ status, answers }) =>
+    ...reports.flatMap(({ status, answers }) =>
       listLines(answers['warnings']).map((line) => `${status.host}: ${line}`),
     ),
   ];
