@@ -8,6 +8,7 @@ import { verdictOf } from '../rollout/status/verdict';
 import { accountAgents, listMaintenance } from './project/cloud-accounts';
 import { compareDeclarations, prepareDeclarations, PreparedDeclarations } from './project/declarations';
 import { Project, Stack } from './project/project';
+import { findUndeployedChanges } from './project/undeployed-changes';
 import { command } from './usage';
 
 const WATCH_SECONDS = 5;
@@ -20,7 +21,10 @@ no data or setting.
 
 Healthy and degraded both mean that clients can write. The last lines name a command for each
 root cause, the most urgent last. Lines that begin with "warning:" change neither the state nor
-the exit code. One such warning is for a system disk that is at least 90% full.
+the exit code. One such warning is for a system disk that is at least 90% full. For RabbitMQ,
+they name the quorum queues with a message that was returned 20 times or more, or with dead
+letters that no queue accepts. They also count the messages that each broker has dropped since
+its start, as unroutable or at a delivery limit.
 
 If a power cut has emptied a secret or configuration file, the service does not start, and this
 command names the file. A deploy delivers it again.
@@ -44,8 +48,10 @@ A cluster is also degraded if its members or durability settings differ from the
 monitoring does not check, or if a restart was interrupted. A host whose files differ from the
 code is "not checked" for drift until the next deploy.
 
-It does not compare cloud resources or the settings of containers, such as a memory limit, with
-the code. To see whether all of the code is deployed, run cdktf diff.
+It compares the code with the Terraform state, to find changes that are not deployed, such as a
+memory limit, an image, a port or a secret. It warns if it cannot read the state or a variable.
+Only cdktf diff finds changes made in the cloud's console, an argument that was removed from a
+cloud resource, and changed arguments of other providers' resources.
 
 It warns 30 days before a certificate or its CA expires. Unlike synth, it also reads one from a
 variable, KMS or OOS, but only if the image has openssl.
@@ -89,8 +95,8 @@ Terraform state and variables of the stack.
 If the program has renamed or removed a cluster that still exists, status shows the last
 deploy from this folder instead. It then exits with 3, or with 1 if a host is unhealthy.
 
---json prints stack, groups and advice, and any declarations and maintenance events. A group has
-these fields, of which the empty ones are left out:
+--json prints stack, groups and advice, and any declarations, maintenance events and undeployed
+resources. A group has these fields, of which the empty ones are left out:
   name, state           healthy, degraded, out of service, unknown or not deployed
   outage                why no writes succeed; partialOutage says which fail while others succeed
   hosts                 an entry for each service: host, service, and any problem, causes,
@@ -146,13 +152,13 @@ Causes of an unknown state:
                      docker command
 
 Exit code:
-  0  all hosts are healthy, and their files and declarations match the code
+  0  all hosts are healthy, and match the code
   1  a host is unhealthy or unreachable, some or all writes fail, the state is unknown, a
      cluster is not deployed, or its members or durability settings differ from the code
   2  wrong usage
-  3  all hosts are healthy, but something differs from the code, the hosts of a cluster run
-     different images, a backup is missing, the machines do not share their backup folder,
-     or Alibaba Cloud has scheduled maintenance`;
+  3  all hosts are healthy, but something differs from the code or is not deployed, the hosts of
+     a cluster run different images, a backup is missing, the machines do not share their backup
+     folder, or Alibaba Cloud has scheduled maintenance`;
 
 interface Options {
   readonly json?: boolean;
@@ -200,13 +206,16 @@ async function show(
   prepared: readonly PreparedDeclarations[],
   { json, watch, verbose = false }: Options,
 ): Promise<void> {
-  const [groups, { events, problem }] = await Promise.all([
+  const [groups, { events, problem }, undeployed] = await Promise.all([
     stackStatus(directory, { countsBacklogs: verbose }),
     listMaintenance({ name: stack, directory }),
+    findUndeployedChanges(directory),
   ]);
   if (problem !== undefined) console.error(`Warning: cannot read the maintenance events: ${problem}`);
+  if (undeployed.problem !== undefined && groups.some(({ state }) => state === 'healthy'))
+    console.error(`Warning: cannot tell whether all of the code is deployed: ${undeployed.problem}`);
   const declarations = await Promise.all(prepared.map(compareDeclarations));
-  const verdict = verdictOf(groups, stack, undeclared, declarations, events);
+  const verdict = verdictOf(groups, stack, undeclared, declarations, events, undeployed.resources.length > 0);
   const advice = verdict.advice.map((line) => completeDeployCommands(line, directory));
   process.exitCode = verdict.code;
   if (json === true) {
@@ -216,6 +225,7 @@ async function show(
         groups,
         ...(declarations.length > 0 && { declarations }),
         ...(events.length > 0 && { maintenance: events }),
+        ...(undeployed.resources.length > 0 && { undeployed: undeployed.resources }),
         advice,
       }),
     );

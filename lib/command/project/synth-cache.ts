@@ -3,6 +3,8 @@ import { dirname, join, resolve } from 'node:path';
 import { shortDigest } from '../../core/model/text/digest';
 import { copyManifest } from '../../rollout/stack/manifest';
 
+/** The copy of `cdk.tf.json`. Terraform must not read it, since the files that it names are not cached. */
+export const CACHED_CONFIGURATION = 'configuration.json';
 /** Limits how long a change goes unnoticed that is neither in the project's files nor in a variable. */
 const MAX_AGE_SECONDS = 300;
 /** To look at more files would take longer than the cache saves. */
@@ -40,7 +42,7 @@ export class SynthCache {
     }
   }
 
-  /** Replaces the cache with the manifests of the synthesised `stacks`. */
+  /** Replaces the cache with the manifests and configurations of the synthesised `stacks`. */
   public save(stacks: string): void {
     if (this.entry === undefined) return;
     const unfinished = join(this.folder, `new-${process.pid}`);
@@ -50,7 +52,10 @@ export class SynthCache {
         renameSync(join(this.folder, name), unfinished);
         rmSync(unfinished, { recursive: true });
       }
-      for (const name of readdirSync(stacks)) copyManifest(join(stacks, name), join(unfinished, name));
+      for (const name of readdirSync(stacks)) {
+        copyManifest(join(stacks, name), join(unfinished, name));
+        cpSync(join(stacks, name, 'cdk.tf.json'), join(unfinished, name, CACHED_CONFIGURATION));
+      }
       renameSync(unfinished, this.entry);
     } catch {
       // The folder may be read-only, or in use by another command.

@@ -18,6 +18,7 @@ const BACKUP_PROBLEMS = {
 /**
  * Returns the exit code of `status`, and the commands that help. The most urgent one comes last.
  * @param undeclared the groups that run, but are no longer in the program
+ * @param hasUndeployedChanges whether the code differs from the Terraform state
  */
 export function verdictOf(
   groups: readonly GroupStatus[],
@@ -25,6 +26,7 @@ export function verdictOf(
   undeclared: readonly string[] = [],
   declarations: readonly DeclarationsStatus[] = [],
   maintenance: readonly MaintenanceEvent[] = [],
+  hasUndeployedChanges = false,
 ): { readonly code: number; readonly advice: readonly string[] } {
   const hosts = groups.flatMap((group) => group.hosts);
   const advice = hosts.some(({ differing }) => differing.length > 0)
@@ -35,6 +37,11 @@ export function verdictOf(
   const required = groups.length === 0 ? declarations : [];
   if (required.some(({ isUndeployed }) => isUndeployed))
     advice.push(`To deploy them: npx cdktf deploy ${stack}`);
+  const isDeployAdvised =
+    advice.some((line) => line.endsWith(`deploy ${stack}`)) ||
+    groups.some(({ state }) => state === 'not deployed');
+  if (hasUndeployedChanges && !isDeployAdvised && undeclared.length === 0)
+    advice.push(`The code has changes that are not deployed. To preview them: npx cdktf diff ${stack}`);
   advice.push(...adviseOnMaintenance(maintenance, stack));
   const actions = groups.flatMap(({ backup }) =>
     backup?.problem === undefined ? [] : (backup.action ?? 'now'),
