@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as pauseFor } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../scripts/command';
+import { NoOptionsSettings } from '../../test/e2e/apps/no-options';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
 import { diskAlarm } from '../../test/e2e/checker/disk-alarm';
 import { Findings } from '../../test/e2e/checker/findings';
@@ -22,11 +23,15 @@ const PREFIX = 'e2e-k';
 const BROKERS = brokersOf(PREFIX);
 const QUEUE = 'orders';
 
-const deployment = new Deployment({
-  prefix: PREFIX,
-  subnet: '172.30.60.0/24',
-  rabbitmqImage: frugalImages().rabbitmq,
-});
+/** A queue of the program, and one that a client declares without a type. */
+const CRASHING = ['jobs', 'untyped'] as const;
+/** More than RabbitMQ's own delivery limit of 20. */
+const CRASHES = 25;
+
+const deployment = new Deployment<NoOptionsSettings>(
+  { prefix: PREFIX, subnet: '172.30.60.0/24', images: frugalImages(), queues: [QUEUE, CRASHING[0]] },
+  'no-options',
+);
 let outputs: Outputs;
 let cluster: LocalCluster;
 
@@ -43,17 +48,40 @@ afterAll(async () => {
 
 describe('quorum queues under the checker', () => {
   it(
-    'lose nothing that they confirmed, and a minority accepts nothing',
+    'lose nothing that they confirmed, also in a crash loop, and a minority accepts nothing',
     async () => {
       const leader = (): Promise<string> => cluster.leader(QUEUE);
+      const client = connect(outputs);
+      await client.queueDeclare({ queue: CRASHING[1], durable: true });
+      await client.close();
+      const site = siteOf(outputs);
       const outcome = await check({
         architecture: 'quorum',
         programs: [await programOf(BROKERS[0] ?? '')],
         publishers: [
-          { group: 'publishers', site: siteOf(outputs), count: 4, routingKey: QUEUE },
+          { group: 'publishers', site, count: 4, routingKey: QUEUE },
           ...(await pinnedPublishers(outputs, BROKERS, QUEUE)),
+          ...CRASHING.map((queue) => ({
+            group: `publisher to ${queue}`,
+            site,
+            count: 1,
+            routingKey: queue,
+            messagesPerSecond: 10,
+          })),
         ],
-        consumers: [{ group: 'consumers', site: siteOf(outputs), count: 3, queue: QUEUE }],
+        consumers: [
+          { group: 'consumers', site, count: 3, queue: QUEUE },
+          ...CRASHING.map((queue) => ({
+            group: `crashing consumer of ${queue}`,
+            site,
+            count: 1,
+            queue,
+            crashes: CRASHES,
+            start: 'after publishing' as const,
+          })),
+        ],
+        // The crashing consumers receive nothing for a while.
+        quietSeconds: 45,
         faults: [
           kill('kill leader', leader),
           stop('stop leader', leader),

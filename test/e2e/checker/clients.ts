@@ -47,6 +47,12 @@ export interface ConsumerGroup {
    * @default it acknowledges at once
    */
   readonly holdSeconds?: number;
+  /**
+   * How often a RabbitMQ consumer first drops its connection as soon as it gets messages. If it is the only
+   * consumer of its queue, it gets the same messages each time.
+   * @default 0
+   */
+  readonly crashes?: number;
   /** With `after publishing`, a backlog builds up before the consumers start. @default 'at once' */
   readonly start?: 'at once' | 'after publishing';
 }

@@ -8,6 +8,7 @@ const POLL_MILLISECONDS = 20;
 /** Receives messages, reports each, and then acknowledges it. */
 export class Consumer implements IConsumer {
   private stopped = false;
+  private crashes = 0;
 
   public constructor(
     private readonly run: string,
@@ -35,12 +36,16 @@ export class Consumer implements IConsumer {
 
   /** Resolves once the subscription is active, to a function that returns whether it has ended. */
   private async subscribe(channel: Channel): Promise<() => boolean> {
-    const { queue, prefetch = 100, holdSeconds } = this.group;
-    const broker = { cancelled: false };
-    const ended = (): boolean => this.stopped || broker.cancelled || !channel.active;
-    channel.once('basic.cancel', () => (broker.cancelled = true));
+    const { queue, prefetch = 100, holdSeconds, crashes = 0 } = this.group;
+    const session = { hasEnded: false };
+    const ended = (): boolean => this.stopped || session.hasEnded || !channel.active;
+    channel.once('basic.cancel', () => (session.hasEnded = true));
     await channel.basicQos({ prefetchCount: prefetch });
     await channel.basicConsume({ queue }, ({ deliveryTag, messageId, redelivered }) => {
+      if (!ended() && this.crashes < crashes) {
+        this.crashes++;
+        session.hasEnded = true;
+      }
       const acknowledge = (): void => {
         // After the subscription has ended, a message cannot be acknowledged. It does not count as received,
         // because the broker will redeliver it.
