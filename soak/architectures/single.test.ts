@@ -77,11 +77,11 @@ describe('a single broker', () => {
 });
 
 describe('a setting that raises an alarm on the one broker', () => {
-  it('ends the deploy with a warning, and is taken back by another one; clients lose nothing', async () => {
+  it('fails the deploy at its end, and is taken back by another one; clients lose nothing', async () => {
     const traffic = new SteadyTraffic(outputs, QUEUE);
     await traffic.goesOn();
     const lines = ['disk_free_limit.absolute = 9000000MiB'];
-    expect(await deployment.outputOf({ userLines: lines })).toContain('clients cannot write: a disk alarm');
+    expect(await deployment.errorOf({ userLines: lines })).toContain('clients cannot write: a disk alarm');
     deployment.change({ userLines: [], readyTimeoutSeconds: 120 });
     await deployment.mustApply();
     expect(await accepts(BROKER)).toBe(true);

@@ -90,13 +90,13 @@ describe('another build of the images, and another memory limit', () => {
 });
 
 describe('a setting that raises an alarm', () => {
-  it('ends with a warning; publishers wait, consumers do not, until a deploy takes it back', async () => {
+  it('fails at its end; publishers wait, consumers do not, until a deploy takes it back', async () => {
     const stock = connect(outputs);
     await publish(stock, 'stock', 3);
     await stock.close();
     // A deploy would reject this limit in the option diskFreeLimit.
     const uncheckedLines = ['disk_free_limit.absolute = 9000000MiB'];
-    expect(await deployment.outputOf({ uncheckedLines })).toContain('clients cannot write: a disk alarm');
+    expect(await deployment.errorOf({ uncheckedLines })).toContain('clients cannot write: a disk alarm');
     // An alarm applies to the whole cluster.
     const { count } = traffic;
     const others = await Promise.all(BROKERS.slice(1).map(endpointOf));

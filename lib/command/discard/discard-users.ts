@@ -74,7 +74,7 @@ export function findIndependentUses(
     own.map((address) => ({ ...configuration.findBlock(address), depends_on: [] })),
   );
   const secrets = configuration
-    .findOwnReferences(configuration.file.output)
+    .findOwnReferences(Object.values(configuration.file.output ?? {}).map((output) => output?.['value']))
     .filter((address) => address.startsWith('terraform_data.') && !internal.includes(address));
   return [
     ...steps.map((address): ResourceUse => [address, 'declarations on another cluster']),

@@ -4,7 +4,7 @@ import { hasCommandQuota, QUOTA_INTERVAL_SECONDS } from '../rules/command-quota'
 import { IGroupControl, IHostControl } from '../rules/control';
 import { compareBackupFolders, listSidecars } from './backup/backup-folder';
 import { findImageWarnings } from './engine/image-warnings';
-import { warnOfDrift, warnOfFailingWrites } from './health/closing-warnings';
+import { describeFailingWrites, warnOfDrift } from './health/closing-warnings';
 import { locateDrift, parseDrift } from './health/drift-lines';
 import { describeChanges, describeKeptValue, listRevertedPasswords } from './health/drift-text';
 import { adviseOnCauses } from './health/remedy-steps';
@@ -97,7 +97,6 @@ export function groupControlOf(
       compareBackupFolders(group, sidecars).then((text) => text ?? []),
       findImageWarnings(group, hosts),
       warnOfDrift(group, servers),
-      warnOfFailingWrites(group, servers),
     ]);
     const texts = [...new Set(output), ...others.flat()];
     return texts.flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
@@ -121,6 +120,7 @@ export function groupControlOf(
   return {
     isNew: readInput().cluster?.isNew === true,
     warnings,
+    describeFailingWrites: () => describeFailingWrites(group, servers),
     unavailableWithout,
     listLostByRestart,
     listReloadWarnings: (output) => [

@@ -10,6 +10,7 @@ import { StackConfirmations } from '../../core/terraform/guards/confirmation';
 import { HAS_SERVED, HEALTH_RECORD } from '../../core/terraform/guards/guard-names';
 import { ClusterInput } from '../agent/input';
 import { ComputedValue, InputTemplate } from './input-template';
+import { WriteCheck } from './write-check';
 
 const PLAN_TIME = '${plantimestamp()}';
 const ONCE = { lifecycle: { ignoreChanges: ['input', 'triggers_replace'] } };
@@ -45,6 +46,7 @@ export class ClusterRecord {
   public readonly input: InputTemplate = {};
   /** Triggers that start the roll-out when the cluster is to start empty. */
   public readonly triggers: Readonly<Record<string, string>> = {};
+  private readonly name: string;
   private readonly last: TerraformData;
   private readonly startsEmpty: boolean;
   private readonly emptyStarts: TerraformData[] = [];
@@ -54,11 +56,12 @@ export class ClusterRecord {
    * @param group is the scope of the resource `Served`
    */
   public constructor(
-    scope: Construct,
+    private readonly scope: Construct,
     { name, hosts }: GroupSpec,
     rollOut: (input: InputTemplate) => LocalExecProvisioner,
     group = scope,
   ) {
+    this.name = name;
     const confirmations = StackConfirmations.of(scope);
     this.startsEmpty = confirmations.listInVariable('startEmpty').includes(name);
     this.firstDeploy = new TerraformData(scope, 'first-deploy', {
@@ -113,11 +116,12 @@ export class ClusterRecord {
     this.triggers = { data: this.triggerWhileStartingEmpty() };
   }
 
-  /** Puts the record's steps between `rollOut` and its dependencies. */
+  /** Puts the record's steps between `rollOut` and its dependencies, and the check of writes after it. */
   public comeJustBefore(rollOut: TerraformData): void {
     const produce = (): unknown => rollOut.dependsOn?.filter((each) => each !== this.last.address);
     this.firstDeploy.addOverride('depends_on', Lazy.anyValue({ produce }));
     rollOut.addDependency(this.last);
+    new WriteCheck(this.scope, 'Writes', this.name, rollOut);
   }
 
   /** Returns a trigger that is unknown in a plan that may start the cluster empty. */

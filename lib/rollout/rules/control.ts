@@ -322,6 +322,9 @@ export interface IGroupControl {
 
   /** Returns lines to print at the end of a roll-out, on problems that do not fail it. Never throws. */
   warnings?(): Promise<string>;
+
+  /** Says why clients cannot write, and what helps. Returns nothing if they can. Never throws. */
+  describeFailingWrites?(): Promise<string | undefined>;
 }
 
 /** The console and the clock that the rules use. */

@@ -41,11 +41,11 @@ export function kafkaIncidentSteps(life: LifeCycle): void {
     await cluster.outputOf({ topics: declareBacklog({}) });
     await fillBacklog(cluster);
     await cluster.underTraffic('a full disk', async () => {
-      await cluster.outputOf({ props: { diskFreeLimitMiB: TEBIBYTE } });
-      const output = await cluster.outputOf({
+      await cluster.errorOf({ props: { diskFreeLimitMiB: TEBIBYTE } });
+      const output = await cluster.errorOf({
         topics: declareBacklog({ 'retention.ms': DAY, 'retention.bytes': 1 }),
       });
-      expect(output).toMatch(/Warning: clients cannot write: all producers are stopped[^]*open\s+segment/);
+      expect(output).toMatch(/but clients cannot write: all producers are stopped[^]*open\s+segment/);
       await expectDeleted(cluster, 0);
       const status = await cluster.fails('status');
       console.log(status);

@@ -39,7 +39,7 @@ export function declareHealthIncidentSteps(life: LifeCycle): void {
       // The hosts share one file system.
       await must('docker', 'exec', host(1), 'fallocate', '--length=4G', `${DATA}/ballast`);
       await awaitStatus('lower diskFreeLimit, and deploy');
-      expect(await cluster.outputOf({ policies: { log: SHORT_LOG } })).toContain('clients cannot write');
+      expect(await cluster.errorOf({ policies: { log: SHORT_LOG } })).toContain('clients cannot write');
       await eventually('the length policy trims the queue', 60, async () => {
         expect(await control('list_queues', 'name', 'messages')).toMatch(/^log\s+10$/m);
         return true;

@@ -50,19 +50,19 @@ export async function warnOfDrift(
   ];
 }
 
-/** Says that clients cannot write, and what helps. */
-export async function warnOfFailingWrites(
+/** Says that clients cannot write, and what helps. Returns nothing if they can. */
+export async function describeFailingWrites(
   group: DeclaredGroup,
   servers: readonly Server[],
-): Promise<readonly string[]> {
+): Promise<string | undefined> {
   const command = group.operator?.takesWrites;
-  if (command === undefined) return [];
+  if (command === undefined) return undefined;
   for (let attempt = 1; ; attempt++) {
     const failure = await findWriteFailure(command, servers);
-    if (failure === undefined) return [];
+    if (failure === undefined) return undefined;
     if (attempt === WRITE_ATTEMPTS) {
       const advice = adviseOnCauses(group, failure.causes).join('\n  ');
-      return [`${failure.text}\n  ${advice || `To see what helps: npx cdktf-brokers status ${group.stack}`}`];
+      return `${failure.text}\n  ${advice || `To see what helps: npx cdktf-brokers status ${group.stack}`}`;
     }
     await pause(RETRY_MILLISECONDS);
   }

@@ -15,28 +15,25 @@ const ADVICE = '\n  Free the disk of app-2: npx cdktf deploy prod';
 
 afterEach(() => void vi.useRealTimers().unstubAllEnvs());
 
-it.each<[string, Partial<CommandResult>[], string]>([
-  ['the first host takes writes', [{}, ALARM], ''],
-  ['another host takes writes', [STANDBY, {}], ''],
-  ['an alarm ends within seconds', [ALARM, ALARM, {}], ''],
-  ['the check fails without a cause', [{ code: 1 }], ''],
-  ['an alarm lasts', [STANDBY, ALARM], `Warning: clients cannot write: the disk is full${ADVICE}`],
-  [
-    'some writes fail',
-    [{ ...ALARM, code: 0, stdout: 'topic a' }],
-    `Warning: some writes fail: topic a${ADVICE}`,
-  ],
+it.each<[string, Partial<CommandResult>[], string | undefined]>([
+  ['the first host takes writes', [{}, ALARM], undefined],
+  ['another host takes writes', [STANDBY, {}], undefined],
+  ['an alarm ends within seconds', [ALARM, ALARM, {}], undefined],
+  ['the check fails without a cause', [{ code: 1 }], undefined],
+  ['an alarm lasts', [STANDBY, ALARM], `clients cannot write: the disk is full${ADVICE}`],
+  ['some writes fail', [{ ...ALARM, code: 0, stdout: 'topic a' }], `some writes fail: topic a${ADVICE}`],
   [
     'the product has no advice',
     [STANDBY],
-    'Warning: clients cannot write: it is a standby\n  To see what helps: npx cdktf-brokers status prod',
+    'clients cannot write: it is a standby\n  To see what helps: npx cdktf-brokers status prod',
   ],
 ])('ends a roll-out where %s', async (_, answers, text) => {
   vi.useFakeTimers();
   let asked = 0;
-  const warnings = groupControl(new FakeEngine(() => answers[asked++ % answers.length]), GROUP).warnings?.();
+  const engine = new FakeEngine(() => answers[asked++ % answers.length]);
+  const failure = groupControl(engine, GROUP).describeFailingWrites?.();
   await vi.runAllTimersAsync();
-  expect(await warnings).toBe(text);
+  expect(await failure).toBe(text);
 });
 
 it('ends a roll-out with the kept values, and no other drift', async () => {
