@@ -24,8 +24,6 @@ clients: [10.0.0.0/16]
 # Networks that may open management pages and dashboards.
 # operators: [10.9.0.0/24]
 
-# If no registry is reachable, a deploy stops instead of using Debian testing. See docs/images.md.
-imageSource: official
 # Downloads images and packages from mirrors in China.
 # mirrors: china
 

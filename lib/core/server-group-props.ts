@@ -14,7 +14,10 @@ export interface Administrator {
 
 /** Options that every product has. */
 export interface ServerGroupProps<Version extends SoftwareVersion = SoftwareVersion> extends HostGroupProps {
-  /** @default the product's */
+  /**
+   * If unset, a deploy never changes the series of existing servers: it stops and prints the line to add.
+   * @default the product's
+   */
   readonly version?: Version;
   /** The user with all permissions. */
   readonly administrator?: Administrator;

@@ -54,6 +54,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   protected readonly commonSettings: CommonSettings<Version>;
   readonly #product: Product<Version>;
   readonly #platform: IPlatform;
+  readonly #hasDefaultVersion: boolean;
   readonly #tls: ServerTlsOptions | undefined;
   readonly #logins = new Map<string, Login>();
   /** The addresses that the program advertises explicitly, by the name of the client port. */
@@ -81,6 +82,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     const { logFormat } = props;
     if (logFormat !== undefined) assertOneOf(this, 'logFormat', logFormat, LOG_FORMATS);
     assertKind(this, 'version', versionKindOf(product), props.version);
+    this.#hasDefaultVersion = props.version === undefined;
     this.version = props.version ?? product.defaultVersion;
     if (!this.version.isKnown) this.addWarnings([this.version.newerSeriesWarning]);
     this.#tls = tls;
@@ -231,7 +233,8 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
       };
     };
     setSummaryEntry(this, () => summariseGroup(spec.name, operator(), this.administratorName));
-    return { waitsForProgress: this.commonSettings.waitsForProgress === true, ...spec, operator };
+    const hosts = this.#hasDefaultVersion ? markDefaultVersion(spec.hosts, this.version) : spec.hosts;
+    return { waitsForProgress: this.commonSettings.waitsForProgress === true, ...spec, hosts, operator };
   }
 
   /** Describes one host for a listener that leads to it alone, and that it advertises. */
@@ -342,6 +345,19 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
       },
     });
   }
+}
+
+/** Makes a deploy keep the series of the servers that store a cluster's data. */
+function markDefaultVersion(hosts: GroupSpec['hosts'], version: SoftwareVersion): GroupSpec['hosts'] {
+  const versionClass = version.constructor.name;
+  return hosts.map((host) => ({
+    ...host,
+    services: host.services.map((service) =>
+      service.stores !== undefined && service.software.kind === version.kind
+        ? { ...service, software: { ...service.software, versionClass } }
+        : service,
+    ),
+  }));
 }
 
 /** Describes the versions of `product` for the check of an option. */

@@ -7,7 +7,7 @@ import { SerialQueue } from '../rollout/agent/process/serial-queue';
 import { createTemporaryFolder } from '../rollout/agent/process/shutdown';
 import { BundleStore } from './bundle-store';
 import { EngineStore } from './engine-store';
-import { RequestedImage, IImageStore, ImageArchive } from './wanted-image';
+import { TransferredImage, IImageStore, ImageArchive } from './wanted-image';
 
 /** Settings of `ImageArchives`. */
 export interface ImageArchivesProps {
@@ -29,7 +29,7 @@ export class ImageArchives {
 
   public constructor({ engine = new DockerCommand(), ...props }: ImageArchivesProps) {
     const bundle = process.env[BUNDLE_VARIABLE];
-    this.store = bundle ? new BundleStore(bundle, props.print) : new EngineStore(engine, props);
+    this.store = bundle ? new BundleStore(bundle) : new EngineStore(engine, props);
   }
 
   /**
@@ -37,7 +37,7 @@ export class ImageArchives {
    * @param architecture the machine's CPU architecture as Docker names it, e.g. `arm64`
    * @throws AgentError if an image is not available for that architecture
    */
-  public of(images: readonly RequestedImage[], architecture: string): Promise<ImageArchive> {
+  public of(images: readonly TransferredImage[], architecture: string): Promise<ImageArchive> {
     const key = [architecture, ...images.map(({ name }) => name).sort()].join(' ');
     const path = this.reservePath();
     const archive =

@@ -44,6 +44,8 @@ export interface BuildSpec extends Recipe {
   readonly expected: string;
   /** The value of `imageUpdates`. */
   readonly updates?: string;
+  /** Set if the image must be the official one, although Debian has a build too. */
+  readonly hasDebianBuild?: true;
 }
 
 /** Lists the files that a build reads. */

@@ -3,12 +3,9 @@ import { join, posix } from 'node:path';
 import { pipeline } from 'node:stream';
 import { extract } from 'tar-stream';
 import { AgentError } from '../rollout/agent/agent-error';
-import { parseSource } from '../rollout/agent/engine/source-inspection';
-import { describeSource } from './image-builder';
-import { findSourceToKeep, hasTwoSources, SOURCE_NAMES } from './image-source';
 import { imageProblem, MANIFEST, SavedImage, shortName } from './saved-images';
 import { fileEntry, TarEntry, writeTar } from './tar-file';
-import { RequestedImage, IImageStore, ImageArchive } from './wanted-image';
+import { TransferredImage, IImageStore, ImageArchive } from './wanted-image';
 
 const NAMES = 'names.json';
 
@@ -29,13 +26,10 @@ export async function* storeEntries(folder: string, { path, names }: ImageArchiv
 
 /** Takes images from an unpacked bundle, without Docker. An archive gets only the layers of its images. */
 export class BundleStore implements IImageStore {
-  public constructor(
-    private readonly folder: string,
-    private readonly print: (line: string) => void = console.log,
-  ) {}
+  public constructor(private readonly folder: string) {}
 
   public async save(
-    images: readonly RequestedImage[],
+    images: readonly TransferredImage[],
     architecture: string,
     path: string,
   ): Promise<Record<string, string>> {
@@ -50,8 +44,7 @@ export class BundleStore implements IImageStore {
     const known = read(NAMES) as Partial<Record<string, string>>;
     const saved = read(MANIFEST) as readonly SavedImage[];
     const names: Record<string, string> = {};
-    const manifest = images.map((requested): SavedImage => {
-      const { name } = requested;
+    const manifest = images.map(({ name }): SavedImage => {
       const tag = shortName(known[name] ?? '');
       const image = saved.find(({ RepoTags }) => RepoTags?.map(shortName).includes(tag));
       if (image === undefined) {
@@ -68,25 +61,11 @@ export class BundleStore implements IImageStore {
             `create a new one in the original project, with bundle --architecture ${architecture}`,
         );
       }
-      this.checkSource(requested, config);
       names[name] = tag;
       return { Config: image.Config, RepoTags: [tag], Layers: image.Layers };
     });
     await writeTar(path, entriesOf(folder, manifest));
     return names;
-  }
-
-  private checkSource({ order, running = [] }: RequestedImage, config: string): void {
-    const source = parseSource(config);
-    if (order === undefined || source === undefined || !hasTwoSources(order)) return;
-    const kept = findSourceToKeep(order.kind, running) ?? source;
-    if (kept !== source) {
-      throw new AgentError(
-        `the hosts run ${SOURCE_NAMES[kept]} of ${order.kind}, but the bundle has ${SOURCE_NAMES[source]}: set the ` +
-          `platform's imageSource to '${kept}' to keep their source, or to '${source}' to switch, and create a new bundle`,
-      );
-    }
-    this.print(describeSource(order, source, 'the bundle has it'));
   }
 }
 

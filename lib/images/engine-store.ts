@@ -1,22 +1,17 @@
-import { ImageSource } from '../core/model/hosts/image-source';
 import { AgentError } from '../rollout/agent/agent-error';
 import { Engine, engineReason } from '../rollout/agent/engine/engine';
-import { inspectSource } from '../rollout/agent/engine/source-inspection';
 import { defaultArchitecture, engineArchitecture, hasImage, ArchitecturePuller } from './architectures';
 import { BuildSpec } from './build-spec';
 import { ImageBuilder, ImageBuilderProps } from './image-builder';
-import { hasTwoSources } from './image-source';
 import { retryPull } from './pull-retries';
 import { pullPushed } from './registry';
 import { saveImages, withTag } from './saved-images';
-import { RequestedImage, IImageStore } from './wanted-image';
+import { TransferredImage, IImageStore } from './wanted-image';
 
 /** Takes images from the local Docker engine, which pulls or builds the missing ones. */
 export class EngineStore implements IImageStore {
   /** The local names of the package's images, by name and architecture. No failed build is repeated. */
   private readonly built = new Map<string, Promise<string>>();
-  /** The source that each image has got, which its other architectures get too. */
-  private readonly sources = new Map<string, readonly ImageSource[]>();
   /** By their mirrors. A builder remembers that its registry is unreachable. */
   private readonly builders = new Map<string, ImageBuilder>();
 
@@ -26,7 +21,7 @@ export class EngineStore implements IImageStore {
   ) {}
 
   public async save(
-    images: readonly RequestedImage[],
+    images: readonly TransferredImage[],
     architecture: string,
     path: string,
   ): Promise<Record<string, string>> {
@@ -53,7 +48,7 @@ export class EngineStore implements IImageStore {
     return names;
   }
 
-  private async provide(image: RequestedImage, pulls: ArchitecturePuller): Promise<string> {
+  private async provide(image: TransferredImage, pulls: ArchitecturePuller): Promise<string> {
     const { name, order } = image;
     const { architecture } = pulls;
     if (image.pushCommand !== undefined) return pullPushed(this.engine, image, pulls, this.props.print);
@@ -67,21 +62,14 @@ export class EngineStore implements IImageStore {
     return withTag(name);
   }
 
-  private async build(
-    order: BuildSpec,
-    { mirrors, running }: RequestedImage,
-    architecture: string,
-  ): Promise<string> {
+  private build(order: BuildSpec, { mirrors }: TransferredImage, architecture: string): Promise<string> {
     const key = JSON.stringify(mirrors);
     const builder = this.builders.get(key) ?? new ImageBuilder(this.engine, { ...this.props, mirrors });
     this.builders.set(key, builder);
-    const name = await builder.provide(order, architecture, running ?? this.sources.get(order.name));
-    const source = hasTwoSources(order) ? await inspectSource(this.engine, name) : undefined;
-    if (source !== undefined) this.sources.set(order.name, [source]);
-    return name;
+    return builder.provide(order, architecture);
   }
 
-  private async pull({ name, pulls: mayPull }: RequestedImage, pulls: ArchitecturePuller): Promise<void> {
+  private async pull({ name, pulls: mayPull }: TransferredImage, pulls: ArchitecturePuller): Promise<void> {
     const { architecture } = pulls;
     if (!mayPull) {
       const found = await defaultArchitecture(this.engine, name);

@@ -50,24 +50,18 @@ export class ImageBuilder {
   }
 
   /**
-   * Provides an image for other machines, and resolves to its name on this engine. An image with two sources
-   * has a name for each, so that one computer can deploy clusters of both.
+   * Provides an image, and resolves to its name on this engine. An image with two sources has a name for each.
    * @param architecture e.g. `arm64`. It is appended to the name if it differs from the engine's
-   * @param running the sources that the hosts of this image run now. Empty for a first deploy
    * @throws AgentError with the step that failed
    */
-  public async provide(
-    order: BuildSpec,
-    architecture?: string,
-    running: readonly ImageSource[] = [],
-  ): Promise<string> {
+  public async provide(order: BuildSpec, architecture?: string): Promise<string> {
     const { name, built } = await this.preparationQueue.take(async () => {
       const target = await this.targetOf(architecture);
-      if (target.suffix === '') return this.obtain(order, target, running);
+      if (target.suffix === '') return this.obtain(order, target, []);
       // A pull for another architecture takes over the name of a base, so no other build may run.
       for (const queue of this.builds.values()) await queue.take(() => Promise.resolve());
       try {
-        const image = await this.obtain(order, target, running);
+        const image = await this.obtain(order, target, []);
         await image.built;
         return image;
       } finally {
@@ -134,7 +128,10 @@ export class ImageBuilder {
     if (!hasTwoSources(order)) {
       if (await this.has(only, target)) return { name: only };
       const pulled = await this.pullOfficial(order, target);
-      if (pulled?.failure !== undefined) throw new AgentError(pulled.message);
+      if (pulled?.failure !== undefined) {
+        const hasAlternative = order.hasDebianBuild === true && NOT_PROVIDED.includes(pulled.failure);
+        throw new AgentError(hasAlternative ? adviseDebian(pulled.message, 'use') : pulled.message);
+      }
       return this.make(order, only, pulled?.name, target);
     }
     const kept = findSourceToKeep(order.kind, running);
@@ -153,8 +150,7 @@ export class ImageBuilder {
       return use('debian', 'no registry is reachable');
     if (!NOT_PROVIDED.includes(pulled.failure)) throw new AgentError(pulled.message);
     throw new AgentError(
-      `${pulled.message}. To ${kept === undefined ? 'use' : 'switch the running hosts to'} ` +
-        "Debian's build instead, set the platform's imageSource to 'debian'",
+      adviseDebian(pulled.message, kept === undefined ? 'use' : 'switch the running hosts to'),
     );
   }
 
@@ -356,8 +352,12 @@ type PullResult =
   | { readonly name: string; readonly failure?: never; readonly message?: never }
   | { readonly name?: never; readonly failure: PullFailure; readonly message: string };
 
+function adviseDebian(failure: string, verb: string): string {
+  return `${failure}. To ${verb} Debian's build instead, set the platform's imageSource to 'debian'`;
+}
+
 /** Says which source an image has. @param cause why Debian's build is used */
-export function describeSource(order: BuildSpec, source: ImageSource, cause: string): string {
+function describeSource(order: BuildSpec, source: ImageSource, cause: string): string {
   const { kind, version, expected, debian } = order;
   if (source === 'official') return `${kind} ${version}: using the official image`;
   const release =

@@ -50,7 +50,8 @@ export interface ImageOptions {
    *
    * When Debian testing moves on to a new series, a build of the previous one fails and names the
    * alternatives. Hosts that run the image are not affected, and can still be replaced.
-   * @default a running cluster keeps its source. A new one gets Debian's only if no registry is reachable
+   * @default 'official' on machines, where a deploy over Debian's builds stops and prints the line to add. On
+   * Docker a running cluster keeps its source, and a new one gets Debian's only if no registry is reachable
    */
   readonly imageSource?: ImageSource;
 }

@@ -65,6 +65,7 @@ function createBuildSpec(subject: ErrorSubject, software: Software, options: Ima
     version,
     expected: versionIsChecked ? version : series,
     name: `cdktf-brokers/${kind}:${tag}`,
+    ...(pinned.debian !== readRecipe(subject, software).debian && { hasDebianBuild: true }),
   };
 }
 

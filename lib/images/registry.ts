@@ -1,15 +1,12 @@
 /** The package's images in a user's registry. */
 import { posix } from 'node:path';
-import { ImageSource } from '../core/model/hosts/image-source';
 import { AgentError } from '../rollout/agent/agent-error';
 import { Engine, engineReason } from '../rollout/agent/engine/engine';
-import { inspectSource } from '../rollout/agent/engine/source-inspection';
 import { defaultArchitecture, hasImage, ArchitecturePuller, TRANSFER_SECONDS } from './architectures';
 import { BuildSpec } from './build-spec';
-import { hasTwoSources, SOURCE_NAMES } from './image-source';
 import { isTagMissing, MISSING_OR_PRIVATE } from './pull-failure';
 import { retryPull } from './pull-retries';
-import { RequestedImage } from './wanted-image';
+import { TransferredImage } from './wanted-image';
 
 /** Returns the name of an image in `registry`, without the suffix for its CPU architecture. */
 export function nameInRegistry(registry: string, order: Pick<BuildSpec, 'name'>): string {
@@ -26,31 +23,17 @@ export function formatPushCommand(stack: string, registry: string): string {
   return `npx cdktf-brokers images ${stack} --push ${registry}`;
 }
 
-/** @throws AgentError if hosts run another source than that of an image that is already built */
-export function assertSameSource(
-  { name, kind }: Pick<BuildSpec, 'name' | 'kind'>,
-  source: ImageSource | undefined,
-  running: readonly ImageSource[],
-): void {
-  const other = running.find((each) => each !== source);
-  if (source === undefined || other === undefined) return;
-  throw new AgentError(
-    `the hosts run ${SOURCE_NAMES[other]} of ${kind}, but ${name} is ${SOURCE_NAMES[source]}: set imageSource to ` +
-      `'${other}' to keep their source, or to '${source}' to switch. With a registry, then push the images again`,
-  );
-}
-
 /**
  * Pulls an image that `images --push` has pushed for own servers, and resolves to its name on the engine.
- * @throws AgentError if it cannot be pulled, or has another source than `running`
+ * @throws AgentError if it cannot be pulled
  */
 export async function pullPushed(
   engine: Engine,
-  image: RequestedImage,
+  image: TransferredImage,
   pulls: ArchitecturePuller,
   print: (line: string) => void,
 ): Promise<string> {
-  const { order, pushCommand, running = [] } = image;
+  const { pushCommand } = image;
   const { architecture } = pulls;
   const name = `${image.name}-${architecture}`;
   if (!(await hasImage(engine, name, architecture))) {
@@ -63,10 +46,6 @@ export async function pullPushed(
       );
     }
   }
-  if (order === undefined || !hasTwoSources(order)) return name;
-  const source = await inspectSource(engine, name);
-  assertSameSource({ name, kind: order.kind }, source, running);
-  if (source !== undefined) print(`${order.kind}: using ${SOURCE_NAMES[source]}, as ${name}`);
   return name;
 }
 

@@ -1,5 +1,4 @@
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { ImageSource } from '../core/model/hosts/image-source';
 import { BuildSpec } from './build-spec';
 import { Mirrors } from './mirrors';
 
@@ -30,15 +29,11 @@ export interface TransferredImage {
   readonly order?: BuildSpec;
   /** Set for an image of the package that is pulled from the user's registry instead of being built. */
   readonly pushCommand?: string;
+  /** Set if `isOfficialByDefault`, so that it must not replace Debian's build. */
+  readonly keepsSource?: true;
   /** Whether the local engine pulls a named image if it is missing. */
   readonly pulls: boolean;
   readonly mirrors: Mirrors;
-}
-
-/** An image that a deploy takes from an `IImageStore`. */
-export interface RequestedImage extends TransferredImage {
-  /** The sources that its hosts run now. @default none, as in a first deploy */
-  readonly running?: readonly ImageSource[];
 }
 
 /** A file for `docker load`. */
@@ -52,7 +47,7 @@ export interface ImageArchive {
 export interface IImageStore {
   /** Writes an archive for `docker load` to `path`. Resolves to each image's name in the archive. */
   save(
-    images: readonly RequestedImage[],
+    images: readonly TransferredImage[],
     architecture: string,
     path: string,
   ): Promise<Record<string, string>>;

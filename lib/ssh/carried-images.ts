@@ -5,6 +5,7 @@ import { SoftwareSpec } from '../core/model/hosts/service';
 import { describeValue } from '../core/model/options/unresolved';
 import { listBesideStack } from '../core/terraform/synth/beside-stack';
 import { ImageSelector } from '../images/image-selector';
+import { isOfficialByDefault, withOfficialDefault } from '../images/image-source';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
 import { RECIPES_FOLDER } from '../images/recipes';
 import { formatPushCommand, nameInRegistry } from '../images/registry';
@@ -23,7 +24,7 @@ export class CarriedImages {
     private readonly platform: Construct,
     private readonly props: SshPlatformProps,
   ) {
-    this.selector = new ImageSelector(platform, props);
+    this.selector = new ImageSelector(platform, withOfficialDefault(props));
     this.mirrors = mirrorsOf(platform, props.mirrors);
     this.recipes = new TerraformAsset(platform, 'Recipes', {
       path: RECIPES_FOLDER,
@@ -38,7 +39,9 @@ export class CarriedImages {
 
   /** @throws ValidationError when there is no such image, or an archive would lose its name */
   public nameFor(software: SoftwareSpec): string {
-    const image = { ...this.imageFor(software), mirrors: this.mirrors };
+    const found = this.imageFor(software);
+    const keepsSource = found.order !== undefined && isOfficialByDefault(found.order, this.props);
+    const image = { ...found, ...(keepsSource && { keepsSource }), mirrors: this.mirrors };
     this.byName.set(image.name, image);
     return image.name;
   }

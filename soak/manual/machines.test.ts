@@ -46,9 +46,12 @@ async function startCloudProject(): Promise<FirstProject> {
 /** Deploys one entry of the manual's file with several clusters, because all three need 13 machines. */
 async function deployEntry(project: FirstProject, name: string, changes: object): Promise<void> {
   const block = readYamlBlock('docs/environments.md', 'Several clusters');
-  const { clusters, imageSource: _, ...shared } = mergeIntoStarter(block);
+  const { clusters, ...shared } = mergeIntoStarter(block);
   const entry = mergeSettings((clusters as Record<string, object>)[name] ?? {}, changes);
-  const file = stringify({ ...shared, clusters: { [name]: entry } }).replaceAll('10.0.0.0/16', CIDR);
+  const file = stringify({ ...shared, imageSource: 'debian', clusters: { [name]: entry } }).replaceAll(
+    '10.0.0.0/16',
+    CIDR,
+  );
   writeFileSync(join(project.directory, 'environments/prod.yaml'), file);
   await succeeding(project.cdktf('deploy', 'prod', '--auto-approve'));
   // On a busy machine, a Kafka controller can fall behind for a moment.

@@ -86,9 +86,12 @@ describe(`an upgrade from ${COMMIT} with the package's images`, { timeout: 2_400
     const [purchases, uptimes] = [listPurchases(prod.provider), await prod.uptimes()];
 
     prod.useCurrent(unnamed);
-    expect(await prod.failingDeploy({})).toContain('npx cdktf-brokers images prod --push');
+    expect(await prod.failingDeploy({})).toContain("add the line imageSource: 'debian'");
+    expect(await prod.failingDeploy({ imageSource: 'debian' })).toContain(
+      'npx cdktf-brokers images prod --push',
+    );
     expect(await prod.uptimes()).toEqual(uptimes);
-    await publishRelease(prod, findPushedName());
+    await publishRelease(prod, findPushedName({ imageSource: 'debian' }));
     const traffic = prod.traffic();
     const machines = prod.hosts.map((host) => prod.machine(host));
     await expectOneStartEach(machines, () => prod.deploy());

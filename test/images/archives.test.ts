@@ -72,15 +72,6 @@ describe('archives of images', () => {
     expect(engine.changes).toContain('pull --platform=linux/arm64 a:1');
   });
 
-  it('have the source that the hosts run, and resolve each image once', async () => {
-    const order = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
-    const [debian, official] = [`${order.name}-debian`, `${order.name}-official`];
-    const archives = archivesOn(new SavingEngine({ 'a:1': 'amd64', [debian]: 'amd64', [official]: 'amd64' }));
-    const image = { ...named(order.name), order };
-    for (const images of [[{ ...image, running: ['debian'] as const }], [image, named('a:1')]])
-      expect((await archives.of(images, 'amd64')).names[order.name]).toBe(debian);
-  });
-
   it.each([
     ['arm64', ['tag id-of-a:1 a:1', 'rmi b:1']],
     ['amd64', []],

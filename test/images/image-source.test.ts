@@ -16,7 +16,7 @@ const RABBITMQ = specOf('rabbitmq', '4.3');
 let lines: string[] = [];
 const print = (line: string): void => void lines.push(line);
 const provide = (engine: RecordingEngine, spec: BuildSpec, ...running: ImageSource[]): Promise<string> =>
-  new ImageBuilder(engine, { recipes: RECIPES_FOLDER, mirrors: {}, print }).provide(spec, undefined, running);
+  new ImageBuilder(engine, { recipes: RECIPES_FOLDER, mirrors: {}, print }).install(spec, running);
 
 beforeEach(() => {
   lines = [];
@@ -33,8 +33,8 @@ describe.each([RABBITMQ, specOf('proxy', '3.2'), specOf('valkey', '9.1')])('the 
     [['debian', 'debian'], LIMITED, 'debian', 'because the hosts already run it'],
   ] as const)('for hosts on %j and the pull error %s is %s', async (running, error, source, notice) => {
     const engine = new RecordingEngine({ ...BASES }, () => error);
-    expect(await provide(engine, spec, ...running)).toBe(`${spec.name}-${source}`);
-    expect(engine.images[`${spec.name}-${source}`]).toBe(source);
+    expect(await provide(engine, spec, ...running)).toBe(spec.name);
+    expect(engine.images[spec.name]).toBe(source);
     expect(lines).toContainEqual(expect.stringContaining(notice));
   });
 
@@ -72,7 +72,7 @@ describe('a pull', () => {
   it("has no fallback with imageSource 'official'", async () => {
     const engine = new RecordingEngine({ ...BASES }, () => UNREACHABLE);
     await expect(provide(engine, specOf('rabbitmq', '4.3', { imageSource: 'official' }))).rejects.toThrow(
-      UNREACHABLE,
+      /i\/o timeout.*set the platform's imageSource to 'debian'/s,
     );
     expect(engine.verbs).toEqual(['pull', 'pull', 'pull']);
   });

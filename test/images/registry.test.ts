@@ -21,14 +21,9 @@ class PullingEngine extends Engine {
   }
 }
 
-function pull(architecture: string, source: 'official' | 'debian'): Promise<string> {
+function pull(architecture: string): Promise<string> {
   const engine = new PullingEngine();
-  return pullPushed(
-    engine,
-    { ...IMAGE, running: [source] },
-    new ArchitecturePuller(engine, architecture, false),
-    vi.fn(),
-  );
+  return pullPushed(engine, IMAGE, new ArchitecturePuller(engine, architecture, false), vi.fn());
 }
 
 it.each([
@@ -44,18 +39,14 @@ it.each([
 
 describe('a pushed image for own servers', () => {
   it("is pulled for the servers' CPU", async () => {
-    expect(await pull('amd64', 'official')).toBe(`${NAME}-amd64`);
-  });
-
-  it('is rejected if the hosts run the other source', async () => {
-    await expect(pull('amd64', 'debian')).rejects.toThrow("set imageSource to 'debian' to keep");
+    expect(await pull('amd64')).toBe(`${NAME}-amd64`);
   });
 
   it('fails with the push command if it is missing', async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     await Promise.all([
-      expect(pull('arm64', 'official')).rejects.toThrow(`${IMAGE.pushCommand} --architecture arm64`),
+      expect(pull('arm64')).rejects.toThrow(`${IMAGE.pushCommand} --architecture arm64`),
       vi.runAllTimersAsync(),
     ]);
   });

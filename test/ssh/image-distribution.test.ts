@@ -1,11 +1,9 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BundleStore } from '../../lib/images/bundle-store';
 import { buildSpecFor } from '../../lib/images/recipes';
 import { writeTar } from '../../lib/images/tar-file';
-import { RequestedImage } from '../../lib/images/wanted-image';
 import { DeclaredPoolGroup } from '../../lib/machine/agent/pool/request';
 import { AgentError } from '../../lib/rollout/agent/agent-error';
 import { ImageDistribution } from '../../lib/ssh/agent/image-distribution';
@@ -13,8 +11,8 @@ import { StoredImage } from '../../lib/ssh/agent/image-inventory';
 import { decideRetention } from '../../lib/ssh/agent/image-retention';
 import { ImageServer } from '../../lib/ssh/agent/image-server';
 
-const order = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
-const IMAGE = { name: order.name, order, pulls: true, mirrors: {} };
+const order = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' }, { imageSource: 'official' });
+const IMAGE = { name: order.name, order, keepsSource: true, pulls: true, mirrors: {} } as const;
 const folder = mkdtempSync(join(tmpdir(), 'image-distribution-'));
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
 const listLayers = (build: string): string[] => [`sha256:${digest(`<${build}>`)}`];
@@ -83,9 +81,9 @@ async function distribute(...clusters: readonly (readonly ServerSpec[])[]): Prom
     hosts: servers.map(({ address }) => ({ address, services: [{ container: address, image: IMAGE }] })),
   })) as unknown as DeclaredPoolGroup[];
   const reservePath = (): string => join(folder, `${++count}.tar`);
-  const of = async ([image]: readonly RequestedImage[]) => {
+  const of = async () => {
     const path = reservePath();
-    events.push(`${image?.running?.join() ?? 'any'} from the laptop`);
+    events.push('from the laptop');
     await writeBuild(path, 'local');
     return { path, names: { [IMAGE.name]: IMAGE.name } };
   };
@@ -107,7 +105,7 @@ afterAll(() => {
 
 describe('the image that a server gets', () => {
   it.each<[string, ServerSpec[], string]>([
-    ['no server has it', [{}], 'any from the laptop, 1 gets local'],
+    ['no server has it', [{}], 'from the laptop, 1 gets local'],
     ['all have it', [runs('a'), { tag: 'a' }], ''],
     ['two are new', [{}, runs('a'), {}], 'from 2, 1 gets a, 3 gets a'],
     ['the first peer goes down', [runs('a', { fault: 'down' }), runs('a'), {}], 'from 1, from 2, 3 gets a'],
@@ -119,28 +117,22 @@ describe('the image that a server gets', () => {
     [
       'all archives are damaged',
       [{ archive: 'a', fault: 'damaged' }],
-      'from 1, debian from the laptop, 1 gets local',
+      'from 1, from the laptop, 1 gets local',
     ],
     ['peers disagree', [runs('b'), runs('a'), runs('a'), {}], '1 differs, from 2, 4 gets a'],
-    ['peers run both sources', [runs('a'), runs('official'), {}], '2 differs, from 1, 3 gets a'],
     ['new servers have another build', [{ tag: 'b' }, { tag: 'b' }, runs('a')], 'from 3, 1 gets a, 2 gets a'],
     ['a neighbour uses another build', [runs('a'), { tag: 'b', shared: [IMAGE.name] }], '2 differs'],
     ['its tag has moved', [runs('a', { tag: 'b' })], '1 tags a'],
     [
       'the peer has another CPU',
       [runs('official'), { architecture: 'arm64' }],
-      'official from the laptop, 2 gets local',
+      'from the laptop, 2 gets local',
     ],
-    ['its name changes', [{ old: 'a' }], 'debian from the laptop, 1 gets local'],
-    [
-      'it has the new name from the other source',
-      [{ old: 'official', tag: 'a' }],
-      'official from the laptop, 1 gets local',
-    ],
+    ['its name changes', [{ old: 'official' }], 'from the laptop, 1 gets local'],
     [
       'only the laptop can provide the same build',
       [runs('local', { fault: 'down' }), {}],
-      'from 1, debian from the laptop, 2 gets local',
+      'from 1, from the laptop, 2 gets local',
     ],
   ])('when %s', async (_, servers, events) => {
     expect(await distribute(servers)).toBe(events);
@@ -152,27 +144,9 @@ describe('the image that a server gets', () => {
 
   it.each<[ServerSpec[], string]>([
     [[runs('a', { fault: 'down' }), {}], 'it has another build under that name'],
-    [[runs('official'), { old: 'a' }], 'some hosts run the official image'],
-    [[{ old: 'a', tag: 'official', shared: [IMAGE.name] }], 'from another source'],
+    [[runs('official'), { old: 'a' }], "add the line imageSource: 'debian'"],
   ])('is rejected for %j', async (servers, message) => {
     await expect(distribute(servers)).rejects.toThrow(message);
-  });
-
-  it('comes from a bundle only with the source that the hosts run', async () => {
-    const files = {
-      'names.json': { [IMAGE.name]: 'a:1' },
-      'manifest.json': [{ Config: 'config', RepoTags: ['a:1'], Layers: [] }],
-      config: { architecture: 'amd64', history: [{ created_by: 'ARG DEBIAN_MIRROR=' }] },
-    };
-    mkdirSync(join(folder, 'amd64'));
-    for (const [name, value] of Object.entries(files))
-      writeFileSync(join(folder, 'amd64', name), JSON.stringify(value));
-    const print = vi.fn();
-    const save = (image: RequestedImage) =>
-      new BundleStore(folder, print).save([image], 'amd64', join(folder, 'bundled.tar'));
-    await expect(save({ ...IMAGE, running: ['official'] })).rejects.toThrow("the bundle has Debian's build");
-    await save(IMAGE);
-    expect(print).toHaveBeenCalledWith(expect.stringContaining("using Debian's build"));
   });
 });
 

@@ -18,22 +18,17 @@ describe('the series of RabbitMQ that an environment runs', () => {
   it('is the one that it names, with the image of that, and brokers of another become it', () => {
     const text = prod({ version: '4.0' });
     expect(text).toContain('/rabbitmq:4.0-');
-    expect(text).not.toContain('no version is set');
+    expect(text).not.toContain('versionClass');
   });
 
   it("has the package's own image without a registry", () => {
     expect(prod({ version: '4.0' }, { registry: undefined })).toContain('cdktf-brokers/rabbitmq:4.0-');
   });
 
-  it('is 4.3 where it names none, and a deploy over another one is rejected with the line to add', () => {
+  it('is 4.3 where it names none, and is marked as a default', () => {
     const text = prod({});
     expect(text).toContain('/rabbitmq:4.3-');
-    expect(text).toContain(
-      "4.0=no version is set: add the line version: '4.0' under clusters.rabbitmq to keep the running version",
-    );
-    expect(text).toContain(
-      "4.2=no version is set: add the line version: '4.2' under clusters.rabbitmq to keep the running version",
-    );
+    expect(text).toContain('"versionClass": "RabbitMqVersion"');
   });
 
   it.each([

@@ -9,7 +9,6 @@ import { rollOut } from '../../rollout/rules/roll-out';
 import { inParallel, Run, runWithErrorLabel } from '../../rollout/rules/targets';
 import { CloudAssistant } from './api/cloud-assistant';
 import { EcsApi } from './api/ecs-api';
-import { printSources } from './images/image-checks';
 import { awaitFirstBoot } from './instance/first-boot';
 import { Instance } from './instance/instance';
 import { Machine } from './instance/machine';
@@ -45,7 +44,6 @@ export async function rollOutMachines(
       await inParallel(hosts, (host) => stopMachine(createMachine(host), { forGood: true }));
     };
     await deployCluster(group, run, changeHosts, { stopUnrecorded });
-    await printSources(group.imageChecks, hosts.map(createMachine), IO);
   });
 }
 

@@ -8,7 +8,7 @@ import { nodeScript } from '../../core/node/script';
 import { listBesideStack } from '../../core/terraform/synth/beside-stack';
 import { BuildSpec } from '../../images/build-spec';
 import { ImageSelector } from '../../images/image-selector';
-import { hasTwoSources } from '../../images/image-source';
+import { isOfficialByDefault, withOfficialDefault } from '../../images/image-source';
 import { Mirrors, mirrorsOf } from '../../images/mirrors';
 import { buildSpecFor } from '../../images/recipes';
 import { formatPushCommand, nameInRegistry } from '../../images/registry';
@@ -52,7 +52,7 @@ export class ContainerImages {
   ) {
     const { registry, registryLogin, imageBucket } = props;
     this.mirrors = mirrorsOf(platform, props.mirrors);
-    this.selector = new ImageSelector(platform, props);
+    this.selector = new ImageSelector(platform, withOfficialDefault(props));
     this.registry = registry ?? props.images?.registry;
     this.assertSingleImageSource();
     if (registry !== undefined) assertRegistry(platform, 'registry', registry);
@@ -146,7 +146,7 @@ export class ContainerImages {
         .map(({ name, order }) => ({
           name,
           kind: order.kind,
-          keepsSource: hasTwoSources(order),
+          keepsSource: isOfficialByDefault(order, this.props),
           containers: uses.flatMap(({ image, ...use }) => (image === name ? use : [])),
         }))
         .filter(({ containers }) => containers.length > 0),
@@ -166,7 +166,11 @@ export class ContainerImages {
     const [, tagged, series] = /\/rabbitmq:((\d+\.\d+)\.\d+)$/.exec(name) ?? [];
     const release = series === software.version ? tagged : undefined;
     try {
-      return buildSpecFor(this.platform, { ...omitUndefined({ release }), ...software }, this.props);
+      return buildSpecFor(
+        this.platform,
+        { ...omitUndefined({ release }), ...software },
+        withOfficialDefault(this.props),
+      );
     } catch (error) {
       if (error instanceof ValidationError) return undefined;
       throw error;

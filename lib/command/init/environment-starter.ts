@@ -1,7 +1,7 @@
 /** The files that `init --yaml` writes. */
 import { stringify } from 'yaml';
 import { Starter } from '../../core/model/product/starter';
-import { CIDR, CLOUD, IMAGE_SOURCE_COMMENT, NEW_ACCOUNT_COMMENT, Place } from './starters';
+import { CIDR, CLOUD, NEW_ACCOUNT_COMMENT, Place } from './starters';
 
 export const ENVIRONMENT = 'prod';
 export const ENVIRONMENT_FOLDER = 'environments';
@@ -53,8 +53,6 @@ export function renderEnvironment(kind: string, starter: Starter, place: Place, 
     '# Networks that may open management pages and dashboards.',
     '# operators: [10.9.0.0/24]',
     '',
-    `# ${IMAGE_SOURCE_COMMENT}`,
-    'imageSource: official',
     '# Downloads images and packages from mirrors in China.',
     `${place.isInChina ? '' : '# '}mirrors: china`,
     '',

@@ -41,10 +41,6 @@ export const NEW_ACCOUNT_COMMENT = [
 /** The network of a first project and its clients. */
 export const CIDR = '10.0.0.0/16';
 const CLIENTS = `brokers.Peer.ipv4('${CIDR}')`;
-/** Explains `imageSource`, which a first project sets on machines. */
-export const IMAGE_SOURCE_COMMENT =
-  'If no registry is reachable, a deploy stops instead of using Debian testing. See docs/images.md.';
-const IMAGE_SOURCE = [`  // ${IMAGE_SOURCE_COMMENT}`, "  imageSource: 'official',"];
 
 /** Says where a first program runs. */
 export interface Place {
@@ -137,7 +133,6 @@ function onServers({ machines = [], isInChina }: Place): readonly string[] {
         : `    { login: '${each.login}', address: '${each.address}' },`,
     ),
     '  ],',
-    ...IMAGE_SOURCE,
     ...(isInChina ? ["  mirrors: 'china',"] : []),
     '});',
   ];
@@ -153,7 +148,6 @@ function onMachines(kind: string, needsPair: boolean, { isInChina }: Place): rea
     "const platform = new alicloud.EcsPlatform(stack, 'ecs', {",
     '  network,',
     "  imageBucket: { region: 'cn-hongkong' },",
-    ...IMAGE_SOURCE,
     ...(isInChina ? ["  mirrors: 'china',"] : []),
     `  machineImage: alicloud.MachineImage.of('${CLOUD.image}', '${CLOUD.os}'),`,
     '  machines: {',

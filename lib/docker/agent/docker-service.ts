@@ -52,7 +52,7 @@ export class DockerService extends ContainerService {
       ...(this.network.mustMove(place) ? ['network'] : []),
       ...(process.env[REPLACED_HOST_VARIABLE] === this.host.name ? ['by command'] : []),
     ];
-    this.imageDiffers = mayChangeImage(settings);
+    await this.recordImageChange(mayChangeImage(settings));
     if (status !== 'running' || !(await this.network.reaches(place)))
       return { presence: 'down', settings, current: false, fullStop: [] };
     return this.inspectRunning(settings);

@@ -42,7 +42,7 @@ export class MachineService extends ContainerService {
   public override async inspect(): Promise<ServiceState> {
     const { settings, changesMachine } = await this.host.compare();
     const differing = settings.get(this.name) ?? [];
-    this.imageDiffers = differing.includes('image');
+    await this.recordImageChange(differing.includes('image'));
     // A first boot has pulled the image unchecked. An image that changes is checked before anything stops.
     if (!this.imageDiffers) await this.host.checkImage?.(this.service.image);
     const state: ServiceState = differing.includes(NEW_UNIT)

@@ -100,21 +100,6 @@ export function upgradeAnswers(to: string): readonly UpgradeAnswer[] {
   ];
 }
 
-/**
- * Rejects every series but the series of `to`, for a version that the user has not chosen.
- * @param lineFor writes the line that chooses a series, e.g. `version: '4.2'`
- */
-export function answersUnlessChosen(
-  to: string,
-  lineFor: (series: string) => string,
-): readonly UpgradeAnswer[] {
-  const { series } = release(to);
-  return listOtherSeries(series).map((from) => ({
-    from,
-    answer: `no version is set: add the line ${lineFor(from)} to keep the running version`,
-  }));
-}
-
 /** Lists the series that may be upgraded to `series` in one step, oldest first. */
 export function upgradeSources(series: string): readonly string[] {
   return Object.keys(UPGRADES[series] ?? { [NEWEST]: ALWAYS });

@@ -1,20 +1,12 @@
 /** Collects what `versions` reports about containers. */
-import { NO_NEW_PRIVILEGES } from '../../core/node/container-options';
-import { SoftwareComponent } from '../../core/model/hosts/components';
 import { ImageSource } from '../../core/model/hosts/image-source';
 import { AgentError, problemOf } from '../agent/agent-error';
-import { Engine, engineReason } from '../agent/engine/engine';
+import { Engine } from '../agent/engine/engine';
 import { ImageFacts, inspectImage } from '../agent/engine/image-facts';
+import { InstalledSoftware, ProbedContainer, runProbe } from '../agent/engine/software-probe';
 import { inspectSource } from '../agent/engine/source-inspection';
 import { VersionsOperation } from './operation';
 import { ReachedGroup } from './reached-group';
-import { buildProbe, InstalledSoftware, parseProbe } from './software-probe';
-
-/** Runs an image without the data and the network of its service. */
-const TEMPORARY_RUN = [
-  ...['run', '--rm', '--pull=never', '--network=none', '--read-only', '--cap-drop=ALL'],
-  ...['--user=0', `--security-opt=${NO_NEW_PRIVILEGES}`, '--no-healthcheck', '--entrypoint='],
-];
 
 /** The image of a service. */
 export interface ServiceImage extends Pick<ImageFacts, 'id' | 'architecture'> {
@@ -42,12 +34,8 @@ export interface GroupVersions {
   readonly problem?: string;
 }
 
-/** A container to ask. */
-export interface ProbedService extends Pick<ServiceVersions, 'host' | 'service'> {
-  readonly engine: Engine;
-  readonly container: string;
-  readonly components: readonly SoftwareComponent[];
-}
+/** A service to ask. */
+export type ProbedService = ProbedContainer & Pick<ServiceVersions, 'host' | 'service'>;
 
 /** Lists all services of a group in the declared order, including those of unreachable hosts. */
 export async function listGroupVersions(
@@ -105,19 +93,4 @@ async function describeImage(engine: Engine, reference: string, image: string): 
   const { id, architecture, tags } = await inspectImage(engine, image);
   const source = (await inspectSource(engine, id)) ?? 'other';
   return { names: reference === id ? tags : [reference], id, architecture, source };
-}
-
-async function runProbe(
-  { engine, container, components }: ProbedService,
-  image: string,
-  isRunning: boolean,
-  listsJars: boolean,
-): Promise<InstalledSoftware> {
-  const probe = buildProbe(components, listsJars);
-  const inside = isRunning ? await engine.runUntruncated(['exec', container, ...probe]) : undefined;
-  // A container that keeps crashing may have exited since it was inspected.
-  const { code, stdout, stderr } =
-    inside?.code === 0 ? inside : await engine.runUntruncated([...TEMPORARY_RUN, image, ...probe]);
-  if (code !== 0) throw new AgentError(`cannot list its software: ${engineReason(stderr)}`);
-  return parseProbe(components, stdout);
 }

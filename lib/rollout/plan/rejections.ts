@@ -20,6 +20,7 @@ import {
   requiresRestart,
   UNSUPPORTED_CODES,
 } from '../agent/service/change-checks';
+import { findDefaultUpgrade } from '../agent/service/default-version';
 import { Container, describeFailure } from '../agent/service/service-command';
 import { HOST_SECONDS } from './facts';
 import { packPlannedFiles } from './planned-files';
@@ -70,8 +71,13 @@ export async function checkChange(
 ): Promise<CheckedChange> {
   const label = await engine.inspect(container, `{{index .Config.Labels "${SETTINGS_LABEL}"}}`);
   if (label === undefined) throw new AgentError(`container ${container} has stopped`);
-  const checks = listChecks(group, declared, change, listChangedSettings(label, declared.settings));
+  const settings = listChangedSettings(label, declared.settings);
   const { host } = change;
+  const upgrade = mayChangeImage(settings)
+    ? await findDefaultUpgrade({ engine, container, declared })
+    : undefined;
+  if (upgrade !== undefined) return { host, ofService: [upgrade] };
+  const checks = listChecks(group, declared, change, settings);
   if (checks.length === 0) return { host };
   const input = packPlannedFiles(declared, change.differing);
   if (input === undefined) return { host, problem: 'its new files are too large for a plan' };

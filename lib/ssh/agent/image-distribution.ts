@@ -1,9 +1,8 @@
 import { ImageSource } from '../../core/model/hosts/image-source';
 import { ImageArchives } from '../../images/archives';
-import { describeSource } from '../../images/image-builder';
-import { findSourceToKeep, hasTwoSources } from '../../images/image-source';
+import { assertNoDebianBuild } from '../../images/image-source';
 import { verifySavedImage, withTag } from '../../images/saved-images';
-import { ImageArchive, RequestedImage, TransferredImage } from '../../images/wanted-image';
+import { ImageArchive, TransferredImage } from '../../images/wanted-image';
 import { DeclaredPoolGroup } from '../../machine/agent/pool/request';
 import { AgentError, problemOf } from '../../rollout/agent/agent-error';
 import { Verdict, warning } from '../../rollout/agent/findings';
@@ -20,13 +19,6 @@ export interface ImageDistributionProps {
   readonly print: (line: string) => void;
 }
 
-/** What the servers have of one image. */
-interface Resolution {
-  readonly image: RequestedImage;
-  /** Has none of another source than the hosts run. */
-  readonly candidates: readonly PeerImage[];
-}
-
 /**
  * Gives each server the build of an image that its peers have. Asks this computer's engine or bundle only
  * for an image that no server can provide. Never changes the image of a running service.
@@ -34,14 +26,14 @@ interface Resolution {
  * An archive passes through this computer, because servers have no SSH keys for each other.
  */
 export class ImageDistribution {
-  private readonly resolutions = new Map<string, Promise<Resolution>>();
+  private readonly candidates = new Map<string, Promise<readonly PeerImage[]>>();
   private readonly downloads = new Map<string, Promise<ImageArchive | undefined>>();
 
   public constructor(private readonly props: ImageDistributionProps) {}
 
   /**
    * Puts `images` on a server. Resolves to a warning for each that stays different from its peers'.
-   * @throws AgentError if one is not available, or only from another source or as another build
+   * @throws AgentError if one is not available, or only as another build, or would switch the hosts' source
    */
   public async provide(
     server: ImageServer,
@@ -50,12 +42,12 @@ export class ImageDistribution {
     const { architecture } = server;
     if (architecture === undefined) throw new AgentError('the Docker engine does not answer');
     const warnings: Verdict[] = [];
-    const local: RequestedImage[] = [];
-    for (const each of images) {
-      const { image, candidates } = await getOrCreate(this.resolutions, each.name, () => this.resolve(each));
+    const local: TransferredImage[] = [];
+    for (const image of images) {
+      const candidates = await getOrCreate(this.candidates, image.name, () => this.findCandidates(image));
       const fitting = candidates.filter((found) => found.architecture === architecture);
       const builds = rankBuilds(fitting, this.listCluster(server, image.name));
-      const used = await this.keepUsed(server, image, candidates);
+      const used = await this.keepUsed(server, image);
       const [best] = builds;
       if (used === undefined) {
         if (!(await this.copy(server, image, builds))) local.push(image);
@@ -69,31 +61,26 @@ export class ImageDistribution {
     return warnings;
   }
 
-  private async resolve(image: TransferredImage): Promise<Resolution> {
-    const { servers, groups, print } = this.props;
-    const { name, order } = image;
-    const found = findImages(servers, name);
-    if (order === undefined || !hasTwoSources(order)) return { image, candidates: found };
-    const containers = groups
-      .flatMap(({ hosts }) => hosts.flatMap(({ services }) => services))
-      .filter((service) => service.image.name === name);
-    const current = servers.flatMap((server) =>
-      containers.flatMap(({ container }) => findImages([server], server.installed.get(container) ?? '')),
-    );
-    const isUnchanged = current.every((each) => each.name === name);
-    const running = await readSources(servers.flatMap((server) => selectRunning(current, server)));
-    // Hosts that already differ must not block the replacement of a server.
-    if (isUnchanged && new Set(running).size > 1) return { image: { ...image, running }, candidates: found };
-    let kept = findSourceToKeep(order.kind, running);
-    const candidates: PeerImage[] = [];
-    for (const build of rankBuilds(found, [])) {
-      const [source] = await readSources([build[0]]);
-      kept ??= source;
-      if (source === kept) candidates.push(...build);
+  /** Finds what the servers have of `image`. @throws AgentError if a default would switch their source */
+  private async findCandidates({
+    name,
+    order,
+    keepsSource,
+  }: TransferredImage): Promise<readonly PeerImage[]> {
+    const { servers, groups } = this.props;
+    if (order !== undefined && keepsSource === true) {
+      const containers = groups
+        .flatMap(({ hosts }) => hosts.flatMap(({ services }) => services))
+        .filter((service) => service.image.name === name);
+      const replaced = servers
+        .flatMap((server) =>
+          containers.flatMap(({ container }) => findImages([server], server.installed.get(container) ?? '')),
+        )
+        .filter((each) => each.name !== name);
+      const running = await readSources(servers.flatMap((server) => selectRunning(replaced, server)));
+      assertNoDebianBuild(order.kind, running);
     }
-    if (kept === undefined) return { image, candidates };
-    if (running.length === 0) print(describeSource(order, kept, 'the servers already have it'));
-    return { image: { ...image, running: [kept] }, candidates };
+    return findImages(servers, name);
   }
 
   /** Lists the addresses of the groups that run the image `name` on `server`. */
@@ -104,21 +91,11 @@ export class ImageDistribution {
   }
 
   /** Resolves to the build that services on `server` use, and makes sure that they restart with it. */
-  private async keepUsed(
-    server: ImageServer,
-    { name }: TransferredImage,
-    candidates: readonly PeerImage[],
-  ): Promise<PeerImage | undefined> {
+  private async keepUsed(server: ImageServer, { name }: TransferredImage): Promise<PeerImage | undefined> {
     const own = findImages([server], name);
     const tagged = own.find(({ place }) => place === 'tag');
     const running = own.find(({ place }) => place === 'container');
-    if (tagged !== undefined && server.shared.includes(name)) {
-      if (candidates.some(({ layers }) => layers === tagged.layers)) return tagged;
-      throw new AgentError(
-        `another deployment on this server uses ${name} from another source than the hosts run: ` +
-          "set the platform's imageSource to 'official' or 'debian'",
-      );
-    }
+    if (tagged !== undefined && server.shared.includes(name)) return tagged;
     if (running !== undefined && running.layers !== tagged?.layers) {
       this.props.print(`${server.login}: tagging the image that its services run as ${name} again`);
       await server.tag(running);
@@ -127,7 +104,11 @@ export class ImageDistribution {
   }
 
   /** Puts the best available build on `server`. Resolves to false if there is none. */
-  private async copy(server: ImageServer, image: RequestedImage, builds: readonly Build[]): Promise<boolean> {
+  private async copy(
+    server: ImageServer,
+    image: TransferredImage,
+    builds: readonly Build[],
+  ): Promise<boolean> {
     const tagged = findImages([server], image.name).find(({ place }) => place === 'tag');
     for (const build of builds) {
       const [{ name, architecture, layers }] = build;
@@ -143,7 +124,7 @@ export class ImageDistribution {
   }
 
   /** Resolves to undefined for a build that exists only in unreadable archives. */
-  private async download(image: RequestedImage, build: Build): Promise<ImageArchive | undefined> {
+  private async download(image: TransferredImage, build: Build): Promise<ImageArchive | undefined> {
     const { archives, print } = this.props;
     const [{ name, architecture, layers }] = build;
     const path = archives.reservePath();
@@ -194,7 +175,7 @@ async function readSources(images: readonly PeerImage[]): Promise<readonly Image
  * Built images share an archive, so that their common layers go once. A user's image from a registry gets
  * its own, since a pull for a second archive could return another build.
  */
-function splitIntoArchives(images: readonly RequestedImage[]): readonly (readonly RequestedImage[])[] {
+function splitIntoArchives(images: readonly TransferredImage[]): readonly (readonly TransferredImage[])[] {
   const pulled = images.filter(({ order, pulls }) => order === undefined && pulls);
   const built = images.filter((image) => !pulled.includes(image));
   return [built, ...pulled.map((image) => [image])].filter(({ length }) => length > 0);

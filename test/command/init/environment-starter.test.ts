@@ -55,10 +55,6 @@ describe.each(FILES)('the environment of init $kind --yaml on $platform', ({ kin
     expect(resource).not.toHaveProperty('alicloud_vpc_ha_vip');
   });
 
-  it("never falls back to Debian's builds", () => {
-    expect(parseSettings('prod.yaml', parse(text)).imageSource).toBe('official');
-  });
-
   it('synthesises with all commented keys', () => {
     expect(build(text.replace(/# (?=\w+: )/g, '')).output).toHaveProperty('monitoring_url');
   });

@@ -65,6 +65,7 @@ function createEcsStack(app: App): { readonly stack: TerraformStack; readonly pl
   const platform = new alicloud.EcsPlatform(stack, 'ecs', {
     network: new alicloud.Network(stack, 'network', { cidr: SETTINGS.subnet, zones }),
     machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
+    imageSource: 'debian',
     docker: alicloud.DockerInstallation.fromDistribution(),
     machines: { [SETTINGS.product]: machine, ...(SETTINGS.product === 'kafka' && { mirror: machine }) },
   });

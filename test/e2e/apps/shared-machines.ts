@@ -27,6 +27,7 @@ export function declare(app: App, { subnet, endpoint, instanceType }: SharedMach
   const platform = new alicloud.SharedEcsPlatform(stack, 'shared', {
     network: new alicloud.Network(stack, 'network', { cidr: subnet, zones }),
     machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
+    imageSource: 'debian',
     docker: alicloud.DockerInstallation.fromDistribution(),
     deletionProtection: false,
     machines: { count: 3, instanceType, dataDisk: { sizeGiB: 200 } },

@@ -10,6 +10,7 @@ export function declare(app: App, { subnet }: Place): void {
   const platform = new alicloud.EcsPlatform(stack, 'ecs', {
     network: new alicloud.Network(stack, 'network', { cidr: subnet, zones: ['cn-hangzhou-h'] }),
     machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
+    imageSource: 'debian',
     machines: { rabbitmq: { instanceType: 'ecs.g8i.large', zoneSpread: 1, snapshots: {} } },
     docker: alicloud.DockerInstallation.fromDistribution(),
     deletionProtection: false,

@@ -45,7 +45,11 @@ export function serversStack(
   const stack = new TerraformStack(app, 'local');
   return {
     stack,
-    platform: new SshPlatform(stack, 'servers', { ...servers, ...(images && { images }) }),
+    platform: new SshPlatform(stack, 'servers', {
+      imageSource: 'debian',
+      ...servers,
+      ...(images && { images }),
+    }),
   };
 }
 

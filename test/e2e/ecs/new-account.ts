@@ -20,7 +20,7 @@ const BILLABLE = [
   'pvtz_zone',
 ];
 /** Unsets the keys of `prod.yaml` that tests set themselves where they are about them. */
-const DEFAULTS = { imageBucket: undefined, natGateway: undefined, imageSource: undefined };
+const DEFAULTS = { imageBucket: undefined, natGateway: undefined };
 const ENVIRONMENTS = `const { App } = require('cdktf');
 const { addEnvironment, readEnvironments, runApp } = require(${JSON.stringify(join(ROOT, 'dist/lib/environments'))});
 runApp(() => {

@@ -21,11 +21,15 @@ export function loginIn(uri: string): Login {
   return { endpoint: host, user: username, password };
 }
 
-/** Removes `imageSource` from what `init` wrote in `directory`, so that a deploy needs no registry. */
+/** Chooses Debian's builds for the machines of the project in `directory`, so that a deploy needs no registry. */
 export function allowDebianBuilds(directory: string): void {
-  for (const file of ['main.ts', 'environments/prod.yaml'].map((name) => join(directory, name)))
-    if (existsSync(file))
-      writeFileSync(file, readFileSync(file, 'utf8').replace(/^ *imageSource: .*\n/m, ''));
+  for (const [name, place, line] of [
+    ['main.ts', /(?<=(?:Ssh|Ecs)Platform\(\w+, '[\w-]+', \{)/g, " imageSource: 'debian',"],
+    ['environments/prod.yaml', /^(?=clusters:)/m, 'imageSource: debian\n'],
+  ] as const) {
+    const file = join(directory, name);
+    if (existsSync(file)) writeFileSync(file, readFileSync(file, 'utf8').replace(place, line));
+  }
 }
 
 /** A project folder in which commands run as they would for a user who has only the installed package. */
@@ -42,15 +46,15 @@ export class FirstProject {
   }
 
   /**
-   * Runs `init`, allows Debian's builds, and passes the program through `edit`. Resolves to what the command
+   * Runs `init`, passes the program through `edit`, and allows Debian's builds. Resolves to what the command
    * printed.
    */
   public async init(edit: (program: string) => string, ...options: readonly string[]): Promise<string> {
     mkdirSync(this.directory);
     const output = await succeeding(this.brokers('init', this.product, ...options));
-    allowDebianBuilds(this.directory);
     const program = join(this.directory, 'main.ts');
     writeFileSync(program, edit(readFileSync(program, 'utf8')));
+    allowDebianBuilds(this.directory);
     return output;
   }
 

@@ -49,8 +49,6 @@ const PLACES: readonly (readonly [Product, path: string, v.ObjectEntries])[] = [
 const OTHER_IN_YAML = [
   // The key of the entry.
   /^name: /,
-  // Set by the adapter.
-  /^versionSetting: /,
   // `topicCreation`.
   /^topics(?:\.NAME\.NAME)?: /,
   // `controllerMemoryMiB`, `proxyMemoryMiB` and `nameServerMemoryMiB`.
@@ -72,18 +70,18 @@ it.each(PLACES)('%s takes all plain options at "%s"', (product, path, options) =
 });
 
 it.each([
-  ['rabbitmq', RABBITMQ.RabbitMqClusterProps, ['versionSetting']],
-  ['rocketmq', ROCKETMQ.RocketMqClusterProps, []],
-  ['kafka', KAFKA.KafkaClusterProps, []],
-  ['zookeeper', ZOOKEEPER.ZooKeeperEnsembleProps, []],
-  ['valkey', VALKEY.ValkeyReplicationProps, []],
-] as const)('%s has a key for every prop, apart from constructs', (product, props, others) => {
+  ['rabbitmq', RABBITMQ.RabbitMqClusterProps],
+  ['rocketmq', ROCKETMQ.RocketMqClusterProps],
+  ['kafka', KAFKA.KafkaClusterProps],
+  ['zookeeper', ZOOKEEPER.ZooKeeperEnsembleProps],
+  ['valkey', VALKEY.ValkeyReplicationProps],
+] as const)('%s has a key for every prop, apart from constructs', (product, props) => {
   const paths = listPaths(product);
   expect(
     Object.keys(props)
       .filter((name) => !paths.includes(name))
       .sort(),
-  ).toEqual(['after', 'name', 'platform', ...others].sort());
+  ).toEqual(['after', 'name', 'platform']);
 });
 
 it.each([

@@ -47,11 +47,8 @@ describe('a broker as a service', () => {
     expect(installed).toEqual(expect.arrayContaining(needed));
   });
 
-  it('defaults to three nodes of the newest series, and upgrades no other series implicitly', () => {
+  it('defaults to three nodes of the newest series', () => {
     expect([cluster.nodes.length, cluster.version]).toEqual([3, RabbitMqVersion.V4_3]);
-    expect(operations.upgrade).toContain(
-      "4.2=no version is set: add the line version: RabbitMqVersion.of('4.2') to keep the running version",
-    );
   });
 
   it('checks before it stops, drains, and spreads leaders over the nodes at the end', () => {

@@ -53,10 +53,9 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-function argumentsOf(to: string, setting?: string): readonly string[] {
+function argumentsOf(to: string): readonly string[] {
   const broker = {
     version: RabbitMqVersion.of(to),
-    ...(setting === undefined ? {} : { versionSetting: setting }),
     files: [],
     secrets: [],
     ports: [],
@@ -68,14 +67,10 @@ function argumentsOf(to: string, setting?: string): readonly string[] {
  * Runs the upgrade check on a node of release `from`. Returns its error message, or undefined if the node may
  * be upgraded to `to`.
  */
-function rejection(from: string, to: string, setting?: string): string | undefined {
+function rejection(from: string, to: string): string | undefined {
   writeFileSync(asked, '');
   const options = { encoding: 'utf8', env: { ...process.env, RUNNING: from } } as const;
-  const { status, stderr } = spawnSync(
-    'bash',
-    ['-c', script, 'script', ...argumentsOf(to, setting)],
-    options,
-  );
+  const { status, stderr } = spawnSync('bash', ['-c', script, 'script', ...argumentsOf(to)], options);
   return status === 0 ? undefined : stderr.trim();
 }
 
@@ -130,7 +125,7 @@ describe('an upgrade', () => {
   it.each(['4.0', '4.3'])(
     'to %s has no rule for 4.4, which would change the plans of existing clusters',
     (to) => {
-      expect(argumentsOf(to, 'version').filter((rule) => rule.includes('4.4'))).toEqual([]);
+      expect(argumentsOf(to).filter((rule) => rule.includes('4.4'))).toEqual([]);
     },
   );
 
@@ -139,16 +134,6 @@ describe('an upgrade', () => {
       'RabbitMQ 4.0.5 cannot be upgraded to 4.3: go to 4.2 first, enable all stable feature flags there, then to 4.3',
     );
   });
-
-  it.each(['4.0', '4.2'])(
-    'without an explicit version is rejected for %s, with the line that keeps it',
-    (series) => {
-      expect(rejection(`${series}.5`, '4.3', 'version')).toBe(
-        `RabbitMQ ${series}.5 cannot be upgraded to 4.3: no version is set: add the line version: '${series}' to keep the running version`,
-      );
-      expect(rejection('4.3.5', '4.3', 'version')).toBeUndefined();
-    },
-  );
 
   it.each([
     ['4.3.5', '4.3.6'],

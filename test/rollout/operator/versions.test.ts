@@ -1,5 +1,5 @@
 import { describeProgram } from '../../../lib/core/model/hosts/components';
-import { parseProbe } from '../../../lib/rollout/operator/software-probe';
+import { parseProbe } from '../../../lib/rollout/agent/engine/software-probe';
 import { ServiceVersions } from '../../../lib/rollout/operator/versions';
 import { formatVersions } from '../../../lib/rollout/status/versions-text';
 

@@ -1,8 +1,8 @@
 /** Checks the package's images on machines, while all their services still run. */
 import { ImageSource } from '../../../core/model/hosts/image-source';
 import { HOST_DIRECTORY } from '../../../core/node/machine-folders';
-import { SOURCE_NAMES } from '../../../images/image-source';
-import { assertSameSource, isImageMissing } from '../../../images/registry';
+import { assertNoDebianBuild } from '../../../images/image-source';
+import { isImageMissing } from '../../../images/registry';
 import { scriptCommand, withArguments } from '../../../machine/agent/commands';
 import { BOOTSTRAP_SECONDS } from '../../../machine/agent/dedicated-machine-host';
 import { IMachine } from '../../../machine/agent/machine';
@@ -25,7 +25,7 @@ export interface ImageUse {
 export interface CheckedImage {
   readonly name: string;
   readonly kind: string;
-  /** Whether it may be the official image or Debian's build, so that it must match what the hosts run. */
+  /** Whether it `isOfficialByDefault`, so that it must not replace Debian's build. */
   readonly keepsSource: boolean;
   readonly containers: readonly Omit<ImageUse, 'image'>[];
 }
@@ -46,15 +46,15 @@ export interface ImageChecks {
   readonly registry?: CheckedRegistry;
 }
 
-/** Lists the sources that the containers of `image` have on `machines`. */
-export async function listRunningSources(
+/** Lists the sources of the images that `image` replaces on `machines`. */
+async function listReplacedSources(
   image: CheckedImage,
   machines: readonly IMachine[],
 ): Promise<readonly ImageSource[]> {
   const sources = machines.flatMap((machine) =>
     listContainers(image, machine).map(async (container) => {
       const name = (await machine.exec(scriptCommand('ecs-service-image', container))).stdout.trim();
-      return name === '' ? undefined : inspectSource(new MachineEngine(machine), name);
+      return ['', image.name].includes(name) ? undefined : inspectSource(new MachineEngine(machine), name);
     }),
   );
   const found = await Promise.all(sources.map((source) => source.catch(ignoreUnreachable)));
@@ -64,13 +64,14 @@ export async function listRunningSources(
 /**
  * Pulls each image from the registry on one of `machines`, since this computer may have neither Docker nor a
  * route to the registry. Other failures only warn: the same deploy may bring the settings that fix them.
- * @throws AgentError if an image has not been pushed, or has another source than its hosts run
+ * @throws AgentError if an image has not been pushed, or a default would switch the source of its hosts
  */
 export async function checkPushed(
   { images, registry }: ImageChecks,
   machines: readonly IMachine[],
   io: Io,
 ): Promise<void> {
+  await assertSourcesKept({ images }, machines);
   if (registry === undefined) return;
   const missing: string[] = [];
   const check = async (image: CheckedImage): Promise<void> => {
@@ -82,7 +83,6 @@ export async function checkPushed(
       if (isPushed === undefined) continue;
       if (!isPushed) missing.push(image.name);
       else if (users.length === 0) await new MachineEngine(machine).run(['rmi', image.name]);
-      else await assertSourceKept(image, machine, users);
       return;
     }
   };
@@ -91,23 +91,13 @@ export async function checkPushed(
     throw new AgentError(`the registry does not have ${missing.sort().join(', ')}. ${advisePush(registry)}`);
 }
 
-/** @throws AgentError if an image that `machine` has fetched has another source than its containers run */
-export async function assertSourcesKept(checks: ImageChecks, machine: IMachine): Promise<void> {
-  for (const image of checks.images)
-    if (listContainers(image, machine).length > 0) await assertSourceKept(image, machine, [machine]);
-}
-
-/** Prints whether each image is the official one or Debian's build, unless `imageSource` has chosen. */
-export async function printSources(
-  checks: ImageChecks,
+/** @throws AgentError if a default would switch the source of a container on `machines` */
+export async function assertSourcesKept(
+  { images }: ImageChecks,
   machines: readonly IMachine[],
-  io: Io,
 ): Promise<void> {
-  for (const image of checks.images.filter(({ keepsSource }) => keepsSource)) {
-    const machine = machines.find((each) => listContainers(image, each).length > 0);
-    const source = machine && (await findSource(image, machine));
-    if (source !== undefined) io.print(`${image.kind}: using ${SOURCE_NAMES[source]}, as ${image.name}`);
-  }
+  for (const image of images.filter(({ keepsSource }) => keepsSource))
+    assertNoDebianBuild(image.kind, await listReplacedSources(image, machines));
 }
 
 /** Adds the push command to a failure to pull one of the package's images, e.g. in a first deploy. */
@@ -130,20 +120,6 @@ async function pull(machine: IMachine, name: string, registry: CheckedRegistry):
   const login = await machine.exec(`. ${HOST_DIRECTORY}/settings && echo "$REGISTRY_USER@$REGISTRY"`);
   if (isImageMissing(stderr, login.stdout.trim() === registry.login)) return false;
   throw new AgentError(lastLine(stderr));
-}
-
-/** @param holder a machine that has fetched `image` */
-async function assertSourceKept(
-  image: CheckedImage,
-  holder: IMachine,
-  users: readonly IMachine[],
-): Promise<void> {
-  if (image.keepsSource)
-    assertSameSource(image, await findSource(image, holder), await listRunningSources(image, users));
-}
-
-function findSource({ name }: CheckedImage, machine: IMachine): Promise<ImageSource | undefined> {
-  return inspectSource(new MachineEngine(machine), name).catch(ignoreUnreachable);
 }
 
 function listContainers({ containers }: CheckedImage, { name }: IMachine): readonly string[] {

@@ -3,7 +3,6 @@ import { createReadStream, createWriteStream, readFileSync, rmSync, statSync } f
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { ImageSource } from '../../../core/model/hosts/image-source';
 import { ImageBuilder } from '../../../images/image-builder';
 import { archiveProblem, saveImages } from '../../../images/saved-images';
 import { DockerCommand } from '../../../rollout/agent/engine/docker-command';
@@ -13,7 +12,7 @@ import { RollOutIo } from '../../../rollout/rules/control';
 import { findWorkingCredentials } from '../api/credentials';
 import { ObjectFile, OssApi } from '../api/oss-api';
 import { BOOT_SCRIPTS_FILE, BootScripts, scriptsKey } from '../instance/boot-scripts';
-import { listRunningSources } from './image-checks';
+import { assertSourcesKept } from './image-checks';
 import { listOnlineMachines } from './image-hosts';
 import { ImageHosts, ImageUpload } from '../input';
 
@@ -33,16 +32,14 @@ export async function uploadImages(
     for (const { digest, text } of all.filter((each) => request.scripts?.includes(each.digest)))
       await oss.write(scriptsKey(digest), Buffer.from(text));
   }
-  await fillBucket(oss, new DockerCommand(), request, io, async (name) => {
-    const image = hosts?.images.find((each) => each.name === name && each.keepsSource);
-    return hosts && image ? listRunningSources(image, await listOnlineMachines(hosts, request.identity)) : [];
-  });
+  if (hosts?.images.some(({ keepsSource }) => keepsSource) === true)
+    await assertSourcesKept(hosts, await listOnlineMachines(hosts, request.identity));
+  await fillBucket(oss, new DockerCommand(), request, io);
 }
 
 /**
  * Builds and uploads the images that are missing from the bucket, or are for another architecture. Does not
  * need Docker if the bucket has them all.
- * @param listSources resolves to the sources that the hosts of an image run now
  * @throws AgentError with the step that failed
  */
 export async function fillBucket(
@@ -50,7 +47,6 @@ export async function fillBucket(
   engine: Engine,
   { bucket, recipes, mirrors, images }: ImageUpload,
   io: RollOutIo,
-  listSources?: (image: string) => Promise<readonly ImageSource[]>,
 ): Promise<void> {
   const print = (line: string): void => {
     io.print(line);
@@ -76,9 +72,7 @@ export async function fillBucket(
   const builds = missing.map(({ name, order, architecture }) => ({
     name,
     architecture,
-    build: Promise.resolve(listSources?.(name)).then((running) =>
-      builder.provide(order, architecture, running),
-    ),
+    build: builder.provide(order, architecture),
   }));
   // An image that has been built is uploaded even if a later one has failed.
   await Promise.allSettled(builds.map(({ build }) => build));

@@ -37,7 +37,7 @@ export function placedHost(
     hardware,
     host,
     scripts.update,
-    () => assertSourcesKept(imageChecks, machine),
+    () => assertSourcesKept(imageChecks, [machine]),
     new ReadyTimeout(readyTimeoutSeconds),
   );
   return {

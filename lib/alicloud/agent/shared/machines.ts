@@ -6,7 +6,7 @@ import { assertAllReachable, Pool, ReachedMachine } from '../../../machine/agent
 import { reboot, residentsOf } from '../../../machine/agent/pool/reboot';
 import { AgentError } from '../../../rollout/agent/agent-error';
 import { runWithErrorLabel, inParallel } from '../../../rollout/rules/targets';
-import { addPushAdvice, assertSourcesKept, printSources } from '../images/image-checks';
+import { addPushAdvice, assertSourcesKept } from '../images/image-checks';
 import { awaitFirstBoot } from '../instance/first-boot';
 import { Instance } from '../instance/instance';
 import { withPossibleChanges } from '../possible-changes';
@@ -31,12 +31,13 @@ export async function setUpMachines(
     ENGINE_SETTINGS,
     `${settings.dataDirectory}/${settings.name}`,
   );
-  const ready = await inParallel(machines, async (declared) => {
+  await inParallel(machines, async (declared) => {
     const { name, instanceId } = declared;
     const machine = instances.machine(name, instanceId);
     if (await runWithErrorLabel(name, () => new Instance(instances.api, instanceId).start()))
       io.print(`${name}: started`);
     await awaitFirstBoot(machine, firstBoot, io);
+    await assertSourcesKept(imageChecks, [machine]);
     const files = ownFiles(declared).map((file) =>
       file.to === ENGINE_SETTINGS ? { ...file, to: DECLARED_ENGINE } : file,
     );
@@ -44,12 +45,9 @@ export async function setUpMachines(
     await execOrThrow(machine, script, `cannot set up Docker, an image or the data disk on ${name}`, {
       limitSeconds: BOOTSTRAP_SECONDS,
     });
-    await assertSourcesKept(imageChecks, machine);
-    return machine;
   }).catch((error: unknown) => {
     throw addPushAdvice(imageChecks, error);
   });
-  await printSources(imageChecks, ready, io);
 }
 
 /**

@@ -7,7 +7,7 @@ import { isCollectionToken, isResolvable, isToken, UNKNOWN_VALUE } from './unres
 const UNTYPED_TEXTS = [
   ...['accountId', 'address', 'bucket', 'cidr', 'email', 'endpoint', 'externalId', 'kmsKeyId'],
   ...['name', 'phone', 'prefix', 'ramRole', 'region', 'roleArn', 'routeTableId', 'server', 'serverName'],
-  ...['sessionName', 'specification', 'toAccountId', 'versionSetting'],
+  ...['sessionName', 'specification', 'toAccountId'],
 ];
 
 /** @throws ValidationError if one of `options` is a token */

@@ -18,7 +18,6 @@ function machineOf(pullError = ''): IMachine {
   const outputs = [
     [/^# ecs-service-image/, 'previous'],
     [/REGISTRY_USER/, '@'],
-    [/inspect.*official/, '["RABBITMQ_VERSION=4"]'],
     [/history.*previous/, 'ARG DEBIAN_MIRROR'],
   ] as const;
   const exec: IMachine['exec'] = (command) =>
@@ -45,6 +44,8 @@ describe('an image in a registry', () => {
 
   it('may have another source only with imageSource', async () => {
     await checkPushed(checksOf(), [machineOf()], io);
-    await expect(checkPushed(checksOf(true), [machineOf()], io)).rejects.toThrow("hosts run Debian's build");
+    await expect(checkPushed(checksOf(true), [machineOf(PRIVATE)], io)).rejects.toThrow(
+      "add the line imageSource: 'debian'",
+    );
   });
 });

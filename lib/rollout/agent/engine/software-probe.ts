@@ -1,8 +1,17 @@
-/** Builds the command that lists a container's software, and reads its output. */
-import { OPENSSL, SoftwareComponent } from '../../core/model/hosts/components';
-import { Command } from '../../core/model/hosts/service';
-import { omitUndefined } from '../../core/model/options/options';
-import { shProgram } from '../../core/node/program';
+/** Lists the software of a container. */
+import { OPENSSL, SoftwareComponent } from '../../../core/model/hosts/components';
+import { Command } from '../../../core/model/hosts/service';
+import { omitUndefined } from '../../../core/model/options/options';
+import { NO_NEW_PRIVILEGES } from '../../../core/node/container-options';
+import { shProgram } from '../../../core/node/program';
+import { AgentError } from '../agent-error';
+import { Engine, engineReason } from './engine';
+
+/** Runs an image without the data and the network of its service. */
+const TEMPORARY_RUN = [
+  ...['run', '--rm', '--pull=never', '--network=none', '--read-only', '--cap-drop=ALL'],
+  ...['--user=0', `--security-opt=${NO_NEW_PRIVILEGES}`, '--no-healthcheck', '--entrypoint='],
+];
 
 /** Matches releases such as `27.3.4.1`, `1.1.1w` and `1.8.0_452`. */
 const RELEASE = /\d+(?:\.\d+)+(?:[a-z]\b|_\d+)?/;
@@ -25,8 +34,34 @@ export interface InstalledSoftware {
   readonly jars: readonly string[];
 }
 
+/** A container to ask. */
+export interface ProbedContainer {
+  readonly engine: Engine;
+  readonly container: string;
+  readonly components: readonly SoftwareComponent[];
+}
+
+/**
+ * Lists the software of a container, or that of its `image` if it does not run.
+ * @throws AgentError if neither answers
+ */
+export async function runProbe(
+  { engine, container, components }: ProbedContainer,
+  image: string,
+  isRunning: boolean,
+  listsJars: boolean,
+): Promise<InstalledSoftware> {
+  const probe = buildProbe(components, listsJars);
+  const inside = isRunning ? await engine.runUntruncated(['exec', container, ...probe]) : undefined;
+  // A container that keeps crashing may have exited since it was inspected.
+  const { code, stdout, stderr } =
+    inside?.code === 0 ? inside : await engine.runUntruncated([...TEMPORARY_RUN, image, ...probe]);
+  if (code !== 0) throw new AgentError(`cannot list its software: ${engineReason(stderr)}`);
+  return parseProbe(components, stdout);
+}
+
 /** Returns a command that needs none of the delivered files. */
-export function buildProbe(components: readonly SoftwareComponent[], listsJars: boolean): Command {
+function buildProbe(components: readonly SoftwareComponent[], listsJars: boolean): Command {
   const commands = [...components, OPENSSL].map(({ command }) => command);
   return shProgram('rollout-versions', listsJars ? 'jars' : 'no-jars', ...commands);
 }
