@@ -50,7 +50,7 @@ export class ImageBuilder {
   }
 
   /**
-   * Provides an image, and resolves to its name on this engine. An image with two sources has a name for each.
+   * Provides an image, and resolves to its name on this engine. One with two sources has a name for each.
    * @param architecture e.g. `arm64`. It is appended to the name if it differs from the engine's
    * @throws AgentError with the step that failed
    */

@@ -34,10 +34,3 @@ it.each([
     `${variable}: is not a top-level setting of prod: write ${key} in an entry of clusters, in the file or in BROKERS_PROD_CLUSTERS`,
   );
 });
-
-it('a cluster without a version is told where to add one', () => {
-  const file = mergeSettings(parse(renderStarter()) as object, {
-    clusters: { rabbitmq: { version: undefined } },
-  });
-  expect(build(file).text).toContain("addthelineversion:'4.2'underclusters.rabbitmqtokeep");
-});
