@@ -16,6 +16,8 @@ interface Facts {
   readonly declared?: string;
   /** What an earlier start or deploy has recorded. @default nothing */
   readonly kept?: string;
+  /** What was declared before the running deploy. @default nothing */
+  readonly previous?: string;
   /** @default false */
   readonly isNewContainer?: boolean;
 }
@@ -26,6 +28,7 @@ function start({
   owner = 'rabbitmq',
   declared = DECLARED,
   kept = '',
+  previous = '',
   isNewContainer,
 }: Facts): string {
   const root = mkdtempSync(join(tmpdir(), 'brokers-plugins-'));
@@ -43,6 +46,7 @@ function start({
   write(ENABLED, enabled);
   write(`/etc/brokers/delivered${ENABLED}`, declared);
   write('/var/lib/rabbitmq/kept-plugins', kept);
+  write('/var/lib/rabbitmq/previous-plugins', previous);
   if (isNewContainer !== true) write('/etc/brokers/installed', '');
   run('record');
   write(ENABLED, declared);
@@ -57,6 +61,11 @@ it.each<[string, Facts, string]>([
   ['keeps no other plugin', { enabled: '[rabbitmq_mqtt,rabbitmq_federation_common].' }, DECLARED],
   ['nor one that was disabled again', { enabled: '[].', kept: 'rabbitmq_shovel\n' }, DECLARED],
   ['nor one that was removed from the code', { enabled: BY_HAND, owner: 'root' }, DECLARED],
+  [
+    'except federation, until the deploy has ended its links',
+    { enabled: DECLARED, owner: 'root', previous: '[rabbitmq_federation,rabbitmq_shovel].' },
+    '[rabbitmq_management,rabbitmq_federation].\n',
+  ],
   ['nor one of the image', { enabled: BY_HAND, isNewContainer: true }, DECLARED],
   [
     'leaves one that is declared by now',
