@@ -84,7 +84,7 @@ describe('an imported file', () => {
       { ...EXPORTED.policies[1], definition: { 'dead-letter-exchange': 'dead', 'max-in-memory-length': 10 } },
       EXPORTED.policies[2],
     ]);
-    const [cap, shovel, ...links] = EXPORTED.parameters;
+    const [cap, shovel, upstream] = EXPORTED.parameters;
     const isSidecar = ({ name }: { name: string }): boolean => name.startsWith('kept-for-');
     // The quorum queues and the stream ignored the operator policy because it has `ha-mode`.
     expect(file.parameters.filter(isSidecar)).toHaveLength(2);
@@ -93,7 +93,7 @@ describe('an imported file', () => {
       [
         { ...cap, value: { ...cap?.value, definition: { 'max-length-bytes': 1_000_000 } } },
         { ...shovel, value: { ...shovel?.value, 'src-predeclared': true, 'dest-predeclared': true } },
-        ...links,
+        { ...upstream, value: { ...upstream?.value, 'resource-cleanup-mode': 'never' } },
         { component: 'vhost-limits', value: { 'max-queues': 50 } },
       ],
     );

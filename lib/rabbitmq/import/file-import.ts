@@ -40,6 +40,7 @@ export class FileImport {
   public readonly lifetimes: KeptLifetimes;
   private readonly without: ExclusionFilter;
   private readonly secrets: FileSecrets;
+  private readonly previous: PreviousPolicies;
   /** Ids of the items that the file has, by kind, vhost and name. */
   private readonly inFile = new Set<string>();
 
@@ -51,8 +52,8 @@ export class FileImport {
   ) {
     this.without = new ExclusionFilter(owner.brokers, options.without);
     this.secrets = new FileSecrets(owner.brokers, definitions);
-    const previous = PreviousPolicies.of(definitions, options.vhost ?? DEFAULT_VHOST, builder.host().version);
-    this.lifetimes = new KeptLifetimes(builder, previous, this.report, options.classicToQuorum ?? false);
+    this.previous = PreviousPolicies.of(definitions, options.vhost ?? DEFAULT_VHOST, builder.host().version);
+    this.lifetimes = new KeptLifetimes(builder, this.previous, this.report, options.classicToQuorum ?? true);
   }
 
   /** Declares the items. `report` then has the problems, the warnings and what was left out. */
@@ -107,7 +108,7 @@ export class FileImport {
   }
 
   private rules(): Readonly<Record<Section, Rule>> {
-    const { classicToQuorum = false } = this.options;
+    const { classicToQuorum, links = [] } = this.options;
     const bindings = new Set<string>();
     const bindSecondArgument =
       <Extra>(take: (item: Item, extra: Extra) => void, extra: Extra) =>
@@ -130,10 +131,14 @@ export class FileImport {
         isGlobal: true,
         take: importGlobalParameter,
       },
-      parameters: { noun: 'parameter', kind: 'parameters', take: importParameter },
+      parameters: { noun: 'parameter', kind: 'parameters', take: bindSecondArgument(importParameter, links) },
       policies: { noun: 'policy', kind: 'policies', take: importPolicy },
       exchanges: { noun: 'exchange', kind: 'exchanges', take: importExchange },
-      queues: { noun: 'queue', kind: 'queues', take: bindSecondArgument(importQueue, classicToQuorum) },
+      queues: {
+        noun: 'queue',
+        kind: 'queues',
+        take: bindSecondArgument(importQueue, { classicToQuorum, policies: this.previous }),
+      },
       bindings: {
         noun: 'binding of',
         field: 'destination',

@@ -34,12 +34,17 @@ export interface AddDefinitionsOptions {
   /** Declared vhost of the items that name none, as in the export of a single vhost. @default '/' */
   readonly vhost?: string;
   /**
+   * Shovels and upstreams that may connect to other brokers, and take their messages. Each such link of the file
+   * must be named here or in `without.parameters`. A name alone applies to every vhost.
+   * @default none
+   */
+  readonly links?: readonly (string | NameInVhost)[];
+  /**
    * Converts classic queues to quorum queues, which replace mirroring. A queue stays classic if it is
    * transient or auto-delete, has priorities, or would drop messages that it now rejects.
    *
-   * Set `defaultQueueType: 'quorum'` only if no client redeclares a queue that stays classic without giving
-   * its type.
-   * @default false
+   * In a vhost whose default type is quorum, clients must give the type of a queue that stays classic.
+   * @default only mirrored queues, on RabbitMQ 4
    */
   readonly classicToQuorum?: boolean;
 }

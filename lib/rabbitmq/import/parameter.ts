@@ -10,6 +10,7 @@ import { ShovelledQueue } from '../declarations/shovel-wait';
 import { RabbitMqPlugin } from '../service/plugins';
 import { filterTable, Table, tableOf, readStringField } from './fields';
 import { Item } from './item';
+import { NameInVhost } from './options';
 import { ownUri } from './own-uri';
 import { availableKeys } from './policy';
 
@@ -25,7 +26,8 @@ const PLUGINS: ReadonlyMap<string, Plugins> = new Map([
 const URI = /(?<=")amqps?:[^"]*/g;
 const FILE_IN_URI = /[?&](?:cacertfile|certfile|keyfile)=([^&"]+)/g;
 
-export function importParameter(item: Item): void {
+/** @param links the option of that name */
+export function importParameter(item: Item, links: readonly (string | NameInVhost)[]): void {
   const { entry, label, name, vhost, builder, secrets, lifetimes, enable } = item;
   const component = readStringField(label, entry, 'component');
   assertEntityName(label, 'name', name);
@@ -34,6 +36,7 @@ export function importParameter(item: Item): void {
       label,
       `vhost "${vhost}" is neither in the file nor declared: call addVhost first`,
     );
+  if (PLUGINS.has(component)) assertNamed(item, links);
   const hidden = secrets.ofParameter('parameters', entry, vhost);
   let { value } = hidden;
   if (typeof value !== 'object' || value === null)
@@ -51,6 +54,8 @@ export function importParameter(item: Item): void {
     value = { ...policy, definition };
   }
   if (PLUGINS.get(component) === FEDERATION) value = withoutMirroring(item, value);
+  // By default a link that stops, as in a restart, deletes its queue at the upstream with the messages in it.
+  if (component === 'federation-upstream') value = { 'resource-cleanup-mode': 'never', ...(value as Table) };
   if (PLUGINS.has(component)) warnOfUris(item);
   const parameter = { vhost, component, name, value: value as ParameterValue };
   builder.parameters.keep(parameter, hidden.secrets, component === 'shovel' ? ownQueuesOf(item) : []);
@@ -64,6 +69,22 @@ export function importParameter(item: Item): void {
   const [plugin, pages] = PLUGINS.get(component) ?? [];
   if (plugin !== undefined) enable(plugin);
   if (pages !== undefined && builder.host().plugins.includes('rabbitmq_management')) enable(pages);
+}
+
+/** Rejects a link to other brokers that the user has not named. It would start while their clients still use them. */
+function assertNamed({ entry, label, name, vhost }: Item, links: readonly (string | NameInVhost)[]): void {
+  const uris = JSON.stringify(entry['value'] ?? null).match(URI) ?? [];
+  if (uris.every((uri) => ownUri(uri) !== undefined)) return;
+  const isNamed = links.some((link) =>
+    typeof link === 'string' ? link === name : link.name === name && link.vhost === vhost,
+  );
+  if (isNamed) return;
+  const list = JSON.stringify([name]);
+  throw new ValidationError(
+    label,
+    'would connect to other brokers at once, and may take their messages: ' +
+      `add links: ${list} to run it, or without: { parameters: ${list} } until its clients have moved`,
+  );
 }
 
 /** Lists the queues that a shovel uses on its own brokers. Skips one that it creates with arguments. */

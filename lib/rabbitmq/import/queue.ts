@@ -6,14 +6,22 @@ import { POLICY_KEYS } from '../declarations/policy-keys';
 import { OPTION_OF_ARGUMENT, queueDefinition, QueueOptions } from '../declarations/queue';
 import { filterTable, Table, tableOf, asDefinitionValues } from './fields';
 import { Item } from './item';
+import { PreviousPolicies } from './previous-policies';
 
 /** Arguments for classic queues, which quorum queues reject or ignore. */
 const CLASSIC_ONLY = ['x-queue-mode', 'x-queue-version', 'x-queue-master-locator', 'x-ha-policy'];
 /** Previous names of the locator `balanced`, which brokers still take and clients of streams still send. */
 export const LEGACY_LOCATORS: readonly JsonValue[] = ['random', 'least-leaders'];
 
+/** Decides which classic queues become quorum queues. */
+interface Conversion {
+  /** The user's choice, if any. */
+  readonly classicToQuorum: boolean | undefined;
+  readonly policies: PreviousPolicies;
+}
+
 /** Imports a queue with its arguments as they are spelt, since clients that declare it must match them. */
-export function importQueue(item: Item, classicToQuorum: boolean): void {
+export function importQueue(item: Item, { classicToQuorum, policies }: Conversion): void {
   const { entry, label, name, vhost, builder, report, lifetimes } = item;
   const host = builder.host();
   if (name.startsWith('amq.')) {
@@ -34,7 +42,10 @@ export function importQueue(item: Item, classicToQuorum: boolean): void {
   }
   const previous = typeOf(item, given);
   const before = { vhost, name, arguments: asDefinitionValues({ ...given, 'x-queue-type': previous }) };
-  const converts = classicToQuorum && previous === 'classic' && canBeQuorum(item, before);
+  const converts =
+    previous === 'classic' &&
+    (classicToQuorum ?? losesMirrors(item, before, policies)) &&
+    canBeQuorum(item, before);
   const type = converts ? 'quorum' : previous;
   const values = filterTable({ ...given, 'x-queue-type': type }, (argument, value) => {
     const isClassic = converts && CLASSIC_ONLY.includes(argument);
@@ -63,6 +74,12 @@ function typeOf({ entry, vhost, builder }: Item, values: Table): JsonValue {
   );
   const lasts = entry['durable'] !== false && entry['auto_delete'] !== true;
   return named ?? (lasts ? builder.ownQueueType(vhost) : undefined) ?? 'classic';
+}
+
+function losesMirrors({ builder }: Item, queue: QueueFacts, policies: PreviousPolicies): boolean {
+  const followed = policies.findEffectivePolicies(queue);
+  const isMirrored = followed.some((policy) => policy?.definition['ha-mode'] !== undefined);
+  return isMirrored && !builder.host().version.mirroredClassicQueues;
 }
 
 function canBeQuorum({ entry, label, report, lifetimes }: Item, queue: QueueFacts): boolean {

@@ -84,4 +84,6 @@ stuck(Id, Changes) ->
       Key =:= <<"alternate-exchange">> andalso Has =:= none
   end,
   [label(Id), " has ", lists:join(", ", Told), ", which cannot change in place: declare it as it is",
+    [" (if it is imported, with classicToQuorum: false)"
+      || lists:member({<<"x-queue-type">>, <<"classic">>, <<"quorum">>}, Changes)],
     [" and set that by a policy" || lists:all(IsOfPolicy, Changes)], ", or give it a new name"].

@@ -14,7 +14,10 @@ export function declare(app: App, { prefix, subnet }: Place): void {
     hosts: 3,
   });
   const { cluster } = stack;
-  const taken = cluster.addDefinitions(Definitions.fromFile('old.json'), { without: { users: ['guest'] } });
+  const taken = cluster.addDefinitions(Definitions.fromFile('old.json'), {
+    without: { users: ['guest'] },
+    classicToQuorum: false,
+  });
   const plain = taken.user('plain');
   taken.queue('invoices.dead', 'billing').grantConsume(plain);
   addOutputs(stack, {

@@ -197,6 +197,7 @@ export const LEFT_OUT = [
     'ha-params of policy "invoices"',
     'exchange "amq.topic"',
     'x-queue-mode of queue "invoices.new"',
+    'the type quorum of queue "invoices.urgent"',
     'x-quorum-initial-group-size of queue "outbox"',
     'queue "replies"',
     'queue "amq.gen-4Zw"',

@@ -3,7 +3,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { AddDefinitionsOptions, Definitions, RabbitMqCluster, RabbitMqVersion } from '../../../lib';
+import {
+  AddDefinitionsOptions,
+  Definitions,
+  RabbitMqCluster,
+  RabbitMqClusterProps,
+  RabbitMqVersion,
+} from '../../../lib';
 import { platformIn as ecsPlatformIn } from '../../alicloud/ecs-fixture';
 import { platformIn } from '../../docker/fixture';
 import { errorOf } from '../../error-of';
@@ -136,7 +142,7 @@ describe('addDefinitions', () => {
         parameters: [{ name: 's', component: 'shovel', value }],
         queues: [{ name: 'q', vhost, durable: true, arguments: { 'x-queue-type': 'quorum' } }],
       };
-      const { parameters } = imported(content, {}, oneNode({ version }));
+      const { parameters } = imported(content, { links: ['s'] }, oneNode({ version }));
       expect(parameters?.[0]?.value).toEqual({ ...value, 'src-uri': expect.anything() as unknown, ...added });
     },
   );
@@ -147,7 +153,7 @@ describe('addDefinitions', () => {
     };
     expect(() => imported(content)).toThrow('federation-upstream-set all is empty: call addUpstream');
     const parameters = [{ name: 'u', component: 'federation-upstream', value: { uri: 'amqp://far' } }];
-    expect(imported({ ...content, parameters }).parameters).toMatchObject(parameters);
+    expect(imported({ ...content, parameters }, { links: ['u'] }).parameters).toMatchObject(parameters);
   });
 
   it.each([
@@ -266,6 +272,33 @@ describe('addDefinitions', () => {
     ]);
     expect(bindings).toHaveLength(1);
     expect(leftOut).toEqual(['list "extras"']);
+  });
+
+  it.each<[string, Partial<RabbitMqClusterProps>, AddDefinitionsOptions, readonly string[]]>([
+    ['the queues that would lose their mirrors', {}, {}, ['quorum', 'classic']],
+    ['no queue that keeps its mirrors', { version: RabbitMqVersion.V3_13 }, {}, ['classic', 'classic']],
+    ['none with classicToQuorum: false', {}, { classicToQuorum: false }, ['classic', 'classic']],
+  ])('converts %s', (_, props, options, types) => {
+    const content = {
+      rabbit_version: '3.10.8',
+      queues: [{ name: 'mirrored' }, { name: 'single' }],
+      policies: [{ name: 'ha', pattern: '^mirrored$', definition: { 'ha-mode': 'all' } }],
+    };
+    expect(imported(content, options, oneNode(props)).taken.queues.map(({ type }) => type)).toEqual(types);
+  });
+
+  it('runs a link to other brokers only if it is named', () => {
+    const link = (component: string, name: string, value: object): object => ({ component, name, value });
+    const parameters = [
+      link('shovel', 'inner', { 'src-uri': 'amqp://', 'dest-uri': 'amqp:///%2F' }),
+      link('shovel', 'relay', { 'src-uri': ['amqp://old.example.com'], 'dest-uri': 'amqp://' }),
+      link('federation-upstream', 'old', { uri: 'amqp://old.example.com' }),
+    ];
+    const error = errorOf(() => imported({ parameters }, { links: [{ name: 'old', vhost: 'other' }] }));
+    expect(error.match(/links: \[.*?\]/g)).toEqual(['links: ["relay"]', 'links: ["old"]']);
+    expect(
+      imported({ parameters }, { links: ['old'], without: { parameters: ['relay'] } }).parameters,
+    ).toMatchObject([{ name: 'inner' }, { name: 'old', value: { 'resource-cleanup-mode': 'never' } }]);
   });
 
   it('makes quorum queues of the classic ones that can be', () => {

@@ -243,13 +243,16 @@ describe('the export of a live broker passes', () => {
       'src-uri': 'amqp://guest:hunter2@localhost',
       'dest-uri': 'amqps://far?cacertfile=/ca.pem',
     };
-    const { parameters, warnings } = imported({
-      parameters: [
-        { name: 'u', component: 'federation-upstream', value: { uri: 'amqp://', 'ha-policy': 'all' } },
-        { name: 's', component: 'shovel', value: uris },
-      ],
-    });
-    expect(parameters?.[0]?.value).toEqual({ uri: 'amqp://' });
+    const { parameters, warnings } = imported(
+      {
+        parameters: [
+          { name: 'u', component: 'federation-upstream', value: { uri: 'amqp://', 'ha-policy': 'all' } },
+          { name: 's', component: 'shovel', value: uris },
+        ],
+      },
+      { links: ['s'] },
+    );
+    expect(parameters?.[0]?.value).toEqual({ uri: 'amqp://', 'resource-cleanup-mode': 'never' });
     expect(warnings).toMatch(/logs in here as "guest"[^]*reads the file "\/ca.pem"/);
     expect(warnings).not.toContain('hunter2');
   });
@@ -261,7 +264,7 @@ describe('the export of a live broker passes', () => {
     ['amqp://me:hunter2@localhost.example.com', []],
   ])('with an upstream at %s, and reports that it logs in here as %j', (uri, users) => {
     const parameters = [{ name: 'u', component: 'federation-upstream', value: { uri: [uri] } }];
-    const { warnings } = imported({ parameters });
+    const { warnings } = imported({ parameters }, { links: ['u'] });
     expect(warnings.match(/(?<=logs in here as ")[^"]*/g) ?? []).toEqual(users);
   });
 
