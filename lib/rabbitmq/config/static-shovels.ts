@@ -18,7 +18,7 @@ export interface StaticShovelSide {
 /** A shovel that is defined in `advanced.config`. */
 export interface StaticShovelConfig {
   readonly name: string;
-  readonly source: StaticShovelSide;
+  readonly source: Pick<StaticShovelSide, 'uris'> & { readonly queue: string };
   readonly destination: StaticShovelSide;
   readonly ackMode: ShovelAckMode;
   readonly reconnectDelaySeconds: number;
@@ -42,7 +42,7 @@ function renderShovel(shovel: StaticShovelConfig, indent: number): string {
   const { source, destination } = shovel;
   const sides = indent + 2;
   const settings = [
-    `{source, ${renderSide(source, [...sourceFields(source.resource), `{prefetch_count, ${shovel.prefetchCount}}`], sides)}}`,
+    `{source, ${renderSide(source, [...sourceFields(source.queue), `{prefetch_count, ${shovel.prefetchCount}}`], sides)}}`,
     `{destination, ${renderSide(
       destination,
       [...destinationFields(destination.resource), `{add_forward_headers, ${shovel.addForwardHeaders}}`],
@@ -54,18 +54,17 @@ function renderShovel(shovel: StaticShovelConfig, indent: number): string {
   return `{${erlangAtom(shovel.name)}, ${erlangList(settings, indent)}}`;
 }
 
-function renderSide({ uris }: StaticShovelSide, fields: readonly string[], indent: number): string {
+function renderSide(
+  { uris }: Pick<StaticShovelSide, 'uris'>,
+  fields: readonly string[],
+  indent: number,
+): string {
   const list = erlangList(uris.map(erlangString), indent + 2);
   return erlangList(['{protocol, amqp091}', `{uris, ${list}}`, ...fields], indent);
 }
 
-function sourceFields(resource: StaticShovelResource): readonly string[] {
-  if ('queue' in resource) {
-    return [`{declarations, [${passiveQueue(resource.queue)}]}`, `{queue, ${erlangBinary(resource.queue)}}`];
-  }
-  const { exchange, routingKey = '' } = resource;
-  const binding = `{'queue.bind', [{exchange, ${erlangBinary(exchange)}}, {queue, <<>>}, {routing_key, ${erlangBinary(routingKey)}}]}`;
-  return [`{declarations, [{'queue.declare', [exclusive]}, ${binding}]}`, '{queue, <<>>}'];
+function sourceFields(queue: string): readonly string[] {
+  return [`{declarations, [${passiveQueue(queue)}]}`, `{queue, ${erlangBinary(queue)}}`];
 }
 
 function destinationFields(resource: StaticShovelResource): readonly string[] {

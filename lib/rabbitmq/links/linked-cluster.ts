@@ -1,6 +1,7 @@
 import { IConnectable } from '../../core/connections/connections';
 import { ISecret } from '../../core/model/secrets/secret';
 import { ServedTls } from '../../core/model/tls/tls';
+import { BindingOptions } from '../declarations/binding';
 import { Declarations } from '../declarations/declarations';
 import { RabbitMqPlugin } from '../service/plugins';
 import { RabbitMqVersion } from '../versions/version';
@@ -32,6 +33,8 @@ export interface ILinkedCluster extends IReachableCluster {
   /** Whether each node has its own messages. It then matters which node a link reaches. @default false */
   readonly independentStores?: boolean;
   addPlugin(plugin: RabbitMqPlugin): void;
+  /** Declares the destination of `binding` as a queue, binds it, and lets `reader` consume. @internal */
+  addShovelQueue(binding: BindingOptions & { readonly vhost: string }, reader: string | undefined): void;
 }
 
 /** A cluster that this library does not run, as the other end of a link. Synth cannot check what it has. */

@@ -25,6 +25,7 @@ import { LinkGraph, Route, Source } from './link-graph';
 import { tlsFiles, tlsSecrets } from './link-tls';
 import {
   assertShovelDeclared,
+  declareSourceQueue,
   resolveShovel,
   Shovel,
   ShovelOptions,
@@ -87,6 +88,7 @@ export class ClusterLinks implements LinkGraph {
     assertOptions(subject, options, OPTIONS.ShovelOptions);
     const shovel = resolveShovel(subject, this.cluster, name, options);
     add(subject, this.shovels, linkName(shovel.vhost, name), shovel);
+    declareSourceQueue(this.cluster, shovel);
     this.enable('rabbitmq_shovel', 'rabbitmq_shovel_management');
     this.open(shovel.source.endpoint, shovel.destination.endpoint);
     return { name, vhost: shovel.vhost };
@@ -97,6 +99,7 @@ export class ClusterLinks implements LinkGraph {
     assertOptions(subject, options, withTokenFlag(OPTIONS.StaticShovelOptions, 'addForwardHeaders'));
     const shovel = resolveStaticShovel(subject, this.cluster, name, options);
     add(subject, this.staticShovels, name, shovel);
+    declareSourceQueue(this.cluster, shovel);
     this.enable('rabbitmq_shovel', 'rabbitmq_shovel_management');
     this.open(shovel.source.endpoint, shovel.destination.endpoint);
     return { name, vhost: shovel.vhost };

@@ -28,9 +28,8 @@ export interface ShovelExchange {
   /** Where the exchange is. @default the cluster that has the shovel, in the shovel's vhost */
   readonly endpoint?: LinkEndpoint;
   /**
-   * Name of the exchange. At a source, the shovel binds a queue that is deleted when its connection closes.
-   * Messages published while the link is down are lost. To keep them, bind your own queue and make it the
-   * source.
+   * Name of the exchange. A source must be in a cluster of this app, and be declared before the shovel. That
+   * cluster gets the durable queue `shovel.CLUSTER.NAME`, which keeps the messages while the link is down.
    */
   readonly exchange: string;
   /**
@@ -84,11 +83,18 @@ export interface ResolvedEnd {
   readonly resource: StaticShovelResource;
 }
 
+/** The source of a shovel. */
+interface ResolvedSource extends ResolvedEnd {
+  readonly resource: { readonly queue: string };
+  /** The exchange that the user has named, to which the queue is bound. @default the user has named the queue */
+  readonly boundTo?: { readonly exchange: string; readonly routingKey: string };
+}
+
 /** A checked shovel. */
 export interface Shovel extends Required<Omit<ShovelOptions, 'source' | 'destination'>> {
   readonly name: string;
   readonly subject: ErrorSubject;
-  readonly source: ResolvedEnd;
+  readonly source: ResolvedSource;
   readonly destination: ResolvedEnd;
 }
 
@@ -104,6 +110,7 @@ export const MAX_PREFETCH = 65_535;
 
 /**
  * Checks a shovel and fills in its defaults.
+ * @param kind begins the name of the queue for a source exchange
  * @throws ValidationError for a bad option, or identical source and destination
  */
 export function resolveShovel(
@@ -111,6 +118,7 @@ export function resolveShovel(
   own: ILinkedCluster,
   name: string,
   options: ShovelOptions,
+  kind = 'shovel',
 ): Shovel {
   const { vhost = DEFAULT_VHOST, ackMode = 'on-confirm', deleteAfter = 'never' } = options;
   assertKnownName(subject, 'name', name);
@@ -130,13 +138,17 @@ export function resolveShovel(
       );
     }
   }
-  const source = resolveEnd(subject, 'source', vhost, options.source);
+  const { endpoint, resource } = resolveEnd(subject, 'source', vhost, options.source);
+  const queue = [kind, own.clusterName, ...(vhost === DEFAULT_VHOST ? [] : [vhost]), name].join('.');
   const destination = resolveEnd(subject, 'destination', vhost, options.destination);
   const shovel: Shovel = {
     name,
     subject,
     vhost,
-    source: 'queue' in source.resource ? source : withDefaultKey(source),
+    source:
+      'queue' in resource
+        ? { endpoint, resource }
+        : { endpoint, resource: { queue }, boundTo: { routingKey: '#', ...resource } },
     destination,
     ackMode,
     reconnectDelaySeconds,
@@ -148,6 +160,36 @@ export function resolveShovel(
   return shovel;
 }
 
+/**
+ * Declares the queue of a source exchange. RabbitMQ's own queue for it would end with the shovel's connection.
+ * @throws ValidationError for an exchange or a user that no cluster of this app has declared yet
+ */
+export function declareSourceQueue(own: ILinkedCluster, { subject, source }: Shovel): void {
+  const { endpoint, resource, boundTo } = source;
+  if (boundTo === undefined) return;
+  const { vhost, user } = endpoint;
+  const cluster = clusterOf(own, endpoint);
+  if (cluster === undefined) {
+    throw new ValidationError(
+      subject,
+      `source must be a queue on brokers that this app does not run, got exchange "${boundTo.exchange}", whose ` +
+        'messages would be lost while the link is down: bind a durable queue to it there, and make that the source',
+    );
+  }
+  assertDeclared(subject, 'source', own, { endpoint, resource: boundTo });
+  const reader = user === cluster.administratorName ? undefined : user;
+  if (reader !== undefined && !cluster.declarations.hasPermissions(reader, vhost)) {
+    throw new ValidationError(
+      subject,
+      `user "${reader}" has no permissions in vhost "${vhost}" of cluster ${cluster.clusterName}: declare it before the shovel`,
+    );
+  }
+  cluster.addShovelQueue(
+    { vhost, source: boundTo.exchange, routingKey: boundTo.routingKey, destination: resource.queue },
+    reader,
+  );
+}
+
 /** Returns the route of a shovel of the cluster `own`. */
 export function shovelRoute(own: ILinkedCluster, { source, destination }: Shovel): Route {
   const place = ({ endpoint, resource }: ResolvedEnd): Place => {
@@ -155,7 +197,7 @@ export function shovelRoute(own: ILinkedCluster, { source, destination }: Shovel
       'queue' in resource ? (['queue', resource.queue] as const) : (['exchange', resource.exchange] as const);
     return { ...endpoint.brokers(own), vhost: endpoint.vhost, kind, name };
   };
-  return { from: place(source), to: place(destination) };
+  return { from: place({ ...source, resource: source.boundTo ?? source.resource }), to: place(destination) };
 }
 
 /**
@@ -244,10 +286,6 @@ function resolveEnd(subject: ErrorSubject, prop: string, vhost: string, end: Sho
   return { endpoint, resource: { exchange, ...omitUndefined({ routingKey }) } };
 }
 
-function withDefaultKey(end: ResolvedEnd): ResolvedEnd {
-  return { ...end, resource: { routingKey: '#', ...end.resource } };
-}
-
 /** Returns the cluster at an end, or undefined for an address. */
 function clusterOf(own: ILinkedCluster, endpoint: LinkEndpoint): ILinkedCluster | undefined {
   return endpoint.remote ? endpoint.cluster : own;
@@ -281,7 +319,7 @@ function assertDeclared(
   if (declarations.hasExchange(endpoint.vhost, resource.exchange)) return;
   throw new ValidationError(
     subject,
-    `${prop}.exchange "${resource.exchange}" is not declared in ${place}: call addExchange there (exchanges in YAML)`,
+    `${prop}.exchange "${resource.exchange}" is not declared in ${place}: call addExchange there first (exchanges in YAML)`,
   );
 }
 
@@ -314,14 +352,16 @@ function assertNothingDropped(
   from: QueueDefinition | undefined,
   to: QueueDefinition | undefined,
 ): void {
-  const rejects = String(to?.arguments['x-overflow'] ?? '').startsWith('reject-publish');
+  const isBounded = (to?.arguments['x-max-length'] ?? to?.arguments['x-max-length-bytes']) !== undefined;
+  const overflow = to?.arguments['x-overflow'];
+  const rejects = overflow === undefined ? isBounded : String(overflow).startsWith('reject-publish');
   if (!rejects || from?.arguments['x-queue-type'] !== 'quorum' || shovel.ackMode !== 'on-confirm') return;
   if (!version.countsReturns) return;
-  const limit = from.arguments['x-delivery-limit'] ?? version.defaultDeliveryLimit;
+  const limit = from.arguments['x-delivery-limit'];
   if (limit === undefined || limit === -1 || from.arguments['x-dead-letter-exchange'] !== undefined) return;
   throw new ValidationError(
     shovel.subject,
     `source.queue "${from.name}" drops a message after ${String(limit)} deliveries, and each rejection by the full destination ` +
-      'counts as a delivery: give the source queue deliveryLimit -1 or a deadLetterExchange',
+      "counts as a delivery: remove the source queue's deliveryLimit, or give it a deadLetterExchange",
   );
 }

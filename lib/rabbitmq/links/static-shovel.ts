@@ -23,7 +23,7 @@ export function resolveStaticShovel(
       `name of a static shovel must have at most 100 letters, digits, spaces and . _ -, got "${name}"`,
     );
   }
-  const shovel = resolveShovel(subject, own, name, options);
+  const shovel = resolveShovel(subject, own, name, options, 'static-shovel');
   for (const { resource } of [shovel.source, shovel.destination]) {
     if (Object.values(resource).some(isUnresolved)) {
       throw new ValidationError(
@@ -40,7 +40,7 @@ export function staticShovelConfig(shovel: Shovel, uris: ShovelUris): StaticShov
   const { name, ackMode, reconnectDelaySeconds, prefetchCount, addForwardHeaders } = shovel;
   return {
     name,
-    source: { uris: uris.source, resource: shovel.source.resource },
+    source: { uris: uris.source, ...shovel.source.resource },
     destination: { uris: uris.destination, resource: shovel.destination.resource },
     ackMode,
     reconnectDelaySeconds,

@@ -13,14 +13,14 @@ describe('renderAdvancedConfig', () => {
       {
         ...common,
         name: 'orders to south',
-        source: { uris: local, resource: { queue: 'orders "ü"' } },
+        source: { uris: local, queue: 'orders "ü"' },
         destination: { uris: remote, resource: { queue: 'orders' } },
         addForwardHeaders: true,
       },
       {
         ...common,
         name: 'events',
-        source: { uris: remote, resource: { exchange: 'events', routingKey: '#' } },
+        source: { uris: remote, queue: 'events' },
         destination: { uris: local, resource: { exchange: 'amq.topic' } },
         addForwardHeaders: false,
       },

@@ -5,6 +5,7 @@ import { Secret } from '../../../lib/core/secret';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
 import { RabbitMqClusterProps } from '../../../lib/rabbitmq/cluster-props';
+import { DefinitionsDocument } from '../../../lib/rabbitmq/config/definitions';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { IMAGES, platformIn, resourcesOf, stack } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
@@ -65,10 +66,14 @@ export function delivered({ stack: s }: Sites, node: string): Readonly<Record<st
   return shownService(resourcesOf(s)['terraform_data'], node)['files'] as Record<string, string>;
 }
 
-export function parameters(of: Sites, node: string): readonly Parameter[] {
+export function definitions(of: Sites, node: string): DefinitionsDocument {
   const text = delivered(of, node)['/etc/rabbitmq/definitions.json'];
   if (text === undefined) throw new Error(`${node} has no definitions`);
-  return (JSON.parse(text) as { parameters?: readonly Parameter[] }).parameters ?? [];
+  return JSON.parse(text) as DefinitionsDocument;
+}
+
+export function parameters(of: Sites, node: string): readonly Parameter[] {
+  return (definitions(of, node).parameters ?? []) as readonly Parameter[];
 }
 
 /** The settings of the first parameter. */

@@ -6,7 +6,7 @@ import { ShovelOptions } from '../../../lib/rabbitmq/links/shovel';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { one, resourcesOf } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
-import { another, delivered, parameters, settings, Sites, sites } from './linked-clusters';
+import { another, definitions, delivered, parameters, settings, Sites, sites } from './linked-clusters';
 
 /** Adds a shovel from `orders` in the north cluster to `orders` in the south cluster. */
 function shovel(of: Sites, options: Partial<ShovelOptions> = {}): void {
@@ -63,8 +63,7 @@ describe('addShovel', () => {
     });
     const value = settings(of, 'north-1');
     expect(value).toMatchObject({
-      'src-exchange': 'incoming',
-      'src-exchange-key': 'eu.#',
+      'src-queue': 'shovel.north.s',
       'dest-exchange': 'out',
       'dest-exchange-key': 'k',
       'dest-uri': ['amqp:///%2F'],
@@ -74,15 +73,50 @@ describe('addShovel', () => {
       'src-delete-after': 'queue-length',
       'dest-add-forward-headers': true,
     });
-    expect(Object.keys(value)).not.toContain('src-predeclared');
+    expect(definitions(of, 'north-1').bindings).toMatchObject([{ source: 'incoming', routing_key: 'eu.#' }]);
   });
 
   it('binds the queue of a source exchange to everything, and leaves a destination its routing keys', () => {
     const of = sites();
     shovel(of, { source: { exchange: 'amq.topic' }, destination: { exchange: 'amq.fanout' } });
     const value = settings(of, 'north-1');
-    expect(value['src-exchange-key']).toBe('#');
+    expect(definitions(of, 'north-1').bindings).toMatchObject([
+      { destination: 'shovel.north.s', routing_key: '#' },
+    ]);
     expect(Object.keys(value)).not.toContain('dest-exchange-key');
+  });
+
+  it.each([
+    ['addShovel', 'shovel.north.s'],
+    ['addStaticShovel', 'static-shovel.north.s'],
+  ] as const)(
+    '%s gives an exchange of another cluster a durable queue, which the link may read',
+    (add, name) => {
+      const of = sites();
+      const endpoint = LinkEndpoint.cluster(of.south, { user: 'link' });
+      of.north[add]('s', { source: { endpoint, exchange: 'amq.topic' }, destination: { queue: 'orders' } });
+      const { queues, bindings, permissions } = definitions(of, 'south-1');
+      expect(queues.at(-1)).toMatchObject({ name, durable: true, arguments: { 'x-queue-type': 'quorum' } });
+      expect(bindings).toMatchObject([{ source: 'amq.topic', destination: name }]);
+      expect(name).toMatch(new RegExp(permissions.find(({ user }) => user === 'link')?.read ?? '^$'));
+      expect(Object.values(delivered(of, 'north-1')).join('')).toContain(`"${name}"`);
+    },
+  );
+
+  it('rejects a source exchange for which it cannot declare a queue', () => {
+    const of = sites();
+    const password = Secret.generate(of.stack, 'elsewhere');
+    const from =
+      (name: string, endpoint: LinkEndpoint, exchange = 'amq.topic') =>
+      () =>
+        of.north.addShovel(name, { source: { endpoint, exchange }, destination: { queue: 'orders' } });
+    expect(from('a', LinkEndpoint.address('mq.example.com', { user: 'app', password }))).toThrow(
+      'bind a durable queue to it there',
+    );
+    expect(from('b', LinkEndpoint.local(), 'later')).toThrow('call addExchange there first');
+    expect(from('c', LinkEndpoint.cluster(of.south, { user: 'later' }))).toThrow(
+      'declare it before the shovel',
+    );
   });
 
   it('names every node of a cluster, and none but the address of a broker elsewhere', () => {
@@ -315,18 +349,18 @@ describe('at synth, a shovel', () => {
       problem((of) => {
         of.north.addExchange('dead');
         of.north.addQueue('source', source);
-        of.south.addQueue('full', { maxLength: 10, overflow: 'reject-publish' });
+        of.south.addQueue('full', { maxLength: 10 });
         shovel(of, {
           source: { queue: 'source' },
           destination: { endpoint: LinkEndpoint.cluster(of.south, { user: 'link' }), queue: 'full' },
         });
       }, version);
-    expect(from({})).toContain('source.queue "source" drops a message after 20 deliveries');
+    expect(from({})).toBe('');
     expect(from({ deliveryLimit: 3 })).toContain('drops a message after 3 deliveries');
     expect(from({ deliveryLimit: -1 })).toBe('');
-    expect(from({ deadLetterExchange: 'dead' })).toBe('');
+    expect(from({ deliveryLimit: 3, deadLetterExchange: 'dead' })).toBe('');
     expect(from({ type: 'classic' })).toBe('');
-    expect(from({}, RabbitMqVersion.V4_3)).toBe('');
+    expect(from({ deliveryLimit: 3 }, RabbitMqVersion.V4_3)).toBe('');
   });
 });
 
