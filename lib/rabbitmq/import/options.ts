@@ -34,8 +34,8 @@ export interface AddDefinitionsOptions {
   /** Declared vhost of the items that name none, as in the export of a single vhost. @default '/' */
   readonly vhost?: string;
   /**
-   * Shovels and upstreams that may connect to other brokers, and take their messages. Each such link of the file
-   * must be named here or in `without.parameters`. A name alone applies to every vhost.
+   * Shovels and upstreams that may connect to other brokers, and take their messages. Each such link of the
+   * file must be named here or in `without.parameters`. A name alone applies to every vhost.
    * @default none
    */
   readonly links?: readonly (string | NameInVhost)[];

@@ -71,7 +71,7 @@ export function importParameter(item: Item, links: readonly (string | NameInVhos
   if (pages !== undefined && builder.host().plugins.includes('rabbitmq_management')) enable(pages);
 }
 
-/** Rejects a link to other brokers that the user has not named. It would start while their clients still use them. */
+/** Rejects a link to other brokers that the user has not named. Their clients may still use them. */
 function assertNamed({ entry, label, name, vhost }: Item, links: readonly (string | NameInVhost)[]): void {
   const uris = JSON.stringify(entry['value'] ?? null).match(URI) ?? [];
   if (uris.every((uri) => ownUri(uri) !== undefined)) return;

@@ -34,7 +34,7 @@ export interface ILinkedCluster extends IReachableCluster {
   readonly independentStores?: boolean;
   addPlugin(plugin: RabbitMqPlugin): void;
   /** Declares the destination of `binding` as a queue, binds it, and lets `reader` consume. @internal */
-  addShovelQueue(binding: BindingOptions & { readonly vhost: string }, reader: string | undefined): void;
+  declareShovelQueue(binding: BindingOptions & { readonly vhost: string }, reader: string | undefined): void;
 }
 
 /** A cluster that this library does not run, as the other end of a link. Synth cannot check what it has. */

@@ -86,7 +86,7 @@ export interface ResolvedEnd {
 /** The source of a shovel. */
 interface ResolvedSource extends ResolvedEnd {
   readonly resource: { readonly queue: string };
-  /** The exchange that the user has named, to which the queue is bound. @default the user has named the queue */
+  /** The exchange that the queue was declared for. @default the user has named the queue */
   readonly boundTo?: { readonly exchange: string; readonly routingKey: string };
 }
 
@@ -161,7 +161,7 @@ export function resolveShovel(
 }
 
 /**
- * Declares the queue of a source exchange. RabbitMQ's own queue for it would end with the shovel's connection.
+ * Declares the queue of a source exchange. RabbitMQ's own queue would end with the shovel's connection.
  * @throws ValidationError for an exchange or a user that no cluster of this app has declared yet
  */
 export function declareSourceQueue(own: ILinkedCluster, { subject, source }: Shovel): void {
@@ -184,7 +184,7 @@ export function declareSourceQueue(own: ILinkedCluster, { subject, source }: Sho
       `user "${reader}" has no permissions in vhost "${vhost}" of cluster ${cluster.clusterName}: declare it before the shovel`,
     );
   }
-  cluster.addShovelQueue(
+  cluster.declareShovelQueue(
     { vhost, source: boundTo.exchange, routingKey: boundTo.routingKey, destination: resource.queue },
     reader,
   );
