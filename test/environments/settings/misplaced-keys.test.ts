@@ -1,9 +1,7 @@
-import { parse } from 'yaml';
 import { parseSettings } from '../../../lib/environments';
 import { overridesOf } from '../../../lib/environments/settings/environment-variables';
-import { mergeIntoStarter, mergeSettings, renderStarter } from '../../docs/starter-file';
+import { mergeIntoStarter } from '../../docs/starter-file';
 import { errorOf } from '../../error-of';
-import { build } from '../stack/built-environment';
 
 const OF_CLUSTER = 'is a setting of one cluster: write it in an entry of clusters';
 
