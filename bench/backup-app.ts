@@ -1,7 +1,7 @@
 /** Valkey with backups to a folder, using the benchmark's name prefix and network. */
 import { App, TerraformOutput, TerraformStack } from 'cdktf';
 import { resolve } from 'node:path';
-import { Backup, DockerPlatform, ValkeyReplication } from '../lib';
+import { Backup, Secret, DockerPlatform, ValkeyReplication } from '../lib';
 import { PREFIX, SUBNET } from './names';
 
 const app = new App();
@@ -16,7 +16,14 @@ const cache = new ValkeyReplication(stack, 'cache', {
   // A rewrite of the append-only file would fork the primary in the middle of a measurement.
   settings: { 'auto-aof-rewrite-percentage': 0 },
 });
-new Backup(stack, 'backup', { of: [cache], to: Backup.folder(resolve('backups')), every: '1d', keep: 1 });
+const key = Secret.fromFile(__filename).derive('key');
+new Backup(stack, 'backup', {
+  of: [cache],
+  to: Backup.folder(resolve('backups')),
+  every: '1d',
+  keep: 1,
+  key,
+});
 const access = { address: cache.nodes[0]?.address, password: cache.administratorPassword.value };
 for (const [id, value] of Object.entries(access)) new TerraformOutput(stack, id, { value, sensitive: true });
 app.synth();

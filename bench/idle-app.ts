@@ -1,7 +1,7 @@
 /** Two RabbitMQ clusters side by side: a plain one, and one with monitoring and backups. */
 import { App, TerraformStack } from 'cdktf';
 import { resolve } from 'node:path';
-import { Backup, DockerPlatform, Monitoring, RabbitMqCluster } from '../lib';
+import { Backup, Secret, DockerPlatform, Monitoring, RabbitMqCluster } from '../lib';
 import { PREFIX, SUBNET } from './names';
 
 const app = new App();
@@ -19,5 +19,12 @@ const cluster = (id: string): RabbitMqCluster => {
 cluster('plain');
 const watched = cluster('watched');
 new Monitoring(stack, 'monitoring', { platform, name: `${PREFIX}monitoring` }).watch(watched);
-new Backup(stack, 'backup', { of: [watched], to: Backup.folder(resolve('backups')), every: '1d', keep: 1 });
+const key = Secret.fromFile(__filename).derive('key');
+new Backup(stack, 'backup', {
+  of: [watched],
+  to: Backup.folder(resolve('backups')),
+  every: '1d',
+  keep: 1,
+  key,
+});
 app.synth();

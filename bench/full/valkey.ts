@@ -24,7 +24,7 @@ export const VALKEY: FullProduct = {
   props: { memoryMiB: MEMORY_MIB },
   lines: [
     PAIR,
-    "new brokers.Backup(stack, 'backup', { of: [cluster], to: brokers.Backup.folder(`${__dirname}/backups`) });",
+    "new brokers.Backup(stack, 'backup', { of: [cluster], to: brokers.Backup.folder(`${__dirname}/backups`), key: brokers.Secret.fromFile(__filename).derive('key') });",
   ],
   endpoint: "pair.endpoint('primary')",
   servers: /-server$/,

@@ -139,7 +139,13 @@ export class MachineRollOut extends Construct {
 
   /** See `IPlacedGroup.checkBackupTarget`. */
   public checkBackupTarget(target: CheckedTarget): void {
-    new BackupTargetCheck(this, { ...this.props, target, request: this.request, ready: this.ready });
+    new BackupTargetCheck(this, {
+      ...this.props,
+      target,
+      request: this.request,
+      ready: this.ready,
+      hasMachines: true,
+    });
   }
 
   /**

@@ -47,7 +47,7 @@ releases it between its steps, so only Terraform's state lock keeps two deploys 
 
 A running service is stopped only while a majority of the hosts store the lock. Stopped ECS
 instances do not count towards the total. Unreachable SSH servers do, unless BROKERS_WITHOUT
-lists their addresses. Without a majority, a deploy, restart and repair still start what is
+confirms that they are off. Without a majority, a deploy, restart and repair still start what is
 down, and recover works. On Docker the lock is a volume, cdktf-brokers-lock-*, so free some
 space if the engine's disk is completely full.
 

@@ -12,8 +12,8 @@ finds that the survivor is only cut off from running hosts.
 
 A host that does not answer may only be cut off, and still serve clients. A recovery would
 lose what that host has confirmed meanwhile, so the command stops, even with --yes. Switch that
-machine off first. Unless it is an ECS instance, also set BROKERS_WITHOUT to its address, with
-commas between several.
+machine off first. Unless it is an ECS instance, also set BROKERS_WITHOUT as the error says. That
+value is valid for an hour.
 
 After lost disks, it lets the servers that wait for them continue with the remaining data.
 When only one host is left:

@@ -61,7 +61,7 @@ an outage. If only some hosts cannot be asked, it shows the faults of the others
 The cluster is then degraded if those others accept writes but have a fault. Otherwise it is
 unknown, since the remaining hosts may still accept writes. While a host is unknown, a plan only
 warns, but replace, rotate and recover stop. To recover without a machine that is gone for good,
-set BROKERS_WITHOUT to its address.
+set BROKERS_WITHOUT as the error of recover says.
 
 A stopped instance or engine counts as down, and so does a machine whose SSH port or Cloud
 Assistant agent does not answer. A cluster that neither its platform nor the Terraform state

@@ -77,7 +77,7 @@ describe('the backups of Valkey', () => {
       /backups: the newest is from \d{4}-/.exec(await saved.type('status', '--verbose'))?.at(0),
     );
     expect(await saved.backups()).toMatchObject([{ reason: 'schedule', format: '1', product: 'valkey' }]);
-    expect(saved.transcript).toContain('Backups cannot be read without their key');
+    expect(saved.transcript).toContain('No backup opens without it');
     expect((await saved.plan()).output).toContain('No changes');
   });
 

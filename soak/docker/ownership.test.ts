@@ -76,7 +76,7 @@ describe('a stack that runs from another checkout', () => {
   });
 
   it('is taken over on purpose, with its messages and another password', async () => {
-    vi.stubEnv('BROKERS_TAKE_OVER', `${PREFIX}-brokers`);
+    vi.stubEnv('BROKERS_TAKE_OVER', /BROKERS_TAKE_OVER=(\S+)/.exec(second.transcript)?.[1]);
     await second.mustApply();
     const taken = await second.outputs();
     expect(taken.administrator_password).not.toBe(outputs.administrator_password);

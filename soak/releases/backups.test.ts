@@ -95,7 +95,7 @@ describe('a backup of format 1', () => {
       (await must('docker', ...words, '--quiet', `--filter=name=${saved.group}`)).split('\n');
     await must('docker', 'rm', '--force', ...(await named('ps', '--all')));
     await must('docker', 'volume', 'rm', ...(await named('volume', 'ls')));
-    saved.environment = { BROKERS_START_EMPTY: saved.group };
+    saved.environment = { BROKERS_START_EMPTY: `${saved.group}@lost` };
     await saved.mustApply();
     saved.environment = {};
     expect(await saved.type('restore GROUP --yes')).toMatch(

@@ -32,7 +32,7 @@ beforeAll(async () => {
     backupTo: folder.path,
     isWatched: true,
   });
-  cluster.environment['BROKERS_KEY_COPIED'] = 'backup/key';
+  cluster.releaseBackupKey();
   await cluster.mustApply();
   app = await cluster.loginOf('app');
   const first = await sendNumbered(app, 'first', 40);

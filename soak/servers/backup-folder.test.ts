@@ -4,7 +4,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { StoredBackup } from '../../lib/rollout/operator/backup/stored-backup';
 import { eventually } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
-import { DataDisk } from '../../simulator/lib';
 import { backupsOf } from '../../test/e2e/backup/saved';
 import { DeployedRow } from '../../test/e2e/contract/deployed-row';
 import { ServersSite } from '../../test/e2e/contract/servers-site';
@@ -75,10 +74,10 @@ it('lists and restores the backups of all folders, while the hosts run the previ
   expect(await on(2, `docker exec local.${cluster.group}-2.backup ls /var/tmp`)).toBe('');
 });
 
-it('warns of separate folders in check, the deploy and status', async () => {
+it('fails the deploy of separate folders, and reports them in check and status', async () => {
   expect(await brokers('check')).toEqual([0, expect.stringContaining(`warning ${NOT_SHARED} as on`)]);
   expect(await on(1, `find ${FOLDER} -name '.cdktf-brokers-*'`)).toBe('');
-  expect(await cluster.outputOf({})).toContain(`Warning: ${NOT_SHARED} on all machines`);
+  expect(await cluster.errorOf({})).toContain(`${NOT_SHARED} on all machines`);
   expect(await brokers('status')).toEqual([3, expect.stringContaining(NOT_SHARED)]);
 });
 
@@ -90,14 +89,8 @@ it('verifies and deletes a backup that only one server has', async () => {
 });
 
 it('accepts a share once the hosts have restarted with it', async () => {
-  // The simulated servers have one kernel, so they can mount one disk at once.
-  const disk = await DataDisk.create(site.servers.network, 'share', 64);
-  for (const [index, machine] of site.servers.machines.entries()) {
-    const device = await machine.attach(disk);
-    if (index === 0) await on(1, `mkfs.ext4 -q ${device}`);
-    const fstab = `echo '${device} /mnt/share ext4 defaults 0 0' >>/etc/fstab`;
-    await machine.execOrThrow(`${fstab}; mv /mnt/share /mnt/old; mkdir /mnt/share; ${MOUNT}`);
-  }
+  for (const number of [1, 2, 3]) await on(number, 'mv /mnt/share /mnt/old');
+  await site.mountShare('/mnt/share');
   await on(2, 'cp -a /mnt/old/brokers /mnt/share');
   expect(await brokers('status')).toEqual([3, expect.stringContaining('was mounted or unmounted after')]);
   for (const host of cluster.names(1, 2, 3)) await cluster.succeeds('restart', host);
@@ -107,6 +100,7 @@ it('accepts a share once the hosts have restarted with it', async () => {
   );
   await cluster.succeeds('status');
   expect(await brokers('check')).toEqual([0, expect.stringContaining('all ok the servers share')]);
+  await cluster.mustApply();
   await cluster.expectEmptyPlan();
 });
 
@@ -116,6 +110,7 @@ it('finds a share that was unmounted on one server', async () => {
   expect(await brokers('status')).toEqual([3, expect.stringContaining(problem)]);
   expect((await brokers('check'))[1]).toContain(`${NOT_SHARED} as on ${site.servers.logins[2]}`);
   expect((await cluster.plan()).output.replace(/\s+/g, ' ')).toContain(problem);
+  expect(await cluster.errorOf({})).toContain(problem);
   await on(3, MOUNT);
   await cluster.succeeds('status');
 });

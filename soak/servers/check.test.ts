@@ -213,8 +213,10 @@ it('destroys without an unreachable machine only on confirmation', async () => {
   expect(await deployment.errorOf({})).toContain('.13 FAILED it does not answer');
   const secrets = generatedSecrets(deployment.directory);
   expect(secrets.length).toBeGreaterThan(2);
-  expect((await deployment.applyDestroy()).output).toContain('BROKERS_WITHOUT=172.25.3.13');
+  const [, entry] =
+    /BROKERS_WITHOUT=(172\.25\.3\.13@\w+)/.exec((await deployment.applyDestroy()).output) ?? [];
+  expect(entry).toBeDefined();
   expect(generatedSecrets(deployment.directory)).toEqual(secrets);
-  deployment.environment['BROKERS_WITHOUT'] = '172.25.3.13';
+  deployment.environment['BROKERS_WITHOUT'] = entry;
   expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });
 });

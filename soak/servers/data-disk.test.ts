@@ -65,7 +65,7 @@ it('starts nothing after a power cut without the disks, and goes on when they ar
   });
   expect((await brokers('check')).output).toContain(`FAILED ${FOLDER} has no data for cache-1`);
   expect(await deployment.errorOf({})).toContain(reason);
-  deployment.environment['BROKERS_START_EMPTY'] = 'cache';
+  deployment.environment['BROKERS_START_EMPTY'] = 'cache@first';
   expect(await deployment.errorOf({})).toContain(
     'was not started empty, because cache-1, cache-2, cache-3 may',
   );
@@ -102,7 +102,7 @@ it('rejects a deploy onto three new servers until an empty start is confirmed', 
   });
   expect(await deployment.onEach('docker ps --quiet')).toEqual(['', '', '']);
   expect((await deployment.brokers('status')).code).toBe(1);
-  deployment.environment['BROKERS_START_EMPTY'] = 'cache';
+  deployment.environment['BROKERS_START_EMPTY'] = 'cache@second';
   await deployment.mustApply();
   expect(await valkey('cache-1', 'dbsize')).toMatch(/^0$/m);
 });

@@ -110,12 +110,12 @@ it('recovers RabbitMQ on the last server once the others are confirmed to be off
   await lost[0].powerOff();
   await traffic.goesOn(2);
   await lost[1].powerOff();
-  const addresses = lost.map(({ address }) => address).join();
-  await eventually('the request for a confirmation', 120, async () => {
-    expect(await deployment.fails('recover', 'orders', '--yes')).toContain(`BROKERS_WITHOUT=${addresses}`);
-    return true;
-  });
-  deployment.environment['BROKERS_WITHOUT'] = addresses;
+  const advice = new RegExp(`BROKERS_WITHOUT=(${lost.map(({ address }) => `${address}@\\S+Z`).join()})`);
+  deployment.environment['BROKERS_WITHOUT'] = await eventually(
+    'the request for a confirmation',
+    120,
+    async () => advice.exec(await deployment.fails('recover', 'orders', '--yes'))?.[1],
+  );
   await deployment.succeeds('recover', 'orders', '--yes');
   delete deployment.environment['BROKERS_WITHOUT'];
   await traffic.goesOn(2);

@@ -30,6 +30,8 @@ function runAsUser(script: string): Promise<CommandResult> {
 
 const asUser = (script: string): Promise<string> => succeeding(runAsUser(script));
 const offline = (words: string): Promise<string> => asUser(`${FOLDER}/offline ${words}`);
+const confirmKeyCopy = async (): Promise<string | undefined> =>
+  /BROKERS_KEY_COPIED=\S+/.exec(await offline('cdktf-brokers backup key'))?.[0];
 const describeBackup = (): string =>
   `backup: { to: { kind: s3, endpoint: '${s3.url}', bucket: backups, authority: ca.pem } }\n`;
 
@@ -131,7 +133,9 @@ describe('Valkey from an empty folder to servers without internet', () => {
     await asUser(`rm ${FOLDER}/${ENVIRONMENT}.from-bundle`);
     const uri = await offline('cdktf-brokers connect prod-valkey --user worker');
     await (await connect(uri)).mSet(JOBS);
-    expect(await offline('cdktf deploy --auto-approve')).toContain('./offline cdktf-brokers backup key');
+    const { code, output } = await runAsUser(`${FOLDER}/offline cdktf deploy --auto-approve`);
+    expect([code, output]).toEqual([1, expect.stringContaining('./offline cdktf-brokers backup key')]);
+    await asUser(`${await confirmKeyCopy()} ${FOLDER}/offline cdktf deploy --auto-approve`);
     expect(await (await connect(uri)).mGet(Object.keys(JOBS))).toEqual(Object.values(JOBS));
     await offline('cdktf-brokers backup now');
     expect(readdirSync(s3.bucket, { recursive: true }).join()).toContain('snapshots/');
@@ -162,7 +166,7 @@ describe('Valkey from an empty folder to servers without internet', () => {
   });
 
   it('is destroyed from there', async () => {
-    await asUser(`BROKERS_KEY_COPIED=backup/key ${FOLDER}/offline cdktf destroy --auto-approve`);
+    await asUser(`${await confirmKeyCopy()} ${FOLDER}/offline cdktf destroy --auto-approve`);
     for (const machine of servers.machines.slice(0, 3))
       expect(await machine.execOrThrow('docker ps --all --quiet')).toBe('');
   });

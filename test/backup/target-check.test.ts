@@ -64,7 +64,10 @@ describe('the check of a backup target', () => {
   it.each(['docker', 'servers', 'ecs', 'shared'] as const)('follows the roll-out on %s', (platform) => {
     expect(checkOf(platform, () => brokers.Backup.folder('/mnt/share'))).toMatchObject({
       depends_on: [expect.stringMatching(/roll-out|hosts-serve/)],
-      triggers_replace: { folders: ['/mnt/share'] },
+      triggers_replace: {
+        folders: ['/mnt/share'],
+        ...(platform !== 'docker' && { rollOut: expect.stringContaining('hosts-serve') as unknown }),
+      },
     });
   });
 

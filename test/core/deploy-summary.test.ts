@@ -1,5 +1,5 @@
 import { Annotations, App, TerraformOutput, TerraformStack, Testing } from 'cdktf';
-import { Backup, DeploySummary, DockerPlatform, RabbitMqCluster, Secret, ValkeyReplication } from '../../lib';
+import { DeploySummary, DockerPlatform, RabbitMqCluster, Secret, ValkeyReplication } from '../../lib';
 import { TerraformFolder } from './terraform/folder';
 
 interface Synthesised {
@@ -62,15 +62,6 @@ describe('a DeploySummary', () => {
     const { zz_summary: _, summarySubjects: __, ...steps } = after.resource.terraform_data;
     expect({ ...after.resource, terraform_data: steps }).toEqual(before.resource);
     expect(after.output).toMatchObject(before.output);
-  });
-
-  it('reminds of the generated key of a backup', () => {
-    const stack = summarised(
-      (scope) => new Backup(scope, 'backup', { of: [cache(scope)], to: Backup.folder('/srv/backups') }),
-    );
-    expect(outputsOf(stack)['summary_notices']).toContain(
-      'Keep a copy elsewhere: npx cdktf-brokers backup key',
-    );
   });
 
   it('has Terraform repeat a late warning as text, without the secret in it', () => {

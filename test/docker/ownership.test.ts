@@ -1,5 +1,6 @@
 import { begin, isOwn } from '../../lib/docker/agent/ownership';
 import { FakeEngine } from './fake-engine';
+import { confirmAsAdvised } from '../confirm-as-advised';
 
 const LABELS = { 'cdktf-brokers.stack': 'local', 'cdktf-brokers.network': 'brokers' };
 const REQUEST = { labels: LABELS, network: 'brokers' };
@@ -46,13 +47,13 @@ describe('the first deploy from a state', () => {
     ]);
   });
 
-  it.each([undefined, '', 'others'])(
+  it.each([undefined, '', 'brokers', 'brokers@earlier'])(
     'does not touch what another state has created (%j)',
     async (takenOver) => {
       const engine = used();
       vi.stubEnv('BROKERS_TAKE_OVER', takenOver);
       await expect(begin(engine, REQUEST, 'local')).rejects.toThrow(
-        /^2 containers, 1 network, 1 volume of brokers already exist on this Docker engine, .* deploy with BROKERS_TAKE_OVER=brokers in the environment$/,
+        /^2 containers, 1 network, 1 volume of brokers already exist on this Docker engine, .* deploy with BROKERS_TAKE_OVER=brokers@\w+ in the environment$/,
       );
       expect(engine.asked.filter((line) => /\b(stop|rm|create)\b/.test(line))).toEqual([]);
     },
@@ -61,7 +62,7 @@ describe('the first deploy from a state', () => {
   it('takes over on request, removing containers and network but keeping volumes', async () => {
     const print = vi.spyOn(console, 'log').mockReturnValue();
     const engine = used();
-    vi.stubEnv('BROKERS_TAKE_OVER', 'others, brokers');
+    await confirmAsAdvised(begin(used(), REQUEST, 'local'));
     await begin(engine, REQUEST, 'local');
     expect(engine.with('rm')).toEqual(['rm --force --volumes rabbitmq-1', 'rm --force --volumes proxy-1']);
     expect(engine.with('network').at(-1)).toBe('network rm brokers');
@@ -79,10 +80,10 @@ describe('the first deploy from a state', () => {
     const engine = new FakeEngine((line) =>
       line.startsWith('ps ') ? { stdout: 'cache-1-backup cache-1 cache\n' } : undefined,
     );
-    vi.stubEnv('BROKERS_TAKE_OVER', 'brokers');
-    await expect(begin(engine, REQUEST, 'local')).rejects.toThrow('BROKERS_KEY_COPIED=backup/key');
+    expect(await confirmAsAdvised(begin(engine, REQUEST, 'local'))).toBe('BROKERS_TAKE_OVER');
+    vi.stubEnv('BROKERS_KEY_COPIED', 'backup/key@0123abcd');
+    expect(await confirmAsAdvised(begin(engine, REQUEST, 'local'))).toBe('BROKERS_KEY_COPIED');
     expect(engine.with('rm')).toEqual([]);
-    vi.stubEnv('BROKERS_KEY_COPIED', 'backup/key');
     await begin(engine, REQUEST, 'local');
     expect(engine.with('rm')).toEqual(['rm --force --volumes cache-1-backup']);
   });

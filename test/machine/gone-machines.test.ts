@@ -22,9 +22,12 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-it('the variable names machines, also after a space', async () => {
-  vi.stubEnv('BROKERS_WITHOUT', '10.0.0.12, 10.0.0.13');
+it('the variable needs the entry of the error too', async () => {
+  vi.stubEnv('BROKERS_WITHOUT', MACHINE.address);
+  expect((await decide('one', 4)).has(MACHINE)).toBe(false);
+  vi.stubEnv('BROKERS_WITHOUT', `10.0.0.12@other, ${await readAdvisedEntry()}`);
   expect((await decide('one', 4)).has(MACHINE)).toBe(true);
+  expect((await decide('one', 5)).has(MACHINE)).toBe(false);
 });
 
 it.each([

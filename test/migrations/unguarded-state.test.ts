@@ -9,9 +9,9 @@ afterEach(() => {
 });
 
 it.each([
-  [false, '', 'BROKERS_KEY_COPIED=nightly/key'],
+  [false, '', 'deletes the generated key nightly/key'],
   [true, '', undefined],
-  [false, 'nightly/key', undefined],
+  [false, 'nightly/key@0123abcd', undefined],
 ])('a key without a guard, under any id, still declared: %s, copied: "%s"', (isDeclared, copied, advice) => {
   vi.stubEnv('BROKERS_KEY_COPIED', copied);
   const stack = new TerraformStack(new App(), 'shop');
@@ -23,5 +23,5 @@ it.each([
     name,
     instances: [],
   }));
-  expect(findUnguardedLoss(stack.toTerraform() as object, state)?.match(/BROKERS_\S+/)?.[0]).toBe(advice);
+  expect(findUnguardedLoss(stack.toTerraform() as object, state)?.match(/deletes [^.]+/)?.[0]).toBe(advice);
 });

@@ -1,4 +1,7 @@
 /** Finds the key of the backups on the hosts, or in the state. */
+import { adviseContext, CONFIRMATION_VARIABLES } from '../../core/model/deployment/confirmation';
+import { formatKeyEntry } from '../../core/model/deployment/key-entry';
+import { keysIn } from '../../core/terraform/cli/state-file';
 import { Terraform } from '../../core/terraform/cli/terraform';
 import { TerraformState } from '../../core/terraform/cli/terraform-state';
 import { askAgent, GroupAgent, groupAgents } from '../../rollout/stack/stack-agents';
@@ -29,6 +32,7 @@ export async function printKey(stack: Stack, only: string | undefined): Promise<
     for (const [resource, key] of unused) {
       console.error(`The state has this key as terraform_data.${resource}, and the code no longer uses it:`);
       console.log(key);
+      printConfirmation(stack, state, key);
     }
     return;
   }
@@ -38,7 +42,23 @@ export async function printKey(stack: Stack, only: string | undefined): Promise<
   const keys = await Promise.all(agents.map((agent) => keyOf(agent, state)));
   if (new Set(keys).size > 1)
     throw new UsageError('The clusters have different keys. Choose a cluster with --only.');
-  console.log(keys[0]);
+  const [key = ''] = keys;
+  console.log(key);
+  printConfirmation(stack, state, key);
+}
+
+/** Says how to confirm a copy of `key`, if the state generates it. */
+function printConfirmation({ name }: Stack, state: TerraformState | undefined, key: string): void {
+  const stored = keysIn(state?.all ?? []);
+  const found =
+    stored.find(({ resource }) => state?.secret(resource) === key) ??
+    stored.find(({ resource }) => resource === '');
+  if (found === undefined) return;
+  const entry = formatKeyEntry(found.path, key);
+  console.error(
+    `Once you have stored it elsewhere, ${adviseContext(name, 'keyCopied', [entry])}, ` +
+      `or set ${CONFIRMATION_VARIABLES.keyCopied}=${entry} for one command.`,
+  );
 }
 
 /** Prefers the hosts, since a deploy that failed after a lost state has generated a useless key. */

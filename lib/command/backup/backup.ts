@@ -16,7 +16,7 @@ const MORE = `Actions:
   verify   restore a backup into a temporary cluster on the local Docker engine; compare counts
   repair   remove damaged data, take a backup, and delete the backups that remain unreadable
   delete   delete the backups that --id names
-  key      print the key, without which no backup can be read
+  key      print the key, without which no backup can be read, and how to confirm a copy
 
 verify reads the key and credentials from a running host, and writes nothing to the target. It
 fails for a backup that contains no more than an empty cluster. Its cluster has your memory

@@ -1,6 +1,11 @@
 import { Command } from 'commander';
 import { KEPT_MACHINE_VARIABLE } from '../../alicloud/agent/instance/system-disk-renewal';
-import { CONFIRMATION_VARIABLES, readVariable } from '../../core/model/deployment/confirmation';
+import {
+  CONFIRMATION_VARIABLES,
+  isRecentEntryFor,
+  labelWithTime,
+  readVariable,
+} from '../../core/model/deployment/confirmation';
 import { Block, referencesIn } from '../../core/terraform/expressions/references';
 import { REPLACED_HOST_VARIABLE } from '../../docker/agent/input';
 import { askAgent, runAgent } from '../../rollout/stack/stack-agents';
@@ -176,8 +181,8 @@ function matchHosts({ hosts }: ChosenMachine): DriftScope {
 
 async function explainServer(machine: ChosenMachine): Promise<never> {
   const { stack, name, address = '' } = machine;
-  const isGone = readVariable('without').includes(address);
-  const confirmation = `${CONFIRMATION_VARIABLES.without}=${address}`;
+  const isGone = readVariable('without').some((entry) => isRecentEntryFor(entry, address));
+  const confirmation = `${CONFIRMATION_VARIABLES.without}=${labelWithTime(address)}`;
   const ifUnknown = `If ${name} is broken, shut it down. If its address still answers then, set ${confirmation}.`;
   throw new Error(
     [
@@ -189,7 +194,7 @@ async function explainServer(machine: ChosenMachine): Promise<never> {
       `The safety checks have passed. Nothing was changed, because ${name} is your own server. To replace it:`,
       '  1. Shut it down. Wipe it before it rejoins the network.',
       '  2. Put the new server at the same position in machines.',
-      `  3. Run: ${isGone ? `${confirmation} ` : ''}${formatDeployCommand(stack)}`,
+      `  3. Run: ${formatDeployCommand(stack)}`,
     ].join('\n'),
   );
 }

@@ -33,24 +33,24 @@ export async function begin(engine: Engine, { network, labels }: BeginInput, sta
   ].filter((each) => each !== '');
   if (found.length === 0) return;
   const entry = `${network}@${await identifyDeployment(engine, networks, volumes)}`;
-  if (!listConfirmed('takeOver').some((each) => each === network || each === entry)) {
+  if (!listConfirmed('takeOver').includes(entry)) {
     throw new AgentError(
       `${found.join(', ')} of ${network} already exist on this Docker engine, and were not created from ` +
         'this Terraform state. ' +
         'If another project deployed them, deploy from there, or give this stack another networkName. ' +
         'If their state is lost, run npx cdktf-brokers adopt. To recreate them on the existing data, with ' +
         `new passwords and a new backup key, ${adviseContext(stack, 'takeOver', [entry])}, ` +
-        `or deploy with ${CONFIRMATION_VARIABLES.takeOver}=${network} in the environment`,
+        `or deploy with ${CONFIRMATION_VARIABLES.takeOver}=${entry} in the environment`,
     );
   }
   const holder = containers.find(({ name, host }) => name === `${host}-${BACKUP_SIDECAR}`);
-  const isCopied = listConfirmed('keyCopied').some((each) => each === entry || !each.includes('@'));
+  const isCopied = listConfirmed('keyCopied').includes(entry);
   if (holder !== undefined && !isCopied) {
     throw new AgentError(
       `${holder.name} may have the last copy of the backup key, and backups cannot be read without it. ` +
         'Run npx cdktf-brokers adopt to keep the key. ' +
         `Or copy it with npx cdktf-brokers backup key, then ${adviseContext(stack, 'keyCopied', [entry])}, ` +
-        `or repeat with ${CONFIRMATION_VARIABLES.keyCopied}=backup/key`,
+        `or repeat with ${CONFIRMATION_VARIABLES.keyCopied}=${entry}`,
     );
   }
   await removeContainers(engine, containers);

@@ -1,5 +1,5 @@
 /** The addresses in states of earlier formats from which the guards write `moved` blocks. */
-import { CONFIRMATION_VARIABLES } from '../../core/model/deployment/confirmation';
+import { CONFIRM_CONTEXT, CONFIRMATION_VARIABLES } from '../../core/model/deployment/confirmation';
 
 /** The block of the `RemovalGuard` in format 2. */
 export const PREVIOUS_REMOVAL_GUARD = 'deletion-protection';
@@ -7,12 +7,12 @@ export const PREVIOUS_REMOVAL_GUARD = 'deletion-protection';
 /** The construct id of the `Backup` in environments and in the manual. */
 export const USUAL_BACKUP = 'backup';
 
-/** Returns the instance key that the `KeyGuard` has in format 5 for the backup key at `path`. */
-export function previousInstanceKey(path: string): string {
-  return (
+/** Returns the instance keys that the `KeyGuard` has in formats 5 and 6 for the backup key at `path`. */
+export function previousInstanceKeys(path: string): readonly [string, string] {
+  const first =
     'No backup opens without this key. Copy it with npx cdktf-brokers backup key, ' +
-    `then repeat with ${CONFIRMATION_VARIABLES.keyCopied}=${path}`
-  );
+    `then repeat with ${CONFIRMATION_VARIABLES.keyCopied}=${path}`;
+  return [first, `${first} or add that path to context.${CONFIRM_CONTEXT}.STACK.keyCopied in cdktf.json`];
 }
 
 /** A resource of a state without a `KeyGuard`, which becomes the guard's instance for the key at `path`. */

@@ -2,7 +2,7 @@ import { omitUndefined } from '../../core/model/options/options';
 import { Amount, describeAmounts } from '../rules/amounts';
 import { hasCommandQuota, QUOTA_INTERVAL_SECONDS } from '../rules/command-quota';
 import { IGroupControl, IHostControl } from '../rules/control';
-import { compareBackupFolders, listSidecars } from './backup/backup-folder';
+import { listSidecars } from './backup/backup-folder';
 import { findImageWarnings } from './engine/image-warnings';
 import { describeFailingWrites, warnOfDrift } from './health/closing-warnings';
 import { locateDrift, parseDrift } from './health/drift-lines';
@@ -94,7 +94,6 @@ export function groupControlOf(
       sidecars.map(({ service }) => service.requireAnswer(command, ASK_SECONDS).catch(() => '')),
     );
     const others = await Promise.all([
-      compareBackupFolders(group, sidecars).then((text) => text ?? []),
       findImageWarnings(group, hosts),
       warnOfDrift(group, servers),
     ]);

@@ -24,6 +24,8 @@ const ONCE = { lifecycle: { ignoreChanges: ['input', 'triggers_replace'] } };
  * - `Served` is the record. A killed Terraform may have stored `bootstrap` before its provisioner ended, so
  *   this step repeats the roll-out if `bootstrap` is from an earlier plan.
  * - One step for each `startEmpty` confirmation in the code.
+ * - `start-empty` does that for the variable. It keeps the last entry, so that a repeated one confirms
+ * nothing.
  *
  * A group without data gets only `first-deploy`.
  *
@@ -48,7 +50,6 @@ export class ClusterRecord {
   public readonly triggers: Readonly<Record<string, string>> = {};
   private readonly name: string;
   private readonly last: TerraformData;
-  private readonly startsEmpty: boolean;
   private readonly emptyStarts: TerraformData[] = [];
 
   /**
@@ -63,7 +64,6 @@ export class ClusterRecord {
   ) {
     this.name = name;
     const confirmations = StackConfirmations.of(scope);
-    this.startsEmpty = confirmations.listInVariable('startEmpty').includes(name);
     this.firstDeploy = new TerraformData(scope, 'first-deploy', {
       ...ONCE,
       input: PLAN_TIME,
@@ -80,7 +80,6 @@ export class ClusterRecord {
       cluster: {
         createdAt: ComputedValue.fromExpression(`${first}.output`),
         isSkipped: ComputedValue.fromExpression(isSkipped),
-        ...(this.startsEmpty && { startsEmpty: true }),
         ...more,
       },
     });
@@ -103,13 +102,27 @@ export class ClusterRecord {
     this.isDeployed = `(${isUpgraded} || ${served.address}.input.${HAS_SERVED} != plantimestamp())`;
     this.last = served;
     this.input = inputOf(`!${this.isDeployed}`);
+    const startEmpty = (): LocalExecProvisioner =>
+      rollOut(inputOf(`!${this.isDeployed}`, { startsEmpty: true }));
+    const inVariable = confirmations.listInVariable('startEmpty').findLast((each) => isEntryFor(each, name));
+    const ofVariable = new TerraformData(scope, 'start-empty', {
+      ...ONCE,
+      input: { plannedAt: PLAN_TIME },
+      dependsOn: [served],
+      ...(inVariable !== undefined && {
+        triggersReplace: terraformText(inVariable),
+        lifecycle: { ignoreChanges: ['input'] },
+        provisioners: [startEmpty()],
+      }),
+    });
+    if (inVariable !== undefined) this.emptyStarts.push(ofVariable);
     confirmations.watchCode('startEmpty', (entry) => {
       if (!isEntryFor(entry, name)) return;
       const step = new TerraformData(scope, `start-empty-${shortDigest(entry)}`, {
         ...ONCE,
         input: { confirmation: terraformText(entry), plannedAt: PLAN_TIME },
         dependsOn: [served, ...this.emptyStarts],
-        provisioners: [rollOut(inputOf(`!${this.isDeployed}`, { startsEmpty: true }))],
+        provisioners: [startEmpty()],
       });
       this.emptyStarts.push(step);
     });
@@ -130,7 +143,6 @@ export class ClusterRecord {
   }
 
   private listEmptyStartConditions(): readonly string[] {
-    const unused = this.emptyStarts.map(({ address }) => `${address}.input.plannedAt == plantimestamp()`);
-    return this.startsEmpty ? ['true', ...unused] : unused;
+    return this.emptyStarts.map(({ address }) => `${address}.input.plannedAt == plantimestamp()`);
   }
 }

@@ -1,5 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { CONFIRMATION_VARIABLES } from '../../core/model/deployment/confirmation';
+import {
+  CONFIRMATION_VARIABLES,
+  isEntryFor,
+  isRecentEntryFor,
+  labelWithTime,
+} from '../../core/model/deployment/confirmation';
 import { isSidecar } from '../../core/model/hosts/sidecar';
 import { omitUndefined } from '../../core/model/options/options';
 import { Recovery } from '../../core/model/product/operator';
@@ -85,13 +90,14 @@ export class GroupRecovery {
       return report === undefined ? [] : { address, text: `${host} (${address}): ${report.down}` };
     });
     const confirmed = listConfirmed('without');
-    const open = found.filter(({ address }) => !confirmed.includes(address));
+    const open = found.filter(({ address }) => !confirmed.some((entry) => isRecentEntryFor(entry, address)));
     if (open.length === 0) return;
-    const addresses = [...confirmed, ...open.map(({ address }) => address)];
+    const others = confirmed.filter((entry) => !open.some(({ address }) => isEntryFor(entry, address)));
+    const entries = [...others, ...open.map(({ address }) => labelWithTime(address))];
     const reasons = open.map(({ text }) => text);
     throw new AgentError(
       `${lines(`${name} cannot be recovered while ${state}:`, reasons)}\n` +
-        `${advice}, run the command again with ${CONFIRMATION_VARIABLES.without}=${addresses.join()}`,
+        `${advice}, run the command again with ${CONFIRMATION_VARIABLES.without}=${entries.join()}`,
     );
   }
 

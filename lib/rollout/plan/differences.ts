@@ -57,6 +57,8 @@ export function decidePlan(
     ...(isUnfinished || poolSteps ? ['the last roll-out has not finished'] : []),
     ...describeOutages(hosts, services, context),
     ...describeFiles(hosts, services, context),
+    // The check that follows a roll-out then fails the deploy.
+    ...(context.folderProblem === undefined ? [] : [context.folderProblem]),
   ];
   const lost = changes.flatMap((change) => change.lost ?? []);
   const staying = drift.kept.filter(
@@ -80,12 +82,7 @@ export function decidePlan(
   };
   // The machine of such a service may have lost Docker or the image.
   const isDown = services.some(({ state }) => state === 'missing' || state === 'stopped');
-  const others = [
-    ...differences,
-    ...kept,
-    ...listDifferences({ ...drift, kept: [] }),
-    ...(context.folderProblem === undefined ? [] : [context.folderProblem]),
-  ];
+  const others = [...differences, ...kept, ...listDifferences({ ...drift, kept: [] })];
   return {
     rollOut: `${data.length + differences.length + drift.revertible.length > 0}`,
     prepare: `${poolSteps || isDown}`,

@@ -4,7 +4,8 @@ import { withCommandPrefix } from '../../core/model/command-prefix';
 import type { RunnerAction } from '../../core/terraform/blocks/runner-query';
 import { resolveEngine } from '../../docker/docker-contexts';
 import type { ClusterNaming } from '../../migrations/plain-names';
-import { findNamingProblem, findStateProblem } from './state-checks';
+import { findUncopiedKey } from './key-checks';
+import { findNamingProblem, findStateProblem, hasLocalState } from './state-checks';
 import { keepTerminalOpen } from './terminal';
 
 const ACTIONS: Readonly<Record<RunnerAction, (argument?: string) => object | Promise<object>>> = {
@@ -12,6 +13,7 @@ const ACTIONS: Readonly<Record<RunnerAction, (argument?: string) => object | Pro
     keepTerminalOpen(process.env);
     return failWith(findStateProblem());
   },
+  'key-copy': () => failWith(hasLocalState() ? findUncopiedKey() : undefined),
   'docker-engine': (engine) => resolveEngine('DockerPlatform', engine, process.env),
   'cloud-credentials': () => failWith(describeMissingCredentials(process.env)),
   'plain-names': async (clusters = '[]') =>

@@ -9,8 +9,10 @@ import {
   findTruncatedState,
 } from '../../core/terraform/cli/truncated-state';
 import type { ConfigurationFile } from '../../core/terraform/expressions/references';
+import { listReleasedKeys } from '../../core/terraform/guards/guard-names';
 import { ClusterNaming, findNamingChange } from '../../migrations/plain-names';
 import { findUnguardedLoss } from '../../migrations/unguarded-state';
+import { findStaleKeyEntry } from './key-checks';
 
 const CONFIGURATION = 'cdk.tf.json';
 
@@ -23,9 +25,13 @@ export function findStateProblem(): string | undefined {
   const path = findStateFile(stack);
   if (path === undefined) return undefined;
   const truncated = findTruncatedState(path, process.cwd());
-  return truncated
-    ? describeTruncatedState(truncated)
-    : findUnguardedLoss(stack, readState(path).resources ?? []);
+  if (truncated) return describeTruncatedState(truncated);
+  const { resources = [] } = readState(path);
+  return findStaleKeyEntry(listReleasedKeys(stack), resources) ?? findUnguardedLoss(stack, resources);
+}
+
+export function hasLocalState(): boolean {
+  return findLocalState(readStack().terraform, process.cwd()) !== undefined;
 }
 
 /** Finds a cluster whose `plainNames` differs from what the state has, in any backend. */

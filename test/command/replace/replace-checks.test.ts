@@ -150,10 +150,10 @@ describe('the command', () => {
     const status = { hosts: hostIn(['healthy', 'denied', 'healthy']).statuses };
     const run = (): Promise<Outcome> =>
       projects.SSH.run(replaceCommand(), 'mq-2', { answers: { ...answers, status } });
-    const [, address] = /set BROKERS_WITHOUT=([\d.]+\d)/.exec((await run()).error) ?? [];
-    vi.stubEnv('BROKERS_WITHOUT', address);
+    const [, entry] = /set BROKERS_WITHOUT=(\S+Z)/.exec((await run()).error) ?? [];
+    vi.stubEnv('BROKERS_WITHOUT', entry);
     const { error } = await run().finally(() => vi.unstubAllEnvs());
-    expect(error).toContain(`3. Run: BROKERS_WITHOUT=${address} npx cdktf deploy`);
+    expect(error).toContain('3. Run: npx cdktf deploy');
   });
 
   /** Replaces a protected machine that has `status` in the cloud, while it and a peer do not answer. */

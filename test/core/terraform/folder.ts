@@ -8,7 +8,7 @@ export type PlanResult = 'empty' | 'changes';
 
 /** A folder with a configuration without providers, which the real Terraform plans and applies. */
 export class TerraformFolder {
-  private readonly directory = mkdtempSync(join(tmpdir(), 'brokers-terraform-'));
+  public readonly directory = mkdtempSync(join(tmpdir(), 'brokers-terraform-'));
 
   /** Writes `configuration` as cdktf does, and runs `terraform init`. */
   public write(configuration: object): void {

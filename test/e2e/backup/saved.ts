@@ -51,7 +51,7 @@ export class Saved extends Deployment<SavedSettings> {
    * @param changes how the new cluster differs
    */
   public async successor(changes: Partial<SavedSettings> = {}): Promise<Saved> {
-    const key = (await this.type('backup key')).trim();
+    const key = (await this.brokers('backup', 'key')).stdout.trim();
     await this.remove();
     const next = new Saved({ ...this.first, name: 'new', hasKey: true, ...changes });
     next.environment = { ...this.environment, TF_VAR_backup_key: key };

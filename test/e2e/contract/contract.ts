@@ -97,7 +97,7 @@ export function describeLifeCycle<Site extends ISite>(
     smokeStep('leaves nothing but retained data when it is destroyed', async () => {
       const { site, cluster } = life;
       expect(await site.leftovers(cluster)).toEqual(expect.arrayContaining([...cluster.servers]));
-      cluster.environment['BROKERS_KEY_COPIED'] = 'backup/key';
+      cluster.releaseBackupKey();
       const { code, output } = await cluster.applyDestroy();
       expect(code, output).toBe(0);
       expect(await site.leftovers(cluster)).toEqual([]);

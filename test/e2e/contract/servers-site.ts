@@ -1,5 +1,5 @@
 import { must } from '../../../scripts/command';
-import { Machine, MachineImage, Servers } from '../../../simulator/lib';
+import { DataDisk, Machine, MachineImage, Servers } from '../../../simulator/lib';
 import { RunningServer, Wanted } from './row';
 import { ISite, PublicText, Restart } from './site';
 
@@ -122,6 +122,17 @@ export class ServersSite implements ISite {
   public async withData(): Promise<readonly string[]> {
     const script = `find ${DATA} -mindepth 5 -type f -size +0 -printf '%P\\n' | cut -d / -f 1-3 | tr / . | uniq`;
     return (await linesOf(this.servers, script)).flat().flatMap(namesOf);
+  }
+
+  /** Mounts one file system at `path` on all servers, which is possible because they have one kernel. */
+  public async mountShare(path: string): Promise<void> {
+    const disk = await DataDisk.create(this.servers.network, 'share', 64);
+    for (const [index, machine] of this.servers.machines.entries()) {
+      const device = await machine.attach(disk);
+      if (index === 0) await machine.execOrThrow(`mkfs.ext4 -q ${device}`);
+      const fstab = `echo '${device} ${path} ext4 defaults 0 0' >>/etc/fstab`;
+      await machine.execOrThrow(`${fstab}; mkdir -p ${path}; mount ${path}`);
+    }
   }
 
   public remove(): Promise<void> {

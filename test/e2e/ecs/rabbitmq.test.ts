@@ -39,7 +39,8 @@ describePlans(() => ({
   diff: () => prod.environments.diff('prod'),
   plan: () => prod.environments.plan('prod'),
   apply: () => prod.environments.apply('prod'),
-  startEmpty: () => prod.environments.type('BROKERS_START_EMPTY=prod-rabbitmq npx cdktf deploy prod'),
+  startEmpty: () =>
+    prod.environments.type(`BROKERS_START_EMPTY=prod-rabbitmq@${Date.now()} npx cdktf deploy prod`),
 }));
 describeMachines(() => prod);
 describeRepairs(() => prod);

@@ -118,11 +118,11 @@ describe('ZooKeeper on machines', () => {
     const hosts = [1, 2, 3].map((number) => `prod-zookeeper-${number}`);
     for (const host of hosts) await cloud.instances.lose(host, 'lost');
     const refused = await environments.apply('prod');
-    expect(refused.output).toContain('BROKERS_START_EMPTY=prod-zookeeper npx cdktf deploy prod');
+    expect(refused.output).toMatch(/BROKERS_START_EMPTY=prod-zookeeper@\S+ npx cdktf deploy prod/);
     expect(refused.code).toBe(1);
     for (const host of hosts)
       expect(await cloud.instances.machine(host).execOrThrow('docker ps --quiet')).toBe('');
-    const started = await environments.type('BROKERS_START_EMPTY=prod-zookeeper npx cdktf deploy prod');
+    const started = await environments.type('BROKERS_START_EMPTY=prod-zookeeper@lost npx cdktf deploy prod');
     expect(started.code, started.output).toBe(0);
     expect(await roundTrip(app())).toEqual({});
     expect((await environments.plan('prod')).output).toContain('No changes.');

@@ -66,20 +66,20 @@ export async function expectRecovery(cluster: DeployedRow, { emptied, late }: Ro
 /** Empties all disks. Expects that nothing starts until a deploy confirms an empty start. */
 export async function expectStartOnlyWhenTold(cluster: DeployedRow): Promise<void> {
   const hosts = await Hosts.of(cluster.directory, cluster.group);
-  const command = `BROKERS_START_EMPTY=${cluster.group} npx cdktf deploy local`;
+  const command = `BROKERS_START_EMPTY=${cluster.group}@\\S+ npx cdktf deploy local`;
   const [before] = await hosts.clusterIds();
   await hosts.kill(...hosts.names);
   for (const name of hosts.names) await hosts.emptyDisk(name);
   await hosts.start(hosts.names);
   await eventually('status names the command', RECOVERY_SECONDS, async () => {
     const { code, output } = await cluster.brokers('status');
-    expect([code, output]).toEqual([1, expect.stringContaining(command)]);
+    expect([code, output]).toEqual([1, expect.stringMatching(command)]);
     return true;
   });
   expect((await cluster.plan()).output).toMatch(new RegExp(`all data of this cluster is gone[^]*${command}`));
   expect(await cluster.errorOf({})).toMatch(new RegExp(`all data of this cluster is gone.*${command}`));
 
-  cluster.environment['BROKERS_START_EMPTY'] = cluster.group;
+  cluster.environment['BROKERS_START_EMPTY'] = `${cluster.group}@first-loss`;
   expect(await cluster.outputOf({})).toContain('starts empty, with a new id');
   cluster.environment['BROKERS_START_EMPTY'] = undefined;
   await cluster.succeeds('status');

@@ -8,6 +8,7 @@ import { CommandResult, must, run } from '../../../scripts/command';
 import { ROOT } from '../../../scripts/load';
 import { rollOutsAmong, Triggers } from '../../rollout/announced';
 import { haltChildren, killTree } from './process-tree';
+import { confirmingKeyCopy, findKeyEntry } from './key-copy';
 
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
 const BROKERS = join(ROOT, 'dist/lib/command/main.js');
@@ -126,7 +127,7 @@ export class Deployment<S extends CommonSettings = Settings> {
 
   public async deploy(): Promise<CommandResult> {
     if (!existsSync(this.stateFile)) await this.sweep();
-    return this.cdktf('deploy', 'local', '--auto-approve', ...skipLock());
+    return this.confirmingKeyCopy(this.cdktf('deploy', 'local', '--auto-approve', ...skipLock()));
   }
 
   /**
@@ -215,7 +216,7 @@ export class Deployment<S extends CommonSettings = Settings> {
 
   /** Like `apply`, but keeps existing containers even if there is no state. */
   public applyBesideLeftovers(): Promise<CommandResult> {
-    return this.terraform('apply', '-auto-approve');
+    return this.confirmingKeyCopy(this.terraform('apply', '-auto-approve'));
   }
 
   /** Like `apply`, but must succeed. @throws Error with the whole log if it fails */
@@ -276,6 +277,11 @@ export class Deployment<S extends CommonSettings = Settings> {
     const { code, output } = await this.brokers(...words);
     if (code === 0) throw new Error(`${words.join(' ')} has succeeded:\n${output}`);
     return output;
+  }
+
+  /** Lets the following commands delete the backup key that a deploy has generated. */
+  public releaseBackupKey(): void {
+    this.environment['BROKERS_KEY_COPIED'] = findKeyEntry(this.transcript);
   }
 
   /** Like `destroy`, but runs Terraform directly. */
@@ -341,6 +347,12 @@ export class Deployment<S extends CommonSettings = Settings> {
       const ours = names.filter((name) => name.startsWith(`${this.settings.prefix}-`));
       if (ours.length > 0) await must('docker', ...remove, ...ours);
     }
+  }
+
+  private confirmingKeyCopy(deploy: Promise<CommandResult>): Promise<CommandResult> {
+    return confirmingKeyCopy(deploy, (entry) =>
+      this.run('env', entry, 'terraform', `-chdir=${this.stack}`, 'apply', '-auto-approve', ...PLAIN),
+    );
   }
 
   private async terraform(...args: readonly string[]): Promise<CommandResult> {

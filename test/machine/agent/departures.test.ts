@@ -1,4 +1,5 @@
 import { removeUndeclaredHosts, moveObjections } from '../../../lib/machine/agent/pool/departures';
+import { GoneMachines } from '../../../lib/machine/agent/pool/gone-machines';
 import { withLockCheck } from '../../../lib/rollout/rules/safe-point';
 import { FolderMachines, SUCCESS } from './folder-machines';
 import { createRequest, DENIED, OFF } from './pool-request';
@@ -25,6 +26,12 @@ describe('a host that would start empty on another machine', () => {
     );
   }
 
+  /** Confirms that the third machine is gone. */
+  async function confirmGone(): Promise<void> {
+    const gone = await GoneMachines.of(machines.connect(createRequest([1, 2, 4])), machines.record);
+    vi.stubEnv('BROKERS_WITHOUT', gone.entryOf({ address: '10.0.0.3', login: '10.0.0.3' }));
+  }
+
   it('is rejected if machines are reordered, but not if one is added', async () => {
     expect(await listObjections(1, 2, 3, 4)).toEqual([]);
     expect(await listObjections(2, 1, 3)).toEqual([
@@ -40,7 +47,7 @@ describe('a host that would start empty on another machine', () => {
   });
 
   it('is rejected while other machines reach its port, even with BROKERS_WITHOUT', async () => {
-    vi.stubEnv('BROKERS_WITHOUT', '10.0.0.3');
+    await confirmGone();
     machines.problems.set('10.0.0.3', OFF);
     machines.answer.mockReturnValueOnce({ ...SUCCESS, stdout: '5672\n' });
     expect(await listObjections(1, 2, 4)).toEqual(MOVED);
@@ -71,7 +78,7 @@ describe('a host that would start empty on another machine', () => {
   it('needs BROKERS_WITHOUT if its old machine rejects the login', async () => {
     machines.problems.set('10.0.0.3', DENIED);
     expect(await listObjections(1, 2, 4)).toEqual(['mq-3 may still run here, but the login fails']);
-    vi.stubEnv('BROKERS_WITHOUT', '10.0.0.3');
+    await confirmGone();
     expect(await listObjections(1, 2, 4)).toEqual([]);
   });
 });

@@ -1,3 +1,4 @@
+import { GoneMachines } from '../../../lib/machine/agent/pool/gone-machines';
 import { Pool, UnreachableMachineError } from '../../../lib/machine/agent/pool/pool';
 import { PoolMachine, PoolSettings } from '../../../lib/machine/agent/pool/request';
 import { disrupt } from '../../../lib/rollout/rules/safe-point';
@@ -16,15 +17,17 @@ function reach({ login: name }: PoolMachine) {
 }
 
 it.each([
-  ['servers', '', false, /1 of 3 hosts[^]*add 10.0.0.2 to BROKERS_WITHOUT/],
-  ['servers that are confirmed as gone', '10.0.0.2,10.0.0.3', false, /^stopped$/],
-  ['cloud instances', '', true, /^stopped$/],
+  ['servers', false, false, /1 of 3 hosts[^]*add 10.0.0.2@\w+ to BROKERS_WITHOUT/],
+  ['servers that are confirmed as gone', true, false, /^stopped$/],
+  ['cloud instances', false, true, /^stopped$/],
 ])(
   'the lock of a pool decides on a stop without two of three %s',
-  async (_, without, usesCloudApi, outcome) => {
-    vi.stubEnv('BROKERS_WITHOUT', without);
+  async (_, areGone, usesCloudApi, outcome) => {
+    const pool = new Pool(settings, { reach, usesCloudApi }, io);
+    const gone = await GoneMachines.of(pool, undefined);
+    if (areGone) vi.stubEnv('BROKERS_WITHOUT', machines.map((each) => gone.entryOf(each)).join());
     onTestFinished(() => void vi.unstubAllEnvs());
-    const lock = new Pool(settings, { reach, usesCloudApi }, io).lock();
+    const lock = pool.lock();
     expect(await lock.hold({}, () => disrupt(() => Promise.resolve('stopped'))).catch(String)).toMatch(
       outcome,
     );

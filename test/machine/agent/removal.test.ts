@@ -1,6 +1,7 @@
 import { removePool } from '../../../lib/machine/agent/pool/removal';
 import { FolderMachines, STATE } from './folder-machines';
 import { createRequest, OFF } from './pool-request';
+import { confirmAsAdvised } from '../../confirm-as-advised';
 
 const KEEPING = createRequest([1, 2]);
 const DELETING = { ...KEEPING, deletesData: true };
@@ -26,7 +27,7 @@ it('a destroy deletes nothing until BROKERS_WITHOUT names the unreachable machin
     'Nothing was removed',
   );
   expect(machines.count('messages')).toBe(2);
-  vi.stubEnv('BROKERS_WITHOUT', '10.0.0.2');
+  await confirmAsAdvised(removePool(machines.connect(DELETING), DELETING, STATE));
   await removePool(machines.connect(DELETING), DELETING, STATE);
   expect(machines.count('messages')).toBe(1);
 });

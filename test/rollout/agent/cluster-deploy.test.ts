@@ -76,8 +76,8 @@ it('gives all hosts one id, keeps it, and forbids a bootstrap only once the clus
   });
   const id = idOf('mq-1');
   expect(id).toMatch(/^[0-9a-f]{32} bootstrapped$/);
-  expect(readFileSync(pathOf('mq-1', 'etc/no-bootstrap'), 'utf8')).toContain(
-    'BROKERS_START_EMPTY=mq npx cdktf deploy prod and then npx cdktf-brokers restore prod mq',
+  expect(readFileSync(pathOf('mq-1', 'etc/no-bootstrap'), 'utf8')).toMatch(
+    /BROKERS_START_EMPTY=mq@\S+ npx cdktf deploy prod and then npx cdktf-brokers restore prod mq/,
   );
   empty('data', ['mq-2', 'mq-3']);
   await deploy(LATER);
@@ -107,23 +107,18 @@ it.each([
   for (const folder of folders) empty(folder);
   writeFileSync(pathOf('mq-1', 'data/written by a server that waits'), '');
   const [work, stopUnrecorded] = [vi.fn(() => Promise.resolve()), vi.fn(() => Promise.resolve())];
-  vi.stubEnv('BROKERS_START_EMPTY', 'other,mq-1');
+  // Only the plan knows whether an entry has been used.
+  vi.stubEnv('BROKERS_START_EMPTY', 'mq@earlier');
   await expect(deploy(LATER, work, { stopUnrecorded })).rejects.toThrow(
-    /all data of this cluster is gone[^]*START_EMPTY=mq npx cdktf deploy prod\n {2}npx cdktf-brokers restore prod mq\n.*\{"prod":\{"startEmpty":\["mq@/,
+    /all data of this cluster is gone[^]*START_EMPTY=mq@\S+ npx cdktf deploy prod\n {2}npx cdktf-brokers restore prod mq\n.*\{"prod":\{"startEmpty":\["mq@/,
   );
   expect([work.mock.calls.length, stopUnrecorded.mock.calls.length]).toEqual([0, stops]);
 
-  vi.stubEnv('BROKERS_START_EMPTY', 'other, mq');
-  await deploy(LATER, () => {
+  await deploy({ ...LATER, startsEmpty: true }, () => {
     expect(existsSync(pathOf('mq-1', 'etc/no-bootstrap'))).toBe(false);
     return Promise.resolve();
   });
   expect(idOf('mq-1')).not.toBe(before);
-  expect(printed).toEqual(['mq: starts empty, with a new id']);
-});
-
-it('starts empty if only the plan has the confirmation', async () => {
-  await deploy({ startsEmpty: true });
   expect(printed).toEqual(['mq: starts empty, with a new id']);
 });
 

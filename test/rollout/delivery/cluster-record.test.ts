@@ -100,13 +100,18 @@ it('a confirmation in the code holds until one roll-out has succeeded with it', 
   expect(await deploy({ startEmpty: ['mq'], revision: 1 })).toEqual([]);
 });
 
-it('the variable of the synth starts a roll-out, and is in its input', async () => {
+it('the variable holds until one roll-out has succeeded with it, also if a deploy without it follows', async () => {
   await deploy();
-  vi.stubEnv('BROKERS_START_EMPTY', 'other, mq');
-  expect(await deploy()).toEqual(['start empty']);
+  vi.stubEnv('BROKERS_START_EMPTY', 'other@monday, mq@monday');
+  expect(await deploy({ fails: true })).toEqual(['start empty']);
+  expect(await deploy()).toEqual(['start empty', 'reject']);
+  expect(await deploy({ revision: 1 })).toEqual(['reject']);
   vi.unstubAllEnvs();
-  state.folder.write(synthesise());
-  expect(state.folder.plan()).toBe('empty');
+  expect(await deploy({ revision: 1 })).toEqual([]);
+  vi.stubEnv('BROKERS_START_EMPTY', 'mq@monday');
+  expect(await deploy({ revision: 2 })).toEqual(['reject']);
+  vi.stubEnv('BROKERS_START_EMPTY', 'mq@friday');
+  expect(await deploy({ revision: 2 })).toEqual(['start empty', 'reject']);
 });
 
 it('a group without data has only its usual roll-out', async () => {

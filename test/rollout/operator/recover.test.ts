@@ -46,18 +46,25 @@ describe('a recovery without mq-2', () => {
   afterEach(() => vi.unstubAllEnvs());
 
   it.each<[keyof typeof STATES, string, string, RegExp]>([
-    ['a machine that does not answer', 'alone', '', /^Error.*still serve.*BROKERS_WITHOUT=10.0.0.2$/s],
-    ['a machine that does not answer', 'continue', '10.0.0.9', /^Error.*=10.0.0.9,10.0.0.2$/s],
-    ['a machine that does not answer', 'alone', '10.0.0.2', /^mq-2 cannot be reached, and may still serve/],
+    ['a machine that does not answer', 'alone', '', /^Error.*still serve.*BROKERS_WITHOUT=10.0.0.2@\S+Z$/s],
+    ['a machine that does not answer', 'continue', '10.0.0.9@NOW', /^Error.*=10.0.0.9@\S+,10.0.0.2@\S+$/s],
+    ['a machine that does not answer', 'alone', '10.0.0.2@2026-05-04T09:30:00Z', /^Error.*still serve/s],
+    ['a machine that does not answer', 'alone', '10.0.0.2', /^Error.*still serve/s],
+    [
+      'a machine that does not answer',
+      'alone',
+      '10.0.0.2@NOW',
+      /^mq-2 cannot be reached, and may still serve/,
+    ],
     ['a machine that does not answer', '', '', /needs no recovery/],
     ['a machine that rejects the login', 'alone', '', /^Error.*Restore your access/s],
-    ['a machine that rejects the login', 'alone', '10.0.0.2', /^mq-2 cannot be reached/],
+    ['a machine that rejects the login', 'alone', '10.0.0.2@NOW', /^mq-2 cannot be reached/],
     ['an engine that does not answer', 'alone', '', /^Error.*may still serve/],
     ['a stopped instance', 'alone', '', /^If you can bring these back/],
     ['a stopped container', 'alone', '', /^If you can bring these back/],
     ['a running server that fails', 'continue', '', /^These hosts are running.*mq-2: timed out/s],
   ])('on %s, with the step %j and BROKERS_WITHOUT=%s', async (state, action, confirmed, expected) => {
-    vi.stubEnv('BROKERS_WITHOUT', confirmed);
+    vi.stubEnv('BROKERS_WITHOUT', confirmed.replace('NOW', new Date().toISOString()));
     expect(await plan(state, action)).toMatch(expected);
   });
 });

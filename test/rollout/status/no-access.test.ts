@@ -11,6 +11,7 @@ import { statusText } from '../../../lib/rollout/status/status-text';
 import { verdictOf } from '../../../lib/rollout/status/verdict';
 import { createTestFolder } from '../../written-stack';
 import { writeCluster } from './real-agents';
+import { confirmAsAdvised } from '../../confirm-as-advised';
 
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -89,7 +90,7 @@ it('no command takes a rejected SSH key for an outage', async () => {
   ] as const)
     // Not all of these print JSON, but only `askAgent` captures the error.
     await expect(askAgent(agent, operation as never)).rejects.toThrow(message);
-  vi.stubEnv('BROKERS_WITHOUT', '10.0.0.11,10.0.0.12,10.0.0.13');
+  await confirmAsAdvised(askAgent(agent, { command: 'recover-plan' }));
   await expect(askAgent(agent, { command: 'recover-plan' })).rejects.toThrow('Start the surviving host');
 });
 

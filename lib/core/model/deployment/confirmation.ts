@@ -17,10 +17,10 @@ export interface Confirmations {
    */
   readonly new?: readonly string[];
   /**
-   * Construct paths of generated backup keys of which you have a copy.
+   * Generated backup keys of which you have a copy, as `PATH@ID`. `backup key` prints the entry.
    *
-   * An entry is valid for the existing key. A plan that generates a key at that path fails until you remove
-   * the entry.
+   * An entry is valid for that key, and fails a plan that has another key at its path. With a local state, a
+   * deploy fails until it has had the entry once.
    *
    * A key is deleted when you remove or rename the `Backup`, set `key`, or destroy the stack. A key from your
    * own `Secret.generate` needs an entry too.
@@ -101,6 +101,14 @@ export function isEntryFor(entry: string, name: string): boolean {
 /** Returns an entry that no earlier deploy has used. */
 export function labelWithTime(name: string): string {
   return `${name}@${new Date().toISOString().replace(/\.\d+/, '')}`;
+}
+
+/**
+ * Whether `entry` is a result of `labelWithTime(name)` from the last hour. For commands, which have no state.
+ */
+export function isRecentEntryFor(entry: string, name: string): boolean {
+  const age = Date.now() - Date.parse(entry.slice(name.length + 1));
+  return entry.startsWith(`${name}@`) && Math.abs(age) < 3_600_000;
 }
 
 /** Says what to add to `cdktf.json`, as a clause. */

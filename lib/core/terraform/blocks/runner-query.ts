@@ -9,7 +9,7 @@ import { allowProviderMirrors } from '../providers/provider-lock';
 import { oncePer } from '../synth/synth-hook';
 
 /** The actions of the agent in `lib/runner`. */
-export type RunnerAction = 'plan' | 'docker-engine' | 'cloud-credentials' | 'plain-names';
+export type RunnerAction = 'key-copy' | 'plan' | 'docker-engine' | 'cloud-credentials' | 'plain-names';
 
 const agentOf = oncePer((stack: TerraformStack) => {
   requireExternalProvider(stack);
@@ -43,4 +43,9 @@ export function queryRunner(stack: TerraformStack, action: RunnerAction, ...args
       ...args.map(terraformText),
     ]);
   return `data.external.${name}.result`;
+}
+
+/** Returns the command of a provisioner that runs `action`. */
+export function formatRunnerCommand(stack: TerraformStack, action: RunnerAction): string {
+  return `node ${agentOf(stack).path}/main.js ${action}`;
 }

@@ -1,6 +1,7 @@
 /** Collects the confirmations of a stack from the code, its context and the variables of the synth. */
 import { Annotations, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
+import { commandPrefix } from '../../model/command-prefix';
 import {
   CONFIRM_CONTEXT,
   CONFIRMATION_VARIABLES,
@@ -17,8 +18,8 @@ import { nearest } from '../../model/text/nearest';
 
 const ID = 'cdktf-brokers.confirmations';
 const KINDS = Object.keys(CONFIRMATION_VARIABLES) as readonly ConfirmationKind[];
-/** No state can record that these were used, so an id ties each to what the agent has found. */
-const WITH_ID: readonly ConfirmationKind[] = ['takeOver', 'without'];
+/** No state can record that these were used, so an id ties each to what its error was about. */
+const WITH_ID: readonly ConfirmationKind[] = ['keyCopied', 'takeOver', 'without'];
 
 type Entry = readonly [kind: ConfirmationKind, entry: string];
 
@@ -30,9 +31,8 @@ type Entry = readonly [kind: ConfirmationKind, entry: string];
  * with another label, which may be any word. An entry also becomes valid again if you deploy without it, and
  * then add it back.
  *
- * The variables, such as `BROKERS_START_EMPTY`, apply to all stacks. `BROKERS_NEW` and `BROKERS_KEY_COPIED`
- * must be set for the synth. The others also work if they are set only for `terraform apply`, provided that
- * the plan includes the step. A saved plan carries the confirmations of its synth, in either form.
+ * The variables, such as `BROKERS_START_EMPTY`, take the same entries, always with their label or id. They
+ * apply to all stacks, and must be set for the synth. A saved plan carries the confirmations of its synth.
  * @throws ValidationError for an unknown kind or an invalid entry
  */
 export function confirm(stack: TerraformStack, confirmations: Confirmations): void {
@@ -50,7 +50,7 @@ export class StackConfirmations extends Construct {
     return existing instanceof StackConfirmations ? existing : new StackConfirmations(stack);
   }
 
-  private readonly variables = new Map(KINDS.map((kind) => [kind, readVariable(kind)]));
+  private readonly variables = new Map(KINDS.map((kind) => [kind, parseVariable(kind)]));
   private readonly entries: Entry[] = [];
   private readonly listeners: (readonly [ConfirmationKind, (entry: string) => void])[] = [];
 
@@ -68,7 +68,7 @@ export class StackConfirmations extends Construct {
     }
   }
 
-  /** Lists the entries of the environment variable, which hold without conditions. */
+  /** Lists the entries of the environment variable. Like those of the code, they may be stale. */
   public listInVariable(kind: ConfirmationKind): readonly string[] {
     return this.variables.get(kind) ?? [];
   }
@@ -82,13 +82,8 @@ export class StackConfirmations extends Construct {
     return [...new Set([...this.listInVariable(kind), ...this.listInCode(kind)])];
   }
 
-  /** Omits the key paths in the code, which say nothing about the key of another state. */
   public selectForTakeOver(): Confirmations {
-    const withId = this.listInCode('keyCopied').filter((entry) => entry.includes('@'));
-    return {
-      takeOver: this.listAll('takeOver'),
-      keyCopied: [...this.listInVariable('keyCopied'), ...withId],
-    };
+    return { takeOver: this.listAll('takeOver'), keyCopied: this.listAll('keyCopied') };
   }
 
   /** Calls `listener` for each entry of the code and its context, including those that are added later. */
@@ -147,11 +142,26 @@ function parseEntries(subject: string, kind: ConfirmationKind, given: unknown = 
     const got = isToken(item) || isToken(given) ? UNKNOWN_VALUE : kindOf(item);
     throw new ValidationError(subject, `${kind} must be a list of strings, got ${got}: write e.g. ["NAME"]`);
   });
-  const incomplete = WITH_ID.includes(kind) ? entries.find((entry) => !/.@./.test(entry)) : undefined;
-  if (incomplete === undefined) return entries;
+  if (WITH_ID.includes(kind)) assertIds(subject, kind, entries);
+  return entries;
+}
+
+/** A variable is in no review, and a shell keeps it, so a plain name would also confirm the next loss. */
+function parseVariable(kind: ConfirmationKind): readonly string[] {
+  const entries = readVariable(kind);
+  if (kind !== 'ignoreChecks') assertIds(CONFIRMATION_VARIABLES[kind], kind, entries);
+  return entries;
+}
+
+function assertIds(subject: string, kind: ConfirmationKind, entries: readonly string[]): void {
+  const incomplete = entries.find((entry) => !/.@./.test(entry));
+  if (incomplete === undefined) return;
+  const fix =
+    kind === 'keyCopied'
+      ? `remove it, and copy the entry that ${commandPrefix()} cdktf-brokers backup key prints`
+      : 'run the command without it, and copy the entry from its error';
   throw new ValidationError(
     subject,
-    `an entry of ${kind} must end with @ and an id, got "${incomplete}": ` +
-      'run the deploy or destroy without it, and copy the entry from its error',
+    `an entry of ${kind} must end with @ and an id, got "${incomplete}": ${fix}`,
   );
 }

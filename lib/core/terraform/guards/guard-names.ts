@@ -9,6 +9,21 @@ export const DESTROY_ADVICE = 'toDestroy';
 /** Each instance has the name of a key's resource as its input. */
 export const KEY_GUARD = 'backupKeys';
 
+/** Is never declared, so Terraform deletes what is moved there. The keys are entries of `keyCopied`. */
+export const RELEASED_KEYS = `${KEY_GUARD}-released`;
+
+/** Lists the entries of `keyCopied` that a configuration was synthesised with. */
+export function listReleasedKeys({
+  moved = [],
+}: {
+  readonly moved?: readonly { readonly to: string }[];
+}): readonly string[] {
+  const prefix = `terraform_data.${RELEASED_KEYS}[`;
+  return moved.flatMap(({ to }) =>
+    to.startsWith(prefix) ? String(JSON.parse(to.slice(prefix.length, -1))) : [],
+  );
+}
+
 /** The blocks of each `RenameGuard`. */
 export const RENAME_GUARDS = {
   platform: { names: 'platformNames', count: 'platformCount', confirmed: 'platformNamesConfirmed' },

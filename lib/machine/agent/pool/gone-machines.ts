@@ -13,7 +13,7 @@ interface SurveyedPool {
   }>;
 }
 
-/** An entry in the code holds only for one serial number of one state's deployment record. */
+/** An entry holds only for one serial number of one state's deployment record. */
 export class GoneMachines {
   public static async of(pool: SurveyedPool, previous: DeploymentRecord | undefined): Promise<GoneMachines> {
     // A command does not get the id of the state, so it reads the owner from a machine.
@@ -29,17 +29,17 @@ export class GoneMachines {
   ) {}
 
   public has(machine: PoolMachine): boolean {
-    return this.confirmed.includes(machine.address) || this.hasInCode(machine);
+    return this.confirmed.includes(this.entryOf(machine));
   }
 
-  public hasInCode({ address }: PoolMachine): boolean {
-    return this.confirmed.includes(`${address}@${this.id}`);
+  /** Returns the entry that confirms that `machine` is gone. */
+  public entryOf({ address }: PoolMachine): string {
+    return `${address}@${this.id}`;
   }
 
   /** Says how to confirm that `machines` are gone, as a clause. */
   public advise(action: 'deploy' | 'destroy', machines: readonly PoolMachine[]): string {
-    const addresses = machines.map(({ address }) => address);
-    const entries = addresses.map((address) => `${address}@${this.id}`);
-    return `${action} with ${CONFIRMATION_VARIABLES.without}=${addresses.join()} or ${adviseContext(this.stack, 'without', entries)}`;
+    const entries = machines.map((machine) => this.entryOf(machine));
+    return `${action} with ${CONFIRMATION_VARIABLES.without}=${entries.join()} or ${adviseContext(this.stack, 'without', entries)}`;
   }
 }

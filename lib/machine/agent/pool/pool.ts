@@ -160,7 +160,7 @@ export class Pool {
       assertAllReachable(unreachable.filter(({ problem }) => !problem.isSilent));
       // Another computer may reach the machine, and hold the lock there.
       throw new AgentError(
-        `${machine.login} is unreachable. If it is off, add ${machine.address} to ${CONFIRMATION_VARIABLES.without}.`,
+        `${machine.login} is unreachable. If it is off, add ${gone.entryOf(machine)} to ${CONFIRMATION_VARIABLES.without}.`,
       );
     };
     return {

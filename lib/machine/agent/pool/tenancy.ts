@@ -132,7 +132,7 @@ export async function writeRecord(
   const gone = await GoneMachines.of(pool, previous);
   // A new serial number ends the confirmation for a machine that has come back.
   const isSame =
-    serialiseRecord(serial) === JSON.stringify(previous) && !reached.some((each) => gone.hasInCode(each));
+    serialiseRecord(serial) === JSON.stringify(previous) && !reached.some((each) => gone.has(each));
   const input = serialiseRecord(isSame ? serial : serial + 1);
   const path = shellQuote(`${homeOf(pool.settings.name)}/deployment.json`);
   await inParallel(

@@ -48,11 +48,6 @@ it.each([
   );
 });
 
-it("a key's path in the code confirms no take-over", () => {
-  const stack = createStack({ prod: { keyCopied: ['backup/key', 'brokers@1'] } });
-  expect(StackConfirmations.of(stack).selectForTakeOver().keyCopied).toEqual(['brokers@1']);
-});
-
 it.each([
   ['cache', 'an object for each stack'],
   [[], 'an object for each stack'],
@@ -61,6 +56,7 @@ it.each([
   [{ prod: { new: true } }, 'new must be a list of strings'],
   [{ prod: { new: [null] } }, 'new must be a list of strings'],
   [{ prod: { takeOver: ['brokers'] } }, 'must end with @ and an id, got "brokers"'],
+  [{ prod: { keyCopied: ['backup/key'] } }, 'copy the entry that npx cdktf-brokers backup key prints'],
   [{ prod: { without: ['10.0.0.1@'] } }, 'must end with @ and an id'],
 ])('the context %j is rejected', (context, message) => {
   expect(() => PLATFORMS.SSH(createStack(context), 0)).toThrow(message);
@@ -104,10 +100,10 @@ it.each([
       return { files, text: readFileSync(join(folder, 'cdk.tf.json'), 'utf8').replaceAll('\\', '') };
     };
     const applying = synthesise();
-    for (const variable of Object.values(CONFIRMATION_VARIABLES)) vi.stubEnv(variable, 'a, mq');
+    for (const variable of Object.values(CONFIRMATION_VARIABLES)) vi.stubEnv(variable, 'a@1, mq@1');
     const planning = synthesise();
     expect(applying.files).toEqual(planning.files);
-    expect(planning.text).toContain(`"${kind}":["a","mq"]`);
+    expect(planning.text).toContain(`"${kind}":["a@1","mq@1"]`);
     expect(planning.text).toContain('"startsEmpty":true');
   },
 );

@@ -1,4 +1,6 @@
-/** Checks what each confirmation changes in a configuration. The guards' own tests apply them with Terraform. */
+/**
+ * Checks what each confirmation changes in a configuration. The guards' own tests apply them with Terraform.
+ */
 import { App, TerraformStack } from 'cdktf';
 import { Backup, confirm, ValkeyReplication } from '../../../../lib';
 import { Confirmations } from '../../../../lib/core/model/deployment/confirmation';
@@ -27,9 +29,9 @@ afterEach(() => {
 
 it.each([
   ['', [], true],
-  ['other/key', ['other/key'], true],
-  ['backup/key', [], false],
-  ['', ['backup/key'], false],
+  ['other/key@0123abcd', ['other/key@0123abcd'], true],
+  ['backup/key@0123abcd', [], false],
+  ['', ['backup/key@0123abcd'], false],
 ])(
   'with BROKERS_KEY_COPIED=%s and keyCopied %j, the key is protected: %s',
   (variable, keyCopied, isProtected) => {
@@ -43,8 +45,8 @@ it.each([
 
 it.each([
   ['', [], []],
-  ['cache-2', ['cache-2'], []],
-  ['cache', [], ['Served', 'bootstrap', 'hosts-serve', 'roll-out']],
+  ['cache-2@today', ['cache-2'], []],
+  ['cache@today', [], ['start-empty']],
   ['', ['cache@today'], ['start-empty']],
 ])(
   'with BROKERS_START_EMPTY=%s and startEmpty %j, the steps %j may start empty',
@@ -58,10 +60,20 @@ it.each([
   },
 );
 
+it.each(['NEW', 'START_EMPTY', 'KEY_COPIED', 'TAKE_OVER', 'WITHOUT'])(
+  'a plain name in BROKERS_%s fails the synth',
+  (name) => {
+    vi.stubEnv(`BROKERS_${name}`, 'other@today,cache');
+    expect(() => createStack({})).toThrow(
+      new RegExp(`BROKERS_${name}: .* must end with @ and an id, got "cache"`),
+    );
+  },
+);
+
 describe.each([
   ['', [], false],
-  ['other', ['other'], false],
-  ['cache', [], true],
+  ['other@today', ['other'], false],
+  ['cache@today', [], true],
   ['', ['cache@today'], true],
 ])('with BROKERS_NEW=%s and new %j', (variable, entries, isAllowed) => {
   beforeEach(() => {

@@ -39,7 +39,7 @@ it('a plan cannot remove a cluster that another stack declares, at any path, unt
     );
   state.folder.write(synthesise(['cache'], ['cache']));
   expect(state.folder.plan()).toBe('empty');
-  vi.stubEnv('BROKERS_NEW', 'cache');
+  vi.stubEnv('BROKERS_NEW', 'cache@today');
   expect(await state.apply(synthesise([], ['cache']))).toBe('');
 });
 
@@ -83,5 +83,5 @@ it.each([
   const instances = [{ index_key: 'old/it (cache on old/servers)', attributes: {} }];
   const state = [{ mode: 'managed', type: 'terraform_data', name: 'clusterNames', instances }];
   const reason = findUnguardedLoss(createBase(own, others).toTerraform() as object, state);
-  expect(/which stack brokers declares.* (\S+)$/.exec(reason ?? '')?.[1]).toBe(advice);
+  expect(/which stack brokers declares.* (\S+)@\w+$/.exec(reason ?? '')?.[1]).toBe(advice);
 });

@@ -87,11 +87,13 @@ describe('a rename', () => {
   it('passes once all new names are confirmed, and is rejected again afterwards', async () => {
     const state = new GuardedState();
     await state.apply(guardsOf(caches('a')));
-    expect(await state.apply(guardsOf(caches('b', 'c'), { BROKERS_NEW: 'c' }))).toContain('BROKERS_NEW=b,c');
-    expect(await state.apply(guardsOf(caches('b', 'c'), { BROKERS_NEW: 'b, c' }))).toBe('');
-    state.folder.write(guardsOf(caches('b', 'c')));
+    expect(await state.apply(guardsOf(caches('b', 'c'), { BROKERS_NEW: 'c@1' }))).toContain(
+      'BROKERS_NEW=c@1,b@',
+    );
+    expect(await state.apply(guardsOf(caches('b', 'c'), { BROKERS_NEW: 'b@1, c@1' }))).toBe('');
     expect(state.folder.plan()).toBe('empty');
-    expect(await state.apply(guardsOf(caches('b', 'a'), { BROKERS_NEW: 'b,c' }))).toContain('adds a.');
+    expect(await state.apply(guardsOf(caches('b', 'a'), { BROKERS_NEW: 'b@1,c@1,a@1' }))).toBe('');
+    expect(await state.apply(guardsOf(caches('b', 'c'), { BROKERS_NEW: 'b@1,c@1' }))).toContain('adds c.');
   });
 
   it('passes once for each entry in the code, and not for one that was deployed before', async () => {

@@ -20,6 +20,22 @@ describe('the check of a backup target', () => {
     expect(await check({})).toBe('mq: each host can write to the backup target');
   });
 
+  it('fails for a folder that the machines do not share', async () => {
+    const hosts = ['one', 'another'].map((repository, index) => {
+      const look = (): Promise<object> => Promise.resolve({ code: 0, stdout: repository });
+      const sidecar = {
+        name: 'backup',
+        declared: { name: 'backup', settings: { volumes: { '/mnt/share': '/mounted' } } },
+        engine: { runOnMachine: look, exec: look },
+        requireAnswer: () => Promise.resolve(''),
+      };
+      return { name: `mq-${index + 1}`, services: [sidecar] };
+    });
+    await expect(checkBackupTarget({ name: 'mq', stack: 'prod' }, hosts as never, IO)).rejects.toThrow(
+      /\/mnt\/share is not the same on all machines.*mount the same network share/,
+    );
+  });
+
   it('fails with the error of each host', async () => {
     await expect(check({ 'mq-2': 'denied', 'mq-3': 'full' })).rejects.toThrow(
       '  mq-2: denied\n  mq-3: full\n',
