@@ -215,7 +215,7 @@ it('destroys without an unreachable machine only on confirmation', async () => {
   expect(secrets.length).toBeGreaterThan(2);
   const [, entry] =
     /BROKERS_WITHOUT=(172\.25\.3\.13@\w+)/.exec((await deployment.applyDestroy()).output) ?? [];
-  expect(entry).toBeDefined();
+  expect(entry).toContain('172.25.3.13@');
   expect(generatedSecrets(deployment.directory)).toEqual(secrets);
   deployment.environment['BROKERS_WITHOUT'] = entry;
   expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });

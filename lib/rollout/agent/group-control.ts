@@ -93,10 +93,7 @@ export function groupControlOf(
     const output = await Promise.all(
       sidecars.map(({ service }) => service.requireAnswer(command, ASK_SECONDS).catch(() => '')),
     );
-    const others = await Promise.all([
-      findImageWarnings(group, hosts),
-      warnOfDrift(group, servers),
-    ]);
+    const others = await Promise.all([findImageWarnings(group, hosts), warnOfDrift(group, servers)]);
     const texts = [...new Set(output), ...others.flat()];
     return texts.flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
   };
