@@ -62,12 +62,14 @@ export interface DockerPlatformProps extends ImageOptions {
    */
   readonly provider?: TerraformProvider;
   /**
-   * Makes Terraform reject any plan that would delete a volume: a destroy, fewer hosts, or a renamed or
-   * removed cluster. To make such a change, deploy with `false` first.
-   * @default false
+   * With `delete`, the deploy that removes a host or a cluster deletes its volumes, and a destroy deletes all
+   * volumes of the platform, including those that were kept before.
+   *
+   * Otherwise they stay. A cluster that is declared again reuses them, after a destroy only with the
+   * confirmation `takeOver`. The data of a host or service that leaves its cluster is copied to a volume with
+   * another name, so a later host starts empty.
+   * @default 'retain'
    */
-  readonly deletionProtection?: boolean;
-  /** With `delete`, volumes are deleted with their host, their cluster or the stack. @default 'retain' */
   readonly removalPolicy?: RemovalPolicy;
 }
 

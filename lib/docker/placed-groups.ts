@@ -7,6 +7,9 @@ import { TerraformData } from '../core/terraform/blocks/terraform-data';
 import { DockerGroup } from './docker-group';
 import { IPublishable, PublishedGroup } from './publications';
 
+/** A volume, with the name of its group and the kind of software that it is for. */
+type PlacedVolume = Readonly<Record<'name' | 'group' | 'kind', string>>;
+
 /** The groups of one platform, each as it was placed. */
 export class PlacedGroups {
   private readonly specs = new Map<DockerGroup, GroupSpec>();
@@ -33,8 +36,10 @@ export class PlacedGroups {
     return hosts.map(({ name, services }) => [name, memoryOf(services)]);
   }
 
-  public get volumes(): readonly string[] {
-    return [...this.specs.keys()].flatMap(({ volumes }) => [...volumes.keys()]);
+  public get volumes(): readonly PlacedVolume[] {
+    return [...this.specs].flatMap(([{ volumes }, { name: group }]) =>
+      [...volumes].map(([name, kind]) => ({ name, group, kind })),
+    );
   }
 
   public add(group: DockerGroup, spec: GroupSpec): void {

@@ -26,7 +26,7 @@ export function pinNetworkName(platform: Construct, record: TerraformData): void
   const name = defaultName(platform);
   const deployed = `coalesce(self.input, ${terraformLiteral(previous)})`;
   requireName(record, deployed, name, [
-    `The Docker network of ${platform.node.path} would be renamed to ${name}, which would delete its volumes. Set networkName: '`,
+    `The Docker network of ${platform.node.path} would be renamed to ${name}, which would lose its containers and volumes. Set networkName: '`,
     "' on that platform, and give no other platform this name.",
   ]);
 }

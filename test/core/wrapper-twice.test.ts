@@ -8,7 +8,6 @@ const IDS = ['orders', 'billing'];
 /** The arguments that must differ within an account or an engine. */
 const UNIQUE = {
   docker_network: 'name',
-  docker_volume: 'name',
   alicloud_instance: 'instance_name',
   alicloud_oss_bucket: 'bucket',
   alicloud_ram_role: 'role_name',

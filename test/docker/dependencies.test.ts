@@ -45,14 +45,13 @@ describe('the resources of a group', () => {
   const resources = placed();
   const addresses = (type: string): readonly string[] =>
     Object.keys(resources[type] ?? {}).map((id) => `${type}.${id}`);
-  const volumesOf = (name: string): readonly string[] =>
-    addresses('docker_volume').filter((address) => address.includes(`_${name}_`));
+  const volumes = addressOf(resources, 'declaredvolumes');
 
   it.each(['one', 'two'])(
     'are ordered so that the network and volumes of %s outlive its containers',
     (name) => {
       const containers = outliving(resources, addressOf(resources, `${name}_containers`));
-      const kept = [...addresses('docker_network'), ...volumesOf(name)];
+      const kept = [...addresses('docker_network'), volumes];
       expect(kept.length).toBeGreaterThan(1);
       expect([...containers]).toEqual(expect.arrayContaining(kept));
       const members = outliving(resources, addressOf(resources, `${name}_members`));
@@ -131,9 +130,7 @@ describe('the resources of a group', () => {
   it.each(['one', 'two'])("of %s start first, without waiting for Terraform's network resource", (name) => {
     const before = [...outliving(resources, addressOf(resources, `${name}_first-start`))];
     expect(before.filter((address) => /docker_network|declared-groups/.test(address))).toEqual([]);
-    expect(before).toEqual(
-      expect.arrayContaining([...volumesOf(name), addressOf(resources, 'container-removal')]),
-    );
+    expect(before).toEqual(expect.arrayContaining([volumes, addressOf(resources, 'container-removal')]));
     expect([...outliving(resources, addressOf(resources, `${name}_roll-out`))]).toContain(
       addressOf(resources, `${name}_first-start`),
     );
@@ -141,25 +138,25 @@ describe('the resources of a group', () => {
 
   it('are all removed before the volumes, by a resource that creates nothing', () => {
     const removal = addressOf(resources, 'container-removal');
-    expect([...outliving(resources, removal)]).toEqual(
-      expect.arrayContaining([...volumesOf('one'), ...volumesOf('two')]),
-    );
+    expect([...outliving(resources, removal)]).toEqual(expect.arrayContaining([volumes]));
     const environment = onlyEnd('container-removal', 'remove-platform');
     expect(parseSynthesisedInput<DockerInput>(environment).platform).toEqual({
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
+      deletesData: false,
     });
   });
 
   it('are destroyed after the list of groups, which removes undeclared groups', () => {
     const groups = addressOf(resources, 'declared-groups');
     const before = [...outliving(resources, groups)];
-    expect(before).toEqual(expect.arrayContaining([...volumesOf('one'), ...volumesOf('two')]));
+    expect(before).toContain(volumes);
     for (const name of ['one', 'two'])
       expect([...outliving(resources, addressOf(resources, `${name}_containers`))]).toContain(groups);
     const environment = onlyEnd('declared-groups', 'remove-others');
     const input = parseSynthesisedInput<DockerInput>(environment);
     expect({ ...input.platform, groups: input.groups }).toEqual({
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
+      deletesData: false,
       groups: ['one', 'two'],
     });
     const { triggers_replace: trigger } = resources['terraform_data']?.[groups.split('.')[1] ?? ''] ?? {};

@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { ValkeyReplication } from '../../lib';
 import { Images } from '../../lib/core/images';
 import { ValidationError } from '../../lib/core/model/errors';
 import { NamedSecret } from '../../lib/core/model/secrets/secret';
 import { nodeScript } from '../../lib/core/node/script';
 import { Secret } from '../../lib/core/secret';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { readProtection } from '../core/terraform/guards/protection';
 import { shownService } from '../rollout/requests';
 import { agentRequests, agentService, agentServices, createdContainer, provisionersOf } from './agent-view';
 import {
@@ -20,6 +18,7 @@ import {
   resourcesOf,
   service,
   stack,
+  volumesIn,
 } from './fixture';
 
 const shown = (resources: Resources) => shownService(resources['terraform_data'], 'app-1');
@@ -65,7 +64,7 @@ describe('DockerPlatform', () => {
       `\${docker_image.${image}.image_id}`,
       '/opt/brokers/bin/start',
     ]);
-    expect(one(resources, 'docker_volume', 'app-1')).toMatchObject({ name: 'app-1-data' });
+    expect(volumesIn(resources)).toEqual(['app-1-data']);
     expect(one(resources, 'docker_image', 'image')).toMatchObject({
       name: IMAGES.rabbitmq,
       keep_locally: true,
@@ -84,7 +83,7 @@ describe('DockerPlatform', () => {
     const preflight = Object.keys(resources['terraform_data'] ?? {}).find((id) =>
       id.includes('preflight-checks'),
     );
-    for (const type of ['docker_network', 'docker_volume', 'docker_image']) {
+    for (const type of ['docker_network', 'docker_image']) {
       const all = Object.values(resources[type] ?? {});
       expect(all.length).toBeGreaterThan(0);
       for (const made of all) {
@@ -196,13 +195,9 @@ describe('DockerPlatform', () => {
     ).toEqual([
       'docker_image', // the image is already on the engine, and stays there
       'docker_network',
-      'docker_volume',
     ]);
     const state = { label: 'cdktf-brokers.state', value: `\${${addressOf(resources, 'preflight_')}.id}` };
-    expect(labelled.sort()).toEqual([
-      ['docker_network', [...labels, state]],
-      ['docker_volume', labels],
-    ]);
+    expect(labelled.sort()).toEqual([['docker_network', [...labels, state]]]);
     const made = await createdContainer(resources, 'app-1');
     const ofContainer = made.arguments.filter((argument) => argument.startsWith('--label='));
     expect(ofContainer.slice(0, -1)).toEqual([
@@ -351,10 +346,9 @@ describe('DockerPlatform', () => {
 });
 
 it.each([
-  [{}, [], []],
-  [{ deletionProtection: true }, ['docker_volume'], ['volume']],
-])('a platform with %j protects %j', (props, types, guarded) => {
-  const scope = stack();
-  new ValkeyReplication(scope, 'cache', { platform: new DockerPlatform(scope, 'docker', props) });
-  expect(readProtection(scope)).toMatchObject({ types, guarded });
+  [{ deletionProtection: true }, 'got "deletionProtection": move its value to removalPolicy'],
+  [{ removalPolicy: true }, 'removalPolicy must be'],
+  [{ removalPolicy: 'destroy' }, 'removalPolicy must be one of retain, delete'],
+])('a platform with %j is rejected', (props, message) => {
+  expect(() => new DockerPlatform(stack(), 'docker', props as never)).toThrow(message);
 });

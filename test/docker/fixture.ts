@@ -87,6 +87,14 @@ export function one(resources: Resources, type: string, part: string): Record<st
   return found[0]?.[1] ?? {};
 }
 
+/** Lists the names of the volumes of all Docker platforms. */
+export function volumesIn(resources: Readonly<Record<string, object>>): readonly string[] {
+  const steps = Object.values(resources['terraform_data'] ?? {}) as {
+    triggers_replace?: { volumes?: object };
+  }[];
+  return steps.flatMap(({ triggers_replace: triggers }) => Object.keys(triggers?.volumes ?? {})).sort();
+}
+
 /** Address of the only `terraform_data` whose logical id contains `part`. */
 export function addressOf(resources: Resources, part: string): string {
   const ids = Object.keys(resources['terraform_data'] ?? {}).filter((id) => id.includes(part));

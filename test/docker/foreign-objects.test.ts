@@ -13,24 +13,28 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-it('a deploy does not reuse a volume that something else has created', async () => {
+it("a deploy does not reuse a volume that something else has created, or that has another product's data", async () => {
   const request = {
     ...PLATFORM,
     subnet: '10.1.0.0/24',
     images: [],
     pulls: false,
     hosts: [],
-    volumes: ['mq-1-data'],
+    volumes: { 'mq-1-data': 'rabbitmq' },
   };
-  await expect(preflight(listing('volume', 'mq-1-data\t\t\n'), request)).rejects.toThrow(
+  await expect(preflight(listing('volume', '\tmq-1-data\t\t\n'), request)).rejects.toThrow(
     'mq-1-data is taken',
   );
-  await expect(preflight(listing('volume', 'mq-1-data\tshop\tshop\n'), request)).rejects.toThrow(
+  await expect(preflight(listing('volume', '\tmq-1-data\tshop\tshop\n'), request)).rejects.toThrow(
     /belongs to stack shop.*composition.md#move-to-another-stack/,
   );
-  await expect(
-    preflight(listing('volume', 'mq-1-data\tlocal\tlocal\nother\t\n'), request),
-  ).resolves.toBeUndefined();
+  await expect(preflight(listing('volume', 'valkey\tmq-1-data\tlocal\tlocal\n'), request)).rejects.toThrow(
+    /has the data of valkey, and not of rabbitmq: .* docker volume rm mq-1-data$/,
+  );
+  for (const kind of ['', 'rabbitmq']) {
+    const engine = listing('volume', `${kind}\tmq-1-data\tlocal\tlocal\n\tother\t\n`);
+    await expect(preflight(engine, request)).resolves.toBeUndefined();
+  }
 });
 
 it("a command rejects another stack's container that has the name of a host", async () => {

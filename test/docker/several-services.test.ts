@@ -1,7 +1,7 @@
 import { HostSpec } from '../../lib/core/model/hosts/host';
 import { Secret } from '../../lib/core/secret';
 import { agentService, createdContainer } from './agent-view';
-import { group, host, one, platformIn, Resources, resourcesOf, service, stack } from './fixture';
+import { group, host, one, platformIn, Resources, resourcesOf, service, stack, volumesIn } from './fixture';
 
 /** A host with two services, whose files, scripts and secrets differ. */
 function pair(name: string, address = '172.29.0.11'): HostSpec {
@@ -73,8 +73,7 @@ describe('several services of a host', () => {
       );
     expect(await secretsOf('broker')).toEqual([]);
     expect(await secretsOf('exporter')).toEqual(['/etc/brokers/secrets/word']);
-    const volumes = Object.values(resources['docker_volume'] ?? {}).map(({ name }) => name);
-    expect(volumes.sort()).toEqual(['app-1-broker-data', 'app-1-exporter-cache', 'pool']);
+    expect(volumesIn(resources)).toEqual(['app-1-broker-data', 'app-1-exporter-cache', 'pool']);
   });
 
   it('leave the cluster before their volumes are deleted, when one is removed from the host', () => {

@@ -66,8 +66,8 @@ describe('platforms, groups and hosts side by side', () => {
     });
     const { provider } = JSON.parse(Testing.synth(s, true)) as { provider: { docker: unknown[] } };
     expect(provider.docker).toEqual([{}, { alias: 'docker-stack-c', host: 'ssh://mq' }]);
-    const volumes = Object.values(resourcesOf(s)['docker_volume'] ?? {});
-    expect(volumes.map((volume) => volume['provider'])).toEqual([
+    const networks = Object.values(resourcesOf(s)['docker_network'] ?? {});
+    expect(networks.map((network) => network['provider'])).toEqual([
       'docker',
       'docker',
       'docker.docker-stack-c',

@@ -22,6 +22,7 @@ export interface SynthesisedStack {
   readonly resource: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
   readonly output?: Readonly<Record<string, { readonly value: unknown }>>;
   readonly moved?: readonly { readonly from: string; readonly to: string }[];
+  readonly removed?: readonly { readonly from: string }[];
 }
 
 /** Runs the application `text` against the source and returns its stack `messaging`, or else `prod`. */

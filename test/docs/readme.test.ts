@@ -96,7 +96,6 @@ describe("the README's application", () => {
     expect(demoHosts.length * hosts.length).toBeGreaterThan(0);
     expect(demoHosts.filter((each) => hosts.includes(each))).toEqual([]);
     for (const [type, of] of [
-      ['docker_volume', ({ name }) => name],
       ['docker_network', ({ name }) => name],
       ['docker_network', ({ ipam_config: [first] = [] }) => first?.subnet],
     ] as [string, (one: { name?: string; ipam_config?: { subnet: string }[] }) => string | undefined][]) {

@@ -79,7 +79,7 @@ export const TYPESCRIPT_MESSAGES = [
   'what Definitions.fromFile(path) returns',
   'names must be known at synth',
   'secrets must have a value in a container',
-  'which would delete its volumes',
+  'which would lose its containers and volumes',
   'ECS machines cannot share a disk',
   'of one stack need different names',
   // These describe something, and advise nothing.

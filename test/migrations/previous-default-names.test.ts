@@ -23,6 +23,19 @@ describe('a Docker network in a wrapper', () => {
     expect(state.folder.plan()).toBe('empty');
   });
 
+  it('is asked for its previous name and subnet in one plan', async () => {
+    const steps = /_(?:chosenSubnet|preflight)_/;
+    const current = stepsOf((stack) => new DockerPlatform(new Construct(stack, 'team'), 'docker'), steps);
+    const earlier = Object.keys(current.resource.terraform_data).map(
+      (name) => [name, name.includes('chosenSubnet') ? { input: '10.9.9.0/24' } : {}] as const,
+    );
+    const state = new GuardedState();
+    expect(await state.apply({ resource: { terraform_data: Object.fromEntries(earlier) } })).toBe('');
+    const errors = await state.apply(current);
+    expect(errors).toContain("Set networkName: 'shop-docker'");
+    expect(errors).toContain("set subnet: '10.9.9.0/24'");
+  });
+
   it('keeps the name of its path', async () => {
     const state = new GuardedState();
     expect(await state.apply(recordOf())).toBe('');

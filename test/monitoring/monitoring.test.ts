@@ -13,7 +13,7 @@ import { AlertRole, ProductMetrics } from '../../lib/extend';
 import { RenderedRule, ruleGroup } from '../../lib/monitoring/config/rule-groups';
 import { WatchList } from '../../lib/monitoring/watch-list';
 import { agentServices } from '../docker/agent-view';
-import { addressOf, one, resourcesOf, stack } from '../docker/fixture';
+import { addressOf, one, resourcesOf, stack, volumesIn } from '../docker/fixture';
 
 function made(props: Partial<MonitoringProps> = {}, scope: TerraformStack = stack()) {
   const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
@@ -58,7 +58,7 @@ describe('a Monitoring', () => {
 
   it('gives each watched host a node exporter, and keeps the names of its data', () => {
     const { scope, monitoring, orders, services } = made();
-    const volumes = () => Object.keys(resourcesOf(scope)['docker_volume'] ?? {});
+    const volumes = () => volumesIn(resourcesOf(scope));
     const before = volumes();
     monitoring.watch(orders, orders, monitoring);
     const ofFirst = services().filter(({ host }) => host.name === 'orders-1');

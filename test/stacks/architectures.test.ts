@@ -7,7 +7,7 @@ import { ARCHITECTURE_NAMES, ArchitectureName, RABBITMQ_ARCHITECTURES } from '..
 import { LocalStack, LocalStackProps } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
 import { agentServices } from '../docker/agent-view';
-import { Resources } from '../docker/fixture';
+import { Resources, volumesIn } from '../docker/fixture';
 import { shownService, synthWithRequests } from '../rollout/requests';
 import { NETWORK, oneCluster } from './fewest-settings';
 
@@ -165,8 +165,7 @@ describe('architectures', () => {
   });
 
   it('move a store only where both hosts can have it', () => {
-    const volumes = Object.values(local('warren-moving-store').resource['docker_volume'] ?? {});
-    expect(volumes.map(({ name }) => name)).toContain('rabbitmq-store');
+    expect(volumesIn(local('warren-moving-store').resource)).toContain('rabbitmq-store');
     expect(() => prod({ ...ENTRIES.warren, store: 'moving' })).toThrow('store: is not a known setting');
   });
 

@@ -113,7 +113,8 @@ function sizeFor(starter: Starter, platform: Place['platform']): Starter {
 
 function onDocker({ isInChina }: Place): readonly string[] {
   return [
-    `const platform = new brokers.DockerPlatform(stack, 'docker'${isInChina ? ", { mirrors: 'china' }" : ''});`,
+    '// A destroy deletes the messages too. Remove removalPolicy to keep them.',
+    `const platform = new brokers.DockerPlatform(stack, 'docker', { removalPolicy: 'delete'${isInChina ? ", mirrors: 'china'" : ''} });`,
   ];
 }
 

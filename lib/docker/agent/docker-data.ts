@@ -25,7 +25,7 @@ export function dockerData(
     const command = shProgram(CLUSTER_ID_SCRIPT, action, data.path, RECORD_FOLDER, ...args);
     const answer = await engine.exec(container, command);
     if (answer.code === 0) return answer;
-    // Mounting a volume that is missing would create it without Terraform.
+    // Mounting a volume that is missing would create it without its labels.
     const names = await engine.require(
       ['volume', 'ls', '--quiet', `--filter=name=${volume}`],
       'the Docker engine does not answer',

@@ -14,7 +14,7 @@ import { AgentGroup, AgentGroups, AgentPlatform } from './request';
 /** Stop timeout of a container whose settings the stack no longer has. */
 const STOP_SECONDS = 60;
 /**
- * Stop timeout when a platform is destroyed with its data. The provider retries a busy network for only 30 s.
+ * Stop timeout for the leftovers of a destroyed platform. The provider retries a busy network for only 30 s.
  */
 const END_SECONDS = 20;
 

@@ -3,6 +3,7 @@ import { RollOutError } from '../../rollout/rules/control';
 import { createMissing, labelFilters, listContainersByLabels } from './docker-hosts';
 import { STATE_LABEL } from './labels';
 import { AgentGroup } from './request';
+import { provideVolumes } from './volumes';
 
 /** How long to wait for the network. After that, the roll-out creates the containers. */
 const NETWORK_SECONDS = 10;
@@ -24,6 +25,8 @@ export async function startFirst(
   if (found.some((each) => each.group === group.name || !declared.includes(each.group))) return;
   if (!(await hasNetwork(engine, group, state))) return;
   try {
+    const kept = await provideVolumes(engine, group);
+    if (kept.length > 0) console.log(`${group.name}: reusing the data in the volumes ${kept.join(', ')}`);
     await createMissing(engine, group);
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;

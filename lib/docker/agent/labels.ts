@@ -8,6 +8,8 @@ export const STATE_LABEL = 'cdktf-brokers.state';
 export const GROUP_LABEL = 'cdktf-brokers.group';
 /** The host, which may consist of several containers. */
 export const HOST_LABEL = 'cdktf-brokers.host';
+/** The kind of software whose data a volume holds. Volumes of format 6 or earlier do not have it. */
+export const SOFTWARE_LABEL = 'cdktf-brokers.software';
 /** Marks the container of a published port. The value is a digest of its configuration. */
 export const FORWARDER_LABEL = 'cdktf-brokers.forwarder';
 /** Names the port of the machine that such a container holds. */

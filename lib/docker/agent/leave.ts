@@ -40,7 +40,7 @@ export async function leave(engine: Engine, group: AgentGroup, members: readonly
     await removeContainer(engine, starterName(group.name), 0);
 }
 
-/** Rejects a host that gains or loses its main service, before Terraform changes its data volumes. */
+/** Rejects a host that gains or loses its main service, before its data volumes are released. */
 async function assertSameMain(engine: Engine, { hosts }: AgentGroup): Promise<void> {
   for (const host of hosts) {
     const found = await engine.inspect(host.name, `${valueOf(GROUP_LABEL)}\n${valueOf(SETTINGS_LABEL)}`);

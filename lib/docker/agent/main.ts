@@ -36,13 +36,14 @@ import { openPorts, publish, unpublish } from './forwarders';
 import { DockerInput } from './input';
 import { NETWORK_LABEL } from './labels';
 import { leave } from './leave';
-import { assertOwnContainers, begin, isOwn } from './ownership';
+import { assertOwnContainers, begin, end, isOwn } from './ownership';
 import { checkContainers } from './plan';
 import { describePorts } from './port-report';
 import { preflight } from './preflight';
 import { AgentGroup, AgentPlatform } from './request';
 import { provideStarter } from './service-starter';
 import { runRollOutWithMarker } from './unfinished';
+import { provideVolumes, releaseVolumes } from './volumes';
 
 const INPUT = readInput<DockerInput>();
 /** Id of the state that is applied. Empty where an earlier release has written the state. */
@@ -93,7 +94,19 @@ async function main(action: string | undefined): Promise<void> {
   if (action === 'remove-platform') {
     const request = requireMember(INPUT, 'platform');
     await holdPlatformLock(request, () =>
-      runIfOwnedByState(request, (engine) => removePlatform(engine, request)),
+      runIfOwnedByState(request, async (engine) => {
+        await removePlatform(engine, request);
+        await end(engine, request, requireMember(INPUT, 'stack'));
+      }),
+    );
+    return;
+  }
+  if (action === 'release-volumes') {
+    const request = requireMember(INPUT, 'platform');
+    await holdPlatformLock(request, () =>
+      runIfOwnedByState(request, (engine) =>
+        releaseVolumes(engine, request, requireMember(INPUT, 'volumes')),
+      ),
     );
     return;
   }
@@ -137,6 +150,7 @@ async function deploy(action: string | undefined, engine: Engine, group: AgentGr
     case 'roll-out': {
       const control = groupControl(engine, group);
       await runRollOutWithMarker(engine, group, async (resumed) => {
+        await provideVolumes(engine, group);
         await deployCluster(group, { group: control, io: IO }, async () => {
           const first = await beforeMoves(engine, group);
           if (first !== undefined) await rollOut({ ...first, resumed }, IO);
@@ -158,7 +172,7 @@ async function deploy(action: string | undefined, engine: Engine, group: AgentGr
       return;
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, ${BACKUP_CHECK_ACTION}, operate, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
+        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, ${BACKUP_CHECK_ACTION}, operate, leave, open-ports, publish, publish-status, unpublish, remove, remove-others, release-volumes or remove-platform`,
       );
   }
 }

@@ -8,9 +8,10 @@ import { Engine, engineReason } from '../../rollout/agent/engine/engine';
 import { readInput } from '../../rollout/agent/input';
 import { labelFilters, listContainersByLabels, removeContainers } from './docker-hosts';
 import { BeginInput } from './input';
-import { STATE_LABEL } from './labels';
+import { NETWORK_LABEL, STATE_LABEL } from './labels';
 import { assertFreeNames } from './preflight';
-import { AgentPlatform } from './request';
+import { AgentPlatform, RemovablePlatform } from './request';
+import { deleteVolumes, describeDeletion, listVolumes, printKept } from './volumes';
 
 /**
  * Runs first, and once per state. Anything already on the engine belongs to another state, and is not touched
@@ -22,10 +23,7 @@ import { AgentPlatform } from './request';
  */
 export async function begin(engine: Engine, { network, labels }: BeginInput, stack: string): Promise<void> {
   const containers = await listContainersByLabels(engine, labels);
-  const [networks, volumes] = await Promise.all([
-    namesOf(engine, 'network', labels),
-    namesOf(engine, 'volume', labels),
-  ]);
+  const [networks, volumes] = await Promise.all([listNetworks(engine, labels), listVolumes(engine, labels)]);
   const found = [
     formatCount(containers.length, 'container'),
     formatCount(networks.length, 'network'),
@@ -34,6 +32,14 @@ export async function begin(engine: Engine, { network, labels }: BeginInput, sta
   if (found.length === 0) return;
   const entry = `${network}@${await identifyDeployment(engine, networks, volumes)}`;
   if (!listConfirmed('takeOver').includes(entry)) {
+    if (containers.length + networks.length === 0) {
+      throw new AgentError(
+        `this Docker engine has the volumes ${volumes.join(', ')} of ${network}. ` +
+          'A destroy has kept them, or they belong to another project: then give this stack another networkName. ' +
+          `To start empty, delete their data: ${describeDeletion(volumes)}\n` +
+          `To reuse it, with new passwords and a new backup key, ${adviseReuse(stack, entry)}`,
+      );
+    }
     throw new AgentError(
       `${found.join(', ')} of ${network} already exist on this Docker engine, and were not created from ` +
         'this Terraform state. ' +
@@ -56,6 +62,24 @@ export async function begin(engine: Engine, { network, labels }: BeginInput, sta
   await removeContainers(engine, containers);
   for (const name of networks) await engine.require(['network', 'rm', name], 'its network cannot be removed');
   console.log(`${network}: taken over. Volumes kept: ${volumes.join(', ') || '(none)'}`);
+}
+
+/** Runs last in a destroy. Deletes the volumes, or says how a later state takes them over. */
+export async function end(
+  engine: Engine,
+  { labels, deletesData }: RemovablePlatform,
+  stack: string,
+): Promise<void> {
+  const network = labels[NETWORK_LABEL] ?? '';
+  const volumes = await listVolumes(engine, labels);
+  if (volumes.length === 0) return;
+  if (deletesData) return deleteVolumes(engine, network, volumes);
+  const entry = `${network}@${await identifyDeployment(engine, [], volumes)}`;
+  printKept(network, volumes, adviseReuse(stack, entry));
+}
+
+function adviseReuse(stack: string, entry: string): string {
+  return `${adviseContext(stack, 'takeOver', [entry])}, or deploy with ${CONFIRMATION_VARIABLES.takeOver}=${entry}`;
 }
 
 /**
@@ -117,12 +141,8 @@ async function identifyDeployment(
   );
 }
 
-async function namesOf(
-  engine: Engine,
-  kind: string,
-  labels: AgentPlatform['labels'],
-): Promise<readonly string[]> {
-  const listing = [kind, 'ls', ...labelFilters(labels), '--format', '{{.Name}}'];
+async function listNetworks(engine: Engine, labels: AgentPlatform['labels']): Promise<readonly string[]> {
+  const listing = ['network', 'ls', ...labelFilters(labels), '--format', '{{.Name}}'];
   const names = await engine.require(listing, 'the Docker engine does not answer');
   return names.split('\n').filter((name) => name !== '');
 }

@@ -6,8 +6,9 @@ import { assertUsable } from '../../rollout/agent/engine/image-check';
 import { inParallel } from '../../rollout/rules/targets';
 import { assertMemory } from './engine-memory';
 import { Preflight } from './input';
-import { STACK_LABEL } from './labels';
+import { SOFTWARE_LABEL, STACK_LABEL } from './labels';
 import { describeSubnetConflict, listUsedNetworks } from './subnets';
+import { describeDeletion } from './volumes';
 
 /** An image of hundreds of MB may be downloaded over a slow connection. */
 const PULL_SECONDS = 7200;
@@ -86,15 +87,21 @@ export async function assertFreeNames(
   }
 }
 
-/** The engine would reuse a volume that has the name of a new one, and a destroy would then delete it. */
-async function assertFreeVolumes(engine: Engine, { volumes = [], labels }: Preflight): Promise<void> {
-  const stdout = await engine.require(
-    ['volume', 'ls', '--format', listFormat('Name', labels)],
-    'cannot list the volumes',
-  );
-  for (const [name = '', stack = '', ...values] of stdout.split('\n').map((line) => line.split('\t'))) {
-    if (!volumes.includes(name) || values.join() === Object.values(labels).join()) continue;
-    throw new AgentError(`volume name ${name} is taken: ${describeOwner('volume', stack)}`);
+/** The engine would reuse a volume that has the name of a new one, whatever it holds. */
+async function assertFreeVolumes(engine: Engine, { volumes = {}, labels }: Preflight): Promise<void> {
+  const format = `{{.Label "${SOFTWARE_LABEL}"}}\t${listFormat('Name', labels)}`;
+  const { code, stdout, stderr } = await engine.run(['volume', 'ls', '--format', format]);
+  if (code !== 0) throw new AgentError(`cannot list the volumes: ${engineReason(stderr)}`);
+  for (const line of stdout.split('\n')) {
+    const [kind = '', name = '', stack = '', ...values] = line.split('\t');
+    if (!Object.hasOwn(volumes, name)) continue;
+    if (values.join() !== Object.values(labels).join())
+      throw new AgentError(`volume name ${name} is taken: ${describeOwner('volume', stack)}`);
+    if (kind === '' || kind === volumes[name]) continue;
+    throw new AgentError(
+      `volume ${name} has the data of ${kind}, and not of ${volumes[name]}: ` +
+        `choose another name for the cluster, or delete that data with ${describeDeletion([name])}`,
+    );
   }
 }
 

@@ -7,6 +7,11 @@ export interface AgentPlatform extends EngineName {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** A platform with its `removalPolicy`. */
+export interface RemovablePlatform extends AgentPlatform {
+  readonly deletesData: boolean;
+}
+
 /** A platform and its groups. */
 export interface AgentGroups extends AgentPlatform {
   /** Names of all declared groups of the platform. */

@@ -1,11 +1,14 @@
 /** The program of the `external` data sources that look at the computer on which Terraform runs. */
+import { json } from 'node:stream/consumers';
 import { describeMissingCredentials } from '../../alicloud/agent/api/credential-variables';
 import { withCommandPrefix } from '../../core/model/command-prefix';
+import { parseList } from '../../core/model/deployment/confirmation';
 import type { RunnerAction } from '../../core/terraform/blocks/runner-query';
+import type { StateCheck } from '../../docker/agent/input';
 import { resolveEngine } from '../../docker/docker-contexts';
 import type { ClusterNaming } from '../../migrations/plain-names';
 import { findUncopiedKey } from './key-checks';
-import { findNamingProblem, findStateProblem, hasLocalState } from './state-checks';
+import { checkDockerState, findNamingProblem, findStateProblem, hasLocalState } from './state-checks';
 import { keepTerminalOpen } from './terminal';
 
 const ACTIONS: Readonly<Record<RunnerAction, (argument?: string) => object | Promise<object>>> = {
@@ -15,6 +18,10 @@ const ACTIONS: Readonly<Record<RunnerAction, (argument?: string) => object | Pro
   },
   'key-copy': () => failWith(hasLocalState() ? findUncopiedKey() : undefined),
   'docker-engine': (engine) => resolveEngine('DockerPlatform', engine, process.env),
+  'docker-state': async (check = '{}') => {
+    const { without } = (await json(process.stdin)) as { readonly without?: string };
+    return { engine: await checkDockerState(JSON.parse(check) as StateCheck, parseList(without)) };
+  },
   'cloud-credentials': () => failWith(describeMissingCredentials(process.env)),
   'plain-names': async (clusters = '[]') =>
     failWith(await findNamingProblem(JSON.parse(clusters) as ClusterNaming[])),

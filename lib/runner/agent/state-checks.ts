@@ -1,5 +1,7 @@
 /** Checks the state of the stack in the current folder, while Terraform plans it. */
 import { existsSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { findExecutable } from '../../core/terraform/cli/executable';
 import type { StateResource } from '../../core/terraform/cli/state-file';
 import { runTerraform } from '../../core/terraform/cli/terraform-process';
 import {
@@ -10,13 +12,19 @@ import {
 } from '../../core/terraform/cli/truncated-state';
 import type { ConfigurationFile } from '../../core/terraform/expressions/references';
 import { listReleasedKeys } from '../../core/terraform/guards/guard-names';
+import { identifyEngine } from '../../docker/agent/engine-id';
+import type { StateCheck } from '../../docker/agent/input';
 import { ClusterNaming, findNamingChange } from '../../migrations/plain-names';
 import { findUnguardedLoss } from '../../migrations/unguarded-state';
+import { findVolumeLoss } from '../../migrations/volumes-in-state';
+import { DockerCommand } from '../../rollout/agent/engine/docker-command';
 import { findStaleKeyEntry } from './key-checks';
+import { findTerraformCommand, mayDestroy } from './terraform-command';
 
 const CONFIGURATION = 'cdk.tf.json';
 
 type Stack = ConfigurationFile & { readonly terraform: Backend; readonly output?: object };
+type State = Partial<{ readonly resources: readonly StateResource[]; readonly outputs: object }>;
 
 /** Finds a local state that is truncated, or from which the plan would delete what no guard protects. */
 export function findStateProblem(): string | undefined {
@@ -38,8 +46,26 @@ export function hasLocalState(): boolean {
 export async function findNamingProblem(clusters: readonly ClusterNaming[]): Promise<string | undefined> {
   const stack = readStack();
   const path = findStateFile(stack);
-  const stored = path === undefined ? await readRemoteOutputs() : (readState(path).outputs ?? {});
+  const stored = path === undefined ? await readRemote('output', '-json') : (readState(path).outputs ?? {});
   return findNamingChange(clusters, Object.keys(stack.output ?? {}), Object.keys(stored));
+}
+
+/**
+ * Compares a state in any backend with the engine of a Docker platform, and returns the engine's id.
+ * @param without the entries of that confirmation
+ * @throws Error on another engine, or if the plan would delete a volume that is to be kept
+ */
+export async function checkDockerState(check: StateCheck, without: readonly string[]): Promise<string> {
+  const stack = readStack();
+  const path = findStateFile(stack);
+  const { resources = [] }: State = path === undefined ? await readRemote('state', 'pull') : readState(path);
+  const named = { ...check, stack: basename(process.cwd()) };
+  const id = await identifyEngine(new DockerCommand(check), named, resources, without);
+  const loss = check.deletesData
+    ? undefined
+    : findVolumeLoss(stack, resources, check.labels, () => mayDestroy(findTerraformCommand(), process.env));
+  if (loss !== undefined) throw new Error(loss);
+  return id;
 }
 
 function readStack(): Stack {
@@ -52,10 +78,7 @@ function findStateFile({ terraform }: Stack): string | undefined {
 }
 
 /** A missing or empty file is that of a first deploy, unless `findTruncatedState` rejects the plan. */
-function readState(path: string): {
-  readonly resources?: readonly StateResource[];
-  readonly outputs?: object;
-} {
+function readState(path: string): State {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as object;
   } catch {
@@ -63,13 +86,15 @@ function readState(path: string): {
   }
 }
 
-/** This command takes no lock, so it works while the plan holds one. */
-async function readRemoteOutputs(): Promise<object> {
+/** Runs a command that takes no lock, and so works while the plan holds one. */
+async function readRemote(...args: readonly string[]): Promise<object> {
+  process.env['TERRAFORM_BINARY_NAME'] ??= findExecutable(findTerraformCommand()?.[0] ?? '') ?? 'terraform';
   try {
-    return JSON.parse(await runTerraform('.', ['output', '-json'], { variables: {} })) as object;
+    // Before the first deploy, `state pull` may print nothing.
+    return JSON.parse((await runTerraform('.', args, { variables: {} })).trim() || '{}') as object;
   } catch (error) {
     throw new Error(
-      `Cannot read the outputs of the state. If this plan runs in another program, such as tofu, name it in TERRAFORM_BINARY_NAME.\n${(error as Error).message}`,
+      `Cannot read the state. If this plan runs in another program, such as tofu, name it in TERRAFORM_BINARY_NAME.\n${(error as Error).message}`,
       { cause: error },
     );
   }

@@ -1,4 +1,3 @@
-import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { App, Fn } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { ImageNames, Images, RocketMqTopicType, Secret } from '../../../lib';
@@ -9,6 +8,7 @@ import { ProductStackProps } from '../../../stacks/product-stack';
 import { RocketMqStack, RocketMqStackProps } from '../../../stacks/rocketmq';
 import { ValkeyStack, ValkeyStackProps } from '../../../stacks/valkey';
 import { ZooKeeperStack, ZooKeeperStackProps } from '../../../stacks/zookeeper';
+import { useMemoryDisks } from './memory-disks';
 import { declareWaiting } from './rocketmq-waiting';
 import { addOutputs, Place } from './stack';
 
@@ -72,10 +72,7 @@ function kafka(app: App, { users = {}, smallVolume, ...settings }: KafkaSettings
     }
     addOutputs(stack, { [`${name}_password`]: user.password.value });
   }
-  for (const volume of stack.node.findAll()) {
-    if (volume instanceof Volume && volume.node.id === smallVolume)
-      volume.driverOpts = { type: 'tmpfs', device: 'tmpfs', o: 'size=128m' };
-  }
+  if (smallVolume !== undefined) useMemoryDisks(stack, { [smallVolume]: 128 });
 }
 
 function rocketmq(

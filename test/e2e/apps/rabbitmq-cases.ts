@@ -1,4 +1,3 @@
-import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { App } from 'cdktf';
 import {
   AddDefinitionsOptions,
@@ -14,6 +13,7 @@ import {
 } from '../../../lib';
 import { engineImages } from '../../../scripts/engine-images';
 import { frugalImages } from '../support/test-images';
+import { useMemoryDisks } from './memory-disks';
 import { addOutputs, dockerStack, Place } from './stack';
 
 /** Settings that the RabbitMQ tests vary. */
@@ -61,9 +61,7 @@ export function declare(app: App, settings: CaseSettings): void {
     brokers.addDefinitions(Definitions.fromFile(path), options);
   for (const [name, options] of Object.entries({ ...settings.queues })) brokers.addQueue(name, options);
   for (const [name, options] of Object.entries({ ...settings.policies })) brokers.addPolicy(name, options);
-  const tmpfs = { type: 'tmpfs', device: 'tmpfs', o: `size=${settings.diskMiB}m` };
-  for (const each of settings.diskMiB === undefined ? [] : stack.node.findAll())
-    if (each instanceof Volume) each.driverOpts = tmpfs;
+  useMemoryDisks(stack, settings.diskMiB);
   addOutputs(stack, {
     amqp_endpoint: brokers.endpoints.join(),
     management_urls: brokers.managementUrls,

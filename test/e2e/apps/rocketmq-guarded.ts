@@ -1,4 +1,3 @@
-import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { App } from 'cdktf';
 import {
   Images,
@@ -8,6 +7,7 @@ import {
   RocketMqTopicOptions,
 } from '../../../lib';
 import { engineImages } from '../../../scripts/engine-images';
+import { useMemoryDisks } from './memory-disks';
 import { declareWaiting } from './rocketmq-waiting';
 import { addOutputs, dockerStack, Place } from './stack';
 
@@ -57,10 +57,6 @@ export function declare(app: App, settings: GuardedRocketMqSettings): void {
     cluster.addAcl(user, { topics: [own], consumerGroups: [own], actions: ['Pub', 'Sub', 'Get'] });
     cluster.addAcl(user, { topics: [`${prefix}-mq_REPLY_TOPIC`], actions: ['Pub'] });
   }
-  for (const volume of stack.node.findAll()) {
-    const size = smallVolumes[volume.node.id];
-    if (volume instanceof Volume && size !== undefined)
-      volume.driverOpts = { type: 'tmpfs', device: 'tmpfs', o: `size=${size}m` };
-  }
+  useMemoryDisks(stack, smallVolumes);
   addOutputs(stack, { endpoint: cluster.endpoints[0], password: cluster.administratorPassword.value });
 }

@@ -43,7 +43,7 @@ describe('a cluster from attributes', () => {
       'backupKeys',
       'deletionProtection',
       'deploymentFormat',
-      'deploymentFormatAbove6',
+      'deploymentFormatAbove7',
     ]);
   });
 

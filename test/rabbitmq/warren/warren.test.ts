@@ -9,7 +9,7 @@ import { LinkEndpoint } from '../../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { HandBack, Warren, WarrenProps, WarrenStore } from '../../../lib/rabbitmq/warren/warren';
 import { agentRequests, agentService } from '../../docker/agent-view';
-import { platformIn, platformOf, Resources, resourcesOf, stack } from '../../docker/fixture';
+import { platformIn, platformOf, Resources, resourcesOf, stack, volumesIn } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
 
 function warren(s: TerraformStack, props: Partial<WarrenProps> = {}): Warren {
@@ -69,7 +69,7 @@ describe('a Warren with independent stores', () => {
         RABBITMQ_NODENAME: `rabbit@${host}`,
       });
     }
-    expect(Object.keys(found['docker_volume'] ?? {})).toHaveLength(2);
+    expect(volumesIn(found)).toHaveLength(2);
   });
 
   it('has no commands for cluster membership', () => {
@@ -212,8 +212,7 @@ describe('a Warren whose store moves', () => {
   });
 
   it('mounts one store on both, and keeps what is a host’s own apart', () => {
-    const volumes = Object.values(found['docker_volume'] ?? {}).map(({ name }) => name);
-    expect(volumes.sort()).toEqual(['orders-1-data', 'orders-2-data', 'orders-store']);
+    expect(volumesIn(found)).toEqual(['orders-1-data', 'orders-2-data', 'orders-store']);
     for (const host of ['orders-1', 'orders-2']) {
       expect(agentService(found, host).settings.volumes).toEqual({
         'orders-store': '/var/lib/rabbitmq/mnesia',

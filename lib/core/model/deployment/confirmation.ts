@@ -38,7 +38,7 @@ export interface Confirmations {
    */
   readonly startEmpty?: readonly string[];
   /**
-   * Docker networks of a lost state that this state takes over, as `NETWORK@ID`.
+   * Docker networks of a lost or destroyed state that this state takes over, as `NETWORK@ID`.
    *
    * Copy the id from the error. An entry is valid for the network that the error has found. If it found only
    * volumes, the entry is valid whenever the same volumes exist without a network. A destroy from a state
@@ -47,7 +47,7 @@ export interface Confirmations {
    */
   readonly takeOver?: readonly string[];
   /**
-   * Servers that are gone, as `ADDRESS@ID`.
+   * Servers that are gone, as `ADDRESS@ID`, or a Docker engine, as `engine@ID`.
    *
    * Copy the id from the error. An entry is valid until a deploy changes the machines or their services, or
    * reaches that machine.

@@ -1,7 +1,7 @@
 /** The version of what a deploy stores in the state and on the hosts. */
 
 /** Raise it in a release whose deployments the previous release would damage. */
-export const DEPLOYMENT_FORMAT = 6;
+export const DEPLOYMENT_FORMAT = 7;
 
 /** Has an instance for each format that a deployment has reached, with that number as its input. */
 export const FORMAT_GUARD = 'deploymentFormat';

@@ -4,6 +4,7 @@ const REPLACEMENTS = new Map([
   ['allowPlaintext', 'plain'],
   ['brokerProperties', 'settings'],
   ['certificateAuthority', 'authority'],
+  ['deletionProtection', 'removalPolicy'],
   ['erlangCookie', 'innerPassword'],
   ['extraBrokerLines', 'extraLines'],
   ['extraConfiguration', 'extraLines'],

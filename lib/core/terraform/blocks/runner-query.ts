@@ -9,7 +9,13 @@ import { allowProviderMirrors } from '../providers/provider-lock';
 import { oncePer } from '../synth/synth-hook';
 
 /** The actions of the agent in `lib/runner`. */
-export type RunnerAction = 'key-copy' | 'plan' | 'docker-engine' | 'cloud-credentials' | 'plain-names';
+export type RunnerAction =
+  | 'key-copy'
+  | 'plan'
+  | 'docker-engine'
+  | 'docker-state'
+  | 'cloud-credentials'
+  | 'plain-names';
 
 const agentOf = oncePer((stack: TerraformStack) => {
   requireExternalProvider(stack);

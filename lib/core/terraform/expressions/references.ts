@@ -13,6 +13,7 @@ export interface ConfigurationFile {
   readonly module?: ValuesByName<Block>;
   readonly output?: ValuesByName<Block>;
   readonly moved?: readonly { readonly from: string; readonly to: string }[];
+  readonly removed?: readonly { readonly from: string }[];
 }
 
 /** Describes which blocks of a configuration refer to which. Reads only the blocks that it is asked about. */
