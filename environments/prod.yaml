@@ -35,8 +35,6 @@ clusters:
     slot: 1
     frontEnd: slb
     version: '4.3'
-    # Quorum queues are replicated, so the queues that clients declare survive the restart of a host.
-    defaultQueueType: quorum
     # Each application gets a vhost and a user of its name, and declares its own queues.
     applications: [app]
     # Or declare queues in the vhost /, and users with limited permissions.

@@ -86,7 +86,8 @@ function define(
   return {
     version,
     create: (scope, id, { queues, quorumQueues = [], ...props }) => {
-      const brokers = createBrokers(scope, id, { version, ...props }, quorumQueues);
+      const ofClients = queueOptions.type === 'classic' ? { defaultQueueType: queueOptions.type } : {};
+      const brokers = createBrokers(scope, id, { version, ...ofClients, ...props }, quorumQueues);
       for (const queue of queues) brokers.addQueue(queue, queueOptions);
       for (const queue of quorumQueues) brokers.addQueue(queue, { type: 'quorum' });
       return brokers;

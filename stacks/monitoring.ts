@@ -33,7 +33,6 @@ export class MonitoringStack extends TerraformStack {
       platform,
       name: `${prefix}orders`,
       memoryMiB,
-      defaultQueueType: 'quorum',
     });
     orders.addQueue('incoming', { alarm: { backlog: 10_000 } });
     const front = new HaproxyPair(this, 'front', {

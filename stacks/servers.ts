@@ -24,7 +24,6 @@ export class ServersStack extends TerraformStack {
     const orders = new RabbitMqCluster(this, 'orders', {
       platform,
       version: RabbitMqVersion.V4_3,
-      defaultQueueType: 'quorum',
       memoryMiB: 1024,
     });
     const front = new HaproxyPair(this, 'front', {

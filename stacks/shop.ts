@@ -19,7 +19,6 @@ export class ShopStack extends TerraformStack {
     const rabbitmq = new RabbitMqCluster(this, 'rabbitmq', {
       platform,
       name: `${id}-rabbitmq`,
-      defaultQueueType: 'quorum',
       memoryMiB: 1024,
     });
     const worker = rabbitmq.addUser('shop');

@@ -10,10 +10,7 @@ import { DELAYS_SECONDS, RETRIES_SECONDS } from './delays';
 const DAY_MILLISECONDS = 86_400_000;
 
 /** A cluster, or any other group of brokers. */
-type Brokers = Pick<RabbitMqCluster, 'addExchange' | 'addQueue' | 'addBinding' | 'addPolicy' | 'version'>;
-
-/** Dead-lettering loses nothing: the queue keeps a message until the target queue has confirmed it. */
-const KEPT = { deadLetterStrategy: 'at-least-once', overflow: 'reject-publish' } as const;
+type Brokers = Pick<RabbitMqCluster, 'addExchange' | 'addQueue' | 'addBinding' | 'version'>;
 
 /** Declares the exchanges, queues and bindings of `shop.*`. */
 export function declareShop(brokers: Brokers): void {
@@ -25,7 +22,7 @@ export function declareShop(brokers: Brokers): void {
   brokers.addQueue('shop.priority', { type: 'classic', maxPriority: 10 });
   // Where the order matters: one consumer works, and the next one takes over when it dies.
   brokers.addQueue('shop.ledger', { singleActiveConsumer: true });
-  brokers.addQueue('shop.backlog', { maxLength: 1000, overflow: 'reject-publish' });
+  brokers.addQueue('shop.backlog', { maxLength: 1000 });
   brokers.addQueue('shop.archive', {
     type: 'classic',
     ...(brokers.version.lazyQueues ? { lazy: true } : {}),
@@ -41,6 +38,7 @@ function declareEvents(brokers: Brokers): void {
   brokers.addQueue('shop.unroutable.warning', {
     messageTtlMilliseconds: DAY_MILLISECONDS,
     maxLength: 10_000,
+    overflow: 'drop-head',
   });
   brokers.addBinding({ source: 'shop.unroutable', destination: 'shop.unroutable.backup' });
   brokers.addBinding({ source: 'shop.unroutable', destination: 'shop.unroutable.warning' });
@@ -50,23 +48,14 @@ function declareEvents(brokers: Brokers): void {
 function declareOrders(brokers: Brokers): void {
   brokers.addExchange('shop.dead', { type: 'fanout' });
   brokers.addQueue('shop.dead');
-  // Inspecting a parked message can count as a failed delivery, and RabbitMQ 4 allows only 20 by default.
-  if (brokers.version.defaultDeliveryLimit !== undefined) {
-    brokers.addPolicy('shop.dead', {
-      pattern: { names: ['shop.dead'] },
-      applyTo: 'queues',
-      definition: { 'delivery-limit': -1 },
-    });
-  }
   brokers.addBinding({ source: 'shop.dead', destination: 'shop.dead' });
-  brokers.addQueue('shop.orders', { deadLetterExchange: 'shop.dead', ...KEPT, maxLength: 1_000_000 });
+  brokers.addQueue('shop.orders', { deadLetterExchange: 'shop.dead', maxLength: 1_000_000 });
   brokers.addBinding({ source: 'shop.events', destination: 'shop.orders', routingKey: 'order' });
   for (const seconds of RETRIES_SECONDS) {
     brokers.addQueue(`shop.orders.retry.${seconds}s`, {
       messageTtlMilliseconds: seconds * 1000,
       deadLetterExchange: '',
       deadLetterRoutingKey: 'shop.orders',
-      ...KEPT,
     });
   }
 }
@@ -81,7 +70,6 @@ function declareDelays(brokers: Brokers): void {
     brokers.addQueue(name, {
       messageTtlMilliseconds: seconds * 1000,
       deadLetterExchange: 'shop.events',
-      ...KEPT,
     });
     brokers.addBinding({ source: name, destination: name });
   }

@@ -44,7 +44,6 @@ export class BrokerStack extends CloudStack {
     this.cluster = new brokers.RabbitMqCluster(this, 'rabbitmq', {
       platform,
       version: brokers.RabbitMqVersion.V4_3,
-      defaultQueueType: 'quorum',
       memoryMiB: 4096,
     });
 

@@ -15,9 +15,6 @@ export interface OrderServiceProps {
   readonly hosts?: number;
 }
 
-/** A queue keeps each dead letter until the next queue has it. */
-const KEPT = { strategy: 'at-least-once' } as const;
-
 export class OrderServiceStack extends TerraformStack {
   public readonly cluster: RabbitMqCluster;
 
@@ -36,7 +33,6 @@ export class OrderServiceStack extends TerraformStack {
     this.cluster = new RabbitMqCluster(this, `${name}-rabbitmq`, {
       platform,
       hosts,
-      defaultQueueType: 'quorum',
     });
     const front = new HaproxyPair(this, `${name}-front`, {
       platform,
@@ -50,17 +46,10 @@ export class OrderServiceStack extends TerraformStack {
     const vhost = this.cluster.addVhost('shop');
     const events = vhost.addExchange('events', { type: 'topic' }).grantProduce(shop);
     const parked = vhost.addQueue('orders.parked').grantConsume(support);
-    // Inspecting a parked order can count as a failed delivery, and RabbitMQ allows only 20 by default.
-    this.cluster.addPolicy('keep-parked', {
-      vhost: 'shop',
-      pattern: { names: [parked.name] },
-      applyTo: 'queues',
-      definition: { 'delivery-limit': -1 },
-    });
     const orders = vhost
       .addQueue('orders')
       .bindTo(events, 'order.*')
-      .deadLetterTo(parked, KEPT)
+      .deadLetterTo(parked)
       .grantConsume(service);
 
     // Nobody consumes these queues. A message expires there, and returns as a dead letter.
@@ -69,7 +58,7 @@ export class OrderServiceStack extends TerraformStack {
       vhost
         .addQueue(`orders.retry.${seconds}s`, { messageTtlMilliseconds: seconds * 1000 })
         .bindTo(retry, `${seconds}s`)
-        .deadLetterTo(orders, KEPT);
+        .deadLetterTo(orders);
     }
 
     for (const [output, user] of Object.entries({

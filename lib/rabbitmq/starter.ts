@@ -4,15 +4,12 @@ import { Starter } from '../core/model/product/starter';
 export const RABBITMQ_STARTER: Starter = {
   lines: [
     'const version = brokers.RabbitMqVersion.V4_3;',
-    '// Quorum queues are replicated, so the queues that clients declare survive the restart of a host.',
-    "const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', { platform, version, defaultQueueType: 'quorum' });",
+    "const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', { platform, version });",
     "cluster.addQueue('orders');",
     "cluster.addUser('app', { permissions: [{ configure: '.*', write: '.*', read: '.*' }] });",
   ],
   yaml: [
     "version: '4.3'",
-    '# Quorum queues are replicated, so the queues that clients declare survive the restart of a host.',
-    'defaultQueueType: quorum',
     '# Each application gets a vhost and a user of its name, and declares its own queues.',
     'applications: [app]',
     '# Or declare queues in the vhost /, and users with limited permissions.',

@@ -88,8 +88,7 @@ describe('the check of an upgrade', () => {
     await giveBack(19);
     expect(await inTheWay('no_drops')).toBeUndefined();
     expect((await ask('no_drops', 'message_size')).stdout).toBe(
-      'RabbitMQ 9.9 drops a message at its 21st return where a queue has neither a delivery limit nor a dead letter exchange: orders\n' +
-        'RabbitMQ 9.9 rejects messages above 16 MiB unless settings has another limit: max_message_size\n',
+      'RabbitMQ 9.9 rejects messages above 16 MiB unless settings has another limit: max_message_size\n',
     );
     await giveBack(1);
     expect(await inTheWay('no_drops')).toMatch(

@@ -66,7 +66,7 @@ export const MEMBER_CASES: ErlangTables = {
     ['it has no member here', { ...quorum('bc'), hanging: 'a' }, 0, ''],
     ['its member was stopped by a drain', { ...quorum('abc'), hanging: 'a', drained: 'a' }, 0, ''],
     ['a message is at the new limit', quorum('abc', { redeliveries: 20 }), 1, '', 'would be dropped'],
-    ['one below it is only announced', quorum('abc', { redeliveries: 19 }), 0, '', 'at its 21st return'],
+    ['one below it passes', quorum('abc', { redeliveries: 19 }), 0, ''],
   ],
   'rabbitmq_upgrade:upgrade 4.0 feature_flags,no_khepri,no_mirrors': [
     ['Khepri is the only disabled flag', ON_MNESIA, 0, ''],

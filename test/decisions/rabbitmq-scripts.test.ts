@@ -257,7 +257,7 @@ describeScript(nodeWith('node'), 'rabbitmq-node lost-by-restart', [
 ]);
 
 describeScript(nodeWith('node'), 'rabbitmq-node drain', [
-  ['first makes the other members vote', {}, 0, 'voters, drain'],
+  ['first makes the other members vote', {}, 0, 'voters, pin_defaults, drain'],
 ]);
 
 describeScript(nodeWith('node'), 'rabbitmq-node prepare-leave c', [
@@ -301,7 +301,7 @@ describeScript(nodeWith('node'), 'rabbitmq-node joined', [
     'forgets an undeclared member',
     { release_undeclared: 'd\n0' },
     0,
-    'voters, declare, release_undeclared, forget_cluster_node rabbit@d, joined',
+    'voters, declare, release_undeclared, forget_cluster_node rabbit@d, joined, safe_policies everywhere',
   ],
   [
     'not before its queues have moved',

@@ -33,29 +33,6 @@ it('the setting default_queue_type goes into the vhosts, where a deploy checks i
   expect(vhosts).toMatchObject([{ metadata: { default_queue_type: 'quorum' } }]);
 });
 
-describe('the warning about the default queue type', () => {
-  const warningsOf = ({ node }: RabbitMqCluster): string => {
-    node.validate();
-    return node.metadata.map(({ data }) => String(data)).join();
-  };
-
-  it('names the vhosts that have not chosen, and the line to add', () => {
-    const { cluster } = placeCluster();
-    cluster.addApplication('shop');
-    cluster.addVhost('mail');
-    expect(warningsOf(cluster)).toMatch(/vhost "\/", "mail" are classic .* add defaultQueueType: 'quorum'/);
-  });
-
-  it.each<Partial<RabbitMqClusterProps>>([
-    { hosts: 1 },
-    { defaultQueueType: 'quorum' },
-    { defaultQueueType: 'classic' },
-    { settings: { default_queue_type: 'quorum' } },
-  ])('is not given with %j', (options) => {
-    expect(warningsOf(placeCluster(options).cluster)).toBe('');
-  });
-});
-
 it.each([
   [true, 'amqp://app:secret@VIP:5672/app'],
   [false, 'amqps://app:secret@VIP:5671/app'],

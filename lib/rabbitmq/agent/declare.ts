@@ -13,6 +13,7 @@ import { listPolicies } from './policy-fields';
 import { planPolicies } from './policy-plan';
 import { parseOtherStacks } from './records';
 import { ManagementRequest, toDriftSource } from './request';
+import { applySafePolicies } from './safe-policies';
 import { fillInSecrets, maskSecrets } from './secrets';
 import { assertNoOmissions } from './unset-options';
 import { groupByUser } from './user-access';
@@ -142,14 +143,19 @@ async function sendAll(
     ),
     ...listDifferences({ ...parseDrift(users.lines, source), kept }),
   ];
+  // A new `max-length` would drop a backlog before the generated policies follow it.
+  if (managed !== undefined) await applySafePolicies(applied, ask);
   for (const call of listDeclarationCalls(users.applied)) await ask(call);
   const lifted = (await managed?.revoke(users.lifted)) ?? [];
   if (document.users.length > 0) await managed?.users.write([], [...groupByUser(document).values()]);
   else await managed?.users.remove();
   await managed?.policies.write(listPolicies(document));
-  if (managed !== undefined) return [...warnings, ...lifted, ...(await managed.close())];
-  return [
-    'objects that are removed from the code are not deleted: give management.user the tag policymaker, ' +
-      'or administrator from RabbitMQ 4.3.8',
-  ];
+  if (managed === undefined) {
+    return [
+      "queues keep RabbitMQ's defaults, which drop messages, and objects that are removed from the code are not " +
+        'deleted: give management.user the tag policymaker, or administrator from RabbitMQ 4.3.8',
+    ];
+  }
+  const removed = await managed.close();
+  return [...warnings, ...lifted, ...removed, ...(await applySafePolicies(applied, ask))];
 }

@@ -3,7 +3,7 @@ import { exactPattern } from '../../core/model/text/regular-expression';
 import { DefinitionValues, PolicyDefinition } from '../config/definitions';
 import { ByLevel, QueueFacts } from '../declarations/lifetime';
 import { isReadable } from '../declarations/pattern';
-import { policiesIn } from '../declarations/policy-entries';
+import { isGenerated, policiesIn } from '../declarations/policy-entries';
 import { RabbitMqVersion } from '../versions/version';
 import { ApiCaller } from './management-api';
 
@@ -27,11 +27,16 @@ export async function readVersion(ask: ApiCaller): Promise<RabbitMqVersion> {
   return release.startsWith('3.') ? RabbitMqVersion.V3_13 : RabbitMqVersion.V4_3;
 }
 
-/** Does not read the policies of a vhost without queues. */
-export async function readVhost(
-  vhost: string,
-  ask: ApiCaller,
-): Promise<{ readonly queues: readonly LiveQueue[]; readonly levels: ByLevel<readonly PolicyDefinition[]> }> {
+/** The queues of a vhost, and its policies of both levels. */
+export interface LiveVhost {
+  readonly queues: readonly LiveQueue[];
+  /** The policies that users have written. */
+  readonly levels: ByLevel<readonly PolicyDefinition[]>;
+  readonly generated: ByLevel<readonly PolicyDefinition[]>;
+}
+
+/** @param evenIfEmpty also reads the policies of a vhost without queues */
+export async function readVhost(vhost: string, ask: ApiCaller, evenIfEmpty = false): Promise<LiveVhost> {
   const list = async <Item>(kind: string, query?: string): Promise<readonly Item[]> =>
     ((await ask({
       what: `list the ${kind} of vhost "${vhost}"`,
@@ -43,11 +48,14 @@ export async function readVhost(
       ways: { 401: 'give management.user the tag policymaker and permissions in the vhost' },
     })) ?? []) as readonly Item[];
   const queues = await list<LiveQueue>('queues', QUEUE_COLUMNS);
-  if (queues.length === 0) return { queues, levels: [[], []] };
-  return {
-    queues,
-    levels: [policiesIn(await list('policies')), policiesIn(await list('operator-policies'))],
-  };
+  const read = async (kind: string): Promise<readonly PolicyDefinition[]> =>
+    queues.length > 0 || evenIfEmpty ? policiesIn(await list(kind)) : [];
+  const [policies, operators] = [await read('policies'), await read('operator-policies')];
+  const select = (wanted: boolean): ByLevel<readonly PolicyDefinition[]> => [
+    policies.filter(({ name }) => isGenerated(name) === wanted),
+    operators.filter(({ name }) => isGenerated(name) === wanted),
+  ];
+  return { queues, levels: select(false), generated: select(true) };
 }
 
 export function toQueueFacts({ vhost, name, type = 'classic', arguments: values }: LiveQueue): QueueFacts {
@@ -65,4 +73,15 @@ export function makeReadable(
     const names = queues.filter((queue) => queue[field] === policy.name).map(({ name }) => name);
     return { ...policy, pattern: exactPattern(names) };
   });
+}
+
+/** Keeps the order, which decides between policies with the same priority. */
+export function mergePolicies(
+  live: readonly PolicyDefinition[],
+  declared: readonly PolicyDefinition[],
+): readonly PolicyDefinition[] {
+  const all = [...live, ...declared].map(
+    (policy) => [JSON.stringify([policy.vhost, policy.name]), policy] as const,
+  );
+  return [...new Map(all).values()];
 }

@@ -15,7 +15,7 @@ import {
 import { operatorPolicies } from '../declarations/policy-entries';
 import { RabbitMqVersion } from '../versions/version';
 import { Entry } from './entries';
-import { makeReadable, readVersion, readVhost, toQueueFacts } from './live-policies';
+import { makeReadable, mergePolicies, readVersion, readVhost, toQueueFacts } from './live-policies';
 import { ApiCaller } from './management-api';
 
 const MAX_REPORTED = 5;
@@ -31,8 +31,9 @@ export async function assertNoOmissions(
   const vhosts = new Set([...declared, ...leaving].flat().map(({ vhost }) => vhost));
   if (vhosts.size === 0) return;
   const version = await readVersion(ask);
+  const changes = { declared, leaving, ownQueues: document.queues };
   const found: (readonly [string, QueueFacts])[] = [];
-  for (const vhost of vhosts) found.push(...(await omissionsIn(vhost, { declared, leaving }, version, ask)));
+  for (const vhost of vhosts) found.push(...(await omissionsIn(vhost, changes, version, ask)));
   const problems = [...queuesBy(found)].map(([text, queues]) => `${namedQueues(queues)} ${text}`);
   if (problems.length === 0) return;
   throw new AgentError(
@@ -45,6 +46,8 @@ type PolicyName = Pick<PolicyDefinition, 'vhost' | 'name'>;
 interface PolicyChanges {
   readonly declared: ByLevel<readonly PolicyDefinition[]>;
   readonly leaving: ByLevel<readonly PolicyName[]>;
+  /** The declared queues, which get no delivery limit unless the code has one; see safe-policies.ts. */
+  readonly ownQueues: readonly QueueFacts[];
 }
 
 /** Names the entries whose path begins with `prefix`. */
@@ -56,7 +59,7 @@ function policiesAt(entries: readonly Entry[], ...prefix: readonly string[]): re
 
 async function omissionsIn(
   vhost: string,
-  { declared, leaving }: PolicyChanges,
+  { declared, leaving, ownQueues }: PolicyChanges,
   version: RabbitMqVersion,
   ask: ApiCaller,
 ): Promise<readonly (readonly [string, QueueFacts])[]> {
@@ -78,16 +81,18 @@ async function omissionsIn(
     );
   const after = new PolicyLevels([next(0), next(1)], version);
   const written = new Set(own.flat());
+  const ownNames = new Set(ownQueues.filter((queue) => queue.vhost === vhost).map(({ name }) => name));
   return queues.map(toQueueFacts).flatMap((queue) => {
     const followed = [before.findEffectivePolicies(queue), after.findEffectivePolicies(queue)] as const;
-    return omissionsOf(queue, followed, written, version).map((text) => [text, queue] as const);
+    const harmless = ownNames.has(queue.name) ? ['delivery-limit'] : [];
+    return omissionsOf(queue, followed, { written, harmless }, version).map((text) => [text, queue] as const);
   });
 }
 
 function omissionsOf(
   queue: QueueFacts,
   [before, after]: readonly [EffectivePolicies, EffectivePolicies],
-  written: ReadonlySet<PolicyDefinition>,
+  { written, harmless }: { readonly written: ReadonlySet<PolicyDefinition>; readonly harmless: readonly string[] },
   version: RabbitMqVersion,
 ): readonly string[] {
   const [previous, next] = [lifetimeOf(queue, before, version), lifetimeOf(queue, after, version)];
@@ -95,7 +100,7 @@ function omissionsOf(
     const setting = after
       .filter((policy) => policy !== undefined)
       .filter((policy) => key in policy.definition);
-    if (setting.some((policy) => written.has(policy))) return [];
+    if (harmless.includes(key) || setting.some((policy) => written.has(policy))) return [];
     if (LIMIT_KEYS.includes(key)) {
       return (
         `would get '${key}': ${JSON.stringify(next[key])} from policy ${setting[0]?.name}, which is not ` +
@@ -111,15 +116,4 @@ function omissionsOf(
       'or remove the key with rabbitmqctl set_policy first'
     );
   });
-}
-
-/** Keeps the order, which decides between policies with the same priority. */
-function mergePolicies(
-  live: readonly PolicyDefinition[],
-  declared: readonly PolicyDefinition[],
-): readonly PolicyDefinition[] {
-  const all = [...live, ...declared].map(
-    (policy) => [JSON.stringify([policy.vhost, policy.name]), policy] as const,
-  );
-  return [...new Map(all).values()];
 }

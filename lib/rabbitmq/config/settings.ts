@@ -88,7 +88,11 @@ export class SettingLines {
   ): string {
     const quote = this.version.quotedSettings ? "'" : '';
     const secretKeys = this.entries.flatMap(([key, value]) => (isSecret(value) ? [key] : []));
-    return renderExtraConf(within, before, this.linesOf(node), 'setting').replace(
+    // Earlier series do not know this setting. The declared vhosts get its value in every series.
+    const lines = this.linesOf(node).filter(
+      (line) => this.version.isAtLeast(3, 13) || !line.startsWith('default_queue_type = '),
+    );
+    return renderExtraConf(within, before, lines, 'setting').replace(
       /^(\S+) = .*$/gm,
       (line, key: string) =>
         secretKeys.includes(key)

@@ -9,8 +9,8 @@ export interface DeadLetterOptions {
   /** Routing key of dead letters; for an exchange only. @default the message's own */
   readonly routingKey?: string;
   /**
-   * Whether dead letters may be lost in transit; quorum queues only. `at-least-once` also makes a full queue
-   * reject publishers, which RabbitMQ requires. @default 'at-most-once'
+   * Whether dead letters may be lost in transit; quorum queues only. See `QueueOptions.deadLetterStrategy`.
+   * @default 'at-least-once'
    */
   readonly strategy?: 'at-most-once' | 'at-least-once';
 }

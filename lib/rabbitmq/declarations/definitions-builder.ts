@@ -21,6 +21,7 @@ import { DefinitionsBuilderOptions } from './builder-options';
 import { DeadLetters, withDeadLetters } from './dead-letters';
 import { DeclarationHost, Declarations } from './declarations';
 import { add, key, formatQuotedNames } from './declared-items';
+import { withDefaultQueueType } from './default-queue-type';
 import { exchangeDefinition, ExchangeOptions } from './exchange';
 import { exchangeReferences } from './exchange-references';
 import { Parameters } from './parameters';
@@ -33,13 +34,11 @@ import { shovelWait } from './shovel-wait';
 import { UserOptions } from './user';
 import { Users } from './users';
 import {
-  brokerQueueType,
   DEFAULT_VHOST,
   QUEUE_TYPES,
   QueueType,
   vhostDefinition,
   VhostOptions,
-  withDefaultQueueType,
   withDefaultVhost,
 } from './vhost';
 
@@ -205,12 +204,6 @@ export class DefinitionsBuilder implements Declarations {
     return this.ownQueueType(vhost) ?? this.options.defaultQueueType;
   }
 
-  /** Lists the vhosts for which neither an option nor a setting chooses a default queue type. */
-  public vhostsWithoutQueueType(): readonly string[] {
-    if (brokerQueueType(this.options.extraLines) !== undefined) return [];
-    return [...this.vhosts.keys()].filter((name) => this.defaultQueueType(name) === undefined);
-  }
-
   /** Returns the default queue type that was declared for this very vhost, if any. */
   public ownQueueType(vhost: string): QueueType | undefined {
     return this.vhosts.get(vhost)?.metadata.default_queue_type as QueueType | undefined;
@@ -292,16 +285,10 @@ export class DefinitionsBuilder implements Declarations {
     for (const check of [assertMirrorable, assertApplied])
       check(this, this.version, ({ name }) => this.subject('policy', name), this.imported);
     const all = '.*';
-    const { extraLines, defaultQueueType } = this.options;
-    const vhosts = withDefaultVhost([...this.vhosts.values()], extraLines);
-    // The setting goes into the vhosts too, because that is where a deploy checks a change of the default.
-    const type =
-      defaultQueueType ??
-      brokerQueueType(extraLines) ??
-      (this.version.relaxesByVhostDefault ? 'classic' : undefined);
+    const vhosts = withDefaultVhost([...this.vhosts.values()], this.options.extraLines);
     const topicPermissions = this.users.topicPermissionList();
     return {
-      vhosts: type === undefined ? vhosts : withDefaultQueueType(vhosts, type),
+      vhosts: withDefaultQueueType(vhosts, this),
       users: [
         {
           name: administrator.name,

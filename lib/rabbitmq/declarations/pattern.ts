@@ -176,3 +176,15 @@ function differenceProblem(pattern: string): string | undefined {
   }
   return undefined;
 }
+
+/** Returns patterns that together match exactly these names, and that a broker takes. */
+export function listExactPatterns(names: readonly string[]): readonly string[] {
+  const parts: string[][] = [];
+  for (const name of names) {
+    const last = parts.at(-1);
+    const fits = last !== undefined && Buffer.byteLength(exactPattern([...last, name])) <= MAX_PATTERN_BYTES;
+    if (fits) last.push(name);
+    else parts.push([name]);
+  }
+  return parts.map(exactPattern);
+}

@@ -5,6 +5,13 @@ import { DefinitionValues, ParameterDefinition, PolicyDefinition } from '../conf
 /** An operator policy is a runtime parameter of this component. */
 export const OPERATOR_POLICY = 'operator_policy';
 
+/** Begins the names of the policies that hold the safe defaults; see rabbitmq_safe_policies.erl. */
+export const GENERATED_PREFIX = 'cdktf-brokers.';
+
+export function isGenerated(name: string): boolean {
+  return name.startsWith(GENERATED_PREFIX);
+}
+
 /** Lists the operator policies among `parameters`. */
 export function operatorPolicies(parameters: readonly ParameterDefinition[]): readonly PolicyDefinition[] {
   return parameters.flatMap(({ component, vhost, name, value }) =>

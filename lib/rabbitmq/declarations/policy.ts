@@ -8,6 +8,7 @@ import { RabbitMqVersion } from '../versions/version';
 import { DeclarationHost } from './declarations';
 import { assertEntityName } from './entity-name';
 import { NamePattern, patternText } from './pattern';
+import { GENERATED_PREFIX, isGenerated } from './policy-entries';
 import { POLICY_KEYS, PolicyTarget, policyTargets } from './policy-keys';
 import { DEFAULT_VHOST } from './vhost';
 
@@ -59,6 +60,8 @@ export function policyDefinition(
   assertOptions(subject, options, OPTIONS.PolicyOptions);
   const { vhost = DEFAULT_VHOST, applyTo = 'all', definition, priority = 0 } = options;
   assertEntityName(subject, 'name', name);
+  if (isGenerated(name))
+    throw new ValidationError(subject, `name must not begin with "${GENERATED_PREFIX}": choose another name`);
   const pattern = patternText(subject, 'pattern', options.pattern);
   assertScope(subject, host.version, applyTo);
   assertCount(subject, 'priority', priority, -2_147_483_648, 2_147_483_647);
@@ -163,9 +166,9 @@ function assertOverflow(subject: ErrorSubject, applyTo: PolicyScope, { overflow 
   );
 }
 
-/** Checks that the keys for dead-lettering are in the same policy, since a queue follows only one policy. */
+/** Checks that the keys for dead-lettering fit together. */
 function assertDeadLettering(subject: ErrorSubject, definition: DefinitionValues): void {
-  const { 'dead-letter-exchange': exchange, overflow = 'drop-head' } = definition;
+  const { 'dead-letter-exchange': exchange, overflow = 'reject-publish' } = definition;
   const routingKey = definition['dead-letter-routing-key'];
   if (exchange === undefined && routingKey !== undefined) {
     throw new ValidationError(
@@ -174,10 +177,10 @@ function assertDeadLettering(subject: ErrorSubject, definition: DefinitionValues
     );
   }
   if (definition['dead-letter-strategy'] !== 'at-least-once') return;
-  if (exchange === undefined || overflow !== 'reject-publish') {
+  if (overflow !== 'reject-publish') {
     throw new ValidationError(
       subject,
-      'dead-letter-strategy at-least-once needs dead-letter-exchange and overflow reject-publish in the same policy, ' +
+      'dead-letter-strategy at-least-once needs overflow reject-publish, ' +
         `got overflow ${overflow}: the broker would use at-most-once`,
     );
   }

@@ -23,6 +23,9 @@ import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
  * - `initialGroupSize`: `x-quorum-initial-group-size`, or `x-initial-cluster-size` for a stream
  * - `maxSegmentSizeBytes`: `x-stream-max-segment-size-bytes`
  * - `filterSizeBytes`: `x-stream-filter-size-bytes`
+ *
+ * An unset option sets no argument. Generated policies supply the defaults of `deliveryLimit`, `overflow` and
+ * `deadLetterStrategy`, and yield to a policy that has the same key.
  */
 export interface QueueOptions extends RemovalOptions {
   /** Vhost of the queue. @default '/' */
@@ -58,15 +61,16 @@ export interface QueueOptions extends RemovalOptions {
   /** Routing key of dead letters. @default the message's own */
   readonly deadLetterRoutingKey?: string;
   /**
-   * Whether dead letters may be lost in transit; quorum only. `at-least-once` needs `deadLetterExchange` and
-   * `overflow: 'reject-publish'`: without, the broker silently uses `at-most-once`. @default 'at-most-once'
+   * Whether dead letters may be lost in transit; quorum only. With `at-least-once`, a dead letter stays in
+   * this queue until a target queue has confirmed it, also while it has no route.
+   * @default 'at-least-once', or 'at-most-once' with `overflow: 'drop-head'`
    */
   readonly deadLetterStrategy?: 'at-most-once' | 'at-least-once';
   /** Number of messages; classic and quorum. @default unlimited */
   readonly maxLength?: number;
   /** Size of all messages. @default unlimited */
   readonly maxLengthBytes?: number;
-  /** Behaviour when the queue is full; `reject-publish-dlx` is for classic only. @default 'drop-head' */
+  /** Behaviour when the queue is full; `reject-publish-dlx` is for classic only. @default 'reject-publish' */
   readonly overflow?: 'drop-head' | 'reject-publish' | 'reject-publish-dlx';
   /**
    * Redeliveries before a message is dropped or dead-lettered; quorum only. From 4.0, -1 means no limit. From
@@ -74,7 +78,7 @@ export interface QueueOptions extends RemovalOptions {
    *
    * `basic.reject` and a consumer's crash count in every series. From 4.3, a message that is always nacked
    * returns forever, and blocks a consumer with a prefetch of 1.
-   * @default 20 from 4.0, none before
+   * @default none, or 20 from 4.0 for a queue with a dead letter exchange
    */
   readonly deliveryLimit?: number;
   /**
@@ -377,11 +381,11 @@ function assertDeadLettering(subject: ErrorSubject, options: QueueOptions): void
     );
   }
   if (deadLetterStrategy !== 'at-least-once') return;
-  if (deadLetterExchange === undefined || overflow !== 'reject-publish') {
+  if (deadLetterExchange === undefined || (overflow ?? 'reject-publish') !== 'reject-publish') {
     throw new ValidationError(
       subject,
       'deadLetterStrategy at-least-once needs deadLetterExchange and overflow reject-publish, ' +
-        `got overflow ${overflow ?? 'drop-head'}: the broker would use at-most-once`,
+        `got ${deadLetterExchange === undefined ? 'no exchange' : `overflow ${overflow}`}: the broker would use at-most-once`,
     );
   }
 }

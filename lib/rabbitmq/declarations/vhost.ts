@@ -48,11 +48,6 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   return { name, ...texts, metadata: { ...texts, ...type }, ...removal };
 }
 
-/** Returns the queue type that `extraLines` set for vhosts without a default of their own. */
-export function brokerQueueType(extraLines: readonly string[] = []): string | undefined {
-  return settingsOf(extraLines).get('default_queue_type');
-}
-
 /** Adds the vhost of the line `default_vhost`. A broker that has definitions does not create it. */
 export function withDefaultVhost(
   vhosts: readonly VhostDefinition[],
@@ -61,15 +56,4 @@ export function withDefaultVhost(
   const name = settingsOf(extraLines).get('default_vhost') ?? DEFAULT_VHOST;
   if (vhosts.some((vhost) => vhost.name === name)) return vhosts;
   return [...vhosts, vhostDefinition('default_vhost', name, {})];
-}
-
-/** Fills in the default queue type where a vhost has none. */
-export function withDefaultQueueType(
-  vhosts: readonly VhostDefinition[],
-  type: string,
-): readonly VhostDefinition[] {
-  return vhosts.map((vhost) => ({
-    ...vhost,
-    metadata: { ...vhost.metadata, default_queue_type: vhost.metadata.default_queue_type ?? type },
-  }));
 }

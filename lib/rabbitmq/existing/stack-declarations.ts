@@ -9,12 +9,12 @@ import { ServedTls } from '../../core/model/tls/tls';
 import { guardStack } from '../../core/terraform/guards/guards';
 import { findStack } from '../../core/terraform/names/addresses';
 import { GroupAccess } from '../../rollout/delivery/group-access';
-import { warnOfDeclarations } from '../declaration-warnings';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
 import { Declarer } from '../handles/declarer';
 import { IAmqpBrokers } from '../handles/handle';
 import { Vhost } from '../handles/vhost';
+import { warnOfHiddenPolicies } from '../hidden-policy-warning';
 import { withRequired } from '../service/plugins';
 import { DeclaringConstruct } from './declaring-construct';
 import { assertDeliverable, ManagedDeclarations } from './managed-declarations';
@@ -121,7 +121,7 @@ export class RabbitMqDeclarations extends DeclaringConstruct {
     });
     const latest = cacheLastResult((_: number) => this.collect());
     const declarations = (): ManagedDeclarations => latest(this.changes);
-    warnOfDeclarations(this, this.definitions, clusterDefinitions);
+    warnOfHiddenPolicies(this, this.definitions, clusterDefinitions);
     this.node.addValidation({ validate: () => problemsIn(declarations) });
     const props = {
       name: cluster.clusterName,

@@ -25,9 +25,9 @@ export class Queue extends Destination {
   }
 
   /**
-   * Sends rejected, expired and overflowing messages to an exchange, or straight to a queue.
+   * Sends rejected and expired messages to an exchange, or straight to a queue.
    * This sets queue arguments, which cannot be changed on an existing queue: use a policy there.
-   * From RabbitMQ 4.0, give a new quorum queue that collects dead letters `deliveryLimit: -1`.
+   * From RabbitMQ 4.0, a quorum queue also sends a message there after 20 failed deliveries.
    * @throws ValidationError for a stream, a second target, or a target in another vhost
    */
   public deadLetterTo(target: Exchange | Queue, options: DeadLetterOptions = {}): this {

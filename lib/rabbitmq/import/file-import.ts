@@ -3,6 +3,7 @@ import { assertNoPlaceholder } from '../../core/model/secrets/secret';
 import { key } from '../declarations/declared-items';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import { exchangeReferences } from '../declarations/exchange-references';
+import { isGenerated } from '../declarations/policy-entries';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { DeclarationOwner } from '../handles/handle';
 import { RabbitMqPlugin } from '../service/plugins';
@@ -177,10 +178,12 @@ export class FileImport {
 
   /** Returns the reason to skip an item that depends on a skipped one. */
   private findSkipReason(
-    { field, isGlobal = false }: Rule,
+    { field, kind: ownKind, isGlobal = false }: Rule,
     { entry, name, vhost }: Item,
   ): string | undefined {
     const { builder } = this;
+    if ((ownKind === 'policies' || ownKind === 'parameters') && isGenerated(name))
+      return 'the brokers generate it';
     const isGone = (kind: Kind, within: string, other: string, isDeclared: boolean): boolean =>
       !isDeclared && (this.without.has(kind, other, within) || this.inFile.has(key(kind, within, other)));
     const isKept = vhost !== DEFAULT_VHOST || !this.without.has('vhosts', vhost, '');

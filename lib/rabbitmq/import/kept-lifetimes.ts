@@ -1,4 +1,4 @@
-import { exactPattern } from '../../core/model/text/regular-expression';
+import { exactTexts } from '../../core/model/text/regular-expression';
 import { DefinitionValues, PolicyDefinition } from '../config/definitions';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import {
@@ -13,7 +13,7 @@ import {
   shortenings,
   typeOfQueue,
 } from '../declarations/lifetime';
-import { MAX_PATTERN_BYTES } from '../declarations/pattern';
+import { listExactPatterns } from '../declarations/pattern';
 import { OPERATOR_POLICY, operatorPolicies } from '../declarations/policy-entries';
 import { isUnsupported } from '../declarations/policy-match';
 import { whyUnavailable } from './unavailable-keys';
@@ -22,10 +22,6 @@ import { Report } from './report';
 
 /** A policy needs a key. Both levels and all types of queues take this one, and no queue reaches it. */
 const NO_LIMIT: DefinitionValues = { 'max-length-bytes': Number.MAX_SAFE_INTEGER };
-const NO_DELIVERY_LIMIT: DefinitionValues = { 'delivery-limit': -1 };
-/** A broker tries each policy on each queue. Beyond this many queues, one policy covers the whole vhost. */
-const MAX_NAMED_QUEUES = 500;
-const LOWEST_PRIORITY = -2_147_483_648;
 
 type Level = 0 | 1;
 const LEVELS: ByLevel<Level> = [0, 1];
@@ -42,7 +38,7 @@ type NeededPolicy = Pick<PolicyDefinition, 'vhost' | 'priority' | 'definition'> 
 
 /**
  * Compares the effective settings of each imported queue with those that it had, and adds the policies that
- * keep them. They differ where keys are left out, where a queue changes its type, and by new defaults.
+ * keep them. They differ where keys are left out, and where a queue changes its type.
  */
 export class KeptLifetimes {
   private readonly moves: Move[] = [];
@@ -96,7 +92,8 @@ export class KeptLifetimes {
     const kept = this.levels(this.taken);
     const limited = this.moves.filter(({ previous, queue }) => {
       const after = kept.lifetimeOf(queue);
-      return shortenings(this.previous.lifetimeOf(previous), after).includes('delivery-limit');
+      const isLimited = shortenings(this.previous.lifetimeOf(previous), after).includes('delivery-limit');
+      return isLimited && after['dead-letter-exchange'] !== undefined;
     });
     if (limited.length === 0) return;
     this.report.warnings.push(
@@ -178,12 +175,7 @@ export class KeptLifetimes {
       );
       return Object.fromEntries(entries);
     };
-    const [policy, operator] = [usable(0), usable(1)];
-    const kept = lifetimeOf(queue, [{ definition: policy }, { definition: operator }], version);
-    const drops =
-      shortenings(this.previous.lifetimeOf(previous), kept).includes('delivery-limit') &&
-      kept['dead-letter-exchange'] === undefined;
-    const wanted = [policy, drops ? { ...NO_DELIVERY_LIMIT, ...operator } : operator] as const;
+    const wanted = [usable(0), usable(1)] as const;
     return LEVELS.flatMap((level) => {
       const winner = after[level];
       const has = winner?.definition === NO_LIMIT ? {} : { ...winner?.definition };
@@ -195,15 +187,11 @@ export class KeptLifetimes {
 
   private keepFor({ level, ...need }: NeededPolicy, queues: readonly QueueFacts[]): void {
     const definition = Object.keys(need.definition).length === 0 ? NO_LIMIT : need.definition;
-    const isPlain = JSON.stringify(definition) === JSON.stringify(NO_DELIVERY_LIMIT) && need.priority === 0;
-    const policies =
-      isPlain && queues.length > MAX_NAMED_QUEUES
-        ? [{ name: 'kept-for-all', pattern: '.*', 'apply-to': 'quorum_queues', priority: LOWEST_PRIORITY }]
-        : chunks(queues.map(({ name }) => name)).map((names) => ({
-            name: `kept-for-${names[0]}`,
-            pattern: exactPattern(names),
-            'apply-to': 'queues',
-          }));
+    const policies = listExactPatterns(queues.map(({ name }) => name)).map((pattern) => ({
+      name: `kept-for-${exactTexts(pattern)?.[0]}`,
+      pattern,
+      'apply-to': 'queues',
+    }));
     for (const policy of policies) this.declare(level, { ...need, definition, ...policy });
     const what = definition === NO_LIMIT ? 'no limit' : JSON.stringify(definition);
     this.report.warnings.push(
@@ -223,16 +211,4 @@ export class KeptLifetimes {
 
 function idOf(level: Level, { vhost, name }: Pick<PolicyDefinition, 'vhost' | 'name'>): string {
   return JSON.stringify([level, vhost, name]);
-}
-
-/** Splits names so that each part fits into one pattern. */
-function chunks(names: readonly string[]): readonly (readonly string[])[] {
-  const parts: string[][] = [];
-  for (const name of names) {
-    const last = parts.at(-1);
-    const fits = last !== undefined && Buffer.byteLength(exactPattern([...last, name])) <= MAX_PATTERN_BYTES;
-    if (fits) last.push(name);
-    else parts.push([name]);
-  }
-  return parts;
 }

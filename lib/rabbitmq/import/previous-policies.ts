@@ -1,7 +1,7 @@
 import { ParameterDefinition, PolicyDefinition } from '../config/definitions';
 import { ByLevel, PolicyLevels } from '../declarations/lifetime';
 import { isReadable } from '../declarations/pattern';
-import { operatorPolicies, policiesIn } from '../declarations/policy-entries';
+import { isGenerated, operatorPolicies, policiesIn } from '../declarations/policy-entries';
 import { RabbitMqVersion } from '../versions/version';
 import { Definitions, Entry } from './definitions';
 
@@ -15,7 +15,7 @@ export class PreviousPolicies extends PolicyLevels {
     const fillDefaultVhost = (entries: readonly Entry[]): readonly Entry[] =>
       entries.map((entry) => ({ ...entry, vhost: entry['vhost'] ?? vhost }));
     const readable = (policies: readonly PolicyDefinition[]): readonly PolicyDefinition[] =>
-      policies.filter(({ pattern }) => isReadable(pattern));
+      policies.filter(({ name, pattern }) => isReadable(pattern) && !isGenerated(name));
     const parameters = fillDefaultVhost(
       definitions.entries('parameters'),
     ) as unknown as readonly ParameterDefinition[];

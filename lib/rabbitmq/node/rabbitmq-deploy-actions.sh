@@ -92,6 +92,7 @@ case $action in
   # A broker that is not up has nothing to drain.
   drain)
     $bin/rabbitmq-kept-plugins record
+    module=rabbitmq_default_type ask 30 pin_defaults || true
     module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer"
     ;;
   settle)
@@ -117,6 +118,7 @@ case $action in
     tell_while_copying 1100 "$@"
     # A broker that an earlier release has started has no such processes, or older ones.
     for node in "${nodes[@]}"; do $bin/rabbitmq-eval "$(<$bin/rabbitmq_minority)." "$node" &>/dev/null || true; done
+    module=rabbitmq_safe_policies ask 120 safe_policies everywhere || true
     ;;
   check | upgrade-check | recover) exec "$bin/rabbitmq-$action" "${@:2}" ;;
   *) return 0 ;;

@@ -28,6 +28,7 @@
 #   leave HOST [OTHER...]     takes HOST out of the cluster; exits 3 when HOST stays as it was
 #   members grow|shrink NODE...   adds or removes members of all quorum queues
 #   voters                    makes members of quorum queues vote again that have forgotten their promotion
+#   safe-policies             starts the process that maintains the generated policies
 #   streams NODE...           adds missing stream replicas
 #   check, upgrade-check      see the scripts of these names, which work without a running broker
 #

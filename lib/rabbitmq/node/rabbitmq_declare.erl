@@ -17,6 +17,7 @@
   [is_taken/1, is_unfinished/0, mark_import/1, is_policy/1, list_policies/1, read_policies/3, write_policies/1,
     forget_policies/1]).
 -import(rabbitmq_kept, [keep/3]).
+-import(rabbitmq_safe_policies, [update/0, around_import/2]).
 -import(rabbitmq_kept_plugins, [disable_unused/1]).
 -import(rabbitmq_links, [list_ending/3, drain_links/1, delete_queues/1]).
 -import(rabbitmq_link_queues, [await_downstreams/1]).
@@ -100,10 +101,13 @@ end_import(Definitions, Wanted, Live, Left, Record) ->
   rabbitmq_user_record:record(Definitions, all, Record),
   write_policies(maps:merge(list_policies(Declared), maps:from_list([{Id, #{}} || {Id, _} <- Left, is_policy(Id)]))),
   [disconnect(Id) || Id <- narrowed(Wanted, Live)],
+  %% A removed policy may have done what the generated ones do, so they must exist before it goes.
+  update(),
   %% The links of other clusters need their users to end, and may wait for ours in turn.
   {Access, Others} = lists:partition(fun({Kind, _}) -> Kind =:= <<"users">> orelse Kind =:= <<"permissions">> end,
     list_revoked(Left)),
   [remove({Id, Live}) || Id <- Others],
+  update(),
   delete_queues(list_ending(Wanted, Others, Live)),
   await_downstreams(Access),
   [remove({Id, Live}) || Id <- Access].
@@ -205,7 +209,7 @@ import(Definitions, Nodes) ->
   set_target_size(Least),
   Deadline = erlang:monotonic_time(second) + 120,
   retry(Deadline, fun() -> [too_few || not rabbit_nodes:reached_target_cluster_size()] end),
-  Imported = try import_shovels_last(Definitions) catch _:Why -> Why end,
+  Imported = try around_import(Definitions, fun() -> import_shovels_last(Definitions) end) catch _:Why -> Why end,
   Reached = rabbit_nodes:reached_target_cluster_size(),
   set_target_size(length(Nodes)),
   case Imported of

@@ -3,10 +3,13 @@
 %% The broker adds the vhost's default to a declaration without a type, and then compares it with the queue.
 %% It does not record whether a client gave the type. agent/default-type.ts checks existing clusters.
 -module(rabbitmq_default_type).
--export([assert_redeclarable/1, default_of/1]).
+-export([assert_redeclarable/1, default_of/1, pin_defaults/2]).
 -import(rabbitmq_node, [fail/3, name_of/1]).
 
 -define(MAX_NAMES, 20).
+%% Unlike the option, the setting leaves the type of declared queues alone.
+-define(KEEP_CLASSIC, "To keep classic queues for clients, leave defaultQueueType as it was, and add this to the "
+  "cluster's options: settings: { default_queue_type: 'classic' }. ").
 %% The arguments of a quorum queue that the broker compares even with a relaxed check; see
 %% `perform_limited_equivalence_checks_on_qq_redeclaration` in rabbitmq-server.
 -define(ALWAYS_COMPARED,
@@ -15,18 +18,20 @@
 
 -spec assert_redeclarable(rabbitmq_items:definitions()) -> true.
 assert_redeclarable(Definitions) ->
-  Names = lists:sort([[name_of(Queue), " (", Reason, ")"]
+  Found = lists:sort([{[name_of(Queue), " (", Reason, ")"], Now}
     || #{<<"name">> := Vhost, <<"metadata">> := #{<<"default_queue_type">> := Declared}}
          <- maps:get(<<"vhosts">>, Definitions, []),
        rabbit_vhost:exists(Vhost), {Now, Next} <- [{default_of(Vhost), alias_of(Declared)}], Now =/= Next,
        Queue <- rabbit_amqqueue:list(Vhost) ++ rabbit_amqqueue:list_down(Vhost), gets_default(Queue),
        Reason <- reasons(Queue, Now, Next, Definitions)]),
+  {Names, Defaults} = lists:unzip(Found),
   More = length(Names) - ?MAX_NAMES,
   Names =:= [] orelse
     fail(3, "defaultQueueType cannot change yet: clients that redeclare these queues without a type would get "
-      "PRECONDITION_FAILED: ~ts~ts. To convert them with their messages, see "
+      "PRECONDITION_FAILED: ~ts~ts. ~tsTo convert them with their messages, see "
       "node_modules/cdktf-brokers/docs/rabbitmq.md#change-the-default-queue-type",
-      [lists:join(", ", lists:sublist(Names, ?MAX_NAMES)), [[" and ", integer_to_list(More), " more"] || More > 0]]).
+      [lists:join(", ", lists:sublist(Names, ?MAX_NAMES)), [[" and ", integer_to_list(More), " more"] || More > 0],
+        [?KEEP_CLASSIC || lists:member(<<"classic">>, Defaults)]]).
 
 %% Says why a declaration without a type works now, and would fail with the default `Next`.
 -spec reasons(rabbitmq_node:queue(), binary(), binary(), rabbitmq_items:definitions()) -> [iodata()].
@@ -62,12 +67,21 @@ gets_default(Queue) ->
     not is_pid(amqqueue:get_exclusive_owner(Queue)) andalso
     re:run(Name, "^(mqtt-subscription-|federation: )") =:= nomatch.
 
+%% Stores the current default in each vhost that follows the node's setting, which a restart may change.
+%% The function for that comes with 3.12, and the setting later.
+-spec pin_defaults([], rabbitmq_node:context()) -> term().
+pin_defaults([], _) ->
+  [ok = rabbit_vhost:update_metadata(Vhost, #{default_queue_type => default_of(Vhost)}, <<"cdktf-brokers">>)
+    || erlang:function_exported(rabbit_vhost, update_metadata, 3), Vhost <- rabbit_vhost:list_names(),
+       own_default_of(Vhost) =:= []].
+
 -spec default_of(binary()) -> binary().
-default_of(Vhost) ->
-  case vhost:get_metadata(rabbit_vhost:lookup(Vhost)) of
-    #{default_queue_type := Type} when Type =/= undefined, Type =/= <<"undefined">> -> alias_of(Type);
-    _ -> alias_of(application:get_env(rabbit, default_queue_type, classic))
-  end.
+default_of(Vhost) -> alias_of(hd(own_default_of(Vhost) ++ [application:get_env(rabbit, default_queue_type, classic)])).
+
+-spec own_default_of(binary()) -> [atom() | binary()].
+own_default_of(Vhost) ->
+  [Type || #{default_queue_type := Type} <- [vhost:get_metadata(rabbit_vhost:lookup(Vhost))],
+    Type =/= undefined, Type =/= <<"undefined">>].
 
 %% Turns a module such as `rabbit_quorum_queue` into `quorum`.
 -spec alias_of(atom() | binary()) -> binary().

@@ -9,6 +9,7 @@
 -import(rabbitmq_locked, [find_locks/3, with_locks/2, describe_locks/1]).
 -import(rabbitmq_kept_plugins, [describe_plugins/1]).
 -import(rabbitmq_kept, [keep/3]).
+-import(rabbitmq_safe_policies, [describe_missing/0]).
 -import(rabbitmq_owners, [others/1, planned/1, with_other_stacks/2]).
 
 -define(PASSWORDS, [<<"password">>, <<"password_hash">>]).
@@ -20,7 +21,7 @@
 -spec drift([], rabbitmq_node:context()) -> term().
 drift([], #{nodes := Nodes} = Context) ->
   report(with_other_stacks(element(2, rabbitmq_items:read("/etc/rabbitmq/definitions.json")), Context)),
-  [say("~ts", [Line]) || Line <- describe_plugins(Nodes)].
+  [say("~ts", [Line]) || Line <- describe_plugins(Nodes) ++ describe_missing()].
 
 -spec report(rabbitmq_items:definitions()) -> term().
 report(Definitions) ->

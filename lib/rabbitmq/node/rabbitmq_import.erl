@@ -2,7 +2,7 @@
 -module(rabbitmq_import).
 -export([import/2]).
 -import(rabbitmq_node, [say/2, fail/3]).
--import(rabbitmq_items, [declared/1, live/0]).
+-import(rabbitmq_items, [declared/1, live/0, plain/1, is_generated/2]).
 -import(rabbitmq_backup_plan, [preview/1, summary/1, counts/1, lasting/1]).
 -import(rabbitmq_declare, [import_items/2]).
 -import(rabbitmq_removal, [remove/1, narrowed/2, disconnect/1]).
@@ -14,7 +14,11 @@ import(["count"], _) -> [say("~b ~s", [Count, Things]) || {Count, Things} <- cou
 %% `rabbitmqctl export_definitions` writes a list of small numbers as a string.
 import(["export", File], _) ->
   #{exchanges := Exchanges} = Definitions = maps:map(
-    fun(_, [#{} | _] = Items) -> lists:filter(fun is_json/1, Items); (_, Other) -> Other end,
+    fun
+      (Kind, [#{} | _] = Items) ->
+        [Item || Item <- Items, is_json(Item), not is_generated(plain(Kind), plain(Item))];
+      (_, Other) -> Other
+    end,
     json(rabbit_definitions:all_definitions())),
   %% An export of some series has no internal exchanges.
   Missing = maps:without(maps:keys(declared(#{<<"exchanges">> => Exchanges})), lasting(present())),

@@ -1,7 +1,7 @@
 %% Reads definitions and the running broker into one form, and compares them.
 -module(rabbitmq_items).
--export([read/1, declared/1, live/0, plain/1, part/2, differing/2, is_fixed/1, may_vanish/2, label/1, show/1,
-  join_fields/1, tell/1]).
+-export([read/1, declared/1, live/0, plain/1, part/2, differing/2, is_fixed/1, is_generated/1, is_generated/2,
+  may_vanish/2, label/1, show/1, join_fields/1, tell/1]).
 -export_type([id/0, items/0, definitions/0]).
 -import(rabbitmq_node, [say/2, fail/3]).
 
@@ -26,7 +26,18 @@ read(Path) ->
 -spec declared(definitions()) -> items().
 declared(Definitions) ->
   maps:from_list([{id(Kind, plain(Item)), Item}
-    || {Kind, Items} <- maps:to_list(Definitions), is_list(Items), Item <- Items, is_map(Item)]).
+    || {Kind, Items} <- maps:to_list(Definitions), is_list(Items), Item <- Items, is_map(Item),
+       not is_generated(Kind, Item)]).
+
+%% Returns whether `rabbitmq_safe_policies` maintains the policy of this name. No comparison or backup sees those.
+-spec is_generated(term()) -> boolean().
+is_generated(<<"cdktf-brokers.", _/binary>>) -> true;
+is_generated(_) -> false.
+
+-spec is_generated(binary(), map()) -> boolean().
+is_generated(Kind, Item) ->
+  (Kind =:= <<"policies">> orelse maps:get(<<"component">>, Item, none) =:= <<"operator_policy">>) andalso
+    is_generated(maps:get(<<"name">>, Item, none)).
 
 -spec live() -> items().
 live() ->

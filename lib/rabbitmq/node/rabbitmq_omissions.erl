@@ -6,6 +6,7 @@
 -module(rabbitmq_omissions).
 -export([check/2, drops_sooner/3]).
 -import(rabbitmq_node, [fail/3, name_of/1]).
+-import(rabbitmq_items, [is_generated/1]).
 
 -define(LIMITS, [<<"message-ttl">>, <<"expires">>, <<"max-length">>, <<"max-length-bytes">>, <<"max-age">>]).
 -define(MOST_TOLD, 5).
@@ -39,7 +40,7 @@ drops_sooner(Queue, LevelsBefore, LevelsAfter) ->
   {Before, After} = {followed(Queue, LevelsBefore), followed(Queue, LevelsAfter)},
   Loses = fun(Key) ->
     [Had, Has] = [keeps(Key, hd(list_values(Key, Queue, Each) ++ [<<"drop-head">>]),
-      maps:merge(arguments(Queue), settings(After)), amqqueue:get_type(Queue)) || Each <- [Before, After]],
+      maps:merge(arguments(Queue), settings(After))) || Each <- [Before, After]],
     Had andalso not Has
   end,
   Falls = fun(Key) -> find_limit(Key, Queue, After) < find_limit(Key, Queue, Before) end,
@@ -59,10 +60,9 @@ list_values(Key, Queue, [Policy, Operator]) ->
 %% The lowest value counts. An atom is greater than any number.
 -spec find_limit(binary(), rabbitmq_node:queue(), [policy()]) -> number() | unlimited.
 find_limit(Key, Queue, Policies) ->
-  Values = case {list_values(Key, Queue, Policies), Key, amqqueue:get_type(Queue)} of
-    {[], <<"delivery-limit">>, rabbit_quorum_queue} -> [20 || not lists:prefix("3.", rabbit_misc:version())];
-    {Given, <<"max-age">>, _} -> [rabbit_amqqueue:check_max_age(Age) || Age <- Given];
-    {Given, _, _} -> Given
+  Values = case {list_values(Key, Queue, Policies), Key} of
+    {Given, <<"max-age">>} -> [rabbit_amqqueue:check_max_age(Age) || Age <- Given];
+    {Given, _} -> Given
   end,
   lists:min([unlimited | [Value || Value <- Values, Value >= 0]]).
 
@@ -79,7 +79,7 @@ policy(Item) ->
 marked(Live, Kind, Leaving) ->
   Ids = [{Vhost, Name} || {Own, #{<<"vhost">> := Vhost, <<"name">> := Name}} <- Leaving, Own =:= Kind],
   [[{leaving, lists:member({proplists:get_value(vhost, Policy), name(Policy)}, Ids)} | Policy]
-    || Policy <- Live].
+    || Policy <- Live, not is_generated(name(Policy))].
 
 -spec leaves(policy()) -> boolean().
 leaves(Policy) -> proplists:get_bool(leaving, Policy).
@@ -116,9 +116,9 @@ problems(Queue, Before, After) ->
       false -> {lost, Key, Value, name(case proplists:is_defined(declared, New) of true -> New; false -> Old end)}
     end
     || {Old, New} <- Pairs, {Key, Value} <- maps:to_list(settings([Old])),
-       not maps:is_key(Key, Next), keeps(Key, Value, Next, amqqueue:get_type(Queue)),
+       not maps:is_key(Key, Next), keeps(Key, Value, Next),
        %% Removing a whole policy says that its dead letters are no longer wanted, unless a limit makes them.
-       IsLimited orelse Key =:= <<"delivery-limit">> orelse not leaves(Old)] ++
+       IsLimited orelse not leaves(Old)] ++
   [case leaves(Old) of
       true -> {exposed, Key, Value, name(Old)};
       false -> {inherited, Key, Value, name(New)}
@@ -128,14 +128,12 @@ problems(Queue, Before, After) ->
        is_shorter(Value, maps:get(Key, settings(Before), none))].
 
 %% Returns whether the default of a key would drop messages that `Value` keeps.
--spec keeps(binary(), term(), settings(), atom()) -> boolean().
-keeps(<<"overflow">>, Value, Next, _) ->
+-spec keeps(binary(), term(), settings()) -> boolean().
+keeps(<<"overflow">>, Value, Next) ->
   Value =/= <<"drop-head">> andalso
     maps:with([<<"max-length">>, <<"max-length-bytes">>, <<"dead-letter-strategy">>], Next) =/= #{};
-keeps(<<"delivery-limit">>, Value, _, rabbit_quorum_queue) ->
-  (Value < 0 orelse Value > 20) andalso not lists:prefix("3.", rabbit_misc:version());
-keeps(<<"dead-letter-strategy">>, Value, _, _) -> Value =:= <<"at-least-once">>;
-keeps(Key, _, _, _) -> lists:member(Key, [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>]).
+keeps(<<"dead-letter-strategy">>, Value, _) -> Value =:= <<"at-least-once">>;
+keeps(Key, _, _) -> lists:member(Key, [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>]).
 
 -spec is_shorter(term(), term()) -> boolean().
 is_shorter(_, none) -> true;

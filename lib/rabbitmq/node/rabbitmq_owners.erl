@@ -6,7 +6,7 @@
 %%   cdktf_brokers_managed_OWNER   a stack with `fromAttributes`
 %%   cdktf_brokers_managed         all such stacks that an earlier release has deployed last
 -module(rabbitmq_owners).
--export([parameter/1, decode/1, others/1, with_other_stacks/2, planned/1, staying/1, list_unreadable/0]).
+-export([parameter/1, decode/1, all/0, others/1, with_other_stacks/2, planned/1, staying/1, list_unreadable/0]).
 -import(rabbitmq_items, [declared/1]).
 
 %% Names the record of the stack that has these definitions.
@@ -28,6 +28,10 @@ decode(Value) ->
 %% Maps each object that another stack declares to a description of that stack.
 -spec others(rabbitmq_items:definitions()) -> #{rabbitmq_items:id() => unicode:chardata()}.
 others(Definitions) -> owners(recorded(Definitions)).
+
+%% Like `others`, but for every stack. No stack has an empty id.
+-spec all() -> #{rabbitmq_items:id() => unicode:chardata()}.
+all() -> others(#{<<"owner">> => #{<<"id">> => <<>>}}).
 
 %% Adds what the app's other stacks declare in the code. The file of a stack with `declareIn` has that already.
 -spec with_other_stacks(rabbitmq_items:definitions(), rabbitmq_node:context()) -> rabbitmq_items:definitions().

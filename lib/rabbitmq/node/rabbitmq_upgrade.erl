@@ -33,6 +33,7 @@ obstacle(no_mirrors) ->
   {"delete the policies that mirror queues first",
     [Name
       || Policy <- rabbit_policy:list(), {name, Name} <- Policy, {definition, Keys} <- Policy,
+         string:prefix(Name, "cdktf-brokers.") =:= nomatch,
          [Key || {<<"ha-", _/binary>> = Key, _} <- Keys] =/= []]};
 obstacle(no_transients) ->
   {"first delete the queues that are neither durable nor exclusive",
@@ -51,9 +52,6 @@ obstacle(no_small_frames) ->
 obstacle(_) -> none.
 
 -spec difference(atom()) -> finding() | none.
-difference(no_drops) ->
-  {"drops a message at its 21st return where a queue has neither a delivery limit nor a dead letter exchange",
-    [short_name(Queue) || Queue <- dropping_queues()]};
 difference(message_size) ->
   Limit = application:get_env(rabbit, max_message_size, ?MESSAGE_BYTES_OF_3),
   {"rejects messages above 16 MiB unless settings has another limit",

@@ -7,8 +7,8 @@ import { compareSeries } from '../../core/model/product/series';
  * - `khepri`, `no_khepri`: the metadata is in Khepri, or is not
  * - `no_mirrors`: no policy has `ha-` keys
  * - `no_transients`: every queue is durable or exclusive
- * - `no_drops`: the default delivery limit of 4.0, which is 20, would drop no message of a quorum queue. Also
- *   warns of queues that may drop messages later
+ * - `no_drops`: the default delivery limit of 4.0, which is 20, would drop no message of a quorum queue. That
+ *   limit is lifted only once all nodes run 4.0
  * - `no_small_frames`: no client has a `frame_max` below 8192, which is rejected from 4.1 on
  * - `message_size`: always holds, and warns of a smaller `max_message_size`
  */

@@ -92,11 +92,9 @@ describe('policies', () => {
     };
     expect(policy({ definition: safe })()?.definition).toEqual(safe);
     expect(policy({ definition: { ...safe, overflow: 'drop-head' } })).toThrow(
-      'dead-letter-strategy at-least-once needs dead-letter-exchange and overflow reject-publish in the same policy, got overflow drop-head',
+      'dead-letter-strategy at-least-once needs overflow reject-publish, got overflow drop-head',
     );
-    expect(
-      policy({ definition: { 'dead-letter-strategy': 'at-least-once', overflow: 'reject-publish' } }),
-    ).toThrow('needs dead-letter-exchange');
+    expect(policy({ definition: { 'dead-letter-strategy': 'at-least-once' } })).not.toThrow();
     expect(policy({ definition: { 'dead-letter-routing-key': 'x' } })).toThrow(
       'dead-letter-routing-key needs dead-letter-exchange, got "x" alone: add the exchange',
     );

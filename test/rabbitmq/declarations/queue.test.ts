@@ -185,7 +185,9 @@ describe('queues', () => {
     expect(queue({ ...strategy, overflow: 'reject-publish' })).toThrow(
       'at-least-once needs deadLetterExchange',
     );
-    expect(queue({ ...strategy, deadLetterExchange: 'dead' })).toThrow('got overflow drop-head');
+    const target = { ...strategy, deadLetterExchange: 'dead' };
+    expect(queue(target)).not.toThrow();
+    expect(queue({ ...target, overflow: 'drop-head' })).toThrow('got overflow drop-head');
   });
 
   it('limit the time of a consumer where the version does', () => {

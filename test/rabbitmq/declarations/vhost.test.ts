@@ -36,11 +36,10 @@ describe('vhosts', () => {
 });
 
 it.each([
-  ['3.11', [], undefined],
-  ['3.12', [], 'classic'],
-  ['3.13', [], 'classic'],
-  ['3.13', ['default_queue_type = quorum'], 'quorum'],
-  ['4.0', [], undefined],
+  ['3.10', [], 'quorum'],
+  ['3.10', ['default_queue_type = classic'], 'classic'],
+  ['4.3', [], 'quorum'],
+  ['4.3', ['default_queue_type = classic'], 'classic'],
 ])(
   'a vhost of RabbitMQ %s with %j names the default type %s, for clients that declare none',
   (series, extraLines, type) => {
@@ -50,3 +49,11 @@ it.each([
     expect(vhosts.map(({ metadata }) => metadata.default_queue_type)).toEqual([type, 'stream']);
   },
 );
+
+it('a vhost with a mirroring policy gives its clients classic queues, which alone are mirrored', () => {
+  const builder = new DefinitionsBuilder(RabbitMqVersion.V3_13, { nodes: 3 });
+  builder.addVhost('old');
+  builder.addPolicy('ha', { vhost: 'old', pattern: '.*', definition: { 'ha-mode': 'all' } });
+  const { vhosts } = builder.toDocument({ name: 'administrator', passwordSecretName: 'password' });
+  expect(vhosts.map(({ metadata }) => metadata.default_queue_type)).toEqual(['quorum', 'classic']);
+});

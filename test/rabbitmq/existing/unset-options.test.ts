@@ -20,13 +20,13 @@ const policy = (
 });
 
 /** Declares `declared` on a broker that has the quorum queue `jobs` and the policies `live`. */
-function declare(live: readonly PolicyDefinition[], declared: PolicyDefinition): Promise<void> {
+function declare(live: readonly PolicyDefinition[], declared: PolicyDefinition, queues: readonly object[] = []): Promise<void> {
   const answers: Readonly<Record<string, unknown>> = {
     overview: { rabbitmq_version: '4.3.6' },
     queues: [{ vhost: '/', name: 'jobs', type: 'quorum', policy: live[0]?.name }],
     policies: live,
   };
-  const document = { policies: [declared] } as unknown as DefinitionsDocument;
+  const document = { policies: [declared], queues } as unknown as DefinitionsDocument;
   return assertNoOmissions(document, ({ path }) => Promise.resolve(answers[path[0] ?? '']));
 }
 
@@ -40,6 +40,11 @@ it.each([
   const live = [policy('old', { ...BOUNDED, ...kept }, 0, '\\Ajobs')];
   await expect(declare(live, policy('old', BOUNDED))).rejects.toThrow(`add ${line} to policy old`);
   await expect(declare(live, policy('new', BOUNDED, 1))).rejects.toThrow(`add ${line} to policy new`);
+});
+
+it('accepts unsetting the delivery limit of a declared queue, which then gets a generated policy', async () => {
+  const live = [policy('old', { ...BOUNDED, 'delivery-limit': -1 })];
+  await expect(declare(live, policy('old', BOUNDED), [{ vhost: '/', name: 'jobs' }])).resolves.toBeUndefined();
 });
 
 it('rejects a change that exposes a queue to undeclared limits', async () => {

@@ -58,7 +58,7 @@ function imported(content: object, options: AddDefinitionsOptions = {}, cluster 
   return { ...document, leftOut, settings, warnings };
 }
 
-const bounds = ({ overflow: _, ...others }: Record<string, unknown>): object => others;
+const bounds = ({ overflow: _, 'delivery-limit': __, ...others }: Record<string, unknown>): object => others;
 
 describe('the messages of an imported queue live as long as before', () => {
   it.each([
@@ -135,33 +135,20 @@ describe('the messages of an imported queue live as long as before', () => {
     expect(settings('jobs')).toEqual({ 'dead-letter-exchange': '' });
   });
 
-  it('although RabbitMQ 4 has a delivery limit, unless a limit or a dead letter exchange is set', () => {
-    const cluster = oneNode();
-    cluster.addQueue('own');
-    const queues = [
-      queue('converted'),
-      queue('ledger', QUORUM),
-      queue('five', { ...QUORUM, 'x-delivery-limit': 5 }),
-      queue('parking', { 'x-dead-letter-exchange': '' }),
-    ];
-    const { settings, warnings } = imported({ queues }, CONVERT, cluster);
-    const limits = ['converted', 'ledger', 'five', 'parking', 'own'].map(
-      (name) => (settings(name) as Record<string, unknown>)['delivery-limit'],
-    );
-    expect(limits).toEqual([undefined, undefined, 5, 20, 20]);
+  it('but for the delivery limit of a queue with a dead letter exchange, of which it warns', () => {
+    const queues = [queue('converted'), queue('parking', { 'x-dead-letter-exchange': '' })];
+    const { parameters, warnings } = imported({ queues }, CONVERT);
+    expect(parameters).toBeUndefined();
     expect(warnings).toContain('queue "parking" in vhost "/": messages will be dead-lettered');
   });
 
-  it.each([
-    [400, 8],
-    [501, 1],
-  ])('for %i queues by %i policies whose patterns a broker takes', (count, most) => {
-    const queues = Array.from({ length: count }, (_, index) => queue(`größe.${index}`));
-    const { parameters = [], settings } = imported({ queues }, CONVERT);
-    const lengths = operatorPolicies(parameters).map(({ pattern }) => Buffer.byteLength(pattern));
-    expect(lengths.length).toBeLessThanOrEqual(most);
-    expect(Math.max(...lengths)).toBeLessThanOrEqual(1024);
-    expect(settings(`größe.${count - 1}`)).toEqual({});
+  it('for many queues by policies whose patterns a broker takes', () => {
+    const queues = Array.from({ length: 400 }, (_, index) => queue(`größe.${index}`));
+    const content = { queues, policies: [policy('classic', '.*', { 'message-ttl': 7 }, 0, 'classic_queues')] };
+    const { policies, settings } = imported(content, CONVERT);
+    expect(policies.length).toBeLessThanOrEqual(9);
+    expect(Math.max(...policies.map(({ pattern }) => Buffer.byteLength(pattern)))).toBeLessThanOrEqual(1024);
+    expect(settings('größe.399')).toMatchObject({ 'message-ttl': 7 });
   });
 
   it('without an added policy where nothing differs', () => {
@@ -182,6 +169,24 @@ describe('the messages of an imported queue live as long as before', () => {
     cluster.addPolicy('long', { pattern: '^a', priority: 1, definition: { 'message-ttl': 5 } });
     expect(synth).not.toThrow();
   });
+});
+
+it.each([
+  ['classic', {}],
+  ['quorum', CONVERT],
+])('the clients of an imported classic queue get %s queues with %j, so they can declare it', (type, options) => {
+  const { vhosts } = imported({ queues: [queue('jobs')] }, options);
+  expect(vhosts).toMatchObject([{ metadata: { default_queue_type: type } }]);
+});
+
+it('leaves out the policies that the brokers of this library generate', () => {
+  const generated = policy('cdktf-brokers.declared.0', '^jobs$', { overflow: 'reject-publish' }, 1e10);
+  const content = { policies: [generated], parameters: [operator(generated)], queues: [queue('jobs')] };
+  const { policies, parameters, warnings } = imported(content);
+  expect([policies, parameters, warnings]).toEqual([[], undefined, '']);
+  expect(() => oneNode().addPolicy(generated.name, { pattern: 'a', definition: { expires: 1 } })).toThrow(
+    'name must not begin with "cdktf-brokers."',
+  );
 });
 
 it('rejects an overflow in the code that a quorum queue would turn into a loss', () => {

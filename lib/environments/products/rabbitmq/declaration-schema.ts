@@ -93,7 +93,7 @@ export const DECLARATIONS = {
     ),
     deadLetterExchange: v.optional(
       explain(
-        'Exchange for rejected, expired and overflowing messages, which are otherwise dropped. Not for streams. Give a new quorum queue that collects them `deliveryLimit: -1`.',
+        'Exchange for rejected and expired messages, which are otherwise dropped. Not for streams.',
         text,
       ),
     ),
@@ -102,13 +102,13 @@ export const DECLARATIONS = {
     ),
     deadLetterStrategy: v.optional(
       explain(
-        'Whether a quorum queue may lose dead letters; at-most-once when absent. `at-least-once` needs `deadLetterExchange` and `overflow: reject-publish`.',
+        'Whether a quorum queue may lose dead letters; at-least-once when absent, unless `overflow` is `drop-head`.',
         oneOf('at-most-once', 'at-least-once'),
       ),
     ),
     deliveryLimit: v.optional(
       explain(
-        'Redeliveries before a quorum queue drops or dead-letters a message. From RabbitMQ 4.0 the default is 20, and -1 means no limit.',
+        'Redeliveries before a quorum queue drops or dead-letters a message. No limit when absent, but from RabbitMQ 4.0 it is 20 with a `deadLetterExchange`, and -1 means none.',
         wholeNumber(-1),
       ),
     ),
@@ -121,7 +121,7 @@ export const DECLARATIONS = {
     ),
     overflow: v.optional(
       explain(
-        'Whether a full queue drops its oldest messages or rejects new ones; drop-head when absent. `reject-publish-dlx` is only for classic queues.',
+        'Whether a full queue drops its oldest messages or rejects new ones; reject-publish when absent. `reject-publish-dlx` is only for classic queues.',
         oneOf('drop-head', 'reject-publish', 'reject-publish-dlx'),
       ),
     ),

@@ -33,7 +33,7 @@ export function addFederationLinks(scope: Construct, options: FederationLinksOpt
     cluster.addExchange(exchange, { type: 'topic' });
     cluster.addQueue(exchange);
     cluster.addBinding({ source: exchange, destination: exchange, routingKey: '#' });
-    // Each broken link counts as a delivery, which must not drop the message.
+    // Deployed queues have this argument, which cannot change.
     cluster.addQueue(queue, { deliveryLimit: -1 });
     // Lets a link use its own queue and exchanges at its upstream, and read the sources of its messages.
     cluster.addUser(LINK_USER, {

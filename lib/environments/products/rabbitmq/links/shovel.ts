@@ -31,7 +31,7 @@ export function addShovelLinks(scope: Construct, options: ShovelLinksOptions): v
     permissions: [{ write: { names: ['amq.default', ...queues, ...staticQueues] } }],
   });
   for (const queue of [...queues, ...staticQueues]) {
-    // Each broken link counts as a delivery, which must not drop the message.
+    // Deployed queues have this argument, which cannot change.
     near.addQueue(queue, { deliveryLimit: -1 });
     far.addQueue(queue);
   }
