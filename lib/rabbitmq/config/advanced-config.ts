@@ -8,6 +8,9 @@ const QUORUM_GROUP_SIZE = 7;
 /** The setting of `rabbitmq.conf` for the same number. `advanced.config` would override it. */
 const GROUP_SIZE_KEY = 'quorum_queue.initial_cluster_size';
 
+/** A dead letter that its target has rejected, as during a failover, is otherwise sent again after 3 minutes. */
+const DEAD_LETTER_RETRY = { key: 'dead_letter_worker_publisher_confirm_timeout', milliseconds: 10_000 };
+
 /** Entries that say where messages and metadata are stored. */
 const DATA_FOLDERS = /^(?:(?:rabbit|ra|osiris)\.data_dir|ra\.wal_data_dir|mnesia\.dir)$/;
 
@@ -42,8 +45,11 @@ export function renderAdvancedConfig(
   const sized =
     settingKeys.includes(GROUP_SIZE_KEY) ||
     given.some((entry) => nameOf(entry) === 'rabbit.quorum_cluster_size');
+  const { key, milliseconds } = DEAD_LETTER_RETRY;
+  const hasRetry = given.some((entry) => nameOf(entry) === `rabbit.${key}`);
   const entries = [
     ...(sized ? [] : [{ application: 'rabbit', text: `{quorum_cluster_size, ${QUORUM_GROUP_SIZE}}` }]),
+    ...(hasRetry ? [] : [{ application: 'rabbit', text: `{${key}, ${milliseconds}}` }]),
     ...(shovels.length === 0
       ? []
       : [{ application: 'rabbitmq_shovel', text: `{shovels, ${renderStaticShovels(shovels, 4)}}` }]),

@@ -78,10 +78,11 @@ fi
 
 # A new machine does not have this script. Its roll-out starts the process instead.
 "${0%/*}/rabbitmq-minority" &>/dev/null &
-# A new machine gets this module from its roll-out, which also starts the process.
-[[ ! -e /opt/brokers/bin/rabbitmq_safe_policies ]] || {
-  until "${0%/*}/rabbitmq-health" && "${0%/*}/rabbitmq-node" safe-policies; do sleep 1; done &>/dev/null &
-}
+# Names these scripts without a path, which keeps them out of the user data of a machine that gets a roll-out.
+(
+  cd "${0%/*}" && [[ -e rabbitmq_safe_policies ]] && PATH=$PWD:$PATH &&
+    until rabbitmq-health && rabbitmq-node safe-policies; do sleep 1; done
+) &>/dev/null &
 
 # Skips Debian's wrapper on the path, which loses SIGTERM and hides the log.
 server=/usr/lib/rabbitmq/bin/rabbitmq-server
