@@ -31,6 +31,7 @@ export interface QueueFacts {
   readonly groupSize?: number;
   /** The number of members that its policy asks for. */
   readonly policySize?: number;
+  readonly arguments?: object;
   readonly nonVoters?: Hosts;
   readonly messages?: number | 'unknown';
   /** Messages that arrive after the first check. */
@@ -78,6 +79,8 @@ export interface BrokerFacts {
   readonly failing?: string;
   /** Global parameters that other stacks have written. */
   readonly records?: Readonly<Record<string, string>>;
+  /** Whether setting a generated policy counts as an effect. */
+  readonly showsGenerated?: boolean;
   /** Definitions that an operator has imported by hand. */
   readonly byHand?: object;
   /** What a release without a record of managed objects has deployed. */

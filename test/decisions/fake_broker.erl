@@ -170,6 +170,15 @@ answer(rabbit_policy, list, []) ->
   [[{vhost, <<"/">>}, {name, Name}, {definition, maps:to_list(Keys)}]
     || #{<<"name">> := Name, <<"definition">> := Keys} <- live(<<"policies">>)];
 answer(rabbit_policy, list_op, []) -> [];
+answer(rabbit_policy, list, [_]) -> generated(set) ++ [[{priority, 0} | Policy] || Policy <- answer(rabbit_policy, list, [])];
+answer(rabbit_policy, list_op, [_]) -> generated(set_op);
+answer(rabbit_policy, name, _) -> none;
+answer(rabbit_policy, Function, [Vhost, Name, Pattern, Keys, Priority, Scope, _]) ->
+  put({generated, Function, Name}, lists:zip([vhost, name, pattern, definition, priority, 'apply-to'],
+    [Vhost, Name, Pattern, Keys, Priority, Scope])),
+  fact(showsGenerated, false) andalso record([Function | [iolist_to_binary([Key, "=", json:encode(Value)]) || {Key, Value} <- Keys]]),
+  ok;
+answer(rabbit_policy, delete, [_, <<"cdktf-brokers.", _/binary>> = Name, _]) -> erase({generated, set, Name}), ok;
 answer(rabbit_policy, match_all, [_, Policies]) -> lists:sort(fun(A, B) -> name_of(A) < name_of(B) end, Policies);
 answer(rabbit_policy, delete, [_, Name, _]) -> record([delete, Name]);
 answer(rabbit_amqqueue, check_max_age, [Age]) -> string:to_integer(Age);
@@ -191,7 +200,9 @@ read_queue(get_type_state, <<"classic">>) -> #{};
 read_queue(get_type_state, _) -> #{name => q, nodes => members()};
 read_queue(is_durable, _) -> field(isDurable, true);
 read_queue(is_auto_delete, _) -> false;
-read_queue(get_arguments, _) -> [{<<"x-quorum-initial-group-size">>, long, Size} || #{groupSize := Size} <- [get(queue)]];
+read_queue(get_arguments, _) ->
+  [{Key, any, Value} || {Key, Value} <- maps:to_list(field(arguments, #{}))] ++
+    [{<<"x-quorum-initial-group-size">>, long, Size} || #{groupSize := Size} <- [get(queue)]];
 read_queue(get_exclusive_owner, _) -> field(owner, none);
 read_queue(get_slave_pids, _) -> hosts(field(mirrors, <<>>));
 read_queue(get_sync_slave_pids, _) -> hosts(field(syncedMirrors, <<>>));
@@ -236,6 +247,9 @@ hosts(Letters) -> [binary_to_atom(<<"rabbit@", Letter>>) || <<Letter>> <= Letter
 
 -spec live(binary()) -> [map()].
 live(Kind) -> [Item || {{live, {Own, _}}, Item} <- get(), Own =:= Kind].
+
+-spec generated(set | set_op) -> [proplists:proplist()].
+generated(Level) -> [Policy || {{generated, Own, _}, Policy} <- get(), Own =:= Level].
 
 -spec name_of(proplists:proplist()) -> binary().
 name_of(Policy) -> proplists:get_value(name, Policy).

@@ -57,8 +57,8 @@ export const KEPT_CASES: Readonly<Record<string, KeptCase>> = {
   'reverts a lowered age': { ...revert({ 'max-age': '2D' }, { 'max-age': '30h' }), queue: STREAM },
   'keeps a raised delivery limit': keep({ 'delivery-limit': 3 }, { 'delivery-limit': 4 }),
   'keeps a removed delivery limit': keep({ ...LOW, 'delivery-limit': 3 }, LOW),
-  'from 4.0, reverts that if the default is lower': revert({ ...LOW, 'delivery-limit': 50 }, LOW),
-  'from 4.0, keeps unlimited deliveries': keep(LOW, { ...LOW, 'delivery-limit': -1 }),
+  'on existing brokers, reverts that if the default is lower': revert({ ...LOW, 'delivery-limit': 50 }, LOW),
+  'on existing brokers, keeps unlimited deliveries': keep(LOW, { ...LOW, 'delivery-limit': -1 }),
   'keeps added dead letters and overflow': keep(LOW, { ...LOW, ...DEAD, ...REJECTS }),
   'keeps a changed overflow': keep({ ...LOW, overflow: 'drop-head' }, { ...LOW, ...REJECTS }),
   'keeps at-least-once with its overflow': keep(

@@ -143,8 +143,7 @@ export const REMOVAL_CASES: ErlangTables = {
       '',
     ],
     ['or at-least-once', change({ a: { 'dead-letter-strategy': 'at-least-once' } }, { a: {} }), 3, ''],
-    ['or a high delivery limit', change({ a: { 'delivery-limit': 21 } }, {}), 3, ''],
-    ['it may lose the default one', change({ a: { 'delivery-limit': 20 } }, {}), 0, 'delete a'],
+    ['it may lose a delivery limit', change({ a: { 'delivery-limit': -1 } }, {}), 0, 'delete a'],
     ['or the default overflow', change({ a: { ...LIMIT, overflow: 'drop-head' } }, { a: LIMIT }), 0, ''],
     [
       "an unchanged file may not revert another stack's dead letters",
@@ -217,7 +216,7 @@ export const REMOVAL_CASES: ErlangTables = {
     ['only once', deploy(ofStack('team', DELETE), NO_TEAM, NO_TEAM), 0, ''],
     [
       'a policy that keeps messages stays',
-      { ...change(), ...deploy({ ...NO_TEAM, ...withPolicies({ a: { 'delivery-limit': -1 } }) }, NO_TEAM) },
+      { ...change(), ...deploy({ ...NO_TEAM, ...withPolicies({ a: { ...LIMIT, ...DEAD_LETTERS } }) }, NO_TEAM), queue: { type: 'quorum', members: 'abc', arguments: { 'x-max-length': 9 } } },
       0,
       '',
       'policies of this stack are kept',

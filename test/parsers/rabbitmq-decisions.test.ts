@@ -3,9 +3,10 @@ import { runErlang } from '../decisions/erlang-table';
 import { MEMBER_CASES } from '../decisions/rabbitmq-member-cases';
 import { PLACEMENT_CASES } from '../decisions/rabbitmq-placement-cases';
 import { REMOVAL_CASES } from '../decisions/rabbitmq-removal-cases';
+import { SAFE_TABLES } from '../decisions/rabbitmq-safe-cases';
 import { expectOutcome, Outcome } from '../decisions/row';
 
-const CASES = Object.entries({ ...MEMBER_CASES, ...PLACEMENT_CASES, ...REMOVAL_CASES }).flatMap(
+const CASES = [MEMBER_CASES, PLACEMENT_CASES, REMOVAL_CASES, SAFE_TABLES].flatMap((tables) => Object.entries(tables)).flatMap(
   ([command, rows]) => rows.map((row) => ({ command, row })),
 );
 let outcomes: readonly Outcome[];

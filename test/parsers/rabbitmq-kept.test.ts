@@ -1,6 +1,6 @@
 // Changes declared objects by hand on a real broker, and deploys them again in each of the three ways.
 import { flattenPolicies, isOperatorPolicy, toPolicy } from '../../lib/rabbitmq/agent/policy-fields';
-import { policiesIn } from '../../lib/rabbitmq/declarations/policy-entries';
+import { isGenerated, policiesIn } from '../../lib/rabbitmq/declarations/policy-entries';
 import { describeKeptValue, listDifferences } from '../../lib/rollout/agent/health/drift-text';
 import { UNKNOWN } from '../../lib/rollout/agent/request';
 import { flatten, HIGH, KEPT_CASES, LOW, Policies } from '../decisions/rabbitmq-kept-cases';
@@ -43,7 +43,7 @@ async function setByHand(policies: Policies): Promise<void> {
 }
 
 async function expectPolicies(expected: Policies): Promise<void> {
-  const list = async (kind: string) => policiesIn(await call('GET', `${kind}/${PATH}`));
+  const list = async (kind: string) => policiesIn(await call('GET', `${kind}/${PATH}`)).filter(({ name }) => !isGenerated(name));
   expect(flattenPolicies([await list('policies'), await list('operator-policies')])).toEqual(
     flatten(VHOST, expected),
   );
@@ -74,9 +74,8 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
     await createQueue();
   });
 
-  const cases = Object.entries(KEPT_CASES).filter(
-    ([title]) => series !== '3.10' || !title.startsWith('from 4.0'),
-  );
+  // Only the brokers that this library does not run have a default delivery limit.
+  const cases = Object.entries(KEPT_CASES).filter(([title]) => !title.startsWith('on existing brokers'));
   it.each(cases)('%s', async (_, { deployed, byHand, inCode = deployed, expected, queue }) => {
     if (queue !== undefined) await createQueue(queue);
     const reports: string[] = [];

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Fn, TerraformStack } from 'cdktf';
-import { HaproxyPair, RabbitMqCluster, RabbitMqClusterProps, Secret } from '../../lib';
+import { HaproxyPair, RabbitMqClusterProps, Secret } from '../../lib';
 import { credentialsText } from '../../lib/rollout/operator/connect/connect';
 import { Pairs } from '../command/certificates/pairs';
 import { FakePlatform } from '../proxy/fake-platform';

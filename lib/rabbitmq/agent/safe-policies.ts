@@ -23,7 +23,7 @@ const NOT_ALLOWED = [401, 405];
 type Content = Pick<PolicyDefinition, 'priority' | 'definition'>;
 
 /** Returns the keys that a declared queue needs, because neither an argument nor a policy sets them. */
-export function listSafeKeys(
+function listSafeKeys(
   queue: QueueFacts,
   [policy, operator]: EffectivePolicies,
   { defaultDeliveryLimit }: RabbitMqVersion,
@@ -110,7 +110,7 @@ async function replacePolicies(
   const serialise = ({ priority, definition }: Content): string =>
     JSON.stringify([priority, Object.entries(definition).sort()]);
   const groups = Map.groupBy(contents, ([, content]) => serialise(content));
-  const wanted = new Map(
+  const wanted = new Map<string, object>(
     [...groups].flatMap(([text, members]) =>
       listExactPatterns(members.map(([name]) => name).sort()).map((pattern) => {
         const digest = createHash('sha256').update(`${text}${pattern}`).digest('hex').slice(0, 12);
