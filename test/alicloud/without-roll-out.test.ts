@@ -26,22 +26,23 @@ describe('a machine without a roll-out', () => {
   const KMS = { secrets: 'kms', ramRole: 'brokers' };
 
   it.each(
-    [
-      oneCluster('rabbitmq'),
-      oneCluster('zookeeper'),
-      oneCluster('valkey', { frontEnd: 'haproxy-keepalived' }),
-    ].flatMap((each) => [each, { ...each, ...KMS }]),
+    [oneCluster('zookeeper'), oneCluster('valkey', { frontEnd: 'haproxy-keepalived' })].flatMap((each) => [
+      each,
+      { ...each, ...KMS },
+    ]),
   )('has all in its user data with %j', (settings) => {
     expect(outcomeOf(settings)).toEqual({ bundles: 0, hasRole: 'ramRole' in settings });
   });
 
-  it.each([oneCluster('rocketmq'), oneCluster('kafka')].flatMap((each) => [each, { ...each, ...KMS }]))(
-    'downloads its scripts from a bucket with %j',
-    (settings) => {
-      const { bundles, hasRole } = outcomeOf(settings);
-      expect([bundles > 0, hasRole]).toEqual([true, true]);
-    },
-  );
+  it.each(
+    [oneCluster('rabbitmq'), oneCluster('rocketmq'), oneCluster('kafka')].flatMap((each) => [
+      each,
+      { ...each, ...KMS },
+    ]),
+  )('downloads its scripts from a bucket with %j', (settings) => {
+    const { bundles, hasRole } = outcomeOf(settings);
+    expect([bundles > 0, hasRole]).toEqual([true, true]);
+  });
 
   it('has the same size estimate, however many tokens the process has created', () => {
     const noise = createHash('shake256', { outputLength: 40_000 }).update('noise').digest('hex');

@@ -216,7 +216,11 @@ export const REMOVAL_CASES: ErlangTables = {
     ['only once', deploy(ofStack('team', DELETE), NO_TEAM, NO_TEAM), 0, ''],
     [
       'a policy that keeps messages stays',
-      { ...change(), ...deploy({ ...NO_TEAM, ...withPolicies({ a: { ...LIMIT, ...DEAD_LETTERS } }) }, NO_TEAM), queue: { type: 'quorum', members: 'abc', arguments: { 'x-max-length': 9 } } },
+      {
+        ...change(),
+        ...deploy({ ...NO_TEAM, ...withPolicies({ a: { ...LIMIT, ...DEAD_LETTERS } }) }, NO_TEAM),
+        queue: { type: 'quorum', members: 'abc', arguments: { 'x-max-length': 9 } },
+      },
       0,
       '',
       'policies of this stack are kept',

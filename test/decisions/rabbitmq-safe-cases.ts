@@ -29,8 +29,17 @@ export const SAFE_CASES: Readonly<Record<string, SafeCase>> = {
   'a target': { given: TARGET, declared: { ...KEEPS, ...LIMIT }, ofClient: KEEPS },
   'a target by a policy': { policy: TARGET, declared: { ...KEEPS, ...LIMIT }, ofClient: KEEPS },
   'a target and a limit': { given: { ...TARGET, 'delivery-limit': 3 }, declared: KEEPS, ofClient: KEEPS },
-  'a target and no limit': { given: TARGET, policy: { 'delivery-limit': -1 }, declared: KEEPS, ofClient: KEEPS },
-  'a target and a length': { given: { ...TARGET, ...BOUNDED }, declared: { ...KEEPS, ...LIMIT }, ofClient: {} },
+  'a target and no limit': {
+    given: TARGET,
+    policy: { 'delivery-limit': -1 },
+    declared: KEEPS,
+    ofClient: KEEPS,
+  },
+  'a target and a length': {
+    given: { ...TARGET, ...BOUNDED },
+    declared: { ...KEEPS, ...LIMIT },
+    ofClient: {},
+  },
   'a target and a length that rejects': {
     given: { ...TARGET, ...BOUNDED, ...REJECTS },
     declared: { ...STRATEGY, ...LIMIT },
@@ -42,8 +51,17 @@ export const SAFE_CASES: Readonly<Record<string, SafeCase>> = {
     declared: { ...REJECTS, ...LIMIT },
     ofClient: REJECTS,
   },
-  'at-most-once': { given: { ...TARGET, 'dead-letter-strategy': 'at-most-once' }, declared: LIMIT, ofClient: {} },
-  'a target and drop-head': { given: TARGET, policy: { overflow: 'drop-head' }, declared: LIMIT, ofClient: {} },
+  'at-most-once': {
+    given: { ...TARGET, 'dead-letter-strategy': 'at-most-once' },
+    declared: LIMIT,
+    ofClient: {},
+  },
+  'a target and drop-head': {
+    given: TARGET,
+    policy: { overflow: 'drop-head' },
+    declared: LIMIT,
+    ofClient: {},
+  },
   'a length': { given: BOUNDED, declared: REJECTS, ofClient: {} },
   'a size by a policy': { policy: { 'max-length-bytes': 900 }, declared: REJECTS, ofClient: {} },
   'a length and drop-head': { given: { ...BOUNDED, overflow: 'drop-head' }, ...NOTHING },
@@ -60,9 +78,16 @@ export function argumentsOf({ type, given = {} }: SafeCase): DefinitionValues {
 function toRow(title: string, row: SafeCase, isDeclared: boolean): Row<BrokerFacts> {
   const [values, added] = [argumentsOf(row), isDeclared ? row.declared : row.ofClient];
   const queue = { vhost: '/', name: 'q', durable: true, auto_delete: false, arguments: values };
-  const policies = [row.policy ?? []].flat().map((definition) => ({ vhost: '/', name: 'a', pattern: 'q', definition }));
-  const keys = Object.entries({ ...row.policy, ...added }).map(([key, value]) => `${key}=${JSON.stringify(value)}`);
-  const effects = [...(Object.keys(added).length === 0 ? [] : [`set ${keys.sort().join(' ')}`]), 'set_op delivery-limit=-1'];
+  const policies = [row.policy ?? []]
+    .flat()
+    .map((definition) => ({ vhost: '/', name: 'a', pattern: 'q', definition }));
+  const keys = Object.entries({ ...row.policy, ...added }).map(
+    ([key, value]) => `${key}=${JSON.stringify(value)}`,
+  );
+  const effects = [
+    ...(Object.keys(added).length === 0 ? [] : [`set ${keys.sort().join(' ')}`]),
+    'set_op delivery-limit=-1',
+  ];
   const facts = {
     showsGenerated: true,
     queue: { type: row.type ?? 'quorum', members: 'abc', arguments: values },
@@ -72,7 +97,10 @@ function toRow(title: string, row: SafeCase, isDeclared: boolean): Row<BrokerFac
 }
 
 const ROWS: readonly Row<BrokerFacts>[] = [
-  ...Object.entries(SAFE_CASES).flatMap(([title, row]) => [toRow(title, row, true), toRow(title, row, false)]),
+  ...Object.entries(SAFE_CASES).flatMap(([title, row]) => [
+    toRow(title, row, true),
+    toRow(title, row, false),
+  ]),
   [
     'nothing lifts the delivery limit while a node may run RabbitMQ 3',
     { showsGenerated: true, disabledFlags: ['rabbitmq_4.0.0'] },

@@ -1,6 +1,10 @@
 import { Call } from '../../lib/rabbitmq/agent/management-api';
 import { applySafePolicies } from '../../lib/rabbitmq/agent/safe-policies';
-import { DefinitionsDocument, DefinitionValues, PolicyDefinition } from '../../lib/rabbitmq/config/definitions';
+import {
+  DefinitionsDocument,
+  DefinitionValues,
+  PolicyDefinition,
+} from '../../lib/rabbitmq/config/definitions';
 import { argumentsOf, SAFE_CASES } from './rabbitmq-safe-cases';
 
 const UNLIMITED = { 'delivery-limit': -1 };
@@ -21,7 +25,11 @@ class Api {
   public constructor(private readonly release = '4.3.6') {}
 
   public declare(queues: Record<string, DefinitionValues>, policies: readonly PolicyDefinition[] = []) {
-    const declared = Object.entries(queues).map(([name, values]) => ({ vhost: '/', name, arguments: values }));
+    const declared = Object.entries(queues).map(([name, values]) => ({
+      vhost: '/',
+      name,
+      arguments: values,
+    }));
     const document = { vhosts: [], queues: declared, policies } as unknown as DefinitionsDocument;
     return applySafePolicies(document, (call) => Promise.resolve(this.answer(call)));
   }
@@ -66,7 +74,9 @@ describe('on existing brokers', () => {
   it('a policy that is not declared is not hidden', async () => {
     const api = new Api();
     api.policies.set('own', policy({ expires: 9 }));
-    expect(await api.declare({ q: QUORUM })).toEqual([expect.stringContaining('{"delivery-limit":-1} to policy own')]);
+    expect(await api.declare({ q: QUORUM })).toEqual([
+      expect.stringContaining('{"delivery-limit":-1} to policy own'),
+    ]);
     expect([...api.policies.keys()]).toEqual(['own']);
   });
 

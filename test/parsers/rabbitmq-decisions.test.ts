@@ -6,9 +6,9 @@ import { REMOVAL_CASES } from '../decisions/rabbitmq-removal-cases';
 import { SAFE_TABLES } from '../decisions/rabbitmq-safe-cases';
 import { expectOutcome, Outcome } from '../decisions/row';
 
-const CASES = [MEMBER_CASES, PLACEMENT_CASES, REMOVAL_CASES, SAFE_TABLES].flatMap((tables) => Object.entries(tables)).flatMap(
-  ([command, rows]) => rows.map((row) => ({ command, row })),
-);
+const CASES = [MEMBER_CASES, PLACEMENT_CASES, REMOVAL_CASES, SAFE_TABLES]
+  .flatMap((tables) => Object.entries(tables))
+  .flatMap(([command, rows]) => rows.map((row) => ({ command, row })));
 let outcomes: readonly Outcome[];
 
 beforeAll(async () => {

@@ -43,7 +43,8 @@ async function setByHand(policies: Policies): Promise<void> {
 }
 
 async function expectPolicies(expected: Policies): Promise<void> {
-  const list = async (kind: string) => policiesIn(await call('GET', `${kind}/${PATH}`)).filter(({ name }) => !isGenerated(name));
+  const list = async (kind: string) =>
+    policiesIn(await call('GET', `${kind}/${PATH}`)).filter(({ name }) => !isGenerated(name));
   expect(flattenPolicies([await list('policies'), await list('operator-policies')])).toEqual(
     flatten(VHOST, expected),
   );

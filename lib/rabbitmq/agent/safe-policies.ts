@@ -5,7 +5,14 @@
 import { createHash } from 'node:crypto';
 import { exactTexts } from '../../core/model/text/regular-expression';
 import { DefinitionsDocument, DefinitionValues, PolicyDefinition } from '../config/definitions';
-import { EffectivePolicies, namedQueues, PolicyLevels, QueueFacts, queuesBy, typeOfQueue } from '../declarations/lifetime';
+import {
+  EffectivePolicies,
+  namedQueues,
+  PolicyLevels,
+  QueueFacts,
+  queuesBy,
+  typeOfQueue,
+} from '../declarations/lifetime';
 import { listExactPatterns } from '../declarations/pattern';
 import { GENERATED_PREFIX, operatorPolicies } from '../declarations/policy-entries';
 import { RabbitMqVersion } from '../versions/version';
@@ -34,7 +41,9 @@ function listSafeKeys(
   const isBounded = type !== 'stream' && (valueOf('max-length') ?? valueOf('max-length-bytes')) !== undefined;
   const hasTarget = type === 'quorum' && valueOf('dead-letter-exchange') !== undefined;
   const isAtLeastOnce =
-    hasTarget && (valueOf('overflow') ?? REJECT) === REJECT && valueOf('dead-letter-strategy') !== 'at-most-once';
+    hasTarget &&
+    (valueOf('overflow') ?? REJECT) === REJECT &&
+    valueOf('dead-letter-strategy') !== 'at-most-once';
   const hasDefaultLimit = type === 'quorum' && defaultDeliveryLimit !== undefined;
   const keys = {
     ...(isAtLeastOnce && { 'dead-letter-strategy': 'at-least-once' }),
@@ -49,7 +58,10 @@ export async function applySafePolicies(
   document: DefinitionsDocument,
   ask: ApiCaller,
 ): Promise<readonly string[]> {
-  const vhosts = new Set([...document.vhosts.map(({ name }) => name), ...document.queues.map(({ vhost }) => vhost)]);
+  const vhosts = new Set([
+    ...document.vhosts.map(({ name }) => name),
+    ...document.queues.map(({ vhost }) => vhost),
+  ]);
   if (vhosts.size === 0) return [];
   const version = await readVersion(ask);
   const lines: string[] = [];
@@ -78,7 +90,9 @@ async function applyInVhost(
   const existing = new Set(queues.map(({ name }) => name));
   const contents = new Map<string, Content>(
     generated[0].flatMap(({ pattern, priority, definition }) =>
-      (exactTexts(pattern) ?? []).flatMap((name) => (existing.has(name) ? [[name, { priority, definition }]] : [])),
+      (exactTexts(pattern) ?? []).flatMap((name) =>
+        existing.has(name) ? [[name, { priority, definition }]] : [],
+      ),
     ),
   );
   const unprotected: (readonly [string, QueueFacts])[] = [];
@@ -89,7 +103,10 @@ async function applyInVhost(
     if (Object.keys(keys).length === 0) continue;
     if (winner === undefined) contents.set(queue.name, { priority: LOWEST_PRIORITY, definition: keys });
     else if (planned[0].some((each) => each.vhost === vhost && each.name === winner.name))
-      contents.set(queue.name, { priority: winner.priority + 1, definition: { ...winner.definition, ...keys } });
+      contents.set(queue.name, {
+        priority: winner.priority + 1,
+        definition: { ...winner.definition, ...keys },
+      });
     else unprotected.push([`${JSON.stringify(keys)} to policy ${winner.name}`, queue]);
   }
   await replacePolicies(vhost, generated[0], contents, ask);

@@ -92,7 +92,10 @@ async function omissionsIn(
 function omissionsOf(
   queue: QueueFacts,
   [before, after]: readonly [EffectivePolicies, EffectivePolicies],
-  { written, harmless }: { readonly written: ReadonlySet<PolicyDefinition>; readonly harmless: readonly string[] },
+  {
+    written,
+    harmless,
+  }: { readonly written: ReadonlySet<PolicyDefinition>; readonly harmless: readonly string[] },
   version: RabbitMqVersion,
 ): readonly string[] {
   const [previous, next] = [lifetimeOf(queue, before, version), lifetimeOf(queue, after, version)];

@@ -92,12 +92,10 @@ export class SettingLines {
     const lines = this.linesOf(node).filter(
       (line) => this.version.isAtLeast(3, 13) || !line.startsWith('default_queue_type = '),
     );
-    return renderExtraConf(within, before, lines, 'setting').replace(
-      /^(\S+) = .*$/gm,
-      (line, key: string) =>
-        secretKeys.includes(key)
-          ? `${key} = ${quote}${secretPlaceholder(secretNameOf('setting', key), 'raw')}${quote}`
-          : line,
+    return renderExtraConf(within, before, lines, 'setting').replace(/^(\S+) = .*$/gm, (line, key: string) =>
+      secretKeys.includes(key)
+        ? `${key} = ${quote}${secretPlaceholder(secretNameOf('setting', key), 'raw')}${quote}`
+        : line,
     );
   }
 

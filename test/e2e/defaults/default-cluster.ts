@@ -34,7 +34,10 @@ export class DefaultCluster extends Deployment<DefaultsSettings> {
   }
 
   /** Runs `work` on a new connection, and then drops that without acknowledging anything, as a crash does. */
-  public async onChannel<Result>(vhost: string, work: (channel: Channel) => Promise<Result>): Promise<Result> {
+  public async onChannel<Result>(
+    vhost: string,
+    work: (channel: Channel) => Promise<Result>,
+  ): Promise<Result> {
     const outputs = await this.outputs();
     const connection = new Connection({
       hosts: outputs.amqp_endpoint.split(','),
@@ -52,7 +55,9 @@ export class DefaultCluster extends Deployment<DefaultsSettings> {
 
   /** Declares a durable queue without a type. */
   public async declare(queue: string, vhost = '/', values: Record<string, unknown> = {}): Promise<void> {
-    await this.onChannel(vhost, (channel) => channel.queueDeclare({ queue, durable: true, arguments: values }));
+    await this.onChannel(vhost, (channel) =>
+      channel.queueDeclare({ queue, durable: true, arguments: values }),
+    );
   }
 
   /** Publishes one message after the other. Resolves to the number of confirms. */

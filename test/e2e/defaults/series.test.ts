@@ -8,7 +8,11 @@ const SOON = { timeout: 60_000, interval: 500 };
 const COMPARED_MILLISECONDS = 4000;
 
 describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
-  const cluster = new DefaultCluster({ prefix: 'e2e-defaults', subnet: '172.31.54.0/24', options: { hosts: 1 } });
+  const cluster = new DefaultCluster({
+    prefix: 'e2e-defaults',
+    subnet: '172.31.54.0/24',
+    options: { hosts: 1 },
+  });
   const expectKept = async (queue: string, count: number, vhost = '/'): Promise<void> => {
     expect(await cluster.publish(queue, count, vhost)).toBe(count);
     await cluster.crashOn(queue, vhost);
@@ -27,11 +31,14 @@ describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
   it('keeps the messages of a declared queue whose consumer crashes, although a policy applies', () =>
     expectKept('orders', 100));
 
-  it.each(['/', 'team', 'jobs'])('gives clients of vhost %s quorum queues, and keeps their messages', async (vhost) => {
-    await cluster.declare('tasks', vhost);
-    expect(await cluster.describe('tasks', vhost)).toBe('quorum on 1');
-    await expectKept('tasks', 30, vhost);
-  });
+  it.each(['/', 'team', 'jobs'])(
+    'gives clients of vhost %s quorum queues, and keeps their messages',
+    async (vhost) => {
+      await cluster.declare('tasks', vhost);
+      expect(await cluster.describe('tasks', vhost)).toBe('quorum on 1');
+      await expectKept('tasks', 30, vhost);
+    },
+  );
 
   it("keeps the delayed jobs of a client's queue that has a dead letter exchange", async () => {
     const values = { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'tasks' };
@@ -78,7 +85,9 @@ describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
   });
 
   it("keeps a shovel's messages while its destination is missing", async () => {
-    await cluster.evaluate('rabbit_exchange:delete({resource, <<"/">>, exchange, <<"missing">>}, false, <<"test">>).');
+    await cluster.evaluate(
+      'rabbit_exchange:delete({resource, <<"/">>, exchange, <<"missing">>}, false, <<"test">>).',
+    );
     expect(await cluster.publish('outbox', 50)).toBe(50);
     // Each restart of the shovel takes the messages again, and saves its pause of five seconds.
     const restart =

@@ -23,7 +23,8 @@ const listStarts = (): Promise<string> =>
 
 async function expectBacklogs(): Promise<void> {
   for (const { queue, vhost } of OF_CLIENTS) await cluster.declare(queue, vhost);
-  for (const { queue, vhost, count } of BACKLOGS) expect(await cluster.count(queue, vhost), queue).toBe(count);
+  for (const { queue, vhost, count } of BACKLOGS)
+    expect(await cluster.count(queue, vhost), queue).toBe(count);
 }
 
 beforeAll(async () => {
@@ -78,7 +79,8 @@ it('delivers the dead letters of a deployed queue whose target had no leader', a
 });
 
 it('replicates the queues of clients once their classic queues and the line are gone', async () => {
-  for (const { queue, vhost } of OF_CLIENTS) await cluster.onChannel(vhost, (each) => each.queueDelete(queue));
+  for (const { queue, vhost } of OF_CLIENTS)
+    await cluster.onChannel(vhost, (each) => each.queueDelete(queue));
   cluster.change({ options: {} });
   await cluster.mustApply();
   await cluster.declare('mail');

@@ -10,7 +10,14 @@ import { ADMINISTRATOR, builder, PASSWORD, shop } from './topologies';
 describe('DefinitionsBuilder', () => {
   it('has the vhost / and the administrator and nothing else', () => {
     expect(builder().toDocument(ADMINISTRATOR)).toEqual({
-      vhosts: [{ name: '/', description: '', tags: [], metadata: { description: '', tags: [], default_queue_type: 'quorum' } }],
+      vhosts: [
+        {
+          name: '/',
+          description: '',
+          tags: [],
+          metadata: { description: '', tags: [], default_queue_type: 'quorum' },
+        },
+      ],
       users: [
         {
           name: 'administrator',

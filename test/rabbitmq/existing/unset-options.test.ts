@@ -20,7 +20,11 @@ const policy = (
 });
 
 /** Declares `declared` on a broker that has the quorum queue `jobs` and the policies `live`. */
-function declare(live: readonly PolicyDefinition[], declared: PolicyDefinition, queues: readonly object[] = []): Promise<void> {
+function declare(
+  live: readonly PolicyDefinition[],
+  declared: PolicyDefinition,
+  queues: readonly object[] = [],
+): Promise<void> {
   const answers: Readonly<Record<string, unknown>> = {
     overview: { rabbitmq_version: '4.3.6' },
     queues: [{ vhost: '/', name: 'jobs', type: 'quorum', policy: live[0]?.name }],
@@ -44,7 +48,9 @@ it.each([
 
 it('accepts unsetting the delivery limit of a declared queue, which then gets a generated policy', async () => {
   const live = [policy('old', { ...BOUNDED, 'delivery-limit': -1 })];
-  await expect(declare(live, policy('old', BOUNDED), [{ vhost: '/', name: 'jobs' }])).resolves.toBeUndefined();
+  await expect(
+    declare(live, policy('old', BOUNDED), [{ vhost: '/', name: 'jobs' }]),
+  ).resolves.toBeUndefined();
 });
 
 it('rejects a change that exposes a queue to undeclared limits', async () => {

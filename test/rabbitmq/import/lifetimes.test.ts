@@ -144,7 +144,10 @@ describe('the messages of an imported queue live as long as before', () => {
 
   it('for many queues by policies whose patterns a broker takes', () => {
     const queues = Array.from({ length: 400 }, (_, index) => queue(`größe.${index}`));
-    const content = { queues, policies: [policy('classic', '.*', { 'message-ttl': 7 }, 0, 'classic_queues')] };
+    const content = {
+      queues,
+      policies: [policy('classic', '.*', { 'message-ttl': 7 }, 0, 'classic_queues')],
+    };
     const { policies, settings } = imported(content, CONVERT);
     expect(policies.length).toBeLessThanOrEqual(9);
     expect(Math.max(...policies.map(({ pattern }) => Buffer.byteLength(pattern)))).toBeLessThanOrEqual(1024);
@@ -174,10 +177,13 @@ describe('the messages of an imported queue live as long as before', () => {
 it.each([
   ['classic', {}],
   ['quorum', CONVERT],
-])('the clients of an imported classic queue get %s queues with %j, so they can declare it', (type, options) => {
-  const { vhosts } = imported({ queues: [queue('jobs')] }, options);
-  expect(vhosts).toMatchObject([{ metadata: { default_queue_type: type } }]);
-});
+])(
+  'the clients of an imported classic queue get %s queues with %j, so they can declare it',
+  (type, options) => {
+    const { vhosts } = imported({ queues: [queue('jobs')] }, options);
+    expect(vhosts).toMatchObject([{ metadata: { default_queue_type: type } }]);
+  },
+);
 
 it('leaves out the policies that the brokers of this library generate', () => {
   const generated = policy('cdktf-brokers.declared.0', '^jobs$', { overflow: 'reject-publish' }, 1e10);
