@@ -79,7 +79,7 @@ export async function measureRedelivery(say: (line: string) => void): Promise<Pa
         measurements.push(
           { what: `${what}: per redelivery`, unit: 'bytes', values: [grownBytes / redeliveries] },
           { what: `${what}: per hour`, unit: 'MiB', values: [(grownBytes / MIB) * (3600 / seconds)] },
-          { what: `${what}: afterwards`, unit: 'MiB', values: [leftBytes / MIB] },
+          { what: `${what}: afterwards`, unit: 'MiB', values: [Math.max(0, leftBytes) / MIB] },
         );
       }
     } finally {

@@ -55,7 +55,8 @@ describe.each(Object.entries(PLATFORMS))('on %s', (_, create) => {
     const { ready } = new brokers.ValkeyReplication(base, 'cache', { platform: create(base, 'hosts') });
     new TerraformData(shop, 'service', { dependsOn: [ready] });
     app.synth();
-    expect([shop.dependsOn(base), read(base).output]).toEqual([true, undefined]);
+    const exported = Object.keys(read(base).output ?? {}).filter((name) => name.startsWith('cross-stack'));
+    expect([shop.dependsOn(base), exported]).toEqual([true, []]);
     expect(read(shop).resource.terraform_data['service']).toMatchObject({
       depends_on: ['data.terraform_remote_state.cross-stack-reference-input-base'],
     });

@@ -18,7 +18,9 @@ const synth = (stack: TerraformStack): Synthesised => JSON.parse(Testing.synth(s
 
 function outputsOf(stack: TerraformStack): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    Object.entries(synth(stack).output).map(([id, { value }]) => [id.replace(/_[0-9A-F]{8}$/, ''), value]),
+    Object.entries(synth(stack).output)
+      .filter(([, { value }]) => value !== '${null}')
+      .map(([id, { value }]) => [id.replace(/_[0-9A-F]{8}$/, ''), value]),
   );
 }
 

@@ -2,7 +2,7 @@
 
 interface Stack {
   readonly resource: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
-  readonly output: object;
+  readonly output: Readonly<Record<string, { readonly value: unknown }>>;
 }
 
 const KEPT_TYPES =
@@ -27,6 +27,7 @@ export function listStoredNames(json: string): readonly string[] {
   return [
     ...resources,
     ...new Set(fetched.map((name) => `KMS ${name}`)),
-    ...Object.keys(output).map((name) => `output ${name}`),
+    // Terraform stores no output that is null.
+    ...Object.entries(output).flatMap(([name, { value }]) => (value === '${null}' ? [] : `output ${name}`)),
   ].sort();
 }

@@ -93,5 +93,6 @@ it('the shop has three products in one network, made of the classes that the tes
   expect(groups.map(({ node }) => node.id)).toEqual(['rabbitmq', 'kafka', 'valkey']);
   const json = synthesised(stack);
   expect(all(json, 'docker_network')).toHaveLength(1);
-  expect(Object.values(json.output).map(({ sensitive }) => sensitive)).toEqual([true, true, true]);
+  const outputs = Object.values(json.output).filter(({ value }) => value !== '${null}');
+  expect(outputs.map(({ sensitive }) => sensitive)).toEqual([true, true, true]);
 });
