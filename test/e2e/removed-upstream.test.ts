@@ -9,7 +9,7 @@ import { announce, connect } from './support/traffic';
 const PREFIX = 'e2e-unlink';
 
 describe.each(['vhost', 'cluster'] as const)('an upstream for another %s', (downstream) => {
-  const settings = { prefix: PREFIX, subnet: '172.30.41.0/24', downstream, isLinked: true };
+  const settings = { prefix: PREFIX, subnet: '172.30.26.0/24', downstream, isLinked: true };
   const downHost = `${PREFIX}-${downstream === 'vhost' ? 'up' : 'down'}-1`;
   let deployment: Deployment<RemovedUpstreamSettings>;
   let outputs: Outputs;

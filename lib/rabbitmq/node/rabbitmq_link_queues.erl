@@ -73,7 +73,7 @@ describe_abandoned() ->
   [join_fields(case {list_exchanges(Queue), stat(Queue)} of
       {[], {Count, _}} when Count > 0 ->
         ["kept", label(Queue), ["holding ", integer_to_list(Count), " messages"], "no link for it",
-          "the addUpstream that was removed", command(Queue)];
+          "the link that was removed", command(Queue)];
       {[], _} -> [[label(Queue), " is not declared"]];
       _ ->
         ["durability", label(Queue), [label(Queue), " is left from a removed federation link, and ",

@@ -90,13 +90,7 @@ describe('addDefinitions', () => {
     );
     expect(warnings).not.toContain('guest');
     expect(taken.vhosts.map(({ name }) => name)).toEqual(['/', 'billing']);
-    expect(taken.queues.map(({ type }) => type)).toEqual([
-      'classic',
-      'quorum',
-      'classic',
-      'stream',
-      'quorum',
-    ]);
+    expect(taken.queues.map(({ type }) => type)).toEqual(['quorum', 'quorum', 'classic', 'stream', 'quorum']);
   });
 
   it('leaves out of an operator policy what the series does not support', () => {
