@@ -32,7 +32,12 @@ describe.each([
     hosts = await cluster.hosts();
     for (const number of [1, 2])
       await cluster.connected(
-        (connection) => connection.queueDeclare({ queue: `classic-${number}`, durable: true }),
+        (connection) =>
+          connection.queueDeclare({
+            queue: `classic-${number}`,
+            durable: true,
+            arguments: { 'x-queue-type': 'classic' },
+          }),
         number,
       );
     // Moves the declared queue to a host that will be lost.

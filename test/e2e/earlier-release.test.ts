@@ -31,6 +31,7 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     await traffic.goesOn();
     const said = deployment.transcript.length;
     deployment.use(`${ROOT}/dist/test/e2e/app.js`);
+    deployment.change({ rabbitmqSettings: { default_queue_type: 'classic' } });
     // They get no-new-privileges.
     const started = await startsDuring(HOSTS, () => deployment.mustApply());
     await traffic.goesOn();

@@ -150,6 +150,31 @@ describe('a broker that something else runs', () => {
     expect(await read('vhosts', VHOST)).toMatchObject({ description: 'Shop' });
   });
 
+  it('keeps the messages of a declared queue that is full, and whose consumer fails 25 times', async () => {
+    const channel = await connect(PASSWORD).acquire();
+    await channel.confirmSelect();
+    const results = [];
+    for (let sent = 0; sent < 20; sent += 1)
+      results.push(
+        ...(await Promise.allSettled([
+          channel.basicPublish({ exchange: 'events', routingKey: 'order.a' }, 'x'),
+        ])),
+      );
+    const confirmed = results.filter(({ status }) => status === 'fulfilled').length;
+    expect(confirmed).toBeLessThan(20);
+    for (let round = 0; round < 25; round += 1) {
+      const failing = await connect(PASSWORD).acquire();
+      await eventually('the message', 10, () => failing.basicGet({ queue: QUEUE }));
+      await failing.close();
+    }
+    const purged = await eventually('all messages', 10, async () => {
+      const { messages_ready: ready } = (await read('queues', VHOST, QUEUE)) as { messages_ready?: number };
+      return ready !== undefined && ready >= confirmed ? channel.queuePurge(QUEUE) : undefined;
+    });
+    expect(purged.messageCount).toBeGreaterThanOrEqual(confirmed);
+    expect(await read('operator-policies', VHOST)).toMatchObject([{ definition: { 'delivery-limit': -1 } }]);
+  });
+
   it('gets a definitions file with its hashes, topic permissions and limits', async () => {
     expect(
       (await broker.api('GET', 'whoami', undefined, { name: 'imported', password: 'as ever' })).status,

@@ -8,18 +8,24 @@ import { Settings } from '../support/deployment';
 import { editServices, editUserLines } from './edited-services';
 
 export function declare(app: App, all: Settings): void {
-  const { prefix, rabbitmqImage, rabbitmqVersion, strangerHost, userLines, shop, ...settings } = all;
+  const {
+    prefix,
+    rabbitmqImage,
+    rabbitmqVersion,
+    strangerHost,
+    userLines,
+    shop,
+    rabbitmqSettings,
+    ...settings
+  } = all;
   if (strangerHost !== undefined) giveOwnCookie(strangerHost);
   if (userLines !== undefined) editUserLines(() => `${userLines.join('\n')}\n`);
-  if (rabbitmqVersion !== undefined) {
-    // The bundled stacks take the RabbitMQ version from their architecture. Override it, as a user's own
-    // stack would, to name the release series that wrote the data.
-    const { quorum } = RABBITMQ_ARCHITECTURES;
-    const version = RabbitMqVersion.of(rabbitmqVersion);
-    const create: Architecture['create'] = (scope, id, props) =>
-      quorum.create(scope, id, { ...props, version });
-    Object.assign(RABBITMQ_ARCHITECTURES, { quorum: { version, create } });
-  }
+  // The bundled stacks take these options from their architecture. Override it, as a user's own stack would.
+  const { quorum } = RABBITMQ_ARCHITECTURES;
+  const version = rabbitmqVersion === undefined ? quorum.version : RabbitMqVersion.of(rabbitmqVersion);
+  const create: Architecture['create'] = (scope, id, props) =>
+    quorum.create(scope, id, { ...props, version, ...(rabbitmqSettings && { settings: rabbitmqSettings }) });
+  Object.assign(RABBITMQ_ARCHITECTURES, { quorum: { version, create } });
 
   const images = localImages();
   const stack = new LocalStack(app, 'local', {

@@ -20,7 +20,6 @@ export function declare(app: App, settings: MonitoredServers): void {
   const orders = new brokers.RabbitMqCluster(stack, 'orders', {
     ...common,
     memoryMiB: 1024,
-    defaultQueueType: 'quorum',
   });
   const events = orders.addExchange('events', { type: 'fanout' });
   for (const name of ['billing', 'shipping']) orders.addQueue(name).bindTo(events);

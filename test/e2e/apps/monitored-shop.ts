@@ -31,7 +31,6 @@ export function declare(app: App, settings: MonitoredShop): void {
   const { stack, platform, watch } = monitoredStack(app, settings);
   const orders = new RabbitMqCluster(stack, 'orders', {
     ...{ platform, name: `${prefix}-orders`, memoryMiB: 1024, readyTimeoutSeconds: 600 },
-    defaultQueueType: 'quorum',
   });
   orders.addQueue('incoming');
   addAlarms(orders);

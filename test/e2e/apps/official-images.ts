@@ -27,7 +27,6 @@ export function declare(
     name: `${prefix}-rabbitmq`,
     hosts: 1,
     version: brokers.RabbitMqVersion.of(series),
-    defaultQueueType: 'quorum',
     heartbeatSeconds,
   });
   cluster.addApplication('app');

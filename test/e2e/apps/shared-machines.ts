@@ -36,7 +36,6 @@ export function declare(app: App, { subnet, endpoint, instanceType }: SharedMach
     platform,
     hosts: 3,
     memoryMiB: 4096,
-    defaultQueueType: 'quorum',
     // A share of the memory that fits on a simulated disk.
     diskFreeLimit: { relative: 0.1 },
     readyTimeoutSeconds: 600,

@@ -13,6 +13,7 @@ import { drain, open, publish } from '../support/traffic';
 
 const APPLICATION = 'tasks';
 const PLUGINS = { plugins: ['rabbitmq_shovel'] };
+const CLASSIC = { extraLines: ['default_queue_type = classic'] };
 
 export function applicationSteps(life: LifeCycle): void {
   const connect = async (...options: readonly string[]): Promise<string> =>
@@ -54,6 +55,7 @@ export function applicationSteps(life: LifeCycle): void {
     });
     const declare = () =>
       connection.queueDeclare({ queue: 'jobs', durable: true, arguments: { 'x-max-length': 999 } });
+    await cluster.outputOf({ props: CLASSIC });
     await declare();
     await publish(connection, 'jobs', 200);
     const warning = /While (\S+) is stopped, these unreplicated queues are unavailable: jobs in vhost \/\./;
@@ -63,11 +65,9 @@ export function applicationSteps(life: LifeCycle): void {
     // The other brokers leave the queue out of their usual list while its host is down.
     await must('docker', 'stop', '--time=60', host);
     expect(await cluster.fails('status', '--verbose')).toMatch(warning);
-    expect(await cluster.errorOf({ props: { defaultQueueType: 'quorum' } })).toContain(
-      'PRECONDITION_FAILED: jobs in vhost / (classic).',
-    );
+    expect(await cluster.errorOf({ props: {} })).toContain('PRECONDITION_FAILED: jobs in vhost / (classic).');
     expect(await must('docker', 'inspect', '--format={{.State.Running}}', host)).toBe('false');
-    await cluster.outputOf({ props: PLUGINS });
+    await cluster.outputOf({ props: { ...PLUGINS, ...CLASSIC } });
     await declare();
 
     const [moveOut = '', deleteOld = '', moveBack = '', deleteTemporary = ''] = readBlocks(
@@ -83,7 +83,7 @@ export function applicationSteps(life: LifeCycle): void {
     await runCommands(cluster, moveOut);
     await awaitMessagesIn('jobs.moving');
     await runCommands(cluster, deleteOld);
-    await cluster.outputOf({ props: { ...PLUGINS, defaultQueueType: 'quorum' } });
+    await cluster.outputOf({ props: PLUGINS });
     await declare();
     await runCommands(cluster, moveBack);
     await awaitMessagesIn('jobs');

@@ -57,31 +57,28 @@ export function declareEverydaySteps(life: LifeCycle): void {
     await cluster.outputOf({ props: { plugins: ['rabbitmq_shovel'] } });
     const connection = await open();
     await connection.queuePurge('orders');
-    await fill(connection, 'failed', 0, { 'x-delivery-limit': -1 });
+    await fill(connection, 'failed', 0);
     await fill(connection, 'expiring', 3, {
       'x-message-ttl': 0,
       'x-dead-letter-exchange': '',
       'x-dead-letter-routing-key': 'failed',
     });
-    // These show that the limit is what deletes messages, and that a policy removes it from a deployed queue.
-    for (const queue of ['unprotected', 'deployed']) await fill(connection, queue, 3);
+    // This one shows that each look counts as a delivery.
+    await fill(connection, 'limited', 3, { 'x-delivery-limit': 20 });
     const api = await findApi();
-    const policy = { pattern: '^deployed$', 'apply-to': 'queues', definition: { 'delivery-limit': -1 } };
-    await tell(...api, 'PUT', '/api/policies/%2F/keep-failed', policy);
     await expect.poll(() => countMessages(connection, 'failed'), { timeout: 60_000 }).toBe(3);
     expect(await follow('Look at dead letters')).toMatch(/x-first-death-reason.* expired/);
-    const queues = ['failed', 'deployed', 'unprotected'];
+    const queues = ['failed', 'limited'];
     const look = { count: 3, ackmode: 'reject_requeue_true', encoding: 'auto' };
     for (let round = 0; round < LOOKS; round++)
       for (const queue of queues) await tell(...api, 'POST', `/api/queues/%2F/${queue}/get`, look);
     const countAll = () => Promise.all(queues.map((queue) => countMessages(connection, queue)));
-    await expect.poll(countAll, { timeout: 60_000 }).toEqual([3, 3, 0]);
+    await expect.poll(countAll, { timeout: 60_000 }).toEqual([3, 0]);
 
     await follow('Replay dead letters');
     expect((await drain(connection, 'orders', 3)).size).toBe(3);
     await expect.poll(() => ask(...api, '/api/parameters/shovel'), { timeout: 60_000 }).toEqual([]);
     expect(await countMessages(connection, 'failed')).toBe(0);
-    await tell(...api, 'DELETE', '/api/policies/%2F/keep-failed');
     for (const queue of [...queues, 'expiring']) await connection.queueDelete(queue);
     await connection.close();
     await cluster.outputOf({ props: {} });

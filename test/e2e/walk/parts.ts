@@ -68,7 +68,6 @@ export const PARTS: Readonly<Record<Product, Part>> = {
   rabbitmq: {
     subnet: '172.31.123.0/24',
     steps: 20,
-    props: { defaultQueueType: 'quorum' },
     grown: { hosts: 5 },
     secrets: {
       'administrator-password': 'none',
