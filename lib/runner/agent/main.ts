@@ -8,13 +8,19 @@ import type { StateCheck } from '../../docker/agent/input';
 import { resolveEngine } from '../../docker/docker-contexts';
 import type { ClusterNaming } from '../../migrations/plain-names';
 import { findUncopiedKey } from './key-checks';
-import { checkDockerState, findNamingProblem, findStateProblem, hasLocalState } from './state-checks';
+import {
+  checkDockerState,
+  findKeyProblem,
+  findNamingProblem,
+  findStateProblem,
+  hasLocalState,
+} from './state-checks';
 import { keepTerminalOpen } from './terminal';
 
 const ACTIONS: Readonly<Record<RunnerAction, (argument?: string) => object | Promise<object>>> = {
-  plan: () => {
+  plan: async () => {
     keepTerminalOpen(process.env);
-    return failWith(findStateProblem());
+    return failWith(findStateProblem() ?? (await findKeyProblem()));
   },
   'key-copy': () => failWith(hasLocalState() ? findUncopiedKey() : undefined),
   'docker-engine': (engine) => resolveEngine('DockerPlatform', engine, process.env),

@@ -34,8 +34,13 @@ export function findStateProblem(): string | undefined {
   if (path === undefined) return undefined;
   const truncated = findTruncatedState(path, process.cwd());
   if (truncated) return describeTruncatedState(truncated);
-  const { resources = [] } = readState(path);
-  return findStaleKeyEntry(listReleasedKeys(stack), resources) ?? findUnguardedLoss(stack, resources);
+  return findUnguardedLoss(stack, readState(path).resources ?? []);
+}
+
+/** Finds an entry of `keyCopied` for another key than the state has, in any backend. */
+export async function findKeyProblem(): Promise<string | undefined> {
+  const entries = existsSync(CONFIGURATION) ? listReleasedKeys(readStack()) : [];
+  return entries.length === 0 ? undefined : findStaleKeyEntry(entries, await readResources(readStack()));
 }
 
 export function hasLocalState(): boolean {
@@ -57,8 +62,7 @@ export async function findNamingProblem(clusters: readonly ClusterNaming[]): Pro
  */
 export async function checkDockerState(check: StateCheck, without: readonly string[]): Promise<string> {
   const stack = readStack();
-  const path = findStateFile(stack);
-  const { resources = [] }: State = path === undefined ? await readRemote('state', 'pull') : readState(path);
+  const resources = await readResources(stack);
   const named = { ...check, stack: basename(process.cwd()) };
   const id = await identifyEngine(new DockerCommand(check), named, resources, without);
   const loss = check.deletesData
@@ -66,6 +70,12 @@ export async function checkDockerState(check: StateCheck, without: readonly stri
     : findVolumeLoss(stack, resources, check.labels, () => mayDestroy(findTerraformCommand(), process.env));
   if (loss !== undefined) throw new Error(loss);
   return id;
+}
+
+async function readResources(stack: Stack): Promise<readonly StateResource[]> {
+  const path = findStateFile(stack);
+  const { resources = [] }: State = path === undefined ? await readRemote('state', 'pull') : readState(path);
+  return resources;
 }
 
 function readStack(): Stack {
