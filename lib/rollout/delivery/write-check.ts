@@ -7,9 +7,9 @@ import { locateWriteFailure } from '../agent/health/write-failure';
 /**
  * Fails a deploy whose roll-out has ended while clients cannot write.
  *
- * If the roll-out itself failed, Terraform would skip the steps that follow it, and they may be the fix. So the
- * roll-out leaves a marker file, and the precondition of an output fails. Nothing depends on that output, and
- * since it is null, it appears in no plan and no state.
+ * If the roll-out itself failed, Terraform would skip the steps that follow it, and they may be the fix. So
+ * the roll-out leaves a marker file, and the precondition of an output fails. Nothing depends on that output,
+ * and since it is null, it appears in no plan and no state.
  */
 export class WriteCheck extends TerraformElement {
   private readonly passes: TerraformLocal;

@@ -15,7 +15,7 @@ const rabbitMq = (cluster: unknown): brokers.RabbitMqCluster => cluster as broke
 const HOUR = { every: '1h' } as const;
 
 function render(stack: TerraformStack): ConfigurationFile {
-  return JSON.parse(Testing.synth(stack)) as ConfigurationFile;
+  return JSON.parse(Testing.synth(stack, true)) as ConfigurationFile;
 }
 
 function synthesise(platform: Platform, product: keyof typeof PRODUCTS, change?: Change): ConfigurationFile {
@@ -110,7 +110,7 @@ it.each<[string, (stack: TerraformStack, value: number) => unknown]>([
     'a published port',
     (stack, value) => {
       const platform = PLATFORMS.Docker(stack, 'docker');
-      return platform.publish(new brokers.RabbitMqCluster(stack, 'mq', { platform }), { amqp: 5670 + value });
+      platform.publish(new brokers.RabbitMqCluster(stack, 'mq', { platform }), { amqp: 5670 + value });
     },
   ],
   [

@@ -23,7 +23,7 @@ function render(failure: string | undefined): object {
   });
   new TerraformData(stack, 'ports', { triggersReplace: `\${${rollOut.address}.id}` });
   new WriteCheck(stack, 'writes', 'mq', rollOut);
-  const { resource, locals, output } = JSON.parse(Testing.synth(stack)) as Record<string, object>;
+  const { resource, locals, output } = JSON.parse(Testing.synth(stack, true)) as Record<string, object>;
   return { resource, locals, output };
 }
 
