@@ -81,8 +81,10 @@ it('delivers the dead letters of a deployed queue whose target had no leader', a
 it('replicates the queues of clients once their classic queues and the line are gone', async () => {
   for (const { queue, vhost } of OF_CLIENTS)
     await cluster.onChannel(vhost, (each) => each.queueDelete(queue));
+  // The manual's step for clients that repeat the arguments of declared queues.
+  await cluster.rabbitmqctl('update_vhost_metadata', '/', '--default-queue-type', 'quorum');
   cluster.change({ options: {} });
   await cluster.mustApply();
-  await cluster.declare('mail');
-  expect(await cluster.describe('mail')).toBe('quorum on 3');
+  await cluster.declare('reports', 'team');
+  expect(await cluster.describe('reports', 'team')).toBe('quorum on 3');
 });
