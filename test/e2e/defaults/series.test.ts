@@ -63,13 +63,27 @@ describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
     expect(await cluster.count('short', 'hand')).toBe(9);
   });
 
+  it('lifts the limit of a queue that existed first, as after an upgrade', async () => {
+    await cluster.evaluate('exit(whereis(rabbitmq_safe_policies), kill).');
+    await cluster.rabbitmqctl('add_vhost', 'older');
+    await cluster.rabbitmqctl('set_permissions', '--vhost=older', 'administrator', '.*', '.*', '.*');
+    await cluster.declare('first', 'older', { 'x-queue-type': 'quorum' });
+    expect(await cluster.publish('first', 13, 'older')).toBe(13);
+    const drift = await cluster.evaluate('os:cmd("/opt/brokers/bin/rabbitmq-drift").');
+    expect(drift.includes('a generated policy of vhost older is missing')).toBe(series !== '3.10');
+    await cluster.run('docker', 'exec', cluster.host(1), '/opt/brokers/bin/rabbitmq-node', 'safe-policies');
+    await pause(COMPARED_MILLISECONDS);
+    await cluster.crashOn('first', 'older');
+    await expect.poll(() => cluster.count('first', 'older'), SOON).toBe(13);
+  });
+
   it('still drops a message at a limit that the user wrote', async () => {
     await cluster.publish('limited', 2);
     await cluster.crashOn('limited');
     expect(await cluster.count('limited')).toBe(0);
   });
 
-  it('dead-letters a poison message of a declared queue from 4.0, and keeps it while it is viewed', async () => {
+  it('dead-letters a poison message of a declared queue from series 4, and keeps it while it is viewed', async () => {
     await cluster.publish('billing', 1);
     await cluster.crashOn('billing');
     const queue = series === '3.10' ? 'billing' : 'failed';
