@@ -11,8 +11,8 @@ import { OPTIONS } from './options.generated';
  * Options of a `DockerPlatform`.
  *
  * Whenever hosts or images change, a deploy first adds up the `memoryMiB` of all hosts in the stack,
- * including defaults. It fails if the engine has less, or only warns if no new host needs memory. RabbitMQ
- * and HAProxy count only if they have a `memoryMiB`, and other stacks do not count.
+ * including defaults. It fails if the engine has less, or only warns if no new host needs memory. Without a
+ * `memoryMiB`, a RabbitMQ broker counts as 384 MiB, and HAProxy as none. Other stacks do not count.
  *
  * A deploy also fails early if a service needs more open files than the engine allows.
  */

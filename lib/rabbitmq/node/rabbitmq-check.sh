@@ -15,17 +15,21 @@ shift
 "${0%/*}/rabbitmq-definitions-check" "$1"
 
 new=$1/etc/rabbitmq now=/etc/rabbitmq changed=''
-limits=conf.d/zz-11-limits.conf
+limits=conf.d/zz-11-limits.conf shared=shared-machine-limits.conf
+share=$(cat "$new/$shared" 2>/dev/null || true) unchanged=$now/$limits
+# Both limits follow the broker's share of its machine.
+[[ $share == "$(cat $now/$shared 2>/dev/null)" ]] || unchanged=/dev/null
 
 # Prints the limit $1 as an argument of `rabbitmq-fits`, or $2 if it is unchanged.
 format_changed() {
-  grep "^$1" "$new/$limits" | grep -vxFf $now/$limits | sed -E 's/^[a-z_]+\.([a-z]+) = ([0-9.]+).*/{\1,\2}/' || echo "$2"
+  grep "^$1" "$new/$limits" | grep -vxFf $unchanged | sed -E 's/^[a-z_]+\.([a-z]+) = ([0-9.]+).*/{\1,\2}/' || echo "$2"
 }
 
 # A reload applies new limits, and the deploy itself checks only those of a restart.
-if [[ -e $new/$limits && -e $now/$limits ]] && ! cmp -s "$new/$limits" $now/$limits; then
+if [[ -e $new/$limits && -e $now/$limits ]] && ! cmp -s "$new/$limits" $unchanged; then
+  read -rd '' -a variables <<<"$share" || true
   memory=$(sed -n 's/^total_memory_available_override_value = \(.*\)MiB/\1/p' "$new"/conf.d/zz-10-*.conf)
-  "${0%/*}/rabbitmq-fits" "${memory:-0}" "$(format_changed disk_free_limit '{absolute,0}')" \
+  env "${variables[@]}" "${0%/*}/rabbitmq-fits" "${memory:-0}" "$(format_changed disk_free_limit '{absolute,0}')" \
     "$(format_changed vm_memory_high_watermark '{relative,1}')"
 fi
 for path in "$new"/advanced.config "$new"/conf.d/*; do

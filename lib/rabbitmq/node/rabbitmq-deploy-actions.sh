@@ -100,7 +100,11 @@ case $action in
     ;;
   prepare-leave) tell_while_copying 2400 prepare_leave "${@:2}" ;;
   describe) module=rabbitmq_leaders tell 90 "$@" ;;
-  reload | declare) import "$action" ;;
+  reload)
+    $bin/rabbitmq-share install
+    import reload
+    ;;
+  declare) import declare ;;
   repair)
     module=rabbitmq_declare import repair
     [[ -z ${ONLY_USERS:-} ]] || exit 0

@@ -8,6 +8,7 @@ trap 'exit 0' TERM
 # A new machine does not have this script.
 /opt/brokers/bin/rabbitmq-kept-plugins record 2>/dev/null || true
 /opt/brokers/bin/install-files >/dev/null
+[[ ! -e /opt/brokers/bin/rabbitmq-share ]] || /opt/brokers/bin/rabbitmq-share install
 rm -f /run/brokers/unapplied
 # A new volume belongs to root. A volume from another image may belong to another user id.
 # The folder itself changes last, so that an interrupted change is repeated.

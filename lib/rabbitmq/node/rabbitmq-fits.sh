@@ -2,14 +2,20 @@
 # Exits 1 when this node would raise an alarm with the declared limits. An alarm on one node
 # blocks the publishers of all nodes.
 # $1: memoryMiB, or 0 for the machine's memory. MACHINE_MEMORY_MIB has the machine's next size, if that changes.
+# With the variables of `ServiceSpec.memoryShare`, 0 stands for the broker's share of that memory.
 # $2, $3: diskFreeLimit and memoryWatermark, each as {relative,SHARE} or {absolute,MIB}
 # Only a limit that gets stricter can fail, and a broker that does not answer passes: a deploy must be able to
 # end an alarm or to fix a broker. A query that was killed fails.
 set -euo pipefail
 
 memory=$1
+share=''
+# A broker of an earlier release gets the script only in its roll-out, and is checked again then.
+if [[ ${MEMORY_SHARES:-} && -e /opt/brokers/bin/rabbitmq-share ]]; then
+  memory=$(/opt/brokers/bin/rabbitmq-share memory) share=", its share of a machine with other hosts"
+fi
 ((memory > 0)) || memory=${MACHINE_MEMORY_MIB:-0}
-# The broker's own figure is exact, unless the memoryMiB that is being removed overrides it.
+# The broker's own figure is exact, unless a memoryMiB or a share that is being removed overrides it.
 question="MiB = 1048576,
   Memory = case {$memory, application:get_env(rabbit, total_memory_available_override_value, undefined)} of
     {0, undefined} -> vm_memory_monitor:get_total_memory();
@@ -33,8 +39,10 @@ if ((limit > limit_now && limit >= free)); then
   exit 1
 fi
 if ((watermark < watermark_now && watermark <= used)); then
-  [[ $3 != *relative* ]] || cause=" with $memory MiB of memory"
+  [[ $3 != *relative* ]] || cause=" with $memory MiB of memory$share"
+  fix='Give it more memory or a higher memoryWatermark, or let consumers empty the queues first'
+  [[ -z $share ]] || fix="Let consumers empty the queues first, set memoryMiB, or keep the current watermark with memoryWatermark: { absoluteMiB: $watermark_now }"
   echo "a memory $blocks: memoryWatermark would fall to $watermark MiB${cause:-}, but the broker uses $used MiB." \
-    'Give it more memory or a higher memoryWatermark, or let consumers empty the queues first' >&2
+    "$fix" >&2
   exit 1
 fi

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Prints a cause when the broker has fewer open files than a restart would give it, or when its write-ahead log
-# is too large for a lowered watermark. Both are read only at a start. Also prints one for a forgotten node.
+# is too large for a lowered watermark or share. Both are read only at a start. Also prints one for a forgotten
+# node.
 set -euo pipefail
 
 if [[ -e /opt/brokers/bin/rabbitmq-forgotten ]] && /opt/brokers/bin/rabbitmq-forgotten ask; then
@@ -8,9 +9,13 @@ if [[ -e /opt/brokers/bin/rabbitmq-forgotten ]] && /opt/brokers/bin/rabbitmq-for
 fi
 
 # Up to twice the declared size still fits below the watermark, so such a change waits for the next restart.
-wal=/etc/rabbitmq/conf.d/zz-12-wal.conf
+wal=/etc/rabbitmq/conf.d/zz-12-wal.conf bytes=''
 if [[ -e $wal ]] && grep -qsF $wal /run/brokers/unapplied; then
   read -r _ _ bytes <$wal
+elif grep -qsF shared-machine-limits.conf /run/brokers/unapplied; then
+  bytes=$(/opt/brokers/bin/rabbitmq-share log-bytes)
+fi
+if [[ $bytes ]]; then
   question="maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues)) =< 2 * $bytes."
   [[ $(LIMIT=60 /opt/brokers/bin/rabbitmq-eval "$question" 2>&1) == true ]] || exec echo 'the size of the write-ahead log'
 fi

@@ -7,6 +7,8 @@
 
 -define(OWN_CONF, "/etc/rabbitmq/conf.d/zz-10-cdktf-brokers.conf").
 -define(LIMITS_CONF, "/etc/rabbitmq/conf.d/zz-11-limits.conf").
+-define(SHARE_CONF, "/etc/rabbitmq/conf.d/zz-13-share.conf").
+-define(MEMORY_KEY, "total_memory_available_override_value").
 -define(KEYS, [disk_free_limit, vm_memory_high_watermark]).
 -define(MIB, 1048576).
 
@@ -15,7 +17,12 @@
 %% Sets each limit that has changed in the code. The other one may be first aid, and stays.
 -spec apply_changed() -> [ok].
 apply_changed() ->
-  [set(Key, Bytes) || Key <- ?KEYS, Bytes <- read_declared("", Key), not is_same(Bytes, read_deployed(node(), Key))].
+  Changed = [{Key, Bytes}
+    || Key <- ?KEYS, Bytes <- read_declared("", Key), not is_same(Bytes, read_deployed(node(), Key))],
+  %% RabbitMQ caps the watermark at this figure, and reads it again when the watermark is set.
+  [application:set_env(rabbit, list_to_atom(?MEMORY_KEY), Size, [{persistent, true}])
+    || Size <- read_values(?SHARE_CONF, ?MEMORY_KEY)],
+  [set(Key, Bytes) || {Key, Bytes} <- Changed].
 
 -spec set(key(), integer()) -> ok.
 set(disk_free_limit = Key, Bytes) -> set(Key, Bytes, rabbit_disk_monitor, set_disk_free_limit);
@@ -75,7 +82,7 @@ read_deployed(Node, Key) ->
 -spec read_declared(string(), key()) -> [integer()].
 read_declared(Root, Key) ->
   Read = fun(Kind) -> read_values(Root ++ ?LIMITS_CONF, [atom_to_list(Key), Kind]) end,
-  Sizes = read_values(Root ++ ?OWN_CONF, "total_memory_available_override_value"),
+  Sizes = read_values(Root ++ ?OWN_CONF, ?MEMORY_KEY) ++ read_values(?SHARE_CONF, ?MEMORY_KEY),
   Memory = hd([parse_size(Size) || Size <- Sizes] ++ [read_memory(node())]),
   [parse_size(Size) || Size <- Read(".absolute")] ++ [trunc(list_to_float(Share) * Memory) || Share <- Read(".relative")].
 

@@ -12,6 +12,8 @@ export interface DefaultsSettings {
   readonly image: string;
   /** The number of hosts of each cluster, by the suffix of its name. The outputs are those of the first. */
   readonly clusters: Readonly<Record<string, number>>;
+  /** That option, by the suffix of a cluster's name. @default none has it */
+  readonly memoryMiB?: Readonly<Record<string, number>>;
   /** Further options of the platform, or `none` for a stack without any construct of this library. */
   readonly platform: object | 'none';
 }
@@ -28,7 +30,14 @@ if (settings.platform === 'none') {
   const options = { subnet, images, networkName: `${prefix}-network`, ...settings.platform };
   const platform = new DockerPlatform(stack, 'docker', options);
   const [first] = Object.entries(settings.clusters).map(([name, hosts]) => {
-    const cluster = new RabbitMqCluster(stack, name, { platform, name: `${prefix}-${name}`, hosts });
+    const memoryMiB = settings.memoryMiB?.[name];
+    const props = {
+      platform,
+      name: `${prefix}-${name}`,
+      hosts,
+      ...(memoryMiB !== undefined && { memoryMiB }),
+    };
+    const cluster = new RabbitMqCluster(stack, name, props);
     cluster.addQueue('orders');
     return cluster;
   });

@@ -87,9 +87,16 @@ describe('a diff', () => {
     ['ecs', ecs(), 3],
   ])('on %s announces no restart when RabbitMQ grows, case %#', (_, platform, hosts) => {
     const [before = {}, after = {}] = [hosts, 5].map((count) =>
-      synthesised(platform, 'rabbitmq', { props: { hosts: count } }),
+      synthesised(platform, 'rabbitmq', { props: { hosts: count, memoryMiB: 1024 } }),
     );
     expect(effectsOf(diff(before, after))).toEqual([EFFECTS.noRestart, 'starts']);
+  });
+
+  it("announces a possible restart when RabbitMQ's share of a machine shrinks", () => {
+    const [before = {}, after = {}] = [3, 5].map((hosts) =>
+      synthesised(docker, 'rabbitmq', { props: { hosts } }),
+    );
+    expect(effectsOf(diff(before, after))).toEqual([EFFECTS.serverDecides, 'starts']);
   });
 
   it('says that a first backup restarts the servers, and a new schedule only its own service', () => {

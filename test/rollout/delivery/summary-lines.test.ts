@@ -143,7 +143,7 @@ describe('the summary of a plan', () => {
   });
 
   it.each([
-    ['rabbitmq', docker, { hosts: 1 }, { hosts: 3 }, 'rabbitmq on it-3'],
+    ['rabbitmq', docker, { hosts: 1, memoryMiB: 1024 }, { hosts: 3, memoryMiB: 1024 }, 'rabbitmq on it-3'],
     ['rabbitmq', ecs(), { hosts: 3 }, { hosts: 5 }, 'machine of it-5'],
     ['kafka', docker, { hosts: 3 }, { hosts: 4 }, 'broker on it-4'],
     ['rocketmq', docker, { groups: 1 }, { groups: 2 }, 'broker-b on it-2'],

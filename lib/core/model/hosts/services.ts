@@ -12,7 +12,8 @@ interface ListeningPort {
 /** Adds up the MiB that `services` are given or known to need. */
 export function memoryOf(services: readonly ServiceSpec[]): number {
   return services.reduce(
-    (sum, { memoryMiB, reservedMemoryMiB = 0 }) => sum + (memoryMiB ?? reservedMemoryMiB),
+    (sum, { memoryMiB, reservedMemoryMiB, memoryShare }) =>
+      sum + (memoryMiB ?? reservedMemoryMiB ?? memoryShare?.leastMiB ?? 0),
     0,
   );
 }

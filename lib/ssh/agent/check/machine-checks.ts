@@ -243,8 +243,9 @@ const memory: Check = (server, { groups }) => {
     ),
   );
   if (unbounded.length === 0) return [ok(text)];
-  const whole = `${text}, and ${unbounded.map(({ name }) => name).join(', ')} may use all of it`;
-  return [keeping.length > 1 || others > 0 ? warning(whole, 'set memoryMiB') : ok(whole)];
+  const whole = `${text}, and ${unbounded.map(({ name }) => name).join(', ')} may use the rest`;
+  // A share takes only the hosts of its own stack into account.
+  return [others > 0 ? warning(whole, 'set memoryMiB') : ok(whole)];
 };
 
 const disk: Check = ({ facts: { disks }, missing, address: own }, { groups }) => {
