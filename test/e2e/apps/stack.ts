@@ -1,5 +1,6 @@
 import { App, Fn, TerraformOutput, TerraformStack } from 'cdktf';
 import { IImageSource } from '../../../lib/core/images';
+import { RemovalPolicy } from '../../../lib/core/model/product/removal-policy';
 import { Secret } from '../../../lib/core/secret';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { SshPlatform } from '../../../lib/ssh/ssh-platform';
@@ -9,12 +10,14 @@ export interface Place {
   /** Prefix of all host names, so that the containers of different tests never collide. */
   readonly prefix: string;
   readonly subnet: string;
+  /** @default 'delete' */
+  readonly removalPolicy?: RemovalPolicy;
 }
 
 /** Creates the stack `local` with a Docker platform. */
 export function dockerStack(
   app: App,
-  { prefix, subnet }: Place,
+  { prefix, subnet, removalPolicy = 'delete' }: Place,
   images?: IImageSource,
   network = 'network',
 ): { readonly stack: TerraformStack; readonly platform: DockerPlatform } {
@@ -23,7 +26,7 @@ export function dockerStack(
     subnet,
     ...(images && { images }),
     networkName: `${prefix}-${network}`,
-    removalPolicy: 'delete',
+    removalPolicy,
   });
   return { stack, platform };
 }
