@@ -12,7 +12,7 @@ interface Demand {
   reservedMiB: number;
 }
 
-/** Tells each service with a `memoryShare` what else runs on its machine. Only it knows the machine's size. */
+/** Tells each service with a `memoryShare` what else runs on its machine, whose size it finds itself. */
 export class MemoryShares {
   private readonly hostsByGroup = new Map<string, readonly HostSpec[]>();
   private demands: ReadonlyMap<string, Demand> | undefined;
