@@ -204,7 +204,7 @@ describe('RabbitMqCluster', () => {
   it('keeps the first nodes as they are when it grows, except for files that need no reload', () => {
     const containers = (nodes: number): readonly AgentView[] => {
       const s = stack();
-      cluster(s, { hosts: nodes });
+      cluster(s, { hosts: nodes, memoryMiB: 1024 });
       return agentServices(resourcesOf(s));
     };
     const before = containers(3);
