@@ -166,6 +166,14 @@ describe.each(['3.10', '4.0', '4.3'])('RabbitMQ %s', (series) => {
     expect(await listLeftovers()).toEqual(['events']);
   });
 
+  it('compares the broker with the code while a link deletes an exchange', async () => {
+    await deploy('cluster', define({}));
+    const marker = '<<"far">>, <<"exchange-delete-in-progress">>, <<"x">>';
+    await evaluate(`ok = rabbit_runtime_parameters:set(${marker}, true, <<"link">>),
+      timer:apply_after(3000, rabbit_runtime_parameters, clear, [${marker}, <<"link">>])`);
+    expect((await findDrift('cluster', define({}))).revertible).toEqual([]);
+  });
+
   it('keeps the queues of an upstream that gets another name', async () => {
     await link({ upstreams: { up } });
     expect(await rollOut({ upstreams: { renamed: up } })).not.toContain('queue');

@@ -47,7 +47,14 @@ live() ->
     || Exchange <- rabbit_exchange:list(),
        [{name, {_, Vhost, _, Name}}, {arguments, Arguments} | Info] <-
          [rabbit_exchange:info(Exchange, [name, arguments, type, durable, auto_delete, internal])]],
-  declared(plain((rabbit_definitions:all_definitions())#{exchanges => Exchanges})).
+  declared(plain((export(50))#{exchanges => Exchanges})).
+
+%% In 3.10 and 4.0, an export crashes while an exchange is being deleted, as a federation link does when it starts.
+-spec export(Retries :: non_neg_integer()) -> map().
+export(Retries) ->
+  try rabbit_definitions:all_definitions()
+  catch error:_ when Retries > 0 -> timer:sleep(100), export(Retries - 1)
+  end.
 
 -spec id(binary(), map()) -> id().
 id(<<"bindings">> = Kind, Item) ->
