@@ -92,6 +92,7 @@ export async function measureRedelivery(say: (line: string) => void): Promise<Pa
     'It requeues the message, or crashes by closing its channel. With other traffic, four consumers also acknowledge other messages of 1 kB.',
     "The figures are the growth of one replica's folder, without the write-ahead log, which has a fixed limit.",
     'A loop does not grow if the queue truncates its log meanwhile. Otherwise its growth is extrapolated to an hour.',
+    'RabbitMQ 4.3 truncates after up to 10 MB of log, so a rate for it is an upper bound, from a loop that wrote less.',
     `"Afterwards" is what remains once the message has been acknowledged, and ${LATER_MESSAGES.toLocaleString('en-US')} empty ones have passed.`,
   ];
   return { title: 'Redelivery', method, programs, measurements, figures: [], remarks };
