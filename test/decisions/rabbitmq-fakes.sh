@@ -5,6 +5,7 @@
 erl() { :; }
 rabbitmq-admission() { return "${admission:-0}"; }
 rabbitmq-minority() { :; }
+rabbitmq-share() { :; }
 rabbitmq-expired() { [[ ${has_expired:-} ]]; }
 setpriv() { record start; }
 

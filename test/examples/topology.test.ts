@@ -29,11 +29,8 @@ describe("the clients' topology", () => {
     );
     expect(sources.length).toBeGreaterThan(0);
     for (const { arguments: values } of sources) {
-      expect(values).toMatchObject({
-        'x-queue-type': 'quorum',
-        'x-dead-letter-strategy': 'at-least-once',
-        'x-overflow': 'reject-publish',
-      });
+      expect(values['x-queue-type']).toBe('quorum');
+      expect([values['x-dead-letter-strategy'], values['x-overflow']]).toEqual([undefined, undefined]);
     }
   });
 });

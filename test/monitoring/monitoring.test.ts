@@ -17,7 +17,7 @@ import { addressOf, one, resourcesOf, stack, volumesIn } from '../docker/fixture
 
 function made(props: Partial<MonitoringProps> = {}, scope: TerraformStack = stack()) {
   const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
-  const orders = new RabbitMqCluster(scope, 'orders', { platform });
+  const orders = new RabbitMqCluster(scope, 'orders', { platform, memoryMiB: 1024 });
   const monitoring = new Monitoring(scope, 'monitoring', { platform, ...props });
   const services = () => agentServices(resourcesOf(scope));
   const file = (name: string): string =>
@@ -36,6 +36,7 @@ describe('a Monitoring', () => {
     const alone = stack();
     new RabbitMqCluster(alone, 'orders', {
       platform: new DockerPlatform(alone, 'docker', { subnet: '172.29.0.0/24' }),
+      memoryMiB: 1024,
     });
     const rollOutOf = (scope: TerraformStack) => one(resourcesOf(scope), 'terraform_data', 'orders_roll-out');
     expect(rollOutOf(made().scope)).toEqual(rollOutOf(alone));

@@ -34,7 +34,10 @@ describe('the programs of init', () => {
       expect(JSON.stringify(resource)).toContain(`${kind}-3`);
       const { vpc_id: vpcId, ...summary } = output;
       expect(vpcId !== undefined).toBe(platform === 'alicloud');
-      const [addresses, next, notices] = Object.values(summary).map(({ value }) => value);
+      const [addresses, next, notices] = Object.values(summary)
+        .map(({ value }) => value)
+        // Terraform prints no output that is null.
+        .filter((value) => value !== '${null}');
       const network = platform === 'docker' ? '127.0.0.1' : '10.0.\\d+.\\d+';
       const connect = `npx cdktf-brokers connect ${kind}`;
       const hasPage = kind === 'rabbitmq' && platform === 'docker';

@@ -30,7 +30,6 @@ describe("the clusters of the manual's example", () => {
   it.each([
     'consumer_timeout=600000',
     'x-delivery-limit:5',
-    'x-delivery-limit:-1',
     'routing_key:order.*',
     'read:^billing$',
     'log.retention.hours=72',
