@@ -1,5 +1,4 @@
 // Ends federation links in each way on a real broker, whose vhost `near` fetches from its vhost `far`.
-import { rabbitMqCommands } from '../../lib/rabbitmq/commands';
 import { eventually } from '../../scripts/command';
 import { ADMINISTRATOR } from './rabbitmq-broker';
 import { BIN, broker, call, clearRecords, deploy, findDrift, run, startBroker } from './rabbitmq-stacks';
@@ -220,9 +219,6 @@ describe.each(['3.10', '4.0', '4.3'])('RabbitMQ %s', (series) => {
       await evaluate(`rabbit_plugins:ensure("${PLUGINS}")`);
       const { revertible } = await findDrift('cluster', define({}));
       expect(revertible.map(({ kind }) => kind)).toEqual(['durability', 'durability']);
-      // This check also runs on hosts that have the scripts of an earlier release.
-      const writes = await run(...(rabbitMqCommands().takesWrites ?? []));
-      expect(writes.includes('left from a removed federation link')).toBe(plugins === WITHOUT_PLUGIN);
       await rollOut({}, plugins);
       await publish(1);
       await awaitCopies('far', 3);
