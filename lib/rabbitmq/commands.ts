@@ -32,7 +32,8 @@ export function rabbitMqCommands(): ProductCommands {
     ),
     remedies: RABBITMQ_REMEDIES,
     recover: { command: bashProgram('rabbitmq-recovery') },
-    warnings: bashProgram('rabbitmq-warnings'),
+    // Not inline, so that `status` fits into one cloud command. Hosts of earlier releases do not have it.
+    warnings: ['sh', '-c', '[ ! -e $0 ] || $0', `${SCRIPTS_DIRECTORY}/rabbitmq-warnings`],
     backlogs: bashProgram('rabbitmq-backlogs'),
     leads: bashProgram('rabbitmq-drill', 'leads-most'),
     singleReplicas: {

@@ -8,7 +8,7 @@ const QUORUM_GROUP_SIZE = 7;
 /** The setting of `rabbitmq.conf` for the same number. `advanced.config` would override it. */
 const GROUP_SIZE_KEY = 'quorum_queue.initial_cluster_size';
 
-/** A dead letter that its target has rejected, as during a failover, is otherwise sent again after 3 minutes. */
+/** RabbitMQ would wait 3 minutes to resend a dead letter that its target has rejected, as in a failover. */
 const DEAD_LETTER_RETRY = { key: 'dead_letter_worker_publisher_confirm_timeout', milliseconds: 10_000 };
 
 /** Entries that say where messages and metadata are stored. */

@@ -4,5 +4,5 @@ set -euo pipefail
 
 folder=/var/lib/rabbitmq/set-aside bin=/opt/brokers/bin
 [[ ! -d $folder ]] || echo "keeps its data from before a recovery or its removal from the cluster in $folder. Delete that folder to free the space."
-# A broker that does not answer has other errors, and one of an earlier release has no such actions.
+# A broker that does not answer has other errors.
 { $bin/rabbitmq-health && LIMIT=10 $bin/rabbitmq-node stuck && LIMIT=15 $bin/rabbitmq-node link-queues; } 2>/dev/null || true

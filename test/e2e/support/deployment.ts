@@ -38,7 +38,6 @@ export interface Settings {
    * @default the architecture's series
    */
   readonly rabbitmqVersion?: string;
-  /** The option `settings`, for a cluster with quorum queues. @default none */
   readonly rabbitmqSettings?: Readonly<Record<string, string>>;
   readonly engine?: string;
   /** Extra `rabbitmq.conf` lines for every broker, which bypass the checks at synth time. @default none */
