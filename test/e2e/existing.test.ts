@@ -167,11 +167,9 @@ describe('a broker that something else runs', () => {
       await eventually('the message', 10, () => failing.basicGet({ queue: QUEUE }));
       await failing.close();
     }
-    const purged = await eventually('all messages', 10, async () => {
-      const { messages_ready: ready } = (await read('queues', VHOST, QUEUE)) as { messages_ready?: number };
-      return ready !== undefined && ready >= confirmed ? channel.queuePurge(QUEUE) : undefined;
-    });
-    expect(purged.messageCount).toBeGreaterThanOrEqual(confirmed);
+    const count = async () => (await channel.queueDeclare({ queue: QUEUE, passive: true })).messageCount;
+    await expect.poll(count, { timeout: 10_000 }).toBe(confirmed);
+    await channel.queuePurge(QUEUE);
     expect(await read('operator-policies', VHOST)).toMatchObject([{ definition: { 'delivery-limit': -1 } }]);
   });
 
