@@ -1,4 +1,5 @@
 import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
+import { GENERATED_PREFIX } from '../../lib/rabbitmq/declarations/policy-entries';
 import { RABBITMQ } from '../../lib/rabbitmq/product';
 import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
 
@@ -38,7 +39,11 @@ async function program(words: string): Promise<string> {
 /** Returns the broker's own definitions export, with each list sorted. */
 async function definitions(): Promise<object> {
   const all = (await api('GET', 'definitions')) as Readonly<Record<string, unknown>>;
-  const sorted = (items: readonly unknown[]) => items.map((item) => JSON.stringify(item)).sort();
+  const sorted = (items: readonly unknown[]) =>
+    items
+      .map((item) => JSON.stringify(item))
+      .filter((text) => !text.includes(`"name":"${GENERATED_PREFIX}`))
+      .sort();
   return Object.fromEntries(
     Object.entries(all).map(([kind, items]) => [kind, Array.isArray(items) ? sorted(items) : items]),
   );
