@@ -7,7 +7,7 @@ import { addOutputs, dockerStack, Place } from './stack';
 /** Settings that the test passes to the program. */
 export interface DefaultsSettings extends Place {
   /** @default the default series and its image */
-  readonly release?: { readonly series: string; readonly image: string };
+  readonly release?: { readonly series: string; readonly image: string } | undefined;
   readonly options?: Pick<brokers.RabbitMqClusterProps, 'hosts' | 'settings'>;
   readonly policies?: Readonly<Record<string, brokers.PolicyOptions>>;
   /** Removes the queue `bounded` from the code. @default false */

@@ -146,4 +146,11 @@ describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
     const watcher = (): Promise<string> => cluster.evaluate('is_pid(whereis(rabbitmq_safe_policies)).');
     await expect.poll(watcher, { ...SOON, timeout: 180_000 }).toBe('true');
   });
+
+  if (series === '4.3') return;
+  it('stops a deploy in which only the default version would upgrade it', async () => {
+    const error = await cluster.errorOf({ release: undefined });
+    expect(error).toContain(`add the line version: RabbitMqVersion.of('${series}')`);
+    expect(await cluster.evaluate('rabbit_misc:version().')).toContain(`"${series}.`);
+  });
 });
