@@ -61,7 +61,11 @@ const ONLY_IN: readonly { readonly series: readonly string[]; readonly calls: re
       'rabbit_upgrade_preparation:list_with_minimum_quorum_for_cli/0',
     ],
   },
-  { series: ['4.0', '4.3'], calls: ['rabbit_vhost:update_metadata/3'] },
+  {
+    // Added with 3.12.
+    series: ['4.0', '4.3'],
+    calls: ['rabbit_db_rtparams:delete/3', 'rabbit_db_rtparams:set/4', 'rabbit_vhost:update_metadata/3'],
+  },
   { series: ['4.3'], calls: ['rabbit_queue_type_ra:add_members/5', 'rabbit_queue_type_ra:delete_members/4'] },
 ];
 

@@ -17,7 +17,8 @@
 %% A comparison of many queues is repeated less often, so that it takes a fiftieth of a CPU.
 -define(PAUSE_FACTOR, 50).
 
--type change() :: {set | delete, rabbitmq_safe_keys:policy()}.
+%% `store` and `erase` change only the database, and not yet the queues.
+-type change() :: {set | delete | store | erase, rabbitmq_safe_keys:policy()}.
 
 %% Starts the process on this node, or with `everywhere` on all connected nodes.
 -spec safe_policies([string()], rabbitmq_node:context()) -> term().
@@ -66,12 +67,31 @@ apply_changes(Planned) ->
       Done when Done =:= true; Done =:= ok -> Errors;
       Error -> Errors#{Vhost => Error}
     end
-  end, #{}, list_changes(Planned)),
+  end, #{}, batch(list_changes(Planned), none)),
   [fail(2, "the generated policies of vhost ~ts cannot be set: ~0tP", [Vhost, Error, 20])
     || {Vhost, Error} <- maps:to_list(Failed), rabbit_vhost:exists(Vhost)],
   true.
 
+%% The broker compares every queue with every policy after each change, which takes minutes for some dozens of
+%% long patterns. So it gets only the first of each definition, which it validates, and the last of a series.
+-spec batch([change()], change() | none) -> [change()].
+batch([{Action, #{level := policy, vhost := Vhost, definition := Keys} = Policy} = Change,
+    {Action, #{level := policy, vhost := Vhost}} = Next | Rest], Previous) ->
+  Quiet = case {erlang:function_exported(rabbit_db_rtparams, set, 4), Action, Previous} of
+    {true, delete, _} -> erase;
+    {true, set, {set, #{level := policy, vhost := Vhost, definition := Keys}}} -> store;
+    _ -> Action
+  end,
+  [{Quiet, Policy} | batch([Next | Rest], Change)];
+batch([Change | Rest], _) -> [Change | batch(Rest, Change)];
+batch([], _) -> [].
+
 -spec apply_change(change()) -> ok | term().
+apply_change({erase, #{vhost := Vhost, name := Name}}) -> rabbit_db_rtparams:delete(Vhost, <<"policy">>, Name);
+apply_change({store, #{vhost := Vhost, name := Name, definition := Keys} = Policy}) ->
+  Fields = [{atom_to_binary(Key), maps:get(Key, Policy)} || Key <- [pattern, priority, 'apply-to']],
+  rabbit_db_rtparams:set(Vhost, <<"policy">>, Name, [{<<"definition">>, maps:to_list(Keys)} | Fields]),
+  ok;
 apply_change({delete, #{level := policy, vhost := Vhost, name := Name}}) -> rabbit_policy:delete(Vhost, Name, ?ACTOR);
 apply_change({delete, #{vhost := Vhost, name := Name}}) -> rabbit_policy:delete_op(Vhost, Name, ?ACTOR);
 apply_change({set, #{level := Level, vhost := Vhost, name := Name, definition := Definition} = Policy}) ->

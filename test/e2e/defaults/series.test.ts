@@ -129,6 +129,25 @@ describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
     expect([await cluster.publish('ring', 10), await cluster.count('ring')]).toEqual([10, 4]);
   });
 
+  it('dead-letters at least once from many queues of clients, also after their policy has changed', async () => {
+    const count = (key: string): Promise<string> =>
+      cluster.evaluate(
+        `length([Queue || Queue <- rabbit_amqqueue:list(<<"team">>), rabbit_policy:get(<<"${key}">>, Queue) =/= undefined]).`,
+      );
+    await cluster.onChannel('team', async (channel) => {
+      for (let number = 0; number < 24; number += 1) {
+        const queue = `${'a.(b'.repeat(50)}${number}`;
+        await channel.queueDeclare({ queue, durable: true, arguments: { 'x-dead-letter-exchange': '' } });
+      }
+    });
+    await expect.poll(() => count('dead-letter-strategy'), SOON).toBe('24');
+    await cluster.rabbitmqctl('set_policy', '--vhost=team', 'many', '^a', '{"expires":86400000}');
+    await expect.poll(() => count('expires'), SOON).toBe('24');
+    await cluster.rabbitmqctl('clear_policy', '--vhost=team', 'many');
+    await expect.poll(() => count('expires'), SOON).toBe('0');
+    expect(await count('dead-letter-strategy')).toBe('24');
+  });
+
   it('drops no backlog when a deploy adds a length limit, or removes a full queue from the code', async () => {
     const full = await cluster.count('bounded');
     await cluster.publish('due', 40);
