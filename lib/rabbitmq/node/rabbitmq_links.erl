@@ -6,7 +6,7 @@
 -module(rabbitmq_links).
 -export([list_links/1, list_ending/3, assert_fetched/1, drain_links/1, delete_queues/1, describe_backlog/4, delete_command/2]).
 -export_type([link/0]).
--import(rabbitmq_node, [fail/3, retry/2]).
+-import(rabbitmq_node, [attempt/1, fail/3, retry/2]).
 -import(rabbitmq_items, [part/2, tell/1]).
 -import(rabbitmq_kept, [quote/1]).
 
@@ -61,7 +61,7 @@ to_link(Vhost, Name, Upstream, #{<<"uri">> := Uri} = Settings) ->
   Source = maps:get(<<"exchange">>, Settings, Name),
   lists:usort([{{There, iolist_to_binary(["federation: ", Source, " -> ", rabbit_nodes:cluster_name(),
       [[":", Vhost] || There =/= Vhost], [[":", Name] || {There, Source} =/= {Vhost, Name}]])}, Upstream, Uris}
-    || Each <- Uris, {ok, Parameters} <- [catch amqp_uri:parse(binary_to_list(Each), Vhost)],
+    || Each <- Uris, {ok, Parameters} <- [attempt(fun() -> amqp_uri:parse(binary_to_list(Each), Vhost) end)],
        There <- [element(4, Parameters)]]);
 to_link(_, _, _, _) -> [].
 
@@ -129,13 +129,13 @@ visit(Links, Seconds, Work) ->
 -spec connect(link(), fun((channel(), binary()) -> term())) -> term().
 connect({_, _, []}, _) -> unknown;
 connect({{Vhost, Queue} = Place, Upstream, [Uri | Others]}, Work) ->
-  case catch amqp_connection:start(element(2, amqp_uri:parse(binary_to_list(Uri), Vhost))) of
+  case attempt(fun() -> amqp_connection:start(element(2, amqp_uri:parse(binary_to_list(Uri), Vhost))) end) of
     {ok, Connection} ->
       try
         {ok, Channel} = amqp_connection:open_channel(Connection),
         Work(Channel, Queue)
       catch exit:{{shutdown, {server_initiated_close, 404, <<"NOT_FOUND - no queue", _/binary>>}}, _} -> missing
-      after catch amqp_connection:close(Connection)
+      after attempt(fun() -> amqp_connection:close(Connection) end)
       end;
     _ -> connect({Place, Upstream, Others}, Work)
   end.

@@ -5,7 +5,7 @@
 %% A module names the modules that it needs by `-import`, and the loader loads them.
 %% The code must compile on Erlang 23, the oldest that RabbitMQ 3.10 runs on.
 -module(rabbitmq_node).
--export([run/2, say/2, fail/3, retry/2, name_of/1, info/2, node_of/1, host_of/1]).
+-export([run/2, say/2, fail/3, attempt/1, retry/2, name_of/1, info/2, node_of/1, host_of/1]).
 -export_type([context/0, queue/0]).
 
 %% What is declared for this node. `load` loads a module of this library on another node.
@@ -40,6 +40,10 @@ say(Format, Arguments) -> io:format(Format ++ "~n", Arguments).
 %% Ends the action with an exit code and a sentence.
 -spec fail(byte(), string(), [term()]) -> no_return().
 fail(Code, Format, Arguments) -> throw({failed, Code, io_lib:format(Format, Arguments)}).
+
+%% Returns the result of `Work`, or why it has crashed.
+-spec attempt(fun(() -> Result)) -> Result | {crashed, term()}.
+attempt(Work) -> try Work() catch _:Why -> {crashed, Why} end.
 
 %% Repeats `Work` until it leaves nothing to do or the deadline has passed. Returns what is left.
 %% The deadline is in seconds of `erlang:monotonic_time`.

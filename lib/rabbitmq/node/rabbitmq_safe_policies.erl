@@ -7,7 +7,7 @@
 %% that repeats the comparison.
 -module(rabbitmq_safe_policies).
 -export([safe_policies/2, watch/0, update/0, around_import/2, describe_missing/0]).
--import(rabbitmq_node, [fail/3, retry/2]).
+-import(rabbitmq_node, [attempt/1, fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, is_generated/1]).
 -import(rabbitmq_owners, [all/0]).
 -import(rabbitmq_safe_keys, [list_wanted/4]).
@@ -23,16 +23,16 @@
 %% Starts the process on this node, or with `everywhere` on all connected nodes.
 -spec safe_policies([string()], rabbitmq_node:context()) -> term().
 safe_policies(Scope, #{nodes := Nodes, load := Load}) ->
-  [catch begin Load(Node, ?MODULE_STRING), spawn(Node, ?MODULE, watch, []) end
+  [attempt(fun() -> Load(Node, ?MODULE_STRING), spawn(Node, ?MODULE, watch, []) end)
     || Node <- [node() | [Other || Scope =:= ["everywhere"], Other <- nodes(), lists:member(Other, Nodes)]]].
 
 -spec watch() -> false.
 watch() ->
   group_leader(whereis(init), self()),
-  (whereis(?MODULE) =:= self() orelse (catch register(?MODULE, self())) =:= true) andalso begin
+  (whereis(?MODULE) =:= self() orelse attempt(fun() -> register(?MODULE, self()) end) =:= true) andalso begin
     {Microseconds, Changes} = timer:tc(fun() -> try list_changes([]) catch _:_ -> [] end end),
     %% Whoever holds the lock makes the same changes.
-    Changes =:= [] orelse (catch global:trans(?LOCK, fun() -> apply_changes([]) end, [node() | nodes()], 0)),
+    Changes =:= [] orelse global:trans(?LOCK, fun() -> try_changes([]) end, [node() | nodes()], 0),
     receive after min(60000, max(1000, ?PAUSE_FACTOR * Microseconds div 1000)) -> ?MODULE:watch() end
   end.
 
@@ -48,8 +48,8 @@ around_import(Definitions, Import) ->
            <- maps:get(<<"parameters">>, Definitions, [])],
   global:trans(?LOCK, fun() ->
     %% The import names a policy that the broker rejects. A failure of another policy ends the deploy in `update`.
-    catch apply_changes(Planned),
-    try Import() after catch apply_changes([]) end
+    try_changes(Planned),
+    try Import() after try_changes([]) end
   end).
 
 %% Names the vhosts that the process has not brought up to date within five seconds.
@@ -59,11 +59,14 @@ describe_missing() ->
     fun() -> lists:usort([Vhost || {set, #{vhost := Vhost, group := Group}} <- list_changes([]), Group =/= clients]) end),
   [["a generated policy of vhost ", Vhost, " is missing"] || Vhost <- Vhosts].
 
+-spec try_changes([rabbitmq_safe_keys:policy()]) -> term().
+try_changes(Planned) -> attempt(fun() -> apply_changes(Planned) end).
+
 %% Deletes nothing in a vhost before all of its new policies are set, and goes on with the other vhosts.
 -spec apply_changes([rabbitmq_safe_keys:policy()]) -> true.
 apply_changes(Planned) ->
   Failed = lists:foldl(fun({_, #{vhost := Vhost}} = Change, Errors) ->
-    case maps:is_key(Vhost, Errors) orelse (catch apply_change(Change)) of
+    case maps:is_key(Vhost, Errors) orelse attempt(fun() -> apply_change(Change) end) of
       Done when Done =:= true; Done =:= ok -> Errors;
       Error -> Errors#{Vhost => Error}
     end

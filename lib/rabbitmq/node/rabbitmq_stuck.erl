@@ -2,7 +2,7 @@
 %% RabbitMQ exports no delivery count, so this reads the state of each queue that has messages.
 -module(rabbitmq_stuck).
 -export([stuck/2, find/0]).
--import(rabbitmq_node, [say/2, name_of/1]).
+-import(rabbitmq_node, [attempt/1, say/2, name_of/1]).
 
 %% RabbitMQ's own default delivery limit. Restarts of consumers and brokers stay far below it.
 -define(MIN_RETURNS, 20).
@@ -72,7 +72,7 @@ rank(Queues) -> lists:reverse(lists:sort(Queues)).
 -spec ask([rabbitmq_node:queue()]) -> [{rabbitmq_node:queue(), summary()}].
 ask(Queues) ->
   Query = fun(Queue) -> ra:local_query(amqqueue:get_pid(Queue), fun summarise/1, ?ANSWER_MILLISECONDS) end,
-  Asked = [{Queue, spawn_monitor(fun() -> exit(catch Query(Queue)) end)} || Queue <- Queues],
+  Asked = [{Queue, spawn_monitor(fun() -> exit(attempt(fun() -> Query(Queue) end)) end)} || Queue <- Queues],
   [{Queue, Summary} || {Queue, {_, Monitor}} <- Asked,
     {ok, {_, #{} = Summary}, _} <- [receive {'DOWN', Monitor, _, _, Answer} -> Answer end]].
 
