@@ -4,7 +4,7 @@ import { eventually } from '../../scripts/command';
 import { WatchedSettings } from './apps/watched-broker';
 import { evaluate } from './support/broker';
 import { Deployment } from './support/deployment';
-import { connect } from './support/traffic';
+import { open } from './support/traffic';
 
 const PREFIX = 'e2e-stuck';
 const deployment = new Deployment<WatchedSettings>(
@@ -13,13 +13,12 @@ const deployment = new Deployment<WatchedSettings>(
 );
 let connection: Connection;
 
-beforeAll(async () => {
-  await deployment.mustApply();
-  connection = connect(await deployment.outputs());
+beforeAll(() => deployment.mustApply());
+afterAll(() => deployment.remove());
+beforeEach(async () => {
+  connection = open(await deployment.outputs());
 });
-
-afterAll(async () => {
-  await deployment.remove();
+afterEach(() => {
   connection.unsafeDestroy();
 });
 
