@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { serveOrders } from '../../examples/order-service/service';
 import { Definitions } from '../../lib';
 import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
+import { isGenerated } from '../../lib/rabbitmq/declarations/policy-entries';
 import { eventually, must, run } from '../../scripts/command';
 import { documentOf, oneNode } from '../../test/rabbitmq/handles/declared';
 import { EXPORTED, HASHES, ODD_USER, PASSWORDS } from '../../test/rabbitmq/import/exported';
@@ -67,8 +68,8 @@ afterAll(async () => {
 describe('an imported file', () => {
   it('is what the broker exports, but for what was left out', async () => {
     const file = await ask<Required<DefinitionsDocument>>(outputs, url, '/api/definitions');
-    const own = <T extends { vhost: string }>(items: readonly T[]): T[] =>
-      items.filter(({ vhost }) => vhost === 'billing');
+    const own = <T extends { vhost: string; name?: string }>(items: readonly T[]): T[] =>
+      items.filter(({ vhost, name = '' }) => vhost === 'billing' && !isGenerated(name));
     const same = (found: readonly object[], wanted: readonly (object | undefined)[]): void => {
       expect(found).toHaveLength(wanted.length);
       expect(found).toEqual(
@@ -89,7 +90,7 @@ describe('an imported file', () => {
     // The quorum queues and the stream ignored the operator policy because it has `ha-mode`.
     expect(file.parameters.filter(isSidecar)).toHaveLength(2);
     same(
-      file.parameters.filter((parameter) => !isSidecar(parameter)),
+      file.parameters.filter((parameter) => !isSidecar(parameter) && !isGenerated(parameter.name)),
       [
         { ...cap, value: { ...cap?.value, definition: { 'max-length-bytes': 1_000_000 } } },
         { ...shovel, value: { ...shovel?.value, 'src-predeclared': true, 'dest-predeclared': true } },
@@ -128,7 +129,7 @@ describe('an imported file', () => {
     const cluster = oneNode();
     cluster.addDefinitions(Definitions.fromFile(path), { without: { users: ['administrator'] } });
     const { queues, users, parameters } = documentOf(cluster);
-    expect([queues.length, users.length, parameters?.length]).toEqual([9, 9, 6]);
+    expect([queues.length, users.length, parameters?.length]).toEqual([9, 9, 5]);
   });
 
   it('lets its users log in with the passwords that they had', async () => {

@@ -25,7 +25,7 @@
 stuck([], _) ->
   #{returning := Returning, dead_letters := DeadLetters} = find(),
   warn(Returning, "queue ~ts has a message that was returned ~b times. Fix the consumer or the shovel "
-    "that fails on it, or give the queue a dead letter target."),
+    "that fails on it, or give the queue a dead letter target and a delivery limit."),
   warn(DeadLetters, "queue ~ts holds ~b dead letters that no queue accepts. Create or bind their target, "
     "or make room in it."),
   Counters = maps:to_list(rabbit_global_counters:overview()),
