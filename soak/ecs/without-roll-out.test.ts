@@ -55,6 +55,12 @@ it('Kafka starts with scripts from a bucket that the stack creates', async () =>
   await expectServing(machines, 'prod-kafka-1', 'docker exec broker /opt/brokers/bin/kafka-node ready');
 });
 
+it('RabbitMQ starts likewise, and lifts its delivery limit without a deploy', async () => {
+  const machines = await started('rabbitmq', { hosts: 1 });
+  const ready = 'docker exec rabbitmq rabbitmqctl list_operator_policies | grep \'"delivery-limit":-1\'';
+  await expectServing(machines, 'prod-rabbitmq-1', ready);
+});
+
 it('RocketMQ starts with scripts from a bucket in another region', async () => {
   // The smallest cluster fits into the user data, but not with these topics and their groups.
   const names = createHash('shake256', { outputLength: 4000 }).digest('hex').match(/.{40}/g) ?? [];

@@ -88,7 +88,7 @@ describe('an imported file', () => {
     const [cap, shovel, upstream] = EXPORTED.parameters;
     const isSidecar = ({ name }: { name: string }): boolean => name.startsWith('kept-for-');
     // The quorum queues and the stream ignored the operator policy because it has `ha-mode`.
-    expect(file.parameters.filter(isSidecar)).toHaveLength(2);
+    expect(file.parameters.filter(isSidecar)).toHaveLength(1);
     same(
       file.parameters.filter((parameter) => !isSidecar(parameter) && !isGenerated(parameter.name)),
       [

@@ -8,7 +8,7 @@ import { sharedSettings, SIMULATED_CLUSTER } from './prod-settings';
 
 /** Chooses the product, and the addresses of its test. */
 export interface ProductMachinesProps {
-  readonly product: 'zookeeper' | 'valkey' | 'kafka' | 'rocketmq';
+  readonly product: 'rabbitmq' | 'zookeeper' | 'valkey' | 'kafka' | 'rocketmq';
   readonly frontEnd: 'haproxy-keepalived' | 'slb' | 'none';
   /** @default the package's image */
   readonly image?: string;
