@@ -15,11 +15,13 @@ export interface Situation {
   readonly inject: () => Promise<unknown>;
   /** Does what the advice asks for besides its commands, such as changing the code. @default nothing */
   readonly byHand?: () => unknown;
+  /** Finishes a deploy that has failed meanwhile, since `status` reports its changes. @default nothing */
+  readonly afterAdvice?: () => unknown;
 }
 
 /** Compares the verdict with what a client experiences, follows the printed advice, and expects no loss. */
 export function expectTrueAdvice(cluster: DeployedRow, situation: Situation): Promise<void> {
-  const { cause, state, inject, byHand } = situation;
+  const { cause, state, inject, byHand, afterAdvice } = situation;
   return cluster.underTraffic(cause, async (traffic) => {
     await inject();
     const advice = await eventually(`the cause ${cause}`, 90, async () => {
@@ -38,6 +40,7 @@ export function expectTrueAdvice(cluster: DeployedRow, situation: Situation): Pr
     } else await traffic.goesOn(2);
     await byHand?.();
     for (const line of advice) await runPrinted(cluster, line);
+    await afterAdvice?.();
     await traffic.goesOn(2);
     await eventually('a healthy cluster', 180, () => cluster.succeeds('status'));
   });

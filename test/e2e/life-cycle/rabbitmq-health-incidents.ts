@@ -67,8 +67,8 @@ export function declareHealthIncidentSteps(life: LifeCycle): void {
         expect(output).not.toContain('raise readyTimeoutSeconds');
         expect(await evaluate(host(2), 'rabbit_auth_backend_internal:exists(<<"day">>).')).toBe('true');
       },
+      afterAdvice: () => cluster.outputOf({ users: ['app'] }),
     });
-    await cluster.outputOf({ users: ['app'] });
     expect(await listRestarts()).toEqual(before);
   });
 
