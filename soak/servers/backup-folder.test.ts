@@ -98,9 +98,9 @@ it('accepts a share once the hosts have restarted with it', async () => {
   expect(await findBackup(ids[0])).toEqual(
     expect.not.objectContaining({ hosts: expect.anything() as unknown }),
   );
-  await cluster.succeeds('status');
   expect(await brokers('check')).toEqual([0, expect.stringContaining('all ok the servers share')]);
   await cluster.mustApply();
+  await cluster.succeeds('status');
   await cluster.expectEmptyPlan();
 });
 
@@ -112,6 +112,7 @@ it('finds a share that was unmounted on one server', async () => {
   expect((await cluster.plan()).output.replace(/\s+/g, ' ')).toContain(problem);
   expect(await cluster.errorOf({})).toContain(problem);
   await on(3, MOUNT);
+  await cluster.mustApply();
   await cluster.succeeds('status');
 });
 
