@@ -25,6 +25,9 @@ const NOTHING: DefinitionsDocument = {
   bindings: [],
 };
 
+/** Synth gives every queue its type. */
+const CLASSIC = { 'x-queue-type': 'classic' };
+
 let broker: Broker;
 /** What the stacks of one app declare in the code. All other stacks belong to apps of their own. */
 let program: Record<string, DefinitionsDocument> = {};
@@ -58,7 +61,7 @@ function declareEachKind(name: string, password = 'pässword'): DefinitionsDocum
     parameters: [{ vhost, component: 'vhost-limits', name: 'limits', value: { 'max-queues': 9 } }],
     global_parameters: [{ name, value: { a: 1 } }],
     exchanges: [{ ...holder, type: 'topic', internal: false }],
-    queues: [holder],
+    queues: [{ ...holder, arguments: CLASSIC }],
     bindings: [
       { ...binding, routing_key: '#', arguments: {} },
       {
@@ -313,7 +316,7 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
       ...NOTHING,
       policies: policies.map((each) => ({ ...each, vhost: '/', definition: { overflow: 'reject-publish' } })),
       queues: [
-        { vhost: '/', name: 'bounded', durable: true, auto_delete: false, arguments: { 'x-max-length': 5 } },
+        { vhost: '/', name: 'bounded', durable: true, auto_delete: false, arguments: { ...CLASSIC, 'x-max-length': 5 } },
       ],
     };
     await deploy('app', { ...kept, users });
@@ -323,7 +326,7 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
     }
     const planWith = (change: object) => plan(JSON.stringify({ ...kept, ...change }), true);
     const limit = (length: unknown) =>
-      kept.queues.map((each) => ({ ...each, arguments: { 'x-max-length': length } }));
+      kept.queues.map((each) => ({ ...each, arguments: { ...CLASSIC, 'x-max-length': length } }));
     expect([await planWith({ policies: [] }), await planWith({ queues: limit(6) })]).toEqual([
       [expect.stringMatching(/^rejected\t.* would drop messages sooner/)],
       [expect.stringMatching(/^rejected\tqueue bounded .* 5 in the broker and 6 in the code/)],

@@ -8,6 +8,7 @@ import { QueueType } from './vhost';
 export interface QueueFacts {
   readonly vhost: string;
   readonly name: string;
+  /** With `x-queue-type`. */
   readonly arguments: DefinitionValues;
 }
 
@@ -36,7 +37,7 @@ const SECONDS: Readonly<Record<string, number>> = {
 };
 
 export function typeOfQueue(queue: QueueFacts): QueueType {
-  return (queue.arguments['x-queue-type'] ?? 'classic') as QueueType;
+  return queue.arguments['x-queue-type'] as QueueType;
 }
 
 /** The policies of brokers of one series. */
