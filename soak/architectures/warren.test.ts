@@ -121,9 +121,9 @@ describe('a warren with independent stores', () => {
     );
     for (const host of HOSTS) {
       const parameters = ['rabbitmqctl', '-q', 'list_parameters', '--no-table-headers'];
-      expect(
-        await must('docker', 'exec', host, '/opt/brokers/bin/rabbitmq-cli', ...parameters),
-      ).not.toContain('shovel');
+      expect(await must('docker', 'exec', host, '/opt/brokers/bin/rabbitmq-cli', ...parameters)).toMatch(
+        /^operator_policy\tcdktf-brokers\.deliveries\..*$/,
+      );
       expect((await must('sh', '-c', `docker logs ${host} 2>&1`)).match(/hand-back:[^@\s]+@/g)).toBeNull();
     }
   });

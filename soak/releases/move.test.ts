@@ -220,7 +220,9 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
       '--vhost=shop',
       '--silent',
     );
-    expect(left.match(/^\S+/gm)).toEqual(['operator_policy']);
+    expect(left.match(/^\S+\t\S+/gm)).toEqual([
+      expect.stringMatching(/^operator_policy\tcdktf-brokers\.deliveries\./),
+    ]);
     expect(await containers([NEW])).toEqual(started);
   });
 });

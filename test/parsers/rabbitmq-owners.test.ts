@@ -316,7 +316,13 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
       ...NOTHING,
       policies: policies.map((each) => ({ ...each, vhost: '/', definition: { overflow: 'reject-publish' } })),
       queues: [
-        { vhost: '/', name: 'bounded', durable: true, auto_delete: false, arguments: { ...CLASSIC, 'x-max-length': 5 } },
+        {
+          vhost: '/',
+          name: 'bounded',
+          durable: true,
+          auto_delete: false,
+          arguments: { ...CLASSIC, 'x-max-length': 5 },
+        },
       ],
     };
     await deploy('app', { ...kept, users });

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { must } from '../../../scripts/command';
 import { EarlierVersion } from '../support/earlier-version';
+import { expectNoLoss, SteadyTraffic } from '../support/steady-traffic';
 import { DefaultCluster, PROGRAM } from './default-cluster';
 
 const RELEASE = '2523aad6';
@@ -13,6 +14,7 @@ const BACKLOGS = [
   { queue: 'reports', vhost: 'team', count: 20 },
   { queue: 'tasks', vhost: 'jobs', count: 50 },
 ];
+const CLASSIC = { default_queue_type: 'classic' };
 const OF_CLIENTS = BACKLOGS.slice(2);
 
 const cluster = new DefaultCluster({ prefix: 'e2e-defaults-upgrade', subnet: '172.31.55.0/24' });
@@ -51,7 +53,20 @@ it('stops before any change while clients have classic queues, and prints the li
 });
 
 it('upgrades with that line, keeps all backlogs, and lets clients declare their queues', async () => {
-  cluster.change({ options: { settings: { default_queue_type: 'classic' } } });
+  const traffic = new SteadyTraffic(await cluster.outputs(), 'failed');
+  await traffic.goesOn();
+  cluster.change({ options: { settings: CLASSIC } });
+  await cluster.mustApply();
+  await traffic.goesOn();
+  await expectNoLoss(`an upgrade from ${RELEASE}`, traffic);
+  await expectBacklogs();
+  expect((await cluster.plan()).output).toContain('No changes.');
+});
+
+it('keeps all backlogs when a rolling restart is killed and its change is reverted', async () => {
+  cluster.change({ options: { settings: { ...CLASSIC, consumer_timeout: 600_000 } } });
+  await cluster.deployUntil(/: restarting[^]*: restarting/);
+  cluster.change({ options: { settings: CLASSIC } });
   await cluster.mustApply();
   await expectBacklogs();
   expect((await cluster.plan()).output).toContain('No changes.');
