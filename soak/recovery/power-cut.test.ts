@@ -25,15 +25,14 @@ const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 
 it.for(PROMISES)(
   '%s, %s, keeps %s and is healthy after a power cut of all replicas',
   async ([product, setting, keeps]) => {
-    const disks = new Disks('e2e-disks-power-cut');
     const settings = { ...PLACE, flushed: setting === 'flushed', confirmsAlone: true };
-    const cluster = await DeployedRow.of(product, settings, 'power-cut');
+    const cluster = await DeployedRow.of(product, settings);
+    const disks = new Disks(cluster);
     onTestFinished(async () => {
       await cluster.remove();
       await disks.remove();
     });
-    await disks.add((await cluster.plan()).output.match(/docker_volume\.\S+ will be created/g)?.length ?? 0);
-    cluster.environment['DEVICES'] = disks.devices.join(' ');
+    await disks.create();
     await cluster.mustApply();
 
     const hosts = await Hosts.of(cluster.directory, cluster.group);

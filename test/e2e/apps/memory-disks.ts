@@ -12,12 +12,12 @@ import { DockerPlatform } from '../../../lib/docker/docker-platform';
  */
 export function createVolumes(
   scope: IConstruct,
-  optionsOf: (name: string, index: number) => Record<string, string> | undefined,
+  optionsOf: (name: string) => Record<string, string> | undefined,
 ): void {
   const groups = scope.node.findAll().filter((each) => each instanceof DockerGroup);
   const volumes = groups.flatMap((group) => [...group.volumes.keys()].map((name) => ({ group, name })));
-  for (const [index, { group, name }] of volumes.entries()) {
-    const driverOpts = optionsOf(name, index);
+  for (const { group, name } of volumes) {
+    const driverOpts = optionsOf(name);
     if (driverOpts === undefined) continue;
     const { node, networkName } = group.node.scope as DockerPlatform;
     const labels = [
@@ -41,4 +41,12 @@ export function useMemoryDisks(
     const size = typeof sizeMiB === 'object' ? sizeMiB[name] : sizeMiB;
     return size === undefined ? undefined : { type: 'tmpfs', device: 'tmpfs', o: `size=${size}m` };
   });
+}
+
+/** Puts all volumes on ext4 block devices if the variable `DEVICES` is set. It has their paths by volume. */
+export function useDevices(scope: IConstruct): void {
+  const given = process.env['DEVICES'];
+  if (given === undefined) return;
+  const devices = JSON.parse(given) as Readonly<Record<string, string>>;
+  createVolumes(scope, (name) => ({ type: 'ext4', device: devices[name] ?? 'none', o: 'noinit_itable' }));
 }

@@ -66,7 +66,8 @@ export function freeze(host: string): Promise<void> {
   return repeatedly(freezing(host));
 }
 
-function freezing(host: string): Step {
+/** Makes the step that pauses a host. */
+export function freezing(host: string): Step {
   return { command: ['docker', 'pause', host], doneAlready: /is already paused/ };
 }
 
