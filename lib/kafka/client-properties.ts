@@ -20,6 +20,8 @@ const COMMON = {
   'request.timeout.ms': '3000',
   'delivery.timeout.ms': '60000',
 };
+/** Clients would otherwise skip what was stored before they have an offset, and read aborted transactions. */
+const CONSUMER = { 'auto.offset.reset': 'earliest', 'isolation.level': 'read_committed' };
 const JAVA = {
   'socket.connection.setup.timeout.ms': '500',
   'socket.connection.setup.timeout.max.ms': '1000',
@@ -38,6 +40,8 @@ const SPRING_NAMES: Properties = {
   acks: 'producer.acks',
   'enable.idempotence': 'producer.properties.enable.idempotence',
   'delivery.timeout.ms': 'producer.properties.delivery.timeout.ms',
+  'auto.offset.reset': 'consumer.auto-offset-reset',
+  'isolation.level': 'consumer.isolation-level',
 };
 
 /** The members of a cluster that its clients depend on. */
@@ -89,6 +93,8 @@ export function clientTexts(securityProtocol: string, certificate?: PresentedCer
       KAFKA_SASL_MECHANISM: SASL_MECHANISM,
       KAFKA_USERNAME: '{user}',
       KAFKA_PASSWORD: '{password}',
+      KAFKA_AUTO_OFFSET_RESET: CONSUMER['auto.offset.reset'],
+      KAFKA_ISOLATION_LEVEL: CONSUMER['isolation.level'],
       ...(certificate && listCaFile('KAFKA_CA_FILE', certificate)),
     },
     spring: renameForSpring(java),
@@ -120,6 +126,7 @@ function propertiesOf(servers: string, securityProtocol: string, own: Properties
     'sasl.mechanism': SASL_MECHANISM,
     ...own,
     ...COMMON,
+    ...CONSUMER,
   };
 }
 

@@ -1,4 +1,4 @@
-export { type KafkaBroker, KafkaCluster } from './cluster';
+export { KafkaCluster } from './cluster';
 export type {
   KafkaAdministrator,
   KafkaClusterProps,
@@ -15,3 +15,4 @@ export type { KafkaMirrorOptions } from './cluster';
 export type { KafkaSource, KafkaSourceLogin, KafkaSourceTls } from './mirror/options';
 export type { KafkaConsumeOptions, KafkaProduceOptions, KafkaTopic } from './topic';
 export { KafkaVersion } from './version';
+export type { KafkaBroker } from './members';

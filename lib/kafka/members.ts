@@ -1,3 +1,4 @@
+import { IListenerTarget } from '../core/listener-target';
 import { HostAlias } from '../core/model/hosts/host';
 
 /** Ports that all hosts have in common. */
@@ -49,4 +50,17 @@ export function forwardedPortOf({ id }: KafkaMember): number {
 /** Names the port for forwarded clients. */
 export function forwardedPortName({ id }: KafkaMember): string {
   return `broker-${id}`;
+}
+
+/** One broker. It can be the only target of a listener on a load balancer or a HAProxy pair. */
+export interface KafkaBroker extends IListenerTarget {
+  /** Its `node.id`, which is the number of its host. */
+  readonly id: number;
+  /** Name of its host. */
+  readonly name: string;
+  readonly address: string;
+  /** Port for clients behind a load balancer or a published port. It differs for each broker. */
+  readonly forwardedPort: number;
+  /** Name of `forwardedPort` for `publish`, e.g. `broker-1`. */
+  readonly portName: string;
 }

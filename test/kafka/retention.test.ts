@@ -45,7 +45,7 @@ const REJECTED: readonly (readonly [string, Case])[] = [
   ["add { 'log.retention.hours': 720 } to settings", { running: HOURS(720) }],
   ['removing log.retention.hours=-1', { running: HOURS(-1) }],
   ['removing log.cleanup.policy=compact', { running: { 'log.cleanup.policy': 'compact' } }],
-  ['removing offsets.retention.minutes=20160', { running: { 'offsets.retention.minutes': '20160' } }],
+  ['removing offsets.retention.minutes=600000', { running: { 'offsets.retention.minutes': '600000' } }],
   ["deploy the topic's config first", { config: FOR_EVER, running: {}, given: HOURS(1) }],
 ];
 
@@ -59,6 +59,7 @@ const TAKEN: readonly (readonly [string, Case])[] = [
   ['the end of compaction beside deletion', { own: { 'cleanup.policy': 'compact,delete' } }],
   ['the end of a retention that compaction ignores', { own: { ...COMPACT, ...FOR_EVER }, config: COMPACT }],
   ['a shorter default in the code', { running: HOURS(720), given: { 'log.retention.minutes': '1' } }],
+  ['a longer default for offsets', { running: { 'offsets.retention.minutes': '20160' } }],
   ['the end of a short default', { running: HOURS(1) }],
   [
     'a shorter default beside a topic with its own',

@@ -1,4 +1,4 @@
-import { AlertRule, PatternThreshold } from '../model/product/metrics';
+import { AlertRule, Measurement, PatternThreshold } from '../model/product/metrics';
 import { defineMeasurement } from '../model/product/promql';
 
 /** Says how a product with consumer groups measures them. */
@@ -47,4 +47,23 @@ export function consumerAlerts({
       },
     },
   ];
+}
+
+/**
+ * Declares the alert for unread messages that retention is about to delete, or has deleted.
+ * @param messages selects their number, with the labels `consumer_group` and `topic`
+ */
+export function expiryAlert(messages: string, measuredBy: Measurement): AlertRule {
+  return {
+    name: 'UnreadMessagesExpiring',
+    expression: `max by (consumer_group, topic) (${messages}) > 0`,
+    measuredBy,
+    forSeconds: 120,
+    severity: 'warning',
+    summary: {
+      en: 'Consumer group {consumer_group} is losing {value} unread messages of topic {topic} to retention',
+      zh: '消费组 {consumer_group} 在主题 {topic} 上有 {value} 条未读消息即将或已经过期',
+    },
+    next: 'status',
+  };
 }

@@ -10,6 +10,7 @@ import { KAFKA_PORTS, KafkaMember } from '../members';
 import { KafkaSettings } from '../settings';
 import { heapLimitsOf } from './heap';
 import { ClientListener, endpointText } from './listeners';
+import { logDefaultsOf } from './log-defaults';
 import { checkTimeouts, timeoutsOf } from './timeouts';
 
 /** Name of the secret with the inter-node user's password. The node scripts use the same name. */
@@ -101,7 +102,9 @@ export function renderControllerProperties(subject: ErrorSubject, config: Server
 export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConfig): string {
   const { settings, heapMiB } = config;
   const given = settings.properties.broker;
-  const defaults = { ...timeoutsOf(settings, 'broker'), ...heapLimitsOf(heapMiB, given) };
+  const limits = heapLimitsOf(heapMiB, given);
+  const logs = logDefaultsOf(settings, limits['socket.request.max.bytes']);
+  const defaults = { ...timeoutsOf(settings, 'broker'), ...limits, ...logs };
   return render(subject, brokerProperties(config), defaults, given);
 }
 

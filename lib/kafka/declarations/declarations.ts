@@ -2,6 +2,7 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { Login } from '../../core/model/secrets/login';
 import { NamedSecret } from '../../core/model/secrets/secret';
 import { nearest } from '../../core/model/text/nearest';
+import { flushDefaultOf, leavesFlushUnset } from '../config/log-defaults';
 import { KafkaSettings } from '../settings';
 import { AclRule } from './acl';
 import { DEFAULT_PARTITIONS, KafkaTopicAlarm, replicasOf, TopicDeclaration } from './topic';
@@ -26,7 +27,7 @@ export class KafkaDeclarations {
 
   public constructor(
     private readonly subject: ErrorSubject,
-    private readonly settings: KafkaSettings,
+    public readonly settings: KafkaSettings,
     defaultQuota: KafkaQuota | undefined,
   ) {
     this.defaultQuota = quotaValues(subject, 'defaultQuota', defaultQuota);
@@ -36,10 +37,12 @@ export class KafkaDeclarations {
     return this.topics.size;
   }
 
+  public listTopics(): readonly TopicDeclaration[] {
+    return [...this.topics.values()];
+  }
+
   public listTopicsWithPartitions(): readonly string[] {
-    return [...this.topics.values()].flatMap(({ name, partitions }) =>
-      partitions === undefined ? [] : name,
-    );
+    return this.listTopics().flatMap(({ name, partitions }) => (partitions === undefined ? [] : name));
   }
 
   /** @throws ValidationError for a name that is taken */
@@ -138,10 +141,15 @@ export class KafkaDeclarations {
       // A deploy reverts configs that were set by hand and override one of these.
       properties: {
         'unclean.leader.election.enable': 'false',
+        ...flushDefaultOf(this.settings),
         ...Object.fromEntries(properties.broker.map(({ name, value }) => [name, value.trim()])),
       },
       ...accounts,
-      topics: [...this.topics.values()],
+      topics: this.listTopics().map((topic) =>
+        topic.replicationFactor === 1 && leavesFlushUnset(this.settings)
+          ? { ...topic, flushes: true }
+          : topic,
+      ),
     };
     return `${JSON.stringify(declared, null, 2)}\n`;
   }

@@ -1,6 +1,6 @@
 import { AlertRule, PatternThreshold, Series } from '../../core/model/product/metrics';
 import { literalPattern, addLabelMatcher, defineMeasurement } from '../../core/model/product/promql';
-import { consumerAlerts } from '../../core/watching/consumer-alerts';
+import { consumerAlerts, expiryAlert } from '../../core/watching/consumer-alerts';
 import { heapAlert, HeapMetrics } from '../../core/watching/java-heap-metrics';
 import { OUTAGE, tooFewServers } from '../../core/watching/outages';
 import { KafkaTopicAlarm } from '../declarations/topic';
@@ -51,6 +51,10 @@ export function kafkaAlerts(
       thresholds: [...declared, ...patterns],
       next: "cli {cluster} -- kafka-consumer-groups --describe --group '{consumer_group}'",
     }),
+    expiryAlert(
+      series('brokers_kafka_consumer_expiring'),
+      defineMeasurement(consumerLag(series), 'consumer_group', 'topic'),
+    ),
   ];
 }
 

@@ -70,6 +70,7 @@ export function withMetrics(server: ServiceSpec, role: Role, address: string): S
     reports: [
       { command: [report, 'disk'], everySeconds: 20 },
       { command: [report, 'lag'], everySeconds: 30 },
+      { command: [report, 'expiry'], everySeconds: 60 },
     ],
   };
 }

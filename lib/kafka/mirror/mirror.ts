@@ -26,7 +26,7 @@ import { heapMiBOf } from '../services';
 import { MIRROR_METRICS } from './metrics';
 import { assertSource, KafkaMirrorSettings, KafkaSource } from './options';
 import { renderMirrorProgram } from './program';
-import { Flow, FlowEnd, FOLDER, MirrorSide, ownNamesOf, renderMirrorProperties } from './properties';
+import { Flow, FlowEnd, FOLDER, matches, MirrorSide, ownNamesOf, renderMirrorProperties } from './properties';
 
 const SOFTWARE = {
   kind: 'mirror',
@@ -228,8 +228,4 @@ function logIn(end: MirrorEnd, name: string): () => FlowEnd {
     login: { name, password },
     ...omitUndefined({ tls: end.tls }),
   });
-}
-
-function matches(pattern: string, topic: string): boolean {
-  return pattern.endsWith('*') ? topic.startsWith(pattern.slice(0, -1)) : topic === pattern;
 }

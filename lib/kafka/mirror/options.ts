@@ -52,9 +52,6 @@ export interface KafkaMirrorSettings {
    *
    * Offsets only move forward. After a switch, consumers skip no copied record. A group that kept up repeats
    * about its last 30 s, and one that lagged repeats more, up to everything that was copied.
-   *
-   * Start consumers on the target with `auto.offset.reset=earliest`. With Kafka's default, a group without an
-   * offset skips the copied records.
    * @default all
    */
   readonly groups?: readonly string[];

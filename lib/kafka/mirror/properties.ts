@@ -103,6 +103,11 @@ function clientOf(end: MirrorSide, { servers, login, tls }: FlowEnd): Properties
   };
 }
 
+/** Tells whether a name or prefix of the option `topics` selects `topic`. */
+export function matches(pattern: string, topic: string): boolean {
+  return pattern.endsWith('*') ? topic.startsWith(pattern.slice(0, -1)) : topic === pattern;
+}
+
 function patterns(names: readonly string[]): string {
   return names.map((name) => name.replaceAll('.', '[.]').replace('*', '.*')).join(',');
 }

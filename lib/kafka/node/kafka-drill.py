@@ -46,6 +46,7 @@ class Producer(NamedTuple):
 def client_properties() -> str:
     login = f'username="{cluster.DECLARED["innerUser"]}" password="{cluster.inner_password()}"'
     values = {
+        "isolation.level": "read_committed",
         "security.protocol": "SASL_PLAINTEXT",
         "sasl.mechanism": "PLAIN",
         "sasl.jaas.config": f"org.apache.kafka.common.security.plain.PlainLoginModule required {login};",
@@ -172,7 +173,7 @@ def steps_of(message: str) -> list[Step]:
 
 
 def send() -> None:
-    # Records travel as bytes.
+    # The codec on a host of release 0.7 or earlier knows records only as bytes.
     topics = next(each for each in protocol.schema("ProduceRequest")["fields"] if each["name"] == "TopicData")
     topics["fields"][-1]["fields"][-1]["type"] = "bytes"
     session = None
@@ -213,7 +214,7 @@ def read() -> None:
     # An open transaction would hide all later messages.
     until(60, Session)
     place = ["--topic", TOPIC, "--partition", "0", "--offset", "earliest"]
-    tool("consumer.ConsoleConsumer", *place, "--isolation-level", "read_committed", "--timeout-ms", "10000")
+    tool("consumer.ConsoleConsumer", *place, "--timeout-ms", "10000")
 
 
 def remove_groups(member: cluster.Member) -> None:

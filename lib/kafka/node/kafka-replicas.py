@@ -9,7 +9,7 @@
 #   leave HOST...   empties the brokers of these hosts; exits 3 if it has moved nothing and cannot
 #   settle          waits for replicas to catch up, and elects the preferred leaders
 #   progress        prints the bytes that the recorded moves have copied, and have left
-#   warnings        prints a line for `status` if a deploy has not finished its moves
+#   warnings        prints lines for `status` about unfinished moves, and unread messages near their expiry
 import contextlib
 import fcntl
 import json
@@ -19,6 +19,7 @@ from pathlib import Path
 
 import kafka_cluster as cluster
 import kafka_durability as durability
+import kafka_expiry
 import kafka_move_record as record
 import kafka_moves as moves
 import kafka_replication as replication
@@ -255,6 +256,9 @@ def print_progress() -> None:
 
 
 def warn() -> None:
+    with contextlib.suppress(CommandError):
+        for line in kafka_expiry.describe(cluster.connect_to_own()):
+            print(line)
     if progress := moves.describe_progress():
         state = "is moving replicas" if moves.under_way() else "has not finished, and no replica is moving"
         print(f"a deploy {state}: {progress}. If it was cancelled, deploy to finish or revert the move.")

@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
-# kafka-report disk | lag
+# kafka-report disk | lag | expiry
 # Prints the metrics of this broker that no MBean has, in Prometheus's text format.
 #   disk   whether it stops all producers
 #   lag    the lag of the consumer groups that it coordinates; each group has one such broker
 #          also the offsets of those that have messages to read
+#   expiry the unread messages of those groups that retention is about to delete, or has deleted
 import collections
 
 import kafka_cluster as cluster
-from kafka_offsets import ANY_ERROR, bounds, read_positions
+import kafka_expiry
+from kafka_offsets import ANY_ERROR, bounds, is_resumable, read_positions
 from node_command import main
 
 
@@ -18,6 +20,10 @@ def disk() -> None:
 def label(text: str) -> str:
     """Escapes a name that a client has chosen."""
     return text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
+
+
+def format_labels(group: str, topic: str) -> str:
+    return f'{{consumer_group="{label(group)}",topic="{topic}"}}'
 
 
 def lag() -> None:
@@ -31,12 +37,17 @@ def lag() -> None:
             # Nobody can read what retention has deleted.
             lags[key[0]].append(max(0, end - max(first, positions[key])))
         for topic, counts in lags.items():
-            labels = f'{{consumer_group="{label(group)}",topic="{topic}"}}'
+            labels = format_labels(group, topic)
             print(f"brokers_kafka_consumer_lag{labels} {sum(counts)}")
-            # Some clients never commit the marker that ends a transaction. Nobody resumes a console's group.
-            if max(counts) > 1 and not group.startswith("console-consumer-"):
+            # Some clients never commit the marker that ends a transaction.
+            if max(counts) > 1 and is_resumable(group):
                 offset = sum(each for key, each in positions.items() if key[0] == topic)
                 print(f"brokers_kafka_consumer_offset{labels} {offset}")
 
 
-main({"disk": disk, "lag": lag})
+def expiry() -> None:
+    for group, topic, _, expiring, deleted in kafka_expiry.find(cluster.connect_to_own()):
+        print(f"brokers_kafka_consumer_expiring{format_labels(group, topic)} {expiring + deleted}")
+
+
+main({"disk": disk, "lag": lag, "expiry": expiry})

@@ -185,6 +185,14 @@ def partitions(broker: Connection) -> list[Partition]:
     return sorted(found)
 
 
+def read_sizes(broker: Connection) -> dict[tuple[str, int], int]:
+    """Returns the bytes of each replica on one broker."""
+    topics = [each for folder in broker.ask("DescribeLogDirs")["Results"] for each in folder["Topics"]]
+    return {
+        (topic["Name"], each["PartitionIndex"]): each["PartitionSize"] for topic in topics for each in topic["Partitions"]
+    }
+
+
 def by_topic(items: Mapping[tuple[str, int], Item]) -> list[dict[str, list[Item]]]:
     """Splits per-partition items into requests, and groups each request by topic."""
     requests: list[dict[str, list[Item]]] = []

@@ -79,15 +79,9 @@ def sizes() -> dict[tuple[str, int], dict[int, int]]:
     """Returns the size in bytes of each partition on each declared broker that responds."""
     found: dict[tuple[str, int], dict[int, int]] = {}
     for member in BROKERS:
-        try:
-            folders = member.connect().ask("DescribeLogDirs")["Results"]
-        except NoAnswer:
-            continue
-        for topic in (each for folder in folders for each in folder["Topics"]):
-            for each in topic["Partitions"]:
-                found.setdefault((topic["Name"], each["PartitionIndex"]), {})[member.id] = each[
-                    "PartitionSize"
-                ]
+        with contextlib.suppress(NoAnswer):
+            for key, size_bytes in cluster.read_sizes(member.connect()).items():
+                found.setdefault(key, {})[member.id] = size_bytes
     return found
 
 

@@ -7,6 +7,8 @@ import kafka_cluster as cluster
 from kafka_protocol import VERSIONS, Connection, NoAnswer
 
 Key = tuple[str, int]
+# Has the offsets of each group.
+Positions = dict[str, dict[Key, int]]
 
 VERSIONS.update(FindCoordinator=4, ListGroups=4, ListOffsets=7, OffsetCommit=8, OffsetFetch=8)
 EARLIEST, LATEST, CONSUMER, NO_EPOCH = -2, -1, -1, -1
@@ -14,7 +16,7 @@ EARLIEST, LATEST, CONSUMER, NO_EPOCH = -2, -1, -1, -1
 ANY_ERROR = tuple(range(-1, 256))
 
 
-def committed(broker: Connection, ignoring: tuple[int, ...]) -> dict[str, dict[Key, int]]:
+def committed(broker: Connection, ignoring: tuple[int, ...]) -> Positions:
     """Returns the offsets of each group that the broker coordinates."""
     groups = broker.ask("ListGroups", ignoring, StatesFilter=[])["Groups"]
     if not groups:
@@ -30,12 +32,21 @@ def committed(broker: Connection, ignoring: tuple[int, ...]) -> dict[str, dict[K
     }
 
 
-def read_positions(broker: Connection, ignoring: tuple[int, ...]) -> dict[str, dict[Key, int]]:
-    """Like `committed`, but a group whose subscribers are gone is at 0 in the other partitions of its topics.
+def is_resumable(group: str) -> bool:
+    """Nobody resumes a console's group."""
+    return not group.startswith("console-consumer-")
+
+
+def read_positions(broker: Connection, ignoring: tuple[int, ...]) -> Positions:
+    return add_unread_partitions(broker, committed(broker, ignoring), ignoring)
+
+
+def add_unread_partitions(broker: Connection, stored: Positions, ignoring: tuple[int, ...]) -> Positions:
+    """Puts a group whose subscribers are gone at 0 in the partitions of its topics where it has no offset.
 
     A running member may be at the end of such a partition. A consumer that never subscribed may not want it.
     """
-    groups = committed(broker, ignoring)
+    groups = dict(stored)
     listed = broker.ask("ListGroups", ignoring, StatesFilter=[])["Groups"]
     stopped = {each["GroupId"] for each in listed if each["GroupState"] == "Empty" and each["ProtocolType"]}
     partitions = cluster.partitions(broker) if stopped else []
@@ -57,16 +68,21 @@ def offsets(leader: Connection, keys: Collection[Key], time: int) -> dict[Key, i
     return found
 
 
+def list_leaders(broker: Connection, keys: Collection[Key]) -> dict[cluster.Member, list[Key]]:
+    """Groups the partitions by their leaders. Leaves out those that have none, or no longer exist."""
+    partitions = [each for each in cluster.partitions(broker) if each.key in keys] if keys else []
+    led = {member: [each.key for each in partitions if each.leader == member.id] for member in cluster.BROKERS}
+    return {member: own for member, own in led.items() if own}
+
+
 def bounds(broker: Connection, keys: Collection[Key]) -> dict[Key, tuple[int, int]]:
     """Returns where partitions begin and end. Leaves out those whose leader does not answer."""
     found: dict[Key, tuple[int, int]] = {}
-    partitions = [each for each in cluster.partitions(broker) if each.key in keys] if keys else []
-    for member in cluster.BROKERS:
-        if led := [each.key for each in partitions if each.leader == member.id]:
-            with contextlib.suppress(NoAnswer):
-                leader = member.connect()
-                first, end = offsets(leader, led, EARLIEST), offsets(leader, led, LATEST)
-                found |= {key: (first[key], end[key]) for key in first.keys() & end.keys()}
+    for member, led in list_leaders(broker, keys).items():
+        with contextlib.suppress(NoAnswer):
+            leader = member.connect()
+            first, end = offsets(leader, led, EARLIEST), offsets(leader, led, LATEST)
+            found |= {key: (first[key], end[key]) for key in first.keys() & end.keys()}
     return found
 
 

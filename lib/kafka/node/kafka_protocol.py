@@ -58,6 +58,7 @@ NUMBERS = {
     "float64": ">d",
     "uuid": ">16s",
 }
+SIZED = "string", "bytes", "records"
 # Exists where the server of this container speaks TLS to the others.
 NODE_PAIR = Path("/run/kafka/node.pem")
 NODE_AUTHORITY = "/etc/ssl/brokers/node-authority.pem"
@@ -130,7 +131,7 @@ class Codec:
         """Writes a missing number as zero, and any other missing value as null."""
         if kind in NUMBERS:
             return struct.pack(NUMBERS[kind], value or (b"" if kind == "uuid" else 0))
-        if kind in ("string", "bytes") or kind.startswith("[]"):
+        if kind in SIZED or kind.startswith("[]"):
             value = value.encode() if isinstance(value, str) else value
             count = -1 if value is None else len(value)
             head = varint(count + 1) if self.flexible else struct.pack(self.count_form(kind), count)
@@ -144,7 +145,7 @@ class Codec:
     def read(self, field: Message, kind: str, data: io.BytesIO) -> Any:
         if kind in NUMBERS:
             return self.number(NUMBERS[kind], data)
-        if kind in ("string", "bytes") or kind.startswith("[]"):
+        if kind in SIZED or kind.startswith("[]"):
             count = read_varint(data) - 1 if self.flexible else self.number(self.count_form(kind), data)
             if count < 0:
                 return None

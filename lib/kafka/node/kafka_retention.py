@@ -41,6 +41,8 @@ class Setting(NamedTuple):
 
 RETENTION = {"log.retention.ms": 1, "log.retention.minutes": 60_000, "log.retention.hours": 3_600_000}
 POLICY = Setting("cleanup.policy", {"log.cleanup.policy": 1}, "delete")
+# Synth writes this default into the broker's file.
+OFFSETS = Setting("", {"offsets.retention.minutes": 1}, "527040")
 SETTINGS = [
     POLICY,
     Setting("retention.ms", RETENTION, "604800000", "delete"),
@@ -49,7 +51,7 @@ SETTINGS = [
     Setting("delete.retention.ms", {"log.cleaner.delete.retention.ms": 1}, "86400000", "compact"),
     Setting("min.compaction.lag.ms", {"log.cleaner.min.compaction.lag.ms": 1}, "0", "compact"),
     Setting("max.compaction.lag.ms", {"log.cleaner.max.compaction.lag.ms": 1}, str(2**63 - 1), "compact"),
-    Setting("", {"offsets.retention.minutes": 1}, "10080"),
+    OFFSETS,
 ]
 
 
@@ -115,7 +117,8 @@ def broker_problems(defaults: Defaults) -> Iterator[str]:
 
 def file_losses(before: Values, after: Values) -> Iterator[str]:
     """Rejects a shorter default that results from removing a line of the broker's file."""
-    return broker_problems(Defaults(before, after, after))
+    given = {name: value for name, value in after.items() if (name, value) != (*OFFSETS.properties, OFFSETS.default)}
+    return broker_problems(Defaults(before, after, given))
 
 
 def reverted(own: Values, declared: Values | None) -> set[str]:

@@ -41,7 +41,9 @@ class Topic(NamedTuple):
 
     @property
     def config(self) -> dict[str, str]:
-        return dict(self.declared.get("config", {}))
+        """Adds `flush.messages` if the brokers rely on other zones, in which this topic has no replica."""
+        implied = {"flush.messages": "1"} if self.declared.get("flushes") else {}
+        return implied | dict(self.declared.get("config", {}))
 
     def with_kept(self, brokers: list[Defaults], deployed: Deployed) -> "Topic":
         """Also compares with the code's defaults, which a broker that is down or new may have."""

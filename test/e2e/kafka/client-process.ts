@@ -1,3 +1,4 @@
+import type { Deployment } from '../support/deployment';
 import { JavaProcess, JavaProcessOptions } from '../support/java-process';
 
 /** The client image, which the setup builds for tests. */
@@ -33,6 +34,8 @@ export interface KafkaLogin {
   readonly names?: Readonly<Record<string, string>>;
   /** More settings of the client. @default none */
   readonly settings?: Readonly<Record<string, string>>;
+  /** The output of `connect`, which replaces all other settings. @default none */
+  readonly printed?: Readonly<Record<string, string>>;
 }
 
 /** Outputs of the stack `kafka`. */
@@ -54,6 +57,20 @@ export function administratorOf(access: KafkaAccess): KafkaLogin {
   return { ...appOf(access), user: access.administrator_name, password: access.administrator_password };
 }
 
+/** Asks `connect` for the settings of a user. */
+export async function readPrintedLogin(
+  deployment: Pick<Deployment, 'brokers'>,
+  cluster: string,
+  user: string,
+): Promise<KafkaLogin> {
+  const { stdout, output } = await deployment.brokers('connect', cluster, '--user', user);
+  const lines = [...stdout.matchAll(/^([\w.]+)=(.*)$/gm)];
+  const printed = Object.fromEntries(lines.map(([, name = '', value = '']) => [name, value]));
+  const servers = printed['bootstrap.servers'];
+  if (servers === undefined) throw new Error(`connect printed no settings: ${output}`);
+  return { servers, user, password: '', printed };
+}
+
 /** Lists the brokers of a connection in Kafka's format. */
 export function serversOf({ servers }: KafkaLogin): string {
   return [servers].flat().join(',');
@@ -61,10 +78,13 @@ export function serversOf({ servers }: KafkaLogin): string {
 
 /** Lists the settings with which a client logs in. */
 export function settingsOf(login: KafkaLogin): Record<string, string> {
-  const { user, password, authority, settings } = login;
+  const { user, password, authority, settings, printed } = login;
+  if (printed !== undefined) return { ...printed };
   const credentials = `username=${JSON.stringify(user)} password=${JSON.stringify(password)}`;
   return {
     ...FAIL_OVER_SETTINGS,
+    'auto.offset.reset': 'earliest',
+    'isolation.level': 'read_committed',
     'bootstrap.servers': serversOf(login),
     'security.protocol': authority === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL',
     'sasl.mechanism': 'SCRAM-SHA-512',

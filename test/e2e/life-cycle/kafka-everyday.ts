@@ -48,7 +48,7 @@ export function declareEverydaySteps(life: LifeCycle): void {
     },
   );
 
-  step("everyday: shows and replays dead letters, and changes a client's topic", async () => {
+  step("everyday: shows dead letters, and changes a client's topic", async () => {
     const { cluster } = life;
     for (const topic of ['orders-dlt', 'jobs'])
       await tool('TopicCommand', `--create --topic ${topic} --partitions 1`);
@@ -57,11 +57,6 @@ export function declareEverydaySteps(life: LifeCycle): void {
       `printf 'order-17\\tfailed once\\n' | ${cli} kafka-console-producer --topic orders-dlt --reader-property parse.key=true`,
     ]);
     expect(await follow('Look at dead letters')).toContain('order-17\tfailed once');
-    await follow('Replay dead letters');
-    const read = '--topic orders --from-beginning --timeout-ms 15000 --formatter-property print.key=true';
-    expect(await runCommands(cluster, [`${cli} kafka-console-consumer ${read}`])).toContain(
-      'order-17\tfailed once',
-    );
 
     await follow("Change a queue's arguments");
     expect(await tool('TopicCommand', '--describe --topic jobs')).toContain('max.message.bytes=4194304');

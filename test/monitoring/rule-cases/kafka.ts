@@ -43,6 +43,10 @@ export const CASES: RuleCases = {
       { healthy: { [lag('logs')]: 0, [OFFSET]: 7 }, faulty: { [lag('logs')]: 1 } },
       { healthy: { [lag('logs')]: 50, [OFFSET]: '0+1x120' }, faulty: { [OFFSET]: 7 } },
     ],
+    UnreadMessagesExpiring: {
+      healthy: { [lag('logs')]: 50 },
+      faulty: { [lag('logs').replace('_lag', '_expiring')]: 20 },
+    },
     NoActiveController: [
       { healthy: ELECTED, faulty: { [controller('active', 1)]: undefined } },
       // An election does not fire the alert.

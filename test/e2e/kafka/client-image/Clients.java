@@ -26,6 +26,7 @@ import org.apache.kafka.clients.admin.Admin;
  * exchange TOPIC COUNT [GROUP]             sends messages and reads them back; tells "sent COUNT" and "read COUNT"
  * fill TOPIC COUNT BYTES AGE_DAYS ENDING   see Records
  * list TOPIC                               see Records
+ * drain TOPIC GROUP                        see Records
  * describe                                 tells the partitions and the voters, a line of JSON each
  * elect                                    lets the preferred replicas lead
  * tool CLASS ARGUMENT...                   runs a tool of Kafka with the settings; most tools end the process
@@ -65,6 +66,7 @@ public final class Clients {
             case "fill" -> job(() -> new Records(now, words.get(1))
                 .fill(Integer.parseInt(words.get(2)), Integer.parseInt(words.get(3)), Integer.parseInt(words.get(4)), words.get(5)));
             case "list" -> job(() -> new Records(now, words.get(1)).list());
+            case "drain" -> job(() -> new Records(now, words.get(1)).drain(words.get(2)));
             case "describe" -> job(administration::describe);
             case "elect" -> job(administration::elect);
             case "tool" -> job(() -> administration.runTool(words.get(1), words.subList(2, words.size())));

@@ -28,8 +28,6 @@ final class Reader {
         this.number = number;
         this.prefix = run + ".";
         this.topic = topic;
-        settings.put("isolation.level", "read_committed");
-        settings.put("auto.offset.reset", "earliest");
         settings.put("allow.auto.create.topics", "false");
     }
 

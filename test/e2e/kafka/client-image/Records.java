@@ -38,9 +38,21 @@ record Records(Properties settings, String topic) {
         }
     }
 
+    /** Joins `group`, tells the key of each record up to the end, commits, and leaves. */
+    void drain(String group) {
+        settings.put("group.id", group);
+        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.subscribe(List.of(topic));
+            while (consumer.assignment().isEmpty() || consumer.endOffsets(consumer.assignment()).entrySet().stream()
+                .anyMatch(end -> consumer.position(end.getKey()) < end.getValue()))
+                for (var record : consumer.poll(Duration.ofMillis(200)))
+                    Clients.tell(new String(record.key(), StandardCharsets.UTF_8));
+            consumer.commitSync();
+        }
+    }
+
     /** Tells the partition, the key, the timestamp and a checksum of each committed record. */
     void list() {
-        settings.put("isolation.level", "read_committed");
         settings.put("request.timeout.ms", PATIENT_MILLISECONDS);
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             List<TopicPartition> all =
