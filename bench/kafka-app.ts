@@ -9,5 +9,7 @@ new KafkaStack(app, 'local', {
   images: localImages(),
   prefix: PREFIX,
   subnet: '172.26.24.0/24',
+  topics: ['orders', 'unflushed'],
+  topicOptions: { unflushed: { config: { 'flush.messages': 1_000_000_000 } } },
 });
 app.synth();

@@ -11,15 +11,25 @@ import { Part, ratio } from './report';
 
 /** Time for the JVMs' JIT compilers to warm up. */
 const WARM_UP_SECONDS = 45;
-const MEASURED_SECONDS = 75;
+const MEASURED_SECONDS = 120;
 /** Many short runs are more reliable than a few long ones, because the machine's speed drifts. */
 const MESSAGES = 50_000;
 const MESSAGE_BYTES = 200;
 const TOPIC = 'orders';
 
-/** Messages per second of both clusters, with one value per round. */
-type Rates = Readonly<Record<'ours' | 'byHand', number[]>>;
-type Logins = Readonly<Record<keyof Rates, KafkaLogin>>;
+/** Slow enough that each message is a request of its own. */
+const SINGLE = { messages: 40, perSecond: 20 };
+const SIDES = ['ours', 'unflushed', 'byHand'] as const;
+
+type Side = (typeof SIDES)[number];
+/** Has one value of each side per round. */
+type Values = Readonly<Record<Side, number[]>>;
+type Logins = Readonly<Record<Side, KafkaLogin>>;
+
+interface Rounds {
+  readonly rates: Values;
+  readonly milliseconds: Values;
+}
 
 /** Measures Kafka. @throws BenchError when it does not become healthy */
 export async function measureKafka(say: (line: string) => void): Promise<Part> {
@@ -29,10 +39,11 @@ export async function measureKafka(say: (line: string) => void): Promise<Part> {
     const deploySeconds = (await deployment.deploy()).at(-1)?.seconds ?? Number.NaN;
     say(`  deployed in ${deploySeconds.toFixed(1)} s`);
     const access = await deployment.outputs<KafkaAccess>();
-    const { ours, byHand } = await compare(
-      { ours: appOf(access), byHand: await startHandWrittenKafka(TOPIC) },
+    const { rates, milliseconds } = await compare(
+      { ours: appOf(access), unflushed: appOf(access), byHand: await startHandWrittenKafka(TOPIC) },
       say,
     );
+    const { ours, unflushed, byHand } = rates;
     return {
       title: 'Kafka',
       method: [
@@ -40,18 +51,27 @@ export async function measureKafka(say: (line: string) => void): Promise<Part> {
         'Its deploy is timed from the start of `cdktf deploy` to its end, when all servers are healthy and the topic exists.',
         'A manually configured cluster runs beside it, with the same image, heaps, SCRAM authentication, authorizer and three replicas.',
         `Kafka's \`ProducerPerformance\` sends ${MESSAGES.toLocaleString('en')} messages of ${MESSAGE_BYTES} bytes per run, with \`acks=all\`.`,
-        'Each round runs it against both clusters, in alternating order.',
+        `It then sends ${SINGLE.messages} messages, ${SINGLE.perSecond} per second, for the median wait.`,
+        'Our cluster flushes before it acknowledges, except for a second topic. The other cluster does not.',
+        'Each round runs it against both topics and the other cluster, in alternating order.',
         `Rounds are measured for ${MEASURED_SECONDS} s, after a warm-up of ${WARM_UP_SECONDS} s.`,
       ],
       programs: ['Kafka 4.4.0'],
       measurements: [
         { what: 'cdktf deploy', unit: 's', values: [deploySeconds] },
         { what: 'our cluster', unit: 'messages/s', values: ours },
+        { what: 'without flushing', unit: 'messages/s', values: unflushed },
+        { what: 'one send', unit: 'ms', values: milliseconds.ours },
+        { what: 'one send without flushing', unit: 'ms', values: milliseconds.unflushed },
         { what: 'the cluster by hand', unit: 'messages/s', values: byHand },
       ],
       figures: [
         { what: 'Kafka: deploy to serving, seconds', value: deploySeconds },
-        ratio('Kafka: throughput of our cluster / by hand', ours, byHand, { atLeast: 0.97 }),
+        ratio('Kafka: throughput of our cluster without flushing / by hand', unflushed, byHand, {
+          atLeast: 0.97,
+        }),
+        ratio('Kafka: throughput with / without flushing', ours, unflushed),
+        ratio('Kafka: wait for one send with / without flushing', milliseconds.ours, milliseconds.unflushed),
       ],
       remarks: [
         'The client and twelve servers share the cores of one machine, so single rounds differ widely.',
@@ -64,18 +84,23 @@ export async function measureKafka(say: (line: string) => void): Promise<Part> {
 }
 
 /** Runs all rounds in one client process, with the JVM's optimising compiler enabled. */
-async function compare(logins: Logins, say: (line: string) => void): Promise<Rates> {
+async function compare(logins: Logins, say: (line: string) => void): Promise<Rounds> {
   const client = new ClientProcess(logins.ours, { java: '-XX:+UseSerialGC' });
-  const roundsFor = async (seconds: number, name: string): Promise<Rates> => {
-    const rates: Rates = { ours: [], byHand: [] };
+  const roundsFor = async (seconds: number, name: string): Promise<Rounds> => {
+    const rates: Values = { ours: [], unflushed: [], byHand: [] };
+    const milliseconds = structuredClone(rates);
     const end = performance.now() + 1000 * seconds;
     for (let round = 0; performance.now() < end; round++) {
-      for (const side of round % 2 === 0 ? (['ours', 'byHand'] as const) : (['byHand', 'ours'] as const))
-        rates[side].push(await produce(client, logins[side]));
-      const [ours, byHand] = [rates.ours, rates.byHand].map((each) => each.at(-1)?.toFixed(0));
-      say(`  ${name} ${round + 1}: ours ${ours}, by hand ${byHand} messages/s`);
+      for (const side of round % 2 === 0 ? SIDES : SIDES.toReversed()) {
+        const topic = side === 'unflushed' ? side : TOPIC;
+        client.logIn(logins[side]);
+        rates[side].push((await produce(client, topic, MESSAGES, -1)).rate);
+        milliseconds[side].push((await produce(client, topic, SINGLE.messages, SINGLE.perSecond)).median);
+      }
+      const told = SIDES.map((side) => `${side} ${rates[side].at(-1)?.toFixed(0)}`);
+      say(`  ${name} ${round + 1}: ${told.join(', ')} messages/s`);
     }
-    return rates;
+    return { rates, milliseconds };
   };
   try {
     await roundsFor(WARM_UP_SECONDS, 'warm-up');
@@ -85,23 +110,21 @@ async function compare(logins: Logins, say: (line: string) => void): Promise<Rat
   }
 }
 
-/** Measures the messages per second of one run. */
-async function produce(client: ClientProcess, login: KafkaLogin): Promise<number> {
+/** Measures the messages per second of one run, and their median wait in milliseconds. */
+async function produce(
+  client: ClientProcess,
+  topic: string,
+  messages: number,
+  perSecond: number,
+): Promise<{ readonly rate: number; readonly median: number }> {
   assertNotInterrupted();
-  client.logIn(login);
-  const amount = ['--num-records', MESSAGES, '--record-size', MESSAGE_BYTES, '--throughput', -1];
-  const told = await client.mustDo(
-    'tool',
-    'ProducerPerformance',
-    '--topic',
-    TOPIC,
-    ...amount,
-    '--command-config',
-    'SETTINGS',
-  );
-  const [, rate] =
-    new RegExp(`^${MESSAGES} records sent, ([\\d.]+) records/sec`).exec(told.at(-1) ?? '') ?? [];
+  const amount = ['--num-records', messages, '--record-size', MESSAGE_BYTES, '--throughput', perSecond];
+  const options = ['--topic', topic, ...amount, '--command-config', 'SETTINGS'];
+  const told = await client.mustDo('tool', 'ProducerPerformance', ...options);
+  const [, rate, median] =
+    new RegExp(`^${messages} records sent, ([\\d.]+) records/sec.* (\\d+) ms 50th`).exec(told.at(-1) ?? '') ??
+    [];
   if (rate === undefined)
     throw new BenchError(`ProducerPerformance did not send all messages: ${told.join('\n')}`);
-  return Number(rate);
+  return { rate: Number(rate), median: Number(median) };
 }

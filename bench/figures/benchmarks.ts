@@ -98,7 +98,8 @@ function markSingleRun(summary: Summary | undefined): string {
 }
 
 function format({ median, unit }: Summary): string {
-  if (unit === 's' || unit === 'ms') return `${(unit === 'ms' ? median / 1000 : median).toFixed(1)} s`;
+  if (unit === 's' || (unit === 'ms' && median >= 100))
+    return `${(unit === 'ms' ? median / 1000 : median).toFixed(1)} s`;
   return `${Math.round(median).toLocaleString('en-US')} ${unit}`;
 }
 

@@ -8,7 +8,9 @@ import { addressOf } from '../../test/e2e/checker/network-cut';
 import { Promises } from '../../test/e2e/checker/promises';
 import { broken } from '../../test/e2e/checker/report';
 import type { KafkaSettings } from '../../test/e2e/apps/products';
-import { CheckedKafka, holdDisk, loseDisk, whenCalm } from '../kafka/checked';
+import { CheckedKafka, loseDisk, whenCalm } from '../kafka/checked';
+import { Disks } from '../recovery/disks';
+import { administratorOf, readPrintedLogin } from '../../test/e2e/kafka/client-process';
 import { TRANSACTIONS } from '../../test/e2e/kafka/kafka-clients';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
@@ -20,19 +22,22 @@ const SMALL = 3;
 
 let deployment: Deployment<KafkaSettings>;
 let kafka: CheckedKafka;
-let releaseDisk: () => Promise<unknown>;
+let disks: Disks;
 
 /** Gives the tests of a `describe` a cluster of their own. */
 function useCluster(settings: Pick<KafkaSettings, 'timeouts'>): void {
   beforeAll(async () => {
-    const place = { prefix: PREFIX, subnet: '172.26.21.0/24', smallVolume: `${NAME}-${SMALL}-broker-data` };
+    const place = { prefix: PREFIX, subnet: '172.26.21.0/24' };
     deployment = new Deployment<KafkaSettings>({ ...place, readyTimeoutSeconds: 900, ...settings }, 'kafka');
+    disks = new Disks(deployment);
+    await disks.create({ [`${NAME}-${SMALL}-broker-data`]: 256 });
     await deployment.mustApply();
-    releaseDisk = await holdDisk(`${NAME}-${SMALL}-broker`);
-    kafka = new CheckedKafka(NAME, await deployment.outputs());
+    const application = await readPrintedLogin(deployment, NAME, 'app');
+    kafka = new CheckedKafka(NAME, application, administratorOf(await deployment.outputs()));
   });
   afterAll(async () => {
-    await Promise.all([kafka.admin.close(), releaseDisk()]).finally(() => takeAway(deployment));
+    await kafka.admin.close().finally(() => takeAway(deployment));
+    await disks.remove();
   });
 }
 
@@ -110,6 +115,7 @@ describe('Kafka with default timeouts under the checker', () => {
         loseDisk('lose disk of a leader', leader),
         loseDisk('lose disk of the active controller', activeController),
         killAll([...brokers, ...controllers]),
+        disks.powerCut(),
       ];
       await expectNoLoss(
         { architecture: 'kafka', faults },

@@ -8,7 +8,7 @@ import { Target } from '../../test/e2e/checker/host-faults';
 import { addressOf, cut, TOOLS_IMAGE } from '../../test/e2e/checker/network-cut';
 import { pick } from '../../test/e2e/checker/schedule';
 import { ClusterState, KafkaAdmin } from '../../test/e2e/kafka/administration';
-import { administratorOf, appOf, KafkaAccess } from '../../test/e2e/kafka/client-process';
+import { KafkaLogin } from '../../test/e2e/kafka/client-process';
 import { KafkaClients, TRANSACTIONS } from '../../test/e2e/kafka/kafka-clients';
 
 const TOPIC = 'orders';
@@ -54,13 +54,14 @@ export class CheckedKafka {
   /** @param name the name of the cluster */
   public constructor(
     private readonly name: string,
-    access: KafkaAccess,
+    application: KafkaLogin,
+    administrator: KafkaLogin,
   ) {
     this.hosts = NUMBERS.map((number) => `${name}-${number}`);
     this.brokers = this.hosts.map((host) => `${host}-broker`);
     this.controllers = this.hosts.map((host) => `${host}-controller`);
-    this.clients = new KafkaClients(appOf(access), TOPIC);
-    this.admin = new KafkaAdmin(administratorOf(access));
+    this.clients = new KafkaClients(application, TOPIC);
+    this.admin = new KafkaAdmin(administrator);
   }
 
   /**
@@ -126,13 +127,12 @@ export class CheckedKafka {
     });
   }
 
-  /**
-   * Fills the disk of a broker that leads a partition. Writes only to a file system in memory, never to a
-   * shared disk. Needs the container of `holdDisk`.
-   */
+  /** Fills the disk of a broker that leads a partition. Refuses a disk of 1 GiB or more, which may be shared. */
   public fillDisk(name: string, number: number): Fault {
     const broker = `${this.name}-${number}-broker`;
-    const fill = `[ "$(stat -f -c %T ${DISK})" = tmpfs ] && ! head -c 1G /dev/zero >${DISK}/full`;
+    const onDisk = ['docker', 'run', '--rm', '--network=none', `--volumes-from=${broker}`, TOOLS_IMAGE];
+    const isSmall = `[ $(($(stat -f -c '%b * %S' ${DISK}))) -lt ${2 ** 30} ]`;
+    const fill = `${isSmall} && ! head -c 1G /dev/zero >${DISK}/full`;
     return {
       name,
       holdSeconds: [15, 20],
@@ -140,8 +140,8 @@ export class CheckedKafka {
         await this.letLead(number);
         return {
           target: broker,
-          inject: [{ command: ['docker', 'exec', `${broker}-disk`, 'sh', '-c', fill] }],
-          heal: [{ command: ['docker', 'exec', `${broker}-disk`, 'rm', '-f', `${DISK}/full`] }],
+          inject: [{ command: [...onDisk, 'sh', '-c', fill] }],
+          heal: [{ command: [...onDisk, 'rm', '-f', `${DISK}/full`] }],
         };
       },
     };
@@ -162,17 +162,6 @@ export class CheckedKafka {
   private state(): Promise<ClusterState> {
     return eventually('the state of the cluster', 60, () => this.admin.state());
   }
-}
-
-/**
- * Keeps a broker's volume mounted, because an in-memory volume is emptied when its last container stops.
- * Returns a function that releases the volume.
- */
-export async function holdDisk(broker: string): Promise<() => Promise<string>> {
-  const name = `${broker}-disk`;
-  const options = [`--name=${name}`, '--network=none', `--volume=${broker}-data:${DISK}`];
-  await must('docker', 'run', '--detach', ...options, TOOLS_IMAGE, 'sleep', 'infinity');
-  return () => must('docker', 'rm', '--force', name);
 }
 
 /** Kills a server and empties its disk, so that it restarts as if on a new disk. */

@@ -112,6 +112,8 @@ class FakeKafka(FakeNode):
                 self.acls = self.acls - {tuple(each.values()) for each in request["Filters"]}
             case "ListPartitionReassignments":
                 return {"Topics": []}
+            case "ListGroups":
+                return {"Groups": []}
             case "Metadata":
                 state = {
                     "LeaderId": [*self.in_sync, -1][0],

@@ -18,3 +18,13 @@ describe.each(['SASL_PLAINTEXT', 'SASL_SSL'])("Spring's properties for %s", (pro
     expect(Object.values(spring)).toEqual(Object.values(java));
   });
 });
+
+it.each([
+  ['java', 'auto.offset.reset', 'isolation.level'],
+  ['librdkafka', 'auto.offset.reset', 'isolation.level'],
+  ['env', 'KAFKA_AUTO_OFFSET_RESET', 'KAFKA_ISOLATION_LEVEL'],
+  ['spring', 'spring.kafka.consumer.auto-offset-reset', 'spring.kafka.consumer.isolation-level'],
+])('starts consumers at the earliest committed record in the format %s', (format, reset, isolation) => {
+  const consumer = { [reset]: 'earliest', [isolation]: 'read_committed' };
+  expect(clientTexts('SASL_PLAINTEXT')).toMatchObject({ [format]: consumer });
+});

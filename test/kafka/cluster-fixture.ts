@@ -12,6 +12,13 @@ import { stack } from '../docker/fixture';
 class KeepingPlatform extends DockerPlatform {
   public readonly specs: (() => GroupSpec)[] = [];
 
+  /** Hosts are spread over this many zones. */
+  public zones = 1;
+
+  public zoneOf(address: string): string | undefined {
+    return this.zones === 1 ? undefined : `zone-${Number(address.split('.')[3]) % this.zones}`;
+  }
+
   public override place(...args: Parameters<DockerPlatform['place']>): IPlacedGroup {
     this.specs.push(args[0]);
     return super.place(...args);
@@ -33,10 +40,11 @@ export interface Made {
 }
 
 /** Creates the cluster `kafka` on Docker. */
-export function made(props: Partial<KafkaClusterProps> = {}): Made {
+export function made(props: Partial<KafkaClusterProps> = {}, zones = 1): Made {
   const scope = stack();
   const images = Images.onEngine({ kafka: 'kafka:test', proxy: 'proxy:test', exporter: 'exporter:test' });
   const platform = new KeepingPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
+  platform.zones = zones;
   const cluster = new KafkaCluster(scope, 'kafka', { platform, ...props });
   const groups = () => platform.specs.map((spec) => spec());
   const hosts = () => groups().flatMap((group) => group.hosts);

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DockerPlatform, KafkaCluster, KafkaClusterProps, Monitoring } from '../../lib';
+import { ServerProperties } from '../../lib/core/config/given-properties';
 import { GroupSpec } from '../../lib/core/model/hosts/host';
 import { renderMirrorProperties } from '../../lib/kafka/mirror/properties';
 import { agentService, agentServices } from '../docker/agent-view';
@@ -35,6 +36,29 @@ describe('a mirror', () => {
     [{ from: { ...FROM, login: { name: 'me', password: 'plain' } } }, 'from.login.password'],
   ])('rejects %j', (options, words) => {
     expect(() => cluster().addMirror('old', { from: FROM, topics: ['orders'], ...options })).toThrow(words);
+  });
+
+  it.each<[ServerProperties, ServerProperties, ServerProperties, string?]>([
+    [{ 'log.retention.hours': 720 }, {}, {}, "add 'retention.ms': '2592000000' to"],
+    [{ 'log.retention.hours': -1 }, {}, {}, "add 'retention.ms': '-1' to"],
+    [{ 'log.retention.hours': 1, 'log.retention.minutes': 20_000 }, {}, {}, "'1200000000'"],
+    [{}, { 'retention.ms': 604_800_001 }, { 'segment.ms': 5 }, "'604800001'"],
+    [{}, { 'cleanup.policy': 'compact' }, {}, "add 'cleanup.policy': 'compact' to"],
+    [{}, {}, {}],
+    [{ 'log.retention.hours': 72, 'log.retention.bytes': 1000 }, {}, {}],
+    [{ 'log.retention.hours': 720 }, {}, { 'retention.ms': 1000 }],
+    [{}, { 'cleanup.policy': 'compact', 'retention.ms': -1 }, { 'cleanup.policy': 'compact' }],
+  ])('compares the retention of a source with %j and %j with %j', (settings, original, copy, problem) => {
+    const scope = stack();
+    const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
+    const from = new KafkaCluster(scope, 'near', { platform, hosts: 1, settings });
+    const target = new KafkaCluster(scope, 'far', { platform, hosts: 1 });
+    const mirror = target.addMirror('near', { from, topics: ['ord*'] });
+    for (const name of ['orders', 'unmirrored']) {
+      from.addTopic(name, { config: original });
+      target.addTopic(name, { config: copy });
+    }
+    expect(mirror.node.validate()).toEqual(problem === undefined ? [] : [expect.stringContaining(problem)]);
   });
 
   it('rejects its own cluster, and the name of its target', () => {

@@ -189,7 +189,9 @@ def read_sizes(broker: Connection) -> dict[tuple[str, int], int]:
     """Returns the bytes of each replica on one broker."""
     topics = [each for folder in broker.ask("DescribeLogDirs")["Results"] for each in folder["Topics"]]
     return {
-        (topic["Name"], each["PartitionIndex"]): each["PartitionSize"] for topic in topics for each in topic["Partitions"]
+        (topic["Name"], each["PartitionIndex"]): each["PartitionSize"]
+        for topic in topics
+        for each in topic["Partitions"]
     }
 
 

@@ -57,8 +57,9 @@ class Unread(NamedTuple):
         if self.expiring:
             parts.append(f"{self.expiring:,} will be deleted soon")
         return (
-            f"consumer group {name} has not read messages of topic {self.topic}, which keeps {self.retention}: "
-            f"{', and '.join(parts)}. Start or add consumers, raise the retention, or delete the group if it is unused."
+            f"consumer group {name} has not read messages of topic {self.topic}, "
+            f"which keeps {self.retention}: {', and '.join(parts)}. "
+            "Start or add consumers, raise the retention, or delete the group if it is unused."
         )
 
 
@@ -74,7 +75,8 @@ def read_retentions(broker: Connection, topics: set[str]) -> dict[str, Retention
 
 
 def read_logs(leader: Connection, limits: Mapping[Key, Retention]) -> Iterator[tuple[Key, Log]]:
-    first, end, recent = offsets(leader, limits, EARLIEST), offsets(leader, limits, LATEST), {}
+    first, end = offsets(leader, limits, EARLIEST), offsets(leader, limits, LATEST)
+    recent: dict[Key, int] = {}
     for age in {each.milliseconds for each in limits.values()}:
         keys = [key for key, each in limits.items() if each.milliseconds == age]
         recent |= offsets(leader, keys, int(max(0, time.time() * 1000 - NEAR * age)))
@@ -99,16 +101,17 @@ def is_marker(leader: Connection, key: Key, offset: int) -> bool:
 
 def find(broker: Connection) -> list[Unread]:
     """Looks at the groups that `broker` coordinates. Leaves out partitions whose leader does not answer."""
-    stored = {group: own for group, own in kafka_offsets.committed(broker, ANY_ERROR).items() if is_resumable(group)}
-    if not any(stored.values()):
-        return []
+    stored = {
+        group: own for group, own in kafka_offsets.committed(broker, ANY_ERROR).items() if is_resumable(group)
+    }
     groups = kafka_offsets.add_unread_partitions(broker, stored, ANY_ERROR)
     led = kafka_offsets.list_leaders(broker, {key for own in groups.values() for key in own})
     retentions = read_retentions(broker, {topic for keys in led.values() for topic, _ in keys})
     logs: dict[Key, Log] = {}
     for member, keys in led.items():
         with contextlib.suppress(NoAnswer):
-            logs.update(read_logs(member.connect(), {key: retentions[key[0]] for key in keys if key[0] in retentions}))
+            limits = {key: retentions[key[0]] for key in keys if key[0] in retentions}
+            logs.update(read_logs(member.connect(), limits))
     counts: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
     for group, positions in groups.items():
         for key in positions.keys() & logs.keys():

@@ -71,7 +71,9 @@ def offsets(leader: Connection, keys: Collection[Key], time: int) -> dict[Key, i
 def list_leaders(broker: Connection, keys: Collection[Key]) -> dict[cluster.Member, list[Key]]:
     """Groups the partitions by their leaders. Leaves out those that have none, or no longer exist."""
     partitions = [each for each in cluster.partitions(broker) if each.key in keys] if keys else []
-    led = {member: [each.key for each in partitions if each.leader == member.id] for member in cluster.BROKERS}
+    led = {
+        member: [each.key for each in partitions if each.leader == member.id] for member in cluster.BROKERS
+    }
     return {member: own for member, own in led.items() if own}
 
 

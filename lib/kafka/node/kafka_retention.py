@@ -117,7 +117,11 @@ def broker_problems(defaults: Defaults) -> Iterator[str]:
 
 def file_losses(before: Values, after: Values) -> Iterator[str]:
     """Rejects a shorter default that results from removing a line of the broker's file."""
-    given = {name: value for name, value in after.items() if (name, value) != (*OFFSETS.properties, OFFSETS.default)}
+    given = {
+        name: value
+        for name, value in after.items()
+        if (name, value) != (*OFFSETS.properties, OFFSETS.default)
+    }
     return broker_problems(Defaults(before, after, given))
 
 

@@ -8,7 +8,6 @@ import { ProductStackProps } from '../../../stacks/product-stack';
 import { RocketMqStack, RocketMqStackProps } from '../../../stacks/rocketmq';
 import { ValkeyStack, ValkeyStackProps } from '../../../stacks/valkey';
 import { ZooKeeperStack, ZooKeeperStackProps } from '../../../stacks/zookeeper';
-import { useMemoryDisks } from './memory-disks';
 import { declareWaiting } from './rocketmq-waiting';
 import { addOutputs, Place } from './stack';
 
@@ -25,8 +24,6 @@ export type ValkeySettings = SettingsOf<ValkeyStackProps>;
 export type KafkaSettings = SettingsOf<KafkaStackProps> & {
   /** Additional users, with the topics that each may produce to and consume from. @default none */
   readonly users?: Readonly<Record<string, readonly string[]>>;
-  /** Id of a volume that becomes a small tmpfs, so that a test can fill it. @default none */
-  readonly smallVolume?: string;
 };
 
 export type RocketMqSettings = SettingsOf<RocketMqStackProps> & {
@@ -62,7 +59,7 @@ function propsOf<Settings extends Common>(settings: Settings): Omit<Settings, 'i
   };
 }
 
-function kafka(app: App, { users = {}, smallVolume, ...settings }: KafkaSettings): void {
+function kafka(app: App, { users = {}, ...settings }: KafkaSettings): void {
   const stack = new KafkaStack(app, 'local', propsOf(settings));
   for (const [name, topics] of Object.entries(users)) {
     const user = stack.cluster.addUser(name);
@@ -72,7 +69,6 @@ function kafka(app: App, { users = {}, smallVolume, ...settings }: KafkaSettings
     }
     addOutputs(stack, { [`${name}_password`]: user.password.value });
   }
-  if (smallVolume !== undefined) useMemoryDisks(stack, { [smallVolume]: 128 });
 }
 
 function rocketmq(

@@ -23,11 +23,12 @@ export const ROW: Row = {
       settings: {
         ...FEW_PARTITIONS,
         'queued.max.requests': value,
+        ...(flushed === false && { 'log.flush.interval.messages': 1_000_000_000 }),
         ...(!isUpgraded && { 'log.retention.check.interval.ms': RETENTION_CHECK_MILLISECONDS }),
       },
       ...props,
     });
-    const orders = product.addTopic('orders', flushed === true ? { config: { 'flush.messages': 1 } } : {});
+    const orders = product.addTopic('orders');
     if (hasExtras === true) {
       product.addTopic('kept');
       product.addTopic('doomed', { removalPolicy: 'delete' });
