@@ -8,16 +8,16 @@ import { RECOVERY_SECONDS, unconsumedTraffic } from '../../test/e2e/recovery/sce
 const PLACE = { prefix: 'e2e-power-cut', subnet: '172.31.85.0/24' };
 
 /**
- * The guarantees in the manual: the product, whether it is configured to flush, and whether it keeps all
+ * The guarantees in the manual: the product, whether its flushing is turned off, and whether it keeps all
  * messages.
  */
-const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 'all but the newest'])[] = [
+const PROMISES: readonly (readonly [Product, 'as it comes' | 'unflushed', 'all' | 'all but the newest'])[] = [
   ['rabbitmq', 'as it comes', 'all'],
   ['valkey', 'as it comes', 'all'],
   ['zookeeper', 'as it comes', 'all'],
-  ['kafka', 'as it comes', 'all but the newest'],
-  ['kafka', 'flushed', 'all'],
-  ['rocketmq', 'flushed', 'all'],
+  ['kafka', 'as it comes', 'all'],
+  ['kafka', 'unflushed', 'all but the newest'],
+  ['rocketmq', 'as it comes', 'all'],
 ];
 
 // For a product that keeps all messages, the power cut comes right after the first deploy, while unflushed
@@ -25,7 +25,7 @@ const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 
 it.for(PROMISES)(
   '%s, %s, keeps %s and is healthy after a power cut of all replicas',
   async ([product, setting, keeps]) => {
-    const settings = { ...PLACE, flushed: setting === 'flushed', confirmsAlone: true };
+    const settings = { ...PLACE, flushed: setting !== 'unflushed', confirmsAlone: true };
     const cluster = await DeployedRow.of(product, settings);
     const disks = new Disks(cluster);
     onTestFinished(async () => {
