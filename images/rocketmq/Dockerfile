@@ -30,8 +30,8 @@ RUN groupadd --gid 3000 --system rocketmq \
     && useradd --uid 3000 --system --home-dir /var/lib/rocketmq --gid rocketmq rocketmq \
     && install -d -o rocketmq -g rocketmq /var/lib/rocketmq
 COPY --from=archives /archives /opt/rocketmq/lib
-# A deploy warns about an image without /opt/rocketmq/lost-messages.patch.
-COPY apply-patch.py idle-cpu.patch lost-messages.patch proxy-start.patch /opt/rocketmq/
+# A deploy warns about an image without delivery.patch or lost-messages.patch in /opt/rocketmq.
+COPY apply-patch.py delivery.patch idle-cpu.patch lost-messages.patch proxy-start.patch /opt/rocketmq/
 RUN python3 /opt/rocketmq/apply-patch.py /opt/rocketmq/lib /opt/rocketmq/*.patch
 VOLUME /var/lib/rocketmq
 EXPOSE 8080 8081 9876 10909 10911 10912

@@ -50,7 +50,10 @@ export interface RocketMqTopic {
   readonly name: string;
   /** Lets `user` send to this topic. @throws ValidationError at synth for an undeclared user */
   grantProduce(user: Login | string): void;
-  /** Lets `user` receive from this topic, and read offsets. @throws ValidationError as `grantProduce` */
+  /**
+   * Lets `user` receive from this topic, and read offsets. A FIFO topic makes the groups `ordered`.
+   * @throws ValidationError as `grantProduce`
+   */
   grantConsume(user: Login | string, options: RocketMqConsumeOptions): void;
 }
 

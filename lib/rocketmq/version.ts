@@ -8,8 +8,9 @@ const KNOWN: KnownSeries<'rocketmq'> = { kind: 'rocketmq', oldest: '5.5', newest
  * RocketMQ issues 9403, 9897 and 9942.
  *
  * `status`, and each deploy that changes the cluster, warn about hosts whose image was built without
- * `lost-messages.patch`, whatever its name. Such an image drops unacknowledged messages while the disk is
- * full. With `sync` or `minInSyncReplicas: 2`, it also drops them while a slave restarts.
+ * `lost-messages.patch` or `delivery.patch`, whatever its name. Without the first, it drops unacknowledged
+ * messages while the disk is full, or while too few replicas are in sync. Without the second, its proxies
+ * drop the commits of remoting producers, and a new consumer group can skip messages.
  */
 export class RocketMqVersion extends SoftwareVersion<'rocketmq'> {
   /** RocketMQ 5.5. */

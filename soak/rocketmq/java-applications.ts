@@ -27,7 +27,6 @@ const DIRECTLY = {
 const THROUGH_A_PROXY = {
   ...DIRECTLY,
   'ordered to FIFO': saying('the expected type is FIFO'),
-  commit: saying('not received'),
   'query by key': saying('no message'),
   'request and reply': saying('Exception'),
   'without permission': saying('No route info of this topic'),

@@ -9,8 +9,9 @@ from fake_node import Ends, Files, Json, Outcome
 from fake_rocketmq import address_of
 from rocketmq_removal_cases import Broker, declare
 
-COVERS = {"rocketmq_fifo": "restrict unrestrict copy_between warn_of_spread"}
+COVERS = {"rocketmq_fifo": "restrict unrestrict copy_between"}
 READ_ONLY, READ_WRITE = 4, 6
+PAUSED = 0x10000
 
 
 @dataclass
@@ -78,6 +79,16 @@ def provision(group: str, source: str, permission: int) -> Callable[[], str]:
     return lambda: broker.run("rocketmq_provision").output.strip()
 
 
+def copy_paused(target: str) -> Callable[[], object]:
+    def deploy() -> object:
+        cluster = Cluster(topics=hold("b"))
+        cluster.topics[address_of(1, "b")]["steps"]["topicSysFlag"] = PAUSED + 1
+        cluster.deploy(FIFO)
+        return cluster.topics[address_of(1, target)]["steps"]["topicSysFlag"]
+
+    return deploy
+
+
 def deploy_spread() -> Outcome:
     return Cluster(groups="abc", topics=hold("ab")).deploy(FIFO)
 
@@ -93,12 +104,12 @@ CASES: list[Case] = [
     ("nor does its new broker, which copies the topics", provision("b", "a", READ_WRITE), "4"),
     ("unless it copies them from its own group", provision("b", "b", READ_WRITE), "6"),
     ("a new broker of the first group takes messages", provision("a", "b", READ_ONLY), "6"),
-    ("an existing topic keeps its groups", list_permissions(Cluster(topics=hold("ab")), WRITABLE), [6, 6]),
-    ("with a warning", deploy_spread, Ends(0, "FIFO topic steps takes messages in several")),
+    ("an image without the patch converts no topic", list_permissions(Cluster(topics=hold("ab")), WRITABLE), [6, 6]),
+    ("with a warning", deploy_spread, Ends(0, "converts it with this release's RocketMQ image")),
     ("which a new topic does not get", lambda: "WARNING" in Cluster().deploy(FIFO).output, False),
     ("a third takes nothing", list_permissions(Cluster(groups="abc", topics=hold("ab")), FIFO), [6, 6, 4]),
     (
-        "the steps of the warning convert it",
+        "a topic that was read-only is restricted",
         list_permissions(Cluster(topics=hold("ab")), declare_steps(permission=READ_ONLY), WRITABLE),
         [6, 4],
     ),
@@ -108,6 +119,8 @@ CASES: list[Case] = [
         [6, 4],
     ),
     ("and the reverse", list_permissions(Cluster(), FIFO, declare_steps(type="NORMAL")), [6, 6]),
+    ("the first group does not copy the pause of another", copy_paused("a"), 1),
+    ("which keeps it", copy_paused("b"), PAUSED + 1),
     (
         "a first group that has lost its disks takes messages again",
         list_permissions(Cluster(topics=hold("b", READ_ONLY)), FIFO),

@@ -1,17 +1,20 @@
 import json
 from collections.abc import Callable
+from copy import deepcopy
 from dataclasses import dataclass, field
 from importlib import import_module
 
 from decision_table import Case
 from fake_node import Ends, Files, Json, Outcome
-from fake_rocketmq import address_of
+from fake_rocketmq import REQUESTS, address_of
 from rocketmq_fifo_cases import Cluster, hold
 from rocketmq_removal_cases import declare
 
 COVERS = {"rocketmq_offsets": "*"}
 A, B = address_of(1, "a"), address_of(1, "b")
-READ = {"steps@billing": dict.fromkeys(range(8), 70)}
+READ = {"steps@billing": dict.fromkeys("01234567", 70)}
+EVERYWHERE = {A: READ, B: READ}
+NO_SUCH_GROUP = 26
 
 
 @dataclass
@@ -21,14 +24,26 @@ class Consumed(Cluster):
     topics: dict[str, Json] = field(default_factory=lambda: hold("ab", kind="NORMAL"))
     offsets: dict[str, Json] = field(default_factory=dict)
     stopped: str = ""
+    # The code with which brokers answer the write of an offset.
+    offset_answer: int = 0
 
     def list_fakes(self) -> dict[str, object]:
         return super().list_fakes() | {"rocketmq_remoting.listens": lambda address: address != self.stopped}
 
+    def ask(
+        self, address: str, code: int, fields: Json | None = None, body: bytes = b"", **_: object
+    ) -> tuple[Json, bytes]:
+        if self.offset_answer and REQUESTS[code] == "put offset":
+            return {"code": self.offset_answer}, b""
+        return super().ask(address, code, fields, body)
+
     def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
         if request == "put offset":
-            group = "a" if address == A else "b"
-            self.effects.append("{consumerGroup} {0}{queueId}={commitOffset}".format(group, **fields))
+            group, queues = "a" if address == A else "b", self.topics[address][fields["topic"]]["readQueueNums"]
+            when = "early " if fields["queueId"] >= queues else ""
+            self.effects.append(when + "{consumerGroup} {0}{queueId}={commitOffset}".format(group, **fields))
+            stored = self.offsets.setdefault(address, {}).setdefault("{topic}@{consumerGroup}".format(**fields), {})
+            stored[str(fields["queueId"])] = fields["commitOffset"]
         if request == "system topics":
             return {"topicList": []}
         if request == "offsets":
@@ -40,12 +55,16 @@ def set_queues(
     count: int, offsets: dict[str, Json], groups: str = "ab", action: str = ""
 ) -> Callable[[], list[str]]:
     def deploy() -> list[str]:
-        cluster = Consumed(topics=hold(groups, kind="NORMAL"), offsets=offsets)
+        cluster = Consumed(topics=hold(groups, kind="NORMAL"), offsets={key: deepcopy(its) for key, its in offsets.items()})
         if action:
             cluster.deploy({})
         return cluster.deploy(declare("topics", "steps", readQueues=count, writeQueues=count), action).effects
 
     return deploy
+
+
+def reject_offsets(code: int) -> Callable[[], Outcome]:
+    return lambda: Consumed(offsets={A: READ}, offset_answer=code).deploy(declare("topics", "steps"))
 
 
 @dataclass
@@ -84,27 +103,33 @@ CASES: list[Case] = [
     ("a store keeps the offsets that it has", provision(READ, files=OWN_FILE), None),
     ("not for broadcasts or deleted topics", provision({"steps@all@broadcast": {}, "gone@billing": {}}), {}),
     (
-        "added queues start at 0 in all broker groups",
-        set_queues(10, {A: READ}),
-        ["billing a8=0", "billing a9=0", "billing b8=0", "billing b9=0"],
+        "added queues start at 0 in all broker groups, before a consumer can read them",
+        set_queues(10, EVERYWHERE),
+        ["early billing a8=0", "early billing a9=0", "early billing b8=0", "early billing b9=0"],
     ),
     (
         "also while a host is down",
-        set_queues(9, {A: READ}, action="degraded"),
-        ["billing a8=0", "billing b8=0"],
+        set_queues(9, EVERYWHERE, action="degraded"),
+        ["early billing a8=0", "early billing b8=0"],
     ),
     (
         "unless the consumer group has an offset there",
-        set_queues(9, {A: {"steps@billing": {8: 3}}}),
-        ["billing b8=0"],
+        set_queues(9, {A: {"steps@billing": dict.fromkeys("012345678", 3)}, B: READ}),
+        ["early billing b8=0"],
     ),
     (
         "a topic that reaches another broker group starts there",
         set_queues(8, {A: READ}, "a"),
         [f"billing b{queue}=0" for queue in range(8)],
     ),
-    ("queues that exist are left alone", set_queues(8, {A: {"steps@billing": {}}}), []),
-    ("so are other topics", set_queues(9, {A: {"orders@billing": {}}}), []),
+    (
+        "so does a queue that an earlier deploy has left without an offset",
+        set_queues(8, {A: READ, B: {"steps@billing": dict.fromkeys("0123456", 3)}}),
+        ["billing b7=0"],
+    ),
+    ("undeclared topics are left alone", set_queues(9, {A: {"orders@billing": {}}}), []),
+    ("a rejected offset fails the deploy", reject_offsets(2), Ends(1, "rejects the request")),
+    ("unless its group was deleted", reject_offsets(NO_SUCH_GROUP), Ends(0)),
     ("a backup has the offsets of each broker group", take_backup(""), Ends(0, '"b": {"steps@billing"')),
     ("and fails without one of them", take_backup(B), Ends(75, "no broker of b answers")),
 ]

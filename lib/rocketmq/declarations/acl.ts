@@ -25,6 +25,12 @@ export interface AclRule {
   readonly actions: readonly RocketMqAclAction[];
 }
 
+/** The rules of one grant. */
+export interface Permissions {
+  readonly user: string;
+  readonly rules: readonly AclRule[];
+}
+
 /**
  * Turns `options` into one rule for each topic and consumer group.
  * @throws ValidationError for a bad name, an unknown action, or a rule without resources

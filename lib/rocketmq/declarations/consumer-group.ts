@@ -33,9 +33,9 @@ export interface RocketMqConsumerGroupOptions extends RemovalOptions {
    */
   readonly retries?: number;
   /**
-   * Whether each message waits for the one before it, for FIFO topics. After its last retry, a failed message
-   * becomes a dead letter and the consumer moves on.
-   * @default false
+   * Whether gRPC consumers get each message only after the one before it in its queue, in all topics of the
+   * group. After its last retry, a failed message becomes a dead letter and the consumer moves on.
+   * @default true if a grant lets the group read a FIFO topic, also for an existing group, and otherwise false
    */
   readonly ordered?: boolean;
   /** Alert thresholds, if `Monitoring` watches the cluster. A change affects no broker. @default no alerts */

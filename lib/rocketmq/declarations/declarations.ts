@@ -4,13 +4,21 @@ import { Login } from '../../core/model/secrets/login';
 import { ISecret, NamedSecret } from '../../core/model/secrets/secret';
 import { secretNameOf } from '../../core/model/secrets/secret-name';
 import { ServerSettings } from '../config/server-settings';
-import { AclRule, aclRules, mergeRulesByResource, RocketMqAclOptions, withRouteOfNewTopics } from './acl';
+import {
+  AclRule,
+  aclRules,
+  mergeRulesByResource,
+  Permissions,
+  RocketMqAclOptions,
+  withRouteOfNewTopics,
+} from './acl';
 import {
   ConsumerGroupDeclaration,
   consumerGroupDeclaration,
   RocketMqConsumerGroupAlarm,
   RocketMqConsumerGroupOptions,
 } from './consumer-group';
+import { findReaders } from './readers';
 import { RocketMqTopicOptions, TopicDeclaration, topicDeclaration } from './topic';
 
 /** Settings of a user. */
@@ -28,11 +36,6 @@ interface User extends Login {
 interface ComparedSettings {
   readonly retention: Readonly<Record<string, string>>;
   readonly durability: Readonly<Record<string, string | null>>;
-}
-
-interface Permissions {
-  readonly user: string;
-  readonly rules: readonly AclRule[];
 }
 
 /** Collects the declarations of a cluster, in the order in which they are added. */
@@ -89,11 +92,6 @@ export class RocketMqDeclarations {
     this.grants.push({ user, rules: aclRules(this.subject, user, options) });
   }
 
-  /** Returns the first topic that takes messages of transactions. */
-  public transactionTopic(): string | undefined {
-    return [...this.topics.values()].find(({ type }) => type === 'TRANSACTION' || type === 'MIXED')?.name;
-  }
-
   /** Lists the users that `addUser` has declared, without the administrator. */
   public limitedUsers(): readonly string[] {
     return [...this.users.values()].filter(({ kind }) => kind === 'Normal').map(({ name }) => name);
@@ -104,26 +102,20 @@ export class RocketMqDeclarations {
     return [...this.#listTopicWarnings(), ...this.#listGroupWarnings()];
   }
 
-  /** Warns about each consumer group that may read a FIFO topic, and does not say whether it is ordered. */
-  public listOrderWarnings(): readonly string[] {
-    const warnings = [...this.rules, ...this.grants].flatMap(({ rules }) => {
-      const listNames = (kind: string): string[] =>
-        rules
-          .filter(({ resource, actions }) => resource.startsWith(`${kind}:`) && actions.includes('Sub'))
-          .map(({ resource }) => resource.slice(kind.length + 1));
-      const topics = listNames('Topic').filter((name) => this.topics.get(name)?.type === 'FIFO');
-      const groups = listNames('Group')
-        .flatMap((name) => this.consumerGroups.get(name) ?? [])
-        .filter(({ ordered }) => ordered === undefined);
-      return topics.flatMap((topic) =>
-        groups.map(
-          ({ name }) =>
-            `consumer group ${name} gets the messages of FIFO topic ${topic} in any order: give the group ` +
-            'ordered: true, or ordered: false if their order does not matter',
-        ),
-      );
-    });
-    return [...new Set(warnings)];
+  /** Lists the consumer groups, with those that clients would otherwise create unordered. */
+  #listConsumerGroups(): readonly object[] {
+    const fifoTopics = [...this.topics.values()]
+      .filter(({ type }) => type === 'FIFO')
+      .map(({ name }) => name);
+    const readers = findReaders([...this.rules, ...this.grants], fifoTopics, [...this.consumerGroups.keys()]);
+    const names = new Set([
+      ...this.consumerGroups.keys(),
+      ...(this.settings.clientsMakeGroups ? readers.keys() : []),
+    ]);
+    return [...names].map((name) => ({
+      ...(this.consumerGroups.get(name) ?? { name }),
+      fifoTopics: readers.get(name),
+    }));
   }
 
   #listGroupWarnings(): readonly string[] {
@@ -181,7 +173,7 @@ export class RocketMqDeclarations {
     const declared = {
       users,
       topics: [...this.topics.values()],
-      consumerGroups: [...this.consumerGroups.values()],
+      consumerGroups: this.#listConsumerGroups(),
       ...settings,
     };
     return `${JSON.stringify(declared, null, 2)}\n`;

@@ -10,12 +10,11 @@ import { assertTopicName } from './names';
  * `MIXED` accepts all kinds, since RocketMQ 4 applications send them to one topic.
  *
  * Only the first broker group takes the messages of a `FIFO` topic, so that they keep their order when a
- * master changes, or when `groups` does. More broker groups thus add no throughput. Its consumer groups need
- * `ordered`. A `MIXED` topic uses all broker groups, and keeps no order when a master changes.
+ * master changes, or when `groups` does. More broker groups thus add no throughput. A grant on it makes a
+ * consumer group `ordered`. A `MIXED` topic uses all broker groups, and keeps no order when a master changes.
  *
  * A broker abandons an open transaction after 15 unanswered checks, 30 s apart. It asks gRPC producers only
- * on `TRANSACTION` and `MIXED` topics. Synth warns about these two types if remoting clients can use only the
- * front end.
+ * on `TRANSACTION` and `MIXED` topics.
  *
  * Sends to a `FIFO` topic fail while the first group has no master. With fixed masters, that lasts until the
  * master is back. Through a proxy, a `FIFO` topic rejects the ordered sends of remoting clients.

@@ -17,6 +17,7 @@ import rocketmq_declared_users as declared_users
 import rocketmq_departure as departure
 import rocketmq_durability as durability
 import rocketmq_fifo as fifo
+import rocketmq_fifo_conversion as conversion
 import rocketmq_inner_user as inner_user
 import rocketmq_ledger
 import rocketmq_members as members
@@ -24,7 +25,7 @@ import rocketmq_remoting as remoting
 import rocketmq_retention_drift as retention
 import rocketmq_users as users
 from rocketmq_fixes import fix_all
-from rocketmq_offsets import start_added_queues
+from rocketmq_offsets import FROM_FIRST_MESSAGE, start_queues
 from rocketmq_retention import HOURS
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
@@ -32,6 +33,8 @@ DECLARED = json.load(open('/etc/rocketmq/declared.json'))
 RETENTION, DURABILITY = DECLARED.get('retention', {}), DECLARED.get('durability', {})
 # The password of a new user arrives at this host's turn in the roll-out.
 USERS = [user for user in DECLARED['users'] if os.path.exists(remoting.SECRETS + user['secret'])]
+TOPIC_NAMES = [topic['name'] for topic in DECLARED['topics']]
+GROUP_NAMES = {group['name'] for group in DECLARED['consumerGroups']}
 
 TOPICS, GROUPS, PROVIDE_TOPICS, PROVIDE_GROUPS, SEND = 21, 201, 18, 225, 10
 # Each deploy writes once to this topic.
@@ -70,7 +73,13 @@ def wanted_topic(topic, address, holder, held):
 def wanted_group(group, _address, _holder, held):
   """Puts the options that the code names over the settings of an existing consumer group."""
   names = {'name': 'groupName', 'ordered': 'consumeMessageOrderly', 'retries': 'retryMaxTimes'}
-  return {**held, **{names[option]: group[option] for option in names if option in group}}
+  wanted = {**held, **{names[option]: group[option] for option in names if option in group}}
+  # Without the patch, a group that becomes ordered never gets the messages that wait for a retry.
+  if 'fifoTopics' in group and 'ordered' not in group and (not held or fifo.is_patched()):
+    wanted['consumeMessageOrderly'] = True
+  if group['name'] in GROUP_NAMES:
+    wanted['groupSysFlag'] = held.get('groupSysFlag', 0) | FROM_FIRST_MESSAGE
+  return wanted
 
 def as_request(wanted, held):
   """Names only new attributes. A broker keeps the others, and refuses some even with their own values."""
@@ -94,16 +103,14 @@ def provide_all(brokers, declared, wanted, read, table, write, listed):
   """
   Writes to each broker in one request, since a broker saves and announces all entries after each.
   Reads again until all have everything. Slaves count too, since they copy their master only once a minute.
-  Returns the table of each broker, before and after.
+  Returns the table of each broker.
   """
-  before = None
   for attempt in range(ATTEMPTS + 1):
     tables = dict(zip(brokers, side_by_side(lambda address: remoting.command(address, read, {})[table], brokers)))
-    before = before or tables
     lacking = {address: list(changes(declared, wanted, address, tables)) for address in brokers}
     behind = [address for address in brokers if lacking[address]]
     if not behind:
-      return before, tables
+      return tables
     if attempt < ATTEMPTS:
       side_by_side(lambda address: remoting.command(address, write, {}, {listed: lacking[address]}), behind)
   first = lacking[behind[0]][0]
@@ -111,9 +118,15 @@ def provide_all(brokers, declared, wanted, read, table, write, listed):
   raise Trouble('%s does not keep %s as declared: see its log' % (behind[0], name))
 
 def provide_topics(brokers: list[str], declared: list[remoting.Told]) -> dict[str, remoting.Told]:
-  before, after = provide_all(brokers, declared, wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
-  start_added_queues(before, after)
-  return after
+  start_queues(brokers, DECLARED['topics'])
+  return provide_all(brokers, declared, wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+
+def convert_fifo_topics(tables: conversion.Tables) -> None:
+  others = [address for address in tables if remoting.group_of(address) != fifo.FIRST_GROUP]
+  def change(names, edit):
+    provide_all(others, [{'name': name} for name in names], lambda _topic, _address, _holder, held: edit(held),
+      TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+  ledger.tell(conversion.convert(conversion.list_spread(TOPIC_NAMES, tables), DECLARED['consumerGroups'], change))
 
 def provide_groups(brokers: list[str], declared: list[remoting.Told]) -> None:
   provide_all(brokers, declared, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
@@ -204,13 +217,15 @@ def complete():
   for address in brokers:
     provide_retention(address)
   tables = provide_topics(brokers, topics())
-  ledger.tell(fifo.warn_of_spread([topic['name'] for topic in DECLARED['topics']], tables))
   provide_groups(brokers, [PROXIES] + [{'name': name} for name in remoting.groups_of_masters()] + DECLARED['consumerGroups'])
+  # A topic or a consumer group may have reached a broker only now.
+  start_queues(brokers, DECLARED['topics'])
   left = list(ledger.left(entered, entries))
   for entry in left:
     if entry.policy == ledger.DELETE:
       rocketmq_ledger.remove(entry, entries)
   ledger.tell('removed user ' + entry.name if entry.kind == 'user' else entry.farewell() for entry in left)
+  convert_fifo_topics(tables)
   if is_cached or any(entry.kind == 'user' for entry in left):
     time.sleep(CACHE_SECONDS)
   side_by_side(lambda address: rocketmq_ledger.strike_others(address, entries), brokers)
@@ -294,7 +309,8 @@ def drift():
     kept, differing = retention.compare(address, RETENTION)
     lines += [*differences(address), *retention.describe_differing(address, differing, RETENTION)]
     all_kept += retention.describe_kept(address, kept, RETENTION)
-  ledger.tell(lines)
+  tables = {address: remoting.command(address, TOPICS, {})['topicConfigTable'] for address in brokers}
+  ledger.tell([*lines, *map(conversion.describe_spread, conversion.list_spread(TOPIC_NAMES, tables))])
   drift_lines.print_kept(all_kept)
   for line in locked:
     print(line)

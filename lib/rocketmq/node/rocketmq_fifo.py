@@ -5,14 +5,19 @@ broker groups, a failover or a change of their number would move it to another q
 RocketMQ's `orderTopicConf` does not prevent that, because a proxy leaves out a group that has no master.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from pathlib import Path
 
-import rocketmq_remoting as remoting
 from rocketmq_remoting import CLUSTER, Told
 
 WRITE = 2
+# A bit of topicSysFlag. With it, a broker that has delivery.patch rejects the messages of a FIFO topic.
+PAUSED = 0x10000
 # Lowering `groups` removes the last ones.
 FIRST_GROUP = min(CLUSTER["groups"])
+
+
+def is_patched() -> bool:
+    return Path("/opt/rocketmq/delivery.patch").exists()
 
 
 def is_fifo(topic: Told) -> bool:
@@ -25,6 +30,9 @@ def takes_fifo_messages(topic: Told) -> bool:
 
 def restrict(wanted: Told, group: str, held: Told) -> Told:
     """Returns a topic's settings for `group`. One that already takes its messages must go on doing so."""
+    if group == FIRST_GROUP and wanted.get("topicSysFlag", 0) & PAUSED:
+        # The settings were copied from another group during a conversion.
+        return {**wanted, "topicSysFlag": wanted["topicSysFlag"] & ~PAUSED}
     if group == FIRST_GROUP or not is_fifo(wanted) or takes_fifo_messages(held):
         return wanted
     return {**wanted, "perm": wanted["perm"] & ~WRITE}
@@ -38,16 +46,3 @@ def unrestrict(held: Told, group: str) -> Told:
 def copy_between(held: Told, source: str, target: str) -> Told:
     """Returns the settings of a topic for a new broker of the group `target`, from one of `source`."""
     return held if source == target else restrict(unrestrict(held, source), target, {})
-
-
-def warn_of_spread(names: Iterable[str], tables: Mapping[str, Told]) -> Iterator[str]:
-    """Takes the topics of each broker by its address."""
-    others = [table for address, table in tables.items() if remoting.group_of(address) != FIRST_GROUP]
-    for name in names:
-        if any(takes_fifo_messages(table.get(name, {})) for table in others):
-            yield (
-                f"WARNING: FIFO topic {name} takes messages in several broker groups, so a restart or a "
-                "failover can break their order. To convert it, deploy it with permission 'read-only', wait "
-                "a minute and then until its consumers have read everything, and deploy it with "
-                "permission 'read-write'."
-            )

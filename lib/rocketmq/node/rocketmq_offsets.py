@@ -1,15 +1,19 @@
-"""Starts the consumer groups of a topic at the beginning of its new queues.
+"""Starts consumer groups at the beginning of the queues where they have no offset.
 
-Without an offset, a group starts at the end of a queue once the first message has left the page cache.
-Consumers that are stopped while queues are added would skip their backlog, and it would not count as lag.
+Stock RocketMQ starts them at the end once the first message has left the page cache. With delivery.patch,
+a declared group needs no offset. One that reads a topic still gets offsets in its new queues, so that their
+messages count as lag.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Sequence
 
 import rocketmq_remoting as remoting
 from rocketmq_remoting import Told
 
-SET_OFFSET, OFFSETS = 15, 43
+SET_OFFSET, TOPICS, OFFSETS = 15, 21, 43
+NO_SUCH_GROUP = 26
+# A bit of groupSysFlag. With it, a broker that has delivery.patch starts a group at the first message.
+FROM_FIRST_MESSAGE = 0x10000
 # A returning master takes the offsets of a slave whose version is not older than its own.
 OLDEST_VERSION = {"stateVersion": 0, "counter": 0, "timestamp": 0}
 
@@ -39,19 +43,28 @@ def create_first_offsets(source: str, topics: Told) -> Told:
     return {"offsetTable": table, "dataVersion": OLDEST_VERSION}
 
 
-def start_added_queues(before: Mapping[str, Told], after: Mapping[str, Told]) -> None:
-    """Takes the topics of each broker by its address, before and after a change."""
-    added = {
-        (address, topic): queues
-        for address, topics in after.items()
-        for topic in topics
-        if (queues := range(count_queues(before[address], topic), count_queues(topics, topic)))
-    }
-    offsets = {address: read_offsets(address) for address in after} if added else {}
-    for topic, group in sorted({each for table in offsets.values() for each in list_subscriptions(table)}):
-        for address, table in offsets.items():
-            for queue in added.get((address, topic), ()):
-                if str(queue) not in table.get(f"{topic}@{group}", {}):
-                    fields = {"topic": topic, "consumerGroup": group, "queueId": queue, "commitOffset": 0}
-                    # A broker rejects the offset of a consumer group that was deleted.
-                    remoting.ask(address, SET_OFFSET, fields, signed=True, seconds=30)
+def start_queue(address: str, topic: str, group: str, queue: int) -> None:
+    fields = {"topic": topic, "consumerGroup": group, "queueId": queue, "commitOffset": 0}
+    try:
+        remoting.command(address, SET_OFFSET, fields)
+    except remoting.Refusal as rejection:
+        # The offsets of a deleted consumer group can remain.
+        if rejection.answer != NO_SUCH_GROUP:
+            raise
+
+
+def start_queues(brokers: Sequence[str], declared: Sequence[Told]) -> None:
+    """Adds the offsets that the consumer groups of the `declared` topics lack.
+
+    A broker takes the offset of a queue that does not exist yet. No consumer can then store one meanwhile.
+    """
+    wanted = {topic["name"]: topic.get("readQueues", 0) for topic in declared}
+    offsets = {address: read_offsets(address) for address in brokers}
+    pairs = sorted({each for table in offsets.values() for each in list_subscriptions(table)})
+    for address, table in offsets.items():
+        held = remoting.command(address, TOPICS, {})["topicConfigTable"]
+        for topic, group in pairs:
+            if topic in wanted and topic in held:
+                for queue in range(max(wanted[topic], count_queues(held, topic))):
+                    if str(queue) not in table.get(f"{topic}@{group}", {}):
+                        start_queue(address, topic, group, queue)

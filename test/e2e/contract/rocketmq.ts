@@ -26,7 +26,7 @@ export const ROW: Row = {
     const readers = [product.addConsumerGroup('orders')];
     if (wanted.billing) readers.push(product.addConsumerGroup('billing', wanted.billing));
     const steps = fifo && product.addTopic('steps', { type: 'FIFO', ...fifo });
-    const groups = steps ? [product.addConsumerGroup('steps', { ordered: true })] : [];
+    const groups = steps ? [product.addConsumerGroup('steps')] : [];
     if (hasExtras === true) {
       for (const [name, options] of [
         ['kept', {}],

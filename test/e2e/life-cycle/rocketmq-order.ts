@@ -11,10 +11,9 @@ import { request, whichever } from '../rocketmq/servers';
 const TOPIC = 351;
 const [READ_ONLY, READ_WRITE] = [4, 6];
 const TWO_GROUPS = { props: { groups: 2 } };
-const WARNING = 'FIFO topic steps takes messages in several broker groups';
 
 export function declareOrderSteps(life: LifeCycle): void {
-  step('fifo: converts a topic that all groups take, by the steps of the warning', async () => {
+  step('fifo: converts a topic that all groups take', async () => {
     const { cluster } = life;
     const listPermissions = (): Promise<unknown[]> =>
       Promise.all(
@@ -26,10 +25,7 @@ export function declareOrderSteps(life: LifeCycle): void {
     await cluster.outputOf(TWO_GROUPS);
     const create = `updateTopic -c ${cluster.group} -t steps -a +message.type=FIFO`;
     await cluster.succeeds('cli', cluster.group, '--', 'mqadmin', ...create.split(' '));
-    expect(await cluster.outputOf({ fifo: {} })).toContain(WARNING);
-    expect(await listPermissions()).toEqual([READ_WRITE, READ_WRITE, READ_WRITE]);
-    await cluster.outputOf({ fifo: { permission: 'read-only' } });
-    expect(await cluster.outputOf({ fifo: { permission: 'read-write' } })).not.toContain(WARNING);
+    expect(await cluster.outputOf({ fifo: {} })).toContain('converted FIFO topic steps');
     expect(await listPermissions()).toEqual([READ_WRITE, READ_ONLY, READ_ONLY]);
     await cluster.succeeds('status');
   });

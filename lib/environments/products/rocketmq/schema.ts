@@ -70,7 +70,7 @@ export const ROCKETMQ_CLUSTER = section(
     ),
     directClients: v.optional(
       explain(
-        'Networks that may also reach the name servers and brokers, through the output `name_servers`. Name servers have no authentication. Remoting clients need this for transactions, and before 4.9.5 for everything.',
+        'Networks that may also reach the name servers and brokers, through the output `name_servers`. Name servers have no authentication. Remoting clients need this for queries by key and request-reply, and before 4.9.5 for everything.',
         networks,
       ),
     ),
@@ -100,7 +100,10 @@ export const ROCKETMQ_CLUSTER = section(
     consumerGroups: byName('Consumer groups by name.', {
       ...PLAIN.RocketMqConsumerGroupOptions,
       ordered: v.optional(
-        explain('Whether each message of a FIFO topic waits for the one before it; false when absent.', flag),
+        explain(
+          'Whether each message waits for the one before it in its queue. Without it, a group is ordered if it may read a FIFO topic.',
+          flag,
+        ),
       ),
       retries: v.optional(
         explain(
