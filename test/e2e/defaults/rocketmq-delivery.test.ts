@@ -1,0 +1,93 @@
+/** Transactions, ordered groups and the start of a consumer group, on one host without options. */
+import { CLIENT_4, DeliveryCluster, numbered, SPRING_STARTER } from '../rocketmq/delivery-cluster';
+
+const cluster = new DeliveryCluster({
+  prefix: 'e2e-rocket-delivery',
+  subnet: '172.31.171.0/24',
+  layout: { hosts: 1, replication: 'async' },
+  topics: { payments: { type: 'TRANSACTION' }, steps: { type: 'FIFO' }, orders: {}, filler: {} },
+  readers: {
+    ledger: ['payments'],
+    shipping: ['steps', 'orders'],
+    billing: ['orders'],
+    mail: ['orders'],
+    audit: ['events-*'],
+  },
+});
+
+beforeAll(() => cluster.mustApply());
+afterAll(() => cluster.remove());
+
+describe('a transaction through the proxy', () => {
+  it.each([
+    ['rocketmq-client 4', 'Payments', CLIENT_4],
+    ['rocketmq-client 5', 'Payments', SPRING_STARTER],
+    ["Spring's starter", 'SpringPayments', SPRING_STARTER],
+  ])('arrives if %s commits it and exits', async (client, main, artifacts) => {
+    const paid = numbered(`paid with ${client}`, 5);
+    await cluster.runJava(main, artifacts, 'payments', 'cancelled', ...paid);
+    const received = await cluster.receive('payments', 'ledger', ({ length }) => length >= 5, {
+      seconds: 15,
+    });
+    expect(received.sort()).toEqual(paid);
+  });
+
+  it('arrives if the producer commits it at a check, and never after a rollback', async () => {
+    // The second check comes after any of the earlier transactions.
+    await cluster.runJava('Payments', CLIENT_4, 'payments', 'checked 1', 'checked 2');
+    const received = await cluster.receive('payments', 'ledger', () => false, { seconds: 6 });
+    expect([...new Set(received)].sort()).toEqual(['checked 1', 'checked 2']);
+  });
+});
+
+it('holds the later messages of a FIFO topic while one is unacknowledged', async () => {
+  await cluster.send('steps', ['parcel 0']);
+  await cluster.leaveUnacknowledged('steps', 'shipping');
+  await cluster.send('steps', ['parcel 1', 'parcel 2']);
+  expect(await cluster.receive('steps', 'shipping', ({ length }) => length >= 3)).toEqual(
+    numbered('parcel', 3),
+  );
+});
+
+describe('a group that first connects after its messages have left the page cache', () => {
+  const orders = numbered('order', 80);
+  beforeAll(async () => {
+    await cluster.send('orders', orders);
+    await cluster.ageMessages();
+  });
+
+  it('gets them by remoting', async () => {
+    expect((await cluster.receiveByRemoting('orders', 'mail', 80)).sort()).toEqual(orders.toSorted());
+  });
+
+  it.each(['billing', 'shipping'])('gets them by gRPC as %s', async (group) => {
+    await cluster.ageMessages();
+    expect(await cluster.findMissing('orders', group, orders)).toEqual([]);
+  });
+
+  it('gets those of a topic that was declared after its wildcard', async () => {
+    const events = numbered('event', 80);
+    await cluster.outputOf({ topics: { ...cluster.settings.topics, 'events-web': {} } });
+    await cluster.send('events-web', events);
+    await cluster.ageMessages();
+    expect(await cluster.findMissing('events-web', 'audit', events)).toEqual([]);
+  });
+});
+
+it('delivers the backlog of queues that an interrupted deploy has added, and repeats nothing', async () => {
+  await cluster.mqadmin('updateTopic -c CLUSTER -t orders -r 12 -w 12 -a +message.type=NORMAL');
+  await cluster.outputOf({ topics: { ...cluster.settings.topics, orders: { queues: 12 } } });
+  const later = numbered('later', 120);
+  await cluster.send('orders', later);
+  await cluster.ageMessages();
+  expect(await cluster.mqadmin('consumerProgress -g billing -t orders')).toMatch(/Diff Total: 120\b/);
+  const received = await cluster.receive('orders', 'billing', ({ length }) => length >= 120);
+  expect(received.sort()).toEqual(later.toSorted());
+});
+
+it('skips the backlog for a new group whose offsets were reset, as the manual says', async () => {
+  await cluster.outputOf({ readers: { ...cluster.settings.readers, news: ['orders'] } });
+  await cluster.mqadmin('resetOffsetByTime -g news -t orders -s now');
+  await cluster.send('orders', ['new']);
+  expect(await cluster.receive('orders', 'news', (bodies) => bodies.includes('new'))).toEqual(['new']);
+});
