@@ -93,7 +93,11 @@ def provide_group(existing: Collection[str], files: Files, **options: object) ->
 def list_flags() -> dict[str, object]:
     cluster = Spread(consumer_groups=hold_groups("own"))
     cluster.deploy(declare("consumerGroups", "billing"))
-    return {name: group["groupSysFlag"] for name, group in cluster.consumer_groups[B].items() if "groupSysFlag" in group}
+    return {
+        name: group["groupSysFlag"]
+        for name, group in cluster.consumer_groups[B].items()
+        if "groupSysFlag" in group
+    }
 
 
 def hold_paused(groups: str = "ab") -> dict[str, Json]:
@@ -117,7 +121,11 @@ CASES: list[Case] = [
     ("nor one in a single queue", convert(WAITS, offsets=BEHIND_IN_ONE_QUEUE), UNTOUCHED),
     ("consumers get time to catch up", convert(DONE, offsets=BEHIND_ON_B, caught_up_at=20), CONVERTED),
     ("but not long", convert(WAITS, offsets=BEHIND_ON_B, caught_up_at=60), UNTOUCHED),
-    ("a message that arrives before the pause is awaited", convert(DONE, busy=[B], caught_up_at=40), CONVERTED),
+    (
+        "a message that arrives before the pause is awaited",
+        convert(DONE, busy=[B], caught_up_at=40),
+        CONVERTED,
+    ),
     ("if it is not read, the topic is resumed", convert(WAITS, busy=[B]), RESUMED),
     ("the first group goes on taking messages", convert(DONE, busy=[A]), CONVERTED),
     ("a failure resumes it too", convert("does not tell", fails_when_paused=True), (1, RESUMED[1])),

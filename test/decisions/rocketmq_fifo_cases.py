@@ -104,7 +104,11 @@ CASES: list[Case] = [
     ("nor does its new broker, which copies the topics", provision("b", "a", READ_WRITE), "4"),
     ("unless it copies them from its own group", provision("b", "b", READ_WRITE), "6"),
     ("a new broker of the first group takes messages", provision("a", "b", READ_ONLY), "6"),
-    ("an image without the patch converts no topic", list_permissions(Cluster(topics=hold("ab")), WRITABLE), [6, 6]),
+    (
+        "an image without the patch converts no topic",
+        list_permissions(Cluster(topics=hold("ab")), WRITABLE),
+        [6, 6],
+    ),
     ("with a warning", deploy_spread, Ends(0, "converts it with this release's RocketMQ image")),
     ("which a new topic does not get", lambda: "WARNING" in Cluster().deploy(FIFO).output, False),
     ("a third takes nothing", list_permissions(Cluster(groups="abc", topics=hold("ab")), FIFO), [6, 6, 4]),

@@ -39,10 +39,15 @@ class Consumed(Cluster):
 
     def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
         if request == "put offset":
-            group, queues = "a" if address == A else "b", self.topics[address][fields["topic"]]["readQueueNums"]
+            group, queues = (
+                "a" if address == A else "b",
+                self.topics[address][fields["topic"]]["readQueueNums"],
+            )
             when = "early " if fields["queueId"] >= queues else ""
             self.effects.append(when + "{consumerGroup} {0}{queueId}={commitOffset}".format(group, **fields))
-            stored = self.offsets.setdefault(address, {}).setdefault("{topic}@{consumerGroup}".format(**fields), {})
+            stored = self.offsets.setdefault(address, {}).setdefault(
+                "{topic}@{consumerGroup}".format(**fields), {}
+            )
             stored[str(fields["queueId"])] = fields["commitOffset"]
         if request == "system topics":
             return {"topicList": []}
@@ -55,7 +60,9 @@ def set_queues(
     count: int, offsets: dict[str, Json], groups: str = "ab", action: str = ""
 ) -> Callable[[], list[str]]:
     def deploy() -> list[str]:
-        cluster = Consumed(topics=hold(groups, kind="NORMAL"), offsets={key: deepcopy(its) for key, its in offsets.items()})
+        cluster = Consumed(
+            topics=hold(groups, kind="NORMAL"), offsets={key: deepcopy(its) for key, its in offsets.items()}
+        )
         if action:
             cluster.deploy({})
         return cluster.deploy(declare("topics", "steps", readQueues=count, writeQueues=count), action).effects

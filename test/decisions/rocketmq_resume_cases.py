@@ -1,4 +1,4 @@
-"""Fails each request of a deploy once, repeats the deploy, and compares the result with an undisturbed one."""
+"""Fails each request of a deploy once, repeats the deploy, and compares the end state."""
 
 import json
 from collections.abc import Callable
