@@ -26,6 +26,7 @@ import { measureQueues } from './queues';
 import { measureRedelivery } from './redelivery';
 import { Figure, isKept, Part, partAsText } from './report';
 import { measureRocketMq } from './rocketmq';
+import { measureRocketMqFlush } from './rocketmq-flush';
 import { measureIdleRocketMq } from './rocketmq-idle';
 import { measureRolling } from './rolling';
 import { measureServers } from './servers';
@@ -57,6 +58,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void, size: number)
   idle: measureIdle,
   backup: measureBackup,
   rocketmq: measureRocketMq,
+  'rocketmq-flush': measureRocketMqFlush,
   'rocketmq-idle': measureIdleRocketMq,
   kafka: measureKafka,
   rolling: measureRolling,

@@ -34,7 +34,7 @@ export async function measureIdleRocketMq(): Promise<Part> {
     return {
       title: 'Idle RocketMQ',
       method: [
-        `The cluster of \`init rocketmq\` commits a few transactions, and then runs without clients. After ${SETTLING_SECONDS} s, each round reads the CPU time of its ten servers from the cgroups, ${ROUND_SECONDS} s apart.`,
+        `The cluster of \`init rocketmq\` commits a few transactions, and then runs without clients. After ${SETTLING_SECONDS} s, each round reads the CPU time of its twelve servers from the cgroups, ${ROUND_SECONDS} s apart.`,
       ],
       programs: [...synthPrograms(), 'RocketMQ 5.5.1'],
       measurements: [

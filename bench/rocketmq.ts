@@ -48,7 +48,7 @@ export async function measureRocketMq(say: (line: string) => void): Promise<Part
     return {
       title: 'RocketMQ',
       method: [
-        `The stack \`rocketmq\` has two groups of two brokers, which confirm a message when both have it. One Java remoting client with ${THREADS} threads sends messages of 1000 bytes, ${SECONDS} s per run. Each round measures both routes, in alternating order.`,
+        `The stack \`rocketmq\` has two groups of three brokers, which confirm a message when all have it. One Java remoting client with ${THREADS} threads sends messages of 1000 bytes, ${SECONDS} s per run. Each round measures both routes, in alternating order.`,
         `Rounds count once neither rate has grown by 5% in ${LEVEL.span} rounds.`,
         'The deploy is timed from the start of `cdktf deploy` to its end, when all replicas are in sync and each group has delivered a message.',
       ],

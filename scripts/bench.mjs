@@ -29,6 +29,7 @@ const PARTS = [
   'idle',
   'backup',
   'rocketmq',
+  'rocketmq-flush',
   'rocketmq-idle',
   'kafka',
 ];
@@ -61,6 +62,7 @@ that does nothing else.
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven
                   rocketmq     RocketMQ through its proxies and directly (10 min)
+                  rocketmq-flush  its throughput with and without flushing (5 min)
                   rocketmq-idle  its CPU without clients (4 min)
                   monitoring   throughput with and without it, and a scrape of 2,000 queues (12 min); needs Java and Maven
                   idle         the CPU of RabbitMQ without clients, with and without monitoring and backups (7 min)

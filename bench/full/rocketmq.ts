@@ -29,7 +29,7 @@ export const ROCKETMQ: FullProduct = {
   gigabytes: (MESSAGES * MESSAGE_BYTES) / 1e9,
   items: MESSAGES,
   describe: (factor) => [
-    `Two groups of two brokers have \`memoryMiB: ${MEMORY_MIB}\`. RocketMQ's Java client sends them ${formatScaled(MESSAGES, factor)} numbered messages of 1 kB in batches. Its \`BatchProducer\` is not used, because it cannot stop at a count.`,
+    `Two groups of three brokers have \`memoryMiB: ${MEMORY_MIB}\`. RocketMQ's Java client sends them ${formatScaled(MESSAGES, factor)} numbered messages of 1 kB in batches. Its \`BatchProducer\` is not used, because it cannot stop at a count.`,
     'The lost disk held a broker of each group. While a group leaves, a consumer reads the whole backlog and checks its numbers.',
   ],
   createWorkload: async (cluster) => new RocketMqWorkload(cluster, await cluster.findHosts()),

@@ -1,5 +1,5 @@
 import { readableFile } from '../core/model/hosts/server-service';
-import { FileSpec, SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
+import { Command, FileSpec, SCRIPTS_DIRECTORY, ScriptSpec } from '../core/model/hosts/service';
 import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
 import { DELETE_WHEN } from './config/broker-conf';
@@ -79,6 +79,23 @@ export function brokerGuards(
       lostByRestart: [KEPT, 'lost-by-restart'],
     },
   };
+}
+
+/** Lists the scripts with which a name server asks all brokers about their disks and unread messages. */
+export function listClusterChecks(): readonly ScriptSpec[] {
+  return ['rocketmq-expiry', 'rocketmq-space'].map((name) => ({ ...pythonScript(name), isOptional: true }));
+}
+
+/**
+ * Returns the check that stops a deploy whose defaults would fill the disks or memory of a running cluster.
+ * @param layout has the memory of a broker only if `copies` has the default for controllers
+ */
+export function checkSpace(
+  { retentionHours, isRetentionGiven }: ServerSettings,
+  layout: { readonly brokerMiB?: number; readonly hasOneMachine: boolean },
+): Command {
+  const defaults = { ...(!isRetentionGiven && { hours: retentionHours }), ...layout };
+  return [`${SCRIPTS_DIRECTORY}/rocketmq-space`, JSON.stringify(defaults)];
 }
 
 /** Tells a broker that its retention is set explicitly, and may therefore be shortened. */

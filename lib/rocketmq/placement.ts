@@ -44,3 +44,11 @@ export function placeGroups(subject: ErrorSubject, options: PlacementOptions): r
 export function countDefaultGroups(hosts: number): number {
   return Math.min(2, hosts);
 }
+
+/**
+ * Returns the number of brokers in a group without the option `copies`. With three, an elected master still
+ * has a second replica while a host is down. Fixed masters come in pairs.
+ */
+export function countDefaultCopies(hosts: number, hasControllers: boolean): number {
+  return Math.min(hasControllers ? 3 : 2, hosts);
+}

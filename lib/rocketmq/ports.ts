@@ -1,3 +1,4 @@
+import { HostAlias } from '../core/model/hosts/host';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { PortSpec } from '../core/model/hosts/service';
 import { tcpPort, unauthenticatedPort } from '../core/model/network/ports';
@@ -67,4 +68,14 @@ export function assertRemotingPort(subject: ErrorSubject, port: number, groups: 
     subject,
     `remotingPort must differ from the cluster's other ports, got ${port}: use another, such as ${remotingProxy + 10_000}`,
   );
+}
+
+/** Returns the `address:port` of each host, by host name. */
+export function serversOn(hosts: readonly HostAlias[], port: number): Readonly<Record<string, string>> {
+  return Object.fromEntries(hosts.map(({ name, address }) => [name, `${address}:${port}`]));
+}
+
+/** Lists the metrics port of a server, if it has one. */
+export function metricsPorts(port: number | undefined): readonly PortSpec[] {
+  return port === undefined ? [] : [tcpPort(METRICS_PORT_NAME, port, 'operators')];
 }

@@ -23,6 +23,7 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
     tools: { mqadmin: pythonProgram('rocketmq-mqadmin') },
     drill: pythonProgram('rocketmq-drill'),
     takesWrites: pythonProgram('rocketmq-writes', 'check'),
+    warnings: [`${SCRIPTS_DIRECTORY}/rocketmq-expiry`, 'warnings'],
     backlogs: pythonProgramWith(
       ['rocketmq_remoting'],
       'rocketmq-backlogs',

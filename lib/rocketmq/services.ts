@@ -3,6 +3,7 @@ import { javaServer, programs } from '../core/model/hosts/image-needs';
 import { LogFormat } from '../core/model/hosts/log-format';
 import { readableFile, serverService } from '../core/model/hosts/server-service';
 import {
+  Command,
   FileSpec,
   PortSpec,
   SCRIPTS_DIRECTORY,
@@ -36,8 +37,6 @@ export const GROUP_COMMANDS = {
   driftCommand: [APPLY_DECLARATIONS_SCRIPT, 'drift'],
   leaveOnCancel: 'terminate',
 } as const;
-/** The program that prepares the cluster for losing hosts or brokers. */
-export const LEAVE_SCRIPT = `${SCRIPTS_DIRECTORY}/rocketmq-leave`;
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
 const CONFIGURATION = '/run/rocketmq';
@@ -46,6 +45,16 @@ const CONFIGURATION = '/run/rocketmq';
  * The rest is for code, threads and so on.
  */
 const SHARES = { heap: 0.45, direct: 0.3 } as const;
+
+/**
+ * Returns the command that prepares the cluster for losing hosts or brokers. It may meet the script of an
+ * earlier release, which would take a further argument for a host.
+ * @param brokers the declared addresses, by group and host
+ */
+export function leaveCommand(brokers: object, minInSyncReplicas: number): Command {
+  const script = `${SCRIPTS_DIRECTORY}/rocketmq-leave`;
+  return ['env', `MIN_IN_SYNC=${minInSyncReplicas}`, script, `--declared=${JSON.stringify(brokers)}`];
+}
 
 /** Returns how much of a server's memory its buffers may take. */
 export function directMiB(memoryMiB: number): number {

@@ -19,8 +19,7 @@ export const ROCKETMQ_STARTER: Starter = {
     '  orders: {}',
     'users:',
     '  app: { produce: [orders], consume: [orders], groups: [orders] }',
-    '# retentionHours: 72',
   ],
   needsFrontEnd: true,
-  hostMemoryMiB: [1536, 2304, 1536],
+  hostMemoryMiB: [2304, 2304, 2304],
 };

@@ -25,7 +25,7 @@ const PROMISES: readonly (readonly [Product, 'as it comes' | 'unflushed', 'all' 
 it.for(PROMISES)(
   '%s, %s, keeps %s and is healthy after a power cut of all replicas',
   async ([product, setting, keeps]) => {
-    const settings = { ...PLACE, flushed: setting !== 'unflushed', confirmsAlone: true };
+    const settings = { ...PLACE, flushed: setting !== 'unflushed' };
     const cluster = await DeployedRow.of(product, settings);
     const disks = new Disks(cluster);
     onTestFinished(async () => {

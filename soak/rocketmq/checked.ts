@@ -1,9 +1,9 @@
 import { engineImages } from '../../scripts/engine-images';
 import { eventually, must } from '../../scripts/command';
 import { CheckProps } from '../../test/e2e/checker/check';
-import { Fault, Step } from '../../test/e2e/checker/fault';
+import { Fault } from '../../test/e2e/checker/fault';
 import { Target } from '../../test/e2e/checker/host-faults';
-import { TOOLS_IMAGE } from '../../test/e2e/checker/network-cut';
+import { coverLog, LOG } from '../../test/e2e/rocketmq/covered-log';
 import { RemotingClients } from '../../test/e2e/rocketmq/remoting-clients';
 import { loginOf, RocketMqAccess } from '../../test/e2e/traffic/rocketmq';
 
@@ -12,7 +12,6 @@ const TOPIC = 'orders';
 /** A few dozen messages. */
 const UNWRITTEN_BYTES = 16 * 1024;
 const DATA = '/var/lib/rocketmq';
-const LOG = `${DATA}/store/commitlog`;
 /**
  * A broker takes a few seconds to start. It first checks its disk usage a minute later, and then every 10 s.
  */
@@ -41,10 +40,7 @@ export function clientsOf(
   };
 }
 
-/**
- * Simulates a full disk by mounting a full file system over the folder whose usage the broker checks. Nothing
- * is written to the real disk, which is shared.
- */
+/** Simulates a full disk, once the broker has begun to check it. */
 export function fillDisk(name: string, target: Target): Fault {
   return {
     name,
@@ -55,19 +51,7 @@ export function fillDisk(name: string, target: Target): Fault {
         const started = await must('docker', 'inspect', '--format={{.State.StartedAt}}', found);
         return Date.now() - Date.parse(started.trim()) > 1000 * LOOKS_AFTER_SECONDS ? found : undefined;
       });
-      const inFolders = (script: string): Step['command'] => [
-        'docker',
-        ...['run', '--rm', '--network=none', `--pid=container:${broker}`, '--cap-drop=ALL'],
-        ...['SYS_ADMIN', 'SYS_CHROOT', 'SYS_PTRACE'].map((name) => `--cap-add=${name}`),
-        ...[TOOLS_IMAGE, 'nsenter', '--target=1', '--mount', 'sh', '-c', script],
-      ];
-      const fill = `mount -t tmpfs -o size=1m none ${LOG} && head -c 1M /dev/zero >${LOG}/full`;
-      return {
-        target: broker,
-        inject: [{ command: inFolders(fill) }],
-        // If the broker has restarted in the meantime, the mount is already gone.
-        heal: [{ command: inFolders(`umount ${LOG}`), doneAlready: /not mounted|not running/ }],
-      };
+      return coverLog(broker, 1024);
     },
   };
 }

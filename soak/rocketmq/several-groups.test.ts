@@ -26,7 +26,6 @@ beforeAll(async () => {
     subnet: '172.31.141.0/24',
     users: ['app', 'shop'],
     props: { copies: 2, groups: 2 },
-    confirmsAlone: true,
     orders: { queues: QUEUES.first },
     billing: { alarm: { consumerLag: 10_000, deadLetters: 1 } },
     backupTo: folder.path,

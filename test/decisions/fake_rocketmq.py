@@ -170,6 +170,7 @@ REQUESTS = {
     25: "configure",
     26: "settings",
     28: "runtime",
+    29: "offset at time",
     30: "max offset",
     31: "min offset",
     33: "message",

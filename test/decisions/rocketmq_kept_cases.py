@@ -25,7 +25,7 @@ class Starting(FakeRocketMq):
 
 
 def render(values: Json) -> str:
-    return "".join(f"{name}={value}\n" for name, value in ({HOURS: 48} | values).items())
+    return "".join(f"{name}={value}\n" for name, value in ({HOURS: 168} | values).items())
 
 
 def install(code: Json, root: str = "") -> dict[str, str]:
@@ -81,14 +81,15 @@ def after(action: str, *versions: Json, **state: Any) -> Callable[[], Outcome]:
 
 
 DAY, WEEK, SHORT = {HOURS: "24"}, {HOURS: "168"}, {HOURS: "1"}
+MONTH = {HOURS: "720"}
 OTHERS = {"deleteWhen": "23", "diskMaxUsedSpaceRatio": "88", "transactionCheckMax": "99"}
 CODE, RAISED, DEGRADED = {"retention": DAY}, render(WEEK), "degraded mq-3"
 REVERT = f"mqadmin updateBrokerConfig -b {address_of(1)} -k {HOURS} -v 24"
 
 CASES: list[Case] = [
     ("a raised retention survives a restart", restart(DAY, WEEK), WEEK),
-    ("also where the code sets none", restart({}, WEEK), WEEK),
-    ("or no longer sets one", restart(DAY, WEEK, {}), WEEK),
+    ("also where the code sets none", restart({}, MONTH), MONTH),
+    ("or no longer sets one", restart(DAY, MONTH, {}), MONTH),
     ("a value that is no number does not", restart(DAY, {"transactionCheckMax": "1,99"}), DAY),
     ("a lowered one does not", restart(DAY, SHORT), DAY),
     (
@@ -96,7 +97,7 @@ CASES: list[Case] = [
         restart(DAY, WEEK | OTHERS, SHORT),
         SHORT | OTHERS,
     ),
-    ("so does a default that becomes explicit", restart({}, WEEK, {HOURS: 48}), {HOURS: "48"}),
+    ("so does a default that becomes explicit", restart({}, MONTH, WEEK), WEEK),
     ("more hours for deletions are reverted", restart(DAY, {"deleteWhen": "4;5"}), DAY),
     ("the record of an earlier release is kept", lambda: start(DAY, {DISK + "retention-hours": "168"}), WEEK),
     ("a new disk follows the code", lambda: start(DAY, {}), DAY),

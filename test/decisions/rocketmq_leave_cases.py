@@ -137,6 +137,13 @@ A, STOPPED, SILENT = declare(a=[1, 2, 3]), {"stopped": "a"}, Ends(69, "does not 
 KEEPS_B = "b takes no more messages, and has 1 of topic orders"
 
 
+LOWERED = [f"set minInSyncReplicas=1 on {host}" for host in (1, 2)]
+
+
+def shrink(minimum: int, **state: Any) -> Callable[[], Outcome]:
+    return leave("mq-3/a", settings=b"minInSyncReplicas=2", environment={"MIN_IN_SYNC": str(minimum)}, **state)
+
+
 def read_progress() -> str:
     remove_orders({"billing": {}}, later={40: PROGRESS[40]}, files={"/run/rocketmq/": ""})()
     return locate("/run/rocketmq/leaving").read_text()
@@ -247,6 +254,9 @@ CASES: list[Case] = [
         remove_orders({"billing": READ}, later={20: {"ends": {"orders": [5, 6]}}}),
         unread(1),
     ),
+    ("a smaller group gets its lower minimum first", shrink(1), Ends(0, "", *LOWERED)),
+    ("a minimum that stays is not set", shrink(2), Ends(0)),
+    ("nor is that of fixed masters", shrink(1, controllers=0), Ends(0)),
     ("consumers get time while they make progress", remove_orders({"billing": {}}, later=PROGRESS), LEAVES),
     (
         "a group that cannot count stays",

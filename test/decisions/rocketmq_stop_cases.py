@@ -2,11 +2,11 @@ from collections.abc import Callable
 from typing import Any
 
 from decision_table import Case
-from fake_node import Ends, Outcome
-from fake_rocketmq import FakeRocketMq
+from fake_node import Ends, Json, Outcome
+from fake_rocketmq import FakeRocketMq, address_of
 
 COVERS = {
-    "rocketmq-node": "may_stop list_synced assert_writes_go_on hand_over leads",
+    "rocketmq-node": "may_stop list_synced assert_writes_go_on find_idle_replica hand_over leads",
     "rocketmq-stop": "find_obstacle hand_over",
     "rocketmq_remoting": "copied_to master_of leader copies elect",
 }
@@ -17,6 +17,13 @@ STOP = "stop writes on 1"
 class Sharing(FakeRocketMq):
     def list_fakes(self) -> dict[str, object]:
         return super().list_fakes() | {"subprocess.call": lambda words: self.effects.append(words[-1])}
+
+
+class Spread(FakeRocketMq):
+    """The host 2 leads the group b."""
+
+    def describe_group(self, group: str) -> Json:
+        return super().describe_group(group) | ({"masterAddress": address_of(2, "b")} if group == "b" else {})
 
 
 class Stopping(FakeRocketMq):
@@ -92,6 +99,7 @@ CASES: list[Case] = [
         Ends(0, "", STOP, "elect 3"),
     ),
     ("it picks the first replica in sync", run("hand-over"), Ends(0, "", STOP, "elect 2")),
+    ("or one whose host leads no group", lambda: Spread(groups="ab").run("rocketmq-node hand-over"), Ends(0, "", STOP, "elect 3")),
     ("it never hands over to a replica that is behind", run("hand-over", in_sync=[1]), ALONE),
     (
         "it takes writes again if a running replica does not catch up",

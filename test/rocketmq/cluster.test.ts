@@ -58,7 +58,7 @@ function file(spec: GroupSpec, host: string, service: string, name: string): str
 
 describe('a RocketMqCluster', () => {
   it('has the brokers of a group on different hosts, and each master on a host of its own', () => {
-    expect(servicesOf({})).toEqual({
+    expect(servicesOf({ copies: 2 })).toEqual({
       'mq-1': ['name-server', 'broker-a', 'proxy'],
       'mq-2': ['name-server', 'broker-a', 'broker-b', 'proxy'],
       'mq-3': ['name-server', 'broker-b', 'proxy'],
@@ -210,7 +210,7 @@ describe('a RocketMqCluster', () => {
   it('rejects a port that several brokers of a host would have, and accepts it for a single broker', () => {
     const extraLines = ['metricsExporterType=PROM', 'metricsPromExporterPort=5557'];
     expect(() => made({ extraLines }).spec()).toThrow(
-      'several brokers are on mq-2, got "metricsPromExporterPort=5557": use metrics',
+      'several brokers are on mq-1, got "metricsPromExporterPort=5557": use metrics',
     );
     expect(file(made({ extraLines, groups: 1 }).spec(), 'mq-1', 'broker-a', 'broker.conf')).toContain(
       'metricsPromExporterPort=5557\n',

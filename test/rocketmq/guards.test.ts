@@ -65,7 +65,7 @@ it.each([
   ['maxMessageSize=4M', 'must be a whole number below 2147483648, without a unit'],
   ['maxMessageSize=4294967296', 'must be a whole number below 2147483648'],
   ['traceOn=yes', 'must be true or false'],
-  ['minInSyncReplicas=3', 'must not exceed the 2 copies'],
+  ['minInSyncReplicas=4', 'must not exceed the 3 copies'],
   ['asyncLearner=true', 'keep all slaves out of sync'],
   ['syncFromLastFile=true', 'without older messages'],
   ['duplicationEnable=true', 'from registering'],
@@ -93,7 +93,7 @@ it.each<[string, Props]>([
 
 it.each([
   ['maxMessageSize=67108864', 'close a connection at a request of 16777216 bytes'],
-  ['timerRollWindowSlot=172800', 'may be deleted before it is due'],
+  ['timerRollWindowSlot=604800', 'may be deleted before it is due'],
   ['timerEnableRetryUntilSuccess=false', 'lets a broker drop delayed and unacknowledged messages'],
   ['timerSkipUnknownError=TRUE', 'lets a broker drop delayed and unacknowledged messages'],
   ['timerRocksDBEnable=true', 'lets a broker drop delayed and unacknowledged messages'],

@@ -37,6 +37,7 @@ describe('a watched RocketMQ cluster', () => {
       ['InSyncSetShrunk', 'consequence'],
       ['WritesStopped', 'impact'],
       ['ConsumersStopped', undefined],
+      ['UnreadMessagesExpiring', undefined],
     ]);
   });
 

@@ -84,6 +84,6 @@ it.each([
 
 it('is rejected where the machine has less memory than its servers are given', () => {
   expect(() => prod({ memoryMiB: 8000, groups: 3 })).toThrow(
-    /mq-rocketmq-1 gives its services 16768 MiB of memory, but ecs\.g8i\.large has 8192: lower memoryMiB/,
+    /mq-rocketmq-1 gives its services 24768 MiB of memory, but ecs\.g8i\.large has 8192: lower memoryMiB/,
   );
 });

@@ -19,12 +19,12 @@ export const INNER_PASSWORD_FORM: SecretForm = {
 
 /**
  * How the brokers of a group replicate its messages. `controllers` has the `address:port` of the controllers
- * that elect the master. Otherwise the master is fixed, and confirms a message once `acknowledging` brokers
- * have it, itself included. `id` is unique in the group, and 0 for the master. With `slaveActingMaster`, a
- * slave stands in for a missing master.
+ * that elect the master. Otherwise the master is fixed. It confirms a message only if `acknowledging` brokers
+ * have it, itself included. `id` is unique in the group, and 0 for a fixed master. With `slaveActingMaster`,
+ * a slave stands in for a missing master.
  */
 export type ReplicationConfig =
-  | { readonly controllers: readonly string[] }
+  | { readonly controllers: readonly string[]; readonly acknowledging: number }
   | {
       readonly id: number;
       readonly copies: number;
@@ -45,6 +45,8 @@ export interface BrokerConfig {
   readonly replication: ReplicationConfig;
   /** Absolute path of its data. */
   readonly directory: string;
+  /** Whether a master flushes a message before it acknowledges it, unless `flushDiskType` is given. */
+  readonly flushes: boolean;
   /** How long messages are kept, consumed or not, in hours. */
   readonly retentionHours: number;
   /** Port for Prometheus. @default none */
@@ -128,11 +130,13 @@ export function renderBrokerConf(within: ErrorSubject | Problems, config: Broker
     namesrvAddr: nameServers.join(';'),
     storePathRootDir: directory,
     storePathCommitLog: `${directory}/commitlog`,
-    // Flushes new data every half second. By default, less than 16 KiB waits up to 10 s.
+    // With ASYNC_FLUSH, flushes new data every half second. By default, less than 16 KiB waits up to 10 s.
     flushCommitLogLeastPages: 0,
     deleteWhen: valueOf(given, 'deleteWhen') ?? DELETE_WHEN,
     fileReservedTime: retentionHours,
     ...unlessSet(given, {
+      // A slave acknowledges before it flushes, and flushes within 10 ms.
+      ...(config.flushes && { flushDiskType: 'SYNC_FLUSH' }),
       // Rewrites a message that is due after half the retention time, before its first copy is deleted.
       // RocketMQ's own window is two days, whatever the retention.
       timerRollWindowSlot: Math.min(retentionHours * 1800, 2 * 24 * 3600),
@@ -177,7 +181,7 @@ function replication({ replication: how, directory, given = [] }: BrokerConfig):
       storePathEpochFile: `${directory}/epochFileCheckpoint`,
       // A message is confirmed once all in-sync brokers have it.
       allAckInSyncStateSet: true,
-      minInSyncReplicas: valueOf(given, 'minInSyncReplicas') ?? 1,
+      minInSyncReplicas: valueOf(given, 'minInSyncReplicas') ?? how.acknowledging,
       ...unlessSet(given, FAILOVER),
     };
   }

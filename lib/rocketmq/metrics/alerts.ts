@@ -1,6 +1,6 @@
 import { AlertRule, Measurement, PatternThreshold, Series } from '../../core/model/product/metrics';
 import { literalPattern, addLabelMatcher, defineMeasurement } from '../../core/model/product/promql';
-import { consumerAlerts } from '../../core/watching/consumer-alerts';
+import { consumerAlerts, expiryAlert } from '../../core/watching/consumer-alerts';
 import { OUTAGE, tooFewServers } from '../../core/watching/outages';
 import { RocketMqConsumerGroupAlarm } from '../declarations/consumer-group';
 
@@ -126,6 +126,7 @@ function controllerAlert(series: Series): AlertRule {
 function groupAlerts(series: Series, thresholds: readonly PatternThreshold[]): readonly AlertRule[] {
   const count = (metric: string, groups = '.+'): string =>
     byConsumerGroup(addLabelMatcher(series(`brokers_rocketmq_${metric}`), 'consumer_group', groups));
+  const expiring = series('brokers_rocketmq_consumer_expiring');
   return [
     ...consumerAlerts({
       lag: (groups) => count('consumer_lag', groups),
@@ -134,6 +135,10 @@ function groupAlerts(series: Series, thresholds: readonly PatternThreshold[]): r
       thresholds: thresholds.filter(({ option }) => option === 'consumerLag'),
       next: 'status --verbose',
     }).map((rule) => ({ ...rule, measuredBy: ofAllMasters(series, count('consumer_lag')) })),
+    expiryAlert(
+      `sum by (consumer_group, topic) (max by (consumer_group, topic, service) (${expiring}))`,
+      ofAllMasters(series, count('consumer_lag')),
+    ),
     ...thresholds
       .filter(({ option }) => option === 'deadLetters')
       .map(({ names, messages }): AlertRule => ({

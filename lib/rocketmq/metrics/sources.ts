@@ -16,6 +16,7 @@ export const NAME_SERVER_REPORTS: readonly ServerReport[] = [
 export const BROKER_REPORTS: readonly ServerReport[] = [
   [REPORT, 'copies', 20],
   [REPORT, 'consumers', 30],
+  ['rocketmq-expiry', 'report', 60],
 ];
 /** Leaves out histograms and most series by topic. */
 const KEPT = [

@@ -6,7 +6,8 @@
 # Running it twice changes nothing. Exits 3 if something would be lost.
 # JSON has the brokers that the code declares, like `groups` in cluster.json. That file is not up to date: it
 # may lack the brokers of an interrupted growth, and have those that an interrupted shrink has removed.
-import contextlib, functools, json, sys, time
+# MIN_IN_SYNC has the declared minInSyncReplicas.
+import contextlib, functools, json, os, sys, time
 
 sys.dont_write_bytecode = True
 import rocketmq_departure as departure
@@ -128,6 +129,14 @@ def empty(group, staying):
       raise Trouble('%s takes no more messages, and has %s: consume them and deploy again' % (group, counts), STAYS)
     time.sleep(1)
 
+def lower_minimum(staying: list[str]) -> None:
+  """A smaller group would otherwise reject messages until its brokers have restarted with their new settings."""
+  declared = os.environ.get('MIN_IN_SYNC', '')
+  for address in staying if declared and CLUSTER['controllers'] else []:
+    with contextlib.suppress(OSError):
+      if int(remoting.parse_settings(remoting.read_settings(address)).get('minInSyncReplicas', 1)) > int(declared):
+        remoting.configure(address, f'minInSyncReplicas={declared}')
+
 def keep(group, staying):
   """Ensures that a broker in `staying` has all of a group's messages, and leads if masters can move."""
   master = remoting.master_of(group)
@@ -137,6 +146,7 @@ def keep(group, staying):
     able = [address for address in staying if address == master or remoting.copied_to(group, address)]
   if not able:
     raise Trouble('no copy of %s that stays is in sync: deploy again when one is' % group, STAYS)
+  lower_minimum(staying)
   if CLUSTER['controllers'] and master not in staying:
     remoting.hand_over(group, able[0])
 

@@ -9,7 +9,7 @@
 #   lead        lets a waiting broker lead with all that is left, after its group's last master lost its disk
 #   discard --lose-messages   lets a waiting broker erase messages that its master has lost
 #   describe    prints the software, its release and its role
-import argparse, glob, os, signal, subprocess, sys, time
+import argparse, contextlib, glob, os, signal, subprocess, sys, time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -221,11 +221,18 @@ def may_stop(_):
       raise Trouble('no other copy of %s is in sync' % GROUP, 75)
     assert_writes_go_on(own, others)
 
+def find_idle_replica() -> str | None:
+  """Prefers a host that leads no group, since its restart would otherwise interrupt two groups at once."""
+  with contextlib.suppress(OSError, Trouble):
+    busy = {remoting.host_of(remoting.master_of(group)) for group in CLUSTER['groups']}
+    return next(iter(list_synced([its for host, its in remoting.members(GROUP).items() if host not in busy])), None)
+  return None
+
 def hand_over(_):
   if ROLE == 'broker':
     subprocess.call(['/opt/brokers/bin/rocketmq-lockouts', 'share'])
   if ROLE == 'broker' and CONTROLLERS and len(remoting.members(GROUP)) > 1 and remoting.master_of(GROUP) == own_address():
-    remoting.hand_over(GROUP)
+    remoting.hand_over(GROUP, find_idle_replica())
 
 def leads(_):
   sys.exit(0 if ROLE == 'broker' and remoting.master_of(GROUP) == own_address() else 1)

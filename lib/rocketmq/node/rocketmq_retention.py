@@ -9,7 +9,7 @@ HOURS = "fileReservedTime"
 # The settings that decide when a broker deletes messages, with the values for code that sets none.
 # Above any of the three ratios, it deletes expired files without waiting for the hour deleteWhen.
 DEFAULTS = {
-    HOURS: "48",
+    HOURS: "168",
     "deleteWhen": "04",
     "diskMaxUsedSpaceRatio": "75",
     "diskSpaceCleanForciblyRatio": "85",

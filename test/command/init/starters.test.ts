@@ -85,7 +85,7 @@ describe('the programs of init', () => {
 });
 
 it.each([
-  ['docker', "5.3 GiB of the Docker engine's memory"],
+  ['docker', "6.8 GiB of the Docker engine's memory"],
   ['ssh', '2.3 GiB of memory on one machine'],
 ] as const)('init says what hosts of different sizes take on %s', (platform, amount) => {
   expect(memoryNote(ROCKETMQ_STARTER, platform)[0]).toContain(amount);
@@ -95,7 +95,7 @@ it.each(Object.entries(STARTERS))(
   '%s fits an engine with 2 GiB, or init says what it needs',
   (kind, starter) => {
     const advice =
-      'An engine with 2 GiB is too small. Give it 7 GiB (Docker Desktop: Settings > Resources; Colima: colima stop && colima start --memory 7).';
+      'An engine with 2 GiB is too small. Give it 8 GiB (Docker Desktop: Settings > Resources; Colima: colima stop && colima start --memory 8).';
     expect(memoryNote(starter, 'docker').slice(1)).toEqual(kind === 'rocketmq' ? [advice] : []);
   },
 );

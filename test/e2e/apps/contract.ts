@@ -33,7 +33,6 @@ export interface ContractSettings
       | 'orders'
       | 'billing'
       | 'flushed'
-      | 'confirmsAlone'
     > {
   readonly product: Product;
   /** @default the product runs on Docker */

@@ -6,19 +6,17 @@ import { reasonOf, Row } from './row';
 const [GET_BROKER_CONFIG, DELETE_GROUP, UPDATE_ACL] = [26, 207, 3007];
 
 export const ROW: Row = {
-  declare: (stack, { common, users, value, props, hasExtras, fifo, flushed, confirmsAlone, ...wanted }) => {
+  declare: (stack, { common, users, value, props, hasExtras, fifo, flushed, ...wanted }) => {
     const product = new FrugalRocketMq(stack, 'rocketmq', {
       ...common,
       groups: 1,
-      copies: 3,
       settings: {
         maxTransferCountOnMessageInMemory: value,
         // Each flush costs CPU time, but a stopping broker waits for the next one.
         timerFlushIntervalMs: 20_000,
         // Register more often, so that a name server that missed a broker's start learns of it sooner.
         registerNameServerPeriod: 10_000,
-        minInSyncReplicas: confirmsAlone === true ? undefined : 2,
-        flushDiskType: flushed === true ? 'SYNC_FLUSH' : undefined,
+        flushDiskType: flushed === false ? 'ASYNC_FLUSH' : undefined,
       },
       ...props,
     });

@@ -53,12 +53,6 @@ export interface Wanted {
    * @default the product's default
    */
   readonly flushed?: boolean;
-  /**
-   * Whether a new master may confirm messages before a replica has connected to it, for products that do so
-   * by default.
-   * @default false
-   */
-  readonly confirmsAlone?: boolean;
   /** Whether the endpoint stays that of clients without TLS, for a product whose pair would switch. @default false */
   readonly keepsPlainEndpoint?: boolean;
 }

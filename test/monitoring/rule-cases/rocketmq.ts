@@ -34,12 +34,16 @@ export const CASES: RuleCases = {
       { healthy: { [LAG_A]: 0, [OFFSET]: 7 }, faulty: { [LAG_A]: 1 } },
       { healthy: { [LAG_A]: 50, [OFFSET]: '0+1x120' }, faulty: { [OFFSET]: 7 } },
     ],
+    UnreadMessagesExpiring: {
+      healthy: { [LAG_A]: 50 },
+      faulty: { [LAG_A.replace('_lag', '_expiring').replace('}', ',topic="orders"}')]: 20 },
+    },
     // A name server that has just started knows no broker yet.
     BrokerGroupWithoutMaster: {
       healthy: { [hasMaster(1)]: 1, [hasMaster(2)]: 0 },
       faulty: { [hasMaster(1)]: 0 },
     },
-    InSyncSetShrunk: { healthy: { [IN_SYNC]: 2 }, faulty: { [IN_SYNC]: 1 } },
+    InSyncSetShrunk: { healthy: { [IN_SYNC]: 3 }, faulty: { [IN_SYNC]: 2 } },
     NoActiveController: {
       healthy: { [isActive(1)]: 1, [isActive(2)]: 0 },
       faulty: { [isActive(1)]: undefined },

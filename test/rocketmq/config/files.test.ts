@@ -11,7 +11,8 @@ const BROKER: BrokerConfig = {
   address: '10.0.0.11',
   port: 10_911,
   nameServers: NAME_SERVERS,
-  replication: { controllers: ['10.0.0.11:9878', '10.0.0.12:9878', '10.0.0.13:9878'] },
+  flushes: false,
+  replication: { acknowledging: 1, controllers: ['10.0.0.11:9878', '10.0.0.12:9878', '10.0.0.13:9878'] },
   directory: '/var/lib/rocketmq/store',
   retentionHours: 48,
 };

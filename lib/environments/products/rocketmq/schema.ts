@@ -53,7 +53,7 @@ export const ROCKETMQ_CLUSTER = section(
       ),
     ),
     retentionHours: v.optional(
-      explain('Hours for which RocketMQ keeps messages; 48 for a new cluster when absent.', wholeNumber(1)),
+      explain('Hours for which RocketMQ keeps messages; 168 when absent.', wholeNumber(1)),
     ),
     proxyMemoryMiB: v.optional(
       explain(

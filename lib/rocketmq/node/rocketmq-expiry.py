@@ -1,0 +1,132 @@
+#!/usr/bin/env -S python3 -B
+# rocketmq-expiry ACTION
+# Finds the consumer groups whose unread messages retention is about to delete, or has deleted.
+#   warnings   for a name server: prints the lines of `status`, if it is the first name server that runs
+#   report     for a master: prints the number of those messages as a metric
+import bisect
+import contextlib
+import functools
+import os
+import re
+import sys
+import time
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+import rocketmq_remoting as remoting
+from rocketmq_remoting import CLUSTER, HOST, Trouble
+
+ALL_TOPICS, ALL_OFFSETS, ALL_GROUPS, OFFSET_AT_TIME = 21, 43, 201, 29
+DEAD_LETTERS = "%DLQ%"
+# The servers' own groups, and broadcasting groups, in which each client has its own offsets.
+UNLISTED_GROUPS = re.compile("^CID_RMQ_SYS_|^CID_DefaultHeartBeatSyncerTopic|@broadcast$")
+# A message is near its expiry once it has used three quarters of the retention.
+NEAR_MINUTES_PER_HOUR = 15
+MAX_LINES = 5
+
+
+class Unread(NamedTuple):
+    """Counts the messages of a topic on one broker that a group has not read."""
+
+    group: str
+    topic: str
+    hours: int
+    expiring: int
+    deleted: int
+    # Takes several requests, so only `status` asks for it.
+    find_minutes_left: Callable[[], int]
+
+
+def list_readers(broker: str) -> Iterator[tuple[str, str, dict[str, int]]]:
+    """Lists group, topic and offsets. Dead letters that no group reads count for the group that failed them."""
+    topics = remoting.told(broker, ALL_TOPICS, signed=True)["topicConfigTable"]
+    # The offsets of a deleted group remain on slaves, and return when one becomes the master.
+    groups = remoting.told(broker, ALL_GROUPS, signed=True)["subscriptionGroupTable"]
+    unread = {topic for topic in topics if topic.startswith(DEAD_LETTERS)}
+    for key, offsets in remoting.told(broker, ALL_OFFSETS, signed=True)["offsetTable"].items():
+        topic, _, group = key.partition("@")
+        if topic in topics and group in groups and not UNLISTED_GROUPS.search(group):
+            unread.discard(topic)
+            yield group, topic, offsets
+    for topic in sorted(unread):
+        if (group := topic.removeprefix(DEAD_LETTERS)) in groups:
+            yield group, topic, {}
+
+
+def find(broker: str) -> Iterator[Unread]:
+    hours = int(remoting.parse_settings(remoting.read_settings(broker))["fileReservedTime"])
+    near, now = hours * NEAR_MINUTES_PER_HOUR, time.time()
+    read_bounds = functools.cache(lambda topic: remoting.read_bounds(broker, topic))
+
+    @functools.cache
+    def find_kept(topic: str, queue: str, minutes: int) -> int:
+        """Returns the first offset that has not expired in so many minutes."""
+        since = max(0, int((now + minutes * 60 - hours * 3600) * 1000))
+        fields = {"topic": topic, "queueId": queue, "timestamp": since}
+        return int(remoting.told(broker, OFFSET_AT_TIME, fields, signed=True)["offset"])
+
+    def count_expired(topic: str, starts: dict[str, int], minutes: int) -> int:
+        return sum(max(0, find_kept(topic, queue, minutes) - start) for queue, start in starts.items())
+
+    for group, topic, offsets in list_readers(broker):
+        queues = read_bounds(topic)
+        starts = {queue: max(first, offsets.get(queue, 0)) for queue, (first, _) in queues.items()}
+        behind = {queue: start for queue, start in starts.items() if start < queues[queue][1]}
+        count = functools.partial(count_expired, topic, behind)
+        deleted = sum(start - offsets.get(queue, start) for queue, start in starts.items())
+        if count(near) or deleted:
+            find_minutes_left = functools.partial(bisect.bisect_left, range(near), 1, key=count)
+            yield Unread(group, topic, hours, count(near), deleted, find_minutes_left)
+
+
+def describe_time(minutes: int) -> str:
+    if minutes == 0:
+        return "at any time"
+    return f"in {minutes} minutes" if minutes < 120 else f"in {minutes // 60} hours"
+
+
+def describe(parts: list[Unread]) -> str:
+    """Describes what a group has left of a topic on all masters."""
+    group, topic, hours, *_ = parts[0]
+    losses = []
+    if deleted := sum(part.deleted for part in parts):
+        losses.append(f"{deleted:,} were deleted")
+    if expiring := sum(part.expiring for part in parts):
+        minutes = min(part.find_minutes_left() for part in parts)
+        losses.append(f"{expiring:,} will be deleted soon, the first {describe_time(minutes)}")
+    subject, advice = "has not read messages of", "Start or add consumers"
+    if topic == DEAD_LETTERS + group:
+        subject, advice = "has unread dead letters in", "Read that topic"
+    return (
+        f"consumer group {group} {subject} topic {topic}, which keeps {hours} hours: {', and '.join(losses)}. "
+        f"{advice}, raise retentionHours, or delete the group if it is unused."
+    )
+
+
+def warn() -> None:
+    name_servers = CLUSTER["nameServers"]
+    if next(filter(remoting.listens, name_servers.values()), None) != name_servers[HOST]:
+        return
+    found = defaultdict(list)
+    for group in CLUSTER["groups"]:
+        # The status of its hosts reports a broker group that does not answer.
+        with contextlib.suppress(OSError, Trouble):
+            for unread in find(remoting.master_of(group)):
+                found[unread.group, unread.topic].append(unread)
+    ranked = sorted(found.values(), key=lambda parts: -sum(part.expiring for part in parts))
+    for parts in ranked[:MAX_LINES]:
+        print(describe(parts))
+    if more := len(ranked[MAX_LINES:]):
+        print(f"{more} more consumer groups or topics have such messages.")
+
+
+def report() -> None:
+    own = remoting.members(os.environ["BROKER_GROUP"])[HOST]
+    for each in find(own) if remoting.told(own, remoting.HA_STATUS, signed=True)["master"] else []:
+        # A broker takes only letters, digits and %|_- in names.
+        labels = f'consumer_group="{each.group}",topic="{each.topic}"'
+        print(f"brokers_rocketmq_consumer_expiring{{{labels}}} {each.expiring + each.deleted}")
+
+
+remoting.main({"warnings": warn, "report": report}[sys.argv[1]])
