@@ -13,6 +13,8 @@ import {
 import { cutOff } from '../../test/e2e/checker/network-cut';
 import { broken } from '../../test/e2e/checker/report';
 import type { RocketMqSettings } from '../../test/e2e/apps/products';
+import { Disks } from '../recovery/disks';
+import { readPrintedLogin } from '../../test/e2e/rocketmq/printed-login';
 import { clientsOf, fillDisk, loseDisk } from '../rocketmq/checked';
 import { expectSameLog } from '../rocketmq/log';
 import { allServe, whichever } from '../../test/e2e/rocketmq/servers';
@@ -24,14 +26,28 @@ import { takeAway } from '../../test/e2e/support/take-away';
 const PREFIX = 'e2e-mq4';
 /** The containers that hold the hosts' IP addresses. */
 const HOSTS = [1, 2, 3].map((host) => `${PREFIX}-rocketmq-${host}`);
-const BROKERS = HOSTS.slice(0, 2).map((host) => `${host}-broker-a`);
+/** The publishers send only to this group. */
+const BROKERS = HOSTS.map((host) => `${host}-broker-a`);
 const NAME_SERVERS = HOSTS.map((host) => `${host}-name-server`);
-const SERVERS = [...NAME_SERVERS, ...HOSTS.map((host) => `${host}-proxy`), ...BROKERS];
+const SERVERS = [
+  ...NAME_SERVERS,
+  ...HOSTS.flatMap((host) => [`${host}-proxy`, `${host}-broker-b`]),
+  ...BROKERS,
+];
+/** Starts after the last fault, so it shows what the brokers have kept. */
+const LATECOMERS = 'latecomers';
 
 const deployment = new Deployment<RocketMqSettings>(
-  { prefix: PREFIX, subnet: '172.30.97.0/24', groups: 1, waiting: true, readyTimeoutSeconds: 600 },
+  {
+    prefix: PREFIX,
+    subnet: '172.30.97.0/24',
+    readers: [LATECOMERS],
+    waiting: true,
+    readyTimeoutSeconds: 600,
+  },
   'rocketmq',
 );
+const disks = new Disks(deployment);
 let access: RocketMqAccess;
 
 const master = whichever(BROKERS, 'master of');
@@ -42,18 +58,29 @@ const itsServers = async (draw: number): Promise<readonly string[]> => {
 };
 
 beforeAll(async () => {
+  await disks.create();
   await deployment.mustApply();
-  access = await deployment.outputs();
+  const grpc = await readPrintedLogin(deployment, `${PREFIX}-rocketmq`);
+  const { endpoint, user, password } = await readPrintedLogin(deployment, `${PREFIX}-rocketmq`, 'spring');
+  access = {
+    grpc_endpoint: grpc.endpoint,
+    remoting_endpoint: endpoint,
+    app_name: user,
+    app_password: password,
+  };
 });
 
-afterAll(() => takeAway(deployment));
+afterAll(() => takeAway(deployment).finally(() => disks.remove()));
 
-describe('one group of RocketMQ under the checker', () => {
+describe('RocketMQ without options under the checker', () => {
   it(
     'loses nothing that it confirmed, and lets a copy take over, whatever fails',
     async () => {
+      const clients = clientsOf(access);
+      const late = { group: LATECOMERS, audience: LATECOMERS, count: 1, start: 'after publishing' } as const;
       const outcome = await checkWithWaiting(access, {
-        ...clientsOf(access),
+        ...clients,
+        consumers: clients.consumers.flatMap((each) => [each, { ...each, ...late }]),
         architecture: 'rocketmq',
         faults: [
           kill('kill master', master),
@@ -65,6 +92,7 @@ describe('one group of RocketMQ under the checker', () => {
           fillDisk('fill disk of the master', master),
           killAll(BROKERS),
           restartAll(SERVERS),
+          disks.powerCut(),
         ],
         moreFaults: [loseDisk('lose disk of the master', master)],
         whole: () => allServe(SERVERS),
@@ -84,7 +112,7 @@ describe('one group of RocketMQ under the checker', () => {
       await expectSameLog(BROKERS);
       expect((await deployment.plan()).output).toContain('No changes.');
     },
-    CHECK_TIMEOUT_MILLISECONDS + 600_000,
+    CHECK_TIMEOUT_MILLISECONDS + 900_000,
   );
 
   it('is not deployed while a controller is missing', async () => {

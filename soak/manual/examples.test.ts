@@ -66,7 +66,7 @@ it('Kafka: takes a large message, and mirrors all partitions', async () => {
   await expect.poll(() => count('far'), WAIT).toBe(41);
 });
 
-it('RocketMQ: has the settings, and one writable group for ordered messages', async () => {
+it('RocketMQ: has safe settings, and one writable group for ordered messages', async () => {
   expect(await deployment.deployPage('rocketmq')).toContain('mq is healthy');
   const config = await deployment.cli(
     'mq',
@@ -75,8 +75,8 @@ it('RocketMQ: has the settings, and one writable group for ordered messages', as
     '-c',
     `${deployment.settings.prefix}-mq`,
   );
-  expect(config).toMatch(/^maxMessageSize\s+=\s+16777216$/m);
-  expect(config).toMatch(/^fileReservedTime\s+=\s+72$/m);
+  expect(config).toMatch(/^flushDiskType\s+=\s+SYNC_FLUSH$/m);
+  expect(config).toMatch(/^fileReservedTime\s+=\s+168$/m);
   expect(await deployment.cli('mq', 'mqadmin', 'sendMessage', '-t', 'orders', '-p', 'hello')).toContain(
     'SEND_OK',
   );

@@ -48,7 +48,8 @@ it('keeps messages for seven days', async () => {
 it('names a group whose unread messages or dead letters are near their expiry', async () => {
   await receiveAll(login, 'orders', (await sendNumbered(login, 'read', 32)).length);
   await sendNumbered(login, 'unread', 50);
-  expect(await sendTo(await masterOf(/broker-b/), '%DLQ%payments')).toMatchObject({ code: 0 });
+  for (const topic of ['payments', '%DLQ%payments'])
+    expect(await sendTo(await masterOf(/broker-b/), topic)).toMatchObject({ code: 0 });
   expect(await cluster.succeeds('status')).not.toContain('consumer group');
   // No test can wait for the shortest retention that the code accepts. The only log file is never deleted.
   const brokers = await cluster.containers(/broker/);
@@ -59,6 +60,8 @@ it('names a group whose unread messages or dead letters are near their expiry', 
   expect(output).toMatch(
     /warning: consumer group orders has not read messages of topic orders.*: 50 will be/,
   );
+  // This group has never connected.
+  expect(output).toMatch(/warning: consumer group payments has not read messages .*: 1 will be/);
   expect(output).toMatch(/warning: consumer group payments has unread dead letters in .*: 1 will be/);
 });
 

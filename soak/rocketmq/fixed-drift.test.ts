@@ -8,7 +8,7 @@ const [CONFIGURE, DELETE_USER] = [25, 3003];
 const cluster = new GuardedCluster({
   prefix: 'e2e-rocket-drift',
   subnet: '172.31.74.0/24',
-  props: { hosts: 2, replication: 'sync', settings: { flushDiskType: 'SYNC_FLUSH' } },
+  props: { hosts: 2, replication: 'sync' },
   user: 'shop',
 });
 const { deployment } = cluster;

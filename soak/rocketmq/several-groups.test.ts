@@ -1,4 +1,4 @@
-// The manual's default cluster: two broker groups of two replicas on three hosts. The life cycle has one
+// A cluster with two broker groups of two replicas on three hosts. The life cycle has one
 // group, which hides whatever must add up over the groups, or reach all of them.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { eventually, must } from '../../scripts/command';

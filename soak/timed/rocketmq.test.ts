@@ -42,6 +42,7 @@ const deployment = new Deployment<RocketMqSettings>(
     prefix: PREFIX,
     subnet: '172.30.92.0/24',
     groups: 1,
+    copies: 2,
     types: ['FIFO', 'TRANSACTION'],
     readyTimeoutSeconds: 600,
     extraLines: [RARE_TIMER_FLUSH],

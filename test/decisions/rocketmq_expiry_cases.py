@@ -54,6 +54,7 @@ def unread(losses: str, hours: int = 100) -> list[str]:
 
 
 SOON, DEAD = "will be deleted soon, the first", "%DLQ%billing"
+GRANTED = {"/etc/rocketmq/readers.json": '{"billing": ["orders"]}'}
 MANY = {f"orders@{group}": {"0": 19 - index} for index, group in enumerate("abcdef")}
 
 CASES: list[Case] = [
@@ -65,6 +66,8 @@ CASES: list[Case] = [
     ("deleted messages are counted", warn(4), unread(f"6 were deleted, and 15 {SOON} in 10 hours")),
     ("also where no others expire", warn(4, hours=1000), unread("6 were deleted", 1000)),
     ("a queue without an offset counts whole", warn(offsets={"orders@billing": {}}), unread(f"15 {SOON} in 10 hours")),
+    ("so does the topic of a group that has never connected", warn(offsets={}, files=GRANTED), unread(f"15 {SOON} in 10 hours")),
+    ("but no grant that a connected group leaves unused", warn(offsets={"other@billing": {}}, files=GRANTED), []),
     ("broker groups add up", warn(groups="ab"), unread(f"7 {SOON} in 20 hours")),
     (
         "deleted topics and groups, and the servers' own groups are not named",

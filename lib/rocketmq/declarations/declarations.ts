@@ -118,6 +118,13 @@ export class RocketMqDeclarations {
     }));
   }
 
+  /** Renders the declared topics that the grants let each declared consumer group read. */
+  public renderReaders(): string {
+    const groups = [...this.consumerGroups.keys()];
+    const readers = findReaders([...this.rules, ...this.grants], [...this.topics.keys()], groups);
+    return `${JSON.stringify(Object.fromEntries(readers))}\n`;
+  }
+
   #listGroupWarnings(): readonly string[] {
     const granted = this.grants.flatMap(({ rules }) =>
       rules.flatMap(({ resource }) => /^Group:([^*]+)$/.exec(resource)?.[1] ?? []),

@@ -6,18 +6,22 @@
 import bisect
 import contextlib
 import functools
+import json
 import os
 import re
 import sys
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import NamedTuple
 
 import rocketmq_remoting as remoting
 from rocketmq_remoting import CLUSTER, HOST, Trouble
 
 ALL_TOPICS, ALL_OFFSETS, ALL_GROUPS, OFFSET_AT_TIME = 21, 43, 201, 29
+# The topics that the code lets each group read.
+READERS = Path("/etc/rocketmq/readers.json")
 DEAD_LETTERS = "%DLQ%"
 # The servers' own groups, and broadcasting groups, in which each client has its own offsets.
 UNLISTED_GROUPS = re.compile("^CID_RMQ_SYS_|^CID_DefaultHeartBeatSyncerTopic|@broadcast$")
@@ -44,7 +48,12 @@ def list_readers(broker: str) -> Iterator[tuple[str, str, dict[str, int]]]:
     # The offsets of a deleted group remain on slaves, and return when one becomes the master.
     groups = remoting.told(broker, ALL_GROUPS, signed=True)["subscriptionGroupTable"]
     unread = {topic for topic in topics if topic.startswith(DEAD_LETTERS)}
-    for key, offsets in remoting.told(broker, ALL_OFFSETS, signed=True)["offsetTable"].items():
+    granted = json.loads(remoting.text_if_any(READERS) or "{}")
+    stored = remoting.told(broker, ALL_OFFSETS, signed=True)["offsetTable"]
+    # A group has no offsets before its first consumer connects. Afterwards they show which grants it uses.
+    for group in granted.keys() - {key.split("@")[1] for key in stored}:
+        stored |= {f"{topic}@{group}": {} for topic in granted[group]}
+    for key, offsets in sorted(stored.items()):
         topic, _, group = key.partition("@")
         if topic in topics and group in groups and not UNLISTED_GROUPS.search(group):
             unread.discard(topic)

@@ -35,7 +35,12 @@ const PRODUCTS = {
     });
   },
   rocketmq: (stack, common, password) => {
-    const cluster = new FrugalRocketMq(stack, 'rocketmq', { ...common, groups: 2, memoryMiB: 640 });
+    const cluster = new FrugalRocketMq(stack, 'rocketmq', {
+      ...common,
+      groups: 2,
+      copies: 2,
+      memoryMiB: 640,
+    });
     const [steps, user] = [cluster.addTopic('steps', { type: 'FIFO' }), cluster.addUser('app', { password })];
     steps.grantProduce(user);
     steps.grantConsume(user, { groups: [cluster.addConsumerGroup('steps', { ordered: true })] });

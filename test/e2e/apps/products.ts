@@ -32,6 +32,8 @@ export type RocketMqSettings = SettingsOf<RocketMqStackProps> & {
    * @default none
    */
   readonly types?: readonly RocketMqTopicType[];
+  /** Names of additional consumer groups. @default none */
+  readonly readers?: readonly string[];
   /** Whether to declare the topic and the consumer groups that `waitingClient` uses. @default false */
   readonly waiting?: boolean;
   /** Folder with `tls.crt` and `tls.key` for the proxies. @default none */
@@ -73,7 +75,7 @@ function kafka(app: App, { users = {}, ...settings }: KafkaSettings): void {
 
 function rocketmq(
   app: App,
-  { types = [], waiting = false, certificate: folder, ...settings }: RocketMqSettings,
+  { types = [], readers = [], waiting = false, certificate: folder, ...settings }: RocketMqSettings,
 ): void {
   const tls =
     folder === undefined
@@ -87,6 +89,7 @@ function rocketmq(
     stack.cluster.addTopic(type, { type });
     stack.cluster.addConsumerGroup(type, { ordered: type === 'FIFO' });
   }
+  for (const name of readers) stack.cluster.addConsumerGroup(name);
   if (waiting) declareWaiting(stack.cluster);
   // This user may consume, but not produce.
   const password = Secret.generate(stack, 'reader-password');

@@ -46,6 +46,8 @@ export function declare(app: App, settings: GuardedRocketMqSettings): void {
     platform,
     name: `${prefix}-mq`,
     groups: 1,
+    // The tests expect one master and one slave.
+    copies: Math.min(2, props.hosts ?? 2),
     readyTimeoutSeconds: 600,
     ...props,
   });

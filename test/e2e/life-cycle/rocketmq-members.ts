@@ -70,7 +70,7 @@ export function declareMemberSteps(life: LifeCycle): void {
     };
     for (const [name, [value]] of Object.entries(changes))
       await request(master, CONFIGURE, {}, `${name}=${value}`);
-    await request(slave, CONFIGURE, {}, 'flushDiskType=SYNC_FLUSH');
+    await request(slave, CONFIGURE, {}, 'flushDiskType=ASYNC_FLUSH');
     await requestAt(master, `${address}:9878`, CONFIGURE_CONTROLLER, {}, 'enableElectUncleanMaster=true');
     const registerCheckCode = `${address}:10999;0`;
     await askController(cluster, TAKE_ID, { brokerName: 'broker-a', appliedBrokerId: 99, registerCheckCode });
@@ -88,7 +88,7 @@ export function declareMemberSteps(life: LifeCycle): void {
     });
     for (const [name, [, declared]] of Object.entries(changes))
       expect(await readSetting(master, name)).toBe(declared);
-    expect(await readSetting(slave, 'flushDiskType')).toBe('ASYNC_FLUSH');
+    expect(await readSetting(slave, 'flushDiskType')).toBe('SYNC_FLUSH');
     await expectDeclaredReplicas(cluster);
   });
 

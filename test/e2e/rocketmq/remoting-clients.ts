@@ -32,8 +32,8 @@ export async function remotingJob(login: Login, work: string, network?: string):
 }
 
 /**
- * The checker's clients for the remoting protocol. Each publisher sends to one queue, and each topic has a
- * consumer group of the same name.
+ * The checker's clients for the remoting protocol. Each publisher sends to one queue, and a consumer
+ * group is named after its audience, or else its topic.
  */
 export class RemotingClients extends JavaClients {
   public constructor(private readonly login: Login) {
@@ -48,7 +48,7 @@ export class RemotingClients extends JavaClients {
     return ['publish', number, run, group.routingKey, group.messagesPerSecond ?? MESSAGES_PER_SECOND];
   }
 
-  protected consuming(run: string, number: number, { queue: topic }: ConsumerGroup): Words {
-    return ['consume', number, run, topic, topic];
+  protected consuming(run: string, number: number, { queue, audience = queue }: ConsumerGroup): Words {
+    return ['consume', number, run, queue, audience];
   }
 }

@@ -54,7 +54,7 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
  * They end with standard input.
  */
 public final class Clients {
-    /** A vanished broker costs a client as long as its route lasts. */
+    /** A vanished broker costs a direct client as long as its route lasts. */
     private static final int POLL_MILLISECONDS = 2000;
     private static final int SEND_MILLISECONDS = 4000;
     private static final int PATIENT_MILLISECONDS = 90_000;
@@ -125,8 +125,7 @@ public final class Clients {
         DefaultMQProducer producer = new DefaultMQProducer("publishers", credentials);
         producer.setNamesrvAddr(endpoints);
         producer.setInstanceName("publisher-" + number);
-        producer.setPollNameServerInterval(POLL_MILLISECONDS);
-        producer.setSendMsgTimeout(SEND_MILLISECONDS);
+        if (isDirect()) producer.setPollNameServerInterval(POLL_MILLISECONDS);
         producer.start();
         MessageQueue queue = queueOf(producer, topic, Integer.parseInt(number));
         for (long sequence = 0; !finishing.get(); sequence += 1) {
@@ -235,6 +234,11 @@ public final class Clients {
         done.await(PATIENT_MILLISECONDS, TimeUnit.MILLISECONDS);
     }
 
+    /** Clients of the proxies get only the settings that `connect` prints. */
+    private boolean isDirect() {
+        return endpoints.endsWith(":9876");
+    }
+
     private static boolean isStored(DefaultMQProducer producer, Message message, MessageQueue queue, String number, long sequence) {
         tell("sent " + number + " " + sequence);
         try {
@@ -277,7 +281,7 @@ public final class Clients {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, credentials, new AllocateMessageQueueAveragelyByCircle());
         consumer.setNamesrvAddr(endpoints);
         consumer.setInstanceName("consumer-" + number + "-" + UUID.randomUUID());
-        consumer.setPollNameServerInterval(POLL_MILLISECONDS);
+        if (isDirect()) consumer.setPollNameServerInterval(POLL_MILLISECONDS);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         // One thread takes the messages of a queue in their order.
         consumer.setConsumeThreadMin(1);
